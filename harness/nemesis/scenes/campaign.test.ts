@@ -3,7 +3,8 @@ import type { FaultName, FaultOutcome } from "../../core/faults.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
 import { ThreadTable } from "../../generator/context.ts";
 import type { GeneratorEvent } from "../../generator/generator.ts";
-import { type CampaignFault, campaign } from "./campaign.ts";
+import { campaign } from "./campaign.ts";
+import type { CampaignFault } from "./campaign-options.ts";
 
 const PARTITION: CampaignFault = {
   name: "partition",

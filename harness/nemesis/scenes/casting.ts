@@ -3,7 +3,7 @@ import { type Random, random, type Seed } from "../../core/random.ts";
 import { AMONG_EQUALS } from "./among-equals.ts";
 import { AROUND_LEADERS } from "./around-leaders.ts";
 import type { Part, Scene, Span } from "./scene.ts";
-import { AMONG_REPLICAS, AMONG_SHARDS } from "./without-power.ts";
+import { AMONG_REPLICAS, AMONG_SHARDS } from "./with-power-loss.ts";
 
 /** One fault, put in place once and healed. */
 export interface Stroke {

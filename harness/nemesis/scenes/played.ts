@@ -38,6 +38,16 @@ export function toBePlayed(scene: readonly Stroke[], nowNs: TimeNs): readonly Pl
   }));
 }
 
+export function isOver(strokes: readonly Played[]): boolean {
+  return strokes.every(({ status }) => status.kind === "over");
+}
+
+export function faultsInPlace(strokes: readonly Played[]): readonly FaultName[] {
+  return strokes.flatMap(({ status, stroke }) =>
+    status.kind === "in-place" ? [stroke.fault] : [],
+  );
+}
+
 /**
  * Whether a stroke has to wait for another: for the one before it of its kind to be over, or for the first of its scene to be in
  * place, if it was to come after that. Whom it hits may depend on it, and real nodes take their time to be hit.
