@@ -1,0 +1,50 @@
+import { expect, test } from "vitest";
+import { sceneOf } from "./casting.ts";
+
+const NODES = ["one", "minority", "majority", "all"];
+const EQUALS = [
+  { name: "partition", targets: ["halves", "majority"] },
+  { name: "pause", targets: NODES },
+  { name: "kill", targets: NODES },
+];
+const POWER_LOSS = { name: "power-loss", targets: NODES };
+
+function firstScene(faults, more = {}) {
+  const casting = {
+    seed: 1,
+    intervalMs: 5_000,
+    faults,
+    seen: new Map(),
+    unserved: new Set(),
+    leftMs: 20_000,
+    sceneMs: 0,
+    membersChange: false,
+    isSlow: false,
+    isSharded: false,
+  };
+  return sceneOf({ ...casting, ...more }, 0).map(({ fault, target }) => `${fault} ${target}`);
+}
+
+test("tutorial: where nodes say who leads, the leader sleeps first, and wakes up cut off", () => {
+  const led = [
+    { name: "partition", targets: ["followers", "halves"] },
+    { name: "pause", targets: ["leaders", ...NODES] },
+  ];
+  expect(firstScene(led)).toEqual(["pause leaders", "partition followers"]);
+});
+
+test("replicas lose their power while one of them sleeps", () => {
+  expect(firstScene([...EQUALS, POWER_LOSS])).toEqual(["power-loss minority", "pause one"]);
+});
+
+test("shards lose it again and again", () => {
+  expect(firstScene([...EQUALS, POWER_LOSS], { isSharded: true })).toEqual([
+    "power-loss minority",
+    "power-loss minority",
+  ]);
+});
+
+test("where no power can be cut, kills stand in for it", () => {
+  const faults = firstScene(EQUALS).map((stroke) => stroke.split(" ")[0]);
+  expect(faults).toEqual(["kill", "kill", "kill", "kill"]);
+});
