@@ -99,9 +99,15 @@ it("says how to start an engine where a file lies in the socket's place", async 
   expect(error.hint).toContain("sudo systemctl start docker");
 });
 
-it.skipIf(process.getuid?.() === 0)("says how to get the right to use it", async () => {
+it("says how to get the right to use it", async ({ onTestFinished }) => {
   await listen(engine(VERSION, INFO));
   chmodSync(socket, 0);
+  // Root may use everything. The client is loaded before, from where nobody else may read.
+  await import("dockerode");
+  if (process.geteuid() === 0) {
+    process.seteuid("nobody");
+    onTestFinished(() => process.seteuid(0));
+  }
   const error = await failure(`unix://${socket}`);
   expect(error.message).toContain("this user may not use it");
   expect(error.hint).toContain("usermod -aG docker");
