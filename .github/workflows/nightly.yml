@@ -9,7 +9,7 @@ concurrency: nightly
 jobs:
   # One name for all shards, also when some of them begin after midnight.
   night:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     outputs:
       name: ${{ steps.name.outputs.name }}
     steps:
@@ -17,7 +17,7 @@ jobs:
         run: echo "name=$(date -u +%F)-${{ github.run_number }}" >>"$GITHUB_OUTPUT"
   shard:
     needs: night
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 90
     strategy:
       fail-fast: false
@@ -58,7 +58,7 @@ jobs:
   merge:
     needs: [night, shard]
     if: always() && needs.night.result == 'success'
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
