@@ -13,6 +13,8 @@ export const cellResultSchema = z
     /** What the run showed, before anybody asks what it should have shown. */
     outcome: z.enum(["violation", "unknown", "infrastructure", "passed"]),
     reason: z.string(),
+    /** Of what is unknown: nothing is in doubt but that its faults bit, and that clients were served under each. */
+    isTooThin: z.literal(true).exactOptional(),
     /** Of a violation: the seed that shows it, which is not the first one when a cell has several runs. */
     seed: z.number().int().nonnegative(),
     violation: z

@@ -23,7 +23,7 @@ const ledgerLineSchema = z
     workload: z.string().nullable(),
     nemesis: z.string().nullable(),
     driver: z.string(),
-    /** How many attempts it took: more than one after trouble of the infrastructure. */
+    /** How many attempts it took: more than one after trouble of the infrastructure, or a run that was too thin. */
     attempts: z.number().int().positive(),
     /** Runs with the seed of a violation to see how often it shows, the first one among them; 0 of 0 without one. */
     hits: z.number().int().nonnegative(),

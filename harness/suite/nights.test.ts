@@ -131,6 +131,24 @@ test("trouble of the infrastructure is tried once more, a violation never", asyn
   expect(judged.objections.map(({ exitCode }) => exitCode)).toEqual([1, 255]);
 });
 
+test("a run that was too thin is tried once more, and that is told; other doubts stand", async () => {
+  const folder = new SuiteFolder(mkdtempSync(join(tmpdir(), "faultline-thin-")), "nightly");
+  const thin = { outcome: "unknown", isTooThin: true } as const;
+  const { judged } = await night(folder, 1, (job) => {
+    if (isCanary(job)) return violating(job, "nonlinearizable");
+    if (job.cell.includes("/set/kill/")) return passing(job, thin);
+    if (job.cell.includes("/set/pause/") && job.attempt === 1) return passing(job, thin);
+    if (job.cell.includes("/register/kill/") && job.attempt === 1)
+      return passing(job, { outcome: "unknown", reason: "n1 crashed" });
+    return passing(job);
+  });
+  const line = (part: string) => judged.cells.find(({ task }) => task.id.includes(part))?.line;
+  expect(line("/set/kill/")).toMatchObject({ outcome: "unknown", attempts: 2 });
+  expect(line("/set/pause/")).toMatchObject({ outcome: "passed", attempts: 2 });
+  expect(line("/register/kill/")).toMatchObject({ outcome: "unknown", attempts: 1 });
+  expect(renderNightText(judged)).toContain("2 cells took a second attempt");
+});
+
 test("what does not fit into the budget is told first, and a night without a cell proves nothing", async () => {
   const folder = new SuiteFolder(mkdtempSync(join(tmpdir(), "faultline-budget-")), "nightly");
   const { judged, code } = await night(folder, 1, (job) =>

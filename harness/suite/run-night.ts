@@ -81,7 +81,7 @@ async function runTask(
       if (why !== "canary") return null;
       result = { ...result, outcome: "unknown" };
     }
-  } while (result.outcome === "infrastructure" && attempt < MOST_ATTEMPTS && budget.leftMs() > 0);
+  } while (attempt < MOST_ATTEMPTS && isWorthAnother(result, budget));
   const judged = judge(task, result);
   const isBad = judged.outcome === "violation";
   const measured = isBad
@@ -110,6 +110,12 @@ async function runTask(
     elapsedMs: Math.round(budget.elapsedMs()),
     finishedAt: timestamp(),
   };
+}
+
+/** Never what says something against the system: a violation, a node that crashed, a history that nobody could decide. */
+function isWorthAnother(result: CellResult, budget: NightBudget): boolean {
+  if (result.outcome === "infrastructure") return budget.leftMs() > 0;
+  return result.isTooThin === true && result.durationMs <= budget.leftMs();
 }
 
 function jobOf(

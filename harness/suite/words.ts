@@ -47,8 +47,13 @@ export function countsText({ canaries, counts, cells }: NightJudgement): string 
   const told = parts.flatMap(([count, what]) =>
     count === 0 && what !== "passed" ? [] : [`${countText(count)} ${what}`],
   );
-  if (canaries.planned === 0) return told.join(", ");
-  return `${told.join(", ")}; ${canaries.found} of ${countOf(canaries.planned, "canary", "canaries")} found`;
+  const planned = countOf(canaries.planned, "canary", "canaries");
+  const repeated = cells.filter(({ line }) => line !== null && line.attempts > 1).length;
+  return [
+    told.join(", "),
+    ...(canaries.planned > 0 ? [`${canaries.found} of ${planned} found`] : []),
+    ...(repeated > 0 ? [`${countOf(repeated, "cell")} took a second attempt`] : []),
+  ].join("; ");
 }
 
 /** What became of a cell, in a word or two. */

@@ -76,9 +76,11 @@ export function resultOf(
   const unknown = verdicts.find(({ valid }) => valid === "unknown");
   if (unknown === undefined) return { ...facts, outcome: "passed", reason: last.reason };
   const trouble = unknown.incidents.find(({ kind }) => kind === "infrastructure");
-  return trouble
-    ? { ...facts, outcome: "infrastructure", reason: trouble.message }
-    : { ...facts, outcome: "unknown", reason: unknown.reason };
+  if (trouble) return { ...facts, outcome: "infrastructure", reason: trouble.message };
+  const doubt = verdicts.find((verdict) => verdict.valid === "unknown" && !isTooThin(verdict));
+  return doubt
+    ? { ...facts, outcome: "unknown", reason: doubt.reason }
+    : { ...facts, outcome: "unknown", reason: unknown.reason, isTooThin: true };
 }
 
 /** None where the process ended before it printed any. */
@@ -102,6 +104,11 @@ function troubleOf({ exitCode, signal, stderr }: EndedCell, last: Verdict | unde
   const [problem] = last?.problems ?? [];
   if (problem !== undefined) return problem;
   return `it ended with ${signal ?? `exit code ${exitCode}`}: ${lastWords(stderr)}`;
+}
+
+function isTooThin({ checkers, problems }: Verdict): boolean {
+  const doubting = Object.keys(checkers).filter((name) => checkers[name]?.valid !== true);
+  return problems.length === 0 && doubting.join() === "nemesis";
 }
 
 function lastWords(stderr: string): string {
