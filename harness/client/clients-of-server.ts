@@ -4,6 +4,7 @@ import { DefiniteFailure, type Server, type ServerClient, type ServerEndpoint } 
 interface Held {
   readonly client: Promise<ServerClient>;
   isBusy: boolean;
+  isDismissed: boolean;
 }
 
 /**
@@ -28,7 +29,18 @@ export class ClientsOfServer {
       return await work(await held.client);
     } finally {
       held.isBusy = false;
+      if (held.isDismissed && this.#held.get(src) === held) this.dismiss(src);
     }
+  }
+
+  /** Closes the client of one that will not ask again. What it is at may still take effect, late as it is. */
+  dismiss(src: string): void {
+    const held = this.#held.get(src);
+    if (held === undefined) return;
+    held.isDismissed = true;
+    if (held.isBusy) return;
+    close(held);
+    this.#held.delete(src);
   }
 
   close(): void {
@@ -40,7 +52,7 @@ export class ClientsOfServer {
     const known = this.#held.get(src);
     if (known && !known.isBusy) return known;
     if (known) close(known);
-    const held: Held = { client: this.#open(), isBusy: false };
+    const held: Held = { client: this.#open(), isBusy: false, isDismissed: false };
     this.#held.set(src, held);
     // The next operation tries again.
     held.client.catch(() => {

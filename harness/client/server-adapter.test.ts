@@ -164,6 +164,32 @@ test("a client that is asked before it has answered was given up: it is closed, 
   expect(log).toEqual([...all, "client 2 writes"]);
 });
 
+test("a client that has said goodbye is closed, once it is done with what it was asked", async () => {
+  const closed = [];
+  let release = () => {};
+  const { ask } = adapterOf({
+    write: () =>
+      new Promise((resolve) => {
+        release = resolve;
+      }),
+    close: () => closed.push("closed"),
+  });
+  const leave = async (src) => {
+    await ask({ type: "faultline.goodbye" }, src);
+    await new Promise(setImmediate);
+  };
+  for (const src of ["c1", "c2"]) await ask({ type: "read", key: 1 }, src);
+  await leave("c1");
+  expect(closed).toHaveLength(1);
+  const late = ask({ type: "write", key: 1, value: 1 }, "c2");
+  await leave("c2");
+  expect(closed).toHaveLength(1);
+  release();
+  expect(await late).toMatchObject({ type: "write_ok" });
+  await leave("c3");
+  expect(closed).toHaveLength(2);
+});
+
 test("a key that does not exist is set by a cas that may create it", async () => {
   const seen: Json[] = [];
   const cas = async (...[, from, to, createIfMissing]: [string, Json, Json, boolean]) =>

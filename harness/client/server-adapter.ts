@@ -4,6 +4,7 @@ import { sleep } from "../core/waiting.ts";
 import type { Body, Message } from "../node/message.ts";
 import { ClientsOfServer, textOf } from "./clients-of-server.ts";
 import { correlated } from "./correlation.ts";
+import { GOODBYE } from "./goodbye.ts";
 import { TEMPORARILY_UNAVAILABLE } from "./outcomes.ts";
 import type { Server, ServerEndpoint } from "./server.ts";
 import { administer, CHANGE_MEMBERS, DO_CHORE, HAND_OVER } from "./server-administration.ts";
@@ -53,6 +54,9 @@ export class ServerAdapter {
         return this.#init();
       case "faultline.inspect":
         return this.#inspect();
+      case GOODBYE:
+        this.#clients.dismiss(src);
+        return { type: `${GOODBYE}_ok` };
       case CHANGE_MEMBERS:
       case HAND_OVER:
       case DO_CHORE:

@@ -80,6 +80,7 @@ export interface ServerClient {
     key: string,
     after: number | null,
   ): Promise<readonly (readonly [revision: number, value: Json])[] | null>;
+  /** When its process is over: after an operation without an answer, or with the run. */
   close?(): void;
 }
 

@@ -1,6 +1,7 @@
 import type { WorkloadOptions } from "../../workloads/workload.ts";
 import { askAll } from "../client/ask-all.ts";
 import type { Session } from "../client/client.ts";
+import { sayingGoodbye } from "../client/goodbye.ts";
 import { persistentSession } from "../client/persistent-session.ts";
 import { initTimeoutMsOf } from "../client/server.ts";
 import { MessageRecorder } from "../cluster/local/message-recorder.ts";
@@ -163,7 +164,8 @@ export function play(
  */
 function sessionFor(process: Process, testCase: Case, { clock, cluster }: Stage): Session {
   const { nodes, requestCopies: copies = 1, scenes = false } = testCase.plan;
-  const opened = cluster.openSession();
+  const isServer = testCase.system.nodes.kind === "server";
+  const opened = isServer ? sayingGoodbye(cluster.openSession()) : cluster.openSession();
   const wanted = process === NEMESIS ? null : answersWanted(testCase);
   const session = wanted === null ? opened : askAll(opened, { nodes, wanted });
   const isPatient = scenes && process !== NEMESIS && process % PATIENT_EACH === 0;

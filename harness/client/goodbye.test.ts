@@ -1,0 +1,20 @@
+import { expect, test } from "vitest";
+import { Sessions } from "../cluster/common/sessions.ts";
+import { createRealClock } from "../runner/real-clock.ts";
+import { sayingGoodbye } from "./goodbye.ts";
+
+test("tutorial: each node that was asked hears once that the client is gone, though another is down", async () => {
+  const heard = [];
+  const sessions = new Sessions(createRealClock(), (node, { body, src }) => {
+    if (node !== "n1") heard.push(`${src} to ${node}: ${body.type}`);
+    return node !== "n1";
+  });
+  const session = sayingGoodbye(sessions.open());
+  const calls = ["n1", "n2", "n2"].map((node) => session.call(node, { type: "read" }, 60_000));
+  session.close();
+  session.close();
+  const ends = await Promise.allSettled(calls);
+  sessions.closeAll();
+  expect(ends.map(({ status }) => status)).toEqual(["rejected", "rejected", "rejected"]);
+  expect(heard).toEqual(["c0 to n2: read", "c0 to n2: read", "c0 to n2: faultline.goodbye"]);
+});
