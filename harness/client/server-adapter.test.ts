@@ -268,6 +268,18 @@ describe("readiness", () => {
     });
   });
 
+  test("is asked for again when a probe hangs, by the clock of the run", async () => {
+    const signals = [];
+    const { ask } = adapterOf(
+      {},
+      ({ signal }) => signals.push(signal) > 1 || new Promise(() => {}),
+    );
+    const reply = ask({ type: "init" });
+    for (let turn = 0; turn < 10; turn++) await new Promise(setImmediate);
+    expect(signals.map(({ aborted }) => aborted)).toEqual([true, false]);
+    expect(await reply).toMatchObject({ type: "init_ok" });
+  });
+
   test("is given up when the node goes", async () => {
     const { adapter, ask } = adapterOf({}, () => new Promise(() => {}));
     const reply = ask({ type: "init" });

@@ -69,17 +69,12 @@ export class ServerAdapter {
   }
 
   async #init(): Promise<Body> {
-    const { ready, readyTimeoutMs = READY_TIMEOUT_MS } = this.#server;
+    const { readyTimeoutMs = READY_TIMEOUT_MS } = this.#server;
     const deadline = this.#clock.now() + readyTimeoutMs * NS_PER_MS;
     let last = "it said false";
     while (!this.#closed.signal.aborted && this.#clock.now() < deadline) {
       try {
-        const signal = AbortSignal.any([
-          this.#closed.signal,
-          AbortSignal.timeout(PROBE_TIMEOUT_MS),
-        ]);
-        if (await unlessAborted(ready({ ...this.#endpoint, signal }), signal))
-          return { type: "init_ok" };
+        if (await this.#probe()) return { type: "init_ok" };
         last = "it said false";
       } catch (thrown) {
         last = textOf(thrown);
@@ -90,6 +85,19 @@ export class ServerAdapter {
       TEMPORARILY_UNAVAILABLE,
       `it was not ready within ${readyTimeoutMs / 1_000} s; the last probe of ${this.#endpoint.url}: ${last}`,
     );
+  }
+
+  async #probe(): Promise<unknown> {
+    // Not AbortSignal.timeout: Node.js 20 collects one that only AbortSignal.any knows of, and it never fires.
+    const late = new AbortController();
+    const deadline = this.#clock.now() + PROBE_TIMEOUT_MS * NS_PER_MS;
+    const cancel = this.#clock.schedule(deadline, () => late.abort());
+    const signal = AbortSignal.any([this.#closed.signal, late.signal]);
+    try {
+      return await unlessAborted(this.#server.ready({ ...this.#endpoint, signal }), signal);
+    } finally {
+      cancel();
+    }
   }
 
   async #inspect(): Promise<Body> {

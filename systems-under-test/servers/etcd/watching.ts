@@ -23,7 +23,9 @@ export async function changesBetween(
   to: number,
 ): Promise<readonly Change[] | null> {
   const given = new AbortController();
-  const signal = AbortSignal.any([given.signal, AbortSignal.timeout(PATIENCE_MS)]);
+  const { signal } = given;
+  // Behind AbortSignal.any, Node.js 20 would collect it before it fires.
+  AbortSignal.timeout(PATIENCE_MS).addEventListener("abort", () => given.abort());
   const body = JSON.stringify({ create_request: { key: encoded(key), start_revision: from } });
   const response = await fetch(`${url}/v3/watch`, { method: "POST", body, signal });
   const changes: Change[] = [];
