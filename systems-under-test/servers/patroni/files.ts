@@ -15,8 +15,6 @@ etcd --name ${name} --data-dir etcd --initial-cluster ${cluster} \\
   --listen-client-urls ${client} --advertise-client-urls ${client} \\
   --listen-peer-urls ${peerOf(node)} --initial-advertise-peer-urls ${peerOf(node)} --logger zap --log-level error &
 export PATH="$bin:$PATH"
-# As the first process of a container Patroni reaps a server that has ended. Below runuser nobody does, and it waits for ever.
-case $as in runuser*) as="setpriv --reuid postgres --regid postgres --init-groups env HOME=/" ;; esac
 exec $as patroni patroni.json
 `;
 }
