@@ -1,4 +1,3 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { type LinkConditions, PERFECT_LINKS } from "../../cluster.ts";
 import { waitUntil } from "../../common/process-state.ts";
@@ -206,19 +205,16 @@ describe("agents in namespaces", () => {
       address: n2.address,
       datagrams: 2000,
       bytes: 100,
-      durationMs: 1000,
+      durationMs: 300,
     });
     const count = (name: "queued" | "dropped" | "duplicated" | "reordered") =>
       (after.queue?.[name] ?? 0) - (before.queue?.[name] ?? 0);
-    // The last ones may still be in the queue; those that waited in their socket are gone with it.
-    const queuedMeanwhile = async () => {
-      const known = count("queued");
-      await sleep(300);
+    // The last ones may still wait in their socket.
+    const queuedByNow = async () => {
       after = await n1.agent.counters();
-      return count("queued") - known;
+      return count("queued");
     };
-    await expect.poll(queuedMeanwhile).toBe(0);
-    expect(count("queued")).toBeGreaterThan(1000);
+    await expect.poll(queuedByNow).toBeGreaterThanOrEqual(2000);
     const kept = count("queued") - count("dropped");
     report("of 2000 packets", {
       lost: count("dropped") / count("queued"),

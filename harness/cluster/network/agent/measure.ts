@@ -34,14 +34,17 @@ async function flood(
   const before = await network.counters();
   const startedMs = performance.now();
   const datagram = Buffer.alloc(bytes);
+  const sending: Promise<unknown>[] = [];
+  const send = () => new Promise((done) => socket.send(datagram, DISCARD_PORT, address, done));
   // Spread over the time: at once, most of them would find the queue of a slow link full.
   for (let sent = 0, part = 0; part < 1; ) {
     part = Math.min(1, (performance.now() - startedMs) / durationMs);
-    for (; sent < datagrams * part; sent++) socket.send(datagram, DISCARD_PORT, address);
+    for (; sent < datagrams * part; sent++) sending.push(send());
     await sleep(PAUSE_MS);
   }
   const after = await network.counters();
   const elapsedMs = Math.round((performance.now() - startedMs) * 100) / 100;
-  socket.close();
+  // What still waits in the socket would be gone with it.
+  void Promise.all(sending).then(() => socket.close());
   return { datagrams, elapsedMs, before, after };
 }
