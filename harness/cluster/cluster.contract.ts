@@ -11,7 +11,7 @@ import { type ClusterUnderTest, createStage } from "./contract/testing/stage.ts"
 export function describeCluster(driver: ClusterUnderTest): void {
   describe(`${driver.name} cluster`, () => {
     const stage = createStage(driver);
-    afterEach(stage.clear);
+    afterEach(({ task }) => stage.clear(task.result?.state === "fail"));
     describeService(stage);
     describeNetwork(stage);
     describeProcesses(stage);

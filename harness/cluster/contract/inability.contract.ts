@@ -1,4 +1,4 @@
-import { describe, expect, it } from "vitest";
+import { expect, it } from "vitest";
 import { assertNever } from "../../core/assert.ts";
 import { HarnessError } from "../../core/errors.ts";
 import type { FaultName } from "../../core/faults.ts";
@@ -9,7 +9,8 @@ import type { Stage } from "./testing/stage.ts";
 export function describeInability(stage: Stage): void {
   const { skip, start, play } = stage;
 
-  describe.runIf(skip.length > 0)("what it is not able to", () => {
+  if (skip.length === 0) return;
+  stage.sharing("what it is not able to", () => {
     it.each(skip)("rejects: %s", (fault) =>
       play(async () => {
         await start(["n1"]);

@@ -27,22 +27,35 @@ const CUTS: Readonly<Record<string, Readonly<Record<NodeId, readonly NodeId[]>>>
 export function describeNetwork(stage: Stage): void {
   const { start, played, expectBlocked } = stage;
 
-  it(
-    "cuts exactly the links that a grudge names, whatever was cut before, and heals",
-    played(async () => {
-      const session = await start(NODES);
-      await expectBlocked(session, []);
-      for (const [cut, refusals] of Object.entries(CUTS)) {
-        const grudge = grudgeOf(refusals);
-        expect((await stage.cluster.network.cut(grudge)).holds, cut).toBe(true);
-        await expectBlocked(session, linksOf(grudge), cut);
-      }
-      for (let times = 0; times < 2; times++) {
-        expect((await stage.cluster.network.heal()).holds).toBe(true);
+  stage.sharing("five nodes", () => {
+    it(
+      "cuts exactly the links that a grudge names, whatever was cut before, and heals",
+      played(async () => {
+        const session = await start(NODES);
         await expectBlocked(session, []);
-      }
-    }),
-  );
+        for (const [cut, refusals] of Object.entries(CUTS)) {
+          const grudge = grudgeOf(refusals);
+          expect((await stage.cluster.network.cut(grudge)).holds, cut).toBe(true);
+          await expectBlocked(session, linksOf(grudge), cut);
+        }
+        for (let times = 0; times < 2; times++) {
+          expect((await stage.cluster.network.heal()).holds).toBe(true);
+          await expectBlocked(session, []);
+        }
+      }),
+    );
+
+    it(
+      "leaves the lines to clients alone when a node is cut off",
+      played(async () => {
+        const session = await start(NODES);
+        await stage.cluster.network.cut(grudgeOf(isolate(["n1"], NODES.slice(1))));
+        const reply = await session.call("n1", { type: "echo", value: 1 }, PATIENT_MS);
+        expect(reply.value).toBe(1);
+        await stage.cluster.network.heal();
+      }),
+    );
+  });
 
   it.runIf(!stage.skip.includes("clog"))(
     "lets what is sent over a clogged link wait, and come in its order",
@@ -66,16 +79,6 @@ export function describeNetwork(stage: Stage): void {
       await cluster.network.clog?.([{ from: "n1", to: "n2", afterMs: 0, forMs: 20 }]);
       await tell("n2", "e");
       await stage.eventually(async () => `${await heardBy("n2")}` === "a,b,c,e");
-    }),
-  );
-
-  it(
-    "leaves the lines to clients alone when a node is cut off",
-    played(async () => {
-      const session = await start();
-      await stage.cluster.network.cut(grudgeOf(isolate(["n1"], ["n2", "n3"])));
-      const reply = await session.call("n1", { type: "echo", value: 1 }, PATIENT_MS);
-      expect(reply.value).toBe(1);
     }),
   );
 }

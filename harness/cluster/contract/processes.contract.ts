@@ -55,9 +55,9 @@ export function describeProcesses(stage: Stage): void {
     );
   });
 
-  describe.skipIf(skip.includes("pause"))("pause", () => {
-    it(
-      "stops a node, and resume lets it go on where it was",
+  stage.sharing("standing still", () => {
+    it.skipIf(skip.includes("pause"))(
+      "pause stops a node, and resume lets it go on where it was",
       played(async () => {
         const session = await start();
         const { processes } = stage.cluster;
@@ -74,8 +74,8 @@ export function describeProcesses(stage: Stage): void {
       }),
     );
 
-    it.skipIf(skip.includes("kill"))(
-      "can be ended by a kill",
+    it.skipIf(skip.includes("pause") || skip.includes("kill"))(
+      "a pause can be ended by a kill",
       played(async () => {
         await start();
         const { processes } = stage.cluster;
@@ -85,6 +85,23 @@ export function describeProcesses(stage: Stage): void {
         expect((await processes.pause("n2")).holds).toBe(false);
         expect((await processes.restart("n2")).holds).toBe(true);
         expect(processes.state("n2")).toBe("running");
+      }),
+    );
+
+    it.skipIf(skip.includes("freeze"))(
+      "freezes a node and thaws it",
+      played(async () => {
+        const session = await start();
+        const { processes } = stage.cluster;
+        expectToHold(await processes.freeze("n1"));
+        expect(processes.state("n1")).toBe("frozen");
+        const open = session.call("n1", { type: "echo", value: 1 }, PATIENT_MS);
+        const soon = session.call("n1", { type: "echo" }, SHORT_MS);
+        await expect(soon).rejects.toBeInstanceOf(CallTimeout);
+        expectToHold(await processes.thaw("n1"));
+        expect((await open).value).toBe(1);
+        expect(processes.state("n1")).toBe("running");
+        expectToHold(await processes.thaw("n1"));
       }),
     );
   });
@@ -101,23 +118,6 @@ export function describeProcesses(stage: Stage): void {
       expectToHold(await processes.restart("n1"));
       expect(await recovered(session, "n1")).toEqual({ log: [1] });
       expect(stage.cluster.incidents()).toEqual([]);
-    }),
-  );
-
-  it.skipIf(skip.includes("freeze"))(
-    "freezes a node and thaws it",
-    played(async () => {
-      const session = await start(["n1"]);
-      const { processes } = stage.cluster;
-      expectToHold(await processes.freeze("n1"));
-      expect(processes.state("n1")).toBe("frozen");
-      const open = session.call("n1", { type: "echo", value: 1 }, PATIENT_MS);
-      const soon = session.call("n1", { type: "echo" }, SHORT_MS);
-      await expect(soon).rejects.toBeInstanceOf(CallTimeout);
-      expectToHold(await processes.thaw("n1"));
-      expect((await open).value).toBe(1);
-      expect(processes.state("n1")).toBe("running");
-      expectToHold(await processes.thaw("n1"));
     }),
   );
 }

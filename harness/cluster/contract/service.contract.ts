@@ -28,38 +28,40 @@ export function describeService(stage: Stage): void {
     }),
   );
 
-  it(
-    "gives every session a client id of its own, and an end",
-    played(async () => {
-      const session = await start(["n1"]);
-      const other = stage.cluster.openSession();
-      expect(other.id).not.toBe(session.id);
-      const open = session.call("n1", { type: "silence" }, PATIENT_MS);
-      session.close();
-      await expect(open).rejects.toBeInstanceOf(CallTimeout);
-      expect((await other.call("n1", { type: "echo" }, PATIENT_MS)).type).toBe("echo_ok");
-    }),
-  );
+  stage.sharing("while all is well", () => {
+    it(
+      "gives every session a client id of its own, and an end",
+      played(async () => {
+        const session = await start(["n1", "n2"]);
+        const other = stage.cluster.openSession();
+        expect(other.id).not.toBe(session.id);
+        const open = session.call("n1", { type: "silence" }, PATIENT_MS);
+        session.close();
+        await expect(open).rejects.toBeInstanceOf(CallTimeout);
+        expect((await other.call("n1", { type: "echo" }, PATIENT_MS)).type).toBe("echo_ok");
+      }),
+    );
 
-  it(
-    "hands over error replies as they are, and times out without a reply",
-    played(async () => {
-      const session = await start(["n1"]);
-      const reply = await session.call("n1", { type: "nonsense" }, PATIENT_MS);
-      expect(reply).toMatchObject({ type: "error", code: 10 });
-      const silence = session.call("n1", { type: "silence" }, SHORT_MS);
-      await expect(silence).rejects.toBeInstanceOf(CallTimeout);
-    }),
-  );
+    it(
+      "hands over error replies as they are, and times out without a reply",
+      played(async () => {
+        const session = await start(["n1", "n2"]);
+        const reply = await session.call("n1", { type: "nonsense" }, PATIENT_MS);
+        expect(reply).toMatchObject({ type: "error", code: 10 });
+        const silence = session.call("n1", { type: "silence" }, SHORT_MS);
+        await expect(silence).rejects.toBeInstanceOf(CallTimeout);
+      }),
+    );
 
-  it(
-    "tells what a node says of itself",
-    played(async () => {
-      await start();
-      expect(await stage.cluster.inspect("n1")).toMatchObject({ role: "fixture", leader: true });
-      expect(await stage.cluster.inspect("n2")).toMatchObject({ role: "fixture", leader: false });
-    }),
-  );
+    it(
+      "tells what a node says of itself",
+      played(async () => {
+        await start(["n1", "n2"]);
+        expect(await stage.cluster.inspect("n1")).toMatchObject({ role: "fixture", leader: true });
+        expect(await stage.cluster.inspect("n2")).toMatchObject({ role: "fixture", leader: false });
+      }),
+    );
+  });
 
   it(
     "has kept what a node noted of its waiting when all is over, and nothing else",

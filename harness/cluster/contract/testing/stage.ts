@@ -1,4 +1,6 @@
+import { afterAll, beforeAll, describe } from "vitest";
 import type { Session } from "../../../client/client.ts";
+import { assert } from "../../../core/assert.ts";
 import type { FaultName } from "../../../core/faults.ts";
 import type { NodeId } from "../../../core/ids.ts";
 import type { Json } from "../../../core/json.ts";
@@ -26,7 +28,7 @@ interface ClusterSpec {
   readonly seed: Seed;
 }
 
-/** Where the parts of the contract play: one cluster a test, and the ways to wait in its time. */
+/** Where the parts of the contract play: a cluster for each test or for several, and the ways to wait in its time. */
 export interface Stage {
   readonly skip: readonly FaultName[];
   readonly mayKeepUnsynced: boolean;
@@ -34,7 +36,10 @@ export interface Stage {
   /** The cluster of this test, once it was started. */
   readonly cluster: Cluster;
   readonly start: (nodes?: readonly NodeId[]) => Promise<Session>;
-  readonly clear: () => Promise<void> | undefined;
+  /** The tests in it leave their cluster as they found it: the first `start` makes one for all of them. */
+  readonly sharing: (what: string, tests: () => void) => void;
+  /** After each test. What one that failed has left, nobody shares. */
+  readonly clear: (hasFailed: boolean) => Promise<void>;
   readonly play: (work: () => Promise<void>) => Promise<void>;
   readonly played: (work: () => Promise<void>) => () => Promise<void>;
   readonly eventually: (
@@ -54,6 +59,12 @@ export interface Stage {
 export function createStage(driver: ClusterUnderTest): Stage {
   const { createCluster, skip = [], play = (work) => work(), sleep = realSleep } = driver;
   let cluster: Cluster;
+  let isUp = false;
+  let isShared = false;
+  const stop = async (): Promise<void> => {
+    isUp = false;
+    await cluster?.stop();
+  };
   const eventually: Stage["eventually"] = (holds, state) => waitUntil(sleep, holds, state);
   return {
     skip,
@@ -63,11 +74,29 @@ export function createStage(driver: ClusterUnderTest): Stage {
       return cluster;
     },
     start: async (nodes = ["n1", "n2", "n3"]) => {
-      cluster = await createCluster({ nodes, seed: 1 });
-      await cluster.start();
+      if (!isUp) {
+        cluster = await createCluster({ nodes, seed: 1 });
+        await cluster.start();
+        isUp = true;
+      }
+      assert(`${cluster.nodes}` === `${nodes}`, "tests that share a cluster want the same nodes");
       return cluster.openSession();
     },
-    clear: () => cluster?.stop(),
+    sharing: (what, tests) =>
+      describe(what, () => {
+        beforeAll(() => {
+          // In virtual time each test has a world of its own, and a start costs nothing.
+          isShared = driver.play === undefined;
+        });
+        afterAll(() => {
+          isShared = false;
+          return stop();
+        });
+        tests();
+      }),
+    clear: async (hasFailed) => {
+      if (hasFailed || !isShared) await stop();
+    },
     play,
     played: (work) => () => play(work),
     eventually,
