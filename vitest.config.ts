@@ -41,6 +41,8 @@ export default defineConfig(async () => {
         // Simulations make little but garbage: as in hunts, there is more room for it.
         "--min-semi-space-size=32",
         "--max-semi-space-size=32",
+        // Most code is hot for one file of tests alone: to inline into it takes longer than it saves.
+        "--no-turbo-inlining",
         "--enable-source-maps",
         "--import",
         new URL("harness/testing/source-hooks.mjs", import.meta.url).href,
