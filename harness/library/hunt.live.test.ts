@@ -11,7 +11,7 @@ const out = mkdtempSync(join(tmpdir(), "faultline-hunt-"));
 afterAll(() => rmSync(out, { recursive: true }));
 
 test("tutorial: a hunt finds a run that goes wrong; it is played again, and judged again", async () => {
-  const hunted = await hunt({ system: "raft-kv", bugs: ["stale-read"], seeds: 200, out });
+  const hunted = await hunt({ system: "raft-kv", bugs: ["ack-before-commit"], seeds: 200, out });
   expect(hunted).toMatchObject({ valid: false, summary: expect.stringContaining("Shrunk to") });
   await expect(expect(hunted).toBeValid()).rejects.toThrow(hunted.finds[0].reason);
 

@@ -23,7 +23,7 @@ async function faultline(...args: readonly string[]) {
 
 describe("faultline hunt", { timeout: TIMEOUT_MS }, () => {
   test("tutorial: a planted bug is found, kept in a run folder and made small", async () => {
-    const flags = ["--bug", "stale-read", "--seeds", "200", "--json"];
+    const flags = ["--bug", "ack-before-commit", "--seeds", "200", "--json"];
     const { cwd, exitCode, stdout } = await faultline("hunt", "raft-kv", ...flags);
     expect(exitCode).toBe(1);
     const [find] = JSON.parse(stdout).finds;
