@@ -31,7 +31,7 @@ test("tutorial: a row for each workload, a column for each kind of faults", () =
 });
 
 test("no cell is left open: what the suite excludes is told, too", () => {
-  expect(gridOf(NIGHT.slice(0, 3)).rows[1].cells).toEqual(["broken, as known", "left out"]);
+  expect(gridOf(NIGHT.slice(0, 3)).rows[1].cells).toEqual(["broken, as known", "-"]);
 });
 
 test("one workload, or faults of one kind, make no table; canaries stand beside it", () => {

@@ -38,7 +38,8 @@ function rowOf({ task: { cell } }: NightCell): string {
 }
 
 function textOf(cell: NightCell | undefined): string {
-  if (cell === undefined) return "left out";
+  // Most of a night with servers: words there would hide the rest.
+  if (cell === undefined) return "-";
   const { line, standing } = cell;
   if (line === null) return "no time left";
   const { outcome, isExpected, result } = line;
