@@ -115,7 +115,7 @@ async function runTask(
 /** Never what says something against the system: a violation, a node that crashed, a history that nobody could decide. */
 function isWorthAnother(result: CellResult, budget: NightBudget): boolean {
   if (result.outcome === "infrastructure") return budget.leftMs() > 0;
-  return result.isTooThin === true && result.durationMs <= budget.leftMs();
+  return result.isTooThin === true && budget.hasRoomFor(result.durationMs);
 }
 
 function jobOf(
