@@ -1,4 +1,4 @@
-# All that a pod needs besides Faultline's own programs: the tools that bring faults about, and the queue agent.
+# The tools image: the fault injection tools and the queue agent, without Faultline's own programs.
 ARG BASE_IMAGE=node:22-bookworm-slim
 
 FROM ${BASE_IMAGE} AS build

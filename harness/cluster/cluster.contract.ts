@@ -7,7 +7,7 @@ import { describeProcesses } from "./contract/processes.contract.ts";
 import { describeService } from "./contract/service.contract.ts";
 import { type ClusterUnderTest, createStage } from "./contract/testing/stage.ts";
 
-/** What every driver has to do. */
+/** The contract test suite that every driver must pass. */
 export function describeCluster(driver: ClusterUnderTest): void {
   describe(`${driver.name} cluster`, () => {
     const stage = createStage(driver);

@@ -7,9 +7,9 @@ import type { Seed } from "../core/random.ts";
 import type { NodeView } from "../node/program.ts";
 
 /**
- * A running system, whatever its nodes are made of. Every driver passes `cluster.contract.ts`.
+ * A running system under test, independent of the driver. Every driver passes `cluster.contract.ts`.
  *
- * A driver does what it is told to which node; whom to hit and when is the nemesis' business.
+ * A driver only applies a given fault to a given node. The nemesis chooses the targets and the timing.
  */
 export interface Cluster {
   readonly driver: "sim" | "local" | "docker";
@@ -21,99 +21,99 @@ export interface Cluster {
   /**
    * Starts all nodes and waits until each is ready for clients.
    *
-   * @throws HarnessError naming the node, its exit or its unanswered `init`, and its last output.
+   * @throws HarnessError with the node, its exit status or unanswered `init`, and its last output.
    */
   start(): Promise<void>;
-  /** Ends all nodes. Never throws; may be called at any time and more than once. */
+  /** Stops all nodes. Never throws, and is safe to call at any time and more than once. */
   stop(): Promise<void>;
-  /** A new client, under an id of its own. */
+  /** Opens a client session with a unique id. */
   openSession(): Session;
-  /** What the node says of itself; null where it is down, does not answer in time or does not know the question. */
+  /** The node's self-reported state. Null if the node is down, times out or does not support the request. */
   inspect(node: NodeId): Promise<NodeView | null>;
-  /** Things that went wrong without being asked for (a node died by itself, printed garbage): newest last. */
+  /** Unplanned failures, such as a node crash or malformed output, oldest first. */
   incidents(): readonly Incident[];
-  /** Called at once for each new incident. */
+  /** Registers a listener that is called synchronously for each new incident. */
   onIncident(listener: (incident: Incident) => void): void;
   /**
-   * What nodes noted of themselves of the kinds in `core/blocking.ts`, in any order, by the cluster's clock. To be asked for
-   * when the cluster has stopped. Never throws.
+   * The events of the kinds in `core/blocking.ts` that nodes logged, unordered and timed by the cluster's clock. Call
+   * this after the cluster has stopped. Never throws.
    */
   nodeNotes(): readonly NodeNote[];
-  /** Counts of messages, by fate; null where the driver does not see them. */
+  /** Message counts by outcome. Null if the driver cannot observe messages. */
   messageCounts(): MessageCounts | null;
 }
 
-/** A node did something that nobody ordered. */
+/** An unplanned failure of a node. */
 export interface Incident {
   readonly node: NodeId;
   /**
-   * `unheard`: it answers, and no client can read it. `infrastructure`: what carries the node is gone, an engine or a network; the
-   * node has done nothing wrong.
+   * `unheard`: the node responds, but no client can read its responses. `infrastructure`: the Docker daemon or the
+   * network failed, through no fault of the node.
    */
   readonly kind: "exited" | "bad-output" | "unheard" | "unknown-destination" | "infrastructure";
   /** What happened, with the offending line or the exit status and the last output. */
   readonly message: string;
-  /** The fault in place that brought it about, by evidence: a full disk, the kernel's killer. Absent: nobody knows. */
+  /** The active fault that evidently caused it, such as a full disk or an OOM kill. Absent if unknown. */
   readonly cause?: FaultName;
 }
 
 export interface MessageCounts {
   readonly sent: number;
   readonly delivered: number;
-  /** Dropped by a cut, by loss, or because the receiver was down. */
+  /** Dropped by a partition, by packet loss, or because the receiver was down. */
   readonly dropped: number;
-  /** Of those sent, the ones that no client sent or was to get. Left out: they are not told apart. */
+  /** How many of the sent messages did not involve a client. Absent if the driver cannot distinguish them. */
   readonly betweenServers?: number;
 }
 
-/** Why a message did not get there. */
+/** Why a message was not delivered. */
 export type Loss = "cut" | "loss" | "clogged" | "receiver-down";
 
-/** For each node, the nodes whose messages it does not get. One-way cuts are expressible: Jepsen's grudge. */
+/** Jepsen's grudge: for each node, the nodes whose messages it drops. Can express one-way partitions. */
 export type Grudge = ReadonlyMap<NodeId, ReadonlySet<NodeId>>;
 
-/** Whether a fault, or its cure, was seen to be in place. */
+/** The result of verifying that a fault, or its healing, took effect. */
 export interface Proof {
   readonly holds: boolean;
   readonly evidence: Json;
-  /** Why it does not hold, where that is no failure: this machine cannot do it, or not all of it. */
+  /** Why verification did not hold, if that is not a failure: this machine lacks some or all of the support. */
   readonly leftOut?: string;
 }
 
 export interface Network {
-  /** Makes `grudge` the whole set of cuts: links that it does not name are open again. Proven by a probe on every link. */
+  /** Replaces the current partition with `grudge` and reopens all other links. Verified by probing every link. */
   cut(grudge: Grudge): Promise<Proof>;
-  /** Opens every link. Idempotent. Proven by a probe on every link between nodes that run. */
+  /** Reopens every link. Idempotent. Verified by probing every link between running nodes. */
   heal(): Promise<Proof>;
   /**
-   * Makes `clogs` the whole set of links that carry nothing for a time: what is sent, or under way, waits and then comes all at
-   * once, in its order; only what finds too many waiting is lost. Proven by the links that are clogged at once; evidence of
-   * the next call tells how many messages waited on which link. No clogs: every link carries again. Absent: the driver is
-   * not able to.
+   * Replaces the set of clogged links with `clogs`; an empty list unclogs all links. A clogged link buffers new and
+   * in-flight messages and later delivers them in order, all at once. Messages are lost only if the buffer overflows.
+   * Verified on the links whose clog starts immediately. The evidence of the next call reports how many messages were
+   * buffered on each link. Absent if the driver does not support clogs.
    */
   readonly clog?: (clogs: readonly Clog[]) => Promise<Proof>;
 }
 
-/** One directed link that carries nothing for a time. */
+/** A directed link that temporarily buffers messages instead of delivering them. */
 export interface Clog {
   readonly from: NodeId;
   readonly to: NodeId;
-  /** Milliseconds from now; left out: at once. */
+  /** Milliseconds until the clog starts. Default: immediately. */
   readonly afterMs?: number;
-  /** Milliseconds; left out: until the links are opened. */
+  /** Duration in milliseconds. Default: until the links are unclogged. */
   readonly forMs?: number;
 }
 
 export interface LinkConditions {
   readonly latency: Latency;
-  /** Parts in a million. */
+  /** Parts per million. */
   readonly lossPpm: number;
   readonly duplicatePpm: number;
-  /** Parts in a million of messages that may overtake, by an extra delay. */
+  /** Parts per million of messages that get an extra delay, so that later messages can overtake them. */
   readonly reorderPpm: number;
 }
 
-/** One-way delay of a message between nodes. Lines to clients have none. */
+/** One-way delay of a message between nodes. Client connections have no delay. */
 export type Latency =
   | { readonly kind: "none" }
   | { readonly kind: "constant"; readonly meanMs: number }
@@ -127,55 +127,55 @@ export const PERFECT_LINKS: LinkConditions = {
   reorderPpm: 0,
 };
 
-/** What can be done to a node as a whole. An act that the driver is not able to is rejected with a HarnessError. */
+/** Process-level faults. An operation that the driver does not support rejects with a HarnessError. */
 export interface Processes {
-  /** SIGKILL to the node and all its children. Proven by the process being gone. A node that is down stays down. */
+  /** Sends SIGKILL to the node and its children. Verifies that the process is gone. No effect if it is down. */
   kill(node: NodeId): Promise<Proof>;
-  /** SIGTERM, and SIGKILL to what has not ended within a few seconds. Proven like {@link kill}. */
+  /** Sends SIGTERM, then SIGKILL after a few seconds if needed. Verified like {@link kill}. */
   terminate(node: NodeId): Promise<Proof>;
-  /** Kills the node; what it had written and not synced is lost. Proven by the process being gone; evidence tells what was lost. */
+  /** Kills the node and discards its unsynced writes. Verified like {@link kill}; the evidence lists the losses. */
   losePower(node: NodeId): Promise<Proof>;
   /**
-   * So many more syncs of a program of ours are done, and then none until its node ends. Proven by the answer of its host. Absent:
-   * the nodes are other people's programs.
+   * Lets `afterSyncs` more syncs complete, then blocks all syncs until the node exits. Verified by the response of the
+   * node's host. Absent for third-party programs.
    */
   readonly stallDisk?: (node: NodeId, afterSyncs: number) => Promise<Proof>;
   /**
-   * Kills the node and damages its disk. Proven by what is read back. It stays damaged. Null: its disk holds nothing that could
-   * be damaged so, and the node was left alone.
+   * Kills the node and permanently corrupts its disk. Verified by reading the files back. Returns null, and leaves the
+   * node running, if the disk has no data that this kind of corruption applies to.
    */
   corrupt(node: NodeId, damage: FileDamage): Promise<Proof | null>;
-  /** Whether the node's host finds out what {@link corrupt} has done to its disk: it will not start any more. */
+  /** Whether {@link corrupt} left corruption that the node's host detects, so that the node refuses to start. */
   isDamaged(node: NodeId): boolean;
-  /** Starts a node that is down on the data it left, and waits until it is ready. Proven by its answer. */
+  /** Restarts a stopped node on its existing data and waits until it is ready. Verified by its response. */
   restart(node: NodeId): Promise<Proof>;
   /**
-   * Ends the node as {@link terminate} does, and starts it in the version that the run's setting `upgrade` names: so it is started
-   * from then on. Proven like {@link restart}. Absent: the driver has no other versions.
+   * Stops the node as {@link terminate} does and starts the version in the `upgrade` setting, which later restarts also
+   * use. Verified like {@link restart}. Absent if the driver cannot run other versions.
    */
   readonly upgrade?: (node: NodeId) => Promise<Proof>;
-  /** SIGSTOP. Proven by the process state. */
+  /** Sends SIGSTOP. Verified by the process state. */
   pause(node: NodeId): Promise<Proof>;
-  /** SIGCONT. Proven by the process state. */
+  /** Sends SIGCONT. Verified by the process state. */
   resume(node: NodeId): Promise<Proof>;
-  /** Stops the node with all it has started, from outside: a paused container. Proven by the engine's state. */
+  /** Pauses the node's container, including all child processes. Verified by the state that Docker reports. */
   freeze(node: NodeId): Promise<Proof>;
   thaw(node: NodeId): Promise<Proof>;
   state(node: NodeId): ProcessState;
   /**
-   * Resolves when the nodes have made so many writes to their disks, the last one not synced yet, or when they have not for
-   * so long: the moment at which a crash finds most to destroy. Absent: the driver does not see writes.
+   * Resolves after the given number of disk writes, while the last one is still unsynced, or after a timeout. A crash
+   * at that moment is most likely to lose data. Absent if the driver cannot observe writes.
    */
   readonly untilWriting?: (nodes: readonly NodeId[], patience: Patience) => Promise<void>;
 }
 
 export interface Patience {
   readonly withinMs: number;
-  /** How many, on all nodes together. */
+  /** The number of writes to wait for, summed over all nodes. */
   readonly writes: number;
-  /** `overwrite`: only those count that replace a whole file, as of votes and snapshots. */
+  /** `overwrite` counts only writes that replace a whole file, such as a vote or a snapshot. */
   readonly kind: "any" | "overwrite";
-  /** Between the last write and the answer. Fractions count. */
+  /** Delay between the last write and resolving. May be fractional. */
   readonly lagMs: number;
 }
 
@@ -183,12 +183,12 @@ export type ProcessState = "running" | "paused" | "frozen" | "down";
 
 export const DAMAGE_KINDS = ["bit-flip", "misdirected", "truncate", "wipe"] as const;
 
-/** Which file and place are drawn from `seed`. */
+/** A corruption to inject. `seed` determines the file and the offset. */
 export interface FileDamage {
   /**
-   * `misdirected`: a record was written in the place of another one, and nothing in its own. `truncate`: the end of a file is
-   * gone, which a host takes for what a crash has left. `wipe`: all files are empty, as on a new disk, and the node begins
-   * anew under its old name. Those two are never found out, so there is no doing them within a bound.
+   * `misdirected`: a record overwrites another record instead of going to its own position. `truncate`: the end of a
+   * file is lost, which looks like a crash to the host. `wipe`: all files are emptied, so the node restarts with its
+   * old identity and no state. The last two are undetectable, so they require the bound `none`.
    */
   readonly kind: (typeof DAMAGE_KINDS)[number];
   readonly bound: DamageBound;
@@ -196,11 +196,11 @@ export interface FileDamage {
 }
 
 /**
- * `found-out`: only what a host certainly finds out, so that its node does not start. Nothing that the node has acknowledged is
- * forgotten then, and a system that survives nodes which never come back survives it. `none`: anything, the end of a file
- * too. A node that forgets votes and entries it has acknowledged may take them from a majority, and no protocol for
- * consensus survives that for certain (Alagappan et al., "Protocol-Aware Recovery for Consensus-Based Storage", FAST
- * 2018).
+ * `found-out`: only corruption that the host is certain to detect, so that the node refuses to start. The node never
+ * forgets what it acknowledged, and a system that tolerates permanent node failures tolerates this too.
+ * `none`: any corruption, including at the end of a file. A node that forgets acknowledged votes or entries can leave
+ * them on less than a majority, which no consensus protocol is guaranteed to survive (Alagappan et al., "Protocol-Aware
+ * Recovery for Consensus-Based Storage", FAST 2018).
  */
 export type DamageBound = "found-out" | "none";
 
@@ -208,36 +208,35 @@ export interface DamageProof extends Proof {
   readonly isFoundOut: boolean;
 }
 
-/** Lasting disturbances of single nodes, at most one of a kind on a node. */
+/** Faults that stay active on a single node. A node has at most one of each kind. */
 export interface Disturbances {
-  /** Puts it in place, instead of the one of this kind that was there. Proven by what is read back and probed. */
+  /** Injects the fault, replacing any of the same kind. Verified by reading settings back and by probing. */
   impose(node: NodeId, disturbance: Disturbance): Promise<Proof>;
   /**
-   * Takes it away; idempotent. A node that ended because of it is started again. Proven by what is read back, and by the
-   * node's answer when it was started.
+   * Heals the fault and restarts the node if the fault crashed it. Idempotent. Verified by reading settings back and,
+   * after a restart, by the node's response.
    */
   lift(node: NodeId, kind: Disturbance["kind"]): Promise<Proof>;
 }
 
 export type Disturbance =
-  /** What the node sends to other nodes. */
+  /** Delays, drops, duplicates or reorders what the node sends to other nodes. */
   | { readonly kind: "packet"; readonly conditions: LinkConditions }
-  /** All that the node sends to other nodes. */
+  /** Limits the total rate of the node's traffic to other nodes. */
   | { readonly kind: "bandwidth"; readonly kbitPerSecond: number }
-  /** Connections between the node and the others are reset, and cannot be made. */
+  /** Resets connections between the node and its peers, and refuses new ones. */
   | { readonly kind: "reset" }
-  /** Of one core. */
+  /** Limits CPU time to a percentage of one core. */
   | { readonly kind: "cpu"; readonly percent: number }
-  /** The kernel kills what needs more. */
+  /** Limits memory. The kernel kills a node that exceeds the limit. */
   | { readonly kind: "memory"; readonly megabytes: number }
-  /** The node's wall clock jumps by `offsetMs` and then gains `driftPpm` microseconds a second. */
+  /** The node's wall clock jumps by `offsetMs` and then gains `driftPpm` microseconds per second. */
   | { readonly kind: "clock"; readonly offsetMs: number; readonly driftPpm: number }
-  /** Nothing more can be written to the node's disk. */
+  /** Fills the node's disk, so that writes fail. */
   | { readonly kind: "disk-full" }
-  /** Another program runs under the identity of the node, on its data, and lies. */
+  /** Runs a Byzantine implementation with the node's identity and data. */
   | { readonly kind: "byzantine" };
 
-/** All kinds of disturbances. */
 export const DISTURBANCES = [
   "packet",
   "bandwidth",
@@ -249,5 +248,5 @@ export const DISTURBANCES = [
   "byzantine",
 ] as const satisfies readonly Disturbance["kind"][];
 
-/** By fault: null where the driver can bring it about on this machine, otherwise the reason why not, in words. */
+/** For each fault: null if the driver can inject it on this machine, otherwise the reason why it cannot. */
 export type Abilities = Readonly<Record<FaultName, string | null>>;

@@ -2,38 +2,38 @@ import type { Cancel } from "../../core/clock.ts";
 import type { NodeId } from "../../core/ids.ts";
 import type { Clog, Proof } from "../cluster.ts";
 
-/** A link keeps so many messages while it is clogged; those that follow are lost. */
-const MOST_WAITING = 200;
+/** The number of messages that a clogged link buffers. Further messages are lost. */
+const MAX_BUFFERED = 200;
 
-/** A directed link that can be clogged: whoever carries a message looks at `waiting` first. */
+/** A directed link that can be clogged. The network checks `waiting` before it delivers a message. */
 export interface Cloggable<T> {
   readonly from: NodeId;
   readonly to: NodeId;
-  /** What waits, in its order. Null: the link carries. */
+  /** Buffered messages, in order. Null if the link is not clogged. */
   waiting: T[] | null;
 }
 
 export interface ClogsOptions<T, L extends Cloggable<T>> {
   readonly linkOf: (from: NodeId, to: NodeId) => L;
-  readonly later: (delayMs: number, act: () => void) => Cancel;
-  /** The link carries again, and this has waited. */
+  readonly later: (delayMs: number, action: () => void) => Cancel;
+  /** Called with the buffered messages when a link is unclogged. */
   readonly release: (link: L, waited: readonly T[]) => void;
 }
 
-/** Which links of a network are clogged, and what waits there. */
+/** Tracks the clogged links of a network and their buffered messages. */
 export class Clogs<T, L extends Cloggable<T>> {
   readonly #options: ClogsOptions<T, L>;
   #timers: Cancel[] = [];
-  /** Those that were named last. */
+  /** The links from the last call of {@link Clogs.replace}. */
   #links: readonly L[] = [];
-  /** How many messages had to wait, by link, since the last call of {@link Clogs.replace}. */
+  /** The number of messages buffered on each link since the last call of {@link Clogs.replace}. */
   readonly #held = new Map<L, number>();
 
   constructor(options: ClogsOptions<T, L>) {
     this.#options = options;
   }
 
-  /** Makes `clogs` the whole set. Proven by the links that are clogged at once; evidence: what had to wait for those before. */
+  /** Replaces all clogs and verifies those that start now. The evidence counts what the previous clogs buffered. */
   replace(clogs: readonly Clog[]): Proof {
     for (const cancel of this.#timers.splice(0)) cancel();
     for (const link of this.#links) this.#open(link);
@@ -59,22 +59,22 @@ export class Clogs<T, L extends Cloggable<T>> {
     };
   }
 
-  /** Of a link that is clogged. False: too many are waiting, and this one is lost. */
+  /** Buffers a message on a clogged link. Returns false if the buffer is full and the message is lost. */
   hold(link: L, message: T): boolean {
-    if (link.waiting === null || link.waiting.length >= MOST_WAITING) return false;
+    if (link.waiting === null || link.waiting.length >= MAX_BUFFERED) return false;
     link.waiting.push(message);
     this.#held.set(link, (this.#held.get(link) ?? 0) + 1);
     return true;
   }
 
-  /** Forgets what waits, and opens nothing any more. */
+  /** Cancels all timers, so buffered messages are never delivered. */
   close(): void {
     for (const cancel of this.#timers.splice(0)) cancel();
   }
 
-  #after(delayMs: number, act: () => void): void {
-    if (delayMs === 0) act();
-    else this.#timers.push(this.#options.later(delayMs, act));
+  #after(delayMs: number, action: () => void): void {
+    if (delayMs === 0) action();
+    else this.#timers.push(this.#options.later(delayMs, action));
   }
 
   #open(link: L): void {

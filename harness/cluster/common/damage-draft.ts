@@ -10,28 +10,25 @@ export interface RecordFile {
   readonly bytes: Buffer;
 }
 
-/** What damage makes of the files that it hits. */
+/** The new contents of the files that a corruption affects. */
 export interface DamageDraft {
   readonly damaged: readonly RecordFile[];
   readonly evidence: JsonObject;
 }
 
-/** Which and where is drawn from the seed. Null: there is nothing that could be damaged so. */
+/** Picks the file and offset from the seed. Returns null if this kind of corruption applies to no file. */
 export function draftDamage(
   files: readonly RecordFile[],
   { bound, kind, seed }: FileDamage,
 ): DamageDraft | null {
-  const dice = random(seed, "file-damage");
+  const rng = random(seed, "file-damage");
   switch (kind) {
     case "bit-flip":
-      return draftFlip(
-        bound === "none" ? anywhere(files, dice) : beforeGoodLine(files, dice),
-        dice,
-      );
+      return draftFlip(bound === "none" ? anywhere(files, rng) : beforeGoodLine(files, rng), rng);
     case "misdirected":
-      return draftMisdirected(files, dice);
+      return draftMisdirected(files, rng);
     case "truncate":
-      return bound === "none" ? draftCut(anywhere(files, dice)) : null;
+      return bound === "none" ? draftTruncation(anywhere(files, rng)) : null;
     case "wipe":
       return bound === "none" ? draftWipe(files) : null;
     default:
@@ -43,34 +40,34 @@ interface Spot extends RecordFile {
   readonly offset: number;
 }
 
-function anywhere(files: readonly RecordFile[], dice: Random): Spot | null {
+function anywhere(files: readonly RecordFile[], rng: Random): Spot | null {
   const candidates = files.filter(({ bytes }) => bytes.length > 0);
   if (candidates.length === 0) return null;
-  const chosen = dice.pick(candidates);
-  return { ...chosen, offset: dice.below(chosen.bytes.length) };
+  const chosen = rng.pick(candidates);
+  return { ...chosen, offset: rng.below(chosen.bytes.length) };
 }
 
-/** In a line that a good one follows, but not in its line end: that would take the good one too. */
-function beforeGoodLine(files: readonly RecordFile[], dice: Random): Spot | null {
+/** Picks a byte in a line that a valid line follows. Skips the newline, whose loss would break that line too. */
+function beforeGoodLine(files: readonly RecordFile[], rng: Random): Spot | null {
   const candidates = files
     .map((each) => ({ ...each, lines: liveLines(each).slice(0, -1) }))
     .filter(({ lines }) => lines.length > 0);
   if (candidates.length === 0) return null;
-  const { lines, ...chosen } = dice.pick(candidates);
-  const { start, end } = dice.pick(lines);
-  return { ...chosen, offset: dice.between(start, end - 2) };
+  const { lines, ...chosen } = rng.pick(candidates);
+  const { start, end } = rng.pick(lines);
+  return { ...chosen, offset: rng.between(start, end - 2) };
 }
 
-function draftFlip(spot: Spot | null, dice: Random): DamageDraft | null {
+function draftFlip(spot: Spot | null, rng: Random): DamageDraft | null {
   if (!spot) return null;
   const { file, offset, bytes } = spot;
   const before = bytes.readUInt8(offset);
-  const after = before ^ (1 << dice.below(8));
+  const after = before ^ (1 << rng.below(8));
   const damaged = [{ file, bytes: overlaid(bytes, offset, Buffer.of(after)) }];
   return { damaged, evidence: { file, offset, before, after } };
 }
 
-function draftCut(spot: Spot | null): DamageDraft | null {
+function draftTruncation(spot: Spot | null): DamageDraft | null {
   if (!spot) return null;
   const { file, offset, bytes } = spot;
   const damaged = [{ file, bytes: bytes.subarray(0, offset) }];
@@ -85,14 +82,14 @@ function draftWipe(files: readonly RecordFile[]): DamageDraft | null {
 }
 
 /**
- * A line that was to be written in one place was written in that of another one, and nothing in its own. Two lines are enough
- * for a host to find out, even when they are the last ones: the stray line says where it belongs.
+ * Moves one line on top of another and leaves its own position unwritten. The host can detect this even in the last two
+ * lines of a file, because each line records where it belongs.
  */
-function draftMisdirected(files: readonly RecordFile[], dice: Random): DamageDraft | null {
+function draftMisdirected(files: readonly RecordFile[], rng: Random): DamageDraft | null {
   const lines = files.flatMap((each) => liveLines(each).map((line) => ({ ...each, ...line })));
   if (lines.length < 2) return null;
-  const stray = dice.pick(lines);
-  const hit = dice.pick(lines.filter((line) => line !== stray));
+  const stray = rng.pick(lines);
+  const hit = rng.pick(lines.filter((line) => line !== stray));
   const { file, bytes, start, end } = stray;
   const without =
     end === bytes.length
@@ -109,7 +106,7 @@ function draftMisdirected(files: readonly RecordFile[], dice: Random): DamageDra
   };
 }
 
-/** Those that a host takes over. None where it does not start on the file as it is. */
+/** The lines that a host loads on startup. Empty if the file is already corrupt enough to prevent startup. */
 function liveLines({ file, bytes }: RecordFile): readonly ScannedLine[] {
   const { damage, goodBytes, liveFrom } = decodeRecords(file, bytes);
   if (damage) return [];

@@ -2,59 +2,59 @@ import { drawBelow, type Seed } from "../../core/random.ts";
 import type { Latency, LinkConditions } from "../cluster.ts";
 
 const ONE_MILLION = 1_000_000;
-/** How far a message that may overtake, or a second copy, is put off: up to this, and up to twice the mean latency. */
+/** The extra delay of a reordered or duplicated message is at most this or twice the mean latency, if larger. */
 const LEAST_EXTRA_DELAY_US = 10_000;
 /** ln 2, in thousandths. */
 const LN2_PERMILLE = 693;
 
-/** Numbers of the draws for one message: each purpose has its own, so that none moves another. */
+/** Indexes of the random numbers for one message. Each purpose has its own index, so none affects another. */
 const DRAW = { jitter: 0, tail: 1, tailLength: 2, overtaking: 3, second: 4 } as const;
-/** And for each of the conditions, from `FIRST_OF_CONDITIONS` on. */
+/** Indexes within the block for one set of link conditions. The blocks start at `FIRST_OF_CONDITIONS`. */
 const DRAW_BY_CONDITIONS = { latency: 0, loss: 1, duplicate: 2, reorder: 3 } as const;
 const FIRST_OF_CONDITIONS = 8;
-const DRAWS_A_CONDITION = 4;
-const DRAWS_A_MESSAGE = 64;
+const DRAWS_PER_CONDITION = 4;
+const DRAWS_PER_MESSAGE = 64;
 
-/** What is always there, whatever the conditions: real networks have no two equal delays. */
+/** Baseline delay and jitter that apply under all conditions, because real network delays always vary. */
 export interface LinkCharacter {
-  /** Every delay is at least this, and the jitter at most this again, in microseconds. */
+  /** The minimum delay, and also the maximum jitter, in microseconds. */
   readonly baseUs: number;
-  /** Parts in a million of messages that take `tailUs` longer, at most. */
+  /** Parts per million of messages that take up to `tailUs` longer. */
   readonly tailPpm: number;
   readonly tailUs: number;
 }
 
-/** What becomes of a message. */
+/** The delivery outcome of a message. */
 export interface Fate {
-  /** Null: it is lost. */
+  /** Null if the message is lost. */
   readonly delayUs: number | null;
-  /** The delay of its second copy; null: there is none. */
+  /** The delay of the duplicate, or null if there is none. */
   readonly secondUs: number | null;
-  /** It keeps out of the queue of its link: later ones may overtake it. */
+  /** The message bypasses the link's FIFO order, so later messages can overtake it. */
   readonly overtaken: boolean;
 }
 
 const LOST: Fate = { delayUs: null, secondUs: null, overtaken: false };
 
 /**
- * What becomes of message number `nth` of a stream. `stream` is the seed of all messages of one kind on one link. Keyed by
- * stream and number, not drawn one after the other: taking a fault, a client or another message out of a run leaves the
- * fates of the others as they are; and what cannot happen need not be drawn.
+ * Decides the outcome of the `nth` message of a stream. `stream` is the seed for all messages of one kind on one link.
+ * Random numbers are keyed by stream and index instead of generated in sequence. Removing a fault, a client or a
+ * message from a run therefore leaves other outcomes unchanged, and impossible outcomes cost nothing.
  *
- * @param conditions at most 14, those of the whole network first.
+ * @param conditions at most 14, with the network-wide conditions first.
  */
 export function fateOf(
   stream: Seed,
   nth: number,
-  character: LinkCharacter,
+  baseline: LinkCharacter,
   conditions: readonly LinkConditions[],
 ): Fate {
-  const first = nth * DRAWS_A_MESSAGE;
-  let delayUs = character.baseUs + drawBelow(stream, first + DRAW.jitter, character.baseUs + 1);
-  if (happens(stream, first + DRAW.tail, character.tailPpm))
-    delayUs += drawBelow(stream, first + DRAW.tailLength, character.tailUs + 1);
+  const first = nth * DRAWS_PER_MESSAGE;
+  let delayUs = baseline.baseUs + drawBelow(stream, first + DRAW.jitter, baseline.baseUs + 1);
+  if (happens(stream, first + DRAW.tail, baseline.tailPpm))
+    delayUs += drawBelow(stream, first + DRAW.tailLength, baseline.tailUs + 1);
   let overtaken = false;
-  let isDoubled = false;
+  let isDuplicated = false;
   let extraUs = LEAST_EXTRA_DELAY_US;
   let own = first + FIRST_OF_CONDITIONS;
   for (const { latency, lossPpm, duplicatePpm, reorderPpm } of conditions) {
@@ -62,11 +62,13 @@ export function fateOf(
     delayUs += latencyUs(latency, stream, own + DRAW_BY_CONDITIONS.latency);
     extraUs = Math.max(extraUs, 2 * meanUs(latency));
     overtaken ||= happens(stream, own + DRAW_BY_CONDITIONS.reorder, reorderPpm);
-    isDoubled ||= happens(stream, own + DRAW_BY_CONDITIONS.duplicate, duplicatePpm);
-    own += DRAWS_A_CONDITION;
+    isDuplicated ||= happens(stream, own + DRAW_BY_CONDITIONS.duplicate, duplicatePpm);
+    own += DRAWS_PER_CONDITION;
   }
   if (overtaken) delayUs += 1 + drawBelow(stream, first + DRAW.overtaking, extraUs);
-  const secondUs = isDoubled ? delayUs + 1 + drawBelow(stream, first + DRAW.second, extraUs) : null;
+  const secondUs = isDuplicated
+    ? delayUs + 1 + drawBelow(stream, first + DRAW.second, extraUs)
+    : null;
   return { delayUs, secondUs, overtaken };
 }
 
@@ -88,8 +90,8 @@ function latencyUs(latency: Latency, stream: Seed, draw: number): number {
 }
 
 /**
- * Exponential with the given mean, in whole numbers only, because `Math.log` may differ between engines: the number of
- * halvings until a coin falls on its other side, and a place within the last of them, straight instead of curved.
+ * Samples an exponential distribution with integer arithmetic, because `Math.log` can differ between JavaScript
+ * engines. Counts coin flips until the first head, then interpolates linearly within that half-life.
  *
  * @param bits 48 random bits.
  */
@@ -107,7 +109,7 @@ export function meanMsOf({ latency }: Pick<LinkConditions, "latency">): number {
   return latency.kind === "none" ? 0 : latency.meanMs;
 }
 
-/** Whether links in this condition hand over every message at once. */
+/** Whether these conditions deliver every message immediately and exactly once. */
 export function isPerfect(conditions: LinkConditions): boolean {
   const { lossPpm, duplicatePpm, reorderPpm } = conditions;
   return meanMsOf(conditions) + lossPpm + duplicatePpm + reorderPpm === 0;

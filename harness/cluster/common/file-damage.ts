@@ -13,17 +13,17 @@ import { RECORDS_SUFFIX, recordFiles } from "../../node/durable-length.ts";
 import type { DamageProof, FileDamage } from "../cluster.ts";
 import { draftDamage, type RecordFile } from "./damage-draft.ts";
 
-/** Whether there is anything in the folder that could be damaged so. */
+/** Whether the folder has any data that this kind of corruption applies to. */
 export function canDamage(folder: string, damage: FileDamage): boolean {
   return draftDamage(filesIn(folder), damage) !== null;
 }
 
-/** Damages the disk of a dead node, for good. Proven by reading it back, as the host of the node will. */
+/** Permanently corrupts the disk of a stopped node. Verified by reading it back as the node's host will. */
 export function damageFiles(folder: string, damage: FileDamage): DamageProof {
   const { bound, kind } = damage;
   const draft = draftDamage(filesIn(folder), damage);
   if (draft === null) {
-    const error = "its disk holds nothing that could be damaged so";
+    const error = "the disk has no data that this kind of corruption applies to";
     return { holds: false, isFoundOut: false, evidence: { kind, error } };
   }
   for (const file of draft.damaged) write(folder, file);
@@ -45,11 +45,11 @@ export function damageFiles(folder: string, damage: FileDamage): DamageProof {
 
 function filesIn(folder: string): readonly RecordFile[] {
   const files = existsSync(folder) ? recordFiles(folder) : [];
-  return files.map((file) => ({ file, bytes: readFileSync(placeOf(folder, file)) }));
+  return files.map((file) => ({ file, bytes: readFileSync(pathOf(folder, file)) }));
 }
 
 function write(folder: string, { file, bytes }: RecordFile): void {
-  const fd = openSync(placeOf(folder, file), "r+");
+  const fd = openSync(pathOf(folder, file), "r+");
   try {
     for (let written = 0; written < bytes.length; )
       written += writeSync(fd, bytes, written, bytes.length - written, written);
@@ -60,6 +60,6 @@ function write(folder: string, { file, bytes }: RecordFile): void {
   }
 }
 
-function placeOf(folder: string, file: string): string {
+function pathOf(folder: string, file: string): string {
   return path.join(folder, file + RECORDS_SUFFIX);
 }

@@ -15,28 +15,28 @@ import type { DamageProof, FileDamage } from "../cluster.ts";
 const BLOCK_BYTES = 4_096;
 const EMPTY = Buffer.alloc(BLOCK_BYTES);
 
-/** A block of a file in which something stands: servers keep room in their files for what is to come. */
+/** A file block that is not all zeros. Servers preallocate files, and corrupting unused space tests nothing. */
 interface Block {
   readonly file: string;
   readonly offset: number;
 }
 
-/** Whether {@link damageForeign} would find anything. */
+/** Whether {@link damageForeign} would find any data to corrupt. */
 export function canDamageForeign(folder: string, { kind }: FileDamage): boolean {
   return (kind === "bit-flip" || kind === "truncate") && blocksIn(folder).length > 0;
 }
 
 /**
- * Damages what somebody's server has written and is down, for good: one bit is turned, or a file ends in its middle. Whether the
- * server finds out is for it to show. Proven by reading it back.
+ * Permanently corrupts the data of a stopped third-party server by flipping one bit or truncating a file. The server
+ * may or may not detect this. Verified by reading the file back.
  */
 export function damageForeign(folder: string, { kind, seed }: FileDamage): DamageProof {
-  const dice = random(seed, "foreign-damage");
-  const block = dice.pick(blocksIn(folder));
+  const rng = random(seed, "foreign-damage");
+  const block = rng.pick(blocksIn(folder));
   const fd = openSync(path.join(folder, block.file), "r+");
   try {
-    const { before, offset } = drawByte(fd, block, dice);
-    const after = before ^ (1 << dice.below(8));
+    const { before, offset } = pickByte(fd, block, rng);
+    const after = before ^ (1 << rng.below(8));
     if (kind === "truncate") ftruncateSync(fd, offset);
     else writeSync(fd, Buffer.of(after), 0, 1, offset);
     fsyncSync(fd);
@@ -70,11 +70,11 @@ function blocksIn(folder: string): readonly Block[] {
   });
 }
 
-/** One that is not zero. */
-function drawByte(fd: number, { offset }: Block, dice: Random) {
+/** Picks a nonzero byte. */
+function pickByte(fd: number, { offset }: Block, rng: Random) {
   const bytes = read(fd, offset, BLOCK_BYTES);
   const written = [...bytes.keys()].filter((at) => bytes[at] !== 0);
-  const at = dice.pick(written);
+  const at = rng.pick(written);
   return { before: bytes.readUInt8(at), offset: offset + at };
 }
 

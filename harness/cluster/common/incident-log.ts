@@ -3,14 +3,14 @@ import type { NodeId } from "../../core/ids.ts";
 import { NOT_JSON } from "../../node/parse-message.ts";
 import type { Incident } from "../cluster.ts";
 
-/** Bad lines of one node beyond this many are counted, not told one by one. */
-const BAD_LINES_TOLD = 20;
+/** The number of invalid output lines reported per node. Further lines are only counted. */
+const MAX_BAD_LINES_REPORTED = 20;
 const EXCERPT_CHARS = 200;
 
 const UNKNOWN_TYPE =
-  "A program that ends on a message that it does not know must learn the messages of its workload: `faultline list workloads`.";
+  "The program may not handle this message type. Run `faultline list workloads` to check which workload it implements.";
 
-/** What went wrong without being asked for, newest last. */
+/** Records unplanned failures, oldest first. */
 export class IncidentLog {
   readonly #incidents: Incident[] = [];
   readonly #listeners: ((incident: Incident) => void)[] = [];
@@ -26,27 +26,31 @@ export class IncidentLog {
   }
 
   /**
-   * `cause`: the fault that brought it about, or null. `strange`: types of messages that it had just got, and may not know.
+   * Records an unexpected exit. `cause` is the fault that caused it, or null. `newTypes` are the message types that the
+   * node had just received for the first time and may not support.
    */
   exited(
     node: NodeId,
     how: string,
     lastOutput: string,
     cause: FaultName | null,
-    strange: readonly string[] = [],
+    newTypes: readonly string[] = [],
   ): void {
-    const types = strange.map((type) => `'${excerpt(type)}'`).join(", ");
-    const asked = strange.length === 0 ? "" : ` when it first got ${types}`;
-    const advice = strange.length === 0 ? "" : `${UNKNOWN_TYPE}\n`;
-    const message = `${node} ${how} by itself${asked}.\n${advice}${lastOutput}`;
+    const types = newTypes.map((type) => `'${excerpt(type)}'`).join(", ");
+    const trigger = newTypes.length === 0 ? "" : ` when it first received ${types}`;
+    const advice = newTypes.length === 0 ? "" : `${UNKNOWN_TYPE}\n`;
+    const message = `${node} ${how} unexpectedly${trigger}.\n${advice}${lastOutput}`;
     this.#add({ node, kind: "exited", message, ...(cause && { cause }) });
   }
 
   badOutput(node: NodeId, lineNumber: number, problem: string, line: string): void {
     const count = (this.#badLines.get(node) ?? 0) + 1;
     this.#badLines.set(node, count);
-    if (count > BAD_LINES_TOLD) return;
-    const rest = count === BAD_LINES_TOLD ? " Further bad lines of this node are not listed." : "";
+    if (count > MAX_BAD_LINES_REPORTED) return;
+    const rest =
+      count === MAX_BAD_LINES_REPORTED
+        ? " Further invalid lines from this node are not listed."
+        : "";
     const message = `${describeBadLine(node, lineNumber, problem, line)}${rest}`;
     this.#add({ node, kind: "bad-output", message });
   }
@@ -59,12 +63,12 @@ export class IncidentLog {
     this.#add({ node, kind: "infrastructure", message: `${node} ${how}. ${hint}` });
   }
 
-  /** Told once for each destination, however many messages go there. */
+  /** Reported once per destination, regardless of the number of messages. */
   unknownDestination(node: NodeId, destination: string): void {
     const key = `${node} ${destination}`;
     if (this.#unknownDestinations.has(key)) return;
     this.#unknownDestinations.add(key);
-    const message = `${node} sends to '${excerpt(destination)}', which is no node and no client. Such messages are dropped.`;
+    const message = `${node} sent a message to '${excerpt(destination)}', which is neither a node nor a client. Such messages are dropped.`;
     this.#add({ node, kind: "unknown-destination", message });
   }
 

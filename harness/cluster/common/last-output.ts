@@ -4,12 +4,12 @@ import { LOG_LIMIT_BYTES, limitLog } from "./log-limit.ts";
 const LINES = 32;
 const LINE_CHARS = 2_000;
 const STDERR_TAIL_BYTES = 16 * 1024;
-/** A node that writes as fast as it can fills a disk within minutes. */
-const LOOK_AT_SIZE_MS = 100;
+/** How often to check the log size. A node that writes at full speed can fill a disk within minutes. */
+const SIZE_CHECK_INTERVAL_MS = 100;
 
-/** The last lines that one incarnation of a node printed, to show to people when it ends. */
+/** The last lines that one incarnation of a node printed, for the error message if it exits. */
 export class LastOutput {
-  /** The node writes its stderr straight into this file, so nothing of it is lost when Faultline dies. */
+  /** The node writes stderr directly to this file, so nothing is lost if the controller crashes. */
   readonly stderrFd: number;
   readonly #stderrFile: string;
   readonly #startByte: number;
@@ -22,7 +22,7 @@ export class LastOutput {
     this.stderrFd = openSync(stderrFile, "a+");
     this.#stderrFile = stderrFile;
     this.#startByte = fstatSync(this.stderrFd).size;
-    this.#timer = setInterval(() => this.#limitStderr(), LOOK_AT_SIZE_MS).unref();
+    this.#timer = setInterval(() => this.#limitStderr(), SIZE_CHECK_INTERVAL_MS).unref();
   }
 
   addStdoutLine(line: string): void {
@@ -35,7 +35,7 @@ export class LastOutput {
     return [...titled("stdout", stdout), ...titled("stderr", this.#stderrLines())].join("\n");
   }
 
-  /** Lets go of the file. The text stays. */
+  /** Closes the file. The text remains available. */
   close(): void {
     if (this.#stderr) return;
     clearInterval(this.#timer);
@@ -49,14 +49,14 @@ export class LastOutput {
     try {
       limitLog(this.#stderrFile);
     } catch {
-      // The folder is gone, or the disk is full: the history's own writer tells of it.
+      // The folder is gone or the disk is full. The history writer reports both.
     }
   }
 
   #stderrLines(): readonly string[] {
     if (this.#stderr) return this.#stderr;
     const endByte = fstatSync(this.stderrFd).size;
-    // A log that lost its middle is shorter than it was.
+    // A truncated log can be shorter than it was when this incarnation started.
     const fromByte = Math.max(Math.min(this.#startByte, endByte), endByte - STDERR_TAIL_BYTES);
     const bytes = Buffer.alloc(endByte - fromByte);
     readSync(this.stderrFd, bytes, 0, bytes.length, fromByte);
@@ -74,7 +74,7 @@ function titled(title: string, lines: readonly string[]): readonly string[] {
   return [`Its last lines of ${title}:`, ...counted(lines).map((line) => `    ${line}`)];
 }
 
-/** Lines that repeat the one before are told once, with their number. */
+/** Collapses consecutive identical lines into one line with a count. */
 function counted(lines: readonly string[]): readonly string[] {
   const starts = lines.flatMap((line, at) => (line === lines[at - 1] ? [] : [at]));
   return starts.map((start, i) => {

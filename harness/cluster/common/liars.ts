@@ -10,11 +10,11 @@ export interface LiarsOptions {
   readonly inspect: (node: NodeId) => Promise<NodeView | null>;
 }
 
-/** A liar has somebody to lie to all the time. */
-const PATIENCE_MS = 3_000;
+/** How long to wait for Byzantine behavior. The node constantly has opportunities, so this can be short. */
+const VERIFY_TIMEOUT_MS = 3_000;
 const POLL_MS = 50;
 
-/** The nodes under whose identity a program runs that lies: whoever starts a node asks here which one it is to be. */
+/** Tracks which nodes are Byzantine. The driver checks this to choose the program when it starts a node. */
 export class Liars {
   readonly #options: LiarsOptions;
   readonly #nodes = new Set<NodeId>();
@@ -27,7 +27,7 @@ export class Liars {
     return this.#nodes.has(node);
   }
 
-  /** The disturbances of a driver, with this one among them. */
+  /** Adds the Byzantine fault to a driver's other faults. */
   beside(others: Disturbances): Disturbances {
     return {
       impose: (node, disturbance) =>
@@ -36,32 +36,32 @@ export class Liars {
     };
   }
 
-  /** Proven by the lies that the program has told, by its own account. */
+  /** Verified by the number of false messages that the Byzantine program reports having sent. */
   async #impose(node: NodeId): Promise<Proof> {
     const { clock } = this.#options;
     this.#nodes.add(node);
-    const start = await this.#startAnew(node);
+    const start = await this.#killAndRestart(node);
     if (!start.holds) return start;
     let lies = await this.#liesOf(node);
-    for (let waitedMs = 0; lies === 0 && waitedMs < PATIENCE_MS; waitedMs += POLL_MS) {
+    for (let waitedMs = 0; lies === 0 && waitedMs < VERIFY_TIMEOUT_MS; waitedMs += POLL_MS) {
       await sleep(clock, POLL_MS);
       lies = await this.#liesOf(node);
     }
     return { holds: lies > 0, evidence: { lies, start: start.evidence } };
   }
 
-  /** The node's own program goes on with the data that it finds. */
+  /** Restarts the node with the correct program, on whatever data the Byzantine program left. */
   async #lift(node: NodeId): Promise<Proof> {
     if (!this.#nodes.has(node)) return { holds: true, evidence: null };
     const lies = await this.#liesOf(node);
     this.#nodes.delete(node);
     if (this.#options.processes.state(node) === "down")
       return { holds: true, evidence: { state: "down" } };
-    const { evidence, holds } = await this.#startAnew(node);
+    const { evidence, holds } = await this.#killAndRestart(node);
     return { holds, evidence: { lies, start: evidence } };
   }
 
-  async #startAnew(node: NodeId): Promise<Proof> {
+  async #killAndRestart(node: NodeId): Promise<Proof> {
     const { processes } = this.#options;
     const end = await processes.kill(node);
     return end.holds ? processes.restart(node) : end;

@@ -1,18 +1,18 @@
 import { closeSync, fstatSync, ftruncateSync, openSync, readSync, writeSync } from "node:fs";
 
-/** Beyond it a log loses its middle. */
+/** A log that exceeds this size has its middle removed. */
 export const LOG_LIMIT_BYTES = 32 * 1024 * 1024;
-/** How much stays of its beginning, and of its end. */
+/** How much is kept at the start, and again at the end. */
 const KEPT_BYTES = 8 * 1024 * 1024;
 
-/** Stands between the two, always as long, so that it is found again when the log grows beyond the limit once more. */
+/** The marker between the two parts. It has a fixed length, so that the next truncation can find it. */
 const noteOf = (bytes: number): string =>
-  `\n[faultline left out ${String(bytes).padStart(15)} bytes here: a log may have ${LOG_LIMIT_BYTES / 2 ** 20} MiB]\n`;
+  `\n[faultline omitted ${String(bytes).padStart(15)} bytes here: logs are limited to ${LOG_LIMIT_BYTES / 2 ** 20} MiB]\n`;
 const NOTE_BYTES = noteOf(0).length;
 
 /**
- * Takes the middle out of a log that is longer than `limitBytes` while its writer goes on appending to it, and leaves a note
- * of how much is missing. What is written in the very moment of the cut may be lost with it.
+ * Removes the middle of a log that exceeds `limitBytes` and inserts a marker with the number of bytes removed. The
+ * writer can keep appending, but anything written during the truncation may be lost.
  */
 export function limitLog(
   path: string,
@@ -22,7 +22,7 @@ export function limitLog(
   try {
     const { size } = fstatSync(file);
     if (size <= limitBytes) return;
-    const earlier = /left out +(\d+) bytes/.exec(textAt(file, keptBytes, NOTE_BYTES));
+    const earlier = /omitted +(\d+) bytes/.exec(textAt(file, keptBytes, NOTE_BYTES));
     const tail = Buffer.alloc(keptBytes);
     readSync(file, tail, 0, keptBytes, size - keptBytes);
     const cut = size - 2 * keptBytes;

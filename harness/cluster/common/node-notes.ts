@@ -10,7 +10,7 @@ const lineSchema = z.object({
   detail: z.record(z.string(), z.json()),
 });
 
-/** The notes of {@link BLOCKING_EVENTS} in the logs of nodes. Whatever else stands there is passed over. */
+/** Extracts the {@link BLOCKING_EVENTS} from node logs and ignores all other lines. */
 export function readNodeNotes(
   logs: ReadonlyMap<NodeId, string>,
   clock: Clock,

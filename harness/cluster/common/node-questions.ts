@@ -12,14 +12,11 @@ const STALL_TIMEOUT_MS = 2_000;
 
 const viewSchema = z.object({ role: z.string(), leader: z.boolean() }).catchall(z.json());
 
-/**
- * What the node says of itself; null when it says nothing in time, or nothing that makes sense: foreign nodes may answer
- * anything.
- */
+/** The node's self-reported state. Null on a timeout or a malformed response, which third-party nodes may send. */
 export async function askView(control: Session, node: NodeId): Promise<NodeView | null> {
   try {
-    const question: Body = { type: "faultline.inspect" };
-    const reply = await control.call(node, question, VIEW_TIMEOUT_MS);
+    const request: Body = { type: "faultline.inspect" };
+    const reply = await control.call(node, request, VIEW_TIMEOUT_MS);
     const parsed = viewSchema.safeParse(reply.type === "faultline.inspect_ok" ? reply.view : null);
     return parsed.success ? parsed.data : null;
   } catch {
@@ -29,15 +26,17 @@ export async function askView(control: Session, node: NodeId): Promise<NodeView 
 
 const clockSchema = z.object({ type: z.literal("faultline.clock_ok"), realtimeMs: z.number() });
 
-/** What the node's wall clock shows, in milliseconds since 1970. Rejected when the node does not tell. */
+/** Reads the node's wall clock, in milliseconds since 1970. Rejects if the node does not report it. */
 export async function askRealtime(control: Session, node: NodeId): Promise<number> {
   const reply = await control.call(node, { type: "faultline.clock" }, CLOCK_TIMEOUT_MS);
   const parsed = clockSchema.safeParse(reply);
   if (parsed.success) return parsed.data.realtimeMs;
-  throw new HarnessError(`${node} does not tell its time: ${JSON.stringify(reply)}`);
+  throw new HarnessError(
+    `${node} sent an invalid response to a clock request: ${JSON.stringify(reply)}`,
+  );
 }
 
-/** Tells the host of a node that its disk does no sync any more. */
+/** Makes the node's host block all disk syncs after the next `afterSyncs`. */
 export async function askToStallDisk(
   control: Session,
   node: NodeId,

@@ -10,12 +10,12 @@ export function processState(pid: number): string | null {
   return HAS_PROC ? (procStat(pid)?.[0] ?? null) : psState(pid);
 }
 
-/** When a process began, in clock ticks since boot: tells it from a later one under the same id. Null: gone, or no /proc. */
+/** Process start time in clock ticks since boot, to detect pid reuse. Null if it is gone or there is no /proc. */
 export function processStartTicks(pid: number): string | null {
   return procStat(pid)?.[19] ?? null;
 }
 
-/** Whether any process has this id, or for a negative number belongs to this group; zombies count. */
+/** Whether a process with this id exists, including zombies. A negative id refers to a process group. */
 export function processExists(pid: number): boolean {
   try {
     process.kill(pid, 0);
@@ -26,8 +26,8 @@ export function processExists(pid: number): boolean {
 }
 
 /**
- * Sends a signal to a process group; false when nothing of the group is left. Of a group whose processes have ended, but
- * that nobody has asked for their status yet, macOS says EPERM.
+ * Signals a process group, and returns false if the group no longer exists. macOS returns EPERM for a group whose
+ * processes have exited but have not been reaped yet.
  */
 export function signalGroup(groupId: number, signal: NodeJS.Signals): boolean {
   try {
@@ -40,7 +40,7 @@ export function signalGroup(groupId: number, signal: NodeJS.Signals): boolean {
   }
 }
 
-/** Asks again and again until `holds` does; false when it still does not after `timeoutMs`. */
+/** Polls until `holds` returns true. Returns false after `timeoutMs`. */
 export async function waitUntil(timeoutMs: number, holds: () => boolean): Promise<boolean> {
   const deadlineMs = performance.now() + timeoutMs;
   while (!holds()) {
@@ -50,7 +50,7 @@ export async function waitUntil(timeoutMs: number, holds: () => boolean): Promis
   return true;
 }
 
-/** The fields of /proc/<pid>/stat from the state letter on. The name before it may hold spaces and brackets. */
+/** The fields of /proc/<pid>/stat from the state on. The name before them can contain spaces and parentheses. */
 function procStat(pid: number): readonly string[] | null {
   try {
     const text = readFileSync(`/proc/${pid}/stat`, "utf8");

@@ -6,13 +6,13 @@ import { exactBody } from "../../core/long-integers.ts";
 import { copyJson } from "../../node/copy-json.ts";
 import type { Body, Message } from "../../node/message.ts";
 
-/** Hands a message, of which nobody else has a part, to a node; false when it certainly will not get there. */
+/** Sends a message to a node and takes ownership of it. Returns false if it definitely will not arrive. */
 export type Submit = (node: NodeId, message: Message) => boolean;
 
 interface OpenCall {
   readonly id: number;
   readonly node: NodeId;
-  /** Whether nobody else may answer. */
+  /** Whether only the called node may respond. */
   readonly own: boolean;
   readonly type: string;
   readonly begunNs: TimeNs;
@@ -24,7 +24,7 @@ interface OpenCall {
 type Writable<T> = { -readonly [K in keyof T]: T[K] };
 
 export interface SessionsOptions {
-  /** A call to this node has ended because no answer came in time. */
+  /** Called when a call to this node times out. */
   readonly onLate?: (node: NodeId) => void;
 }
 
@@ -34,10 +34,10 @@ export class Sessions {
   readonly #submit: Submit;
   readonly #onLate: (node: NodeId) => void;
   readonly #open = new Map<string, CallTable>();
-  /** For the deadlines of all calls. */
+  /** A single timer for the deadlines of all calls. */
   readonly #alarm: Alarm;
   #nextClient = 0;
-  /** Replies that came after their call had ended, or whose client is gone; and what nobody asked for. */
+  /** Counts late replies, replies to closed clients, and unsolicited messages. */
   unmatchedCount = 0;
 
   constructor(clock: Clock, submit: Submit, { onLate = () => {} }: SessionsOptions = {}) {
@@ -64,7 +64,7 @@ export class Sessions {
     };
   }
 
-  /** Takes a message to a client. False: there never was such a client. `line`: its text, where there is one. */
+  /** Delivers a message to a client. Returns false if that client never existed. `line` is the raw text, if any. */
   deliver(message: Message, line = ""): boolean {
     const calls = this.#open.get(message.dest);
     if (!calls?.settle(message, line)) {
@@ -74,12 +74,12 @@ export class Sessions {
     return true;
   }
 
-  /** Ends all calls to a node that will not answer them any more. */
+  /** Fails all pending calls to a node that can no longer respond. */
   nodeGone(node: NodeId): void {
     for (const calls of this.#open.values()) calls.abandon((call) => call.node === node);
   }
 
-  /** Types of what this node was asked and has not answered yet. */
+  /** The types of the requests that this node has not responded to yet. */
   openTypes(node: NodeId): ReadonlySet<string> {
     return new Set([...this.#open.values()].flatMap((calls) => calls.openTypes(node)));
   }
@@ -90,7 +90,7 @@ export class Sessions {
     this.#alarm.clear();
   }
 
-  /** Tells the next deadline; null: no call is open. */
+  /** Fails expired calls. Returns the next deadline, or null if no call is pending. */
   #endLate(now: TimeNs): TimeNs | null {
     let next = Number.POSITIVE_INFINITY;
     for (const calls of this.#open.values())
@@ -104,7 +104,7 @@ export class Sessions {
   }
 }
 
-/** The open calls of one client. Mostly one: a list is quicker than a map, which makes itself small with each that ends. */
+/** One client's pending calls. There is usually just one, so a list is faster than a Map, which shrinks on delete. */
 class CallTable {
   readonly #client: string;
   readonly #clock: Clock;
@@ -127,21 +127,30 @@ class CallTable {
     id = this.#nextId++,
     own = false,
   ): Promise<Body> {
-    const begunNs = this.#clock.now();
+    const startNs = this.#clock.now();
     const copy: Writable<Body> = copyJson(body);
     copy.msg_id = id;
     if (!this.#submit(node, { src: this.#client, dest: node, body: copy })) {
-      const why = "it is down, or has stopped reading its input";
+      const why = "it is down or has stopped reading its input";
       return Promise.reject(new NodeUnreachable(node, why));
     }
-    const deadlineNs = begunNs + timeoutMs * NS_PER_MS;
+    const deadlineNs = startNs + timeoutMs * NS_PER_MS;
     this.#alarm.setFor(deadlineNs);
     return new Promise((resolve, reject) => {
-      this.#calls.push({ id, node, own, type: body.type, begunNs, deadlineNs, resolve, reject });
+      this.#calls.push({
+        id,
+        node,
+        own,
+        type: body.type,
+        begunNs: startNs,
+        deadlineNs,
+        resolve,
+        reject,
+      });
     });
   }
 
-  /** False when it answers no open call. */
+  /** Returns false if the message matches no pending call. */
   settle({ body, src }: Message, line: string): boolean {
     const call = this.#calls.find(
       ({ id, node, own }) => id === body.in_reply_to && (!own || node === src),
@@ -169,7 +178,7 @@ class CallTable {
     return ended;
   }
 
-  /** Ends the calls whose time is up, and tells the deadline that comes next; infinity: there is none. */
+  /** Fails expired calls. Returns the next deadline, or infinity if there is none. */
   endLate(now: TimeNs, onLate: (node: NodeId) => void): TimeNs {
     for (const { node } of this.abandon(({ deadlineNs }) => deadlineNs <= now)) onLate(node);
     return this.#calls.reduce(

@@ -7,18 +7,18 @@ import type { NodeView } from "../../node/program.ts";
 
 const DETAIL_CHARS = 120;
 const VALUE_CHARS = 60;
-/** What belongs to the envelope. */
-const UNTOLD_MEMBERS = new Set(["type", "msg_id", "in_reply_to"]);
+/** Envelope fields, which the trace does not show as details. */
+const ENVELOPE_FIELDS = new Set(["type", "msg_id", "in_reply_to"]);
 
-/** What a node says of itself: clipped JSON by name. */
+/** A node's self-reported state, as truncated JSON for each field. */
 export type Account = ReadonlyMap<string, string>;
 
-/** `leader` is left out: it says again what the role says. */
+/** Omits `leader`, which duplicates the role. */
 export function accountOf({ leader: _, ...view }: NodeView): Account {
   return new Map(Object.entries<Json>(view).map(([name, value]) => [name, briefJson(value)]));
 }
 
-/** A node's first account of itself differs in role and term only: everything else was nothing before. */
+/** For a node's first report, lists only role and term, because every other field would count as changed. */
 export function changesBetween(
   before: Account | undefined,
   after: Account,
@@ -40,9 +40,12 @@ export function termOf({ term }: NodeView): number | null {
 }
 
 export function factsOf(body: Body): { type: string; detail: string } {
-  const members = Object.entries(body).filter(([name]) => !UNTOLD_MEMBERS.has(name));
-  const words = members.map(([name, value]) => `${name} ${briefJson(value)}`);
-  return { type: clipped(body.type, VALUE_CHARS), detail: clipped(words.join(", "), DETAIL_CHARS) };
+  const members = Object.entries(body).filter(([name]) => !ENVELOPE_FIELDS.has(name));
+  const fields = members.map(([name, value]) => `${name} ${briefJson(value)}`);
+  return {
+    type: clipped(body.type, VALUE_CHARS),
+    detail: clipped(fields.join(", "), DETAIL_CHARS),
+  };
 }
 
 export function briefJson(value: Json): string {
@@ -54,7 +57,7 @@ function clipped(text: string, maxChars: number): string {
   return text.length <= maxChars ? text : `${text.slice(0, maxChars - 1)}…`;
 }
 
-/** The breach of an invariant, or a stall, that the harness noted in the history. */
+/** The invariant violation or stall that this history entry records, if any. */
 export function violationOf({ value }: Op): { lane: string; name: string; message: string } | null {
   if (typeof value !== "object" || value === null || Array.isArray(value)) return null;
   const { note, node, name, message, waitingFor } = value as JsonObject;
@@ -64,7 +67,7 @@ export function violationOf({ value }: Op): { lane: string; name: string; messag
   return null;
 }
 
-/** Events before `first` are gone, so nothing may point at them. */
+/** Clears references to events before `first`, which have been dropped. */
 export function withoutDangling(event: TraceEvent, first: number): TraceEvent {
   const kept = (id: number | null): number | null => (id !== null && id < first ? null : id);
   const cause = kept(event.cause);

@@ -7,20 +7,20 @@ import { violationOf, withoutDangling } from "./trace-facts.ts";
 export type Unplaced<E> = E extends TraceEvent ? Omit<E, "id" | "atUs" | "cause"> : never;
 
 export interface TraceLogOptions {
-  /** How many events to keep, at least; older ones are dropped. */
+  /** The minimum number of recent events to keep. Older events are dropped. */
   readonly newest: number;
   readonly nowUs: () => number;
 }
 
-/** The events of a trace as they happen, with what clients and nemesis do among them. */
+/** Collects trace events as they happen, including client and nemesis operations. */
 export class TraceLog {
   readonly #options: TraceLogOptions;
   #events: TraceEvent[] = [];
   #nextId = 0;
-  /** Of each session, its client's lane. */
+  /** Maps each session to its client's lane. */
   readonly #lanes = new Map<string, string>();
   readonly #openCalls = new Map<string, number>();
-  /** By client lane, what it got last since its call. */
+  /** For each client lane, the last message received since its invocation. */
   readonly #answers = new Map<string, number>();
 
   constructor(options: TraceLogOptions) {
@@ -31,27 +31,27 @@ export class TraceLog {
     return this.#options.nowUs();
   }
 
-  /** The client of `process` speaks through this session. */
+  /** Associates a session with the client of `process`. */
   onSession(process: ProcessId, session: string): void {
     this.#lanes.set(session, clientLane(process));
   }
 
-  /** Of a node its id, of a client's session the lane of the client. */
+  /** The lane of an endpoint: a node's id, or the client's lane for a session. */
   laneOf(end: string): string {
     return this.#lanes.get(end) ?? end;
   }
 
-  /** The call that the client in this lane waits for. */
+  /** The pending invocation of the client in this lane. */
   openCallOf(lane: string): number | null {
     return this.#openCalls.get(lane) ?? null;
   }
 
-  /** A client got this while it waited. */
+  /** Records that a client received event `id` while its operation was pending. */
   onAnswer(lane: string, id: number): void {
     if (this.#openCalls.has(lane)) this.#answers.set(lane, id);
   }
 
-  /** Puts a line of the history into the trace. */
+  /** Adds a history entry to the trace. */
   onOp(op: Op): void {
     if (op.process === NEMESIS) {
       this.#onNemesisOp(op);
@@ -68,17 +68,17 @@ export class TraceLog {
     this.add({ kind: "returned", lane, op, called }, this.#answers.get(lane) ?? called);
   }
 
-  /** Puts the event itself into the trace: a copy with more members takes ten times as long. @returns its id. */
+  /** Adds the event and returns its id. Mutates the event, because copying it takes ten times as long. */
   add(event: Unplaced<TraceEvent>, cause: number | null = null): number {
     return this.keep(Object.assign(event, this.place(), { cause })).id;
   }
 
-  /** Where the next event stands. */
+  /** Allocates the id and timestamp of the next event. */
   place(): Pick<TraceEvent, "id" | "atUs"> {
     return { id: this.#nextId++, atUs: this.#options.nowUs() };
   }
 
-  /** Takes an event that has its place. */
+  /** Stores an event that already has its id and timestamp. */
   keep<E extends TraceEvent>(event: E): E {
     const { newest } = this.#options;
     this.#events.push(event);

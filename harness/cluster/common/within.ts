@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
 /**
- * What `work` resolves to, or what `onLate` gives when it has not settled after so many milliseconds of real time. A late result,
- * or a late rejection, of `work` is dropped.
+ * Resolves to the result of `work`, or to the result of `onLate` if `work` has not settled after `timeoutMs` of real
+ * time. A late result or rejection of `work` is ignored.
  */
 export async function within<T, L>(
   timeoutMs: number,

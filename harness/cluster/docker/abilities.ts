@@ -12,11 +12,11 @@ import { probeStorage } from "./storage/probe-storage.ts";
 import { inTrialRun } from "./trial-run.ts";
 
 /**
- * What this engine and its kernel can do to nodes: each means is tried in containers that are made for it and removed
- * again. Nothing is concluded from versions.
+ * Finds out which faults this Docker daemon and its kernel support. Each mechanism is tried in temporary containers,
+ * and nothing is inferred from version numbers.
  *
- * @param image the one that nodes run.
- * @throws HarnessError when the engine cannot even run the containers that it takes.
+ * @param image the image that nodes run.
+ * @throws HarnessError if the daemon cannot run the probe containers.
  */
 export function probeAbilities(
   engine: { readonly docker: Dockerode },
@@ -25,13 +25,13 @@ export function probeAbilities(
   return inTrialRun(async (runId) => {
     const network = probeNetwork(engine.docker, image, runId);
     const storage = probeStorage(engine, image, runId);
-    // One that fails must not end the process before the other has cleaned up.
+    // Wait for both, so that a failed probe cannot exit the process before the other has cleaned up.
     await Promise.allSettled([network, storage]);
     return abilitiesOf(await network, await storage, await findLimits(engine.docker));
   });
 }
 
-/** By fault, from what the probes found. */
+/** Derives the support for each fault from the probe results. */
 export function abilitiesOf(
   network: AgentAbilities,
   storage: StorageAbilities,
@@ -39,17 +39,19 @@ export function abilitiesOf(
 ): Abilities {
   return {
     ...trafficAbilities(network),
-    clog: "a partition does the same on TCP: what is sent over a cut link waits, and is sent again",
-    // These three take nothing but an engine.
+    clog: "use a partition instead, which has the same effect on TCP: data is buffered and retransmitted",
+    // These three need only a Docker daemon.
     kill: null,
     terminate: null,
     pause: null,
-    freeze: limits.freezer ? null : "a rootless engine without control groups v2 pauses nothing",
+    freeze: limits.freezer ? null : "rootless Docker needs cgroups v2 to pause containers",
     "power-loss": storage.powerLoss,
     "disk-full": storage.diskFull,
     corruption: storage.corruption,
-    cpu: limits.cpu ? null : "the engine's kernel has no quotas of processor time (CpuCfsQuota)",
-    memory: limits.memory ? null : "the engine's kernel has no limits of memory (MemoryLimit)",
+    cpu: limits.cpu ? null : "the Docker host's kernel does not support CPU quotas (CpuCfsQuota)",
+    memory: limits.memory
+      ? null
+      : "the Docker host's kernel does not support memory limits (MemoryLimit)",
     membership: null,
     "hand-over": null,
     compaction: null,
@@ -61,7 +63,7 @@ export function abilitiesOf(
 }
 
 interface Limits {
-  /** Containers can be paused from outside. */
+  /** Whether the daemon can pause containers. */
   readonly freezer: boolean;
   readonly cpu: boolean;
   readonly memory: boolean;
@@ -76,21 +78,21 @@ const infoSchema = z.looseObject({
 });
 
 async function findLimits(docker: Dockerode): Promise<Limits> {
-  const info = infoSchema.parse(await askEngine("tell what it is", docker.info()));
+  const info = infoSchema.parse(await askEngine("report its configuration", docker.info()));
   const isRootless = isWithoutRights(info.SecurityOptions);
-  // Control groups belong to root, unless version 2 hands some of them over.
+  // Only root can use cgroups, unless cgroups v2 delegates some of them.
   const freezer = !isRootless || (info.CgroupVersion === "2" && info.CgroupDriver !== "none");
   return { cpu: info.CpuCfsQuota, memory: info.MemoryLimit, freezer };
 }
 
-/** Runs an agent once, with the rights that the agents of a run have, in a namespace of its own. */
+/** Runs a network agent once, in its own network namespace and with the same privileges as in a run. */
 async function probeNetwork(
   docker: Dockerode,
   image: string,
   runId: string,
 ): Promise<AgentAbilities> {
   const name = `faultline-${runId}-network`;
-  const { agent, remove } = await startAgent(docker, name, "a trial container", {
+  const { agent, remove } = await startAgent(docker, name, "a probe container", {
     Image: image,
     Labels: labelsOf(runId),
     HostConfig: { NetworkMode: "none" },

@@ -2,12 +2,12 @@ import type Dockerode from "dockerode";
 import { type AgentClient, connectAgent } from "../network/agent/agent-client.ts";
 import { type HelperContainer, startHelper } from "./helper-container.ts";
 
-const RIGHTS: Dockerode.HostConfig = {
+const PRIVILEGES: Dockerode.HostConfig = {
   CapDrop: ["ALL"],
   CapAdd: ["NET_ADMIN", "NET_RAW"],
   SecurityOpt: ["no-new-privileges"],
   ReadonlyRootfs: true,
-  // For the lock of iptables.
+  // iptables needs a writable folder for its lock file.
   Tmpfs: { "/run": "", "/tmp": "" },
   LogConfig: { Type: "none", Config: {} },
 };
@@ -17,10 +17,10 @@ export interface AgentContainer extends HelperContainer {
 }
 
 /**
- * Starts an agent in a container of its own. It sets the rules of whatever network that has.
+ * Starts a network agent in its own container. The agent manages the rules of that container's network namespace.
  *
- * @param node whose agent it is, for error messages.
- * @throws HarnessError when the engine does not start it.
+ * @param node the node that the agent belongs to, for error messages.
+ * @throws HarnessError if Docker fails to start the container.
  */
 export async function startAgent(
   docker: Dockerode,
@@ -31,7 +31,7 @@ export async function startAgent(
   const program = "harness/cluster/network/agent/agent-main.js";
   const helper = await startHelper(docker, name, [program], {
     ...creation,
-    HostConfig: { ...RIGHTS, ...HostConfig },
+    HostConfig: { ...PRIVILEGES, ...HostConfig },
   });
   return { ...helper, agent: connectAgent(helper.streams, { node }) };
 }

@@ -1,16 +1,16 @@
 import { HarnessError, messageOf } from "../../core/errors.ts";
 import { within } from "../common/within.ts";
 
-/** Far longer than any request of ours takes on a machine that still works. */
+/** Far longer than any of Faultline's requests takes on a healthy machine. */
 const ENGINE_TIMEOUT_MS = 20_000;
 
-const CLEAN_UP = "When it is back, `faultline heal` removes what this run leaves behind.";
+const CLEAN_UP = "Once Docker is back, run `faultline heal` to remove what this run left behind.";
 
 /**
- * The answer of the engine to one request. Nothing that is asked of an engine may hang a run.
+ * Awaits a Docker API request with a timeout, so that an unresponsive daemon cannot hang a run.
  *
- * @param what the act, for the error message: `start container x`.
- * @throws HarnessError when there is no answer in time, or a refusal; its cause is the error of the request.
+ * @param what the action, for the error message, such as `start container x`.
+ * @throws HarnessError on a timeout, or on a failure with the original error as its cause.
  */
 export async function askEngine<T>(
   what: string,
@@ -19,15 +19,17 @@ export async function askEngine<T>(
 ): Promise<T> {
   try {
     return await within(timeoutMs, request, () => {
-      const message = `The container engine did not answer within ${timeoutMs} ms: ${what}.`;
-      throw new HarnessError(message, { hint: `Look at it with \`docker info\`. ${CLEAN_UP}` });
+      const message = `The Docker daemon did not respond within ${timeoutMs} ms to a request to ${what}.`;
+      throw new HarnessError(message, {
+        hint: `Check the daemon with \`docker info\`. ${CLEAN_UP}`,
+      });
     });
   } catch (thrown) {
-    throw thrown instanceof HarnessError ? thrown : refusal(what, thrown);
+    throw thrown instanceof HarnessError ? thrown : requestError(what, thrown);
   }
 }
 
-/** The HTTP status with which the engine refused; null when it did not answer, or for errors of another origin. */
+/** The HTTP status of a Docker error. Null if the daemon did not respond or the error came from elsewhere. */
 export function statusOf(thrown: unknown): number | null {
   for (let error = thrown; error instanceof Error; error = error.cause) {
     if ("statusCode" in error && typeof error.statusCode === "number") return error.statusCode;
@@ -35,24 +37,27 @@ export function statusOf(thrown: unknown): number | null {
   return null;
 }
 
-function refusal(what: string, cause: unknown): HarnessError {
-  const said = messageOf(cause);
+function requestError(what: string, cause: unknown): HarnessError {
+  const reason = messageOf(cause);
   if (statusOf(cause) === null)
-    return new HarnessError(`The container engine is gone (${said}): ${what}.`, {
-      hint: `Is the engine still up? Try \`docker info\`. ${CLEAN_UP}`,
-      cause,
-    });
-  return new HarnessError(`The container engine could not ${what}: ${said}`, {
-    hint: hintFor(said),
+    return new HarnessError(
+      `The Docker daemon is unreachable (${reason}), so Faultline could not ${what}.`,
+      {
+        hint: `Run \`docker info\` to check that the daemon is running. ${CLEAN_UP}`,
+        cause,
+      },
+    );
+  return new HarnessError(`The Docker daemon could not ${what}: ${reason}`, {
+    hint: hintFor(reason),
     cause,
   });
 }
 
-function hintFor(said: string): string {
-  if (/no such image/i.test(said)) return "Build the images with `faultline doctor --fix`.";
-  if (/no space left/i.test(said))
-    return "The engine's disk is full. `faultline heal --images` and `docker system prune` make room.";
-  if (/port is already allocated|address already in use/i.test(said))
-    return "Another program took the port at the same moment. Run it again.";
-  return "`faultline doctor` examines the engine, and `faultline heal` removes what dead runs left behind.";
+function hintFor(reason: string): string {
+  if (/no such image/i.test(reason)) return "Build the images with `faultline doctor --fix`.";
+  if (/no space left/i.test(reason))
+    return "The Docker host's disk is full. Free space with `faultline heal --images` and `docker system prune`.";
+  if (/port is already allocated|address already in use/i.test(reason))
+    return "Another program took the port at the same moment. Try again.";
+  return "Run `faultline doctor` to check Docker, and `faultline heal` to clean up after crashed runs.";
 }

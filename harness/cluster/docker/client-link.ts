@@ -8,28 +8,25 @@ export interface ClientLinkOptions {
   readonly node: NodeId;
   readonly host: string;
   readonly port: number;
-  /** The first line on every connection until the node has answered it. */
+  /** Sent first on every connection until the node has responded to it. */
   readonly initLine: string;
   readonly isInitReply: (message: Message) => boolean;
   readonly onMessage: (message: Message, line: string) => void;
   readonly onBadOutput: (lineNumber: number, problem: string, line: string) => void;
 }
 
-/** A node that does not read gets no more than this; what comes on top is refused. */
+/** The buffer limit for a node that does not read. Further writes are refused. */
 const QUEUE_LIMIT_BYTES = 64 * 1024 * 1024;
-/** While the node starts: it is there within a few of these. */
+/** The retry interval during startup, which usually takes only a few attempts. */
 const FIRST_DIAL_EVERY_MS = 10;
 const REDIAL_MS = 100;
-/** "malformed-request": a node that has had its `init` says so to another one. */
+/** The "malformed-request" error code, which an initialized node returns for a second `init`. */
 const ALREADY_STARTED = 12;
 
-/**
- * The one connection that carries all clients' messages to one incarnation of a node. It is dialled again when it
- * breaks, until it is closed.
- */
+/** The single connection that carries all client messages to one incarnation of a node. It reconnects until closed. */
 export class ClientLink {
   readonly #options: ClientLinkOptions;
-  /** Resolves when the node has answered `init`; rejected when it refused. Never settles while it says nothing. */
+  /** Resolves when the node accepts `init` and rejects when it refuses. Stays pending while the node is silent. */
   readonly ready: Promise<void>;
   #settleReady: { readonly resolve: () => void; readonly reject: (why: Error) => void };
   #isReady = false;
@@ -49,7 +46,7 @@ export class ClientLink {
     this.#dial();
   }
 
-  /** Queues a line; what is queued in one turn of the event loop is written at once. False: it was not taken. */
+  /** Queues a line, or returns false if it cannot. Lines queued in the same tick are written together. */
   write(line: string): boolean {
     const socket = this.#socket;
     if (!this.#isReady || !this.#isConnected || !socket) return false;
@@ -71,7 +68,7 @@ export class ClientLink {
     if (socket.writable) socket.write(batch);
   }
 
-  /** A published port may be open before the node listens: such a connection ends as soon as it was made. */
+  /** A published port can be open before the node listens. Such a connection closes immediately and is retried. */
   #dial(): void {
     const { host, port, initLine } = this.#options;
     const socket = connect({ host, port, noDelay: true });
@@ -108,7 +105,8 @@ export class ClientLink {
     if (body.type === "init_ok" || isRepeated) {
       this.#isReady = true;
       this.#settleReady.resolve();
-    } else this.#settleReady.reject(new Error(`it answered 'init' with ${JSON.stringify(body)}`));
+    } else
+      this.#settleReady.reject(new Error(`it responded to 'init' with ${JSON.stringify(body)}`));
   }
 }
 

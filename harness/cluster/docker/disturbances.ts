@@ -16,36 +16,36 @@ export interface DisturbancesOptions {
   readonly node: DockerNode;
   readonly traffic: TrafficDisturbances;
   readonly disk: NodeDisk;
-  /** Null where the image has no libfaketime. */
+  /** Null if the image has no libfaketime. */
   readonly clock: WrongClock | null;
 }
 
 type Kind = Disturbance["kind"];
 type Of<K extends Kind> = Extract<Disturbance, { kind: K }>;
 
-/** A cluster whose nodes have a program that lies sees to that itself. */
-function notHere(): HarnessError {
-  return new HarnessError("These nodes have no program that lies.");
+/** The cluster handles the Byzantine fault itself, so it should never reach this class. */
+function noByzantineProgram(): HarnessError {
+  return new HarnessError("These nodes have no Byzantine implementation.");
 }
 
-/** A node that died just before the cure has to be started too, and the engine tells of it later. */
-const NEWS_OF_AN_END_MS = 750;
+/** Docker reports exits with a delay, and a node that crashed just before healing must be restarted too. */
+const EXIT_REPORT_DELAY_MS = 750;
 const OUT_OF_SPACE = /ENOSPC|no space left/i;
 const NODE_IS_DOWN: Proof = { holds: false, evidence: { state: "down" } };
 
-/** The lasting disturbances of one node. */
+/** The active faults of one node. */
 export class NodeDisturbances {
   readonly #options: DisturbancesOptions;
-  /** What is in place, or was tried to be. */
+  /** Faults that are active or whose injection was attempted. */
   readonly #imposed = new Map<Kind, Disturbance>();
-  /** Since the node was last started: the news of an end may come after the limit was lifted. */
+  /** Whether memory was limited since the last start. Docker can report an OOM kill after the limit was lifted. */
   #memoryWasLimited = false;
 
   constructor(options: DisturbancesOptions) {
     this.#options = options;
   }
 
-  /** @throws HarnessError when an agent or the engine does not do it. */
+  /** @throws HarnessError if an agent or the Docker daemon fails. */
   async impose(disturbance: Disturbance): Promise<Proof> {
     const isReplaced = this.#imposed.has(disturbance.kind);
     this.#imposed.set(disturbance.kind, disturbance);
@@ -58,24 +58,24 @@ export class NodeDisturbances {
       case "memory":
         return this.#limit(disturbance);
       case "clock":
-        // A skew counts from what the clock shows, and this one is to stand in the place of the other.
+        // A skew is relative to the clock's current value, so reset the previous one to replace it.
         if (isReplaced) await this.#clock().mend();
         return this.#clock().skew(disturbance);
       case "disk-full":
         return this.#options.disk.fill();
       case "byzantine":
-        throw notHere();
+        throw noByzantineProgram();
       default:
         return assertNever(disturbance);
     }
   }
 
-  /** @throws HarnessError when an agent or the engine does not do it. */
+  /** @throws HarnessError if an agent or the Docker daemon fails. */
   async lift(kind: Kind): Promise<Proof> {
     const proof = await this.#liftNow(kind);
     const { node } = this.#options;
     if (kind === "disk-full" || kind === "memory")
-      await waitUntil(NEWS_OF_AN_END_MS, () => node.state === "down");
+      await waitUntil(EXIT_REPORT_DELAY_MS, () => node.state === "down");
     this.#imposed.delete(kind);
     if (node.state !== "down" || node.endedBy !== kind) return proof;
     const restart = await node.restart();
@@ -83,7 +83,7 @@ export class NodeDisturbances {
     return { holds: proof.holds && restart.holds, evidence };
   }
 
-  /** Limits belong to a container: the next one of the node gets them when it is ready, not while it still starts. */
+  /** Reapplies the limits to the node's new container once it is ready, so that they do not affect startup. */
   async onReady(): Promise<void> {
     this.#memoryWasLimited = false;
     for (const kind of ["cpu", "memory"] as const) {
@@ -93,7 +93,7 @@ export class NodeDisturbances {
     await this.#options.clock?.onReady?.();
   }
 
-  /** The disturbance in place that brought the end about, as far as there is evidence. */
+  /** The active fault that caused the exit, if there is evidence for one. */
   causeOf({ oomKilled }: Ended, lastOutput: string): FaultName | null {
     if (oomKilled && this.#memoryWasLimited) return "memory";
     return OUT_OF_SPACE.test(lastOutput) && this.#imposed.has("disk-full") ? "disk-full" : null;
@@ -110,11 +110,11 @@ export class NodeDisturbances {
       case "memory":
         return this.#unlimited((limits) => limits.liftMemory());
       case "clock":
-        return this.#mendClock();
+        return this.#resetClock();
       case "disk-full":
         return this.#options.disk.free();
       case "byzantine":
-        throw notHere();
+        throw noByzantineProgram();
       default:
         return assertNever(kind);
     }
@@ -130,7 +130,7 @@ export class NodeDisturbances {
       : limits.limitMemory(disturbance.megabytes);
   }
 
-  /** A node that is down has no container, and its next one starts without limits. */
+  /** A node that is down has no container, and its next container starts without limits. */
   async #unlimited(lift: (limits: Limits) => Promise<Proof>): Promise<Proof> {
     const { docker, node } = this.#options;
     if (!node.container) return { holds: true, evidence: { state: "down" } };
@@ -140,13 +140,13 @@ export class NodeDisturbances {
   #clock(): WrongClock {
     const { clock } = this.#options;
     if (clock) return clock;
-    throw new HarnessError("Clocks cannot be made wrong: the image has no libfaketime.", {
-      hint: "`faultline doctor --fix` builds the images anew.",
+    throw new HarnessError("Cannot skew clocks: the image has no libfaketime.", {
+      hint: "Run `faultline doctor --fix` to rebuild the images.",
     });
   }
 
-  /** A node that is down cannot tell the time; its next start is with the right one. */
-  async #mendClock(): Promise<Proof> {
+  /** A node that is not running cannot report its time, but will have the correct time when it runs again. */
+  async #resetClock(): Promise<Proof> {
     const { clock, node } = this.#options;
     if (!clock) return { holds: true, evidence: null };
     const proof = await clock.mend();

@@ -29,11 +29,11 @@ import { removeTraces, tracesOf } from "./removal.ts";
 import { createResources, stderrFileOf } from "./run-resources.ts";
 
 const RUN_ID_CHARS = 12;
-const HEAL_HINT = "`faultline heal` removes what is left once the engine answers again.";
-/** For each of three steps, any of which an engine that is gone would hold up. */
-const STOP_PATIENCE_MS = 4_000;
+const HEAL_HINT = "Once Docker responds again, run `faultline heal` to remove what is left.";
+/** The timeout for each of the three shutdown steps, any of which an unreachable daemon would block. */
+const STOP_TIMEOUT_MS = 4_000;
 
-/** A cluster of containers on a private network of their own. */
+/** Creates a cluster of containers on their own private network. */
 export function createDockerCluster(options: DockerClusterOptions): Cluster {
   return new DockerCluster(options);
 }
@@ -47,7 +47,7 @@ class DockerCluster implements Cluster {
   readonly #runId = randomUUID().replaceAll("-", "").slice(0, RUN_ID_CHARS);
   readonly #options: DockerClusterOptions;
   readonly #sessions: Sessions;
-  /** The client under whose id the cluster itself speaks: `init`, `inspect` and what disturbances ask. */
+  /** The session for the cluster's own requests: `init`, `inspect` and fault verification. */
   readonly #control: Session;
   readonly #incidents = new IncidentLog();
   readonly #members: Members;
@@ -62,7 +62,7 @@ class DockerCluster implements Cluster {
       this.#members.accept(node, JSON.stringify(message)),
     );
     this.#control = this.#sessions.open();
-    const liars = new Liars({
+    const byzantine = new Liars({
       clock: options.clock,
       processes: {
         kill: (node) => this.processes.kill(node),
@@ -73,7 +73,7 @@ class DockerCluster implements Cluster {
     });
     this.#members = new Members(options, this.#runId, this.#control, {
       ...this.#memberEvents(),
-      isLiar: (node) => liars.has(node),
+      isLiar: (node) => byzantine.has(node),
     });
     const of = (node: NodeId): Member => this.#members.get(node);
     this.network = {
@@ -97,14 +97,14 @@ class DockerCluster implements Cluster {
       thaw: async (node) => of(node).node.thaw(),
       state: (node) => this.#members.state(node),
     };
-    this.disturbances = liars.beside({
+    this.disturbances = byzantine.beside({
       impose: async (node, disturbance) => of(node).disturbances.impose(disturbance),
       lift: async (node, kind) => of(node).disturbances.lift(kind),
     });
   }
 
   async start(): Promise<void> {
-    assert(!this.#starting && !this.#stopping, "a cluster is started once");
+    assert(!this.#starting && !this.#stopping, "a cluster can be started only once");
     this.#reaper = startReaper(this.#runId);
     this.#starting = this.#startNow();
     try {
@@ -113,7 +113,9 @@ class DockerCluster implements Cluster {
       const wasStopped = this.#stopping !== null;
       await this.stop();
       if (!wasStopped) throw thrown;
-      throw new HarnessError("It did not start: the cluster was stopped.", { cause: thrown });
+      throw new HarnessError("The cluster was stopped before it finished starting.", {
+        cause: thrown,
+      });
     }
   }
 
@@ -146,7 +148,7 @@ class DockerCluster implements Cluster {
     );
   }
 
-  /** Nobody counts what kernels carry between containers. */
+  /** Messages between containers go through the kernel and are not counted. */
   messageCounts(): null {
     return null;
   }
@@ -160,16 +162,16 @@ class DockerCluster implements Cluster {
     this.#sessions.closeAll();
     this.#members.stop();
     const started = this.#starting?.catch(() => {}) ?? Promise.resolve();
-    const isLate = await within(STOP_PATIENCE_MS, started, () => true);
+    const isLate = await within(STOP_TIMEOUT_MS, started, () => true);
     this.#members.stop();
     const removal = this.#remove().catch(() => false);
-    const isGone = await within(STOP_PATIENCE_MS, removal, () => false);
-    // It goes on alone when the engine does not answer.
+    const isGone = await within(STOP_TIMEOUT_MS, removal, () => false);
+    // If removal did not finish, the reaper keeps trying in the background.
     const reaped = isGone && !isLate ? this.#reaper?.dismiss() : this.#reaper?.close();
-    await within(STOP_PATIENCE_MS, Promise.resolve(reaped), () => {});
+    await within(STOP_TIMEOUT_MS, Promise.resolve(reaped), () => {});
   }
 
-  /** @returns whether a second look finds nothing. */
+  /** @returns whether a second check confirms that nothing is left. */
   async #remove(): Promise<boolean> {
     const { docker } = this.#options.engine;
     const traces = await tracesOf(docker, this.#runId);

@@ -14,15 +14,15 @@ import type { NodeDisk } from "./storage/node-disk.ts";
 
 const TERMINATE_GRACE_MS = 3_000;
 
-/** What a node tells the cluster it belongs to. */
+/** The events that a node reports to its cluster. */
 interface NodeEvents {
   onMessage(message: Message, line: string): void;
   onBadOutput(lineNumber: number, problem: string, line: string): void;
-  /** It ended, and nobody had ordered that. */
+  /** The node exited unexpectedly. */
   onExited(how: string, lastOutput: string, cause: FaultName | null): void;
-  /** What carries it is gone. */
+  /** The node's infrastructure failed. */
   onLost(how: string): void;
-  /** An incarnation is gone: nothing that it was asked will be answered. */
+  /** An incarnation has exited, so its pending requests will get no response. */
   onGone(): void;
 }
 
@@ -31,35 +31,35 @@ export interface DockerNodeOptions {
   readonly initTimeoutMs: number;
   readonly initLine: string;
   readonly isInitReply: (message: Message) => boolean;
-  /** Where its client port is reached. */
+  /** The address of the node's client port. */
   readonly client: { readonly host: string; readonly port: number };
   readonly disk: NodeDisk;
-  /** What to start for incarnation 1, 2, ... */
+  /** The container to start for incarnation 1, 2, and so on. */
   readonly containerSpec: (incarnation: number) => Promise<NodeContainerSpec>;
-  /** Left out: by `ClientLink`. */
+  /** Default: a `ClientLink`. */
   readonly openLink?: ((options: ClientLinkOptions) => ServerLink) | undefined;
   /** Called for each incarnation when it is ready. */
   readonly onReady: () => Promise<void>;
-  /** The fault in place that brought an end about, as far as there is evidence. */
+  /** The active fault that caused an exit, if there is evidence for one. */
   readonly causeOf: (ended: Ended, lastOutput: string) => FaultName | null;
   readonly events: NodeEvents;
 }
 
-/** A node through all its incarnations. What is done to it is done one at a time, in the order in which it was asked. */
+/** A node across all its incarnations. Operations on it run one at a time, in request order. */
 export class DockerNode {
   readonly #options: DockerNodeOptions;
   #current: Incarnation | null = null;
-  /** The newest container, also after its end. */
+  /** The most recent container, even if it has exited. */
   #newest: NodeContainer | null = null;
   #incarnations = 0;
-  readonly #turns = new Turns();
+  readonly #queue = new Turns();
   #isStopped = false;
   #abandonStart: (() => void) | null = null;
-  /** The fault that its last end is put down to, until it runs again. */
+  /** The fault that caused the last exit. Cleared when the node runs again. */
   #endedBy: FaultName | null = null;
   #isDamaged = false;
-  /** Something was done to its disk that its host may not find out, as it is somebody else's. */
-  #isHarmed = false;
+  /** The disk has corruption that the node may not detect, as with a third-party server. */
+  #hasUndetectedCorruption = false;
 
   constructor(options: DockerNodeOptions) {
     this.#options = options;
@@ -73,29 +73,29 @@ export class DockerNode {
     return this.#current?.isReady ? this.#current.mode : "down";
   }
 
-  /** The container that runs; null when the node is down. */
+  /** The running container, or null if the node is down. */
   get container(): NodeContainer | null {
     return this.#current?.container ?? null;
   }
 
-  /** Why it is down, where a fault is known to have brought it down. */
+  /** The fault that crashed the node, if known. */
   get endedBy(): FaultName | null {
     return this.#endedBy;
   }
 
-  /** Its host finds out what was done to its disk. */
+  /** Whether the disk has corruption that the node's host detects. */
   get isDamaged(): boolean {
     return this.#isDamaged;
   }
 
-  /** False: the line certainly does not get there. */
+  /** Returns false if the line definitely will not reach the node. */
   accept(line: string): boolean {
     return this.#current?.write(line) ?? false;
   }
 
-  /** @throws HarnessError when it does not start, or does not become ready. */
+  /** @throws HarnessError if the node does not start or does not become ready. */
   start(): Promise<void> {
-    return this.#turns.take(async () => {
+    return this.#queue.take(async () => {
       await this.#startNow();
     });
   }
@@ -118,23 +118,23 @@ export class DockerNode {
     });
   }
 
-  /** Null: there is nothing that could be damaged so. */
+  /** Returns null if the disk has no data that this kind of corruption applies to. */
   corrupt(damage: FileDamage): Promise<Proof | null> {
     const { disk } = this.#options;
-    return this.#turns.take(async () => {
+    return this.#queue.take(async () => {
       if (!(await disk.canCorrupt(damage))) return null;
       const incarnation = this.#current;
       const end = incarnation ? await this.#killNow(incarnation, "SIGKILL", 0) : this.#stayDown();
       if (!end.holds) return end;
       const damaged = await disk.corrupt(damage);
       if (damaged.isFoundOut) this.#isDamaged = true;
-      else this.#isHarmed = true;
+      else this.#hasUndetectedCorruption = true;
       return both(end, damaged);
     });
   }
 
   restart(): Promise<Proof> {
-    return this.#turns.take(() =>
+    return this.#queue.take(() =>
       proveRestart(
         this.#current && { container: this.#current.container.name },
         () => this.#startNow(),
@@ -159,7 +159,7 @@ export class DockerNode {
     return this.#whileUp("running", thawProof, DOWN_ALREADY);
   }
 
-  /** From now on nothing more is started. What runs is for the cluster to remove. */
+  /** Prevents further starts. The cluster is responsible for removing the running container. */
   stop(): void {
     this.#isStopped = true;
     this.#abandonStart?.();
@@ -170,10 +170,10 @@ export class DockerNode {
   }
 
   #end(end: (incarnation: Incarnation) => Promise<Proof>): Promise<Proof> {
-    return this.#turns.take(async () => (this.#current ? end(this.#current) : this.#stayDown()));
+    return this.#queue.take(async () => (this.#current ? end(this.#current) : this.#stayDown()));
   }
 
-  /** Whoever ends a node wants it to be down, also one that a fault has ended before. */
+  /** An explicit stop keeps the node down, even if a fault crashed it earlier and is healed later. */
   #stayDown(): Proof {
     this.#endedBy = null;
     return DOWN_ALREADY;
@@ -181,13 +181,13 @@ export class DockerNode {
 
   #whileUp(
     mode: Incarnation["mode"],
-    act: (container: NodeContainer) => Promise<Proof>,
+    action: (container: NodeContainer) => Promise<Proof>,
     whenDown: Proof,
   ): Promise<Proof> {
-    return this.#turns.take(async () => {
+    return this.#queue.take(async () => {
       const incarnation = this.#current;
       if (!incarnation) return whenDown;
-      const proof = await act(incarnation.container);
+      const proof = await action(incarnation.container);
       const isUp = this.#current === incarnation;
       if (proof.holds && isUp) incarnation.mode = mode;
       return isUp || mode === "running" ? proof : { ...proof, holds: false };
@@ -204,10 +204,10 @@ export class DockerNode {
     return end;
   }
 
-  /** Null: it is ready. One that was up before may still have to catch up, and says so. */
+  /** Resolves to null when the node is ready. A restarted node may instead report that it is still catching up. */
   async #startNow(): Promise<string | null> {
     const { id, initTimeoutMs, containerSpec } = this.#options;
-    if (this.#isStopped) throw new HarnessError(`${id} is not started: the cluster was stopped.`);
+    if (this.#isStopped) throw new HarnessError(`Cannot start ${id}: the cluster was stopped.`);
     await this.#newest?.removed;
     const container = await NodeContainer.start(await containerSpec(++this.#incarnations));
     this.#newest = container;
@@ -216,7 +216,7 @@ export class DockerNode {
     try {
       const outcome = Promise.race([incarnation.whenReady(), this.#stopOrdered()]);
       notYet = await within(initTimeoutMs, outcome, () => {
-        throw new Error(`it did not answer 'init' within ${initTimeoutMs} ms`);
+        throw new Error(`it did not respond to 'init' within ${initTimeoutMs} ms`);
       });
       if (notYet !== null && this.#incarnations === 1) throw new Error(notYet);
       incarnation.isReady = true;
@@ -225,7 +225,7 @@ export class DockerNode {
       await this.#killNow(incarnation, "SIGKILL", 0).catch(() => {});
       const message = `${id} did not start: ${messageOf(thrown)}.\n${container.lastOutput()}`;
       throw new HarnessError(message, {
-        hint: "All that it printed is in its stderr.log, in the folder `nodes` of the run.",
+        hint: "The node's full output is in its stderr.log, under `nodes` in the run folder.",
       });
     } finally {
       this.#abandonStart = null;
@@ -256,14 +256,15 @@ export class DockerNode {
     this.#leave(incarnation);
     if (incarnation.isEndOrdered) return;
     const lastOutput = incarnation.container.lastOutput();
-    const cause = causeOf(ended, lastOutput) ?? (this.#isHarmed ? "corruption" : null);
+    const cause =
+      causeOf(ended, lastOutput) ?? (this.#hasUndetectedCorruption ? "corruption" : null);
     this.#endedBy = cause;
-    // Whoever starts it is told of an end before it was ready.
+    // An exit before the node is ready is reported to the caller that started it.
     if (ended.isLost) events.onLost(ended.how);
     else if (incarnation.isReady) events.onExited(ended.how, lastOutput, cause);
   }
 
-  /** The incarnation counts for nothing any more. */
+  /** Disconnects from the incarnation and marks the node as down. */
   #leave(incarnation: Incarnation): void {
     incarnation.close();
     if (this.#current !== incarnation) return;
@@ -279,7 +280,7 @@ export class DockerNode {
 }
 
 const DOWN_ALREADY: Proof = { holds: true, evidence: { state: "down", already: true } };
-const NOT_KILLED: Proof = { holds: false, evidence: { error: "it was not killed" } };
+const NOT_KILLED: Proof = { holds: false, evidence: { error: "the node was not killed" } };
 
 function both(end: Proof, disk: Proof): Proof {
   return { holds: end.holds && disk.holds, evidence: { end: end.evidence, disk: disk.evidence } };

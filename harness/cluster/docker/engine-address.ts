@@ -5,18 +5,18 @@ import path from "node:path";
 import { HarnessError, messageOf } from "../../core/errors.ts";
 import { chosenContext, configFolder, type Environment } from "./engine-contexts.ts";
 
-/** Where an engine is said to be. */
+/** The configured address of a Docker daemon. */
 export interface EngineAddress {
   /** `unix:///var/run/docker.sock`, `tcp://10.0.0.5:2376`. */
   readonly endpoint: string;
-  /** Who says so, for error messages: `DOCKER_HOST`, `the context "lab"`, `the usual place`. */
+  /** Where the address came from, for error messages: `DOCKER_HOST`, `the context "dev"`, `the default location`. */
   readonly source: string;
-  /** Under which published ports are reached. */
+  /** The host on which published ports are reachable. */
   readonly host: string;
   readonly options: ClientOptions;
 }
 
-/** What the HTTP client is made with. Each is named, also the absent: it would take those from DOCKER_HOST. */
+/** HTTP client options. Unset ones are explicitly undefined, or the client would take them from DOCKER_HOST. */
 export interface ClientOptions {
   readonly socketPath: string | undefined;
   readonly host: string | undefined;
@@ -37,13 +37,13 @@ interface Tls {
   readonly mustVerify: boolean;
 }
 
-const USUAL_SOCKET = "/var/run/docker.sock";
+const DEFAULT_SOCKET = "/var/run/docker.sock";
 const LOOPBACK = "127.0.0.1";
 
 /**
- * Where the docker command would look. Touches no network.
+ * Resolves the daemon's address as the docker CLI does, without using the network.
  *
- * @throws HarnessError for an address, a context or a certificate that cannot be used, naming it.
+ * @throws HarnessError that names the invalid address, context or certificate.
  */
 export function engineAddress(env: Environment): EngineAddress {
   if (env.DOCKER_HOST) {
@@ -52,16 +52,16 @@ export function engineAddress(env: Environment): EngineAddress {
     return addressOf(env.DOCKER_HOST, "DOCKER_HOST", tls);
   }
   const context = chosenContext(env);
-  if (context === null) return addressOf(usualEndpoint(env), "the usual place", null);
+  if (context === null) return addressOf(defaultEndpoint(env), "the default location", null);
   const { name, host, tlsFolder, mustVerify } = context;
   const tls = tlsFolder === null && mustVerify ? null : readTls(tlsFolder, mustVerify);
   return addressOf(host, `the context "${name}"`, tls);
 }
 
 /** Docker Desktop keeps its socket in the home folder. */
-function usualEndpoint(env: Environment): string {
-  const ofDesktop = path.join(env.HOME || os.homedir(), ".docker", "run", "docker.sock");
-  return `unix://${existsSync(ofDesktop) ? ofDesktop : USUAL_SOCKET}`;
+function defaultEndpoint(env: Environment): string {
+  const desktopSocket = path.join(env.HOME || os.homedir(), ".docker", "run", "docker.sock");
+  return `unix://${existsSync(desktopSocket) ? desktopSocket : DEFAULT_SOCKET}`;
 }
 
 function readTls(folder: string | null, mustVerify: boolean): Tls {
@@ -73,9 +73,9 @@ function readTls(folder: string | null, mustVerify: boolean): Tls {
       return readFileSync(file, "utf8");
     } catch (cause) {
       throw new HarnessError(
-        `The container engine's certificate cannot be read: ${messageOf(cause)}`,
+        `Cannot read the TLS certificate for the Docker daemon: ${messageOf(cause)}`,
         {
-          hint: "DOCKER_CERT_PATH is the folder of ca.pem, cert.pem and key.pem.",
+          hint: "Set DOCKER_CERT_PATH to the folder that contains ca.pem, cert.pem and key.pem.",
           cause,
         },
       );
@@ -85,7 +85,7 @@ function readTls(folder: string | null, mustVerify: boolean): Tls {
 }
 
 function addressOf(endpoint: string, source: string, tls: Tls | null): EngineAddress {
-  // As the docker command takes it: what names no way is TCP.
+  // As in the docker CLI, an address without a scheme means TCP.
   if (/^[^/\s]+$/.test(endpoint)) return addressOf(`tcp://${endpoint}`, source, tls);
   const [, scheme = "", rest = ""] = /^([a-z]+):\/\/(.+)$/.exec(endpoint) ?? [];
   switch (scheme) {
@@ -126,7 +126,7 @@ function overNetwork(
   }
   const isTls = tls !== null || scheme === "https";
   const { ca, cert, key } = tls ?? NO_OPTIONS;
-  // The client itself knows no way to accept any certificate.
+  // The client has no option to skip certificate verification.
   const agent =
     tls?.mustVerify === false
       ? new https.Agent({
@@ -161,7 +161,7 @@ const NO_OPTIONS: ClientOptions = {
 };
 
 function badAddress(endpoint: string, source: string): HarnessError {
-  return new HarnessError(`"${endpoint}" (from ${source}) is no address of a container engine.`, {
-    hint: "Write unix:///var/run/docker.sock, tcp://host:2376 or ssh://user@host.",
+  return new HarnessError(`"${endpoint}" (from ${source}) is not a valid Docker daemon address.`, {
+    hint: "Use the form unix:///var/run/docker.sock, tcp://host:2376 or ssh://user@host.",
   });
 }

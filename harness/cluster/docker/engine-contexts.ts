@@ -7,17 +7,17 @@ import { HarnessError, messageOf } from "../../core/errors.ts";
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
-/** A context of the docker command: an engine under a name. */
+/** A docker CLI context: a named daemon address. */
 export interface Context {
   readonly name: string;
   readonly host: string;
-  /** The folder of its ca.pem, cert.pem and key.pem. */
+  /** The folder that contains its ca.pem, cert.pem and key.pem. */
   readonly tlsFolder: string | null;
-  /** Whether the engine's certificate must be a good one. */
+  /** Whether to verify the daemon's certificate. */
   readonly mustVerify: boolean;
 }
 
-/** The docker command's own name for: no context. */
+/** The name that the docker CLI uses when no context is selected. */
 const DEFAULT_CONTEXT = "default";
 
 const configSchema = z.object({ currentContext: z.string().optional() });
@@ -28,26 +28,26 @@ const metaSchema = z.object({
   }),
 });
 
-/** The folder in which the docker command keeps its settings. */
+/** The docker CLI's configuration folder. */
 export function configFolder(env: Environment): string {
   return env.DOCKER_CONFIG || path.join(env.HOME || os.homedir(), ".docker");
 }
 
 /**
- * The context of DOCKER_CONTEXT, or the current one; null when that is none.
+ * The context named by DOCKER_CONTEXT, otherwise the current context. Null if none is selected.
  *
- * @throws HarnessError when it does not exist, or a file of the docker command cannot be understood.
+ * @throws HarnessError if the context does not exist or a docker CLI file cannot be parsed.
  */
 export function chosenContext(env: Environment): Context | null {
   const folder = configFolder(env);
   const name = env.DOCKER_CONTEXT || currentContext(path.join(folder, "config.json"));
   if (!name || name === DEFAULT_CONTEXT) return null;
-  // The docker command names the folders of a context by the hash of its name.
+  // The docker CLI names a context's folders after the hash of its name.
   const id = createHash("sha256").update(name).digest("hex");
   const metaFile = path.join(folder, "contexts", "meta", id, "meta.json");
   if (!existsSync(metaFile))
     throw new HarnessError(`The docker context "${name}" does not exist (no ${metaFile}).`, {
-      hint: "See `docker context ls`, or unset DOCKER_CONTEXT, or `docker context use default`.",
+      hint: "List contexts with `docker context ls`, then unset DOCKER_CONTEXT or run `docker context use default`.",
     });
   const { Host: host, SkipTLSVerify: skip } = readJson(metaFile, metaSchema).Endpoints.docker;
   const tlsFolder = path.join(folder, "contexts", "tls", id, "docker");
@@ -68,8 +68,8 @@ function readJson<T>(file: string, schema: z.ZodType<T>): T {
     return schema.parse(JSON.parse(readFileSync(file, "utf8")));
   } catch (cause) {
     const why = cause instanceof z.ZodError ? z.prettifyError(cause) : messageOf(cause);
-    throw new HarnessError(`${file} cannot be understood: ${why}`, {
-      hint: "The docker command writes this file. Mend it, or set DOCKER_HOST, which needs no file.",
+    throw new HarnessError(`Cannot parse ${file}: ${why}`, {
+      hint: "This file belongs to the docker CLI. Fix it, or set DOCKER_HOST so that it is not needed.",
       cause,
     });
   }

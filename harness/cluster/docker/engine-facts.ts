@@ -1,10 +1,10 @@
 import { z } from "zod";
 import { HarnessError } from "../../core/errors.ts";
 
-/** Docker 20.10: the first that tells the version of its control groups. */
+/** Docker 20.10, the first version that reports its cgroup version. */
 export const MIN_API_VERSION = "1.41";
 
-/** What a newer engine is asked by: the newest version of its interface that these requests were tried with. */
+/** The newest API version that Faultline was tested with. Requests to newer daemons use this version. */
 const MAX_API_VERSION = "1.50";
 
 const versionSchema = z.object({
@@ -23,23 +23,23 @@ const infoSchema = z.object({
 export interface EngineVersion {
   readonly version: string;
   readonly apiVersion: string;
-  /** It answers as Docker does, and has limits of its own. */
+  /** Podman implements the Docker API but has its own limitations. */
   readonly isPodman: boolean;
 }
 
-/** @throws HarnessError for an engine that is too old, ZodError for an answer of another shape. */
+/** @throws HarnessError if the daemon is too old, ZodError if the response is malformed. */
 export function parseVersion(answer: unknown): EngineVersion {
   const { Version: version, ApiVersion: apiVersion, Components } = versionSchema.parse(answer);
   if (isOlder(apiVersion, MIN_API_VERSION))
     throw new HarnessError(
-      `The container engine is too old: version ${version} speaks API ${apiVersion}, Faultline needs ${MIN_API_VERSION}.`,
+      `The Docker daemon is too old: version ${version} supports API ${apiVersion}, but Faultline needs ${MIN_API_VERSION}.`,
       { hint: "Install Docker 20.10 or later: `sudo apt-get install docker.io`." },
     );
   const isPodman = Components?.some(({ Name }) => Name === "Podman Engine") ?? false;
   return { version, apiVersion, isPodman };
 }
 
-/** The version that both sides speak, as paths of requests name it. */
+/** The newest API version that both sides support, formatted for request paths. */
 export function spokenVersion(apiVersion: string): string {
   return `v${isOlder(MAX_API_VERSION, apiVersion) ? MAX_API_VERSION : apiVersion}`;
 }
@@ -47,23 +47,23 @@ export function spokenVersion(apiVersion: string): string {
 export interface EngineInfo {
   readonly kernel: string;
   readonly cgroupVersion: "1" | "2";
-  /** It runs as a user without rights over the machine. */
+  /** The daemon runs as an unprivileged user. */
   readonly isRootless: boolean;
 }
 
-/** @throws HarnessError for an engine without Linux containers, ZodError for an answer of another shape. */
+/** @throws HarnessError if the daemon does not run Linux containers, ZodError if the response is malformed. */
 export function parseInfo(answer: unknown): EngineInfo {
   const info = infoSchema.parse(answer);
   const { KernelVersion: kernel, CgroupVersion: cgroupVersion, OSType } = info;
   if (OSType !== undefined && OSType !== "linux")
-    throw new HarnessError(`The container engine runs ${OSType} containers.`, {
+    throw new HarnessError(`The Docker daemon is set up for ${OSType} containers.`, {
       hint: "Switch it to Linux containers.",
     });
   const isRootless = isWithoutRights(info.SecurityOptions);
   return { kernel, cgroupVersion, isRootless };
 }
 
-/** What Docker and Podman say of an engine that runs as an ordinary user. */
+/** Whether Docker or Podman reports that it runs rootless. */
 export function isWithoutRights(securityOptions: readonly string[] | null | undefined): boolean {
   return securityOptions?.includes("name=rootless") ?? false;
 }

@@ -3,19 +3,19 @@ import { HarnessError, messageOf } from "../../core/errors.ts";
 import type { EngineAddress } from "./engine-address.ts";
 
 const START =
-  "Start one: `sudo systemctl start docker`. On Debian without systemd: `sudo apt-get install docker.io iptables`, " +
+  "Start Docker with `sudo systemctl start docker`. On Debian without systemd, run `sudo apt-get install docker.io iptables`, " +
   "then `sudo dockerd &`.";
-const LOOK =
-  "Look at `docker info` and at the engine's log (`journalctl -u docker`), and restart the engine.";
+const CHECK_DAEMON =
+  "Check `docker info` and the daemon's log (`journalctl -u docker`), then restart the daemon.";
 const TLS =
-  "Set DOCKER_TLS_VERIFY=1, and DOCKER_CERT_PATH to the folder of the ca.pem, cert.pem and key.pem of this engine.";
+  "Set DOCKER_TLS_VERIFY=1, and set DOCKER_CERT_PATH to the folder with this daemon's ca.pem, cert.pem and key.pem.";
 
-/** What it means that an engine gave no proper answer, and what to do about it. */
+/** Turns a failure to connect to the daemon into an error with a diagnosis and a hint. */
 export function engineFailure(cause: unknown, address: EngineAddress): HarnessError {
   if (cause instanceof HarnessError) return cause;
   const { problem, hint } = diagnose(cause, address);
   const where = `${address.endpoint}, from ${address.source}`;
-  return new HarnessError(`No usable container engine: ${problem} (${where}).`, { hint, cause });
+  return new HarnessError(`Cannot use the Docker daemon: ${problem} (${where}).`, { hint, cause });
 }
 
 interface Diagnosis {
@@ -27,11 +27,11 @@ function diagnose(cause: unknown, address: EngineAddress): Diagnosis {
   if (cause instanceof z.ZodError) {
     const first = z.prettifyError(cause).split("\n", 1)[0] ?? "";
     return {
-      problem: `what listens there is something else, its answer has another shape (${first})`,
-      hint: "Set DOCKER_HOST to the address of a Docker engine.",
+      problem: `the response does not look like Docker's (${first})`,
+      hint: "Set DOCKER_HOST to the address of a Docker daemon.",
     };
   }
-  return byCode(codeOf(cause), messageOf(cause), address) ?? bySpeech(messageOf(cause));
+  return byCode(codeOf(cause), messageOf(cause), address) ?? byMessage(messageOf(cause));
 }
 
 function codeOf(cause: unknown): string {
@@ -44,35 +44,35 @@ function byCode(code: string, message: string, { endpoint }: EngineAddress): Dia
     case "ENOENT":
       return { problem: "the socket does not exist", hint: START };
     case "ECONNREFUSED":
-      return { problem: "nobody listens there", hint: START };
+      return { problem: "the connection was refused", hint: START };
     case "EACCES":
     case "EPERM":
       return {
-        problem: "this user may not use it",
-        hint: "`sudo usermod -aG docker $USER`, then log out and in again.",
+        problem: "permission denied",
+        hint: "Run `sudo usermod -aG docker $USER`, then log out and back in.",
       };
     case "ETIMEDOUT":
-      return { problem: message, hint: LOOK };
+      return { problem: message, hint: CHECK_DAEMON };
     case "ENOTFOUND":
     case "EAI_AGAIN":
       return {
-        problem: "this host name is not known",
-        hint: `Is ${endpoint} right? It comes from DOCKER_HOST or from a docker context.`,
+        problem: "the host name could not be resolved",
+        hint: `Check the address ${endpoint}, which comes from DOCKER_HOST or a docker context.`,
       };
     case "ENOTSOCK":
-      return { problem: "this file is no socket", hint: START };
+      return { problem: "the file is not a socket", hint: START };
     default:
       return isTlsCode(code) ? { problem: `TLS failed, ${message}`, hint: TLS } : null;
   }
 }
 
-/** Codes of Node's TLS and of OpenSSL. */
+/** Matches the error codes of Node's TLS module and of OpenSSL. */
 function isTlsCode(code: string): boolean {
   return /^(ERR_TLS|ERR_SSL|ERR_OSSL|EPROTO|CERT_|DEPTH_ZERO|SELF_SIGNED|UNABLE_TO_)/.test(code);
 }
 
-function bySpeech(message: string): Diagnosis {
+function byMessage(message: string): Diagnosis {
   if (/HTTP request to an HTTPS server/i.test(message))
-    return { problem: "it speaks TLS only", hint: TLS };
-  return { problem: message.trim(), hint: LOOK };
+    return { problem: "it accepts only TLS connections", hint: TLS };
+  return { problem: message.trim(), hint: CHECK_DAEMON };
 }

@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import http from "node:http";
 import { Duplex } from "node:stream";
 
-/** Where an engine is behind SSH. What is not named is left to the user's own settings of SSH. */
+/** The SSH address of a daemon. Unset fields come from the user's SSH configuration. */
 export interface SshHost {
   readonly host: string;
   readonly port: string | undefined;
@@ -13,8 +13,8 @@ const CONNECT_TIMEOUT_S = 10;
 const TAIL_CHARS = 1_000;
 
 /**
- * Connections to an engine as the docker command makes them: through the program `ssh`. So keys, the agent of
- * SSH_AUTH_SOCK, known hosts and jump hosts are those that work in a terminal. It never asks: there may be nobody.
+ * Connects to a daemon through the `ssh` program, as the docker CLI does. Keys, SSH_AUTH_SOCK, known hosts and jump
+ * hosts therefore work as they do in a terminal. It never prompts, because the run may be unattended.
  */
 export function agentOverSsh(ssh: SshHost, program = "ssh"): http.Agent {
   const agent = new http.Agent();
@@ -43,7 +43,7 @@ function dial(program: string, args: readonly string[]): Duplex {
   const child = spawn(program, args, { stdio: ["pipe", "pipe", "pipe"] });
   const stream = new Duplex({
     read: () => child.stdout.resume(),
-    // One that has ended takes no more: why, it says when it closes.
+    // Ignore write errors: if ssh has exited, the close handler reports why.
     write: (chunk, _, done) => child.stdin.write(chunk, () => done()),
     final: (done) => child.stdin.end(() => done()),
     destroy(error, done) {
@@ -51,18 +51,18 @@ function dial(program: string, args: readonly string[]): Duplex {
       done(error);
     },
   });
-  let said = "";
+  let stderr = "";
   child.stdin.on("error", () => {});
   child.stdout.on("data", (chunk: Buffer) => {
     if (!stream.push(chunk)) child.stdout.pause();
   });
   child.stderr.setEncoding("utf8").on("data", (chunk: string) => {
-    said = (said + chunk).slice(-TAIL_CHARS);
+    stderr = (stderr + chunk).slice(-TAIL_CHARS);
   });
   child.once("error", (error) => stream.destroy(error));
-  // Only when it has ended is it known whether it had something to say.
+  // Only the exit status shows whether ssh failed.
   child.once("close", (code) => {
-    if (code) stream.destroy(new Error(`ssh: ${said.trim() || `exit code ${code}`}`));
+    if (code) stream.destroy(new Error(`ssh: ${stderr.trim() || `exit code ${code}`}`));
     else stream.push(null);
   });
   return stream;

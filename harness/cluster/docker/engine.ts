@@ -13,26 +13,26 @@ import {
 import { engineFailure } from "./engine-failure.ts";
 import { agentOverSsh } from "./engine-over-ssh.ts";
 
-/** A container engine that answered. */
+/** A connected Docker daemon. */
 export interface Engine extends EngineVersion, EngineInfo {
   readonly docker: Docker;
-  /** Where it listens, as in DOCKER_HOST. */
+  /** The daemon's address, in the format of DOCKER_HOST. */
   readonly endpoint: string;
-  /** The address under which ports that containers publish are reached from here. */
+  /** The host on which the controller can reach published container ports. */
   readonly host: string;
-  /** It runs on this very kernel: process ids and files of the host mean the same here and there. */
+  /** The daemon shares the controller's kernel, so both see the same process ids and host files. */
   readonly isLocal: boolean;
 }
 
-/** How long an engine may take for its first answers. */
+/** The timeout for each of the first requests to the daemon. */
 const ANSWER_TIMEOUT_MS = 5_000;
 
 /**
- * Finds the container engine as the docker command does (DOCKER_HOST with DOCKER_TLS_VERIFY and DOCKER_CERT_PATH, then
- * DOCKER_CONTEXT, then the current context, then the usual socket), and asks who it is. Takes at most
- * 5 seconds for each of its two questions.
+ * Finds the Docker daemon as the docker CLI does: DOCKER_HOST (with DOCKER_TLS_VERIFY and DOCKER_CERT_PATH), then
+ * DOCKER_CONTEXT, then the current context, then the default socket. Requests its version and configuration, waiting up
+ * to 5 seconds for each.
  *
- * @throws HarnessError saying what stands in the way, with the command that mends it.
+ * @throws HarnessError that describes the problem and the command that fixes it.
  */
 export async function connectEngine(
   env: Environment = process.env,
@@ -40,16 +40,16 @@ export async function connectEngine(
 ): Promise<Engine> {
   const address = engineAddress(env);
   try {
-    // Every third of a second counts where no engine is asked: this one is the loading of its client.
+    // Imported lazily: loading the client takes a third of a second, which commands without Docker should not pay.
     const { default: Client } = await import("dockerode");
     const options = clientOptions(address);
-    const ask = (question: Promise<unknown>): Promise<unknown> =>
-      within(timeoutMs, question, () => {
-        const late = new Error(`no answer within ${timeoutMs} ms`);
+    const ask = (request: Promise<unknown>): Promise<unknown> =>
+      within(timeoutMs, request, () => {
+        const late = new Error(`no response within ${timeoutMs} ms`);
         throw Object.assign(late, { code: "ETIMEDOUT" });
       });
     const version = parseVersion(await ask(new Client(options).version()));
-    // Without a version, each engine takes requests for those of its own newest one.
+    // Without an explicit version, the daemon interprets requests by its own newest API version.
     const docker = new Client({ ...options, version: spokenVersion(version.apiVersion) });
     const info = parseInfo(await ask(docker.info()));
     const { endpoint, host } = address;
@@ -67,7 +67,7 @@ function clientOptions({ options }: EngineAddress) {
   return { ...options, protocol: "http", port: undefined, agent } as const;
 }
 
-/** A socket may also lead into a virtual machine, which the kernel's release tells. */
+/** A socket can also lead to a virtual machine, so the caller compares kernel releases too. */
 function isOnThisMachine({ options }: EngineAddress): boolean {
   return options.socketPath !== undefined;
 }

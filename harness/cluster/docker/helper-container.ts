@@ -4,7 +4,7 @@ import type { HelperStreams } from "../common/requests/request-line.ts";
 import { askEngine } from "./ask-engine.ts";
 import { COMPILED_ROOT } from "./options.ts";
 
-/** A container in which a program of ours runs that speaks with this process. */
+/** A container that runs one of Faultline's helper programs, attached to this process. */
 export interface HelperContainer {
   readonly container: Dockerode.Container;
   readonly streams: HelperStreams;
@@ -13,8 +13,8 @@ export interface HelperContainer {
 }
 
 /**
- * @param command a program below the compiled root, and its arguments.
- * @throws HarnessError when the engine does not start it; nothing of it is left then.
+ * @param command a program path relative to the compiled root, and its arguments.
+ * @throws HarnessError if Docker fails to start the container, which is then removed.
  */
 export async function startHelper(
   docker: Dockerode,
@@ -36,7 +36,7 @@ export async function startHelper(
   const remove = (): Promise<void> =>
     askEngine(`remove ${name}`, container.remove({ force: true })).catch(() => {});
   try {
-    // Before it is started, or its first words are lost.
+    // Attach before starting, or the first output is lost.
     const streams = await askEngine(`attach to ${name}`, attachedStreams(container));
     await askEngine(`start container ${name}`, container.start());
     return { container, streams, remove };

@@ -4,14 +4,14 @@ import type { ClientLink } from "./client-link.ts";
 import type { Ended, NodeContainer } from "./node-container.ts";
 import type { ServerLink } from "./server-link.ts";
 
-/** One life of a node: a container, and the link to the program in it. */
+/** One incarnation of a node: a container, and the connection to the program inside it. */
 export class Incarnation {
   readonly container: NodeContainer;
   readonly #link: ClientLink | ServerLink;
   mode: "running" | "paused" | "frozen" = "running";
-  /** Until then, the node counts as down. */
+  /** The node counts as down until it is ready. */
   isReady = false;
-  /** Nobody needs to be told of its end then. */
+  /** Faultline requested the exit, so it is not an incident. */
   isEndOrdered = false;
 
   constructor(container: NodeContainer, link: ClientLink | ServerLink) {
@@ -19,12 +19,12 @@ export class Incarnation {
     this.#link = link;
   }
 
-  /** False: the line certainly does not get there. */
+  /** Returns false if the line definitely will not reach the node. */
   write(line: string): boolean {
     return this.#link.write(line);
   }
 
-  /** Resolves when the program has answered `init`, with what it still waits for, if it does; rejects when it ends before. */
+  /** Resolves after `init` with what the program is still waiting for, or null. Rejects if it exits first. */
   whenReady(): Promise<string | null> {
     const ended = this.container.ended.then(({ how }) => {
       throw new Error(`it ${how}`);
@@ -32,20 +32,20 @@ export class Incarnation {
     return Promise.race([this.#link.ready.then((notYet) => notYet ?? null), ended]);
   }
 
-  /** After `SIGTERM`, it has `graceMs` to end by itself. */
+  /** After `SIGTERM`, the program has `graceMs` to exit before it is killed. */
   async end(signal: "SIGKILL" | "SIGTERM", graceMs: number): Promise<Proof> {
     const { container } = this;
     this.isEndOrdered = true;
-    const begunMs = performance.now();
+    const startMs = performance.now();
     if (signal === "SIGTERM") await container.signal(signal);
     const early = graceMs > 0 ? await container.endWithin(graceMs) : null;
     const ended = early ?? (await container.kill());
-    const tookMs = Math.round(performance.now() - begunMs);
+    const tookMs = Math.round(performance.now() - startMs);
     const evidence = { signal, ...evidenceOf(ended), tookMs, graceSufficed: early !== null };
     return { holds: ended !== null, evidence };
   }
 
-  /** Nothing more is said to the program, nor heard of it. */
+  /** Closes the connection to the program. */
   close(): void {
     this.#link.close();
   }

@@ -2,12 +2,12 @@ import { readFileSync, readlinkSync } from "node:fs";
 import os from "node:os";
 import { processExists, processStartTicks } from "../common/process-state.ts";
 
-/** What every container, network and volume of a run carries: which run it is, and whose. */
+/** The run id. Every container, network and volume of a run has this label and the three below. */
 export const RUN_LABEL = "faultline.run";
-/** The machine, its boot and the namespace in which the controller's process id counts. */
+/** Identifies the controller's machine, boot and PID namespace. */
 const HOST_LABEL = "faultline.host";
 const PID_LABEL = "faultline.pid";
-/** When the controller's process began, in clock ticks since boot: tells it from a later one under the same id. */
+/** The controller's start time in clock ticks since boot, to detect pid reuse. */
 const STARTED_LABEL = "faultline.started";
 
 export type Labels = Readonly<Record<string, string>>;
@@ -23,9 +23,9 @@ export function labelsOf(runId: string): Labels {
 }
 
 /**
- * Whether the controller of a run lives. `unknown`: it is, or was, on another machine that uses the same engine.
+ * Whether a run's controller is still running. `unknown` means it was started on another machine that uses this daemon.
  *
- * @param engineIsLocal no other machine can use the engine: what an earlier boot started is dead.
+ * @param engineIsLocal no other machine can use the daemon, so a controller from an earlier boot is dead.
  */
 export function controllerOf(labels: Labels, engineIsLocal: boolean): "alive" | "dead" | "unknown" {
   const host = labels[HOST_LABEL];
@@ -36,7 +36,7 @@ export function controllerOf(labels: Labels, engineIsLocal: boolean): "alive" | 
   return (processStartTicks(pid) ?? "") === labels[STARTED_LABEL] ? "alive" : "dead";
 }
 
-/** This machine before its last boot. */
+/** Whether `host` is this machine before its last reboot. */
 function isEarlierBoot(host: string): boolean {
   const [machine, boot] = hostId().split("/");
   const [otherMachine, otherBoot] = host.split("/");

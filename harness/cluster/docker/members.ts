@@ -21,7 +21,7 @@ import type { Pod } from "./pod.ts";
 import type { RunResources } from "./run-resources.ts";
 import { ServerLink } from "./server-link.ts";
 
-/** A node with all that can be done to it. */
+/** A node together with its fault controls. */
 export interface Member extends Probed {
   readonly node: DockerNode;
   readonly traffic: Traffic;
@@ -29,7 +29,7 @@ export interface Member extends Probed {
 }
 
 export interface MemberEvents {
-  /** Asked when a node is started: whether by the program that lies. */
+  /** Whether to run the Byzantine implementation. Checked on every start of the node. */
   isLiar(node: NodeId): boolean;
   onMessage(from: NodeId, message: Message): void;
   onBadOutput(node: NodeId, lineNumber: number, problem: string, line: string): void;
@@ -38,7 +38,7 @@ export interface MemberEvents {
   onGone(node: NodeId): void;
 }
 
-/** What a node says of itself besides messages to clients. */
+/** The message with which a node reports an incident to the controller. */
 export const incidentSchema = z.object({
   body: z.object({
     type: z.literal("faultline.incident"),
@@ -49,7 +49,7 @@ export const incidentSchema = z.object({
 
 const INIT_TIMEOUT_MS = 60_000;
 
-/** The nodes of a cluster. There are none until the run has its resources. */
+/** The nodes of a cluster. Empty until the run's resources have been created. */
 export class Members {
   readonly #options: DockerClusterOptions;
   readonly #runId: string;
@@ -72,7 +72,7 @@ export class Members {
     this.#starts = new NodeStarts(options, runId, (id) => events.isLiar(id));
   }
 
-  /** What partitions cut. */
+  /** The ports that a partition blocks. */
   get cutPorts(): readonly number[] {
     const { partitionPorts = [], server } = this.#options;
     if (partitionPorts.length > 0) return partitionPorts;
@@ -90,7 +90,7 @@ export class Members {
 
   get(id: NodeId): Member {
     const member = this.#members.get(id);
-    assert(member !== undefined, `'${id}' is no node of this cluster, or it was never started`);
+    assert(member !== undefined, `'${id}' is not a node of this cluster, or was never started`);
     return member;
   }
 
@@ -109,7 +109,7 @@ export class Members {
     for (const { id, agent } of this.list()) void agent.ended.then(() => this.#onAgentLost(id));
   }
 
-  /** Starts all nodes under the rules that hold for the whole run. @throws HarnessError as `DockerNode.start`. */
+  /** Applies the run's baseline link conditions and starts all nodes. @throws like `DockerNode.start`. */
   async start(): Promise<void> {
     const members = this.list();
     const work = members.map(async ({ traffic, node }) => {
@@ -120,9 +120,10 @@ export class Members {
     await Promise.all(work);
   }
 
-  /** @throws HarnessError where there is one version. */
+  /** @throws HarnessError if no upgrade version is configured. */
   async upgrade(id: NodeId): Promise<Proof> {
-    if (this.#options.upgraded === undefined) throw new HarnessError("There is one version.");
+    if (this.#options.upgraded === undefined)
+      throw new HarnessError("There is no version to upgrade to.");
     const { node } = this.get(id);
     const end = await node.terminate();
     if (!end.holds) return end;
@@ -222,6 +223,6 @@ export class Members {
 
   #onAgentLost(id: NodeId): void {
     if (this.#isStopped) return;
-    this.#events.onLost(id, "lost its network container, with all rules and addresses in it");
+    this.#events.onLost(id, "lost its network container, including its address and firewall rules");
   }
 }

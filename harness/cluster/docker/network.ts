@@ -7,7 +7,7 @@ import { askEngine } from "./ask-engine.ts";
 import type { Engine } from "./engine.ts";
 import type { Labels } from "./labels.ts";
 
-/** A bridge network of one run, with a fixed address for each node: a node that is down keeps its own. */
+/** The bridge network of one run. Each node has a fixed address, which it keeps while it is down. */
 export interface PrivateNetwork {
   readonly id: string;
   /** `10.81.7.0/24` */
@@ -20,7 +20,7 @@ export interface NetworkSpec {
   readonly name: string;
   readonly labels: Labels;
   readonly nodes: readonly NodeId[];
-  /** The first three numbers of each network to try, in this order. */
+  /** The first three octets of each subnet to try, in order. */
   readonly prefixes?: readonly string[];
 }
 
@@ -28,7 +28,7 @@ const TRIES = 200;
 const FIRST_HOST = 10;
 const MAX_NODES = 200;
 
-/** @throws HarnessError when every address range that was tried is in use, or the engine cannot make networks. */
+/** @throws HarnessError if every address range tried is in use, or Docker cannot create networks. */
 export async function createNetwork(spec: NetworkSpec): Promise<PrivateNetwork> {
   const { nodes, name, prefixes = prefixesFor(name) } = spec;
   if (nodes.length > MAX_NODES)
@@ -36,7 +36,7 @@ export async function createNetwork(spec: NetworkSpec): Promise<PrivateNetwork> 
       hint: `The docker driver runs up to ${MAX_NODES} nodes.`,
     });
   const taken = spec.engine.isLocal ? localRanges() : new BlockList();
-  let lastRefusal = "this machine uses them itself";
+  let lastRefusal = "this machine's own interfaces use them";
   for (const prefix of prefixes) {
     if (taken.check(`${prefix}.1`)) continue;
     const subnet = `${prefix}.0/24`;
@@ -51,7 +51,7 @@ export async function createNetwork(spec: NetworkSpec): Promise<PrivateNetwork> 
   throw new HarnessError(
     `All ${prefixes.length} private address ranges that were tried are in use (${prefixes[0]}.0/24, ...): ${lastRefusal}`,
     {
-      hint: "`faultline heal` and `docker network prune` remove networks that nobody uses any more.",
+      hint: "Run `faultline heal` and `docker network prune` to remove unused networks.",
     },
   );
 }
@@ -67,13 +67,13 @@ async function create({ engine, name, labels }: NetworkSpec, subnet: string): Pr
   return (await askEngine(`create network ${name} (${subnet})`, request)).id;
 }
 
-/** Other runs try other ranges first, so that they seldom meet. */
+/** Each run tries ranges in a different order, so concurrent runs rarely collide. */
 function prefixesFor(name: string): readonly string[] {
   const stream = random(0, "subnets", name);
   return Array.from({ length: TRIES }, () => `10.${stream.between(16, 254)}.${stream.below(256)}`);
 }
 
-/** The engine looks at its own networks only; a range of the machine's own would become unreachable for it. */
+/** Docker checks only its own networks for overlap. Reusing a local range would make that range unreachable. */
 function localRanges(): BlockList {
   const ranges = new BlockList();
   for (const { family, cidr } of Object.values(networkInterfaces()).flatMap((list) => list ?? [])) {

@@ -10,29 +10,29 @@ import type { Labels } from "./labels.ts";
 import { NodeLogs } from "./node-logs.ts";
 import { COMPILED_ROOT } from "./options.ts";
 
-/** What a node runs of our own. */
+/** The built-in program that a node runs. */
 export interface BuiltInProgram {
-  /** Below the compiled root. */
+  /** A path relative to the compiled root. */
   readonly entry: string;
   readonly settings: NodeSettings;
 }
 
-/** What one incarnation of a node is made of. */
+/** The container settings for one incarnation of a node. */
 export interface NodeContainerSpec {
   readonly docker: Dockerode;
   readonly node: NodeId;
   readonly name: string;
   readonly image: string;
-  /** Null: it is somebody's server. */
+  /** Null for a third-party server. */
   readonly program: BuiltInProgram | null;
-  /** Of a server; null where the image has one of its own. */
+  /** The server's command, or null to use the image's default. */
   readonly command: readonly string[] | null;
-  /** To be there before it starts. */
+  /** Files to copy into the container before it starts. */
   readonly files: readonly ContextFile[];
-  /** Called when they are. */
+  /** Called after the files have been copied. */
   readonly onFiles?: () => Promise<void>;
   readonly labels: Labels;
-  /** The container whose network it joins. */
+  /** The container whose network namespace this container joins. */
   readonly netContainerId: string;
   readonly stderrFile: string;
   readonly mounts: readonly Dockerode.MountSettings[];
@@ -40,24 +40,24 @@ export interface NodeContainerSpec {
   readonly env: readonly string[];
 }
 
-/** How an incarnation ended. */
+/** How an incarnation exited. */
 export interface Ended {
   readonly exitCode: number | null;
-  /** The kernel killed it for its memory. */
+  /** The kernel killed it for exceeding its memory limit. */
   readonly oomKilled: boolean;
-  /** Nobody knows how: the engine is gone. */
+  /** The exit status is unknown because the Docker daemon is unreachable. */
   readonly isLost: boolean;
-  /** In words: `exited with status 3`, `was ended by SIGKILL`. */
+  /** A description such as `exited with status 3` or `was killed by SIGKILL`. */
   readonly how: string;
 }
 
 export type ContainerState = Dockerode.ContainerInspectInfo["State"];
 
-/** A user without a name and without rights. */
-const NOBODY_SPECIAL = "1000:1000";
+/** An unprivileged user with no name. */
+const UNPRIVILEGED_USER = "1000:1000";
 const KILL_TIMEOUT_MS = 5_000;
 const RETRY_MS = 250;
-/** An engine that is silent for so long is taken for dead, and its containers with it. */
+/** A daemon that is unresponsive for this long is considered dead, along with its containers. */
 const ENGINE_LOST_MS = 5_000;
 const MAX_LOG_FILES = { "max-size": "16m", "max-file": "2" };
 
@@ -66,13 +66,13 @@ export class NodeContainer {
   readonly name: string;
   readonly #container: Dockerode.Container;
   readonly #logs: NodeLogs;
-  /** Resolves when it has ended, by whatever hand, and its output was read. */
+  /** Resolves when the container has exited for any reason and its output has been read. */
   readonly ended: Promise<Ended>;
-  /** Resolves when what was left of it is gone, and its name free for the next incarnation. */
+  /** Resolves when the container has been removed, which frees its name for the next incarnation. */
   readonly removed: Promise<void>;
   #isEnded = false;
 
-  /** @throws HarnessError when the engine does not start it. */
+  /** @throws HarnessError if Docker fails to start the container. */
   static async start(spec: NodeContainerSpec): Promise<NodeContainer> {
     const { docker, files, name, program, stderrFile } = spec;
     const request = docker.createContainer(creationOf(spec));
@@ -104,12 +104,12 @@ export class NodeContainer {
     return this.#container;
   }
 
-  /** The last lines that it printed, to show to people. */
+  /** The last lines of output, for error messages. */
   lastOutput(): string {
     return this.#logs.text();
   }
 
-  /** False: it had ended already. @throws HarnessError when the engine does not do it. */
+  /** Returns false if the container had already exited. @throws HarnessError if Docker fails. */
   async signal(signal: NodeJS.Signals): Promise<boolean> {
     try {
       await askEngine(`send ${signal} to ${this.name}`, this.#container.kill({ signal }));
@@ -120,18 +120,18 @@ export class NodeContainer {
     }
   }
 
-  /** SIGKILL. How it ended; null when it has not within a few seconds. */
+  /** Sends SIGKILL. Returns the exit details, or null if the container is still running after a few seconds. */
   async kill(): Promise<Ended | null> {
     if (!this.#isEnded) await this.signal("SIGKILL");
     return this.endWithin(KILL_TIMEOUT_MS);
   }
 
-  /** How it ended; null when it has not within this time. */
+  /** Returns the exit details, or null if the container is still running after the timeout. */
   endWithin(timeoutMs: number): Promise<Ended | null> {
     return within(timeoutMs, this.ended, () => null);
   }
 
-  /** Pauses it from outside, by the freezer of its control group. */
+  /** Pauses the container with the cgroup freezer. */
   async freeze(): Promise<void> {
     await askEngine(`pause ${this.name}`, this.#container.pause());
   }
@@ -144,18 +144,18 @@ export class NodeContainer {
     return (await askEngine(`inspect ${this.name}`, this.#container.inspect())).State;
   }
 
-  /** The state letter of its main process as `ps` prints it on the engine's machine (`T`: stopped); null when gone. */
+  /** The main process's state letter from `ps` on the Docker host (`T` is stopped). Null if it is gone. */
   async processState(): Promise<string | null> {
     const [{ Pid: pid }, processes] = await Promise.all([this.state(), this.#processes()]);
     return processes.find(([id]) => Number(id) === pid)?.[1]?.[0] ?? null;
   }
 
-  /** None: it is gone. */
+  /** Zero if the container has exited. */
   async processCount(): Promise<number> {
     return (await this.#processes()).length;
   }
 
-  /** Of each its number and its state. */
+  /** The pid and state of each process. */
   async #processes(): Promise<readonly (readonly string[])[]> {
     try {
       const table = await askEngine(
@@ -176,7 +176,7 @@ export class NodeContainer {
     return ended;
   }
 
-  /** The engine may cut off a request that waits; then the container itself is looked at. */
+  /** The daemon can drop a long-running wait request, so always confirm by inspecting the container. */
   async #awaitEnd(): Promise<Ended> {
     let silentSinceMs: number | null = null;
     for (;;) {
@@ -186,19 +186,24 @@ export class NodeContainer {
         if (!state.Running) return endOf(state);
         silentSinceMs = null;
       } catch (thrown) {
-        if (statusOf(thrown) === 404) return { ...UNSEEN, how: "was removed by someone else" };
+        if (statusOf(thrown) === 404)
+          return { ...UNKNOWN_EXIT, how: "was removed outside Faultline" };
         silentSinceMs ??= performance.now();
         if (performance.now() - silentSinceMs > ENGINE_LOST_MS)
-          return { ...UNSEEN, isLost: true, how: "is lost: the container engine is gone" };
+          return {
+            ...UNKNOWN_EXIT,
+            isLost: true,
+            how: "was lost because the Docker daemon is unreachable",
+          };
       }
       await sleep(RETRY_MS);
     }
   }
 }
 
-const UNSEEN = { exitCode: null, oomKilled: false, isLost: false } as const;
+const UNKNOWN_EXIT = { exitCode: null, oomKilled: false, isLost: false } as const;
 
-/** What cannot be removed now is in the way of the next incarnation, which tells of it, and goes at the end of the run. */
+/** Ignores failures. The next incarnation reports the name conflict, and the final cleanup removes the container. */
 async function discard(container: Dockerode.Container): Promise<void> {
   const request = container.remove({ force: true });
   await askEngine(`remove container ${container.id}`, request).catch(() => {});
@@ -207,7 +212,7 @@ async function discard(container: Dockerode.Container): Promise<void> {
 function creationOf(spec: NodeContainerSpec): Dockerode.ContainerCreateOptions {
   const { command, image, name, program, labels, netContainerId, mounts, env } = spec;
   const { HostConfig, ...rest } =
-    program === null ? asTheImageSays(command) : confined(program, env);
+    program === null ? withImageDefaults(command) : confined(program, env);
   return {
     name,
     Image: image,
@@ -223,8 +228,8 @@ function creationOf(spec: NodeContainerSpec): Dockerode.ContainerCreateOptions {
   };
 }
 
-/** Images of other people start as root, write where they like and change users, as under `docker run`. */
-function asTheImageSays(command: readonly string[] | null): Dockerode.ContainerCreateOptions {
+/** Third-party images run as under `docker run`: they can start as root, write anywhere and switch users. */
+function withImageDefaults(command: readonly string[] | null): Dockerode.ContainerCreateOptions {
   return command === null ? {} : { Cmd: [...command] };
 }
 
@@ -235,7 +240,7 @@ function confined(
   return {
     Cmd: ["node", `${COMPILED_ROOT}/${entry}`],
     Env: [...env, `${NODE_SETTINGS_VARIABLE}=${JSON.stringify(settings)}`],
-    User: NOBODY_SPECIAL,
+    User: UNPRIVILEGED_USER,
     StopSignal: "SIGTERM",
     HostConfig: {
       CapDrop: ["ALL"],
@@ -248,13 +253,13 @@ function confined(
 
 function endOf({ ExitCode: exitCode, OOMKilled: oomKilled }: ContainerState): Ended {
   const seen = { exitCode, oomKilled, isLost: false };
-  if (oomKilled) return { ...seen, how: "was killed by the kernel: it needed too much memory" };
+  if (oomKilled) return { ...seen, how: "was killed by the kernel for using too much memory" };
   const signal = Object.entries(constants.signals).find(([, id]) => id === exitCode - 128)?.[0];
-  const how = signal ? `was ended by ${signal}` : `exited with status ${exitCode}`;
+  const how = signal ? `was killed by ${signal}` : `exited with status ${exitCode}`;
   return { ...seen, how };
 }
 
-/** 409: the container is there and does not run; 404: it is not there; 304: it is so already. */
+/** 409: the container exists but is not running. 404: it does not exist. */
 function isNotRunning(thrown: unknown): boolean {
   const status = statusOf(thrown);
   return status === 409 || status === 404;

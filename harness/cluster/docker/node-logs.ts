@@ -7,31 +7,31 @@ import { LastOutput } from "../common/last-output.ts";
 import { within } from "../common/within.ts";
 import { askEngine } from "./ask-engine.ts";
 
-/** How long after the end of a container its last output is waited for. */
+/** How long to wait for remaining output after a container exits. */
 const DRAIN_MS = 2_000;
 
 /**
- * What one incarnation of a node prints: its stderr goes to a file as it comes, and the last lines are kept. So does its
- * stdout, where that is for people too.
+ * Captures the output of one incarnation of a node. Streams stderr to a file and keeps the last lines. Stdout goes to
+ * the same file if the program uses it for logs.
  */
 export class NodeLogs {
   readonly #container: Dockerode.Container;
   readonly #output: LastOutput;
-  readonly #isAllForPeople: boolean;
+  readonly #stdoutIsLog: boolean;
   #drained: Promise<void> = Promise.resolve();
   #isClosed = false;
 
   /**
-   * Follows the output of a container that was made and not yet started, from its first word to its last.
+   * Attaches to a container that has been created but not started, so that no output is missed.
    *
-   * @throws HarnessError when the engine does not give it.
+   * @throws HarnessError if Docker fails to attach.
    */
   static async follow(
     container: Dockerode.Container,
     stderrFile: string,
-    isAllForPeople: boolean,
+    stdoutIsLog: boolean,
   ): Promise<NodeLogs> {
-    const logs = new NodeLogs(container, new LastOutput(stderrFile), isAllForPeople);
+    const logs = new NodeLogs(container, new LastOutput(stderrFile), stdoutIsLog);
     try {
       logs.#drained = logs.#drain(await logs.#attach());
       return logs;
@@ -41,18 +41,18 @@ export class NodeLogs {
     }
   }
 
-  private constructor(container: Dockerode.Container, output: LastOutput, isAllForPeople: boolean) {
-    this.#isAllForPeople = isAllForPeople;
+  private constructor(container: Dockerode.Container, output: LastOutput, stdoutIsLog: boolean) {
+    this.#stdoutIsLog = stdoutIsLog;
     this.#container = container;
     this.#output = output;
   }
 
-  /** The last lines of stdout and stderr, to show to people. */
+  /** The last lines of stdout and stderr, for error messages. */
   text(): string {
     return this.#output.text();
   }
 
-  /** Waits for the last output of a container that has ended, and lets go of the file. */
+  /** Waits for the remaining output of an exited container, then closes the file. */
   async close(): Promise<void> {
     await within(DRAIN_MS, this.#drained, () => {});
     this.#output.close();
@@ -64,13 +64,11 @@ export class NodeLogs {
     return askEngine(`follow the output of ${this.#container.id}`, request);
   }
 
-  /** The engine may drop a stream of a container that goes on; then it is taken up again. */
+  /** Reattaches if the daemon drops the stream while the container is still running. */
   async #drain(first: NodeJS.ReadWriteStream): Promise<void> {
     for (let stream: NodeJS.ReadWriteStream | null = first; stream; ) {
       const stderr = bytes((chunk) => this.#isClosed || writeSync(this.#output.stderrFd, chunk));
-      const stdout = this.#isAllForPeople
-        ? stderr
-        : lines((line) => this.#output.addStdoutLine(line));
+      const stdout = this.#stdoutIsLog ? stderr : lines((line) => this.#output.addStdoutLine(line));
       this.#container.modem.demuxStream(stream, stdout, stderr);
       await finished(stream, { writable: false }).catch(() => {});
       stream = (await this.#isRunning()) ? await this.#attach().catch(() => null) : null;
@@ -93,7 +91,7 @@ function bytes(onChunk: (chunk: Buffer) => unknown): Writable {
       try {
         onChunk(chunk);
       } catch {
-        // A full disk at this end must not end the run: the history's own writer reports it.
+        // A full disk on the controller must not abort the run here. The history writer reports it.
       }
       done();
     },

@@ -17,25 +17,29 @@ import { type RunResources, stderrFileOf } from "./run-resources.ts";
 import { serverContainer } from "./server-container.ts";
 import { DATA_FOLDER } from "./storage/node-disk.ts";
 
-/** What each node is started with the next time: its image, files and settings, and where it is reached. */
+/** The configuration for each node's next start: image, files, settings and address. */
 export class NodeStarts {
   readonly #options: DockerClusterOptions;
   readonly #runId: string;
-  readonly #isLiar: (node: NodeId) => boolean;
+  readonly #isByzantine: (node: NodeId) => boolean;
   readonly #upgraded = new Set<NodeId>();
 
-  constructor(options: DockerClusterOptions, runId: string, isLiar: (node: NodeId) => boolean) {
+  constructor(
+    options: DockerClusterOptions,
+    runId: string,
+    isByzantine: (node: NodeId) => boolean,
+  ) {
     this.#options = options;
     this.#runId = runId;
-    this.#isLiar = isLiar;
+    this.#isByzantine = isByzantine;
   }
 
-  /** It starts in the other version from now on. */
+  /** Makes all later starts of the node use the upgraded version. */
   upgrade(id: NodeId): void {
     this.#upgraded.add(id);
   }
 
-  /** Of all pods, as this process reaches them. */
+  /** The addresses at which the controller reaches this node and its peers. */
   endpointOf(id: NodeId, server: ServerInImage, { network, pods }: RunResources): ServerEndpoint {
     const nodes = [...pods].map(([name, { client }]) => {
       const address = addressOf(name, network.addresses.get(name) ?? "", server.ports);
@@ -66,9 +70,9 @@ export class NodeStarts {
     };
     if (server) {
       const { addresses } = network;
-      const its = this.#versionOf(id, server);
-      const made = serverContainer(its.server, id, addresses, its.settings, mount);
-      // What stands there from an earlier life is the server's.
+      const version = this.#versionOf(id, server);
+      const made = serverContainer(version.server, id, addresses, version.settings, mount);
+      // After the first start, the files belong to the server and must not be overwritten.
       const files = incarnation === 1 ? made.files : [];
       return { ...common, ...made, files, onFiles: () => disks.of(id).sync() };
     }
@@ -83,7 +87,7 @@ export class NodeStarts {
     };
   }
 
-  /** What the node runs from its next start on. */
+  /** The version that the node runs on its next start. */
   #versionOf(id: NodeId, server: ServerInImage): ServerVersion {
     const { program, upgraded } = this.#options;
     if (upgraded && this.#upgraded.has(id)) return upgraded;
@@ -99,7 +103,7 @@ export class NodeStarts {
       seed: deriveSeed(seed, "node", id, incarnation),
       clock: { offsetMs: 0, driftPpm: 0 },
       diskFull: false,
-      ...(this.#isLiar(id) && { isLiar: true }),
+      ...(this.#isByzantine(id) && { isLiar: true }),
       tcp: {
         peerPort: PEER_PORT,
         clientPort: CLIENT_PORT,

@@ -11,47 +11,47 @@ export type ProgramsInContainers = ClusterOfContainers & OfPrograms;
 type ServersInContainers = ClusterOfContainers & ServersInImages & { readonly entry?: never };
 
 interface OfPrograms {
-  /** The program that every node runs, as a path below the compiled root: `systems-under-test/raft-kv/main.js`. */
+  /** The program that every node runs, relative to the compiled root, such as `systems-under-test/raft-kv/main.js`. */
   readonly entry: string;
   readonly server?: never;
   readonly upgraded?: never;
 }
 
-/** In an image of its own. */
+/** A server together with its image. */
 export type ServerInImage = Server & { readonly image: string };
 
 export interface ServersInImages {
-  /** What every node runs. */
+  /** The server that every node runs. */
   readonly server: ServerInImage;
-  /** What it runs after an upgrade. Left out: there is one version. */
+  /** The version that nodes run after an upgrade. Absent if there is only one version. */
   readonly upgraded?: ServerVersion;
 }
 
 export interface ServerVersion {
   readonly server: ServerInImage;
-  /** Those of the run, with this version. */
+  /** The run's settings, adjusted for this version. */
   readonly settings: ServerNode["settings"];
 }
 
 interface ClusterOfContainers {
   readonly engine: Engine;
-  /** The image of all containers: tools, and the compiled programs at `/faultline`. */
+  /** The image for all containers, with the tools and the compiled programs in `/faultline`. */
   readonly image: string;
   readonly nodes: readonly NodeId[];
   readonly program?: Pick<NodeSettings, "bugs" | "settings">;
-  /** `<dataRoot>/<node>/stderr.log` gets what a node prints, while it prints it. */
+  /** Each node's output is streamed to `<dataRoot>/<node>/stderr.log`. */
   readonly dataRoot: string;
-  /** Of all links between nodes, for the whole run. */
+  /** Baseline conditions of all links between nodes, for the whole run. */
   readonly linkConditions?: LinkConditions;
-  /** Ports that partitions cut. Default, and when empty: the one on which nodes listen for each other. */
+  /** The ports that a partition blocks. Default, also if empty: the nodes' peer port. */
   readonly partitionPorts?: readonly number[];
   readonly seed: Seed;
-  /** Default: 10 seconds, as in Maelstrom. */
+  /** Default: 60 seconds. */
   readonly initTimeoutMs?: number;
   readonly clock: Clock;
 }
 
-/** Where a node listens for the others, and for the controller. */
+/** The ports on which a node listens for its peers and for the controller. */
 export const PEER_PORT = 7000;
 export const CLIENT_PORT = 7001;
 /** The compiled root in the image. */

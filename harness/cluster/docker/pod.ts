@@ -15,30 +15,30 @@ const RTO_SYSCTL_SINCE = [6, 15] as const;
 export interface PodSpec {
   readonly engine: Engine;
   readonly node: NodeId;
-  /** Of the network container. */
+  /** The name of the network container. */
   readonly name: string;
   readonly image: string;
   readonly labels: Labels;
   readonly network: PrivateNetwork;
   readonly networkName: string;
-  /** Where the node listens for clients, in the pod. */
+  /** The port inside the pod on which the node listens for clients. */
   readonly clientPort: number;
 }
 
 /**
- * The part of a node that never dies: a container that owns its network namespace and its address, with the agent that
- * sets the rules in there. The node itself joins the namespace and may come and go under the same rules.
+ * The permanent part of a node: a container that owns its network namespace and address, and runs the agent that sets
+ * the firewall rules. The node's container joins this namespace, so the rules survive restarts of the node.
  */
 export interface Pod {
   readonly containerId: string;
-  /** In the private network. */
+  /** The address in the private network. */
   readonly address: string;
   readonly agent: AgentClient;
   /** Where the controller reaches the node's client port. */
   readonly client: { readonly host: string; readonly port: number };
 }
 
-/** @throws HarnessError when the engine does not start it. */
+/** @throws HarnessError if Docker fails to start the container. */
 export async function startPod(spec: PodSpec): Promise<Pod> {
   const { engine, node, name, image, labels, network, networkName } = spec;
   const clientPort = portKeyOf(spec);
@@ -70,8 +70,8 @@ async function publishedPort(container: Dockerode.Container, spec: PodSpec): Pro
   const { NetworkSettings: settings } = await askEngine(`inspect ${name}`, container.inspect());
   const port = settings.Ports[portKeyOf(spec)]?.[0]?.HostPort;
   if (port) return Number(port);
-  throw new HarnessError(`The engine has not published the client port of ${name}.`, {
-    hint: "`faultline doctor` examines the engine.",
+  throw new HarnessError(`The Docker daemon did not publish the client port of ${name}.`, {
+    hint: "Run `faultline doctor` to check Docker.",
   });
 }
 
@@ -80,8 +80,8 @@ function portKeyOf({ clientPort }: PodSpec): string {
 }
 
 /**
- * Clients are for this machine only, unless the engine is on another one. An engine in a virtual machine of this one, as
- * Docker Desktop's, publishes here too.
+ * Publishes client ports on loopback only, unless the daemon is remote. A daemon in a local virtual machine, such as
+ * Docker Desktop, also forwards to this machine's loopback.
  */
 export function publishedAt({ host }: Pick<Engine, "host">): string {
   return isLoopback(host) ? LOOPBACK : "0.0.0.0";

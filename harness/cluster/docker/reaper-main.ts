@@ -4,34 +4,34 @@ import { connectEngine } from "./engine.ts";
 import { STOPPED } from "./reaper.ts";
 import { removeTraces, tracesOf } from "./removal.ts";
 
-/** A request that the controller made just before it died may still be carried out: one look is not enough. */
-const QUIET_LOOKS = 8;
-const LOOK_EVERY_MS = 250;
-/** The engine may be down for a moment just when the controller dies. */
-const PATIENT_MS = 120_000;
+/** A request sent just before the controller died can still complete later, so one empty check is not enough. */
+const EMPTY_CHECKS = 8;
+const CHECK_INTERVAL_MS = 250;
+/** How long to keep retrying, because the daemon may be briefly down when the controller dies. */
+const TIMEOUT_MS = 120_000;
 
 const [runId] = process.argv.slice(2);
-assert(runId !== undefined && runId !== "", "the reaper is started with the id of a run");
+assert(runId !== undefined && runId !== "", "the reaper needs a run id as its argument");
 
 for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) process.on(signal, () => {});
-let said = "";
+let input = "";
 process.stdin.setEncoding("utf8");
 process.stdin.on("data", (chunk: string) => {
-  said += chunk;
+  input += chunk;
 });
-process.stdin.once("close", () => void reap(runId, said === STOPPED ? 1 : QUIET_LOOKS));
+process.stdin.once("close", () => void reap(runId, input === STOPPED ? 1 : EMPTY_CHECKS));
 
-/** Removes what the run has left, until so many looks in a row find nothing. */
-async function reap(run: string, quietLooks: number): Promise<void> {
-  const deadlineMs = performance.now() + PATIENT_MS;
-  for (let quiet = 0; quiet < quietLooks && performance.now() < deadlineMs; ) {
+/** Removes the run's resources until `emptyChecks` consecutive checks find nothing. */
+async function reap(run: string, emptyChecks: number): Promise<void> {
+  const deadlineMs = performance.now() + TIMEOUT_MS;
+  for (let quiet = 0; quiet < emptyChecks && performance.now() < deadlineMs; ) {
     quiet = (await removeOnce(run)) ? quiet + 1 : 0;
-    if (quiet < quietLooks) await sleep(LOOK_EVERY_MS);
+    if (quiet < emptyChecks) await sleep(CHECK_INTERVAL_MS);
   }
   process.exit(0);
 }
 
-/** Whether there was nothing. */
+/** Returns true if there was nothing to remove. */
 async function removeOnce(run: string): Promise<boolean> {
   try {
     const { docker } = await connectEngine();

@@ -1,24 +1,24 @@
 import { spawn } from "node:child_process";
 import { compiledEntry } from "../../node/compiled-entry.ts";
 
-/** What the controller says when it has removed everything itself. */
+/** The line that the controller sends after it has cleaned up by itself. */
 export const STOPPED = "stopped\n";
 
 /**
- * A process of its own that removes all containers, networks and volumes of a run when this process dies, in whatever
- * way: it holds the end of a pipe, and a kernel closes the pipes even of a process that had no time for anything.
+ * A separate process that removes a run's containers, networks and volumes if the controller dies. It waits for a pipe
+ * to close, which the kernel does however the controller exits.
  */
 export interface Reaper {
-  /** Ends the reaper. Nothing of the run may be left then; what is, it removes. Resolves when it is gone. */
+  /** Makes the reaper remove anything that is left and exit. Resolves when it has exited. */
   close(): Promise<void>;
-  /** Ends it without a last look: whoever calls has seen that nothing is left, and that nothing is on its way. */
+  /** Kills the reaper without a final check. Call this only if nothing is left and no request is in flight. */
   dismiss(): Promise<void>;
 }
 
-/** @throws HarnessError when the reaper's program has not been built. */
+/** @throws HarnessError if the reaper program has not been built. */
 export function startReaper(runId: string): Reaper {
   const entry = compiledEntry("harness/cluster/docker/reaper-main.js");
-  // It finds the engine as this process did: by the environment.
+  // The reaper inherits the environment, so it finds the same daemon.
   const child = spawn(process.execPath, [entry, runId], {
     detached: true,
     stdio: ["pipe", "ignore", "ignore"],
@@ -31,7 +31,7 @@ export function startReaper(runId: string): Reaper {
   return {
     close: () => {
       child.stdin.end(STOPPED);
-      // An engine that does not answer may keep it busy for longer than this process wants to live.
+      // An unresponsive daemon can keep the reaper busy, which must not keep this process alive.
       child.unref();
       return gone;
     },

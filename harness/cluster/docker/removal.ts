@@ -5,18 +5,18 @@ import { within } from "../common/within.ts";
 import { askEngine, statusOf } from "./ask-engine.ts";
 import { type Labels, RUN_LABEL } from "./labels.ts";
 
-/** On what stands beside a container of somebody else: that one's id. */
+/** The label on a sidecar agent. Its value is the id of the user's container that the agent is attached to. */
 export const GUEST_LABEL = "faultline.beside";
 
-/** Everything that carries the label of one run. */
+/** All Docker objects that have the label of one run. */
 export interface RunTraces {
   readonly runId: string;
-  /** Those of its newest object: all objects of a run have the same. */
+  /** The labels of one object. All objects of a run have the same run labels. */
   readonly labels: Labels;
   readonly containers: readonly string[];
   readonly networks: readonly string[];
   readonly volumes: readonly string[];
-  /** Agents that stand beside containers of other people, which it may have cut off, paused or ended. */
+  /** Sidecar agents on a user's containers, which the run may have partitioned, paused or stopped. */
   readonly guests: readonly Guest[];
 }
 
@@ -33,11 +33,11 @@ export interface Removed {
   readonly problems: readonly string[];
 }
 
-/** A removal may meet one of the engine's own, or a volume that is only just let go of. */
+/** A removal can collide with the daemon's own cleanup, or with a volume that is still being released. */
 const TRIES = 5;
 const RETRY_MS = 200;
 
-/** What the engine holds of each run, or of one. @throws HarnessError when the engine does not tell. */
+/** Lists the Docker objects of one run, or of all runs. @throws HarnessError if Docker fails. */
 export async function tracesOf(
   docker: Dockerode,
   runId: string | null = null,
@@ -45,25 +45,25 @@ export async function tracesOf(
   const label = runId === null ? RUN_LABEL : `${RUN_LABEL}=${runId}`;
   const filters = { label: [label] };
   const [containers, networks, { Volumes: volumes }] = await askEngine(
-    "list what runs have left",
+    "list the resources of runs",
     Promise.all([
       docker.listContainers({ all: true, filters }),
       docker.listNetworks({ filters }),
       docker.listVolumes({ filters }),
     ]),
   );
-  const things = [
+  const objects = [
     ...containers.map(({ Id, Labels }) => ({ kind: "containers", id: Id, labels: Labels })),
     ...networks.map(({ Id, Labels }) => ({ kind: "networks", id: Id, labels: Labels ?? {} })),
     ...(volumes ?? []).map(({ Name, Labels }) => ({ kind: "volumes", id: Name, labels: Labels })),
   ];
-  const runs = new Map<string, typeof things>();
-  for (const thing of things) {
-    const run = thing.labels[RUN_LABEL] ?? "";
-    runs.set(run, [...(runs.get(run) ?? []), thing]);
+  const runs = new Map<string, typeof objects>();
+  for (const object of objects) {
+    const run = object.labels[RUN_LABEL] ?? "";
+    runs.set(run, [...(runs.get(run) ?? []), object]);
   }
   return [...runs].map(([id, own]) => {
-    const ids = (kind: string) => own.filter((thing) => thing.kind === kind).map(({ id }) => id);
+    const ids = (kind: string) => own.filter((object) => object.kind === kind).map(({ id }) => id);
     return {
       runId: id,
       labels: own[0]?.labels ?? {},
@@ -78,10 +78,10 @@ export async function tracesOf(
   });
 }
 
-/** Removes it all, running or not. Never throws: what is left stands in `problems`. */
+/** Removes all objects, including running containers. Never throws; failures are listed in `problems`. */
 export async function removeTraces(docker: Dockerode, traces: RunTraces): Promise<Removed> {
   const problems: string[] = [];
-  await Promise.all(traces.guests.map((guest) => setRight(docker, guest)));
+  await Promise.all(traces.guests.map((guest) => restore(docker, guest)));
   const removeAll = async (ids: readonly string[], remove: Remove): Promise<number> => {
     const results = await Promise.all(ids.map((id) => removeOne(id, remove)));
     problems.push(...results.filter((problem) => problem !== null));
@@ -97,25 +97,25 @@ export async function removeTraces(docker: Dockerode, traces: RunTraces): Promis
   return { containers, networks, volumes, problems };
 }
 
-/** An agent takes its rules back when nobody speaks to it any more. */
-const LEAVING_MS = 5_000;
+/** How long to wait for an agent, which removes its rules and exits when its input closes. */
+const AGENT_EXIT_TIMEOUT_MS = 5_000;
 
-/** Lets somebody's container go on as before the run. */
-async function setRight(docker: Dockerode, { agent, host }: Guest): Promise<void> {
+/** Restores a user's container to its state before the run. */
+async function restore(docker: Dockerode, { agent, host }: Guest): Promise<void> {
   const container = docker.getContainer(host);
   try {
     const { State } = await container.inspect();
     if (State.Paused) await container.unpause();
     else if (!State.Running) await container.start();
-    await within(LEAVING_MS, docker.getContainer(agent).wait(), () => {});
+    await within(AGENT_EXIT_TIMEOUT_MS, docker.getContainer(agent).wait(), () => {});
   } catch {
-    // Its owner has removed it, or does something to it just now.
+    // The user has removed the container or is changing it right now.
   }
 }
 
 type Remove = (id: string) => Promise<unknown>;
 
-/** Null when it is gone, otherwise what is in the way. */
+/** Returns null if the object is gone, otherwise the error message. */
 async function removeOne(id: string, remove: Remove): Promise<string | null> {
   for (let attempt = 1; ; attempt++) {
     try {

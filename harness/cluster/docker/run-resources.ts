@@ -10,21 +10,21 @@ import { CLIENT_PORT, type DockerClusterOptions } from "./options.ts";
 import { type Pod, startPod } from "./pod.ts";
 import { createDisks, type Disks } from "./storage/node-disk.ts";
 
-/** What a run has on its engine before its nodes start. */
+/** The Docker resources that a run creates before its nodes start. */
 export interface RunResources {
   readonly labels: Labels;
   readonly network: PrivateNetwork;
   readonly disks: Disks;
   readonly pods: ReadonlyMap<NodeId, Pod>;
-  /** Where the library is in the image; null when it is not there. */
+  /** The library's path in the image, or null if it is missing. */
   readonly libfaketime: string | null;
 }
 
 /**
- * Makes network, disks and pods of all nodes, in parallel where it can be. On failure some of it is left behind, under
- * the labels of the run.
+ * Creates the network, disks and pods of all nodes, in parallel where possible. A failure can leave some of them
+ * behind, with the run's labels.
  *
- * @throws HarnessError when the engine does not do it.
+ * @throws HarnessError if Docker fails.
  */
 export async function createResources(
   options: DockerClusterOptions,
@@ -77,7 +77,7 @@ async function createPods(spec: PodsSpec): Promise<Pick<RunResources, "network" 
   return { network, pods: new Map(pods) };
 }
 
-/** Like Promise.all, but waits for all of them also when one fails: nothing is made any more when this is over. */
+/** Like Promise.all, but waits for all promises even if one fails, so that nothing is created after it returns. */
 async function settled<const T extends readonly Promise<unknown>[]>(
   work: T,
 ): Promise<{ -readonly [K in keyof T]: Awaited<T[K]> }> {

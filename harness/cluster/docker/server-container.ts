@@ -4,7 +4,7 @@ import type { NodeId } from "../../core/ids.ts";
 import type { NodeContainerSpec } from "./node-container.ts";
 import type { ServerInImage } from "./options.ts";
 
-/** What is special about a container of somebody's server: its image, its command, its environment and its data. */
+/** The container settings specific to a third-party server: image, command, environment and data. */
 export function serverContainer(
   server: ServerInImage,
   id: NodeId,

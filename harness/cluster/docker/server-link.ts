@@ -4,9 +4,9 @@ import type { Clock } from "../../core/clock.ts";
 import type { Message } from "../../node/message.ts";
 import type { ClientLinkOptions } from "./client-link.ts";
 
-/** What `ClientLink` is to a node that speaks Maelstrom's protocol, to one that speaks a protocol of its own. */
+/** The equivalent of `ClientLink` for a server that uses its own protocol instead of Maelstrom's. */
 export class ServerLink {
-  /** Resolves with null when the server is ready, and with what it waited for when it was not in its time. */
+  /** Resolves to null when the server is ready or, on a timeout, to what it was still waiting for. */
   readonly ready: Promise<string | null>;
   readonly #adapter: ServerAdapter;
   readonly #onMessage: ClientLinkOptions["onMessage"];
@@ -24,7 +24,7 @@ export class ServerLink {
     this.ready = this.#init(JSON.parse(initLine));
   }
 
-  /** False: it was not taken. */
+  /** Returns false if the line was not accepted. */
   write(line: string): boolean {
     if (!this.#isReady || this.#isClosed) return false;
     void this.#adapter.answer(JSON.parse(line)).then((reply) => {
@@ -38,8 +38,8 @@ export class ServerLink {
     this.#adapter.close();
   }
 
-  async #init(question: Message): Promise<string | null> {
-    const { body } = await this.#adapter.answer(question);
+  async #init(request: Message): Promise<string | null> {
+    const { body } = await this.#adapter.answer(request);
     this.#isReady = true;
     return body.type === "init_ok" ? null : String(body.text);
   }

@@ -2,12 +2,12 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Proof } from "../cluster.ts";
 import type { ContainerState, NodeContainer } from "./node-container.ts";
 
-/** Ways to make a node stand still, and to let it go on, each with the proof that it does. */
+/** Pauses and resumes a node's container, and verifies the result. */
 
-const PATIENT_MS = 2_000;
+const TIMEOUT_MS = 2_000;
 const POLL_MS = 10;
 
-/** SIGSTOP to the main process of the container. Where that has started others, which no signal reaches, the freezer stops all. */
+/** Sends SIGSTOP to the main process. If that has children, which the signal would miss, uses the freezer. */
 export async function pauseProof(container: NodeContainer): Promise<Proof> {
   if ((await container.processCount()) > 1) return freezeProof(container);
   await container.signal("SIGSTOP");
@@ -22,7 +22,7 @@ export async function resumeProof(container: NodeContainer): Promise<Proof> {
   return { holds: state !== "T", evidence: { signal: "SIGCONT", state: state ?? "gone" } };
 }
 
-/** The freezer of the container's control group: it stops the node and all it has started, without a signal. */
+/** Uses the cgroup freezer, which stops the node and all its children without a signal. */
 export async function freezeProof(container: NodeContainer): Promise<Proof> {
   if (!(await container.state()).Paused) await container.freeze();
   const state = await container.state();
@@ -39,7 +39,7 @@ async function awaitState(
   container: NodeContainer,
   holds: (letter: string | null) => boolean,
 ): Promise<string | null> {
-  const deadlineMs = performance.now() + PATIENT_MS;
+  const deadlineMs = performance.now() + TIMEOUT_MS;
   for (;;) {
     const letter = await container.processState();
     if (holds(letter) || performance.now() > deadlineMs) return letter;

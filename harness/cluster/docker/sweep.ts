@@ -3,40 +3,40 @@ import { controllerOf } from "./labels.ts";
 import { type Removed, type RunTraces, removeTraces, tracesOf } from "./removal.ts";
 
 export interface HealReport extends Removed {
-  /** The runs of which everything was removed, or tried to be. */
+  /** The runs for which removal was attempted. */
   readonly runs: readonly string[];
-  /** Runs left alone: their controller lives, or nobody here can know. */
+  /** The runs that were skipped because their controller is alive or its state is unknown. */
   readonly spared: readonly string[];
 }
 
 /**
- * Removes what runs of this machine left on the engine whose controller is dead. Runs that go on are not touched.
+ * Removes the Docker resources of this machine's runs whose controller is dead. Active runs are not touched.
  *
- * @throws HarnessError when the engine does not tell what it holds.
+ * @throws HarnessError if Docker fails to list its resources.
  */
 export function sweepDeadRuns(engine: Engine): Promise<HealReport> {
   return healEngine(engine);
 }
 
 /**
- * The same, or with `all` what any run has ever left, also that of runs that go on.
+ * Like {@link sweepDeadRuns}. With `all`, removes the resources of every run, including active ones.
  *
- * @throws HarnessError when the engine does not tell what it holds.
+ * @throws HarnessError if Docker fails to list its resources.
  */
 export async function healEngine(
   engine: Engine,
   { all = false }: { readonly all?: boolean } = {},
 ): Promise<HealReport> {
   const runs = await tracesOf(engine.docker);
-  const isDoomed = ({ labels }: RunTraces): boolean =>
+  const shouldRemove = ({ labels }: RunTraces): boolean =>
     all || controllerOf(labels, engine.isLocal) === "dead";
-  const doomed = runs.filter(isDoomed);
-  const removed = await Promise.all(doomed.map((run) => removeTraces(engine.docker, run)));
+  const selected = runs.filter(shouldRemove);
+  const removed = await Promise.all(selected.map((run) => removeTraces(engine.docker, run)));
   const total = (kind: "containers" | "networks" | "volumes"): number =>
     removed.reduce((sum, { [kind]: count }) => sum + count, 0);
   return {
-    runs: doomed.map(({ runId }) => runId),
-    spared: runs.filter((run) => !doomed.includes(run)).map(({ runId }) => runId),
+    runs: selected.map(({ runId }) => runId),
+    spared: runs.filter((run) => !selected.includes(run)).map(({ runId }) => runId),
     containers: total("containers"),
     networks: total("networks"),
     volumes: total("volumes"),

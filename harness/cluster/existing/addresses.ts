@@ -5,12 +5,13 @@ import type { NodeId } from "../../core/ids.ts";
 import type { ExistingNodes } from "./existing-cluster.ts";
 import { abilitiesOf, nothingElse, unable } from "./unable.ts";
 
-const WHY = "only the addresses of these nodes are known: nothing can be done to them";
+const WHY =
+  "Faultline knows only the addresses of these nodes, so it cannot inject faults into them";
 
-/** Members and leaders are asked for in the system's own words. */
+/** Admin operations still work, because they use the system's own API. */
 export const ABILITIES_AT_ADDRESSES = abilitiesOf(ADMINISTRATIVE_FAULTS, WHY);
 
-/** Nodes of which nothing is known but where they answer: `http://10.0.0.1:8080`, or `10.0.0.1:8080`. */
+/** Nodes that are known only by their address, such as `http://10.0.0.1:8080` or `10.0.0.1:8080`. */
 export function nodesAt(
   nodes: readonly NodeId[],
   addresses: readonly string[],
@@ -35,14 +36,14 @@ export function nodesAt(
   };
 }
 
-const USUAL_PORTS: Readonly<Record<string, number>> = { "http:": 80, "https:": 443 };
+const DEFAULT_PORTS: Readonly<Record<string, number>> = { "http:": 80, "https:": 443 };
 
 function partsOf(address: string): { readonly host: string; readonly port: number } {
   const text = address.includes("://") ? address : `tcp://${address}`;
   const url = URL.canParse(text) ? new URL(text) : null;
-  const port = Number(url?.port) || USUAL_PORTS[url?.protocol ?? ""];
+  const port = Number(url?.port) || DEFAULT_PORTS[url?.protocol ?? ""];
   if (url && port !== undefined) return { host: url.hostname, port };
-  throw new UsageError(`'${address}' is no address`, {
-    hint: "It is written as http://10.0.0.1:8080, or as 10.0.0.1:8080.",
+  throw new UsageError(`'${address}' is not a valid address`, {
+    hint: "Use the form http://10.0.0.1:8080 or 10.0.0.1:8080.",
   });
 }

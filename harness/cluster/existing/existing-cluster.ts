@@ -10,18 +10,18 @@ import type { Cluster, Disturbances, Incident, Network, Processes } from "../clu
 import { askView } from "../common/node-questions.ts";
 import { Sessions } from "../common/sessions.ts";
 
-/** Nodes that somebody else has started, and what can be done to them. */
+/** Nodes that were started outside Faultline, and the faults that they support. */
 export interface ExistingNodes {
   readonly driver: "local" | "docker";
   readonly nodes: readonly NodeId[];
   readonly network: Network;
   readonly processes: Processes;
   readonly disturbances: Disturbances;
-  /** Takes hold of them. @throws HarnessError when one is not there. */
+  /** Attaches to the nodes. @throws HarnessError if a node is missing. */
   open(): Promise<void>;
-  /** Where the node answers clients now. */
+  /** The node's current client address. */
   endpointOf(node: NodeId): Promise<ServerEndpoint>;
-  /** Leaves all nodes as they were found. Never throws. */
+  /** Restores all nodes to their original state. Never throws. */
   release(): Promise<void>;
 }
 
@@ -31,7 +31,7 @@ export interface ExistingOptions {
   readonly existing: ExistingNodes;
 }
 
-/** Clients speak to nodes that are there already, and stay there. */
+/** A cluster of nodes that are already running and keep running after the test. */
 export class ExistingCluster implements Cluster {
   readonly driver: Cluster["driver"];
   readonly nodes: readonly NodeId[];
@@ -50,12 +50,12 @@ export class ExistingCluster implements Cluster {
     this.nodes = existing.nodes;
     this.network = existing.network;
     this.disturbances = existing.disturbances;
-    this.#sessions = new Sessions(clock, (node, message) => this.#ask(node, message));
+    this.#sessions = new Sessions(clock, (node, message) => this.#send(node, message));
     this.#control = this.#sessions.open();
     const { processes } = existing;
-    const ended = async <P>(node: NodeId, act: Promise<P>): Promise<P> => {
-      this.#leave(node);
-      return act;
+    const ended = async <P>(node: NodeId, action: Promise<P>): Promise<P> => {
+      this.#disconnect(node);
+      return action;
     };
     this.processes = {
       ...processes,
@@ -63,7 +63,7 @@ export class ExistingCluster implements Cluster {
       terminate: (node) => ended(node, processes.terminate(node)),
       restart: async (node) => {
         const proof = await processes.restart(node);
-        const problem = proof.holds ? await this.#meet(node) : null;
+        const problem = proof.holds ? await this.#connect(node) : null;
         return problem === null ? proof : { holds: false, evidence: { problem } };
       },
     };
@@ -73,10 +73,10 @@ export class ExistingCluster implements Cluster {
     try {
       await this.#options.existing.open();
       for (const node of this.nodes) {
-        const problem = await this.#meet(node);
+        const problem = await this.#connect(node);
         if (problem !== null)
-          throw new HarnessError(`${node} does not serve clients: ${problem}`, {
-            hint: "It is to be up before Faultline comes.",
+          throw new HarnessError(`${node} is not accepting client requests: ${problem}`, {
+            hint: "Start the node before you run Faultline.",
           });
       }
     } catch (thrown) {
@@ -87,7 +87,7 @@ export class ExistingCluster implements Cluster {
 
   async stop(): Promise<void> {
     this.#sessions.closeAll();
-    for (const node of this.nodes) this.#leave(node);
+    for (const node of this.nodes) this.#disconnect(node);
     await this.#options.existing.release();
   }
 
@@ -99,7 +99,7 @@ export class ExistingCluster implements Cluster {
     return askView(this.#control, node);
   }
 
-  /** Whoever has started the nodes watches over them. */
+  /** Faultline does not supervise these nodes, so it sees no incidents. */
   incidents(): readonly Incident[] {
     return [];
   }
@@ -114,8 +114,8 @@ export class ExistingCluster implements Cluster {
     return null;
   }
 
-  /** Waits until the node serves clients. @returns why it does not; null: it does. */
-  async #meet(node: NodeId): Promise<string | null> {
+  /** Waits until the node accepts client requests. @returns null on success, otherwise the reason. */
+  async #connect(node: NodeId): Promise<string | null> {
     const { clock, existing, server } = this.#options;
     const adapter = new ServerAdapter(clock, server, await existing.endpointOf(node));
     this.#adapters.set(node, adapter);
@@ -124,17 +124,17 @@ export class ExistingCluster implements Cluster {
     return body.type === "init_ok" ? null : String(body.text);
   }
 
-  #leave(node: NodeId): void {
+  #disconnect(node: NodeId): void {
     this.#adapters.get(node)?.close();
     this.#adapters.delete(node);
     this.#sessions.nodeGone(node);
   }
 
-  #ask(node: NodeId, message: Message): boolean {
+  #send(node: NodeId, message: Message): boolean {
     const adapter = this.#adapters.get(node);
     if (!adapter) return false;
     void adapter.answer(message).then((reply) => {
-      // One that was given up answers nobody.
+      // Drop replies from an adapter that has been closed.
       if (this.#adapters.get(node) === adapter) this.#sessions.deliver(reply);
     });
     return true;

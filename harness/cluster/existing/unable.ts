@@ -2,18 +2,18 @@ import { HarnessError } from "../../core/errors.ts";
 import { FAULT_NAMES, type FaultName } from "../../core/faults.ts";
 import type { Abilities, Disturbances, Processes, ProcessState } from "../cluster.ts";
 
-/** Only the faults of `possible`, and why not the others. */
+/** Marks the faults in `possible` as supported, and all others as unsupported for the reason `why`. */
 export function abilitiesOf(possible: readonly FaultName[], why: string): Abilities {
   const all = FAULT_NAMES.map((fault) => [fault, possible.includes(fault) ? null : why]);
   return Object.fromEntries(all) as Abilities;
 }
 
-/** Rejects: no fault of the kind is drawn, but one may be asked for by hand. */
+/** Always rejects. The nemesis never picks an unsupported fault, but a user can request one manually. */
 export async function unable(why: string): Promise<never> {
-  throw new HarnessError(`That is not possible here: ${why}`);
+  throw new HarnessError(`This fault is not supported here: ${why}`);
 }
 
-/** The parts of the port that drivers of existing nodes do not have. */
+/** Stubs that reject every process and node fault, for drivers of existing nodes. */
 export function nothingElse(
   why: string,
   state: Processes["state"] & (() => ProcessState),

@@ -4,36 +4,36 @@ import type { Abilities } from "../cluster.ts";
 import type { TrafficAbilities } from "../network/traffic-abilities.ts";
 
 const OWN_CLOCK_AND_DISK =
-  "needs a built-in system: a foreign program has a clock and a disk of its own";
+  "needs a built-in system, because Faultline does not control the clock and disk of a third-party program";
 const CLOG =
-  "a partition does the same on TCP: what is sent over a cut link waits, and is sent again";
+  "use a partition instead, which has the same effect on TCP: data is buffered and retransmitted";
 
-/** What child processes that speak with nobody but this process cannot have, whatever the system. */
-const UNABLE: Partial<Record<FaultName, string>> = {
-  freeze: "paused containers exist only on docker; pause stops the processes of a node here",
-  bandwidth: "this driver carries whole messages; packet delays and loses them",
-  reset: "nodes have no connections to each other here; partition cuts their links",
-  cpu: "only containers have a limit of processor time",
-  memory: "only containers have a limit of memory",
-  upgrade: "there is one version of this program",
+/** Faults that are impossible for child processes that communicate only through the controller. */
+const UNSUPPORTED: Partial<Record<FaultName, string>> = {
+  freeze: "only the docker driver can freeze containers; use pause to stop a node's processes",
+  bandwidth: "this driver routes whole messages; use packet to delay and drop them",
+  reset: "nodes have no direct connections on this driver; use partition instead",
+  cpu: "CPU limits need containers",
+  memory: "memory limits need containers",
+  upgrade: "this program has only one version",
 };
 const BUILT_IN_ONLY: readonly FaultName[] = ["power-loss", "corruption", "clock", "disk-full"];
-/** What the local driver can bring about, on every machine. */
+/** The faults that the local driver supports on any machine. */
 export function localAbilities(kind: "program" | "binary"): Abilities {
   const reason = (fault: FaultName): string | null =>
     kind === "binary" && BUILT_IN_ONLY.includes(fault)
       ? OWN_CLOCK_AND_DISK
-      : (UNABLE[fault] ?? null);
+      : (UNSUPPORTED[fault] ?? null);
   return Object.fromEntries(FAULT_NAMES.map((fault) => [fault, reason(fault)])) as Abilities;
 }
 
-const OWN_DISK = "only containers have disks of their own for servers: --on docker";
+const OWN_DISK = "servers have their own disks only in containers; use --on docker";
 
 /**
- * The same for servers, whose nodes reach each other past this driver.
+ * The faults that the local driver supports for servers, whose nodes connect to each other directly.
  *
- * @param network what can be done to that here.
- * @param clock why their clocks cannot be made wrong; null: they can.
+ * @param network the network faults that this machine supports.
+ * @param clock why clock skew is unsupported, or null if it is supported.
  */
 export function localServerAbilities(network: TrafficAbilities, clock: string | null): Abilities {
   const disk = { "power-loss": OWN_DISK, corruption: OWN_DISK, "disk-full": OWN_DISK };
@@ -41,7 +41,7 @@ export function localServerAbilities(network: TrafficAbilities, clock: string | 
 }
 
 export function unable(fault: FaultName): HarnessError {
-  return new HarnessError(`The local driver cannot do ${fault}: ${UNABLE[fault]}.`, {
-    hint: "Leave this fault out, or run with --on docker.",
+  return new HarnessError(`The local driver does not support ${fault}: ${UNSUPPORTED[fault]}.`, {
+    hint: "Remove this fault, or run with --on docker.",
   });
 }

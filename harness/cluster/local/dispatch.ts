@@ -10,15 +10,15 @@ import type { Inlet, Router } from "./router.ts";
 export interface LocalMessageCounts extends MessageCounts {
   readonly droppedByCut: number;
   readonly droppedByLoss: number;
-  /** The receiver was down, or had not read its input for too long. */
+  /** The receiver was down or its input buffer was full. */
   readonly refused: number;
-  /** Replies to calls that had ended, or to nobody. */
+  /** Replies that arrived too late or matched no call. */
   readonly unmatchedReplies: number;
   readonly toUnknownDestination: number;
 }
 
 interface Receivers {
-  /** Of nodes and services: what goes there takes the network. */
+  /** The inputs of nodes and services. Messages to them go through the router. */
   readonly inlets: ReadonlyMap<string, Inlet>;
   readonly router: Router;
   readonly sessions: Sessions;
@@ -27,7 +27,7 @@ interface Receivers {
   readonly onlooker: LocalClusterOptions["onlooker"];
 }
 
-/** Gives what nodes print to the network or to a client, and counts what became of it. */
+/** Routes each message that a node prints to the network or to a client, and counts the outcomes. */
 export class Dispatch {
   readonly #receivers: Receivers;
   #toClientsCount = 0;
@@ -52,7 +52,7 @@ export class Dispatch {
     }
   }
 
-  /** What is between a client and a node alone: it arrives as it is sent. */
+  /** Reports a message between a client and a node to the observer. Such messages arrive immediately. */
   passBy(from: string, to: string, line: string): void {
     const { onlooker } = this.#receivers;
     onlooker?.onReceived(onlooker.onSent(from, to, line), from, to, line);

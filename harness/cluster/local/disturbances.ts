@@ -14,9 +14,9 @@ import type { LocalNode } from "./local-node.ts";
 import { probeDisturbance } from "./probes.ts";
 import type { Router } from "./router.ts";
 
-/** Long: a node that another fault has stopped answers when it goes on. One that is down does not keep anybody waiting. */
+/** Long, because a paused node responds only after it resumes. Requests to a node that is down fail immediately. */
 const ANSWER_TIMEOUT_MS = 10_000;
-/** What may lie between two looks at one clock, besides the time that the question took. */
+/** The allowed error of a clock reading, in addition to the round-trip time. */
 const CLOCK_TOLERANCE_MS = 20;
 
 export interface LocalDisturbancesOptions {
@@ -24,9 +24,9 @@ export interface LocalDisturbancesOptions {
   readonly clock: Clock;
   readonly router: Router;
   readonly member: (id: NodeId) => LocalNode;
-  /** A question to the host of a node. */
-  readonly ask: (node: NodeId, question: Body, timeoutMs: number) => Promise<Body>;
-  /** Null: the traffic of nodes passes by the router. */
+  /** Sends a request to a node's host. */
+  readonly ask: (node: NodeId, request: Body, timeoutMs: number) => Promise<Body>;
+  /** Returns null if the node's traffic goes through the router. */
   readonly trafficOf: (node: NodeId) => TrafficDisturbances | null;
 }
 
@@ -36,7 +36,7 @@ interface NodeState {
   diskFull: boolean;
 }
 
-/** The disturbances of all nodes, kept over their restarts. */
+/** The active faults of all nodes, which persist across restarts. */
 export class LocalDisturbances implements Disturbances {
   readonly #options: LocalDisturbancesOptions;
   readonly #states: ReadonlyMap<NodeId, NodeState>;
@@ -99,14 +99,14 @@ export class LocalDisturbances implements Disturbances {
     }
   }
 
-  /** With what a node is to be started, so that what disturbs it goes on. */
+  /** The settings that keep a node's faults active when it restarts. */
   settingsOf(node: NodeId): Pick<NodeSettings, "clock" | "diskFull"> {
     const { skew, skewSinceNs, diskFull } = this.#state(node);
     const elapsedMs = (this.#options.clock.now() - skewSinceNs) / NS_PER_MS;
     return { clock: skewAfter(skew, elapsedMs), diskFull };
   }
 
-  /** The disturbance that a node ended by, going by its last words. */
+  /** The fault that crashed a node, inferred from its last output. */
   causeOf(node: NodeId, lastOutput: string): FaultName | null {
     return this.#state(node).diskFull && lastOutput.includes("ENOSPC") ? "disk-full" : null;
   }
@@ -127,15 +127,15 @@ export class LocalDisturbances implements Disturbances {
     return { holds: after.errorMs !== null && isAbout(skew.offsetMs, after), evidence };
   }
 
-  /** Asks a node for the time, and compares it with ours in the middle of the question. */
+  /** Reads a node's clock and compares it with the controller's clock at the midpoint of the request. */
   async #readClock(node: NodeId, skew: Partial<ClockSkew>): Promise<ClockReading> {
-    const begunMs = Date.now();
+    const startMs = Date.now();
     const reply = await this.#ask(node, { type: "faultline.clock", ...skew });
-    const endedMs = Date.now();
-    const tookMs = endedMs - begunMs;
+    const endMs = Date.now();
+    const tookMs = endMs - startMs;
     const { realtimeMs } = reply;
     if (typeof realtimeMs !== "number") return { errorMs: null, tookMs, evidence: reply };
-    const errorMs = Math.round(realtimeMs - (begunMs + endedMs) / 2);
+    const errorMs = Math.round(realtimeMs - (startMs + endMs) / 2);
     return { errorMs, tookMs, evidence: { errorMs, tookMs } };
   }
 
@@ -158,10 +158,10 @@ export class LocalDisturbances implements Disturbances {
     return { holds: holds && !this.#isDown(node), evidence: { ...asObject(evidence), restarted } };
   }
 
-  /** Never rejects: a node that does not answer is a finding. */
-  async #ask(node: NodeId, question: Body): Promise<JsonObject> {
+  /** Never rejects. A missing response is recorded as evidence. */
+  async #ask(node: NodeId, request: Body): Promise<JsonObject> {
     try {
-      return await this.#options.ask(node, question, ANSWER_TIMEOUT_MS);
+      return await this.#options.ask(node, request, ANSWER_TIMEOUT_MS);
     } catch (thrown) {
       return { error: messageOf(thrown) };
     }
@@ -178,7 +178,7 @@ export class LocalDisturbances implements Disturbances {
 }
 
 interface ClockReading {
-  /** How far the node is ahead of us. Null: it did not tell. */
+  /** How far the node's clock is ahead of the controller's. Null if the node did not report it. */
   readonly errorMs: number | null;
   readonly tookMs: number;
   readonly evidence: JsonObject;
@@ -188,7 +188,7 @@ function isAbout(offsetMs: number, { errorMs, tookMs }: ClockReading): boolean {
   return errorMs !== null && Math.abs(errorMs - offsetMs) <= tookMs + CLOCK_TOLERANCE_MS;
 }
 
-/** A node that is down is rid of a disturbance, and shows no other. */
+/** For a node that is down, healing counts as verified and injection does not. */
 function downProof(lifted: boolean): Proof {
   return { holds: lifted, evidence: { state: "down" } };
 }

@@ -1,10 +1,10 @@
 import { signalGroup } from "../common/process-state.ts";
 
-/** Kills a process group, or lets it be where the system forbids it: the next one has to end all the same. */
+/** Kills a process group. Ignores errors, so that one failure does not leave the remaining groups alive. */
 export function endGroup(groupId: number): void {
   try {
     signalGroup(groupId, "SIGKILL");
   } catch {
-    // A node that took another user's rights is out of reach.
+    // A node that switched to another user cannot be signaled.
   }
 }

@@ -3,12 +3,12 @@ import type { Cancel, Clock } from "../../core/clock.ts";
 
 interface Flight<T> {
   readonly dueNs: number;
-  /** Breaks ties, so that what is due at one moment keeps its order. */
+  /** Breaks ties, so that items due at the same time keep their order. */
   readonly sequence: number;
   readonly cargo: T;
 }
 
-/** What is under way, and lands when it is due. */
+/** A queue of in-flight items, each delivered at its due time. */
 export class Flights<T> {
   readonly #clock: Clock;
   readonly #land: (cargo: T) => void;
@@ -26,7 +26,7 @@ export class Flights<T> {
     this.#setAlarm();
   }
 
-  /** Nothing lands any more. @returns what was under way. */
+  /** Cancels all deliveries. @returns the items that were in flight. */
   close(): readonly T[] {
     this.#alarm?.cancel();
     this.#alarm = null;
@@ -35,7 +35,7 @@ export class Flights<T> {
     return left;
   }
 
-  /** One timer for all flights, set for the earliest. */
+  /** Uses a single timer, set for the earliest item. */
   #setAlarm(): void {
     const next = this.#queue.peek();
     if (!next || (this.#alarm && this.#alarm.atNs <= next.dueNs)) return;

@@ -2,101 +2,104 @@ import type { Clock } from "../../core/clock.ts";
 import { type NodeId, NS_PER_MS, type TimeNs } from "../../core/ids.ts";
 import { FLUSH } from "./start-hint.ts";
 
-/** A node as far as it can be listened to. */
-interface Speaker {
-  /** What it has printed without a newline, if that is a whole message or several; null: there is none. */
+/** The parts of a node's output that the diagnosis inspects. */
+interface NodeOutput {
+  /** Output that contains complete messages but has no trailing newline. Null if there is none. */
   readonly unendedMessage: string | null;
-  /** Ends its input. @returns how many lines it printed then. */
+  /** Closes the node's input. @returns the number of lines that it printed afterwards. */
   hearOut(): Promise<number>;
 }
 
 export interface HearingOptions {
   readonly clock: Pick<Clock, "now">;
-  readonly speaker: (node: NodeId) => Speaker;
-  /** What it said cannot be heard, and why. */
+  readonly speaker: (node: NodeId) => NodeOutput;
+  /** Reports why clients cannot read a node's responses. */
   readonly tell: (node: NodeId, message: string) => void;
 }
 
 const EXCERPT_CHARS = 200;
-/** Some print the newline by itself, and a busy machine may keep them from it for a while. */
+/** How long to wait for a missing newline. Some programs write it separately, and a busy machine can delay it. */
 const NEWLINE_NS = 3_000 * NS_PER_MS;
 
 /**
- * Finds out why clients hear nothing of a program that somebody has just written: it may have answered all the same, without a
- * newline, or into a buffer.
+ * Diagnoses why clients get no responses from a user's program. The program may be responding without a newline, or
+ * without flushing stdout.
  */
 export class Hearing {
   readonly #options: HearingOptions;
-  /** Types of the answers that clients got from each node. */
-  readonly #heard = new Map<NodeId, Set<string>>();
-  /** Those that answered somebody in time. */
-  readonly #served = new Set<NodeId>();
+  /** The response types that clients have received from each node. */
+  readonly #responseTypes = new Map<NodeId, Set<string>>();
+  /** The nodes that responded to at least one request in time. */
+  readonly #responsive = new Set<NodeId>();
   readonly #late = new Set<NodeId>();
-  readonly #told = new Set<NodeId>();
-  /** What had no newline when a client had waited in vain, and since when. */
-  readonly #unended = new Map<NodeId, { readonly line: string | null; readonly sinceNs: TimeNs }>();
+  readonly #reported = new Set<NodeId>();
+  /** The unterminated output of each node when a request timed out, and when it was first seen. */
+  readonly #unterminated = new Map<
+    NodeId,
+    { readonly line: string | null; readonly sinceNs: TimeNs }
+  >();
 
   constructor(options: HearingOptions) {
     this.#options = options;
   }
 
   onAnswer(node: NodeId, type: string, isInTime: boolean): void {
-    if (isInTime) this.#served.add(node);
-    const types = this.#heard.get(node);
+    if (isInTime) this.#responsive.add(node);
+    const types = this.#responseTypes.get(node);
     if (types) types.add(type);
-    else this.#heard.set(node, new Set([type]));
+    else this.#responseTypes.set(node, new Set([type]));
   }
 
-  /** A client has waited in vain. */
+  /** Called when a client request to the node times out. */
   onLate(node: NodeId): void {
     this.#late.add(node);
     const { clock, speaker } = this.#options;
     const line = speaker(node).unendedMessage;
-    const seen = this.#unended.get(node);
+    const seen = this.#unterminated.get(node);
     if (line === null || !seen?.line || !line.startsWith(seen.line))
-      this.#unended.set(node, { line, sinceNs: clock.now() });
-    else if (clock.now() - seen.sinceNs >= NEWLINE_NS) this.#tellUnended(node, line);
+      this.#unterminated.set(node, { line, sinceNs: clock.now() });
+    else if (clock.now() - seen.sinceNs >= NEWLINE_NS) this.#reportMissingNewline(node, line);
   }
 
-  #tellUnended(node: NodeId, line: string): void {
-    if (this.#told.has(node)) return;
+  #reportMissingNewline(node: NodeId, line: string): void {
+    if (this.#reported.has(node)) return;
     const shown = line.length > EXCERPT_CHARS ? `${line.slice(0, EXCERPT_CHARS)}...` : line;
-    this.#tell(
+    this.#report(
       node,
-      `${node} prints no newline after its message, so nobody can tell that it is whole: ${shown}\nPrint a newline after each message, and flush.`,
+      `${node} printed a message without a trailing newline, so Faultline cannot tell that it is complete: ${shown}\nPrint a newline after each message, and flush stdout.`,
     );
   }
 
-  /** Of the questions that it leaves open, those that it has never answered: it may not know them. */
+  /** The pending request types that the node has never responded to, and so may not support. */
   strangeTo(node: NodeId, open: ReadonlySet<string>): readonly string[] {
-    return [...open].filter((type) => !this.#heard.get(node)?.has(`${type}_ok`));
+    return [...open].filter((type) => !this.#responseTypes.get(node)?.has(`${type}_ok`));
   }
 
-  /** Lets nodes that have answered nobody in time speak at last. To be called when nobody needs them any more. */
+  /** Closes the input of nodes that never responded in time, to flush their output. Call this only at shutdown. */
   async hearOut(): Promise<void> {
     const silent = [...this.#late].filter(
-      (node) => !(this.#served.has(node) || this.#told.has(node)),
+      (node) => !(this.#responsive.has(node) || this.#reported.has(node)),
     );
     await Promise.all(
       silent.map(async (node) => {
         const speaker = this.#options.speaker(node);
         const { unendedMessage } = speaker;
         if (unendedMessage !== null) {
-          this.#tellUnended(node, unendedMessage);
+          this.#reportMissingNewline(node, unendedMessage);
           return;
         }
         const lines = await speaker.hearOut();
         if (lines === 0) return;
-        this.#tell(
+        this.#report(
           node,
-          `${node} keeps its answers in a buffer: they came when its input had ended, and not before.\n${FLUSH}`,
+          `${node} buffers its responses: they arrived only after its input was closed.\n${FLUSH}`,
         );
       }),
     );
   }
 
-  #tell(node: NodeId, message: string): void {
-    this.#told.add(node);
+  #report(node: NodeId, message: string): void {
+    this.#reported.add(node);
     this.#options.tell(node, message);
   }
 }

@@ -4,35 +4,32 @@ import { HarnessError } from "../../core/errors.ts";
 import { isProgramHere } from "./program-in-path.ts";
 
 /**
- * Installs packages of Debian, as root or through sudo; what that says goes to stderr.
+ * Installs Debian packages as root or through sudo. The output of apt goes to stderr.
  *
- * @throws HarnessError where there are no such packages, or they cannot be installed.
+ * @throws HarnessError if the packages do not exist or cannot be installed.
  */
 export async function installPackages(packages: readonly string[]): Promise<void> {
   if (packages.length === 0) return;
   if (!isProgramHere("apt-get"))
-    throw new HarnessError(`This machine has no apt-get to install ${packages.join(", ")} with`, {
-      hint: "Install them as is usual here.",
+    throw new HarnessError(`Cannot install ${packages.join(", ")}: this machine has no apt-get`, {
+      hint: "Install the packages with your system's package manager.",
     });
   await apt("update");
   await apt("install", "-y", "--no-install-recommends", ...packages);
 }
 
-/**
- * The runlevel: what is to run as a node needs no service of its own, which Debian would start where no init system says
- * otherwise.
- */
+/** RUNLEVEL=1 stops Debian from starting the package's service, which it does when there is no init system. */
 const VARIABLES = ["DEBIAN_FRONTEND=noninteractive", "RUNLEVEL=1"];
-/** Somebody else may be installing, as new machines do by themselves. */
-const PATIENCE = ["-o", "DPkg::Lock::Timeout=300"];
+/** Waits for other installations, such as the automatic updates of a new machine. */
+const LOCK_TIMEOUT = ["-o", "DPkg::Lock::Timeout=300"];
 
 async function apt(...args: readonly string[]): Promise<void> {
-  const command = ["env", ...VARIABLES, "apt-get", ...PATIENCE, ...args];
+  const command = ["env", ...VARIABLES, "apt-get", ...LOCK_TIMEOUT, ...args];
   const [file = "", ...rest] = process.getuid?.() === 0 ? command : ["sudo", ...command];
   const child = spawn(file, rest, { stdio: ["inherit", 2, 2] });
   const [code] = await once(child, "exit");
   if (code === 0) return;
   throw new HarnessError(`'${[file, ...rest].join(" ")}' exited with status ${code}`, {
-    hint: "What it said stands above.",
+    hint: "See the output above.",
   });
 }

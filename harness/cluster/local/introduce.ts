@@ -4,7 +4,7 @@ import type { NodeId } from "../../core/ids.ts";
 import type { Body } from "../../node/message.ts";
 import type { ProcessState } from "../cluster.ts";
 
-/** Says to a node what it waits for before clients speak, and closes the session. @throws HarnessError when it does not take it. */
+/** Sends a node its setup message, then closes the session. @throws HarnessError if the node does not accept it. */
 export async function introduce(
   session: Session,
   node: NodeId,
@@ -16,8 +16,8 @@ export async function introduce(
   const answer = await session.call(node, introduction, timeoutMs).then(JSON.stringify, messageOf);
   session.close();
   if (answer.includes(`"type":"${type}_ok"`)) return;
-  const what = stateNow() === "down" ? "it ended" : answer;
-  throw new HarnessError(`${node} did not take the message '${type}': ${what}.`, {
-    hint: `Before clients speak, each node gets one '${type}', and answers with '${type}_ok'.`,
+  const what = stateNow() === "down" ? "it exited" : answer;
+  throw new HarnessError(`${node} did not accept the '${type}' message: ${what}.`, {
+    hint: `Before clients start, each node receives one '${type}' message and must respond with '${type}_ok'.`,
   });
 }

@@ -6,10 +6,10 @@ import { HarnessError, UsageError } from "../../core/errors.ts";
 import type { NodeId } from "../../core/ids.ts";
 
 export interface Command {
-  /** A program on the PATH, or a path. A relative path counts from where Faultline was started. */
+  /** A program on the PATH, or a path. A relative path is resolved from Faultline's working directory. */
   readonly file: string;
   readonly args: readonly string[];
-  /** Where it runs. Left out: in the data folder of its node. */
+  /** The working directory. Default: the node's data folder. */
   readonly folder?: string;
 }
 
@@ -21,7 +21,7 @@ export interface ProcessSpec {
   readonly stderrFile: string;
 }
 
-/** A process that runs. What it prints on stderr is not in it. */
+/** A running child process. It has no stderr stream, because stderr goes to a file. */
 export type Child = ChildProcess & {
   readonly pid: number;
   readonly stdin: Writable;
@@ -29,9 +29,10 @@ export type Child = ChildProcess & {
 };
 
 /**
- * Starts a node as the leader of a process group of its own, its stderr going straight to a file: execa would have it pass by here.
+ * Starts a node as the leader of a new process group. Its stderr goes directly to a file, whereas execa would pipe it
+ * through this process.
  *
- * @throws UsageError when there is no such program or it may not be executed.
+ * @throws UsageError if the program does not exist or is not executable.
  */
 export async function launch(spec: ProcessSpec, stderrFd: number): Promise<Child> {
   const { command, dataFolder, env } = spec;
@@ -46,7 +47,7 @@ export async function launch(spec: ProcessSpec, stderrFd: number): Promise<Child
         detached: true,
       },
     );
-    // An error event comes later, for nothing else than a process that could not be made.
+    // If spawning failed, the error arrives later as an event.
     if (child.pid === undefined) throw (await once(child, "error"))[0];
     return child as unknown as Child;
   } catch (thrown) {
@@ -62,13 +63,13 @@ function cannotStart(spec: ProcessSpec, failure: NodeJS.ErrnoException): UsageEr
       return new UsageError(`The node program '${file}' does not exist.`, {
         ...facts,
         hint: file.includes("/")
-          ? "Check the path. If the file is there, the interpreter that its first line (#!) names is not."
-          : `It is not on the PATH. A program in the current folder is written './${file}'.`,
+          ? "Check the path. If the file exists, the interpreter in its first line (#!) is missing."
+          : `It is not on the PATH. For a program in the current folder, write './${file}'.`,
       });
     case "EACCES":
-      return new UsageError(`The node program '${file}' may not be executed.`, {
+      return new UsageError(`The node program '${file}' is not executable.`, {
         ...facts,
-        hint: `Make it executable with \`chmod +x ${file}\`; a folder cannot be run.`,
+        hint: `Check that it is a file and not a folder, then run \`chmod +x ${file}\`.`,
       });
     default:
       return new HarnessError(`${spec.node} could not be started: ${failure.message}.`, facts);

@@ -26,12 +26,12 @@ import { type Inlet, Router } from "./router.ts";
 import { serviceInlets } from "./service-inlet.ts";
 
 const INIT_TIMEOUT_MS = 10_000;
-/** As in Maelstrom: many programs take 0 for none. */
+/** Starts at 1 as in Maelstrom, because many programs treat 0 as no id. */
 const INIT_ID = 1;
-/** Some ask a service when they have answered `init`, and are not ready before: Maelstrom's clients come about so much later. */
+/** Some programs query a service after `init` before they are ready. Maelstrom's clients start about this late. */
 const HEAD_START_MS = 200;
 
-/** A cluster of child processes that speak Maelstrom's protocol on stdin and stdout, with this process as their network. */
+/** Creates a cluster of child processes that use Maelstrom's protocol on stdio. This process is their network. */
 export function createLocalCluster(options: LocalClusterOptions): Cluster {
   return new LocalCluster(options);
 }
@@ -49,15 +49,15 @@ class LocalCluster implements Cluster {
   readonly #dispatch: Dispatch;
   readonly #sessions: Sessions;
   readonly #disturbances: LocalDisturbances;
-  /** The client who says `init`. */
-  readonly #greeter: Session;
-  /** The client under whose id the cluster asks its hosts. */
+  /** The session that sends `init`. */
+  readonly #initSession: Session;
+  /** The session for the cluster's own requests to node hosts. */
   readonly #control: Session;
   readonly #incidents = new IncidentLog();
-  /** Null: its nodes are hosts of ours, which speak clearly. */
-  readonly #hearing: Hearing | null;
+  /** Null for Faultline's own hosts, whose output needs no diagnosis. */
+  readonly #diagnosis: Hearing | null;
   readonly #upgraded = new Set<NodeId>();
-  readonly #liars: Liars;
+  readonly #byzantine: Liars;
   #reaper: Reaper | null = null;
   #networks: OwnNetworks | null = null;
   #stopping: Promise<void> | null = null;
@@ -68,15 +68,15 @@ class LocalCluster implements Cluster {
     this.#sessions = new Sessions(
       options.clock,
       (node, message) => this.#router.handOver(message.src, node, JSON.stringify(message)),
-      { onLate: (node) => this.#hearing?.onLate(node) },
+      { onLate: (node) => this.#diagnosis?.onLate(node) },
     );
-    const listening = {
+    const diagnosisOptions = {
       clock: options.clock,
       speaker: (node: NodeId) => this.#member(node),
       tell: (node: NodeId, message: string) => this.#incidents.unheard(node, message),
     };
-    this.#hearing = options.isForeign ? new Hearing(listening) : null;
-    this.#liars = new Liars({
+    this.#diagnosis = options.isForeign ? new Hearing(diagnosisOptions) : null;
+    this.#byzantine = new Liars({
       clock: options.clock,
       processes: {
         kill: (id) => this.processes.kill(id),
@@ -85,7 +85,7 @@ class LocalCluster implements Cluster {
       },
       inspect: (id) => this.inspect(id),
     });
-    this.#greeter = this.#sessions.open();
+    this.#initSession = this.#sessions.open();
     this.#control = this.#sessions.open();
     this.#members = new Map(options.nodes.map((id) => [id, this.#createNode(id)]));
     const services = options.isForeign
@@ -101,7 +101,7 @@ class LocalCluster implements Cluster {
       inlets,
       router: this.#router,
       sessions: this.#sessions,
-      hearing: this.#hearing,
+      hearing: this.#diagnosis,
       incidents: this.#incidents,
       onlooker: options.onlooker,
     });
@@ -116,10 +116,10 @@ class LocalCluster implements Cluster {
       clock: options.clock,
       router: this.#router,
       member: (node) => this.#member(node),
-      ask: (node, question, timeoutMs) => this.#control.call(node, question, timeoutMs),
+      ask: (node, request, timeoutMs) => this.#control.call(node, request, timeoutMs),
       trafficOf: (node) => this.#networks?.disturbancesOf(node) ?? null,
     });
-    this.disturbances = this.#liars.beside(this.#disturbances);
+    this.disturbances = this.#byzantine.beside(this.#disturbances);
     this.processes = localProcesses(options, {
       member: (node) => this.#member(node),
       introduce: (node) => this.#introduce(node),
@@ -129,7 +129,7 @@ class LocalCluster implements Cluster {
   }
 
   async start(): Promise<void> {
-    assert(!this.#reaper && !this.#stopping, "a cluster is started once");
+    assert(!this.#reaper && !this.#stopping, "a cluster can be started only once");
     this.#reaper = startReaper(this.#runId);
     try {
       await this.#openNetworks();
@@ -186,7 +186,7 @@ class LocalCluster implements Cluster {
   async #stopNow(): Promise<void> {
     this.#router.close();
     this.#sessions.closeAll();
-    await this.#hearing?.hearOut();
+    await this.#diagnosis?.hearOut();
     await Promise.allSettled([...this.#members.values()].map((node) => node.stop()));
     await this.#networks?.close();
     await this.#reaper?.close();
@@ -205,26 +205,27 @@ class LocalCluster implements Cluster {
 
   #member(id: NodeId): LocalNode {
     const node = this.#members.get(id);
-    assert(node !== undefined, () => `'${id}' is no node of this cluster`);
+    assert(node !== undefined, () => `'${id}' is not a node of this cluster`);
     return node;
   }
 
   #createNode(id: NodeId): LocalNode {
     const { initTimeoutMs = INIT_TIMEOUT_MS, isForeign = false } = this.#options;
     const init = { type: "init", msg_id: INIT_ID, node_id: id, node_ids: this.nodes };
-    const initLine = JSON.stringify({ src: this.#greeter.id, dest: id, body: init });
+    const initLine = JSON.stringify({ src: this.#initSession.id, dest: id, body: init });
     return new LocalNode({
       id,
       initTimeoutMs,
       holdsUntilReady: isForeign,
       initLine,
-      isInitReply: ({ dest, body }) => dest === this.#greeter.id && body.in_reply_to === INIT_ID,
+      isInitReply: ({ dest, body }) =>
+        dest === this.#initSession.id && body.in_reply_to === INIT_ID,
       processSpec: (incarnation) => {
         const isUpgraded = this.#upgraded.has(id);
         const disturbed = {
           ...this.#disturbances.settingsOf(id),
           ...(isUpgraded && { isUpgraded }),
-          ...(this.#liars.has(id) && { isLiar: true }),
+          ...(this.#byzantine.has(id) && { isLiar: true }),
         };
         const spec = processSpec(this.#options, this.#runId, id, incarnation, disturbed);
         return this.#networks
@@ -233,13 +234,13 @@ class LocalCluster implements Cluster {
       },
       events: {
         onMessage: (message, line) => this.#dispatch.route(id, message, line),
-        onGreeted: () => this.#dispatch.passBy(this.#greeter.id, id, initLine),
-        onGreetingAnswered: (line) => this.#dispatch.passBy(id, this.#greeter.id, line),
+        onGreeted: () => this.#dispatch.passBy(this.#initSession.id, id, initLine),
+        onGreetingAnswered: (line) => this.#dispatch.passBy(id, this.#initSession.id, line),
         onBadOutput: (lineNumber, problem, line) =>
           this.#incidents.badOutput(id, lineNumber, problem, line),
         onExited: (how, lastOutput, cause) => {
-          const strange = this.#hearing?.strangeTo(id, this.#sessions.openTypes(id));
-          this.#incidents.exited(id, how, lastOutput, cause, cause === null ? strange : []);
+          const newTypes = this.#diagnosis?.strangeTo(id, this.#sessions.openTypes(id));
+          this.#incidents.exited(id, how, lastOutput, cause, cause === null ? newTypes : []);
         },
         causeOf: (lastOutput) => this.#disturbances.causeOf(id, lastOutput),
         onSpawned: (pid) => this.#reaper?.watch(pid),

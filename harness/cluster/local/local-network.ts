@@ -9,13 +9,13 @@ export interface LocalNetworkOptions {
   readonly nodes: readonly NodeId[];
   readonly router: Router;
   readonly isUp: (node: NodeId) => boolean;
-  /** Null: nodes speak through the router alone. */
+  /** Returns null if nodes communicate only through the router. */
   readonly ownNetworks: () => OwnNetworks | null;
 }
 
-/** Cuts links where nodes speak to each other, and looks whether that holds. */
+/** Partitions the network that the nodes use, and verifies the result with probes. */
 export function localNetwork({ isUp, nodes, ownNetworks, router }: LocalNetworkOptions): Network {
-  /** What cuts had dropped when the cut in force began. */
+  /** The count of messages dropped by partitions when the current partition started. */
   let droppedBeforeCut = 0;
   const probe = (facts: JsonObject): Promise<Proof> => {
     const up = nodes.filter(isUp);

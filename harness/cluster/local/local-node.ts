@@ -16,55 +16,55 @@ import { startHint } from "./start-hint.ts";
 
 const SIGNAL_TIMEOUT_MS = 2_000;
 
-/** What a node tells the cluster it belongs to. */
+/** The events that a node reports to its cluster. */
 interface NodeEvents {
   onMessage(message: Message, line: string): void;
-  /** It was told who it is, or has answered that. */
+  /** Called when `init` is sent. The next method is called when the node responds to it. */
   onGreeted(): void;
   onGreetingAnswered(line: string): void;
   onBadOutput(lineNumber: number, problem: string, line: string): void;
-  /** It ended, and nobody had ordered that. `cause` is what {@link NodeEvents.causeOf} said. */
+  /** The node exited unexpectedly. `cause` is the result of {@link NodeEvents.causeOf}. */
   onExited(how: string, lastOutput: string, cause: FaultName | null): void;
-  /** The fault that brought about the end of a node with these last words; null where nobody knows. */
+  /** The fault that crashed a node with this last output, or null if unknown. */
   causeOf(lastOutput: string): FaultName | null;
   onSpawned(pid: number): void;
-  /** An incarnation is gone with everything it had to say: nothing that it was asked will be answered. */
+  /** An incarnation has exited and its output has been read, so its pending requests will get no response. */
   onGone(pid: number): void;
 }
 
 export interface LocalNodeOptions {
   readonly id: NodeId;
   readonly initTimeoutMs: number;
-  /** Whether what is sent to a node waits until it has answered its first line. */
+  /** Whether to hold back messages to the node until it has responded to `init`. */
   readonly holdsUntilReady: boolean;
-  /** The first line that a node gets. */
+  /** The first line that the node receives. */
   readonly initLine: string;
-  /** What to start for incarnation 1, 2, ... */
+  /** The process to start for incarnation 1, 2, and so on. */
   readonly processSpec: (incarnation: number) => ProcessSpec;
   readonly isInitReply: (message: Message) => boolean;
   readonly events: NodeEvents;
 }
 
-/** Waits for `init_ok`; whatever else happens first is the reason why there is none. */
-interface Initialisation {
-  /** `notYet`: it runs, and what it still waits for. */
+/** A pending `init`. It succeeds on `init_ok` and fails with whatever goes wrong first. */
+interface PendingInit {
+  /** `notYet` is what a running node is still waiting for, or null if it is ready. */
   readonly succeed: (notYet: string | null) => void;
   readonly fail: (why: string) => void;
 }
 
-/** A node through all its incarnations. What is done to it is done one at a time, in the order in which it was asked. */
+/** A node across all its incarnations. Operations on it run one at a time, in request order. */
 export class LocalNode implements Inlet {
   readonly #options: LocalNodeOptions;
   #process: NodeProcess | null = null;
   #ready = false;
   #paused = false;
-  /** The newest incarnation, also after its end. */
+  /** The most recent incarnation, even if it has exited. */
   #newest: NodeProcess | null = null;
   #incarnation = 0;
-  #initialisation: Initialisation | null = null;
-  /** Whether this incarnation has printed something else than messages. */
+  #pendingInit: PendingInit | null = null;
+  /** Whether this incarnation has printed anything other than messages. */
   #hasBadLine = false;
-  readonly #turns = new Turns();
+  readonly #queue = new Turns();
   #endedBy: FaultName | null = null;
   #stopped = false;
 
@@ -77,17 +77,17 @@ export class LocalNode implements Inlet {
     return this.#paused ? "paused" : "running";
   }
 
-  /** The fault that its last incarnation ended by, by itself. Null: another reason, or it was told to, or it runs. */
+  /** The fault that crashed the last incarnation. Null if it is running, was stopped, or crashed for another reason. */
   get endedBy(): FaultName | null {
     return this.#endedBy;
   }
 
-  /** Resolves when everything is known of an incarnation that has ended. */
+  /** Resolves when the exit of the last incarnation has been fully processed. */
   async settled(): Promise<void> {
     if (!this.#process) await this.#newest?.closed;
   }
 
-  /** What it has printed without a newline, if that is a whole message or several; null: there is none. */
+  /** Output that contains complete messages but has no trailing newline. Null if there is none. */
   get unendedMessage(): string | null {
     const line = this.state === "running" ? (this.#process?.unfinishedLine ?? "") : "";
     if (line === "") return null;
@@ -96,9 +96,9 @@ export class LocalNode implements Inlet {
   }
 
   /**
-   * Ends its input, and with that the node, which gives out what it has kept in a buffer.
+   * Closes the node's input, so that it flushes its buffered output and exits.
    *
-   * @returns how many lines came.
+   * @returns the number of lines that it printed.
    */
   async hearOut(): Promise<number> {
     return this.state === "running" ? ((await this.#process?.hearOut()) ?? 0) : 0;
@@ -108,16 +108,16 @@ export class LocalNode implements Inlet {
     return this.#process?.write(line, isAnswer) ?? false;
   }
 
-  /** @throws UsageError when it cannot be started, HarnessError when it does not become ready. */
+  /** @throws UsageError if the node cannot be started, HarnessError if it does not become ready. */
   start(): Promise<void> {
-    return this.#turns.take(async () => {
+    return this.#queue.take(async () => {
       await this.#startNow();
     });
   }
 
-  /** `afterwards` is done to what is left of the node, before it can be started again. */
+  /** Kills the node. `afterwards` runs once the process is gone and before the node can be restarted. */
   kill(afterwards: () => Proof = nothing): Promise<Proof> {
-    return this.#turns.take(async () => {
+    return this.#queue.take(async () => {
       this.#endedBy = null;
       const process = this.#process;
       const gone = process ? await process.kill() : true;
@@ -131,7 +131,7 @@ export class LocalNode implements Inlet {
   }
 
   terminate(): Promise<Proof> {
-    return this.#turns.take(async () => {
+    return this.#queue.take(async () => {
       this.#endedBy = null;
       const process = this.#process;
       if (!process) return { holds: true, evidence: { state: "down", already: true } };
@@ -142,7 +142,7 @@ export class LocalNode implements Inlet {
   }
 
   restart(): Promise<Proof> {
-    return this.#turns.take(() =>
+    return this.#queue.take(() =>
       proveRestart(
         this.#process && { pid: this.#process.pid },
         () => this.#startNow(),
@@ -152,7 +152,7 @@ export class LocalNode implements Inlet {
   }
 
   pause(): Promise<Proof> {
-    return this.#turns.take(async () => {
+    return this.#queue.take(async () => {
       const process = this.#process;
       if (!process) return { holds: false, evidence: { state: "down" } };
       process.signal("SIGSTOP");
@@ -164,7 +164,7 @@ export class LocalNode implements Inlet {
   }
 
   resume(): Promise<Proof> {
-    return this.#turns.take(async () => {
+    return this.#queue.take(async () => {
       const process = this.#process;
       if (!process) return { holds: true, evidence: { state: "down", already: true } };
       process.signal("SIGCONT");
@@ -174,19 +174,19 @@ export class LocalNode implements Inlet {
     });
   }
 
-  /** Ends the node for good, whatever is being done to it. */
+  /** Stops the node permanently, even during another operation. */
   async stop(): Promise<void> {
     this.#stopped = true;
-    this.#initialisation?.fail("the cluster was stopped");
+    this.#pendingInit?.fail("the cluster was stopped");
     await this.#process?.kill();
-    await this.#turns.take(async () => {});
+    await this.#queue.take(async () => {});
     await this.#process?.kill();
   }
 
-  /** Null: it is ready. One that was up before may still have to catch up, and says so. */
+  /** Resolves to null when the node is ready. A restarted node may instead report that it is still catching up. */
   async #startNow(): Promise<string | null> {
     const { id, initTimeoutMs, initLine, events, holdsUntilReady } = this.#options;
-    if (this.#stopped) throw new HarnessError(`${id} is not started: the cluster was stopped.`);
+    if (this.#stopped) throw new HarnessError(`Cannot start ${id}: the cluster was stopped.`);
     await this.#newest?.closed;
     this.#endedBy = null;
     this.#hasBadLine = false;
@@ -198,7 +198,7 @@ export class LocalNode implements Inlet {
     if (!holdsUntilReady) process.release();
     try {
       const notYet = await within(initTimeoutMs, ready, () => {
-        throw new Error(`it did not answer 'init' within ${initTimeoutMs} ms`);
+        throw new Error(`it did not respond to 'init' within ${initTimeoutMs} ms`);
       });
       this.#ready = this.#process === process;
       process.release();
@@ -215,15 +215,15 @@ export class LocalNode implements Inlet {
       const known = { hasBadLine, hasEnded, isInsideLine, linesAfterwards, linesInTime };
       throw new HarnessError(message, { hint: startHint(known) });
     } finally {
-      this.#initialisation = null;
+      this.#pendingInit = null;
     }
   }
 
   #expectInit(): Promise<string | null> {
     const ready = new Promise<string | null>((resolve, reject) => {
-      this.#initialisation = { succeed: resolve, fail: (why) => reject(new Error(why)) };
+      this.#pendingInit = { succeed: resolve, fail: (why) => reject(new Error(why)) };
     });
-    // It may fail before anyone waits for it.
+    // The promise can reject before it is awaited.
     ready.catch(() => {});
     return ready;
   }
@@ -239,7 +239,7 @@ export class LocalNode implements Inlet {
       onClosed: (how) => {
         const { events } = this.#options;
         if (!process.endOrdered) this.#endedBy = events.causeOf(process.lastOutput());
-        if (this.#initialisation) this.#initialisation.fail(`it ${how}`);
+        if (this.#pendingInit) this.#pendingInit.fail(`it ${how}`);
         else if (!process.endOrdered) events.onExited(how, process.lastOutput(), this.#endedBy);
         events.onGone(process.pid);
       },
@@ -253,21 +253,21 @@ export class LocalNode implements Inlet {
     const { events, isInitReply } = this.#options;
     const parsed = parseMessage(line);
     if (parsed.kind === "garbage") {
-      // A process that is killed while it writes leaves half a line behind: that is not its fault.
+      // A process that is killed while writing leaves a partial line, which is not a bug in the node.
       if (torn) return;
       this.#hasBadLine ||= parsed.problem === NOT_JSON;
-      this.#initialisation?.fail(`line ${lineNumber} of its stdout is ${parsed.problem}`);
+      this.#pendingInit?.fail(`line ${lineNumber} of its stdout is ${parsed.problem}`);
       events.onBadOutput(lineNumber, parsed.problem, line);
       return;
     }
     const { message } = parsed;
-    if (this.#initialisation && isInitReply(message)) {
+    if (this.#pendingInit && isInitReply(message)) {
       const { body } = message;
       events.onGreetingAnswered(line);
-      if (body.type === "init_ok") this.#initialisation.succeed(null);
+      if (body.type === "init_ok") this.#pendingInit.succeed(null);
       else if (this.#incarnation > 1 && body.code === TEMPORARILY_UNAVAILABLE)
-        this.#initialisation.succeed(String(body.text));
-      else this.#initialisation.fail(`it answered 'init' with ${JSON.stringify(body)}`);
+        this.#pendingInit.succeed(String(body.text));
+      else this.#pendingInit.fail(`it responded to 'init' with ${JSON.stringify(body)}`);
     } else events.onMessage(message, line);
   }
 }

@@ -13,65 +13,65 @@ export interface MessageRecorderOptions {
   readonly clock: Clock;
   readonly nodes: readonly NodeId[];
   readonly services: readonly string[];
-  /** Messages written down within {@link SPELL_MS}, at most. */
+  /** The maximum number of messages recorded in each window of {@link WINDOW_MS}. */
   readonly mostInSpell?: number;
 }
 
-/** So many events are kept, the newest ones. */
+/** The number of most recent events to keep. */
 const NEWEST_KEPT = 100_000;
-/** A flood is written down in samples: to write a message down takes longer than to carry it. */
-const SPELL_MS = 100;
-const MOST_IN_SPELL = 1_000;
-const LOOKS_EACH = 64;
-/** Longer ones are told by their length. */
+/** Heavy traffic is sampled per window, because recording a message takes longer than delivering it. */
+const WINDOW_MS = 100;
+const MAX_PER_WINDOW = 1_000;
+const CLOCK_CHECK_EVERY = 64;
+/** Longer messages are recorded only by type and length. */
 const READ_CHARS = 2_000;
 const TYPE = /"type":\s*"([^"\\]{1,60})"/;
 const NS_PER_US = 1_000;
 const MS_TO_NS = 1_000_000;
-/** Instead of a sending: it was not written down. */
-const UNWRITTEN = -1;
+/** The id of a message that was not recorded. */
+const UNRECORDED = -1;
 
-/** What these leave of a node. */
+/** The faults that stop a node's process, and those that suspend it. */
 const ENDING: readonly string[] = ["kill", "terminate", "power-loss", "corruption"];
 const HALTING: readonly string[] = ["pause"];
 
-/** Writes down the messages of real nodes, with operations and faults among them, for a picture. */
+/** Records the messages of real nodes, along with operations and faults, for the message diagram. */
 export class MessageRecorder implements Onlooker {
   readonly #clock: Clock;
-  readonly #mostInSpell: number;
+  readonly #maxPerWindow: number;
   readonly #log: TraceLog;
-  /** What has a lane of its own: nodes, and services that were asked. */
+  /** The endpoints that have their own lane: all nodes, and the services that received a request. */
   readonly #lanes: Set<string>;
   readonly #services: ReadonlySet<string>;
   readonly #clients = new Set<string>();
-  /** Nodes that a fault has ended or halted, by fault. */
+  /** The nodes that each fault has stopped or suspended. */
   readonly #hit = new Map<string, readonly NodeId[]>();
-  readonly #lives = new Map<NodeId, number>();
-  /** When the run began; null: it has not. */
-  #beganNs: TimeNs | null = null;
-  #spellEndNs = 0;
-  #leftInSpell = 0;
+  readonly #incarnations = new Map<NodeId, number>();
+  /** When the run started, or null before that. */
+  #startNs: TimeNs | null = null;
+  #windowEndNs = 0;
+  #leftInWindow = 0;
   #unwrittenCount = 0;
 
-  constructor({ clock, mostInSpell = MOST_IN_SPELL, nodes, services }: MessageRecorderOptions) {
+  constructor({ clock, mostInSpell = MAX_PER_WINDOW, nodes, services }: MessageRecorderOptions) {
     this.#clock = clock;
-    this.#mostInSpell = mostInSpell;
+    this.#maxPerWindow = mostInSpell;
     this.#lanes = new Set(nodes);
     this.#services = new Set(services);
-    const nowUs = (): number => Math.round((clock.now() - (this.#beganNs ?? 0)) / NS_PER_US);
+    const nowUs = (): number => Math.round((clock.now() - (this.#startNs ?? 0)) / NS_PER_US);
     this.#log = new TraceLog({ newest: NEWEST_KEPT, nowUs });
   }
 
-  /** The client of `process` speaks through this session. */
+  /** Associates a session with the client of `process`. */
   onSession(process: ProcessId, session: string): void {
     this.#clients.add(session);
     this.#log.onSession(process, session);
   }
 
-  /** To be told of each line of the history as it happens. */
+  /** Call this for each history entry as it is recorded. */
   onOp(op: Op): void {
-    if (this.#beganNs === null) {
-      this.#beganNs = this.#clock.now() - op.time;
+    if (this.#startNs === null) {
+      this.#startNs = this.#clock.now() - op.time;
       for (const node of this.#lanes) this.#runs(node, "running");
       for (const service of this.#services) this.#runs(service, "service");
     }
@@ -84,30 +84,30 @@ export class MessageRecorder implements Onlooker {
   }
 
   onSent(from: string, to: string, line: string): number {
-    if (this.#beganNs === null || !this.#isSeen(from) || !this.#isSeen(to)) return UNWRITTEN;
+    if (this.#startNs === null || !this.#isSeen(from) || !this.#isSeen(to)) return UNRECORDED;
     if (!this.#hasRoom()) {
       this.#unwrittenCount++;
-      return UNWRITTEN;
+      return UNRECORDED;
     }
     const ends = { lane: this.#log.laneOf(from), to: this.#log.laneOf(to) };
     return this.#log.add({ kind: "sent", ...ends, ...unread(line) });
   }
 
   onReceived(sent: number, from: string, to: string): void {
-    if (sent === UNWRITTEN) return;
+    if (sent === UNRECORDED) return;
     const ends = { lane: this.#log.laneOf(to), from: this.#log.laneOf(from) };
     const id = this.#log.add({ kind: "received", ...ends, sent, changed: false, ...AS_SENT });
     this.#log.onAnswer(ends.lane, id);
   }
 
   onLost(sent: number, from: string, to: string, _line: string, why: string): void {
-    if (sent === UNWRITTEN) return;
+    if (sent === UNRECORDED) return;
     const ends = { lane: this.#log.laneOf(from), to: this.#log.laneOf(to) };
     const once = { times: 1, untilUs: this.#log.nowUs() };
     this.#log.add({ kind: "lost", ...ends, sent, why, ...once, ...AS_SENT });
   }
 
-  /** Null: there were no messages to see. */
+  /** Returns null if no messages were observed. */
   trace(): Trace | null {
     const trace = this.#log.trace([...this.#lanes]);
     if (!trace.events.some(({ kind }) => kind === "received" || kind === "lost")) return null;
@@ -122,15 +122,15 @@ export class MessageRecorder implements Onlooker {
   }
 
   #hasRoom(): boolean {
-    if (this.#leftInSpell === 0) {
-      // In a flood, to look at the clock each time would be most of the work.
-      if (this.#unwrittenCount % LOOKS_EACH !== 0) return false;
+    if (this.#leftInWindow === 0) {
+      // Under heavy traffic, reading the clock for every message would dominate the cost.
+      if (this.#unwrittenCount % CLOCK_CHECK_EVERY !== 0) return false;
       const nowNs = this.#clock.now();
-      if (nowNs < this.#spellEndNs) return false;
-      this.#spellEndNs = nowNs + SPELL_MS * MS_TO_NS;
-      this.#leftInSpell = this.#mostInSpell;
+      if (nowNs < this.#windowEndNs) return false;
+      this.#windowEndNs = nowNs + WINDOW_MS * MS_TO_NS;
+      this.#leftInWindow = this.#maxPerWindow;
     }
-    this.#leftInSpell--;
+    this.#leftInWindow--;
     return true;
   }
 
@@ -143,8 +143,8 @@ export class MessageRecorder implements Onlooker {
         this.#log.add(isEnding ? { kind: "ended", lane, why: null } : { kind: "paused", lane });
     } else if (outcome === "healed") {
       for (const lane of this.#hit.get(fault) ?? []) {
-        const incarnation = (this.#lives.get(lane) ?? 1) + 1;
-        this.#lives.set(lane, incarnation);
+        const incarnation = (this.#incarnations.get(lane) ?? 1) + 1;
+        this.#incarnations.set(lane, incarnation);
         this.#log.add(
           isEnding ? { kind: "started", lane, incarnation } : { kind: "resumed", lane },
         );
@@ -154,7 +154,7 @@ export class MessageRecorder implements Onlooker {
     }
   }
 
-  /** Nobody can be asked for a role. */
+  /** These nodes cannot report a role, so the recorder supplies one. */
   #runs(lane: string, role: string): void {
     this.#log.add({ kind: "state", lane, role, leader: false, term: null, changes: [] });
   }
@@ -165,10 +165,10 @@ interface Facts {
   readonly detail: string;
 }
 
-/** What arrives or is lost is what was sent: it is read once, when the run is over. */
+/** A placeholder for received and lost events. Each message is parsed once, after the run, from its send event. */
 const AS_SENT: Facts = { type: "message", detail: "" };
 
-/** A copy: a part of a text keeps all of it in memory. */
+/** Copies the line, because a substring would keep its whole parent string in memory. */
 function unread(line: string): Facts {
   if (line.length <= READ_CHARS) return { type: "", detail: Buffer.from(line).toString() };
   const ends = [line.slice(0, READ_CHARS), line.slice(-READ_CHARS)];
@@ -180,15 +180,15 @@ function unread(line: string): Facts {
 }
 
 function withFacts(events: readonly TraceEvent[]): readonly TraceEvent[] {
-  const sendings = new Map<number, Facts>();
+  const sentFacts = new Map<number, Facts>();
   return events.map((event) => {
     if (event.kind === "sent") {
       const { body }: Message = JSON.parse(event.detail);
       const facts = factsOf(body);
-      sendings.set(event.id, facts);
+      sentFacts.set(event.id, facts);
       return { ...event, ...facts };
     }
     if (event.kind !== "received" && event.kind !== "lost") return event;
-    return { ...event, ...sendings.get(event.sent ?? UNWRITTEN) };
+    return { ...event, ...sentFacts.get(event.sent ?? UNRECORDED) };
   });
 }

@@ -6,29 +6,29 @@ import { signalGroup, waitUntil } from "../common/process-state.ts";
 import { within } from "../common/within.ts";
 import { type Child, launch, type ProcessSpec } from "./launch.ts";
 
-/** A node that does not read its stdin gets no more than this; what comes on top is dropped, as by a full socket. */
+/** The buffer limit for a node that does not read stdin. Further messages are dropped, as by a full socket. */
 const STDIN_LIMIT_BYTES = 64 * 1024 * 1024;
-/** How long after the end of a process its last output is waited for; a surviving child may hold the pipe open. */
+/** How long to wait for remaining output after an exit. A surviving child can hold the pipe open. */
 const DRAIN_MS = 200;
 const KILL_TIMEOUT_MS = 5_000;
-/** How long a node may take to print what it has kept in a buffer. */
-const HEAR_OUT_MS = 1_000;
-/** How long a node may take to end by itself when it is asked to. */
+/** How long to wait for a node to flush its buffered output. */
+const FLUSH_TIMEOUT_MS = 1_000;
+/** How long a node has to exit after SIGTERM. */
 const GRACE_MS = 2_000;
 
 export interface ProcessListener {
-  /** A line of stdout, counted from 1. `torn`: the output ended in the middle of it. */
+  /** A line of stdout, numbered from 1. `torn` means that the output ended in the middle of the line. */
   onLine(line: string, lineNumber: number, torn: boolean): void;
-  /** The process has ended; more lines may follow. */
+  /** The process has exited. More lines may follow. */
   onExit(): void;
-  /** It has ended and no more lines will come. `how`: "exited with status 3", "was ended by SIGKILL". */
+  /** The process has exited and all output is read. `how` is "exited with status 3" or "was killed by SIGKILL". */
   onClosed(how: string): void;
 }
 
-/** One incarnation of a node: a child process that leads a process group of its own. */
+/** One incarnation of a node: a child process that leads its own process group. */
 export class NodeProcess {
   readonly pid: number;
-  /** Resolves when the process has ended and all its output has been read. */
+  /** Resolves when the process has exited and all its output has been read. */
   readonly closed: Promise<void>;
   readonly #child: Child;
   readonly #output: LastOutput;
@@ -38,7 +38,7 @@ export class NodeProcess {
   #endOrdered = false;
   #end: string | null = null;
 
-  /** @throws UsageError when the command cannot be started at all. */
+  /** @throws UsageError if the command cannot be started. */
   static async spawn(spec: ProcessSpec, listener: ProcessListener): Promise<NodeProcess> {
     mkdirSync(spec.dataFolder, { recursive: true });
     const output = new LastOutput(spec.stderrFile);
@@ -54,13 +54,13 @@ export class NodeProcess {
     this.#child = child;
     this.pid = child.pid;
     this.#output = output;
-    // Writing to a node that is just dying fails with EPIPE; its end is reported by itself.
+    // Writing to a dying node fails with EPIPE. The exit is reported separately.
     child.stdin.on("error", () => {});
     this.#readLines(listener);
     this.closed = this.#watchEnd(listener);
   }
 
-  /** Writes the first line that the process gets. All others wait for {@link NodeProcess.release}. */
+  /** Writes the first line to the process. All other lines wait for {@link NodeProcess.release}. */
   greet(line: string): void {
     this.#child.stdin.write(`${line}\n`);
   }
@@ -71,9 +71,9 @@ export class NodeProcess {
   }
 
   /**
-   * Queues a line; everything queued in one turn of the event loop is written at once. False: the queue is full.
+   * Queues a line, or returns false if the queue is full. Lines queued in the same tick are written together.
    *
-   * @param isUrgent it does not wait for {@link NodeProcess.release}.
+   * @param isUrgent whether to write the line without waiting for {@link NodeProcess.release}.
    */
   write(line: string, isUrgent = false): boolean {
     if (this.#batch.length + this.#child.stdin.writableLength > STDIN_LIMIT_BYTES) return false;
@@ -90,7 +90,7 @@ export class NodeProcess {
     return signalGroup(this.pid, signal);
   }
 
-  /** SIGKILL to the whole group. True once the process has ended and its output has been read. */
+  /** Sends SIGKILL to the process group. Returns true once the process has exited and its output has been read. */
   async kill(): Promise<boolean> {
     this.#endOrdered = true;
     if (this.#end === null) this.signal("SIGKILL");
@@ -99,7 +99,7 @@ export class NodeProcess {
     return gone;
   }
 
-  /** SIGTERM to the whole group, and then SIGKILL to what is left of it. Like {@link NodeProcess.kill}. */
+  /** Sends SIGTERM to the process group, then SIGKILL to any survivors. Returns like {@link NodeProcess.kill}. */
   async terminate(): Promise<boolean> {
     this.#endOrdered = true;
     if (this.#end === null) this.signal("SIGTERM");
@@ -107,36 +107,36 @@ export class NodeProcess {
     return this.kill();
   }
 
-  /** How it ended: "exited with status 3", "was ended by SIGKILL". Null: it has not. */
+  /** How the process exited, such as "exited with status 3" or "was killed by SIGKILL". Null while it runs. */
   get end(): string | null {
     return this.#end;
   }
 
-  /** True once someone has asked for its end. */
+  /** Whether Faultline requested the exit. */
   get endOrdered(): boolean {
     return this.#endOrdered;
   }
 
-  /** What it has printed on stdout and no newline has followed yet. */
+  /** The stdout output after the last newline. */
   get unfinishedLine(): string {
     return this.#lines?.rest ?? "";
   }
 
-  /** How many lines it has printed on stdout. */
+  /** The number of lines printed on stdout. */
   get lineCount(): number {
     return this.#lines?.lineCount ?? 0;
   }
 
-  /** Ends its input, on which programs print what they have kept in a buffer, and end. @returns how many lines came. */
+  /** Closes stdin, so that the program flushes its output and exits. @returns the number of lines that it printed. */
   async hearOut(): Promise<number> {
     const before = this.lineCount;
     this.#endOrdered = true;
     this.#child.stdin.end();
-    await within(HEAR_OUT_MS, this.closed, () => {});
+    await within(FLUSH_TIMEOUT_MS, this.closed, () => {});
     return this.lineCount - before;
   }
 
-  /** The last lines of stdout and stderr, to show to people. */
+  /** The last lines of stdout and stderr, for error messages. */
   lastOutput(): string {
     return this.#output.text();
   }
@@ -167,8 +167,8 @@ export class NodeProcess {
   async #watchEnd(listener: ProcessListener): Promise<void> {
     const drained = once(this.#child, "close");
     const [code, signal] = await once(this.#child, "exit");
-    this.#end = signal ? `was ended by ${signal}` : `exited with status ${code}`;
-    // Children that outlive their node would hold its files and its output open.
+    this.#end = signal ? `was killed by ${signal}` : `exited with status ${code}`;
+    // Kill surviving children, which would keep the node's files and output open.
     this.signal("SIGKILL");
     listener.onExit();
     await within(DRAIN_MS, drained, () => {});

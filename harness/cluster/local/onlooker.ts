@@ -1,15 +1,15 @@
 import type { Loss } from "../cluster.ts";
 
-/** Looks on while messages pass. It is called for each of them, in the midst of what the network does: it must be quick. */
+/** Observes messages as they are routed. It is called synchronously for every message, so it must be fast. */
 export interface Onlooker {
-  /** A line leaves. The number that is answered comes back with what becomes of it. */
+  /** Called when a line is sent. The returned id is passed to `onReceived` or `onLost` as `sent`. */
   onSent(from: string, to: string, line: string): number;
   /** Called for each copy that arrives. */
   onReceived(sent: number, from: string, to: string, line: string): void;
   onLost(sent: number, from: string, to: string, line: string, why: Loss): void;
 }
 
-/** Tells both. The numbers of sendings are those of `second`: `first` does not look at them. */
+/** Notifies both observers. The message ids come from `second`, so `first` must ignore them. */
 export function bothOnlookers(first: Onlooker, second: Onlooker): Onlooker {
   return {
     onSent(from, to, line) {

@@ -15,32 +15,32 @@ export interface LocalClusterOptions {
   /** The program that every node runs. */
   readonly command: Command;
   /**
-   * The program is somebody else's: it gets only messages of Maelstrom's protocol, and none before it has answered `init`. Left
-   * out: it is a host of ours, which may be asked for more.
+   * Whether the program is third-party. It then receives only Maelstrom protocol messages, and none until it has
+   * responded to `init`. Default: false, for Faultline's own host, which supports additional requests.
    */
   readonly isForeign?: boolean;
-  /** Planted bugs and settings for built-in systems. Other programs do not look at them. */
+  /** Planted bugs and settings for built-in systems. Other programs ignore them. */
   readonly program?: Pick<NodeSettings, "bugs" | "settings">;
-  /** Environment variables of the nodes, besides those of this process. */
+  /** Environment variables for the nodes, in addition to those of this process. */
   readonly nodeEnv?: Readonly<Record<string, string>>;
   /** `<dataRoot>/<node>/` holds a node's `stderr.log` and its `data` folder. */
   readonly dataRoot: string;
   readonly linkConditions?: LinkConditions;
   readonly seed: Seed;
-  /** For nodes that reach each other past this process: each has a network of its own. */
+  /** Gives each node its own network namespace. For nodes that connect to each other directly. */
   readonly ownNetworks?: ListeningPorts;
-  /** Whether nodes start somebody's server, in the version that `isUpgraded` of their settings says. Left out: they do not. */
+  /** Whether nodes run a third-party server, whose version `isUpgraded` in their settings selects. Default: false. */
   readonly isServer?: boolean;
   /** Default: 10 seconds, as in Maelstrom. */
   readonly initTimeoutMs?: number;
-  /** What each node is told when it is ready, each time that it is started. Left out: nothing. */
+  /** A setup message that each node receives after every start, once it is ready. Default: none. */
   readonly introduction?: Body | undefined;
   readonly clock: Clock;
-  /** Sees all messages between nodes, services and clients. Left out: nobody does. */
+  /** Observes all messages between nodes, services and clients. Default: none. */
   readonly onlooker?: Onlooker | undefined;
 }
 
-/** How one incarnation of a node is to be started, under the disturbances that are in place. */
+/** The command and environment for one incarnation of a node, including its active faults. */
 export function processSpec(
   options: LocalClusterOptions,
   runId: string,
@@ -67,7 +67,7 @@ export function processSpec(
   return { node, command, env, dataFolder, stderrFile: stderrFileOf(options, node) };
 }
 
-/** What all incarnations of a node print for people. */
+/** The log file that all incarnations of a node share. */
 export function stderrFileOf({ dataRoot }: LocalClusterOptions, node: NodeId): string {
   return path.resolve(dataRoot, node, "stderr.log");
 }

@@ -7,11 +7,11 @@ import { Traffic } from "../network/traffic.ts";
 import { TrafficDisturbances } from "../network/traffic-disturbances.ts";
 import type { Command } from "./launch.ts";
 
-/** Where nodes that speak to each other past this driver listen. */
+/** The ports of nodes that connect to each other directly instead of through the router. */
 export interface ListeningPorts {
-  /** What partitions cut. */
+  /** The ports that a partition blocks. */
   readonly cutPorts: readonly number[];
-  /** For other nodes. */
+  /** The port for connections from other nodes. */
   readonly peerPort: number;
 }
 
@@ -25,13 +25,13 @@ interface Member extends Cuttable {
   readonly disturbances: TrafficDisturbances;
 }
 
-/** A network for each node, which its processes share and outlive: what is cut stays cut when it is killed and started again. */
+/** One network namespace per node. It outlives the node's processes, so a partition survives a restart. */
 export class OwnNetworks {
   readonly #options: OwnNetworksOptions;
   readonly #namespaces: Namespaces;
   readonly #members: readonly Member[];
 
-  /** @throws HarnessError as {@link openNamespaces}. */
+  /** @throws HarnessError like {@link openNamespaces}. */
   static async open(options: OwnNetworksOptions): Promise<OwnNetworks> {
     const namespaces = await openNamespaces(options);
     const networks = new OwnNetworks(options, namespaces);
@@ -45,7 +45,7 @@ export class OwnNetworks {
     this.#members = options.nodes.map((id) => this.#create(id));
   }
 
-  /** The same command, in the network of this node. */
+  /** Wraps a command so that it runs in this node's network namespace. */
   entered(node: NodeId, command: Command): Command {
     const [file = "", ...enter] = this.#namespaces.all.get(node)?.enter ?? [];
     return { ...command, file, args: [...enter, command.file, ...command.args] };
@@ -57,7 +57,7 @@ export class OwnNetworks {
 
   disturbancesOf(node: NodeId): TrafficDisturbances {
     const member = this.#members.find(({ id }) => id === node);
-    assert(member !== undefined, () => `'${node}' has no network of its own`);
+    assert(member !== undefined, () => `'${node}' has no network namespace`);
     return member.disturbances;
   }
 

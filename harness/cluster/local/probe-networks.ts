@@ -5,7 +5,7 @@ import { isProgramHere } from "./program-in-path.ts";
 
 const PROGRAMS = ["ip", "iptables", "unshare", "nsenter"];
 
-/** What can be done here to the network of nodes that each have one of their own: it is made for one, tried, and taken away. */
+/** Finds out which network faults this machine supports, by trying them in a temporary network namespace. */
 export async function probeNetworks(): Promise<TrafficAbilities> {
   const why = whyNoNetworks();
   if (why !== null) return unable(why);
@@ -22,11 +22,11 @@ export async function probeNetworks(): Promise<TrafficAbilities> {
   }
 }
 
-const NO_QUEUE = "the program that holds them back is in the images of --on docker only";
+const NO_QUEUE = "the queue agent that delays packets is available only with --on docker";
 
 function whyNoNetworks(): string | null {
   if (process.platform !== "linux" || process.getuid?.() !== 0)
-    return "needs root on Linux, which gives each node of a server a network of its own; --on docker does without";
+    return "needs root on Linux to give each server node its own network namespace; --on docker does not need root";
   const missing = PROGRAMS.find((program) => !isProgramHere(program));
   return missing === undefined ? null : `needs the program '${missing}', which is not installed`;
 }

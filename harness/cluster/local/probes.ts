@@ -4,12 +4,12 @@ import type { JsonObject } from "../../core/json.ts";
 import { PERFECT_LINKS, type Proof } from "../cluster.ts";
 import type { Router } from "./router.ts";
 
-/** So many lost probes in a row on an open link mean more than bad luck: at 50 % loss, one in a million. */
+/** An open link is considered blocked after this many lost probes. At 50% loss, that is a one in a million chance. */
 const TRIES = 20;
 
 /**
- * Sends probes over every link between two of `nodes` and compares what arrives with what the router was told: over a
- * cut link nothing may come, over an open one something must, on a lossy one after several tries.
+ * Probes every link between `nodes` and compares the results with the router's partition. A blocked link must deliver
+ * nothing, and an open link must deliver a probe, with retries if it is lossy.
  */
 export async function probeLinks(
   router: Router,
@@ -47,10 +47,10 @@ async function passes(router: Router, from: NodeId, to: NodeId, tries: number): 
 }
 
 const PROBES_PER_LINK = 25;
-/** So many losses may be expected among the probes that none at all, once in 20,000 times, means that there are none. */
+/** If this many losses are expected, seeing none (a 1 in 20,000 chance) means that loss is not in effect. */
 const CERTAIN_LOSSES = 10;
 
-/** Sends probes from a node over its open links, to see whether its disturbance is felt there. */
+/** Sends probes from a node over its open links to verify that its packet fault is in effect. */
 export async function probeDisturbance(
   router: Router,
   clock: Clock,
@@ -65,7 +65,7 @@ export async function probeDisturbance(
         delayOfProbeMs(router, clock, from, to),
       );
       const delaysMs = await Promise.all(probes);
-      // A link that was cut meanwhile has lost probes for another reason.
+      // Ignore a link that was partitioned in the meantime, because it lost probes for that reason.
       return router.isCut(from, to) ? [] : delaysMs;
     }),
   );
@@ -82,7 +82,7 @@ export async function probeDisturbance(
   return { holds: delayed && lossy, evidence };
 }
 
-/** Null: it was lost. */
+/** Resolves to null if the probe was lost. */
 function delayOfProbeMs(
   router: Router,
   clock: Clock,

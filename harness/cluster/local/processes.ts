@@ -11,25 +11,25 @@ import { dataFolderOf, type LocalClusterOptions } from "./options.ts";
 
 export interface LocalProcessesOptions {
   readonly member: (node: NodeId) => LocalNode;
-  /** Says to a node that runs again what it waits for. @throws when it does not take it. */
+  /** Sends a restarted node its setup message. @throws if the node does not accept it. */
   readonly introduce: (node: NodeId) => Promise<void>;
-  /** The client under whose id hosts are asked. */
+  /** The session for requests to node hosts. */
   readonly control: Session;
-  /** Those that start in the other version from now on. */
+  /** The nodes that use the upgraded version from their next start. */
   readonly upgraded: Set<NodeId>;
 }
 
-/** What can be done to child processes, and to the folders that they leave. */
+/** Process faults for child processes, and disk faults for their data folders. */
 export function localProcesses(
   options: LocalClusterOptions,
   { control, introduce, member, upgraded }: LocalProcessesOptions,
 ): Processes {
   const diskOf = (node: NodeId): string => dataFolderOf(options, node);
-  const isOurs = !options.isForeign && !options.isServer;
+  const isBuiltIn = !options.isForeign && !options.isServer;
   const damaged = new Set<NodeId>();
   const restart = async (node: NodeId): Promise<Proof> => {
     const proof = await member(node).restart();
-    // One that ends again tells that by itself.
+    // If the node exits again, that is reported as an incident.
     if (proof.holds) await introduce(node).catch(() => {});
     return proof;
   };
@@ -37,7 +37,7 @@ export function localProcesses(
     kill: (node) => member(node).kill(),
     terminate: (node) => member(node).terminate(),
     losePower: (node) => member(node).kill(() => loseUnsynced(diskOf(node))),
-    ...(isOurs
+    ...(isBuiltIn
       ? { stallDisk: (node, afterSyncs) => askToStallDisk(control, node, afterSyncs) }
       : {}),
     corrupt: async (node, damage) => {

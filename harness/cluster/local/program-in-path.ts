@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
 
-/** Whether a shell would find the program by this name, or path, on this machine. */
+/** Whether a shell on this machine would find a program by this name or path. */
 export function isProgramHere(program: string): boolean {
   if (program.includes(path.sep)) return existsSync(program);
   const folders = (process.env.PATH ?? "").split(path.delimiter);

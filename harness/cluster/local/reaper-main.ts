@@ -7,16 +7,16 @@ import { endGroup } from "./end-group.ts";
 import { RUN_VARIABLE } from "./reaper.ts";
 
 const HAS_PROC = existsSync("/proc/self/environ");
-/** A node may be starting a child while it dies: one look is not enough. */
-const LOOKS = 40;
-const LOOK_EVERY_MS = 25;
-const QUIET_LOOKS = 3;
+/** A node can start a child while it is being killed, so one scan is not enough. */
+const MAX_SCANS = 40;
+const SCAN_INTERVAL_MS = 25;
+const EMPTY_SCANS = 3;
 
-/** Process groups of nodes that live, with the start time of their leader, against ids that are used again. */
+/** The process groups of running nodes, with each leader's start time to detect pid reuse. */
 const groups = new Map<number, string | null>();
 
 const [runId] = process.argv.slice(2);
-assert(runId !== undefined && runId !== "", "the reaper is started with the id of a run");
+assert(runId !== undefined && runId !== "", "the reaper needs a run id as its argument");
 
 for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) process.on(signal, () => {});
 const lines = createInterface({ input: process.stdin });
@@ -28,21 +28,21 @@ lines.on("line", (line) => {
 });
 lines.once("close", () => void reap(runId));
 
-/** Kills what is registered, then looks for anything else that carries the mark of the run. */
+/** Kills the registered groups, then any other process that has the run's marker in its environment. */
 async function reap(run: string): Promise<void> {
   for (const [groupId, startTicks] of groups) {
     if (processStartTicks(groupId) === startTicks) endGroup(groupId);
   }
   let quiet = 0;
-  for (let look = 0; HAS_PROC && look < LOOKS && quiet < QUIET_LOOKS; look++) {
+  for (let scan = 0; HAS_PROC && scan < MAX_SCANS && quiet < EMPTY_SCANS; scan++) {
     const pids = markedProcesses(`${RUN_VARIABLE}=${run}`);
     quiet = pids.length === 0 ? quiet + 1 : 0;
     for (const pid of pids) kill(pid);
-    await sleep(LOOK_EVERY_MS);
+    await sleep(SCAN_INTERVAL_MS);
   }
 }
 
-/** All processes that have `mark` in their environment. Linux only; those of other users cannot be seen. */
+/** All processes with `mark` in their environment. Linux only. Other users' processes are not visible. */
 function markedProcesses(mark: string): readonly number[] {
   return readdirSync("/proc")
     .filter((name) => /^\d+$/.test(name))
@@ -62,6 +62,6 @@ function kill(pid: number): void {
   try {
     process.kill(pid, "SIGKILL");
   } catch {
-    // It was gone already, or will be found again at the next look.
+    // The process is already gone, or the next scan will find it again.
   }
 }

@@ -2,25 +2,25 @@ import { spawn } from "node:child_process";
 import { compiledEntry } from "../../node/compiled-entry.ts";
 import { WITHOUT_CERTIFICATES } from "../../node/without-certificates.ts";
 
-/** In the environment of every node of a run, and of all that a node starts. */
+/** Marks the environment of every node of a run, and of all their child processes. */
 export const RUN_VARIABLE = "FAULTLINE_RUN";
 
 /**
- * A process of its own that ends all nodes when this one dies, in whatever way: it holds the end of a pipe, and a
- * kernel closes the pipes even of a process that had no time for anything.
+ * A separate process that kills all nodes if the controller dies. It waits for a pipe to close, which the kernel does
+ * however the controller exits.
  */
 export interface Reaper {
   watch(groupId: number): void;
   forget(groupId: number): void;
-  /** Ends the reaper, and with it whatever the run has left behind. Resolves when it is gone. */
+  /** Makes the reaper kill any remaining processes of the run and exit. Resolves when it has exited. */
   close(): Promise<void>;
 }
 
-/** @throws HarnessError when the reaper's program has not been built. */
+/** @throws HarnessError if the reaper program has not been built. */
 export function startReaper(runId: string): Reaper {
   const entry = compiledEntry("harness/cluster/local/reaper-main.js");
   const env: NodeJS.ProcessEnv = { ...process.env, ...WITHOUT_CERTIFICATES };
-  // With the marker in its own environment, it would take itself for one of the nodes.
+  // With the marker in its environment, the reaper would be mistaken for a node.
   delete env[RUN_VARIABLE];
   const child = spawn(process.execPath, [entry, runId], {
     detached: true,

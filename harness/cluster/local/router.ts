@@ -15,58 +15,58 @@ import { fateOf, isPerfect } from "../common/fate.ts";
 import { Flights } from "./flights.ts";
 import type { Onlooker } from "./onlooker.ts";
 
-/** Where messages for a node end. */
+/** The input of a node or service. */
 export interface Inlet {
   /**
-   * Takes the line for the node; false when the node is down or its queue is full.
+   * Delivers a line. Returns false if the node is down or its queue is full.
    *
-   * @param isAnswer to something that it has asked: it may wait for that before it is ready for anything else.
+   * @param isAnswer whether the line is a response, which the node may need before it can become ready.
    */
   accept(line: string, isAnswer: boolean): boolean;
-  /** One of Maelstrom's: its messages are delayed like others, and that is all that ever happens to them. */
+  /** Whether this is a Maelstrom service. Its messages are subject to latency but to no other fault. */
   readonly isService?: boolean;
 }
 
-/** Called once with what became of a probe. */
+/** Called once with the outcome of a probe. */
 export type ProbeEnd = (arrived: boolean) => void;
 
-interface Mail {
+interface RoutedMessage {
   readonly kind: "message";
   readonly line: string;
   readonly isAnswer: boolean;
-  /** What the onlooker called its sending. */
+  /** The id that the observer assigned to the message. */
   readonly sent: number;
 }
 
-/** A message, or a probe, which goes the same way but ends where a message would be written to the node. */
-type Cargo = Mail | { readonly kind: "probe"; readonly end: ProbeEnd };
+/** A message, or a probe, which takes the same path but is not written to the node. */
+type Payload = RoutedMessage | { readonly kind: "probe"; readonly end: ProbeEnd };
 
-/** Messages wait where a link is clogged; probes look for cuts, and pass. */
-interface Link extends Cloggable<Mail> {
+/** A clogged link buffers messages. Probes pass through, because they test only for partitions. */
+interface Link extends Cloggable<RoutedMessage> {
   readonly loop: boolean;
   readonly isService: boolean;
-  /** With its number, the key of each message. */
+  /** Together with a message's index, determines its outcome. */
   readonly seed: Seed;
   count: number;
   cut: boolean;
-  /** When the last message that keeps its order is due. */
+  /** The due time of the last in-order message. */
   lastDueNs: number;
-  /** How many messages that keep their order are under way. */
+  /** The number of in-order messages in flight. */
   inOrderCount: number;
 }
 
 interface Flight {
   readonly link: Link;
-  readonly cargo: Cargo;
+  readonly cargo: Payload;
   readonly inOrder: boolean;
 }
 
-/** Pipes between processes have no delays of their own worth adding. */
+/** No baseline delay is added, because real pipes already have their own. */
 const AT_ONCE = { baseUs: 0, tailPpm: 0, tailUs: 0 };
 
 /**
- * The network between nodes: one directed link for each ordered pair, first in first out unless reordered. Cuts are
- * looked at when a message arrives, so a cut also takes what was under way when it began (as in Maelstrom).
+ * The network between nodes: one directed link for each ordered pair, FIFO unless a message is reordered. As in
+ * Maelstrom, partitions are checked on arrival, so they also drop messages that were already in flight.
  */
 export class Router {
   readonly #clock: Clock;
@@ -77,10 +77,10 @@ export class Router {
   #serviceConditions: LinkConditions = PERFECT_LINKS;
   #perfect = true;
   #closed = false;
-  /** What disturbs the messages of single nodes, on top of the conditions of all links. */
+  /** Per-sender conditions, applied in addition to the network-wide conditions. */
   readonly #disturbances = new Map<NodeId, LinkConditions>();
-  readonly #clogs: Clogs<Mail, Link>;
-  readonly #onlooker: Onlooker | null;
+  readonly #clogs: Clogs<RoutedMessage, Link>;
+  readonly #observer: Onlooker | null;
   readonly counts = {
     sent: 0,
     delivered: 0,
@@ -94,10 +94,10 @@ export class Router {
     clock: Clock,
     seed: Seed,
     inlets: ReadonlyMap<NodeId, Inlet>,
-    onlooker: Onlooker | null = null,
+    observer: Onlooker | null = null,
   ) {
     this.#clock = clock;
-    this.#onlooker = onlooker;
+    this.#observer = observer;
     this.#inlets = inlets;
     const nodes = [...inlets.keys()];
     this.#flights = new Flights(clock, ({ link, cargo, inOrder }) => {
@@ -106,9 +106,9 @@ export class Router {
     });
     this.#clogs = new Clogs({
       linkOf: (from, to) => this.#link(from, to),
-      later: (delayMs, act) => clock.schedule(clock.now() + delayMs * NS_PER_MS, act),
+      later: (delayMs, action) => clock.schedule(clock.now() + delayMs * NS_PER_MS, action),
       release: (link, waited) => {
-        for (const mail of waited) this.#arrive(link, mail);
+        for (const message of waited) this.#arrive(link, message);
       },
     });
     this.#links = new Map(
@@ -124,14 +124,14 @@ export class Router {
     );
   }
 
-  /** Makes `conditions` those of every link, for messages sent from now on. */
+  /** Sets the conditions of every link, for messages sent from now on. */
   shape(conditions: LinkConditions): void {
     this.#conditions = conditions;
     this.#serviceConditions = { ...PERFECT_LINKS, latency: conditions.latency };
     this.#perfect = isPerfect(conditions);
   }
 
-  /** What `from` sends to others passes a second link, in these conditions; null takes it away. For messages sent from now on. */
+  /** Sets additional conditions for the messages that `from` sends to others from now on. Null removes them. */
   disturb(from: NodeId, conditions: LinkConditions | null): void {
     if (conditions) this.#disturbances.set(from, conditions);
     else this.#disturbances.delete(from);
@@ -141,15 +141,18 @@ export class Router {
     return this.#disturbances.get(from) ?? null;
   }
 
-  /** Makes `grudge` the whole set of cuts. What a node sends to itself is never cut. */
+  /** Replaces the current partition with `grudge`. A node's messages to itself are never blocked. */
   cut(grudge: Grudge): void {
     for (const node of [...grudge.keys(), ...[...grudge.values()].flatMap((set) => [...set])])
-      assert(this.#links.has(node), `a cut names '${node}', which is no node of this cluster`);
+      assert(
+        this.#links.has(node),
+        `a partition names '${node}', which is not a node of this cluster`,
+      );
     for (const [from, links] of this.#links)
       for (const [to, link] of links) link.cut = !link.loop && (grudge.get(to)?.has(from) ?? false);
   }
 
-  /** Makes `clogs` the whole set of links that carry nothing. */
+  /** Replaces the set of clogged links with `clogs`. */
   clog(clogs: readonly Clog[]): Proof {
     return this.#clogs.replace(clogs);
   }
@@ -158,27 +161,27 @@ export class Router {
     return this.#link(from, to).cut;
   }
 
-  /** Carries a line from one node to another. */
+  /** Routes a line from one node to another. */
   carry(from: NodeId, to: NodeId, line: string, isAnswer = false): void {
     this.counts.sent++;
     this.counts.betweenServers++;
-    const sent = this.#onlooker?.onSent(from, to, line) ?? 0;
+    const sent = this.#observer?.onSent(from, to, line) ?? 0;
     this.#dispatch(this.#link(from, to), { kind: "message", line, isAnswer, sent });
   }
 
-  /** Sends a probe the way of a message. */
+  /** Sends a probe along the same path as a message. */
   probe(from: NodeId, to: NodeId, end: ProbeEnd): void {
     this.#dispatch(this.#link(from, to), { kind: "probe", end });
   }
 
-  /** Hands a line of a client, which no link carries, to its node. */
+  /** Delivers a client's line directly to a node, without going through a link. */
   handOver(from: string, to: NodeId, line: string): boolean {
     this.counts.sent++;
-    const sent = this.#onlooker?.onSent(from, to, line) ?? 0;
-    return this.#give(from, to, { kind: "message", line, isAnswer: false, sent });
+    const sent = this.#observer?.onSent(from, to, line) ?? 0;
+    return this.#deliver(from, to, { kind: "message", line, isAnswer: false, sent });
   }
 
-  /** Forgets everything that is under way, and drops whatever is sent from now on. */
+  /** Drops all in-flight messages, and all messages sent from now on. */
   close(): void {
     this.#closed = true;
     this.#clogs.close();
@@ -191,7 +194,7 @@ export class Router {
     return link;
   }
 
-  #dispatch(link: Link, cargo: Cargo): void {
+  #dispatch(link: Link, cargo: Payload): void {
     if (this.#closed) {
       this.#lose(link, cargo);
       return;
@@ -210,16 +213,16 @@ export class Router {
     if (secondUs !== null && cargo.kind === "message") this.#launch(link, cargo, secondUs, false);
   }
 
-  #lose(link: Link, cargo: Cargo): void {
+  #lose(link: Link, cargo: Payload): void {
     if (cargo.kind === "probe") {
       cargo.end(false);
       return;
     }
     this.counts.lost++;
-    this.#onlooker?.onLost(cargo.sent, link.from, link.to, cargo.line, "loss");
+    this.#observer?.onLost(cargo.sent, link.from, link.to, cargo.line, "loss");
   }
 
-  #launch(link: Link, cargo: Cargo, delayUs: number, inOrder: boolean): void {
+  #launch(link: Link, cargo: Payload, delayUs: number, inOrder: boolean): void {
     const earliestNs = this.#clock.now() + delayUs * 1000;
     const dueNs = inOrder ? Math.max(earliestNs, link.lastDueNs) : earliestNs;
     if (inOrder) {
@@ -229,7 +232,7 @@ export class Router {
     this.#flights.launch({ link, cargo, inOrder }, dueNs);
   }
 
-  #arrive(link: Link, cargo: Cargo): void {
+  #arrive(link: Link, cargo: Payload): void {
     if (cargo.kind === "probe") {
       cargo.end(!link.cut);
       return;
@@ -237,25 +240,25 @@ export class Router {
     const { from, to } = link;
     if (link.cut) {
       this.counts.droppedByCut++;
-      this.#onlooker?.onLost(cargo.sent, from, to, cargo.line, "cut");
-    } else if (link.waiting === null) this.#give(from, to, cargo);
+      this.#observer?.onLost(cargo.sent, from, to, cargo.line, "cut");
+    } else if (link.waiting === null) this.#deliver(from, to, cargo);
     else if (!this.#clogs.hold(link, cargo)) {
       this.counts.lost++;
-      this.#onlooker?.onLost(cargo.sent, from, to, cargo.line, "clogged");
+      this.#observer?.onLost(cargo.sent, from, to, cargo.line, "clogged");
     }
   }
 
-  #give(from: string, to: NodeId, { isAnswer, line, sent }: Mail): boolean {
+  #deliver(from: string, to: NodeId, { isAnswer, line, sent }: RoutedMessage): boolean {
     const inlet = this.#inlets.get(to);
-    // A service answers while it accepts, and nobody is to see the answer first.
-    if (inlet?.isService) this.#onlooker?.onReceived(sent, from, to, line);
+    // A service responds inside `accept`, so report the request first to keep the events in order.
+    if (inlet?.isService) this.#observer?.onReceived(sent, from, to, line);
     const accepted = inlet?.accept(line, isAnswer) ?? false;
     if (accepted) {
       this.counts.delivered++;
-      if (!inlet?.isService) this.#onlooker?.onReceived(sent, from, to, line);
+      if (!inlet?.isService) this.#observer?.onReceived(sent, from, to, line);
     } else {
       this.counts.refused++;
-      this.#onlooker?.onLost(sent, from, to, line, "receiver-down");
+      this.#observer?.onLost(sent, from, to, line, "receiver-down");
     }
     return accepted;
   }

@@ -5,7 +5,7 @@ import { SERVICE_NAMES, type Service } from "../services/service.ts";
 import { createServices } from "../services/services.ts";
 import type { Inlet } from "./router.ts";
 
-/** Maelstrom's services, by name, as places in the network. `reply` carries what one of them answers. */
+/** Maelstrom's services as network endpoints, by name. `reply` sends a service's response. */
 export function serviceInlets(
   seed: Seed,
   reply: (name: string, to: string, line: string) => void,
@@ -19,7 +19,7 @@ export function serviceInlets(
   );
 }
 
-/** A service as a place in the network: it answers each message in the moment in which that arrives. */
+/** Wraps a service as a network endpoint that responds to each message as soon as it arrives. */
 function serviceInlet(
   name: string,
   service: Service,
@@ -28,7 +28,7 @@ function serviceInlet(
   return {
     isService: true,
     accept(line) {
-      // Nothing that is no message comes this far.
+      // The line has already been validated as a message.
       const { src, body }: Message = JSON.parse(hideLongIntegers(line));
       const { msg_id = null } = body;
       const answer = { ...service.answer(src, body), in_reply_to: msg_id };

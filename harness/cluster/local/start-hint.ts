@@ -1,31 +1,31 @@
-/** What is known of a node that did not become ready. */
+/** What is known about a node that did not become ready. */
 export interface FailedStart {
-  /** Whether it printed something on stdout that is no message. */
+  /** Whether it printed something other than a message on stdout. */
   readonly hasBadLine: boolean;
   readonly hasEnded: boolean;
-  /** Its last line on stdout has no end. */
+  /** Whether its last line on stdout has no trailing newline. */
   readonly isInsideLine: boolean;
-  /** Lines on stdout that came while it was waited for, and those that came when its input had ended. */
+  /** The number of stdout lines printed before the timeout, and the number printed after stdin was closed. */
   readonly linesInTime: number;
   readonly linesAfterwards: number;
 }
 
 const PROTOCOL =
-  "A node answers the message `init` with `init_ok`: one line of JSON on stdout, flushed at once.";
+  "A node must respond to `init` with `init_ok`, as one line of JSON on stdout that is flushed immediately.";
 export const FLUSH =
   "Flush stdout after each message: print(line, flush=True) in Python, $stdout.sync = true in Ruby, fflush(stdout) in C.";
 
-/** The cure for a node that did not start, in words for who has just written it. */
+/** The hint for the author of a node program that did not start. */
 export function startHint(start: FailedStart): string {
   const { hasBadLine, hasEnded, isInsideLine, linesAfterwards, linesInTime } = start;
   if (hasBadLine)
-    return "stdout is for messages only: print everything else to stderr, also greetings and what libraries log.";
-  if (hasEnded) return `What it printed last says why it ended. ${PROTOCOL}`;
+    return "stdout is for messages only. Print everything else to stderr, including banners and library logs.";
+  if (hasEnded) return `The output above may show why it exited. ${PROTOCOL}`;
   if (isInsideLine)
-    return "Its last line on stdout has no end: print a newline after each message, and flush.";
+    return "Its last line on stdout is incomplete. Print a newline after each message, and flush stdout.";
   if (linesInTime > 0)
-    return `${PROTOCOL} Its \`in_reply_to\` is the \`msg_id\` of the question, its \`dest\` who asked.`;
+    return `${PROTOCOL} Set \`in_reply_to\` to the request's \`msg_id\`, and \`dest\` to the request's \`src\`.`;
   if (linesAfterwards > 0)
-    return `It answered, but the answer waited in a buffer until its input ended. ${FLUSH}`;
-  return `It printed nothing at all. One that is slow to start, as on a JVM, gets more time with --init-timeout 60. ${PROTOCOL}`;
+    return `The node responded, but the response stayed in a buffer until its input was closed. ${FLUSH}`;
+  return `The node printed nothing. If it starts slowly, as on a JVM, allow more time with --init-timeout 60. ${PROTOCOL}`;
 }

@@ -6,7 +6,7 @@ import type { AgentClient } from "./agent/agent-client.ts";
 import type { ProbeOutcome, ProbeTarget } from "./agent/protocol.ts";
 import type { Traffic } from "./traffic.ts";
 
-/** What a probe needs to know of a node. */
+/** What a probe needs to know about a node. */
 export interface Probed {
   readonly id: NodeId;
   readonly address: string;
@@ -19,7 +19,7 @@ export interface ProbePlan {
   readonly nodes: readonly Probed[];
   readonly isCut: (from: NodeId, to: NodeId) => boolean;
   readonly ports: readonly number[];
-  /** More to say in the evidence. */
+  /** Additional fields for the evidence. */
   readonly facts: JsonObject;
 }
 
@@ -27,7 +27,7 @@ interface Link {
   readonly from: Probed;
   readonly to: Probed;
   readonly port: number;
-  /** `unheard`: the other direction is open, so that connections stand. A reset fault at an end of it answers in place of the node. */
+  /** `unheard`: only this direction is blocked, so connecting works. `reset`: one end has a reset fault. */
   readonly expected: "open" | "blocked" | "unheard" | "reset";
 }
 
@@ -37,15 +37,15 @@ interface Answer {
 }
 
 const TIMEOUT_MS = 300;
-/** An open link may lose a probe, or be slow: it has so many chances, each longer than the one before. */
+/** The attempts for an open link, which may be lossy or slow. Each attempt has a longer timeout. */
 const TRIES = 5;
 
 /**
- * Connects from every node to every other and compares what happens with what the rules say: over a cut link no answer
- * may come, over an open one some answer must; a refusal is one, since it has come from the other kernel. Where one direction
- * alone is cut, connections can be made, and what is said on them must not arrive.
+ * Connects from every node to every other node and compares the results with the partition. A blocked link must not
+ * respond. An open link must respond, and a refusal counts because it comes from the peer's kernel. If only one
+ * direction is blocked, connecting works but data must not arrive.
  *
- * @throws HarnessError when an agent is gone.
+ * @throws HarnessError if an agent has exited.
  */
 export async function probeLinks(plan: ProbePlan): Promise<Proof> {
   const links = linksOf(plan);
@@ -55,10 +55,10 @@ export async function probeLinks(plan: ProbePlan): Promise<Proof> {
   for (let attempt = 0; attempt < TRIES && open.length > 0; attempt++) {
     const timeoutMs = Math.round((TIMEOUT_MS + 8 * slowestMs) * 2 ** attempt);
     const answers = await probeOnce(open, timeoutMs);
-    const isDoubtful = ({ link, outcome }: Answer): boolean =>
+    const needsRetry = ({ link, outcome }: Answer): boolean =>
       outcome === "silent" && link.expected === "open" && attempt < TRIES - 1;
-    settled.push(...answers.filter((answer) => !isDoubtful(answer)));
-    open = answers.filter(isDoubtful).map(({ link }) => link);
+    settled.push(...answers.filter((answer) => !needsRetry(answer)));
+    open = answers.filter(needsRetry).map(({ link }) => link);
   }
   const wrong = settled.filter(({ link, outcome }) => !agrees(link, outcome));
   const evidence = {
@@ -105,7 +105,7 @@ function targetOf({ expected, to, port }: Link): ProbeTarget {
   return { node: to.id, address: to.address, port, speaks: expected === "unheard" };
 }
 
-/** Under a reset fault a probe meets the reset, or a drop that comes before it; it must not get through. */
+/** Under a reset fault, a probe may be reset or dropped by an earlier rule, but it must not get through. */
 function agrees({ expected }: Link, outcome: ProbeOutcome): boolean {
   switch (expected) {
     case "open":
@@ -124,5 +124,5 @@ function isAnswer(outcome: ProbeOutcome): boolean {
 
 function describe({ link, outcome }: Answer): string {
   const { from, to, port, expected } = link;
-  return `${from.id}->${to.id}:${port} should be ${expected}, and is ${outcome}`;
+  return `${from.id}->${to.id}:${port} should be ${expected}, but is ${outcome}`;
 }

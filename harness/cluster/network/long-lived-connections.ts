@@ -1,7 +1,8 @@
 /**
- * What the kernel is told in the network of a node. Without the first, connections stay silent long after a partition: the
- * kernel doubles its pauses up to two minutes. As it counts tries, not time, more of them are allowed: connections outlive
- * cuts of four minutes, and attempts to make one last as long as they do by default.
+ * Kernel settings for a node's network namespace. Without the first, connections stall long after a partition heals,
+ * because the retransmission timeout doubles up to two minutes. The kernel counts retries instead of time, so the
+ * others raise the retry limits: connections survive four-minute partitions, and connection attempts last as long as
+ * they do by default.
  */
 export const CONNECTION_SYSCTLS = {
   "net.ipv4.tcp_rto_max_ms": "1000",

@@ -9,19 +9,19 @@ import { type AgentClient, connectAgent } from "./agent/agent-client.ts";
 import { CONNECTION_SYSCTLS } from "./long-lived-connections.ts";
 
 /**
- * A network for each node, on one bridge that has one of its own: nothing of this machine's network is seen or touched. The
- * kernel keeps each as long as a process is in it, so nothing stays behind, however this process ends.
+ * One network namespace per node, joined by a bridge in its own namespace and isolated from the machine's network. The
+ * kernel removes a namespace with its last process, so nothing is left behind however the controller exits.
  */
 export interface Namespaces {
   readonly all: ReadonlyMap<NodeId, Namespace>;
-  /** Ends the agents and takes the bridge away. Never rejects. */
+  /** Stops the agents and removes the bridge. Never rejects. */
   close(): Promise<void>;
 }
 
 export interface Namespace {
   readonly address: string;
   readonly agent: AgentClient;
-  /** What runs a program in there, in front of it. */
+  /** The command prefix that runs a program in this namespace. */
   readonly enter: readonly string[];
 }
 
@@ -30,7 +30,7 @@ export interface NamespacesOptions {
   readonly env?: NodeJS.ProcessEnv;
 }
 
-/** Where a node is; the same in every run. Up to 60,000 of them. */
+/** The address of the node with this index, the same in every run. Supports up to 60,000 nodes. */
 export function addressAt(node: number): string {
   return `10.99.${Math.floor(node / 250)}.${1 + (node % 250)}`;
 }
@@ -38,14 +38,14 @@ export function addressAt(node: number): string {
 /**
  * Needs root on Linux, and the programs `ip`, `unshare` and `nsenter`.
  *
- * @throws HarnessError with what the failing program said.
+ * @throws HarnessError with the output of the program that failed.
  */
 export async function openNamespaces(options: NamespacesOptions): Promise<Namespaces> {
   const { nodes } = options;
   const env = { ...(options.env ?? process.env), ...WITHOUT_CERTIFICATES };
   const running: ChildProcessWithoutNullStreams[] = [];
   const start = (...command: readonly string[]): ChildProcessWithoutNullStreams => {
-    // In a group of its own: an interrupt from the keyboard is for this process, which ends it when its time has come.
+    // Use a separate process group, so that Ctrl-C reaches only the controller, which stops the child later.
     const child = spawn("unshare", ["--net", ...command], { env, detached: true });
     child.on("error", () => {});
     running.push(child);
@@ -56,43 +56,46 @@ export async function openNamespaces(options: NamespacesOptions): Promise<Namesp
   };
   try {
     const bridge = start("sh", "-c", BRIDGE);
-    await firstWords(bridge);
+    await firstOutput(bridge);
     const open = nodes.map(async (node, index): Promise<[NodeId, Namespace]> => {
       const agent = start(process.execPath, compiledEntry(AGENT), String(index));
       const streams = { input: agent.stdin, output: agent.stdout, errors: agent.stderr };
       const client = connectAgent(streams, { node });
-      // Its answer says that it is where it is to be.
+      // A response shows that the agent is running inside its new namespace.
       await client.probe([], 1);
       await plug(Number(bridge.pid), Number(agent.pid), index);
       return [node, { address: addressAt(index), agent: client, enter: enter(agent.pid) }];
     });
-    // One that fails must not end this while others still start.
+    // Wait for all, so that one failure does not trigger cleanup while others are still starting.
     await Promise.allSettled(open);
     return { all: new Map(await Promise.all(open)), close };
   } catch (thrown) {
     await close();
-    throw new HarnessError(`Nodes cannot have networks of their own: ${messageOf(thrown)}`, {
-      hint: "Run with --on docker, or leave out the faults of the network: --nemesis kill,pause.",
-    });
+    throw new HarnessError(
+      `Could not create network namespaces for the nodes: ${messageOf(thrown)}`,
+      {
+        hint: "Run with --on docker, or run without network faults, for example with --faults kill,pause.",
+      },
+    );
   }
 }
 
 const AGENT = "harness/cluster/network/agent/agent-main.js";
 const BRIDGE = "ip link add br0 type bridge && ip link set br0 up && echo up && exec cat";
 
-async function firstWords(child: ChildProcessWithoutNullStreams): Promise<void> {
+async function firstOutput(child: ChildProcessWithoutNullStreams): Promise<void> {
   let errors = "";
   child.stderr.on("data", (chunk) => {
     errors += chunk;
   });
   const failed = once(child, "close").then(() => {
-    throw new Error(errors.trim() || "its bridge ended at once");
+    throw new Error(errors.trim() || "the bridge process exited immediately");
   });
   failed.catch(() => {});
   await Promise.race([once(child.stdout, "data"), failed]);
 }
 
-/** Both ends of a cable, and what connections in there need. */
+/** Connects a node to the bridge with a veth pair, and configures its address and TCP settings. */
 async function plug(bridge: number, node: number, index: number): Promise<void> {
   const end = `v${index}`;
   await inShell(bridge, [

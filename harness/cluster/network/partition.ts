@@ -8,10 +8,10 @@ export interface Cuttable extends Probed {
 }
 
 /**
- * Makes `grudge` the whole set of cuts: every agent gets its rules at the same time, reads them back, and then every
- * link between nodes that are up is probed.
+ * Replaces the current partition with `grudge`. All agents apply their rules concurrently and read them back. Then
+ * every link between running nodes is probed.
  *
- * @throws HarnessError when an agent is gone.
+ * @throws HarnessError if an agent has exited.
  */
 export async function cutLinks(
   members: readonly Cuttable[],
@@ -25,17 +25,17 @@ export async function cutLinks(
       const address = addresses.get(from);
       return address === undefined ? [] : [{ address, hears: !isCut(node, from) }];
     });
-  const begunMs = performance.now();
+  const startMs = performance.now();
   const applied = await Promise.all(
     members.map(({ id, traffic }) => traffic.change({ unheard: unheardBy(id) })),
   );
-  const appliedMs = Math.round((performance.now() - begunMs) * 10) / 10;
+  const appliedMs = Math.round((performance.now() - startMs) * 10) / 10;
   const up = members.filter(({ node }) => node.state !== "down");
   const facts = {
     links: members.reduce((sum, { id }) => sum + unheardBy(id).length, 0),
     readBack: applied.every(({ ok }) => ok),
     appliedMs,
-    // By the cuts before this one: how much they bit.
+    // Packets dropped by the previous partition, which shows how much effect it had.
     droppedPackets: applied.reduce((sum, it) => sum + Number(it.evidence.droppedPackets ?? 0), 0),
     down: members.filter((member) => !up.includes(member)).map(({ id }) => id),
   };

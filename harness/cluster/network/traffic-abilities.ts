@@ -3,7 +3,7 @@ import type { AgentAbilities } from "./agent/protocol.ts";
 
 export type TrafficAbilities = Pick<Abilities, "partition" | "reset" | "packet" | "bandwidth">;
 
-/** The faults that an agent brings about, each with what keeps it from that. */
+/** For each fault that an agent injects: null if it is supported, otherwise the reason why it is not. */
 export function trafficAbilities({
   iptables,
   queue,
@@ -13,7 +13,7 @@ export function trafficAbilities({
   return {
     partition: rules,
     reset: rules,
-    // Every packet fault can be had from the queue; netem takes some of them over where the kernel has it.
+    // The queue supports every packet fault. netem handles some of them instead if the kernel has it.
     packet: rules ?? because("packets cannot be queued", queue),
     bandwidth: rules ?? because("traffic cannot be shaped", shaper),
   };

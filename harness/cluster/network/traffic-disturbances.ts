@@ -5,7 +5,7 @@ import { meanMsOf } from "../common/fate.ts";
 import type { AgentClient } from "./agent/agent-client.ts";
 import { evidenceOf, type Traffic } from "./traffic.ts";
 
-/** Lasting disturbances of what a node sends and hears. */
+/** The faults that affect a node's network traffic. */
 export type TrafficDisturbance = Extract<
   Disturbance,
   { kind: "packet" } | { kind: "bandwidth" } | { kind: "reset" }
@@ -16,17 +16,17 @@ export interface TrafficDisturbancesOptions {
   readonly agent: AgentClient;
   /** The addresses of the other nodes. */
   readonly peers: readonly string[];
-  /** Where they listen for each other. */
+  /** The port on which they listen for their peers. */
   readonly peerPort: number;
 }
 
 type Change = Parameters<Traffic["change"]>[0];
 
 const PROBE_TIMEOUT_MS = 300;
-/** Connections that are made to see how slow and how lossy the way is. */
+/** The number of connections opened to measure latency and loss. */
 const CONNECTS = 10;
 
-/** Those of one node, each with a proof: rules read back, and what connections meet. Throws HarnessError when the agent does not do it. */
+/** One node's traffic faults, verified by reading rules back and probing. Throws HarnessError if the agent fails. */
 export class TrafficDisturbances {
   readonly #options: TrafficDisturbancesOptions;
 
@@ -60,7 +60,7 @@ export class TrafficDisturbances {
     }
   }
 
-  /** What an agent cannot set must not stay wanted: the other faults of the node would fail with it. */
+  /** Reverts a change that the agent rejects. Otherwise every later change to this node would fail too. */
   async #set(change: Change, undo: Change): Promise<Proof> {
     try {
       return await this.#applied(change);
@@ -75,7 +75,7 @@ export class TrafficDisturbances {
     return { holds: applied.ok, evidence: evidenceOf(applied) };
   }
 
-  /** Besides the rules read back: a delay shows in the time that connections take. */
+  /** Reads the rules back, and also verifies the delay by timing connections. */
   async #disturbPackets(conditions: LinkConditions): Promise<Proof> {
     const { agent, peers, peerPort } = this.#options;
     const { holds, evidence } = await this.#set({ packet: conditions }, { packet: null });

@@ -5,9 +5,9 @@ import { Turns } from "../common/turns.ts";
 import type { AgentClient } from "./agent/agent-client.ts";
 import type { Applied, DesiredState } from "./agent/protocol.ts";
 
-/** The faults of the network that one node can have at a time, each set by a lane of its own. */
+/** The network faults that can be active on one node at the same time. Each is set independently. */
 interface Faults {
-  /** Addresses from which this node hears nothing. */
+  /** The addresses whose traffic this node drops. */
   readonly unheard: readonly Unheard[];
   readonly packet: LinkConditions | null;
   readonly bandwidthKbit: number | null;
@@ -16,7 +16,7 @@ interface Faults {
 
 export interface Unheard {
   readonly address: string;
-  /** Whether what this node says is heard there: then nothing is dropped that its own direction needs. */
+  /** Whether the opposite direction is open. If so, the packets that it depends on are not dropped. */
   readonly hears: boolean;
 }
 
@@ -25,20 +25,20 @@ export interface TrafficOptions {
   /** The addresses of all other nodes. */
   readonly peers: readonly string[];
   readonly peerPort: number;
-  /** What cuts cut. */
+  /** The ports that a partition blocks. */
   readonly cutPorts: readonly number[];
-  /** What holds for all links for the whole run. */
+  /** Baseline conditions of all links, for the whole run. */
   readonly linkConditions: LinkConditions;
 }
 
 /**
- * All that is done to one node's traffic, as one record: whichever fault changes, the agent gets the whole of it. Changes
- * made while the agent is busy are handed over together.
+ * The combined network faults of one node. The agent receives the complete state whenever any fault changes. Changes
+ * made while the agent is busy are applied together.
  */
 export class Traffic {
   readonly #options: TrafficOptions;
   #faults: Faults = { unheard: [], packet: null, bandwidthKbit: null, reset: false };
-  readonly #turns = new Turns();
+  readonly #queue = new Turns();
 
   constructor(options: TrafficOptions) {
     this.#options = options;
@@ -48,15 +48,15 @@ export class Traffic {
     return this.#faults.reset;
   }
 
-  /** What holds for the packets that this node sends. */
+  /** The effective conditions for packets that this node sends. */
   get conditions(): LinkConditions {
     return combined(this.#options.linkConditions, this.#faults.packet ?? PERFECT_LINKS);
   }
 
-  /** @throws HarnessError when the agent is gone, or could not do it. */
+  /** @throws HarnessError if the agent has exited or fails. */
   change(faults: Partial<Faults>): Promise<Applied> {
     this.#faults = { ...this.#faults, ...faults };
-    return this.#turns.take(() => this.#options.agent.apply(this.#desiredState()));
+    return this.#queue.take(() => this.#options.agent.apply(this.#desiredState()));
   }
 
   #desiredState(): DesiredState {
@@ -76,12 +76,12 @@ export class Traffic {
   }
 }
 
-/** What read back and asked for have in common, for a proof. */
+/** Converts an agent's result to verification evidence. */
 export function evidenceOf({ ok, evidence, tookMs }: Applied): Record<string, Json> {
   return { readBack: ok, tookMs, ...evidence };
 }
 
-/** A fault on top of what the links are like anyway: the longer delay, and either chance. */
+/** Adds a fault to the baseline conditions: the longer latency wins, and the probabilities are independent. */
 function combined(base: LinkConditions, fault: LinkConditions): LinkConditions {
   return {
     latency: meanMsOf(fault) >= meanMsOf(base) ? fault.latency : base.latency,

@@ -4,16 +4,16 @@ import { notSupported } from "./service.ts";
 
 export interface KeyValueAnswer {
   readonly reply: Body;
-  /** What the key holds afterwards; left out: what it held. */
+  /** The key's new value. Absent if it is unchanged. */
   readonly written?: Json;
 }
 
 export interface KeyValueOptions {
-  /** Whether a `cas` may make a key, where it asks to. */
+  /** Whether a `cas` with `create_if_not_exists` may create the key. */
   readonly canCreate: boolean;
 }
 
-/** What `read`, `write` and `cas` give and do where the key holds `current`; undefined: there is no such key. */
+/** Evaluates a `read`, `write` or `cas` on a key with the value `current`, which is undefined for a missing key. */
 export function answerKeyValue(
   request: Body,
   current: Json | undefined,
@@ -43,7 +43,7 @@ const NO_KEY: KeyValueAnswer = {
   reply: { type: "error", code: 20, text: "key does not exist" },
 };
 
-/** The key of a request, as a key of a Map. */
+/** The request's key as a string that can be used in a Map. */
 export function keyOf({ key = null }: Body): string {
   return canonicalJson(key);
 }

@@ -3,7 +3,7 @@ import { random, type Seed } from "../../core/random.ts";
 import { answerKeyValue, keyOf } from "./key-value.ts";
 import type { Service } from "./service.ts";
 
-/** As many as Maelstrom has. */
+/** The same number as in Maelstrom. */
 const REPLICAS = 2;
 
 interface Stamped {
@@ -12,27 +12,27 @@ interface Stamped {
 }
 
 interface Replica {
-  /** Lamport's. */
+  /** A Lamport clock. */
   clock: number;
   readonly values: Map<string, Stamped>;
-  /** What others have written since this one last heard of it. */
+  /** The keys that other replicas have written since the last merge into this one. */
   readonly unheard: Set<string>;
 }
 
 /**
- * `lww-kv`, as Maelstrom has it: two replicas that each serve some requests. Before each request one may tell the other what it
- * has; of two values the one with the later stamp stays, and acknowledged writes get lost. A `cas` never makes a key.
+ * Maelstrom's `lww-kv`: two replicas that each handle some of the requests. Before each request, one replica may be
+ * merged into the other. The later timestamp wins, so acknowledged writes can be lost. A `cas` never creates a key.
  */
 export function lastWriteWinsKeyValue(seed: Seed): Service {
-  const dice = random(seed, "lww-kv");
+  const rng = random(seed, "lww-kv");
   const replicas = Array.from(
     { length: REPLICAS },
     (): Replica => ({ clock: 0, values: new Map(), unheard: new Set() }),
   );
   return {
     answer(_client, request) {
-      merge(dice.pick(replicas), dice.pick(replicas));
-      const replica = dice.pick(replicas);
+      merge(rng.pick(replicas), rng.pick(replicas));
+      const replica = rng.pick(replicas);
       const key = keyOf(request);
       const current = replica.values.get(key)?.value;
       const { reply, written } = answerKeyValue(request, current, { canCreate: false });
@@ -45,14 +45,14 @@ export function lastWriteWinsKeyValue(seed: Seed): Service {
   };
 }
 
-/** Of two values with one stamp, that of the teller stays. */
-function merge(teller: Replica, listener: Replica): void {
-  if (teller === listener) return;
-  listener.clock = Math.max(listener.clock, teller.clock);
-  for (const key of listener.unheard) {
-    const told = teller.values.get(key);
-    const own = listener.values.get(key);
-    if (told && (!own || own.stamp <= told.stamp)) listener.values.set(key, told);
+/** On equal timestamps, the source's value wins. */
+function merge(source: Replica, target: Replica): void {
+  if (source === target) return;
+  target.clock = Math.max(target.clock, source.clock);
+  for (const key of target.unheard) {
+    const incoming = source.values.get(key);
+    const own = target.values.get(key);
+    if (incoming && (!own || own.stamp <= incoming.stamp)) target.values.set(key, incoming);
   }
-  listener.unheard.clear();
+  target.unheard.clear();
 }

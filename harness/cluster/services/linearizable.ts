@@ -2,7 +2,7 @@ import type { Json } from "../../core/json.ts";
 import { answerKeyValue, keyOf } from "./key-value.ts";
 import { notSupported, type Service } from "./service.ts";
 
-/** `lin-kv`: one map, and one request after the other. */
+/** `lin-kv`: a single map that handles one request at a time. */
 export function linearizableKeyValue(): Service {
   const values = new Map<string, Json>();
   return {

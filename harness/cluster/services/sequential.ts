@@ -3,22 +3,22 @@ import { random, type Seed } from "../../core/random.ts";
 import { answerKeyValue, keyOf } from "./key-value.ts";
 import type { Service } from "./service.ts";
 
-/** So many states are remembered, the newest included. */
+/** The number of recent states to keep, including the newest. */
 const STATES = 32;
 
 interface Version {
-  /** The number of the first state that has it. */
+  /** The index of the first state that has this value. */
   readonly since: number;
   readonly value: Json;
 }
 
 /**
- * `seq-kv`, as Maelstrom has it: a request that changes nothing is answered from a state of the past, drawn at random, but never
- * from one before the last that this client has seen. What changes something is done to the newest state. So all clients see one
- * order, and nobody sees how late.
+ * Maelstrom's `seq-kv`. A request that changes nothing is evaluated on a random past state, but never on one older than
+ * the last that this client saw. Changes apply to the newest state. All clients therefore see the same order, but a
+ * client cannot tell how stale its view is.
  */
 export function sequentialKeyValue(seed: Seed): Service {
-  const dice = random(seed, "seq-kv");
+  const rng = random(seed, "seq-kv");
   const versions = new Map<string, readonly Version[]>();
   const seen = new Map<string, number>();
   let newest = 0;
@@ -32,7 +32,7 @@ export function sequentialKeyValue(seed: Seed): Service {
   return {
     answer(client, request) {
       const oldest = Math.max(seen.get(client) ?? 0, newest - STATES + 1);
-      const state = dice.between(oldest, newest);
+      const state = rng.between(oldest, newest);
       const past = answerAt(state, request);
       if (past.written === undefined) {
         seen.set(client, state);
@@ -51,7 +51,7 @@ export function sequentialKeyValue(seed: Seed): Service {
   };
 }
 
-/** Those that a state from `oldest` on still has. */
+/** Keeps the versions that are visible in state `oldest` or later. */
 function withoutForgotten(versions: readonly Version[], oldest: number): readonly Version[] {
   return versions.slice(
     Math.max(

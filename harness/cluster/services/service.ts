@@ -1,15 +1,15 @@
 import type { Body } from "../../node/message.ts";
 
-/** Whom every Maelstrom program may ask, beside its own nodes. */
+/** A Maelstrom service, which any node can send requests to. */
 export interface Service {
-  /** What it answers to `client`, at once and without a place in time of its own. */
+  /** Handles a request from `client` synchronously, without taking any time. */
   answer(client: string, request: Body): Body;
 }
 
 export const SERVICE_NAMES = ["lin-kv", "seq-kv", "lww-kv", "lin-tso"] as const;
 export type ServiceName = (typeof SERVICE_NAMES)[number];
 
-/** The answer to a request that a service does not have. Maelstrom says nothing, and its programs wait for ever. */
+/** The error for an unsupported request. Maelstrom sends no response, which leaves programs waiting forever. */
 export function notSupported({ type }: Body): Body {
-  return { type: "error", code: 10, text: `this service does not know '${type}'` };
+  return { type: "error", code: 10, text: `this service does not support '${type}'` };
 }

@@ -4,7 +4,7 @@ import { linearizableKeyValue, timestampOracle } from "./linearizable.ts";
 import { sequentialKeyValue } from "./sequential.ts";
 import type { Service, ServiceName } from "./service.ts";
 
-/** All that Maelstrom offers its programs. What they are free to answer, `seed` decides. */
+/** Creates all of Maelstrom's services. `seed` determines their nondeterministic choices. */
 export function createServices(seed: Seed): Readonly<Record<ServiceName, Service>> {
   return {
     "lin-kv": linearizableKeyValue(),

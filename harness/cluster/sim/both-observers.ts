@@ -1,6 +1,6 @@
 import type { SimObserver } from "./sim-cluster.ts";
 
-/** Lets two look on at the same cluster. Of each event, `first` is told first. */
+/** Combines two observers of the same cluster. `first` receives each event before `second`. */
 export function bothObservers(first: SimObserver, second: SimObserver): Required<SimObserver> {
   return {
     onHandled(node) {

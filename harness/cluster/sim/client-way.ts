@@ -4,7 +4,7 @@ import { type EventLabel, eventLabel } from "./world.ts";
 const FASTEST_US = 10;
 const SLOWEST_US = 500;
 
-/** The way from a client to a node, or back: no message gets lost, but two may swap places. */
+/** One direction of the connection between a client and a node. Messages are never lost but can be reordered. */
 export class ClientWay {
   readonly #seed: Seed;
   readonly #from: string;
@@ -12,19 +12,19 @@ export class ClientWay {
   readonly #labels = new Map<string, EventLabel>();
   #count = 0;
 
-  /** @param seed that of all ways: each is keyed by its ends, so that taking one client away changes nothing for the others. */
+  /** @param seed shared by all routes. Each derives its own from its endpoints, so clients do not affect each other. */
   constructor(seed: Seed, from: string, to: string) {
     this.#seed = deriveSeed(seed, "client-way", `${from}>${to}`);
     this.#from = from;
     this.#to = to;
   }
 
-  /** How long the next message takes. */
+  /** The delay of the next message. */
   nextDelayUs(): number {
     return FASTEST_US + drawBelow(this.#seed, this.#count++, SLOWEST_US - FASTEST_US);
   }
 
-  /** The label of messages of `type` that arrive as `kind`, the same for all of them. */
+  /** The cached event label for messages of `type` that arrive as `kind`. */
   labelOf(kind: EventLabel["kind"], type: string): EventLabel {
     let label = this.#labels.get(type);
     if (!label) {

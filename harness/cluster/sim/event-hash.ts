@@ -1,6 +1,6 @@
 /**
- * A running hash over whole numbers: two lanes of 32 bits with the finaliser of MurmurHash3. The same sequence gives the
- * same hash on every machine; two sequences that differ practically never do.
+ * A running hash of integers, using two 32-bit lanes and the MurmurHash3 finalizer. The same sequence gives the same
+ * hash on every machine, and collisions are very unlikely.
  */
 export class EventHash {
   #low = 0x9e3779b9 | 0;
@@ -27,7 +27,7 @@ export class EventHash {
   }
 }
 
-/** 32 bits that stand for a text (FNV-1a over its UTF-16 units). */
+/** A 32-bit hash of a string (FNV-1a over its UTF-16 code units). */
 export function wordOf(text: string): number {
   let word = 0x811c9dc5 | 0;
   for (let i = 0; i < text.length; i++) word = Math.imul(word ^ text.charCodeAt(i), 0x01000193);

@@ -1,24 +1,24 @@
-/** Something that is going to happen. */
+/** A scheduled event. */
 export interface QueuedEvent {
   readonly atUs: number;
-  /** Decides among events of one moment. */
+  /** Breaks ties between events with the same time. */
   readonly sequence: number;
-  /** Null: it was cancelled, or has happened. */
+  /** Null once the event has run or been canceled. */
   run: ((argument: unknown) => void) | null;
 }
 
-/** Below this many cancelled events, looking for them costs more than keeping them. */
-const FEW = 64;
+/** Below this many canceled events, removing them costs more than keeping them. */
+const MIN_CANCELED_FOR_REBUILD = 64;
 
 /**
- * The next event first: a binary heap. Most events of a simulation are timeouts that are cancelled long before they are
- * due; once they are more than half of the heap it is built anew without them (in linear time: Floyd, "Algorithm 245").
+ * A binary min-heap of events. Most simulated events are timeouts that are canceled long before they are due. Once
+ * those make up more than half of the heap, it is rebuilt without them in linear time (Floyd, "Algorithm 245").
  */
 export class EventQueue<E extends QueuedEvent> {
   #heap: E[] = [];
   #cancelledCount = 0;
 
-  /** Events that were cancelled may be among them. */
+  /** The count can include canceled events. */
   get length(): number {
     return this.#heap.length;
   }
@@ -37,7 +37,7 @@ export class EventQueue<E extends QueuedEvent> {
     heap[at] = event;
   }
 
-  /** The next event that was not cancelled. */
+  /** Removes and returns the next event that was not canceled. */
   pop(): E | undefined {
     for (;;) {
       const first = this.#heap[0];
@@ -49,12 +49,16 @@ export class EventQueue<E extends QueuedEvent> {
     }
   }
 
-  /** Does nothing to an event that has happened. */
+  /** Has no effect on an event that has already run. */
   cancel(event: E): void {
     if (event.run === null) return;
     event.run = null;
     this.#cancelledCount++;
-    if (this.#cancelledCount > FEW && 2 * this.#cancelledCount > this.#heap.length) this.#rebuild();
+    if (
+      this.#cancelledCount > MIN_CANCELED_FOR_REBUILD &&
+      2 * this.#cancelledCount > this.#heap.length
+    )
+      this.#rebuild();
   }
 
   #rebuild(): void {

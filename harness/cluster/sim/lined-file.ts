@@ -3,12 +3,12 @@ import type { Json } from "../../core/json.ts";
 import { random } from "../../core/random.ts";
 import type { FileDamage } from "../cluster.ts";
 
-/** A file as a host of real files keeps it: a line for each record, and one more where they came with an overwrite. */
+/** Models a real host's record file: one line per record, plus a header line if it was written by an overwrite. */
 export interface LinedFile {
   readonly records: Json[];
-  /** How many of them came with the overwrite; null: there was none. */
+  /** The number of records that the overwrite wrote, or null if there was no overwrite. */
   readonly overwritten: number | null;
-  /** What a host goes back to when the overwrite is not complete. */
+  /** The version that a host falls back to if the overwrite is incomplete. */
   readonly previous: LinedFile | null;
 }
 
@@ -16,7 +16,7 @@ export function lineCount({ records, overwritten }: LinedFile): number {
   return records.length + headerLines(overwritten);
 }
 
-/** What a host takes over of the file when it ends before this line, counted from 0. */
+/** What a host recovers if the file is truncated before this zero-based line. */
 export function cutOff(file: LinedFile, line: number): LinedFile {
   const { overwritten, previous, records } = file;
   const left = line - headerLines(overwritten);
@@ -24,7 +24,7 @@ export function cutOff(file: LinedFile, line: number): LinedFile {
   return { ...file, records: records.slice(0, left) };
 }
 
-/** Damage that begins in one line of one file. */
+/** Corruption that starts at one line of one file. */
 export interface LineDamage extends FileDamage {
   readonly kind: Exclude<FileDamage["kind"], "wipe">;
 }
@@ -35,19 +35,19 @@ export function isOfLine(damage: FileDamage): damage is LineDamage {
 
 export interface HitLine {
   readonly file: string;
-  /** Counted from 0. */
+  /** Zero-based. */
   readonly line: number;
-  /** Whether a host that reads the file knows that no crash has left it so: see `decodeRecords`. */
+  /** Whether a host can tell that this is corruption and not the result of a crash. See `decodeRecords`. */
   readonly isFoundOut: boolean;
 }
 
-/** Draws a line of these files, by their numbers of lines. Null: there is none that could be damaged so. */
+/** Picks a line to corrupt, given each file's line count. Null if this kind of corruption applies to no line. */
 export function drawHit(
   lineCounts: ReadonlyMap<string, number>,
   { bound, kind, seed }: LineDamage,
 ): HitLine | null {
   if (kind === "truncate" && bound !== "none") return null;
-  // A stray line lands in the place of another one, of whichever file.
+  // A misdirected write needs a second line to overwrite, in any file.
   const total = [...lineCounts.values()].reduce((sum, count) => sum + count, 0);
   if (kind === "misdirected" && total < 2) return null;
   const isLastSpared = kind === "bit-flip" && bound === "found-out";
@@ -55,9 +55,9 @@ export function drawHit(
     .map(([file, count]) => ({ file, count, choice: isLastSpared ? count - 1 : count }))
     .filter(({ choice }) => choice > 0);
   if (candidates.length === 0) return null;
-  const dice = random(seed, "damage");
-  const { file, count, choice } = dice.pick(candidates);
-  const line = dice.below(choice);
+  const rng = random(seed, "damage");
+  const { file, count, choice } = rng.pick(candidates);
+  const line = rng.below(choice);
   return { file, line, isFoundOut: isFoundOut(kind, line < count - 1) };
 }
 

@@ -1,6 +1,6 @@
 import { HarnessError } from "../../core/errors.ts";
 
-/** What a simulated node must not touch: an answer that no seed decides, or a moment that no event is. */
+/** APIs that a simulated node must not use, because their results or timing do not follow from the seed. */
 const FORBIDDEN: readonly (readonly [object, string, string])[] = [
   [globalThis, "setTimeout", "setTimeout"],
   [globalThis, "setInterval", "setInterval"],
@@ -16,10 +16,10 @@ const FORBIDDEN: readonly (readonly [object, string, string])[] = [
   [crypto, "randomUUID", "crypto.randomUUID"],
 ];
 
-/** The node whose handler runs right now. Handlers do not wait, so there is never more than one. */
+/** The node whose handler is running. Handlers are synchronous, so there is at most one. */
 let inNode: string | null = null;
 
-/** Runs a handler of `node`. While guards are up, whatever in it reaches for the real world throws. */
+/** Runs a handler of `node`. While the guards are installed, any use of a forbidden API in it throws. */
 export function asNode<A>(node: string, handler: (argument: A) => void, argument: A): void {
   const outer = inNode;
   inNode = node;
@@ -31,8 +31,8 @@ export function asNode<A>(node: string, handler: (argument: A) => void, argument
 }
 
 /**
- * Lets real time, real chance and real I/O throw inside of {@link asNode}, naming the node and what it called; everywhere
- * else they go on as they were. The answer takes the guards away again.
+ * Makes real time, randomness and I/O throw inside {@link asNode}, with an error that names the node and the API. They
+ * keep working everywhere else. Returns a function that removes the guards.
  */
 export function guardRealWorld(): () => void {
   const removals = FORBIDDEN.map(([owner, key, name]) => guard(owner, key, name));
@@ -59,7 +59,7 @@ function guard(owner: object, key: string, name: string): () => void {
   };
 }
 
-/** `new Date()` asks for the time, `new Date(0)` does not. */
+/** `new Date()` reads the clock, but `new Date(0)` does not. */
 function guardDate(): () => void {
   const original = globalThis.Date;
   globalThis.Date = new Proxy(original, {
@@ -76,9 +76,9 @@ function guardDate(): () => void {
 function refuseInNode(name: string): void {
   if (inNode === null) return;
   const node = inNode;
-  // The error itself may be formatted with the help of what is forbidden.
+  // Formatting the error may itself use a forbidden API.
   inNode = null;
   throw new HarnessError(`${node} used ${name} inside the simulator`, {
-    hint: "A node program has only its Env: clock, random, setTimer, send and disk. The stack shows who called.",
+    hint: "A node program may use only its Env: clock, random, setTimer, send and disk. The stack trace shows the caller.",
   });
 }

@@ -1,12 +1,12 @@
 import type { NodeClock } from "../../node/program.ts";
 import type { World } from "./world.ts";
 
-/** Where simulated time begins: 1 January 2026, UTC. */
+/** The start of simulated time: January 1, 2026, UTC. */
 const EPOCH_MS = 1_767_225_600_000;
 const US_PER_MS = 1_000;
 const ONE_MILLION = 1_000_000;
 
-/** The clocks of one node: one that never goes back, but has a speed of its own, and one that may be wrong. */
+/** The clocks of one node: a monotonic clock that runs at its own rate, and a wall clock that can be skewed. */
 export class SimClock implements NodeClock {
   readonly #world: World;
   readonly #monotonicPpm: number;
@@ -15,7 +15,7 @@ export class SimClock implements NodeClock {
   #driftPpm = 0;
   #driftSinceUs = 0;
 
-  /** The monotonic clock gains `monotonicPpm` microseconds a second, always. */
+  /** The monotonic clock permanently gains `monotonicPpm` microseconds per second. */
   constructor(world: World, monotonicPpm: number) {
     this.#world = world;
     this.#monotonicPpm = monotonicPpm;
@@ -27,7 +27,7 @@ export class SimClock implements NodeClock {
     return Math.floor((elapsedUs + gainedUs) / US_PER_MS);
   }
 
-  /** The right time that passes while the monotonic clock shows so much: timers go by that clock. */
+  /** Converts a duration on the monotonic clock, which timers use, to simulation time. */
   rightUs(shownUs: number): number {
     if (this.#monotonicPpm === 0) return shownUs;
     return Math.ceil((shownUs * ONE_MILLION) / (ONE_MILLION + this.#monotonicPpm));
@@ -39,12 +39,12 @@ export class SimClock implements NodeClock {
     return EPOCH_MS + Math.floor(this.#world.nowUs / US_PER_MS) + this.#offsetMs + gainedMs;
   }
 
-  /** The node has started: its monotonic clock begins anew, the wall clock goes on as wrong as it was. */
+  /** Resets the monotonic clock for a new incarnation. The wall clock keeps its skew. */
   restart(): void {
     this.#startUs = this.#world.nowUs;
   }
 
-  /** The wall clock jumps by `offsetMs` from the right time, and gains `driftPpm` microseconds a second from now on. */
+  /** Sets the wall clock `offsetMs` from the true time, after which it gains `driftPpm` microseconds per second. */
   skew(offsetMs: number, driftPpm: number): void {
     this.#offsetMs = offsetMs;
     this.#driftPpm = driftPpm;

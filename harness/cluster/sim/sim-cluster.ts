@@ -33,34 +33,34 @@ export interface SimClusterOptions {
   readonly world: World;
   readonly nodes: readonly NodeId[];
   readonly createProgram: ProgramFactory;
-  /** What runs in its place on a node that lies; left out: none can. */
+  /** The program for a Byzantine node. Default: none, so no node can be Byzantine. */
   readonly createLiar?: ProgramFactory | undefined;
   readonly program: ProgramOptions;
   readonly linkConditions?: LinkConditions;
   readonly seed: Seed;
-  /** How wrong the speed of monotonic clocks may get, in microseconds a second; left out: it never is. */
+  /** The maximum rate error of monotonic clocks, in microseconds per second. Default: 0. */
   readonly clockDriftPpm?: number;
-  /** Told of what happens inside, as it happens. */
+  /** Receives the cluster's internal events as they happen. */
   readonly observer?: SimObserver;
 }
 
-/** Looks on from outside: invariants, traces, coverage marks. It must not change anything. */
+/** Observes a simulation for invariants, traces or coverage. It must not modify anything. */
 export interface SimObserver {
-  /** A handler has run to its end and its effects are out. */
+  /** A handler has finished and its outputs have been sent. */
   onHandled?(node: SimNode): void;
   onSynced?(node: SimNode): void;
   onNote?(node: SimNode, event: string): void;
   onProcess?(node: SimNode, what: ProcessChange): void;
   onPowerLost?(node: NodeId, lostWrites: number, keptWrites: number): void;
-  /** Also what clients send to nodes, and nodes to clients. */
+  /** Also called for messages between clients and nodes. */
   onSent?(parcel: Parcel): void;
   onCopied?(parcel: Parcel, copy: Parcel): void;
-  /** A node is about to handle the message, or a client has got it: the object of a parcel sent or copied. */
+  /** A node is about to handle the message, or a client has received it. It is the same object as in the parcel. */
   onReceived?(message: Message): void;
   onLost?(parcel: Parcel, why: Loss): void;
 }
 
-/** A cluster of objects in this process, in virtual time: nothing real is touched, and a seed decides everything. */
+/** Creates a deterministic simulation: nodes are in-process objects in virtual time, driven only by the seed. */
 export function createSimCluster(options: SimClusterOptions): Cluster {
   return new SimCluster(options);
 }
@@ -76,10 +76,10 @@ class SimCluster implements Cluster {
   readonly #network: SimNetwork;
   readonly #sessions: Sessions;
   readonly #incidents = new IncidentLog();
-  readonly #liars: Liars;
+  readonly #byzantine: Liars;
   readonly #nodeNotes: NodeNote[] = [];
-  /** Between clients and nodes, by sender and receiver. */
-  readonly #ways = new Map<string, Map<string, ClientWay>>();
+  /** Routes between clients and nodes, by sender and receiver. */
+  readonly #routes = new Map<string, Map<string, ClientWay>>();
   #toClientsCount = 0;
   #unknownDestinationCount = 0;
 
@@ -88,7 +88,7 @@ class SimCluster implements Cluster {
     this.#options = options;
     this.nodes = nodes;
     this.#sessions = new Sessions(world.clock, (node, message) => this.#submit(node, message));
-    this.#liars = new Liars({
+    this.#byzantine = new Liars({
       clock: world.clock,
       processes: {
         kill: (id) => this.processes.kill(id),
@@ -97,7 +97,7 @@ class SimCluster implements Cluster {
       },
       inspect: (id) => this.inspect(id),
     });
-    // The client under whose id nodes are told to start.
+    // Reserves the client id that `init` comes from.
     this.#sessions.open();
     this.#members = new Map(nodes.map((id) => [id, this.#createNode(id)]));
     this.#network = new SimNetwork(world, deriveSeed(seed, "network"), nodes, linkConditions, {
@@ -111,13 +111,15 @@ class SimCluster implements Cluster {
       heal: async () => this.#cut(new Map()),
       clog: async (clogs) => this.#network.clog(clogs),
     };
-    const world_ = { seed, clock: world.clock, member: (id: NodeId) => this.#member(id) };
+    const shared = { seed, clock: world.clock, member: (id: NodeId) => this.#member(id) };
     this.processes = simProcesses({
-      ...world_,
+      ...shared,
       onGone: (id) => this.#onGone(id),
       onPowerLost: (id, lost, kept) => observer.onPowerLost?.(id, lost, kept),
     });
-    this.disturbances = this.#liars.beside(simDisturbances({ ...world_, network: this.#network }));
+    this.disturbances = this.#byzantine.beside(
+      simDisturbances({ ...shared, network: this.#network }),
+    );
   }
 
   async start(): Promise<void> {
@@ -175,9 +177,9 @@ class SimCluster implements Cluster {
     const { observer } = this.#options;
     const parcel = { from: src, to: node, incarnation: 0, message };
     observer?.onSent?.(parcel);
-    const way = this.#wayOf(src, node);
-    const label = way.labelOf("deliver", body.type);
-    const dueUs = this.#options.world.nowUs + way.nextDelayUs();
+    const route = this.#routeOf(src, node);
+    const label = route.labelOf("deliver", body.type);
+    const dueUs = this.#options.world.nowUs + route.nextDelayUs();
     this.#options.world.post(dueUs, label, this.#arriveAtNode, parcel);
     return true;
   }
@@ -194,13 +196,13 @@ class SimCluster implements Cluster {
       this.#network.send(message, node.incarnation);
       return;
     }
-    // The answer to `init`, which nobody but the node itself had asked for.
+    // Drop the response to `init`, which the node generated for itself.
     if (dest === "c0" && body.in_reply_to === 0) return;
     const parcel = { from: node.id, to: dest, incarnation: node.incarnation, message };
     this.#options.observer?.onSent?.(parcel);
-    const way = this.#wayOf(node.id, dest);
-    const dueUs = this.#options.world.nowUs + way.nextDelayUs();
-    const label = way.labelOf("client", body.type);
+    const route = this.#routeOf(node.id, dest);
+    const dueUs = this.#options.world.nowUs + route.nextDelayUs();
+    const label = route.labelOf("client", body.type);
     this.#options.world.post(dueUs, label, this.#arriveAtClient, parcel);
   }
 
@@ -213,24 +215,24 @@ class SimCluster implements Cluster {
     }
   };
 
-  /** Nothing that the node was asked will be answered: its clients wait no longer. */
+  /** Fails the node's pending requests, so that its clients stop waiting. */
   #onGone(node: NodeId): void {
     this.#options.world.wake();
     this.#sessions.nodeGone(node);
   }
 
-  #wayOf(from: string, to: string): ClientWay {
-    const known = this.#ways.get(from)?.get(to);
+  #routeOf(from: string, to: string): ClientWay {
+    const known = this.#routes.get(from)?.get(to);
     if (known) return known;
-    const way = new ClientWay(this.#options.seed, from, to);
-    const ways = this.#ways.get(from) ?? new Map<string, ClientWay>();
-    this.#ways.set(from, ways.set(to, way));
-    return way;
+    const route = new ClientWay(this.#options.seed, from, to);
+    const routes = this.#routes.get(from) ?? new Map<string, ClientWay>();
+    this.#routes.set(from, routes.set(to, route));
+    return route;
   }
 
   #member(id: NodeId): SimNode {
     const node = this.#members.get(id);
-    assert(node !== undefined, () => `'${id}' is no node of this cluster`);
+    assert(node !== undefined, () => `'${id}' is not a node of this cluster`);
     return node;
   }
 
@@ -243,7 +245,7 @@ class SimCluster implements Cluster {
       seed,
       createProgram: (env, options) => {
         const { createProgram } = this.#options;
-        return ((this.#liars.has(self) && createLiar) || createProgram)(env, options);
+        return ((this.#byzantine.has(self) && createLiar) || createProgram)(env, options);
       },
       program,
       clockDriftPpm,

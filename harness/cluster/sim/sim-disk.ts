@@ -20,23 +20,23 @@ interface Write {
   readonly records: readonly Json[];
 }
 
-/** Calls back when the disk has done what it was asked for, in the order of the calls; never after the node has ended. */
+/** Starts a sync and calls back when it completes. Callbacks run in order, and never after the node has exited. */
 export type StartSync = (done: () => void) => void;
 
-/** `replaces`: it puts another file in the place of the old one, instead of adding to it. */
+/** `replaces` is true if the write replaces the file instead of appending to it. */
 export type WriteListener = (write: { readonly replaces: boolean }) => void;
 
-/** What a loss of power took. */
+/** The unsynced writes affected by a power loss. */
 export interface LostWrites {
   readonly lost: number;
   readonly kept: number;
-  /** Files whose first lost record was half written: recovery drops it, and the file itself is there. */
+  /** The number of files whose first lost record was half written. Recovery drops the record but keeps the file. */
   readonly torn: number;
 }
 
 /**
- * A disk in memory. Written is what a later incarnation finds after a crash of the process; synced is what it finds after
- * a loss of power, of each file, and of what was written since an arbitrary first part.
+ * An in-memory disk. All writes survive a process crash. After a power loss, each file keeps its synced writes and an
+ * arbitrary prefix of its unsynced writes.
  */
 export class SimDisk {
   readonly #synced = new Map<string, LinedFile>();
@@ -45,7 +45,7 @@ export class SimDisk {
   #refusal: string | null = null;
   isFull = false;
 
-  /** Why no host starts on it any more; null: they do. */
+  /** Why the host refuses to start on this disk, or null if it can start. */
   get refusal(): string | null {
     return this.#refusal;
   }
@@ -54,13 +54,13 @@ export class SimDisk {
     return this.#unsynced.length;
   }
 
-  /** Calls `listener` after every write until the answer is called. */
+  /** Calls `listener` after every write. Returns a function that unsubscribes it. */
   onWritten(listener: WriteListener): () => void {
     this.#writeListeners.add(listener);
     return () => this.#writeListeners.delete(listener);
   }
 
-  /** For one incarnation of a node. */
+  /** Opens the disk for one incarnation of a node. */
   open(startSync: StartSync): RecordStore<Json> {
     const write = (file: string, replaces: boolean, records: readonly Json[]): void => {
       if (this.isFull) throw new Error("its disk is full");
@@ -75,28 +75,28 @@ export class SimDisk {
         const covered = this.#unsynced.at(-1);
         startSync(() => {
           const count = covered ? this.#unsynced.indexOf(covered) + 1 : 0;
-          for (const one of this.#unsynced.splice(0, count)) make(this.#synced, one);
+          for (const one of this.#unsynced.splice(0, count)) applyWrite(this.#synced, one);
           done();
         });
       },
     };
   }
 
-  /** Of each file, everything from some unsynced write on is gone. */
+  /** For each file, discards a random suffix of the unsynced writes. */
   losePower(seed: Seed): LostWrites {
-    const dice = random(seed, "lost-writes");
+    const rng = random(seed, "lost-writes");
     const cutOff = new Set<string>();
     let [kept, torn] = [0, 0];
     for (const write of this.#unsynced) {
       if (cutOff.has(write.file)) continue;
-      if (dice.chance(1, 2)) {
-        make(this.#synced, write);
+      if (rng.chance(1, 2)) {
+        applyWrite(this.#synced, write);
         kept++;
         continue;
       }
       cutOff.add(write.file);
-      if (write.replaces || !dice.chance(1, 2)) continue;
-      make(this.#synced, { ...write, records: [] });
+      if (write.replaces || !rng.chance(1, 2)) continue;
+      applyWrite(this.#synced, { ...write, records: [] });
       torn++;
     }
     const lost = this.#unsynced.length - kept;
@@ -104,7 +104,7 @@ export class SimDisk {
     return { lost, kept, torn };
   }
 
-  /** Whether it holds anything that could be damaged so. */
+  /** Whether the disk has any data that this kind of corruption applies to. */
   canDamage(damage: FileDamage): boolean {
     const counts = this.#lineCounts();
     if (isOfLine(damage)) return drawHit(counts, damage) !== null;
@@ -112,21 +112,20 @@ export class SimDisk {
   }
 
   /**
-   * What comes of damage when a host reads its files: it does not start any more, or it takes a bad end for what a crash has
-   * left, and cuts it off. Null: there is nothing that could be damaged so.
+   * Applies the effect that the corruption has on recovery: the host either refuses to start, or mistakes the bad end
+   * of a file for a crash and truncates it. Returns null if this kind of corruption applies to no data.
    */
   damage(damage: LineDamage): HitLine | null {
     const hit = drawHit(this.#lineCounts(), damage);
     this.#settle();
     const held = hit && this.#synced.get(hit.file);
     if (!held) return null;
-    if (hit.isFoundOut)
-      this.#refusal ??= `line ${hit.line + 1} of '${hit.file}' is not what was written there`;
+    if (hit.isFoundOut) this.#refusal ??= `line ${hit.line + 1} of '${hit.file}' is corrupt`;
     else this.#synced.set(hit.file, cutOff(held, hit.line));
     return hit;
   }
 
-  /** As a new disk: nothing is left of any file. */
+  /** Removes all files, as if the disk were replaced. */
   wipe(): { readonly files: readonly string[] } {
     this.#settle();
     const files = [...this.#synced.keys()];
@@ -134,7 +133,7 @@ export class SimDisk {
     return { files };
   }
 
-  /** What is on the disk, written or synced. */
+  /** The disk's contents, including unsynced writes. */
   contents(): DiskContents {
     this.#settle();
     const files = new Map<string, readonly Json[]>();
@@ -142,7 +141,7 @@ export class SimDisk {
     return files;
   }
 
-  /** As they will be once all that was written has reached the disk. */
+  /** The line count of each file, including unsynced writes. */
   #lineCounts(): ReadonlyMap<string, number> {
     const counts = new Map([...this.#synced].map(([file, held]) => [file, lineCount(held)]));
     for (const { file, records, replaces } of this.#unsynced)
@@ -150,13 +149,13 @@ export class SimDisk {
     return counts;
   }
 
-  /** The node has ended, but the machine has not: what was written reaches the disk in the end. */
+  /** Applies all unsynced writes. After a process crash, the machine still flushes them eventually. */
   #settle(): void {
-    for (const write of this.#unsynced.splice(0)) make(this.#synced, write);
+    for (const write of this.#unsynced.splice(0)) applyWrite(this.#synced, write);
   }
 }
 
-function make(files: Map<string, LinedFile>, { file, replaces, records }: Write): void {
+function applyWrite(files: Map<string, LinedFile>, { file, replaces, records }: Write): void {
   const before = files.get(file);
   if (replaces) {
     const previous = before ? { ...before, previous: null } : null;

@@ -10,18 +10,18 @@ export interface SimDisturbancesOptions {
   readonly network: SimNetwork;
 }
 
-const UNABLE: Partial<Record<FaultName, string>> = {
-  freeze: "simulated nodes have no container; pause does the same",
-  bandwidth: "simulated links have no bandwidth; packet delays them",
-  reset: "simulated messages need no connections",
+const UNSUPPORTED: Partial<Record<FaultName, string>> = {
+  freeze: "simulated nodes have no container; use pause, which has the same effect",
+  bandwidth: "simulated links have unlimited bandwidth; use packet to delay messages",
+  reset: "simulated messages do not use connections",
   cpu: "simulated handlers take no time",
   memory: "simulated nodes share the memory of this process",
-  upgrade: "there is one version of a simulated program",
+  upgrade: "a simulated program has only one version",
 };
 
-/** What the simulator can bring about: it depends on nothing. */
+/** The faults that the simulator supports, which are the same on every machine. */
 export const SIM_ABILITIES = Object.fromEntries(
-  FAULT_NAMES.map((fault) => [fault, UNABLE[fault] ?? null]),
+  FAULT_NAMES.map((fault) => [fault, UNSUPPORTED[fault] ?? null]),
 ) as Abilities;
 
 export function simDisturbances(options: SimDisturbancesOptions): Disturbances {
@@ -54,7 +54,7 @@ function impose(
       return { holds: true, evidence: { full: true } };
     default:
       throw new HarnessError(
-        `The simulator has no ${disturbance.kind}: ${UNABLE[disturbance.kind]}`,
+        `The simulator does not support ${disturbance.kind}: ${UNSUPPORTED[disturbance.kind]}`,
       );
   }
 }

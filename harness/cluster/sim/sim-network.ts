@@ -8,43 +8,43 @@ import { type Cloggable, Clogs } from "../common/clogs.ts";
 import { fateOf, type LinkCharacter } from "../common/fate.ts";
 import { type EventLabel, eventLabel, type World } from "./world.ts";
 
-/** A message between nodes on its way. */
+/** A message in flight between nodes. */
 export interface Parcel {
   readonly from: NodeId;
   readonly to: NodeId;
-  /** Which life of the sender sent it. */
+  /** The incarnation of the sender. */
   readonly incarnation: number;
   readonly message: Message;
 }
 
 export interface NetworkEvents {
-  /** Hands it to the node; false when the node is down. */
+  /** Delivers the parcel to its node. Returns false if the node is down. */
   deliver(parcel: Parcel): boolean;
   onSent?(parcel: Parcel): void;
-  /** The network doubled it: `copy` gets there too, or is lost, on its own. */
+  /** The network duplicated the parcel. `copy` is delivered or lost independently. */
   onCopied?(parcel: Parcel, copy: Parcel): void;
   onLost?(parcel: Parcel, why: Loss): void;
 }
 
-interface Link extends Cloggable<Passage> {
+interface Link extends Cloggable<InFlight> {
   readonly name: string;
   readonly character: LinkCharacter;
-  /** By type of message, those of `incarnation`. */
+  /** The streams of the sender's current `incarnation`, by message type. */
   readonly streams: Map<string, Stream>;
   incarnation: number;
   cut: boolean;
   lastDueUs: number;
 }
 
-/** A parcel on its way over a link. */
-interface Passage extends Parcel {
+/** A parcel in flight on a specific link. */
+interface InFlight extends Parcel {
   readonly link: Link;
   readonly label: EventLabel;
 }
 
-/** Messages of one type that one life of a node sends over one link. */
+/** The messages of one type that one incarnation of a node sends over one link. */
 interface Stream {
-  /** With its number, the key of each message. */
+  /** Together with a message's index, determines its outcome. */
   readonly seed: Seed;
   readonly label: EventLabel;
   count: number;
@@ -57,7 +57,7 @@ const SLOWEST_US = 1_000;
 const TAIL_PPM = 1_000;
 const TAIL_US = 20_000;
 
-/** The network between nodes: a directed link for each pair, each with a character of its own for the whole run. */
+/** The network between nodes: a directed link for each pair, each with its own fixed baseline delay. */
 export class SimNetwork {
   readonly #world: World;
   readonly #seed: Seed;
@@ -65,9 +65,9 @@ export class SimNetwork {
   readonly #links = new Map<NodeId, Map<NodeId, Link>>();
   readonly #general: LinkConditions;
   readonly #always: readonly LinkConditions[];
-  /** By sender: the general ones, and its own. */
+  /** By sender: the network-wide conditions, followed by the sender's own. */
   readonly #special = new Map<NodeId, readonly LinkConditions[]>();
-  readonly #clogs: Clogs<Passage, Link>;
+  readonly #clogs: Clogs<InFlight, Link>;
   readonly counts = { sent: 0, delivered: 0, cut: 0, lost: 0, refused: 0 };
 
   constructor(
@@ -84,50 +84,50 @@ export class SimNetwork {
     this.#always = [conditions];
     this.#clogs = new Clogs({
       linkOf: (from, to) => this.#link(from, to),
-      later: (delayMs, act) => world.after(Math.round(delayMs * US_PER_MS), CLOG_LABEL, act),
-      // As events of their own, now: what is sent from now on comes later.
+      later: (delayMs, action) => world.after(Math.round(delayMs * US_PER_MS), CLOG_LABEL, action),
+      // Post each as its own event at the current time, so that it arrives before anything sent later.
       release: (_, waited) => {
-        for (const passage of waited) world.post(world.nowUs, passage.label, this.#arrive, passage);
+        for (const flight of waited) world.post(world.nowUs, flight.label, this.#arrive, flight);
       },
     });
     for (const from of nodes)
       this.#links.set(from, new Map(nodes.map((to) => [to, createLink(seed, from, to)])));
   }
 
-  /** Takes a message of the life `incarnation` of its sender. */
+  /** Sends a message from the given incarnation of its sender. */
   send(message: Message, incarnation: number): void {
     const { src: from, dest: to } = message;
     const link = this.#link(from, to);
     const stream = this.#streamOf(link, incarnation, message.body.type);
     const { label } = stream;
-    const passage: Passage = { from, to, incarnation, message, link, label };
+    const flight: InFlight = { from, to, incarnation, message, link, label };
     this.counts.sent++;
-    this.#events.onSent?.(passage);
-    const fate = fateOf(stream.seed, stream.count++, link.character, this.#conditionsOf(from));
-    if (fate.delayUs === null) {
+    this.#events.onSent?.(flight);
+    const outcome = fateOf(stream.seed, stream.count++, link.character, this.#conditionsOf(from));
+    if (outcome.delayUs === null) {
       this.counts.lost++;
-      this.#events.onLost?.(passage, "loss");
+      this.#events.onLost?.(flight, "loss");
       return;
     }
-    let dueUs = this.#world.nowUs + fate.delayUs;
-    if (!fate.overtaken) {
+    let dueUs = this.#world.nowUs + outcome.delayUs;
+    if (!outcome.overtaken) {
       dueUs = Math.max(dueUs, link.lastDueUs);
       link.lastDueUs = dueUs;
     }
-    this.#world.post(dueUs, label, this.#arrive, passage);
-    if (fate.secondUs === null) return;
-    const copy = { ...passage, message: copyJson({ ...message }) };
-    this.#events.onCopied?.(passage, copy);
-    this.#world.post(this.#world.nowUs + fate.secondUs, label, this.#arrive, copy);
+    this.#world.post(dueUs, label, this.#arrive, flight);
+    if (outcome.secondUs === null) return;
+    const copy = { ...flight, message: copyJson({ ...message }) };
+    this.#events.onCopied?.(flight, copy);
+    this.#world.post(this.#world.nowUs + outcome.secondUs, label, this.#arrive, copy);
   }
 
-  /** Makes `grudge` the whole set of cuts. */
+  /** Replaces the current partition with `grudge`. */
   cut(grudge: Grudge): void {
     for (const links of this.#links.values()) for (const link of links.values()) link.cut = false;
     for (const [to, unheard] of grudge) for (const from of unheard) this.#link(from, to).cut = true;
   }
 
-  /** Makes `clogs` the whole set of links that carry nothing. */
+  /** Replaces the set of clogged links with `clogs`. */
   clog(clogs: readonly Clog[]): Proof {
     return this.#clogs.replace(clogs);
   }
@@ -137,8 +137,8 @@ export class SimNetwork {
   }
 
   /**
-   * What the node sends gets these on top of those of all links; null: nothing special any more. What is on its way keeps
-   * its delay, and what follows cannot overtake it: after a long constant delay a link lets everything go at once.
+   * Sets additional conditions for the messages that the node sends. Null removes them. In-flight messages keep their
+   * delay and later ones cannot overtake them, so removing a long constant delay releases a burst.
    */
   shape(node: NodeId, conditions: LinkConditions | null): void {
     if (conditions) this.#special.set(node, [this.#general, conditions]);
@@ -164,20 +164,20 @@ export class SimNetwork {
     return stream;
   }
 
-  /** Cuts and clogs are looked at on arrival: they also take what was under way. */
-  readonly #arrive = (passage: Passage): void => {
-    const { link } = passage;
+  /** Partitions and clogs are checked on arrival, so they also affect messages that were already in flight. */
+  readonly #arrive = (flight: InFlight): void => {
+    const { link } = flight;
     if (link.cut) {
       this.counts.cut++;
-      this.#events.onLost?.(passage, "cut");
+      this.#events.onLost?.(flight, "cut");
     } else if (link.waiting !== null) {
-      if (this.#clogs.hold(link, passage)) return;
+      if (this.#clogs.hold(link, flight)) return;
       this.counts.lost++;
-      this.#events.onLost?.(passage, "clogged");
-    } else if (this.#events.deliver(passage)) this.counts.delivered++;
+      this.#events.onLost?.(flight, "clogged");
+    } else if (this.#events.deliver(flight)) this.counts.delivered++;
     else {
       this.counts.refused++;
-      this.#events.onLost?.(passage, "receiver-down");
+      this.#events.onLost?.(flight, "receiver-down");
     }
   };
 

@@ -22,30 +22,30 @@ export interface SimNodeOptions {
   readonly seed: Seed;
   readonly createProgram: ProgramFactory;
   readonly program: ProgramOptions;
-  /** How wrong the speed of its monotonic clock may be, in microseconds a second. */
+  /** The maximum rate error of the node's monotonic clock, in microseconds per second. */
   readonly clockDriftPpm?: number;
   readonly events: SimNodeEvents;
 }
 
 export interface SimNodeEvents {
   send(node: SimNode, output: Output): void;
-  /** After each handler: its effects are out, and the program may be looked at. */
+  /** Called after each handler, when its outputs have been sent and the program can be inspected. */
   onHandled(node: SimNode): void;
   onSynced(node: SimNode): void;
   onNote(node: SimNode, event: string, detail: JsonObject): void;
-  /** Before the handler of a message: the very object that was given to {@link SimNode.deliver}. */
+  /** Called before a message's handler, with the same object that was passed to {@link SimNode.deliver}. */
   onReceived?(message: Message): void;
   onProcess?(node: SimNode, what: ProcessChange): void;
-  /** It ended, and nobody had ordered that. */
+  /** The node exited unexpectedly. */
   onCrashed(node: SimNode, why: string, cause: FaultName | null): void;
 }
 
-/** What befalls the process of a node. `why` is null when its end was ordered. */
+/** A state change of a node's process. `why` is null if Faultline requested the exit. */
 export type ProcessChange =
   | { readonly kind: "started" | "paused" | "resumed" }
   | { readonly kind: "ended"; readonly why: string | null };
 
-/** A node through all its incarnations: an object that is made anew for each. */
+/** A node across all its incarnations. Each incarnation gets a new program object. */
 export class SimNode {
   readonly id: NodeId;
   readonly disk = new SimDisk();
@@ -58,7 +58,7 @@ export class SimNode {
   #incarnation = 0;
   #program: NodeProgram | null = null;
   #runtime: NodeRuntime | null = null;
-  /** What waits for the end of a pause; null while there is none. */
+  /** The work deferred until the node resumes. Null if it is not paused. */
   #held: (() => void)[] | null = null;
   #lastSyncDueUs = 0;
   #syncsLeft = Number.POSITIVE_INFINITY;
@@ -83,7 +83,7 @@ export class SimNode {
     return this.#held ? "paused" : "running";
   }
 
-  /** The fault that its last incarnation ended by, by itself; null when it was told to end, or nobody knows. */
+  /** The fault that crashed the last incarnation. Null if it was stopped or the cause is unknown. */
   get endedBy(): FaultName | null {
     return this.#endedBy;
   }
@@ -92,12 +92,12 @@ export class SimNode {
     return this.#program;
   }
 
-  /** What the node says of itself; null when it is down or paused. */
+  /** The node's self-reported state, or null if it is down or paused. */
   inspect(): NodeView | null {
     return this.state === "running" ? (this.#program?.inspect() ?? null) : null;
   }
 
-  /** It stays down when its disk is damaged in a way that a host finds out. */
+  /** Starts the node. It stays down if its disk has corruption that a host would detect. */
   start(): void {
     assert(!this.#runtime, `${this.id} is up`);
     const { refusal: problem } = this.disk;
@@ -125,7 +125,7 @@ export class SimNode {
     }, this.disk.contents());
   }
 
-  /** Nothing of this incarnation happens any more. One that had ended by itself is from now on down by order. */
+  /** Stops this incarnation and cancels its pending work. A node that had crashed now counts as stopped. */
   end(): void {
     this.#end(null);
   }
@@ -139,12 +139,12 @@ export class SimNode {
     this.#held = null;
   }
 
-  /** Only so many further syncs of this incarnation are done. */
+  /** Lets `afterSyncs` more syncs of this incarnation complete, and blocks the rest. */
   stallDisk(afterSyncs: number): void {
     this.#syncsLeft = afterSyncs;
   }
 
-  /** The node does nothing until it is resumed; what comes in and what falls due waits. */
+  /** Suspends the node. Incoming messages and due timers wait until it resumes. */
   pause(): void {
     if (!this.#runtime || this.#held) return;
     this.#held = [];
@@ -159,7 +159,7 @@ export class SimNode {
     for (const run of held) run();
   }
 
-  /** False when the node is down. */
+  /** Returns false if the node is down. */
   deliver(message: Message): boolean {
     const runtime = this.#runtime;
     if (!runtime) return false;
@@ -191,7 +191,7 @@ export class SimNode {
     });
   }
 
-  /** A sync is done no sooner than those before it. */
+  /** Syncs complete in the order in which they started. */
   #sync(done: () => void): void {
     if (this.#syncsLeft-- <= 0) return;
     const { events } = this.#options;
@@ -203,7 +203,7 @@ export class SimNode {
     });
   }
 
-  /** Runs it later, unless the node ends before. */
+  /** Schedules `run`, which is skipped if this incarnation exits first. */
   #later(delayUs: number, label: EventLabel, run: () => void): () => void {
     const incarnation = this.#incarnation;
     return this.#world.after(delayUs, label, () => {
@@ -226,7 +226,7 @@ export class SimNode {
   }
 }
 
-/** How much faster than right its monotonic clock is, in microseconds a second: no two are alike, some at the limit. */
+/** The rate error of the node's monotonic clock, in microseconds per second. It is often exactly at a limit. */
 function speedOf({ clockDriftPpm: most = 0, seed, self }: SimNodeOptions): number {
   const stream = random(seed, "clock speed", self);
   return stream.pick([-most, most, stream.between(-most, most)]);

@@ -10,22 +10,22 @@ export interface SimProcessesOptions {
   readonly seed: Seed;
   readonly clock: Clock;
   readonly member: (id: NodeId) => SimNode;
-  /** A node has ended: nothing that it was asked will be answered. */
+  /** A node has exited, so its pending requests will get no response. */
   readonly onGone: (id: NodeId) => void;
-  /** Of the writes that were not synced, so many were lost. */
+  /** Reports how many unsynced writes a power loss discarded and kept. */
   readonly onPowerLost: (id: NodeId, lost: number, kept: number) => void;
 }
 
-/** What can be done to simulated nodes. Every act is over at once, and its proof is the state that follows. */
+/** Process faults for simulated nodes. Each takes effect immediately and is verified by the resulting state. */
 export function simProcesses(options: SimProcessesOptions): Processes {
   const { seed, member, onGone, onPowerLost } = options;
   const end = (id: NodeId): void => {
     member(id).end();
     onGone(id);
   };
-  const unable = async (): Promise<Proof> => {
-    throw new HarnessError("Simulated nodes cannot be frozen from outside", {
-      hint: "Use the fault 'pause'.",
+  const unsupported = async (): Promise<Proof> => {
+    throw new HarnessError("Simulated nodes cannot be frozen", {
+      hint: "Use the 'pause' fault instead.",
     });
   };
   return {
@@ -60,7 +60,8 @@ export function simProcesses(options: SimProcessesOptions): Processes {
     isDamaged: (id) => member(id).disk.refusal !== null,
     restart: async (id) => {
       const node = member(id);
-      if (node.state !== "down") return { holds: false, evidence: { error: "it was not down" } };
+      if (node.state !== "down")
+        return { holds: false, evidence: { error: "the node was not down" } };
       node.start();
       return stateProof(node, "running");
     },
@@ -73,15 +74,15 @@ export function simProcesses(options: SimProcessesOptions): Processes {
       node.resume();
       return { holds: node.state !== "paused", evidence: { state: node.state } };
     },
-    freeze: unable,
-    thaw: unable,
+    freeze: unsupported,
+    thaw: unsupported,
     state: (id) => member(id).state,
-    untilWriting: (ids, patience) => untilWriting(options, ids, patience),
+    untilWriting: (ids, wait) => untilWriting(options, ids, wait),
   };
 }
 
-/** So long after a write, at least: in a schedule, what happens at the very moment of the write might come before it. */
-const A_MOMENT_NS = 1_000;
+/** The minimum delay after a write. In a replayed schedule, an event at the same instant could precede the write. */
+const MIN_LAG_NS = 1_000;
 
 function untilWriting(
   { clock, member }: SimProcessesOptions,
@@ -89,7 +90,7 @@ function untilWriting(
   { withinMs, writes, kind, lagMs }: Patience,
 ): Promise<void> {
   const disks = ids.map((id) => member(id).disk);
-  const lagNs = Math.max(A_MOMENT_NS, Math.round(lagMs * NS_PER_MS));
+  const lagNs = Math.max(MIN_LAG_NS, Math.round(lagMs * NS_PER_MS));
   return new Promise((resolve) => {
     const endAt = (atNs: number): void => {
       cancel();

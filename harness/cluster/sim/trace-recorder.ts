@@ -18,21 +18,21 @@ import type { World } from "./world.ts";
 
 export interface TraceOptions {
   readonly nodes: readonly NodeId[];
-  /** How many events to keep, at least; older ones are dropped. Default 200,000. */
+  /** The minimum number of recent events to keep. Older events are dropped. Default: 200,000. */
   readonly newest?: number;
 }
 
 export interface TraceRecorder {
-  /** To be given to the cluster. */
+  /** Pass this to the cluster. */
   readonly observer: SimObserver;
-  /** The client of `process` speaks through this session. */
+  /** Associates a session with the client of `process`. */
   onSession(process: ProcessId, session: string): void;
-  /** To be told of each line of the history as it happens: it puts operations, faults and breaches into the trace. */
+  /** Call this for each history entry as it is recorded, to add operations, faults and violations to the trace. */
   onOp(op: Op): void;
   trace(): Trace;
 }
 
-/** Writes down what happens in a simulated cluster. It asks nodes for their state after each handler: not for every run. */
+/** Records a simulation's trace. It inspects the node after every handler, which is too slow to do in every run. */
 export function createTraceRecorder(world: World, options: TraceOptions): TraceRecorder {
   return new Recorder(world, options);
 }
@@ -47,9 +47,9 @@ class Recorder implements TraceRecorder {
   readonly #nodes: readonly NodeId[];
   readonly #log: TraceLog;
   readonly #members = new Map<NodeId, SimNode>();
-  readonly #accounts = new Map<NodeId, Account>();
-  /** The sending of each message object. */
-  readonly #sendings = new WeakMap<Message, number>();
+  readonly #summaries = new Map<NodeId, Account>();
+  /** The id of the send event of each message object. */
+  readonly #sendIds = new WeakMap<Message, number>();
   /** The message whose handler is running. */
   #handled: Writable<MessageReceived> | null = null;
 
@@ -64,8 +64,8 @@ class Recorder implements TraceRecorder {
       onPowerLost: (lane, lost, kept) => this.#log.add({ kind: "power-lost", lane, lost, kept }),
       onSent: (parcel) => this.#onSent(parcel),
       onCopied: ({ message }, copy) => {
-        const sent = this.#sendings.get(message);
-        if (sent !== undefined) this.#sendings.set(copy.message, sent);
+        const sent = this.#sendIds.get(message);
+        if (sent !== undefined) this.#sendIds.set(copy.message, sent);
       },
       onLost: (parcel, why) => this.#onLost(parcel, why),
       onReceived: (message) => this.#onReceived(message),
@@ -92,7 +92,7 @@ class Recorder implements TraceRecorder {
         this.#log.add({ kind: "started", lane, incarnation: node.incarnation });
         return;
       case "ended":
-        this.#accounts.delete(lane);
+        this.#summaries.delete(lane);
         this.#log.add({ kind: "ended", lane, why: what.why }, this.#handledBy(lane));
         this.#handled = null;
         return;
@@ -101,26 +101,26 @@ class Recorder implements TraceRecorder {
     }
   }
 
-  /** A node's state is looked at before what it sends: the handler that sends has run, and its state may be why. */
+  /** Records the node's state before the send, because the handler's state change may be what caused the send. */
   #onSent({ from, to, message }: Parcel): void {
     const node = this.#members.get(from);
-    if (node) this.#look(node);
+    if (node) this.#recordState(node);
     const lane = this.#log.laneOf(from);
     const cause = node ? this.#handledBy(from) : this.#log.openCallOf(lane);
     const facts = factsOf(message.body);
     const id = this.#log.add({ kind: "sent", lane, to: this.#log.laneOf(to), ...facts }, cause);
-    this.#sendings.set(message, id);
+    this.#sendIds.set(message, id);
   }
 
   #onLost({ from, to, message }: Parcel, why: string): void {
-    const sent = this.#sendings.get(message) ?? null;
+    const sent = this.#sendIds.get(message) ?? null;
     const ends = { lane: this.#log.laneOf(from), to: this.#log.laneOf(to) };
     const once = { times: 1, untilUs: this.#world.nowUs };
     this.#log.add({ kind: "lost", ...ends, sent, why, ...once, ...factsOf(message.body) });
   }
 
   #onReceived(message: Message): void {
-    const sent = this.#sendings.get(message) ?? null;
+    const sent = this.#sendIds.get(message) ?? null;
     const event: Writable<MessageReceived> = {
       kind: "received",
       ...this.#log.place(),
@@ -137,17 +137,17 @@ class Recorder implements TraceRecorder {
   }
 
   #onHandled(node: SimNode): void {
-    this.#look(node);
+    this.#recordState(node);
     this.#handled = null;
   }
 
-  #look(node: SimNode): void {
+  #recordState(node: SimNode): void {
     const view = node.inspect();
     if (view === null) return;
-    const account = accountOf(view);
-    const changes = changesBetween(this.#accounts.get(node.id), account);
+    const summary = accountOf(view);
+    const changes = changesBetween(this.#summaries.get(node.id), summary);
     if (changes.length === 0) return;
-    this.#accounts.set(node.id, account);
+    this.#summaries.set(node.id, summary);
     if (this.#handled?.lane === node.id) this.#handled.changed = true;
     const state = { role: briefJson(view.role), leader: view.leader, term: termOf(view) };
     this.#log.add({ kind: "state", lane: node.id, ...state, changes }, this.#handledBy(node.id));

@@ -1,23 +1,23 @@
 import type { World } from "./world.ts";
 
-/** Timers and signals of the real world, an interrupt among them, get their turn after so many stops. */
-const STOPS_PER_BREATH = 4_096;
+/** After this many stops, yield to the real event loop, so that timers and signals such as Ctrl-C are handled. */
+const STOPS_PER_YIELD = 4_096;
 
-/** What waits for this becomes a microtask, at half the cost of `queueMicrotask`. */
+/** Calling `then` on this schedules a microtask at half the cost of `queueMicrotask`. */
 const SETTLED = Promise.resolve();
-/** As it was before `guardRealWorld` put a guard around it: this is called after every stop. */
+/** Captured before `guardRealWorld` wraps it, because it is called after every stop. */
 const { nextTick } = process;
 
 /**
- * Lets the world go on until `work` has come to its end, and answers with what came of it.
+ * Runs the simulation until `work` settles, and returns its result.
  *
- * Between an event that may have settled a promise and the next one, everything that waited for that promise must have
- * run, however long the chain: otherwise the next event comes too early, and the run is another one, plausible, repeatable
- * and wrong. A fixed number of awaits cannot know how long the chain is. Node, however, runs its next-tick queue first,
- * then all microtasks, and only then looks at the next-tick queue again: a tick asked for *from inside a microtask* runs
- * when no microtask is left. (One asked for from a tick would run before them.)
+ * After an event that may have settled a promise, all continuations of that promise must run before the next event.
+ * Otherwise the next event comes too early, and the run is plausible and repeatable but wrong. No fixed number of
+ * awaits is enough for every promise chain. Node runs its next-tick queue, then all microtasks, and only then the
+ * next-tick queue again. A tick requested *from inside a microtask* therefore runs when no microtask is left, whereas a
+ * tick requested from another tick would run before them.
  *
- * @throws what `work` throws, what an event throws, and an error when `work` waits for something that no event will bring.
+ * @throws whatever `work` or an event throws, and an error if `work` is still pending when no events remain.
  */
 export function runInVirtualTime<T>(world: World, work: Promise<T>): Promise<T> {
   return new Promise<T>((resolve, reject) => {
@@ -27,17 +27,20 @@ export function runInVirtualTime<T>(world: World, work: Promise<T>): Promise<T> 
       isOver = true;
     };
     work.then(end, end);
-    const drainThenGoOn = (): void => {
-      if (++stops % STOPS_PER_BREATH === 0) setImmediate(goOn);
-      else void SETTLED.then(askForTurn);
+    const drainThenResume = (): void => {
+      if (++stops % STOPS_PER_YIELD === 0) setImmediate(resume);
+      else void SETTLED.then(requestTick);
     };
-    const askForTurn = (): void => nextTick(goOn);
-    const goOn = (): void => {
+    const requestTick = (): void => nextTick(resume);
+    const resume = (): void => {
       try {
         while (!isOver) {
-          if (!world.step()) throw new Error("everything waits, and nothing is going to happen");
+          if (!world.step())
+            throw new Error(
+              "deadlock: the simulation is still waiting, but no events are scheduled",
+            );
           if (!world.takeWoke()) continue;
-          drainThenGoOn();
+          drainThenResume();
           return;
         }
         resolve(work);
@@ -45,6 +48,6 @@ export function runInVirtualTime<T>(world: World, work: Promise<T>): Promise<T> 
         reject(thrown);
       }
     };
-    drainThenGoOn();
+    drainThenResume();
   });
 }

@@ -3,20 +3,20 @@ import { EventHash, wordOf } from "./event-hash.ts";
 import { EventQueue, type QueuedEvent } from "./event-queue.ts";
 
 const NS_PER_US = 1_000;
-/** No cluster has so much to do at one moment: whoever asks to be woken now, and now again, would stop time for ever. */
-const MOST_AT_ONE_MOMENT = 1_000_000;
+/** More events than this at one instant mean a livelock, such as a timer that keeps rescheduling itself for now. */
+const MAX_EVENTS_PER_INSTANT = 1_000_000;
 
-/** What an event is, for hash and trace: `deliver`, `n1`, `append_entries from n2`. */
+/** Describes an event for the hash and the trace, such as `deliver`, `n1`, `append_entries from n2`. */
 export interface EventLabel {
   readonly kind: "deliver" | "timer" | "disk" | "client" | "clog" | "wake";
-  /** Whom it happens to: a node, a client, or the harness itself. */
+  /** Where the event happens: a node, a client, or the harness itself. */
   readonly where: string;
   readonly detail: string;
-  /** What stands for all this in the hash. */
+  /** The hash of the fields above. */
   readonly word: number;
 }
 
-/** Labels are made once and used for many events: that is what makes them cheap. */
+/** Creates a label. Reuse it for many events, so that its hash is computed only once. */
 export function eventLabel(kind: EventLabel["kind"], where: string, detail: string): EventLabel {
   return { kind, where, detail, word: wordOf(`${kind}\n${where}\n${detail}`) };
 }
@@ -26,12 +26,12 @@ interface Event extends QueuedEvent {
   readonly argument: unknown;
 }
 
-/** Gets every event just before it happens. */
+/** Receives every event just before it runs. */
 export type EventListener = (nowUs: number, label: EventLabel) => void;
 
 /**
- * Everything that is going to happen, in the order of time and, at one moment, in the order in which it was asked for.
- * Time is in integer microseconds and jumps from event to event: nothing happens in between, so idle time is free.
+ * The simulator's event loop. Events run in time order, and in scheduling order at the same instant. Time is in integer
+ * microseconds and jumps from one event to the next, so idle time costs nothing.
  */
 export class World {
   readonly #queue = new EventQueue<Event>();
@@ -43,7 +43,7 @@ export class World {
   #atThisMoment = 0;
   #woke = false;
 
-  /** The clock of all that is no node: runner, nemesis, clients. What it wakes may be waiting on a promise. */
+  /** The clock for the runner, the nemesis and the clients. Unlike node timers, its callbacks can settle promises. */
   readonly clock: Clock = {
     now: () => this.#nowUs * NS_PER_US,
     schedule: (atNs, run) => this.at(Math.ceil(atNs / NS_PER_US), WAKE, run),
@@ -57,12 +57,12 @@ export class World {
     return this.#eventCount;
   }
 
-  /** Over the times and labels of all events so far. */
+  /** A hash of the times and labels of all events so far. */
   get hash(): string {
     return this.#hash.digest();
   }
 
-  /** Lets something happen at `atUs`, or now if that has passed. */
+  /** Schedules an event at `atUs`, or now if that time has passed. */
   at(atUs: number, label: EventLabel, run: () => void): Cancel {
     const event = this.#add(atUs, label, run, undefined);
     return () => this.#queue.cancel(event);
@@ -72,7 +72,7 @@ export class World {
     return this.at(this.#nowUs + delayUs, label, run);
   }
 
-  /** Like {@link World.at}, for what nobody will ever cancel. One `run` for many events saves a closure for each. */
+  /** Like {@link World.at}, but cannot be canceled. Sharing one `run` avoids allocating a closure per event. */
   post<A>(atUs: number, label: EventLabel, run: (argument: A) => void, argument: A): void {
     this.#add(atUs, label, run as (argument: unknown) => void, argument);
   }
@@ -82,9 +82,9 @@ export class World {
   }
 
   /**
-   * Lets the next event happen. False when there is none.
+   * Runs the next event. Returns false if there is none.
    *
-   * @throws Error when time has stood still for a million events; it names the last one.
+   * @throws Error, naming the last event, if a million events ran without time advancing.
    */
   step(): boolean {
     const event = this.#queue.pop();
@@ -92,7 +92,7 @@ export class World {
     const { run, label, atUs, argument } = event;
     event.run = null;
     if (atUs !== this.#nowUs) this.#atThisMoment = 0;
-    else if (++this.#atThisMoment > MOST_AT_ONE_MOMENT) throw standstill(atUs, label);
+    else if (++this.#atThisMoment > MAX_EVENTS_PER_INSTANT) throw standstill(atUs, label);
     this.#nowUs = atUs;
     this.#eventCount++;
     this.#hash.addNumber(atUs);
@@ -110,14 +110,16 @@ export class World {
     argument: unknown,
   ): Event {
     if (!Number.isSafeInteger(dueUs))
-      throw new Error(`Invariant broken: time is in whole microseconds, not ${dueUs}`);
+      throw new Error(
+        `Invariant broken: time must be an integer number of microseconds, got ${dueUs}`,
+      );
     const atUs = Math.max(dueUs, this.#nowUs);
     const event: Event = { atUs, sequence: this.#sequence++, run, label, argument };
     this.#queue.push(event);
     return event;
   }
 
-  /** To be told by whoever settles a promise in an event of a node. */
+  /** Call this after settling a promise inside a node's event. */
   wake(): void {
     this.#woke = true;
   }
@@ -132,7 +134,7 @@ export class World {
 
 function standstill(atUs: number, { kind, where, detail }: EventLabel): Error {
   return new Error(
-    `time stands still at ${atUs} us: ${MOST_AT_ONE_MOMENT} events there, the last: ${kind} ${where} ${detail}`,
+    `simulated time is stuck at ${atUs} us after ${MAX_EVENTS_PER_INSTANT} events; the last was: ${kind} ${where} ${detail}`,
   );
 }
 

@@ -6,14 +6,14 @@ import type { Reply } from "./reply.ts";
 
 export interface Helper<R> {
   readonly requestSchema: z.ZodType<R>;
-  /** Requests of one lane are done one after the other. */
+  /** Requests in the same lane run sequentially. */
   readonly laneOf: (request: R) => string;
   readonly perform: (request: R) => Promise<Json>;
-  /** Called when the controller is gone or has ended the input, with the end of the last request of each lane. */
+  /** Called when the controller exits or closes stdin, with a promise for the last request of each lane. */
   readonly end: (lanes: ReadonlyMap<string, Promise<void>>) => Promise<void>;
 }
 
-/** The helper's end of a `RequestLine`, on stdin and stdout. It is the main program of a process, and ends it. */
+/** Serves a `RequestLine` on stdin and stdout. This is a helper's main loop, and it exits the process when done. */
 export function answerRequests<R extends { readonly id: number }>(helper: Helper<R>): void {
   const { laneOf, perform, requestSchema } = helper;
   const lanes = new Map<string, Promise<void>>();
@@ -26,13 +26,13 @@ export function answerRequests<R extends { readonly id: number }>(helper: Helper
         before.then(() => answer(request, perform)),
       );
     } catch (thrown) {
-      const error = `not a request: ${line.slice(0, 200)}: ${messageOf(thrown)}`;
+      const error = `invalid request: ${line.slice(0, 200)}: ${messageOf(thrown)}`;
       reply({ id: null, ok: false, error });
     }
   });
   const end = (): void => void helper.end(lanes).then(() => process.exit(0));
   process.stdin.once("end", end);
-  // As the first process of a container it would not get these without asking for them.
+  // PID 1 in a container receives these signals only if it installs handlers.
   for (const signal of ["SIGTERM", "SIGINT"] as const) process.once(signal, end);
 }
 

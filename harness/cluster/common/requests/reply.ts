@@ -6,7 +6,7 @@ export const id = z.int();
 
 export const replySchema = z.discriminatedUnion("ok", [
   z.strictObject({ id, ok: z.literal(true), result: json }),
-  /** `id` is null when the request could not be read. */
+  /** `id` is null if the request could not be parsed. */
   z.strictObject({ id: id.nullable(), ok: z.literal(false), error: z.string() }),
 ]);
 export type Reply = z.infer<typeof replySchema>;

@@ -7,7 +7,7 @@ import { eachLine } from "../../../node/line-splitter.ts";
 import { within } from "../within.ts";
 import { type Reply, replySchema } from "./reply.ts";
 
-/** The three streams of a helper: of a process, or of a container (`docker/attached-container.ts`). */
+/** The standard streams of a helper process or container (see `docker/helper-container.ts`). */
 export interface HelperStreams {
   readonly input: Writable;
   readonly output: Readable;
@@ -15,9 +15,9 @@ export interface HelperStreams {
 }
 
 export interface HelperOptions {
-  /** For error messages: `The network agent of n1`. */
+  /** The helper's name in error messages, such as `The network agent of n1`. */
   readonly name: string;
-  /** How long an answer may take. */
+  /** The response timeout. */
   readonly deadlineMs: number;
 }
 
@@ -36,11 +36,11 @@ interface Pending {
 const STDERR_TAIL_CHARS = 4000;
 
 /**
- * The controller's end of the line to a program of ours that helps it: one JSON object a line, each request with an id, and each
- * reply with the id of its request. Replies may overtake each other.
+ * The controller's connection to a helper program. Each line is one JSON object. A reply carries the id of its request,
+ * and replies can arrive out of order.
  */
 export class RequestLine<R extends Request> {
-  /** Resolves when the helper's output has ended, whoever ended it. */
+  /** Resolves when the helper's output closes, for any reason. */
   readonly ended: Promise<void>;
   readonly #streams: HelperStreams;
   readonly #options: HelperOptions;
@@ -53,72 +53,72 @@ export class RequestLine<R extends Request> {
     const { errors, input, output } = streams;
     this.#streams = streams;
     this.#options = options;
-    eachLine(output, (text) => this.#take(text));
+    eachLine(output, (text) => this.#onLine(text));
     errors.setEncoding("utf8").on("data", (chunk: string) => {
       this.#stderr = (this.#stderr + chunk).slice(-STDERR_TAIL_CHARS);
     });
-    const lose = (error: Error): void => this.#finish(`was lost: ${error.message}`);
-    this.ended = finished(output, { writable: false }).then(() => this.#finish("ended"), lose);
+    const lose = (error: Error): void => this.#finish(`disconnected: ${error.message}`);
+    this.ended = finished(output, { writable: false }).then(() => this.#finish("exited"), lose);
     input.on("error", lose);
     errors.on("error", () => {});
   }
 
   /**
-   * @param extraMs what the request itself may take, besides the answer.
-   * @throws HarnessError when the helper has ended, does not answer in time, or could not do it.
+   * @param extraMs the time that the requested work may take, in addition to the response timeout.
+   * @throws HarnessError if the helper has exited, times out or reports a failure.
    */
-  async ask<T>(schema: z.ZodType<T>, question: WithoutId<R>, extraMs = 0): Promise<T> {
-    if (this.#end !== null) throw this.#broken(this.#end);
+  async ask<T>(schema: z.ZodType<T>, request: WithoutId<R>, extraMs = 0): Promise<T> {
+    if (this.#end !== null) throw this.#error(this.#end);
     const id = this.#nextId++;
     const reply = new Promise<Json>((resolve, reject) => {
       this.#pending.set(id, { resolve, reject });
     });
-    this.#streams.input.write(`${JSON.stringify({ id, ...question })}\n`);
+    this.#streams.input.write(`${JSON.stringify({ id, ...request })}\n`);
     const timeoutMs = extraMs + this.#options.deadlineMs;
     try {
       const result = await within(timeoutMs, reply, () => {
-        const { op, node } = question as Omit<Request, "id">;
+        const { op, node } = request as Omit<Request, "id">;
         const what = node === undefined ? `'${op}'` : `'${op}' for ${node}`;
-        throw this.#broken(`has not answered ${what} within ${timeoutMs} ms`);
+        throw this.#error(`did not respond to ${what} within ${timeoutMs} ms`);
       });
-      return this.#understood(schema, result);
+      return this.#parseResult(schema, result);
     } finally {
       this.#pending.delete(id);
     }
   }
 
-  /** Ends the helper's input, on which it cleans up and ends. Never throws. */
+  /** Closes the helper's input, which makes it clean up and exit. Never throws. */
   close(): void {
     this.#streams.input.end();
   }
 
-  #take(text: string): void {
+  #onLine(text: string): void {
     const reply = parseReply(text);
     if (reply?.ok) this.#pending.get(reply.id)?.resolve(reply.result);
     else if (reply && reply.id !== null)
-      this.#pending.get(reply.id)?.reject(this.#broken(`could not do it: ${reply.error}`));
-    else this.#finish(`did not keep to the protocol: ${reply?.error ?? text.slice(0, 200)}`);
+      this.#pending.get(reply.id)?.reject(this.#error(`reported an error: ${reply.error}`));
+    else this.#finish(`violated the protocol: ${reply?.error ?? text.slice(0, 200)}`);
   }
 
   #finish(how: string): void {
     this.#end ??= how;
-    for (const { reject } of this.#pending.values()) reject(this.#broken(this.#end));
+    for (const { reject } of this.#pending.values()) reject(this.#error(this.#end));
   }
 
-  #understood<T>(schema: z.ZodType<T>, result: Json): T {
+  #parseResult<T>(schema: z.ZodType<T>, result: Json): T {
     const parsed = schema.safeParse(result);
     if (parsed.success) return parsed.data;
     const problem = z.prettifyError(parsed.error);
-    throw new HarnessError(`${this.#options.name} gave an answer of another shape: ${problem}`, {
-      hint: "Its image may be of another version. `faultline doctor --fix` builds the images.",
+    throw new HarnessError(`${this.#options.name} sent a malformed response: ${problem}`, {
+      hint: "Its image may be from another version of Faultline. Run `faultline doctor --fix` to build the images.",
     });
   }
 
-  #broken(how: string): HarnessError {
+  #error(how: string): HarnessError {
     const stderr = this.#stderr.trim();
-    const said = stderr === "" ? "" : `\nIts stderr ends:\n${stderr}`;
-    return new HarnessError(`${this.#options.name} ${how}.${said}`, {
-      hint: "`faultline doctor` tells what this engine and its kernel can do.",
+    const tail = stderr === "" ? "" : `\nThe end of its stderr:\n${stderr}`;
+    return new HarnessError(`${this.#options.name} ${how}.${tail}`, {
+      hint: "Run `faultline doctor` to see what this Docker daemon and its kernel support.",
     });
   }
 }

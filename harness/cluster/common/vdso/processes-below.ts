@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 
-/** All processes that this one has started, and those that they have; without those that have ended and are still listed. 0: all. */
+/** All descendants of a process, excluding zombies. Pid 0 selects all processes. */
 export function processesBelow(pid: number): readonly number[] {
   const all = readdirSync("/proc").filter((name) => /^\d+$/.test(name));
   const parents = new Map(all.map((name) => [Number(name), parentOf(name)]));
@@ -9,10 +9,10 @@ export function processesBelow(pid: number): readonly number[] {
   return [...parents.keys()].filter(isBelow);
 }
 
-/** Undefined: it has ended. */
+/** Returns undefined if the process has exited. */
 function parentOf(pid: string): number | undefined {
   try {
-    // The name of the program, in brackets, may hold anything.
+    // The program name, in parentheses, can contain any character.
     const stat = readFileSync(`/proc/${pid}/stat`, "latin1");
     const parent = /.*\) [^Z] (\d+)/s.exec(stat)?.[1];
     return parent === undefined ? undefined : Number(parent);

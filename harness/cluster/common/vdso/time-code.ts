@@ -1,11 +1,11 @@
 /**
- * What programs on x86-64 call instead of the kernel's `clock_gettime`, `gettimeofday` and `time`, as GNU `as` writes it. It asks the
- * kernel, and makes the answer wrong by `jump` and by what a clock that is wrong by `drift` has gone wrong since `anchor`.
+ * x86-64 machine code, assembled with GNU `as`, that replaces the vDSO's `clock_gettime`, `gettimeofday` and `time`. It
+ * gets the real time with a system call, then adds `jump` and the `drift` accumulated since `anchor`.
  */
 export const TIME_CODE = Buffer.from(
   [
     "0000000000000000", //     anchor: .quad 0            nanoseconds since 1970
-    "0000000000000000", //     drift:  .quad 0            parts in a million
+    "0000000000000000", //     drift:  .quad 0            parts per million
     "0000000000000000", //     jump:   .quad 0            nanoseconds
     // clock_gettime(clock, time):
     "b8e4000000", //           mov eax, 228               the system call
@@ -13,7 +13,7 @@ export const TIME_CODE = Buffer.from(
     "85ff", //                 test edi, edi              CLOCK_REALTIME
     "7405", //                 je wrong
     "83ff05", //               cmp edi, 5                 CLOCK_REALTIME_COARSE
-    "7544", //                 jne end                    all others stay right
+    "7544", //                 jne end                    other clocks are unchanged
     "4c690600ca9a3b", // wrong: imul r8, [rsi], 1000000000
     "4c034608", //             add r8, [rsi+8]
     "4c89c0", //               mov rax, r8
@@ -54,12 +54,12 @@ export const TIME_CODE = Buffer.from(
     "4883c410", //             add rsp, 16
     "5f", //                   pop rdi
     "4885ff", //               test rdi, rdi
-    "7403", //                 je told
+    "7403", //                 je exit
     "488907", //               mov [rdi], rax
-    "c3", //             told: ret
+    "c3", //             exit: ret
   ].join(""),
   "hex",
 );
 
-/** Where each function begins in it. */
+/** The offset of each function in the code. */
 export const ENTRIES = { clock_gettime: 24, gettimeofday: 109, time: 145 } as const;

@@ -1,15 +1,15 @@
 import { closeSync, openSync, readFileSync, readSync, writeSync } from "node:fs";
 
 /**
- * The part of the kernel that stands in the memory of a process, and tells it the time without a system call. Each process has a
- * copy of its own as soon as somebody writes to it.
+ * The vDSO of a process: kernel code mapped into its memory that reads the time without a system call. The mapping is
+ * copy-on-write, so a write affects only that process.
  */
 export class Vdso {
   readonly #fd: number;
   readonly #base: number;
   readonly #size: number;
 
-  /** @throws when there is no such process, it has no vDSO, or this one may not write to its memory. */
+  /** @throws if the process does not exist, has no vDSO, or its memory is not writable by this process. */
   static open(pid: number): Vdso {
     const [, from = "", to = ""] =
       /^([\da-f]+)-([\da-f]+) .*\[vdso\]$/m.exec(readFileSync(`/proc/${pid}/maps`, "utf8")) ?? [];
@@ -42,7 +42,7 @@ export class Vdso {
 /** Offsets of the functions in the image of a vDSO, by name, without `__vdso_`. */
 export function functionsIn(image: Buffer): ReadonlyMap<string, number> {
   const symbols = sectionOf(image, DYNAMIC_SYMBOLS);
-  const names = sectionOf(image, TEXTS);
+  const names = sectionOf(image, STRING_TABLE);
   const found = new Map<string, number>();
   for (let at = symbols.from; at < symbols.to; at += SYMBOL_BYTES) {
     const start = names.from + image.readUInt32LE(at);
@@ -53,10 +53,10 @@ export function functionsIn(image: Buffer): ReadonlyMap<string, number> {
 }
 
 const DYNAMIC_SYMBOLS = 11;
-const TEXTS = 3;
+const STRING_TABLE = 3;
 const SYMBOL_BYTES = 24;
 
-/** The first section of this type: that of the names comes before that of the names of sections. */
+/** The first section of this type. The symbol string table precedes the section name string table. */
 function sectionOf(image: Buffer, type: number): { readonly from: number; readonly to: number } {
   const table = Number(image.readBigUInt64LE(0x28));
   const size = image.readUInt16LE(0x3a);
@@ -66,5 +66,5 @@ function sectionOf(image: Buffer, type: number): { readonly from: number; readon
     const from = Number(image.readBigUInt64LE(at + 24));
     return { from, to: from + Number(image.readBigUInt64LE(at + 32)) };
   }
-  throw new Error("its vDSO is no ELF image with symbols");
+  throw new Error("the process's vDSO is not an ELF image with symbols");
 }

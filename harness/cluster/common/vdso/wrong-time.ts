@@ -4,30 +4,31 @@ import { functionsIn, Vdso } from "./vdso.ts";
 
 const NS_PER_MS = 1_000_000n;
 const JUMP = 0xe9;
-/** A write of so many bytes to an even place is seen whole or not at all by threads that run meanwhile. */
-const WHOLE_BYTES = 8;
-/** Where the code goes: behind all that the kernel has in its last page. */
+/** An aligned write of this many bytes is atomic for concurrently running threads. */
+const ATOMIC_BYTES = 8;
+/** Alignment of the injected code, which goes in the unused space at the end of the vDSO's last page. */
 const ALIGNMENT = 64;
 
 /**
- * Makes the wall clock of a running process wrong, whatever it is written in: also Go's, which calls no C library. Its monotonic
- * clock stays right, and so does what the kernel does for it at a certain time.
+ * Skews the wall clock of a running process in any language, including Go, which bypasses the C library. The monotonic
+ * clock and kernel timers are unaffected.
  *
- * Functions are replaced by a jump to others, in one write each, so that the process runs on. Chaos Mesh does the same.
+ * Each time function is patched with a jump in a single write, so the process keeps running. Chaos Mesh uses the same
+ * technique.
  *
- * @throws when the process is gone, may not be written to, or its kernel leaves no room.
+ * @throws if the process is gone, its memory is not writable, or its vDSO has no free space.
  */
 export function setSkew(pid: number, skew: ClockSkew): void {
   const vdso = Vdso.open(pid);
   try {
     const image = vdso.read();
-    const place = roomIn(image);
+    const place = freeOffsetIn(image);
     vdso.write(place, withSkew(skew));
     const functions = functionsIn(image);
     for (const [name, entry] of Object.entries(ENTRIES)) {
       const at = functions.get(name);
-      if (at === undefined) throw new Error(`its vDSO has no function ${name}`);
-      const start = vdso.read(at, WHOLE_BYTES);
+      if (at === undefined) throw new Error(`the process's vDSO has no function ${name}`);
+      const start = vdso.read(at, ATOMIC_BYTES);
       if (start.readUInt8(0) === JUMP) continue;
       start.writeUInt8(JUMP, 0);
       start.writeInt32LE(place + entry - (at + 5), 1);
@@ -38,7 +39,7 @@ export function setSkew(pid: number, skew: ClockSkew): void {
   }
 }
 
-/** How wrong the wall clock of a process now is, going by what stands in its memory. @throws as {@link setSkew}. */
+/** Reads the current clock skew of a process from its memory. @throws like {@link setSkew}. */
 export function skewOf(pid: number): ClockSkew {
   const vdso = Vdso.open(pid);
   try {
@@ -64,11 +65,11 @@ function withSkew({ driftPpm, offsetMs }: ClockSkew): Buffer {
   return code;
 }
 
-/** The same place each time: the code itself is found where it was put. */
-function roomIn(image: Buffer): number {
+/** Returns the same offset every time, and accepts code that an earlier call already put there. */
+function freeOffsetIn(image: Buffer): number {
   const place = Math.floor((image.length - TIME_CODE.length) / ALIGNMENT) * ALIGNMENT;
   const isFree = image.subarray(place).every((byte) => byte === 0);
   const isOurs = image.subarray(place + 24, place + 32).equals(TIME_CODE.subarray(24, 32));
   if (isFree || isOurs) return place;
-  throw new Error("its vDSO leaves no room for another clock");
+  throw new Error("the process's vDSO has no free space for the clock skew code");
 }

@@ -4,31 +4,31 @@ import { messageOf } from "../../../core/errors.ts";
 import type { JsonObject } from "../../../core/json.ts";
 import type { Disturbance, Proof } from "../../cluster.ts";
 
-/** The line that libfaketime of one node reads, again and again. */
+/** The one-line file that a node's libfaketime rereads on every call. */
 export interface ClockFile {
   /** For `HostConfig.Mounts` of the node's container. */
   readonly mount: Dockerode.MountSettings;
-  /** Where the node's container has the file. */
+  /** The file's path inside the node's container. */
   readonly path: string;
   write(line: string): Promise<void>;
 }
 
-/** The wall clock of one node. Its monotonic clock, and the host's clocks, stay right. */
+/** A node's wall clock that can be skewed. The node's monotonic clock and the host's clocks are unaffected. */
 export interface WrongClock {
-  /** Makes the clock jump from where it now is, and drift on from there. Proven without trust in what was done. */
+  /** Makes the clock jump from its current value and then drift. Verified by an independent measurement. */
   skew(fault: ClockFault): Promise<Proof>;
-  /** Makes it right again. Idempotent. */
+  /** Resets the clock to the correct time. Idempotent. */
   mend(): Promise<Proof>;
-  /** To be called when the node is ready, after each start. Left out: its clock went on as it was. */
+  /** Call this whenever the node becomes ready after a start. Absent if the skew survives restarts anyway. */
   onReady?(): Promise<void>;
 }
 
-/** One made wrong by libfaketime, and proven by what the node then says. */
+/** A clock skewed by libfaketime, and verified by asking the node for its time. */
 export interface FaultyClock extends WrongClock {
-  /** For the node's container, from its first start on: a program under libfaketime cannot be put there later. */
+  /** Environment for every start of the node, because libfaketime cannot be loaded into a running program. */
   readonly env: readonly string[];
   readonly mount: Dockerode.MountSettings;
-  /** To be called before each start of the node: a restart neither mends its clock nor makes it more wrong. */
+  /** Call this before each start of the node, so that a restart leaves the skew unchanged. */
   beforeStart(): Promise<void>;
 }
 
@@ -36,26 +36,26 @@ export type ClockFault = Pick<Extract<Disturbance, { kind: "clock" }>, "offsetMs
 
 export interface FaultyClockSpec {
   readonly file: ClockFile;
-  /** Where libfaketime is in the image. */
+  /** The path of libfaketime in the image. */
   readonly library: string;
-  /** What the node's wall clock shows, in milliseconds since 1970. Rejected when the node does not answer. */
+  /** Reads the node's wall clock, in milliseconds since 1970. Rejects if the node does not respond. */
   readonly askRealtime: () => Promise<number>;
 }
 
-/** How wrong the clock was at one moment, and how fast it goes more wrong. */
+/** The clock's offset at one moment, and its drift rate since then. */
 interface Skew {
   readonly atMs: number;
   readonly byMs: number;
   readonly driftPpm: number;
 }
 
-const RIGHT: Skew = { atMs: 0, byMs: 0, driftPpm: 0 };
-/** A drift is watched for so long. */
+const NO_SKEW: Skew = { atMs: 0, byMs: 0, driftPpm: 0 };
+/** How long drift is measured. */
 const WATCH_MS = 250;
-/** Beside what the way to the node and back takes. */
+/** Tolerance for drift, in addition to the round-trip times. */
 const TOLERANCE_MS = 5;
-/** Where the clock stands may be known less well, where an answer has waited: the smallest jump is twice as large. */
-const STAND_TOLERANCE_MS = 50;
+/** Tolerance for the offset, which a delayed response makes less precise. The smallest jump is twice this. */
+const OFFSET_TOLERANCE_MS = 50;
 
 export function createFaultyClock(spec: FaultyClockSpec): FaultyClock {
   const clock = new NodeClock(spec);
@@ -63,9 +63,9 @@ export function createFaultyClock(spec: FaultyClockSpec): FaultyClock {
     env: [
       `LD_PRELOAD=${spec.library}`,
       `FAKETIME_TIMESTAMP_FILE=${spec.file.path}`,
-      // With its cache, an idle program would see a jump seconds late.
+      // With the cache, an idle program would see a jump seconds late.
       "FAKETIME_NO_CACHE=1",
-      // Timers would break.
+      // Faking the monotonic clock would break timers.
       "FAKETIME_DONT_FAKE_MONOTONIC=1",
     ],
     mount: spec.file.mount,
@@ -77,10 +77,10 @@ export function createFaultyClock(spec: FaultyClockSpec): FaultyClock {
 
 class NodeClock {
   readonly #spec: FaultyClockSpec;
-  #skew = RIGHT;
-  /** When the node's process began, as well as we know. */
+  #skew = NO_SKEW;
+  /** The approximate start time of the node's process. */
   #startMs = Date.now();
-  /** By how much the clock of the engine's machine differs from ours. */
+  /** The difference between the Docker host's clock and the controller's. */
   #constantMs = 0;
 
   constructor(spec: FaultyClockSpec) {
@@ -92,33 +92,35 @@ class NodeClock {
     await this.#write(0);
   }
 
-  /** Null: right again. */
+  /** Applies a fault, or resets the clock if `fault` is null. */
   async become(fault: ClockFault | null): Promise<Proof> {
-    const seen = await this.#look().catch(messageOf);
+    const seen = await this.#measure().catch(messageOf);
     const atMs = typeof seen === "string" ? Date.now() : seen.atMs;
-    const wrongMs = typeof seen === "string" ? skewAt(this.#skew, atMs) : this.#wrongBy(seen);
-    this.#skew = fault ? { atMs, byMs: wrongMs + fault.offsetMs, driftPpm: fault.driftPpm } : RIGHT;
+    const currentMs = typeof seen === "string" ? skewAt(this.#skew, atMs) : this.#offsetOf(seen);
+    this.#skew = fault
+      ? { atMs, byMs: currentMs + fault.offsetMs, driftPpm: fault.driftPpm }
+      : NO_SKEW;
     await this.#write(0);
     const { byMs, driftPpm } = this.#skew;
-    const facts = { wrongByMs: { before: round(wrongMs), after: round(byMs) }, driftPpm };
+    const facts = { wrongByMs: { before: round(currentMs), after: round(byMs) }, driftPpm };
     if (typeof seen === "string") return { holds: false, evidence: { ...facts, unproven: seen } };
     try {
-      const { holds, evidence } = await this.#prove();
+      const { holds, evidence } = await this.#verify();
       return { holds, evidence: { ...facts, ...evidence } };
     } catch (thrown) {
       return { holds: false, evidence: { ...facts, unproven: messageOf(thrown) } };
     }
   }
 
-  /** By how much the node's clock is wrong; after a restart under drift that is known from looking alone. */
-  #wrongBy({ atMs, errorMs, roundTripMs }: Sight): number {
+  /** The node's current clock offset. After a restart during drift, only a measurement can determine it. */
+  #offsetOf({ atMs, errorMs, roundTripMs }: Sample): number {
     const modelMs = skewAt(this.#skew, atMs);
     if (this.#skew.driftPpm === 0) this.#constantMs = errorMs - modelMs;
     const seenMs = errorMs - this.#constantMs;
     return Math.abs(seenMs - modelMs) <= roundTripMs ? modelMs : seenMs;
   }
 
-  async #prove(): Promise<Seen> {
+  async #verify(): Promise<Verified> {
     const error = await this.#settle();
     const drift = this.#skew.driftPpm === 0 ? null : await this.#watchDrift();
     return {
@@ -128,24 +130,24 @@ class NodeClock {
   }
 
   /**
-   * Looks whether the clock is as wrong as it should be, and corrects it once: the start of the process is not known to the
-   * millisecond, and a drift counts from there.
+   * Checks that the clock has the intended offset, and corrects it once if not. Drift accumulates from the start of the
+   * process, whose exact time is unknown.
    */
   async #settle(): Promise<{ ms: number; toleranceMs: number }> {
-    const errorOf = ({ errorMs, atMs }: Sight): number =>
+    const errorOf = ({ errorMs, atMs }: Sample): number =>
       errorMs - this.#constantMs - skewAt(this.#skew, atMs);
-    let seen = await this.#look();
+    let seen = await this.#measure();
     if (this.#skew.driftPpm !== 0 && Math.abs(errorOf(seen)) > seen.roundTripMs) {
       await this.#write(-errorOf(seen));
-      seen = await this.#look();
+      seen = await this.#measure();
     }
-    return { ms: errorOf(seen), toleranceMs: STAND_TOLERANCE_MS + seen.roundTripMs };
+    return { ms: errorOf(seen), toleranceMs: OFFSET_TOLERANCE_MS + seen.roundTripMs };
   }
 
-  async #watchDrift(): Promise<Seen> {
-    const first = await this.#look();
+  async #watchDrift(): Promise<Verified> {
+    const first = await this.#measure();
     await sleep(WATCH_MS);
-    const second = await this.#look();
+    const second = await this.#measure();
     const seenMs = second.errorMs - first.errorMs;
     const wantedMs = skewAt(this.#skew, second.atMs) - skewAt(this.#skew, first.atMs);
     const toleranceMs = TOLERANCE_MS + first.roundTripMs + second.roundTripMs;
@@ -153,41 +155,43 @@ class NodeClock {
     return { holds: Math.abs(seenMs - wantedMs) <= toleranceMs, evidence };
   }
 
-  /** The quickest of three answers: the others say less about the moment they speak of. */
-  async #look(): Promise<Sight> {
-    const sights: Sight[] = [];
+  /** Takes three samples and keeps the one with the shortest round trip, whose timestamp is the most precise. */
+  async #measure(): Promise<Sample> {
+    const samples: Sample[] = [];
     for (let i = 0; i < 3; i++) {
       const fromMs = performance.now();
       const realtimeMs = await this.#spec.askRealtime();
       const roundTripMs = performance.now() - fromMs;
       const atMs = Date.now() - roundTripMs / 2;
-      sights.push({ atMs, errorMs: realtimeMs - atMs, roundTripMs });
+      samples.push({ atMs, errorMs: realtimeMs - atMs, roundTripMs });
     }
-    return sights.reduce((best, sight) => (sight.roundTripMs < best.roundTripMs ? sight : best));
+    return samples.reduce((best, sample) =>
+      sample.roundTripMs < best.roundTripMs ? sample : best,
+    );
   }
 
   /**
-   * libfaketime shows `start + offset + (now - start) * rate`, where `start` is that of the process: the offset is chosen so
-   * that the clock is right for the moment from which the skew counts.
+   * libfaketime reports `start + offset + (now - start) * rate`, where `start` is the process start time. The offset is
+   * chosen so that this matches the intended skew.
    */
   async #write(correctionMs: number): Promise<void> {
     const { driftPpm } = this.#skew;
     const offsetMs = skewAt(this.#skew, this.#startMs) + correctionMs;
     const rate = 1 + driftPpm / 1_000_000;
     const sign = offsetMs < 0 ? "-" : "+";
-    // It keeps an old rate when there is none in the line.
+    // Always write the rate, because libfaketime keeps the previous one if the line has none.
     const line = `${sign}${(Math.abs(offsetMs) / 1000).toFixed(6)} x${rate.toFixed(6)}`;
     await this.#spec.file.write(line);
   }
 }
 
-interface Seen {
+interface Verified {
   readonly holds: boolean;
   readonly evidence: JsonObject;
 }
 
-/** What the node said, against our own clock. */
-interface Sight {
+/** One reading of the node's clock, compared with the controller's clock. */
+interface Sample {
   readonly atMs: number;
   readonly errorMs: number;
   readonly roundTripMs: number;

@@ -15,17 +15,17 @@ const reasonSchema = z.string().nullable();
 
 export interface ServerClockSpec {
   readonly docker: Dockerode;
-  /** With Faultline's own programs. */
+  /** The image that contains Faultline's own programs. */
   readonly image: string;
   readonly name: string;
   readonly labels: Labels;
-  /** That of the server; null: it is down. */
+  /** The server's container, or null if the server is down. */
   readonly containerId: () => string | null;
 }
 
 /**
- * The wall clock of somebody's server, made wrong in the memory of its processes, by a container that joins them for a moment. The
- * server is not asked: the proof is what was read back there.
+ * The wall clock of a third-party server. A short-lived container joins the server's PID namespace and patches the
+ * memory of its processes. The skew is verified by reading that memory back, not by querying the server.
  */
 export class ServerClock implements WrongClock {
   readonly #spec: ServerClockSpec;
@@ -37,31 +37,31 @@ export class ServerClock implements WrongClock {
   }
 
   skew({ driftPpm, offsetMs }: ClockFault): Promise<Proof> {
-    return this.#become({ offsetMs: this.#now().offsetMs + offsetMs, driftPpm });
+    return this.#apply({ offsetMs: this.#now().offsetMs + offsetMs, driftPpm });
   }
 
   mend(): Promise<Proof> {
-    return this.#become(RIGHT);
+    return this.#apply(RIGHT);
   }
 
-  /** A program that has just begun has the right time. */
+  /** Reapplies the skew, because a newly started process has the correct time. */
   async onReady(): Promise<void> {
     const { driftPpm, offsetMs } = this.#now();
-    if (driftPpm !== 0 || offsetMs !== 0) await this.#become({ driftPpm, offsetMs });
+    if (driftPpm !== 0 || offsetMs !== 0) await this.#apply({ driftPpm, offsetMs });
   }
 
   #now(): ClockSkew {
     return skewAfter(this.#skew, performance.now() - this.#sinceMs);
   }
 
-  async #become(skew: ClockSkew): Promise<Proof> {
+  async #apply(skew: ClockSkew): Promise<Proof> {
     this.#skew = skew;
     this.#sinceMs = performance.now();
     const containerId = this.#spec.containerId();
     if (containerId === null) return { holds: false, evidence: { ...skew, state: "down" } };
     const seen = await output(this.#spec, [JSON.stringify(skew)], containerId);
     const aheadMs = seenSchema.parse(seen);
-    // It goes on drifting while the answer is on its way.
+    // The clock keeps drifting while the result is in transit.
     const wantedMs = [skew.offsetMs, this.#now().offsetMs].toSorted((a, b) => a - b);
     const [low = 0, high = 0] = wantedMs;
     const isWanted = (ms: number) => ms >= low - TOLERANCE_MS && ms <= high + TOLERANCE_MS;
@@ -69,7 +69,7 @@ export class ServerClock implements WrongClock {
   }
 }
 
-/** Why clocks of servers cannot be made wrong on this engine, as tried on a program in a container; null: they can. */
+/** Tries to skew a test process in a container. Returns null on success, otherwise why that is impossible here. */
 export async function whyNoServerClocks(
   engine: { readonly docker: Dockerode },
   image: string,
@@ -80,7 +80,7 @@ export async function whyNoServerClocks(
   return reasonSchema.parse(await output(spec, ["probe"]));
 }
 
-/** What the program prints in a container that may write to the memory of the processes that it sees. */
+/** Runs the program in a container that can write to the memory of other processes, and returns its output. */
 async function output(
   { docker, image, labels, name }: Omit<ServerClockSpec, "containerId">,
   args: readonly string[],
@@ -100,10 +100,10 @@ async function output(
     },
   });
   try {
-    const [said, complaint] = await Promise.all([text(streams.output), text(streams.errors)]);
-    if (complaint === "") return JSON.parse(said);
-    throw new HarnessError(`A server's clock could not be changed: ${complaint.trim()}`, {
-      hint: "`faultline doctor` tells what this engine and its kernel can do.",
+    const [stdout, stderr] = await Promise.all([text(streams.output), text(streams.errors)]);
+    if (stderr === "") return JSON.parse(stdout);
+    throw new HarnessError(`Could not change a server's clock: ${stderr.trim()}`, {
+      hint: "Run `faultline doctor` to see what this Docker daemon and its kernel support.",
     });
   } finally {
     await remove();

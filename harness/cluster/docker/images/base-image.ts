@@ -11,27 +11,30 @@ export interface BaseImage {
   readonly id: string;
 }
 
-/** Bases that were built from this machine's own packages. */
+/** The repository of base images built from this machine's package sources. */
 export const OWN_BASE = "faultline-base";
-/** The base where there is a registry. */
+/** The base image to pull if a registry is reachable. */
 const REGISTRY_BASE = "node:22-bookworm-slim";
-/** How long a registry may say nothing. */
+/** How long a pull may go without progress. */
 const SILENCE_MS = 20_000;
 
 /**
- * The image to build on that is there without being fetched: the one of FAULTLINE_BASE_IMAGE, or the newest that was built
- * here, or the official image of Node.js. Null when there is none.
+ * Finds a base image without pulling: FAULTLINE_BASE_IMAGE, then the newest locally built base, then the official
+ * Node.js image. Returns null if none is present.
  *
- * @throws HarnessError when FAULTLINE_BASE_IMAGE names one that the engine does not have.
+ * @throws HarnessError if FAULTLINE_BASE_IMAGE names an image that the daemon does not have.
  */
 export async function localBase({ docker }: Engine): Promise<BaseImage | null> {
   const wanted = process.env.FAULTLINE_BASE_IMAGE;
   if (wanted) {
     const id = await imageId(docker, wanted);
     if (id !== null) return { name: wanted, id };
-    throw new HarnessError(`The engine has no image ${wanted} (from FAULTLINE_BASE_IMAGE).`, {
-      hint: `\`docker pull ${wanted}\`, or unset FAULTLINE_BASE_IMAGE.`,
-    });
+    throw new HarnessError(
+      `The Docker daemon has no image ${wanted} (from FAULTLINE_BASE_IMAGE).`,
+      {
+        hint: `Run \`docker pull ${wanted}\`, or unset FAULTLINE_BASE_IMAGE.`,
+      },
+    );
   }
   const id = await imageId(docker, REGISTRY_BASE);
   return (await newestOwnBase(docker)) ?? (id === null ? null : { name: REGISTRY_BASE, id });
@@ -46,9 +49,9 @@ async function newestOwnBase(docker: Docker): Promise<BaseImage | null> {
 }
 
 /**
- * {@link localBase}, or else the official image of Node.js from a registry.
+ * Returns {@link localBase}, or pulls the official Node.js image if there is none.
  *
- * @throws HarnessError when no registry can be reached, with the command that does without one.
+ * @throws HarnessError if no registry is reachable, with the command that builds a base instead.
  */
 export async function findBase(
   options: ImageOptions,
@@ -58,16 +61,16 @@ export async function findBase(
   const local = await localBase(engine);
   if (local !== null) return local;
   try {
-    onProgress(`Fetching ${REGISTRY_BASE}.`);
+    onProgress(`Pulling ${REGISTRY_BASE}.`);
     await pull(engine.docker, signal, silenceMs);
     const id = await imageId(engine.docker, REGISTRY_BASE);
     if (id !== null) return { name: REGISTRY_BASE, id };
-    throw new Error("the engine fetched it and does not have it");
+    throw new Error("the image is missing after a successful pull");
   } catch (cause) {
     signal?.throwIfAborted();
-    const message = `No base image, and ${REGISTRY_BASE} cannot be fetched: ${messageOf(cause).trim()}`;
+    const message = `No base image is present, and pulling ${REGISTRY_BASE} failed: ${messageOf(cause).trim()}`;
     throw new HarnessError(message, {
-      hint: "`sudo faultline doctor --fix` builds one from this machine's Debian packages.",
+      hint: "Run `sudo faultline doctor --fix` to build one from this machine's Debian packages.",
       cause,
     });
   }
@@ -79,7 +82,7 @@ async function pull(
   silenceMs: number,
 ): Promise<void> {
   const silence = new AbortController();
-  const onSilence = () => silence.abort(new Error(`the registry said nothing for ${silenceMs} ms`));
+  const onSilence = () => silence.abort(new Error(`the registry sent nothing for ${silenceMs} ms`));
   const timer = setTimeout(onSilence, silenceMs);
   const abortSignal = signal ? AbortSignal.any([silence.signal, signal]) : silence.signal;
   try {

@@ -1,15 +1,15 @@
 import { createHash } from "node:crypto";
 
-/** A file that a build may copy. */
+/** A file in a Docker build context. */
 export interface ContextFile {
-  /** Relative, with slashes. */
+  /** A relative path with forward slashes. */
   readonly path: string;
   readonly content: Buffer;
 }
 
 const HASH_DIGITS = 12;
 
-/** A short name for all that decides what a build makes. The order of files does not matter. */
+/** A short hash of all inputs of a build, independent of file order. */
 export function hashOf(files: readonly ContextFile[], ...others: readonly string[]): string {
   const hash = createHash("sha256");
   const add = (part: string | Buffer): void => {
@@ -28,10 +28,10 @@ const MAX_NAME_BYTES = 100;
 const MAX_PREFIX_BYTES = 155;
 
 /**
- * The files as a tar archive, in the ustar format of POSIX.1-1988: owned by root, readable by all, without a time, so
- * that the same files give the same bytes.
+ * Packs the files as a POSIX.1-1988 ustar archive. Entries are owned by root, world-readable and have no timestamp, so
+ * the same files always give the same bytes.
  *
- * @throws RangeError for a path that ustar cannot hold.
+ * @throws RangeError if a path is too long for ustar.
  */
 export function tarOf(files: readonly ContextFile[]): Buffer {
   const parts = inOrder(files).flatMap(({ path, content }) => [
@@ -55,7 +55,7 @@ function header(path: string, bytes: number): Buffer {
   block.write("0000000\0", 116);
   block.write(`${bytes.toString(8).padStart(11, "0")}\0`, 124);
   block.write("00000000000\0", 136);
-  // The checksum is taken with spaces in its own place.
+  // The checksum is computed with its own field set to spaces.
   block.write("        ", 148);
   block.write("0", 156);
   block.write("ustar\x0000", 257);
@@ -73,5 +73,5 @@ function splitPath(path: string): readonly [prefix: string, name: string] {
     const fits = Buffer.byteLength(prefix) <= MAX_PREFIX_BYTES;
     if (fits && Buffer.byteLength(name) <= MAX_NAME_BYTES) return [prefix, name];
   }
-  throw new RangeError(`too long for a tar archive: ${path}`);
+  throw new RangeError(`path is too long for a tar archive: ${path}`);
 }

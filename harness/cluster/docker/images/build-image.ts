@@ -6,25 +6,25 @@ import type { Engine } from "../engine.ts";
 import { type ContextFile, tarOf } from "./build-context.ts";
 import { type EngineEvent, followEvents } from "./engine-events.ts";
 
-/** Told of progress in lines for people. */
+/** Receives human-readable progress lines. */
 export type OnProgress = (line: string) => void;
 
 export interface ImageOptions {
   readonly engine: Engine;
   readonly onProgress: OnProgress;
-  /** Ends what is under way. */
+  /** Aborts the work in progress. */
   readonly signal?: AbortSignal;
 }
 
 export interface Build {
   /** `faultline-tools:0123456789ab`. */
   readonly tag: string;
-  /** With a file `Dockerfile`. */
+  /** Must include a file named `Dockerfile`. */
   readonly files: readonly ContextFile[];
   readonly target?: string;
   readonly args: Readonly<Record<string, string>>;
   readonly onProgress: OnProgress;
-  /** Ends the build. */
+  /** Aborts the build. */
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -32,9 +32,9 @@ const LAST_LINES = 15;
 const MAX_COMMAND_CHARS = 70;
 
 /**
- * Builds an image and gives it its tag. Leaves no container behind, also when it fails. Others may build the same at the
- * same time: the tag stays with the first, and what the others made is removed. (Two that end at the very same moment
- * leave one of the two images without a name; it goes with all others that are labelled.)
+ * Builds and tags an image, and leaves no container behind even on failure. If several processes build the same image
+ * concurrently, the first keeps the tag and the others remove their result. Two builds that finish simultaneously leave
+ * one untagged image, which is removed later with the other labeled images.
  *
  * @throws HarnessError with the last lines of the build's output.
  */
@@ -52,10 +52,10 @@ export async function buildImage(docker: Docker, build: Build): Promise<void> {
       .catch(() => {});
 }
 
-/** The id of an image, null when there is none of this name. */
+/** The id of an image, or null if no image has this name. */
 export async function imageId(docker: Docker, name: string): Promise<string | null> {
   try {
-    return (await askEngine(`look at image ${name}`, docker.getImage(name).inspect())).Id;
+    return (await askEngine(`inspect image ${name}`, docker.getImage(name).inspect())).Id;
   } catch (thrown) {
     if (statusOf(thrown) === 404) return null;
     throw thrown;
@@ -83,11 +83,11 @@ async function run(docker: Docker, build: Build, output: string[]): Promise<stri
     ...(build.signal && { abortSignal: build.signal }),
   });
   await followEvents(stream, onEvent);
-  if (id === "") throw new Error("the engine did not tell the image's id");
+  if (id === "") throw new Error("the Docker daemon did not report the image id");
   return id;
 }
 
-/** Builds know these arguments by themselves, and they do not change what is built. */
+/** Docker predefines these build arguments, and they do not affect the resulting image. */
 function proxyArgs(): Record<string, string> {
   const names = ["http_proxy", "https_proxy", "no_proxy"].flatMap((n) => [n, n.toUpperCase()]);
   return Object.fromEntries(
@@ -105,9 +105,9 @@ async function tag(docker: Docker, id: string, name: string): Promise<void> {
 
 function failure(tag: string, output: readonly string[], cause: unknown): HarnessError {
   const lines = output.flatMap((text) => text.split("\n")).slice(-LAST_LINES);
-  const said = lines.map((line) => `\n    ${line}`).join("");
+  const text = lines.map((line) => `\n    ${line}`).join("");
   const hint = hintFor([...lines, messageOf(cause)].join("\n"));
-  return new HarnessError(`Building ${tag} failed: ${messageOf(cause).trim()}${said}`, {
+  return new HarnessError(`Building ${tag} failed: ${messageOf(cause).trim()}${text}`, {
     hint,
     cause,
   });
@@ -116,13 +116,13 @@ function failure(tag: string, output: readonly string[], cause: unknown): Harnes
 const NO_NETWORK =
   /Temporary failure resolving|Could not resolve|Failed to fetch|Unable to fetch|Unable to locate package|Could not connect/i;
 
-function hintFor(said: string): string {
-  if (/no space left/i.test(said))
-    return "The engine's disk is full. `faultline heal --images` and `docker system prune` make room.";
-  if (NO_NETWORK.test(said))
+function hintFor(text: string): string {
+  if (/no space left/i.test(text))
+    return "The Docker host's disk is full. Free space with `faultline heal --images` and `docker system prune`.";
+  if (NO_NETWORK.test(text))
     return (
-      "Inside containers of this engine, the Debian mirrors cannot be reached. Look at the engine's DNS (/etc/resolv.conf, " +
-      "`dockerd --dns`), or set http_proxy and https_proxy, which builds get too."
+      "Containers cannot reach the Debian mirrors. Check the Docker daemon's DNS settings (/etc/resolv.conf, " +
+      "`dockerd --dns`), or set http_proxy and https_proxy, which are passed to builds."
     );
   return "Try again with `faultline doctor --fix`.";
 }

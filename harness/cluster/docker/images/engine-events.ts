@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { LineSplitter } from "../../../node/line-splitter.ts";
 
-/** One line of what an engine says while it builds, pulls or imports. */
+/** One line of the daemon's progress stream for a build, pull or import. */
 export type EngineEvent = z.infer<typeof eventSchema>;
 
 const eventSchema = z.object({
@@ -12,9 +12,9 @@ const eventSchema = z.object({
 });
 
 /**
- * Hands over events until the stream ends.
+ * Passes each event to `onEvent` until the stream ends.
  *
- * @throws Error with the engine's words for an event that is an error, or when the stream breaks.
+ * @throws Error with the daemon's message for an error event, or if the stream breaks.
  */
 export async function followEvents(
   stream: NodeJS.ReadableStream,

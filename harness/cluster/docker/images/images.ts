@@ -11,24 +11,24 @@ import { programFiles } from "./program-files.ts";
 
 export interface ImageNames {
   readonly base: string;
-  /** The base with the tools that bring faults about. */
+  /** The base image plus the fault injection tools. */
   readonly tools: string;
-  /** What all containers run: the tools with Faultline's own programs. */
+  /** The image that all containers run: the tools plus Faultline's own programs. */
   readonly image: string;
 }
 
-/** On all images that are built here. */
+/** The label on every image that Faultline builds. */
 const IMAGE_LABEL = "faultline.image";
 const TOOLS = "faultline-tools";
 const NODE = "faultline-node";
-/** Images of one kind that stay: other checkouts, and runs that are just starting, may use the last few. */
+/** Images to keep per repository. Other checkouts, and runs that are just starting, may still use recent ones. */
 const KEPT_COUNT = 10;
 
 /**
- * The images of this version of Faultline, built where they are missing. They are named by a hash of all that is in them, and
- * kept for later runs.
+ * Builds any missing images for this version of Faultline. Images are tagged with a hash of their contents and kept for
+ * later runs.
  *
- * @throws HarnessError when there is nothing to build on, or a build fails.
+ * @throws HarnessError if there is no base image or a build fails.
  */
 export async function ensureImages(options: ImageOptions): Promise<ImageNames> {
   const { engine, onProgress, signal } = options;
@@ -42,7 +42,7 @@ export async function ensureImages(options: ImageOptions): Promise<ImageNames> {
   return { base: base.name, tools: tools.tag, image: node.tag };
 }
 
-/** What there is without building or fetching anything: null for what is missing. */
+/** Reports which images are present, without building or pulling. Missing images are null. */
 export async function lookAtImages(
   engine: Engine,
 ): Promise<{ readonly base: string | null; readonly image: string | null }> {
@@ -52,19 +52,19 @@ export async function lookAtImages(
   return { base: base.name, image: (await imageId(engine.docker, tag)) === null ? null : tag };
 }
 
-/** Removes all that was built here, except what containers use. Gives the names, or ids, of what is gone. */
+/** Removes all of Faultline's images that no container uses, and returns their names or ids. */
 export async function removeImages({ docker }: Engine): Promise<readonly string[]> {
   return removeUnused(docker, await newestFirst(docker, { label: [IMAGE_LABEL] }));
 }
 
-/** Every change of the programs makes a new image; the old ones would fill the disk in the end. */
+/** Every change to the programs creates a new image, so old images would eventually fill the disk. */
 async function removeOutdated({ docker }: Engine, tag: string): Promise<void> {
   const [repository = tag] = tag.split(":");
   const names = await newestFirst(docker, { reference: [repository] });
   await removeUnused(docker, names.slice(KEPT_COUNT));
 }
 
-/** Tags, and ids of images without one. */
+/** Lists tags, or ids for untagged images. */
 async function newestFirst(
   docker: Docker,
   filters: Readonly<Record<string, string[]>>,
@@ -85,7 +85,7 @@ async function removeUnused(docker: Docker, names: readonly string[]): Promise<r
       await askEngine(`remove image ${name}`, docker.getImage(name).remove());
       removed.push(name);
     } catch (thrown) {
-      // 409: a container, or a newer image, stands on it. 404: it went with another.
+      // 409: a container or a newer image depends on it. 404: it was removed along with another image.
       if (![404, 409].includes(statusOf(thrown) ?? 0)) throw thrown;
     }
   }
@@ -94,7 +94,7 @@ async function removeUnused(docker: Docker, names: readonly string[]): Promise<r
 
 type Recipe = Omit<Build, "onProgress" | "signal">;
 
-/** What decides the images, from the sources as they are now. */
+/** The build inputs of both images, read from the current sources. */
 function recipes(base: BaseImage): { readonly tools: Recipe; readonly node: Recipe } {
   const root = packageRoot();
   const read = (name: string, ...file: readonly string[]): ContextFile => ({
@@ -113,7 +113,7 @@ function recipes(base: BaseImage): { readonly tools: Recipe; readonly node: Reci
       tag: toolsTag,
       files: toolsFiles,
       target: "tools",
-      // By name, not by id: BuildKit would take an id for the name of a repository.
+      // Pass the name, because BuildKit would interpret an id as a repository name.
       args: { BASE_IMAGE: base.name },
     },
     node: {

@@ -5,16 +5,16 @@ import type { ImageOptions } from "./build-image.ts";
 import { ensureImages, type ImageNames } from "./images.ts";
 
 /**
- * {@link ensureImages}, also where there is neither a base image nor a registry: then it builds a base from this machine's
+ * Like {@link ensureImages}, but if there is no base image and no registry, first builds a base from this machine's
  * Debian packages.
  *
- * @throws HarnessError when that is not possible either.
+ * @throws HarnessError if that fails too.
  */
 export async function mendImages(options: ImageOptions): Promise<ImageNames> {
   try {
     await findBase(options);
   } catch (thrown) {
-    // A base that was asked for by name is not to be replaced by another.
+    // Never substitute another image for a base that the user named.
     if (process.env.FAULTLINE_BASE_IMAGE || !(thrown instanceof HarnessError)) throw thrown;
     options.onProgress(messageOf(thrown));
     await buildBaseImage(options);

@@ -5,7 +5,7 @@ import { HarnessError } from "../../../core/errors.ts";
 import { packageRoot } from "../../../node/compiled-entry.ts";
 import type { ContextFile } from "./build-context.ts";
 
-/** Where programs that run in containers are, below the compiled root: `main.js` and `*-main.js` of these folders. */
+/** Folders under the compiled root whose `main.js` and `*-main.js` files run in containers. */
 const PROGRAM_FOLDERS = [
   "systems-under-test",
   "harness/node",
@@ -15,23 +15,23 @@ const PROGRAM_FOLDERS = [
   "harness/cluster/docker/storage",
 ];
 
-/** The place of the package in the image. */
+/** The package's folder in the image. */
 const IMAGE_ROOT = "faultline";
 
-/** What Node.js may load; not the types, maps and sources that packages bring along. */
+/** Files that Node.js can load. Excludes the type declarations, source maps and sources that packages ship. */
 const LOADABLE = /\.(?:[cm]?js|json|node|wasm)$/;
 
-/** Lines that the build writes for imports: static, for effects, dynamic. */
+/** Matches static, side-effect and dynamic imports as the compiler emits them. */
 const IMPORTS =
   /^(?:import|export)\b[^;"]*?\bfrom\s*"([^"]+)"|^import\s*"([^"]+)"|\bimport\("([^"]+)"\)/gm;
 
 const manifestSchema = z.object({ dependencies: z.record(z.string(), z.string()).default({}) });
 
 /**
- * The compiled programs that run in containers, all modules that they import, and the packages that those need, each at
- * its place in the image: `faultline/dist/...`, `faultline/node_modules/...`.
+ * Collects the compiled programs that run in containers, the modules that they import and the packages that those need,
+ * with their paths in the image: `faultline/dist/...` and `faultline/node_modules/...`.
  *
- * @throws HarnessError when something has not been built or installed.
+ * @throws HarnessError if something has not been built or installed.
  */
 export function programFiles(root: string = packageRoot()): readonly ContextFile[] {
   const dist = path.join(root, "dist");
@@ -49,7 +49,7 @@ export function programFiles(root: string = packageRoot()): readonly ContextFile
       else addPackage(nameOf(imported), path.dirname(file), packages);
     }
   }
-  // Elsewhere the package has other dependencies and scripts; in the image it is only found by its name.
+  // The image needs none of the real manifest's dependencies or scripts, only the name that locates the package.
   const manifest = JSON.stringify({ name: "faultline", type: "module", private: true });
   return [
     { path: `${IMAGE_ROOT}/package.json`, content: Buffer.from(manifest) },
@@ -85,7 +85,7 @@ function nameOf(specifier: string): string {
     .join("/");
 }
 
-/** Adds the folder of a package, as seen from a folder, and those of all that it depends on. */
+/** Adds the folder of a package, resolved from `from`, and the folders of all its dependencies. */
 function addPackage(name: string, from: string, packages: Set<string>): void {
   const folder = findPackage(name, from);
   if (packages.has(folder)) return;
@@ -95,7 +95,7 @@ function addPackage(name: string, from: string, packages: Set<string>): void {
     addPackage(dependency, folder, packages);
 }
 
-/** As Node.js looks for it. */
+/** Resolves a package as Node.js does. */
 function findPackage(name: string, from: string): string {
   for (let folder = from; ; folder = path.dirname(folder)) {
     const candidate = path.join(folder, "node_modules", name);
@@ -108,7 +108,7 @@ function findPackage(name: string, from: string): string {
 }
 
 function filesOf(folder: string, root: string): readonly ContextFile[] {
-  // A package of this repository is a link to its folder.
+  // A workspace package is a symbolic link to its folder.
   const real = realpathSync(folder);
   return readdirSync(real, { recursive: true, withFileTypes: true, encoding: "utf8" })
     .filter((entry) => entry.isFile() && LOADABLE.test(entry.name))
@@ -120,7 +120,7 @@ function filesOf(folder: string, root: string): readonly ContextFile[] {
     }));
 }
 
-/** What lies beside or above the package, where npm may have hoisted it, goes above it in the image too. */
+/** Packages that npm hoisted outside Faultline's folder go into the image's top-level `node_modules`. */
 function inImage(file: string, root: string): string {
   const inside = path.relative(root, file).split(path.sep);
   if (inside[0] !== "..") return [IMAGE_ROOT, ...inside].join("/");

@@ -8,10 +8,10 @@ const SERVER = "faultline-server";
 const LABEL = "LABEL faultline.image=server";
 
 /**
- * An image with these packages of Debian, built where it is missing and kept for later runs.
+ * Returns an image with these Debian packages. It is built if missing and kept for later runs.
  *
- * @param base what `ensureImages` made: a Debian too.
- * @throws HarnessError when the build fails.
+ * @param base a Debian-based image from `ensureImages`.
+ * @throws HarnessError if the build fails.
  */
 export function ensureServerImage(
   options: ImageOptions,
@@ -19,7 +19,7 @@ export function ensureServerImage(
   packages: readonly string[],
 ): Promise<string> {
   return ensure(options, base, [
-    // Packages of Debian start what they install, which in a build nobody wants.
+    // Stop Debian packages from starting their services during the build.
     "RUN printf '#!/bin/sh\\nexit 101\\n' > /usr/sbin/policy-rc.d && chmod +x /usr/sbin/policy-rc.d \\",
     " && apt-get -o Acquire::http::Timeout=20 update \\",
     ` && DEBIAN_FRONTEND=noninteractive apt-get -o Acquire::http::Timeout=20 install -y --no-install-recommends ${packages.join(" ")} \\`,
@@ -29,10 +29,10 @@ export function ensureServerImage(
 }
 
 /**
- * An image with a folder of this machine, whose programs in `bin` are found first: built where it is missing, or where the folder is
- * another one by now. It stands at the same path, as programs may have been made for it.
+ * Returns an image that contains a local folder, with its `bin` first in PATH. It is built if it is missing or the
+ * folder has changed. The folder keeps its absolute path, because its programs may depend on that path.
  *
- * @throws HarnessError when the build fails.
+ * @throws HarnessError if the build fails.
  */
 export async function ensureImageWithFolder(
   options: ImageOptions,
@@ -45,7 +45,7 @@ export async function ensureImageWithFolder(
   });
   const lines = [
     "ADD folder.tar /",
-    // What is in the home of root would be for root alone.
+    // Otherwise only root could access a folder under root's home.
     `RUN ${JSON.stringify(["chmod", "a+x", ...foldersAbove(folder)])}`,
     `ENV PATH="${folder}/bin:$PATH"`,
   ];

@@ -3,15 +3,16 @@ import { messageOf } from "../../../core/errors.ts";
 import type { Proof } from "../../cluster.ts";
 import { askEngine, statusOf } from "../ask-engine.ts";
 
-/** What one container may use. Limits stay when it is started again, and can be set while it is down. */
+/** The resource limits of one container. They survive a restart and can be set while it is stopped. */
 export interface Limits {
-  /** Of one core, at least one percent. Proven by the quota read back. */
+  /** Limits CPU time to a percentage of one core, at least 1. Verified by reading the quota back. */
   limitCpu(percent: number): Promise<Proof>;
   /** Idempotent. */
   liftCpu(): Promise<Proof>;
   /**
-   * The kernel kills the container when it needs more. One that uses more already is killed at once or, where the kernel
-   * (cgroup v1) refuses such a limit, gets the lowest that it takes: evidence tells both. Proven by the limit read back.
+   * Makes the kernel kill the container if it exceeds the limit. A container already above the limit is killed
+   * immediately, unless the kernel refuses the limit (cgroup v1). In that case the lowest accepted limit is used, and
+   * the evidence shows both values. Verified by reading the limit back.
    */
   limitMemory(megabytes: number): Promise<Proof>;
   /** Idempotent. */
@@ -21,7 +22,7 @@ export interface Limits {
 const PERIOD_US = 100_000;
 const UNLIMITED = -1;
 const MEBIBYTE = 1024 * 1024;
-/** Room over what a container uses, when the kernel refuses a limit below that. */
+/** Headroom above current usage, for when the kernel refuses a lower limit. */
 const MARGIN_BYTES = MEBIBYTE;
 const TRIES = 20;
 
@@ -38,8 +39,8 @@ export function limitsOf(docker: Dockerode, container: Dockerode.Container): Lim
     },
     limitMemory: (megabytes) => squeeze(container, megabytes * MEBIBYTE),
     async liftMemory() {
-      // Not every engine takes "unlimited" here, for memory or for swap: what the machine has comes to the same.
-      const { MemTotal: total } = await askEngine("tell its memory", docker.info());
+      // Not every daemon accepts "unlimited" for memory or swap. The machine's total memory is equivalent.
+      const { MemTotal: total } = await askEngine("report its total memory", docker.info());
       await setMemory(container, total, total);
       const { Memory: limitBytes } = await hostConfigOf(container);
       return { holds: limitBytes === total, evidence: { limitBytes: limitBytes ?? 0 } };
@@ -73,7 +74,7 @@ async function squeeze(container: Dockerode.Container, wantedBytes: number): Pro
   return { holds: readBack === limitBytes, evidence: { wantedBytes, limitBytes: readBack ?? 0 } };
 }
 
-/** Without swap: with it, nothing would be killed. */
+/** Callers allow no swap, because the container would then swap instead of being killed. */
 async function setMemory(
   container: Dockerode.Container,
   bytes: number,
@@ -83,13 +84,13 @@ async function setMemory(
   await askEngine(`limit the memory of ${container.id}`, request);
 }
 
-/** What the container uses, when the kernel refused a limit because of that; 0: more than the limit. Null: other errors. */
+/** The container's memory usage if the kernel refused a limit below it (0 if not reported). Null for other errors. */
 function refusedUsage(thrown: unknown): number | null {
-  const said = messageOf(thrown);
+  const message = messageOf(thrown);
   if (statusOf(thrown) !== 500) return null;
-  const usage = /unable to set memory limit.*current usage: (\d+)/.exec(said)?.[1];
+  const usage = /unable to set memory limit.*current usage: (\d+)/.exec(message)?.[1];
   if (usage !== undefined) return Number(usage);
-  return /memory\.\S+: device or resource busy/.test(said) ? 0 : null;
+  return /memory\.\S+: device or resource busy/.test(message) ? 0 : null;
 }
 
 function pages(bytes: number): number {

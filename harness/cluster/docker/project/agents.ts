@@ -7,7 +7,7 @@ import type { Labels } from "../labels.ts";
 import { GUEST_LABEL } from "../removal.ts";
 
 export interface GuestAgent extends AgentClient {
-  /** Takes its rules and its container away. */
+  /** Removes the agent's rules and its container. */
   remove(): Promise<void>;
 }
 
@@ -18,7 +18,7 @@ export interface GuestSpec {
   readonly node: NodeId;
 }
 
-/** An agent beside somebody else's container, in its network. Whoever removes it, leaves that container as it was found. */
+/** Starts a sidecar agent in the network namespace of a user's container. Removing it restores that network. */
 export async function startAgentBeside(
   container: string,
   { docker, image, labels, node }: GuestSpec,

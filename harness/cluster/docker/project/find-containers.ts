@@ -9,9 +9,9 @@ const SERVICE = "com.docker.compose.service";
 const NUMBER = "com.docker.compose.container-number";
 
 /**
- * The containers of a Compose project by the names of its services; of one that has several, `web-1`, `web-2`, ...
+ * The container ids of a Compose project, by service name. Replicas are named `web-1`, `web-2`, and so on.
  *
- * @throws UsageError for a service that has no running container, with those that there are.
+ * @throws UsageError if a service has no running container. The hint lists the running services.
  */
 export async function findContainers(
   docker: Dockerode,
@@ -32,11 +32,11 @@ export async function findContainers(
     services.map((service) => {
       const id = byName.get(service);
       if (id !== undefined) return [service, id];
-      throw new UsageError(`The Compose project ${project} runs no service '${service}'`, {
+      throw new UsageError(`The Compose project ${project} has no running service '${service}'`, {
         hint:
           byName.size === 0
-            ? `Nothing of ${project} is running: docker compose -p ${project} up -d`
-            : `It runs: ${servicesOf(all)}.`,
+            ? `No service of ${project} is running. Start it with: docker compose -p ${project} up -d`
+            : `Running services: ${servicesOf(all)}.`,
       });
     }),
   );

@@ -19,25 +19,25 @@ import { findContainers } from "./find-containers.ts";
 
 export interface ProjectOptions {
   readonly engine: Engine;
-  /** Of the agents. */
+  /** The image for the agents. */
   readonly image: string;
   readonly project: string;
   readonly nodes: readonly NodeId[];
   readonly ports: Server["ports"];
   readonly settings: ServerEndpoint["settings"];
-  /** Is told what will be touched, before it is. */
+  /** Receives a notice of which containers will be affected, before any are. */
   readonly say: (message: string) => void;
 }
 
-const WHY = "it needs containers that Faultline has made";
+const WHY = "it works only on containers that Faultline created";
 
-/** What can be done to containers that somebody else has made, and undone. */
+/** The faults that can be injected into a user's containers and fully reverted. */
 export const ABILITIES_IN_PROJECTS = abilitiesOf(
   ["partition", "kill", "terminate", "pause", ...ADMINISTRATIVE_FAULTS],
   WHY,
 );
 
-/** The services of a Compose project: their containers are cut off, killed and paused, never removed. */
+/** Uses the services of a Compose project as nodes. They are partitioned, killed and paused, but never removed. */
 export function projectNodes(options: ProjectOptions): ExistingNodes {
   const project = new Project(options);
   const { processes, ...others } = nothingElse(WHY, (node: NodeId = "") => project.state(node));
@@ -73,8 +73,8 @@ class Project {
   readonly #containers = new Map<NodeId, Container>();
   #reaper: Reaper | null = null;
   #grudge: Grudge = new Map();
-  /** Links are proven by agents on both sides: none may come or go meanwhile. */
-  readonly #turns = new Turns();
+  /** Verifying a link needs the agents at both ends, so no agent may restart during a partition change. */
+  readonly #queue = new Turns();
 
   constructor(options: ProjectOptions) {
     this.#options = options;
@@ -85,7 +85,7 @@ class Project {
     const { nodes, project, say } = this.#options;
     const found = await findContainers(this.#docker, project, nodes);
     say(
-      `${project}: ${nodes.join(", ")} will be cut off, killed and paused, and left as they are now.`,
+      `${project}: ${nodes.join(", ")} will be partitioned, killed and paused, then restored to their current state.`,
     );
     this.#reaper = startReaper(this.#runId);
     for (const [node, id] of found)
@@ -97,7 +97,7 @@ class Project {
   }
 
   cut(grudge: Grudge): Promise<Proof> {
-    return this.#turns.take(() => this.#cut(grudge));
+    return this.#queue.take(() => this.#cut(grudge));
   }
 
   async end(node: NodeId, signal: "SIGKILL" | "SIGTERM"): Promise<Proof> {
@@ -105,15 +105,15 @@ class Project {
     if (own.state === "paused") await this.resume(node);
     const container = this.#docker.getContainer(own.id);
     const ending = signal === "SIGKILL" ? container.kill({ signal }) : container.stop();
-    await askEngine(`end ${node}`, ending);
-    await askEngine(`wait for the end of ${node}`, container.wait());
+    await askEngine(`stop ${node}`, ending);
+    await askEngine(`wait for ${node} to exit`, container.wait());
     own.state = "down";
-    const { State } = await askEngine(`look at ${node}`, container.inspect());
+    const { State } = await askEngine(`inspect ${node}`, container.inspect());
     return { holds: !State.Running, evidence: { status: State.Status, exitCode: State.ExitCode } };
   }
 
   restart(node: NodeId): Promise<Proof> {
-    return this.#turns.take(() => this.#restart(node));
+    return this.#queue.take(() => this.#restart(node));
   }
 
   async #cut(grudge: Grudge): Promise<Proof> {
@@ -121,7 +121,7 @@ class Project {
     return cutLinks(await this.#members(), grudge, Object.values(this.#options.ports));
   }
 
-  /** Its network begins anew, with other rules and perhaps another address. */
+  /** A restarted container has a new network namespace, without the rules and possibly with a new address. */
   async #restart(node: NodeId): Promise<Proof> {
     const own = this.#of(node);
     await askEngine(`start ${node}`, this.#docker.getContainer(own.id).start());
@@ -163,7 +163,7 @@ class Project {
     return { ...own, nodes: reached, settings };
   }
 
-  /** The reaper does it if this process cannot. */
+  /** Restores all containers. If this process dies first, the reaper does it. */
   async release(): Promise<void> {
     this.#grudge = new Map();
     for (const node of this.#containers.keys()) {
@@ -189,7 +189,7 @@ class Project {
     return startAgentBeside(container, { docker: this.#docker, image, labels, node });
   }
 
-  /** Those that are up: the network of a container ends with it, and its agent too. */
+  /** Only the nodes that are up, because a container's network and agent stop with it. */
   async #members(): Promise<readonly Cuttable[]> {
     const cutPorts = Object.values(this.#options.ports);
     const up = [...this.#containers].filter(([, { state }]) => state !== "down");
@@ -210,7 +210,7 @@ class Project {
     }));
   }
 
-  /** In the first network that all have in common; one that is down has none. */
+  /** The node's address in the first network that all nodes share. Empty if the node is down. */
   async #addressOf(node: NodeId): Promise<string> {
     const networks = await Promise.all(
       [...this.#containers.values()].map(async ({ id }) => {

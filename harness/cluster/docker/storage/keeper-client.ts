@@ -12,9 +12,9 @@ import {
   spaceSchema,
 } from "./keeper/protocol.ts";
 
-/** The controller's end of the line to the keeper. Every method is rejected with a HarnessError when the keeper ends. */
+/** The controller's client for the disk helper. Methods reject with a HarnessError if the helper exits. */
 export interface KeeperClient {
-  /** Makes the node's disk; the answer is its loop device. With `megabytes` null it takes the folder that is there. */
+  /** Creates the node's disk and returns its loop device. If `megabytes` is null, uses the existing folder. */
   open(node: string, megabytes: number | null): Promise<string | null>;
   cutPower(node: string): Promise<PowerCut>;
   sync(node: string): Promise<void>;
@@ -23,15 +23,15 @@ export interface KeeperClient {
   canDamage(node: string, damage: FileDamage): Promise<boolean>;
   damage(node: string, damage: FileDamage): Promise<DamageProof>;
   setClock(node: string, line: string): Promise<void>;
-  /** Closes the keeper's input, so that it lets go of everything and ends. Never throws. */
+  /** Closes the helper's input, which makes it release all disks and exit. Never throws. */
   close(): void;
 }
 
-/** Longer than the keeper waits for an engine to let go of a disk. */
+/** Longer than the disk helper waits for Docker to release a disk. */
 const DEADLINE_MS = 35_000;
 
 export function connectKeeper(streams: HelperStreams): KeeperClient {
-  const name = "The keeper of the disks";
+  const name = "The disk helper";
   const line = new RequestLine<KeeperRequest>(streams, { name, deadlineMs: DEADLINE_MS });
   return {
     open: async (node, megabytes) =>

@@ -10,18 +10,18 @@ export interface KeeperSpec {
   readonly image: string;
   readonly name: string;
   readonly labels: Labels;
-  /** The volume of the clock files. */
+  /** The volume that holds the clock files. */
   readonly clocks: string;
-  /** Volumes of the engine's own disk, by node; null: disks of its own, on loop devices. */
+  /** Plain Docker volumes by node, or null to give each node its own file system on a loop device. */
   readonly volumes: ReadonlyMap<string, string> | null;
 }
 
 export interface Keeper extends KeeperClient {
-  /** Ends it and removes its container. */
+  /** Stops the disk helper and removes its container. */
   remove(): Promise<void>;
 }
 
-/** Starts it and speaks to it. It removes itself when its input ends: when the controller is gone. */
+/** Starts the disk helper and connects to it. It removes itself when the controller exits and its input closes. */
 export async function startKeeper(spec: KeeperSpec): Promise<Keeper> {
   const { clocks, docker, image, labels, name, volumes } = spec;
   const program = "harness/cluster/docker/storage/keeper/keeper-main.js";
@@ -34,7 +34,7 @@ export async function startKeeper(spec: KeeperSpec): Promise<Keeper> {
       NetworkMode: "none",
       CapDrop: ["ALL"],
       Mounts: [volumeMount(clocks, CLOCKS_FOLDER, { labels }), ...diskMounts(spec)],
-      ...(volumes ? FOLDER_RIGHTS : LOOP_RIGHTS),
+      ...(volumes ? FOLDER_PRIVILEGES : LOOP_PRIVILEGES),
     },
   });
   const client = connectKeeper(streams);
@@ -53,14 +53,14 @@ function diskMounts({ volumes, labels }: KeeperSpec): Dockerode.MountConfig {
   );
 }
 
-/** It reads and mends files of any owner. */
-const FOLDER_RIGHTS: Dockerode.HostConfig = { CapAdd: ["DAC_OVERRIDE", "FOWNER"] };
+/** The helper must read and modify files of any owner. */
+const FOLDER_PRIVILEGES: Dockerode.HostConfig = { CapAdd: ["DAC_OVERRIDE", "FOWNER"] };
 
 /**
- * It mounts, and of the machine's devices it may use the loop devices alone (major 7, and 237 of the misc devices, which
- * gives out free ones). Less than a privileged container, which a machine without all capabilities cannot start at all.
+ * Allows mounting, and access to loop devices only (block major 7, and misc device 237, which allocates free ones). A
+ * privileged container would get more, and cannot start at all on a machine that lacks some capabilities.
  */
-const LOOP_RIGHTS: Dockerode.HostConfig = {
+const LOOP_PRIVILEGES: Dockerode.HostConfig = {
   CapAdd: ["DAC_OVERRIDE", "FOWNER", "SYS_ADMIN"],
   SecurityOpt: ["apparmor=unconfined", "label=disable"],
   DeviceCgroupRules: ["b 7:* rwm", "c 10:237 rwm"],

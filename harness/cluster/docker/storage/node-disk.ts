@@ -12,40 +12,40 @@ import { volumeMount } from "./volume-mount.ts";
 
 /** The disk of one node, which outlives the containers that the node runs in. */
 export interface NodeDisk {
-  /** For `HostConfig.Mounts` of the node's container. Anybody may write to it. */
+  /** For `HostConfig.Mounts` of the node's container. Writable by any user. */
   readonly mount: Dockerode.MountSettings;
   /**
-   * Lets `kill` end the node's container, and with it whatever else has the disk mounted, and then leaves on the disk only
-   * what was synced. Evidence names the files that are not as the node last saw them.
+   * Calls `kill`, which must stop every container that has the disk mounted, then discards all unsynced data. The
+   * evidence lists the files that differ from what the node last saw.
    *
-   * @throws HarnessError when the disk is not able to it, or something still has it mounted.
+   * @throws HarnessError if the disk does not support power loss or is still mounted elsewhere.
    */
   losePower(kill: () => Promise<unknown>): Promise<Proof>;
-  /** Nothing that stands there now is lost with the power any more. */
+  /** Syncs the disk, so that its current contents survive a power loss. */
   sync(): Promise<void>;
-  /** Whether it holds anything that could be damaged so. */
+  /** Whether the disk has any data that this kind of corruption applies to. */
   canCorrupt(damage: FileDamage): Promise<boolean>;
-  /** Damages what a node has written that is down. */
+  /** Corrupts the data of a node that is down. */
   corrupt(damage: FileDamage): Promise<DamageProof>;
-  /** Takes all the space there is and goes on taking it, until {@link free}. The node may run, stand still or be down. */
+  /** Fills the disk and keeps it full until {@link free}. The node can be running, paused or down. */
   fill(): Promise<Proof>;
   /** Idempotent. */
   free(): Promise<Proof>;
 }
 
-/** Null where it can be done, otherwise the reason why not. */
+/** For each disk fault: null if it is supported, otherwise the reason why it is not. */
 export interface StorageAbilities {
   readonly powerLoss: string | null;
   readonly diskFull: string | null;
   readonly corruption: string | null;
 }
 
-/** The disks and clock files of all nodes of a run, and the container that keeps them. */
+/** The disks and clock files of all nodes of a run, and the helper container that manages them. */
 export interface Disks {
   readonly abilities: StorageAbilities;
   of(node: string): NodeDisk;
   clockOf(node: string): ClockFile;
-  /** Removes it all, once the nodes' containers are gone. Never throws; what carries the labels is found by a sweep too. */
+  /** Removes everything. Call it after the nodes' containers are gone. Never throws; a sweep finds any leftovers. */
   destroy(): Promise<void>;
 }
 
@@ -55,7 +55,7 @@ export interface DisksSpec {
   readonly labels: Labels;
   readonly nodes: readonly string[];
   readonly runId: string;
-  /** Of each disk, journal included. */
+  /** The size of each disk, including the journal. */
   readonly megabytes?: number | undefined;
 }
 
@@ -63,37 +63,37 @@ export const DATA_FOLDER = "/data";
 const MEGABYTES = 64;
 
 /**
- * Makes a disk for each node: an ext4 of its own on a loop device or, where the engine does not allow that, a plain volume,
- * which can lose no power and cannot be full.
+ * Creates a disk for each node: an ext4 file system on a loop device or, if Docker does not allow that, a plain volume,
+ * which supports neither power loss nor disk-full.
  *
- * @throws HarnessError when the engine cannot make even that.
+ * @throws HarnessError if even plain volumes cannot be created.
  */
 export async function createDisks(spec: DisksSpec): Promise<Disks> {
   const { megabytes = MEGABYTES, nodes } = spec;
   const onEach = <T>(work: (node: string) => Promise<T>) => Promise.all(nodes.map(work));
   try {
-    return await open(spec, null, null, (keeper) =>
-      onEach(async (node) => createVolume(spec, node, await keeper.open(node, megabytes))),
+    return await open(spec, null, null, (helper) =>
+      onEach(async (node) => createVolume(spec, node, await helper.open(node, megabytes))),
     );
   } catch (thrown) {
     if (!(thrown instanceof HarnessError)) throw thrown;
     await onEach((node) => createVolume(spec, node, null));
     const volumes = new Map(nodes.map((node) => [node, volumeOf(spec, node)]));
-    const lacking = `no file system on a loop device: ${thrown.message}`;
-    return open(spec, volumes, lacking, (keeper) => onEach((node) => keeper.open(node, null)));
+    const lacking = `could not create a file system on a loop device: ${thrown.message}`;
+    return open(spec, volumes, lacking, (helper) => onEach((node) => helper.open(node, null)));
   }
 }
 
-/** Leaves nothing behind where it fails. @param lacking why no disk can lose power or be full; null: they can. */
+/** Cleans up on failure. @param lacking why power loss and disk-full are unsupported, or null. */
 async function open(
   spec: DisksSpec,
   volumes: ReadonlyMap<string, string> | null,
   lacking: string | null,
-  openDisks: (keeper: Keeper) => Promise<unknown>,
+  openDisks: (helper: Keeper) => Promise<unknown>,
 ): Promise<Disks> {
-  let keeper: Keeper | null = null;
+  let helper: Keeper | null = null;
   try {
-    keeper = await startKeeper({
+    helper = await startKeeper({
       docker: spec.engine.docker,
       image: spec.image,
       name: `faultline-${spec.runId}-keeper`,
@@ -101,10 +101,10 @@ async function open(
       clocks: clocksOf(spec),
       volumes,
     });
-    await openDisks(keeper);
-    return disksOf(spec, keeper, { powerLoss: lacking, diskFull: lacking, corruption: null });
+    await openDisks(helper);
+    return disksOf(spec, helper, { powerLoss: lacking, diskFull: lacking, corruption: null });
   } catch (thrown) {
-    await keeper?.remove();
+    await helper?.remove();
     await removeVolumes(spec);
     throw thrown;
   }
@@ -121,17 +121,17 @@ async function createVolume(spec: DisksSpec, node: string, device: string | null
   await askEngine(`create volume ${name}`, request);
 }
 
-function disksOf(spec: DisksSpec, keeper: Keeper, abilities: StorageAbilities): Disks {
+function disksOf(spec: DisksSpec, helper: Keeper, abilities: StorageAbilities): Disks {
   return {
     abilities,
-    of: (node) => nodeDisk(volumeOf(spec, node), node, keeper, abilities),
+    of: (node) => nodeDisk(volumeOf(spec, node), node, helper, abilities),
     clockOf: (node) => ({
       mount: volumeMount(clocksOf(spec), CLOCKS_FOLDER, { readOnly: true }),
       path: `${CLOCKS_FOLDER}/${node}`,
-      write: (line) => keeper.setClock(node, line),
+      write: (line) => helper.setClock(node, line),
     }),
     async destroy() {
-      await keeper.remove();
+      await helper.remove();
       await removeVolumes(spec);
     },
   };
@@ -140,36 +140,36 @@ function disksOf(spec: DisksSpec, keeper: Keeper, abilities: StorageAbilities): 
 function nodeDisk(
   volume: string,
   node: string,
-  keeper: Keeper,
+  helper: Keeper,
   abilities: StorageAbilities,
 ): NodeDisk {
   return {
     mount: volumeMount(volume, DATA_FOLDER),
     async losePower(kill) {
-      assertAble("lose power", abilities.powerLoss);
+      assertSupported("power loss", abilities.powerLoss);
       await kill();
-      const { changed, isProven, tookMs } = await keeper.cutPower(node);
+      const { changed, isProven, tookMs } = await helper.cutPower(node);
       return { holds: isProven, evidence: { lost: changed, witnessLost: isProven, tookMs } };
     },
-    sync: () => keeper.sync(node),
-    canCorrupt: (damage) => keeper.canDamage(node, damage),
-    corrupt: (damage) => keeper.damage(node, damage),
+    sync: () => helper.sync(node),
+    canCorrupt: (damage) => helper.canDamage(node, damage),
+    corrupt: (damage) => helper.damage(node, damage),
     async fill() {
-      assertAble("be full", abilities.diskFull);
-      const space = await keeper.fill(node);
+      assertSupported("the disk-full fault", abilities.diskFull);
+      const space = await helper.fill(node);
       return { holds: space.refusal === "ENOSPC", evidence: evidenceOf(space) };
     },
     async free() {
-      const space = await keeper.free(node);
+      const space = await helper.free(node);
       return { holds: space.availableBytes > 0, evidence: evidenceOf(space) };
     },
   };
 }
 
-function assertAble(what: string, reason: string | null): void {
+function assertSupported(what: string, reason: string | null): void {
   if (reason === null) return;
-  throw new HarnessError(`The disks of this engine cannot ${what}: ${reason}`, {
-    hint: "`faultline doctor` lists what this engine can do.",
+  throw new HarnessError(`The disks of this Docker daemon do not support ${what}: ${reason}`, {
+    hint: "Run `faultline doctor` to see what this Docker daemon supports.",
   });
 }
 

@@ -11,11 +11,11 @@ import {
 } from "./node-disk.ts";
 
 /**
- * What can be done to disks here, tried out on one that is made for it: a program writes a file, syncs it, and writes more
- * to it. Takes about two seconds, and leaves nothing behind.
+ * Finds out which disk faults work here by trying them on a temporary disk: a program writes a file, syncs it, and
+ * appends to it. Takes about two seconds and leaves nothing behind.
  *
- * @param runId of a trial: see `inTrialRun`.
- * @throws HarnessError when the engine cannot even run the containers that it takes.
+ * @param runId the id of a trial run (see `inTrialRun`).
+ * @throws HarnessError if the daemon cannot run the probe containers.
  */
 export async function probeStorage(
   engine: { readonly docker: Dockerode },
@@ -38,7 +38,7 @@ export async function probeStorage(
 }
 
 const NODE = "probe";
-/** Synced, then appended to without a sync, then ready to be killed. */
+/** Writes and syncs a file, then appends to it without syncing. */
 const WRITER = `
   const fs = require("node:fs");
   const fd = fs.openSync("${DATA_FOLDER}/file", "a");
@@ -67,7 +67,9 @@ async function tryPowerLoss(probe: Omit<DisksSpec, "nodes">, disks: Disks): Prom
     const { evidence } = await disk.losePower(async () => {});
     const lost = JSON.stringify(evidence);
     const isLost = lost.includes('"bytesBefore":15') && lost.includes('"bytesAfter":6');
-    return isLost ? null : `of a file of 15 bytes, 6 of them synced, this was lost: ${lost}`;
+    return isLost
+      ? null
+      : `a 15-byte file with 6 synced bytes should shrink to 6 bytes, but the result was: ${lost}`;
   } finally {
     await askEngine(`remove ${name}`, container.remove({ force: true })).catch(() => {});
   }

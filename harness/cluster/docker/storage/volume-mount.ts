@@ -1,7 +1,7 @@
 import type Dockerode from "dockerode";
 import type { Labels } from "../labels.ts";
 
-/** For `HostConfig.Mounts`. The engine makes a volume that is not there yet, with these labels. */
+/** For `HostConfig.Mounts`. If the volume does not exist, Docker creates it with these labels. */
 export function volumeMount(
   volume: string,
   target: string,
@@ -12,7 +12,7 @@ export function volumeMount(
     Source: volume,
     Target: target,
     ReadOnly: readOnly,
-    // The engine must not copy what the image has in this place, nor change who may write to it.
+    // Docker must not copy the image's files into the volume or change its permissions.
     VolumeOptions: {
       NoCopy: true,
       Labels: { ...labels },

@@ -6,7 +6,7 @@ export interface DockerForTests {
   readonly image: string;
 }
 
-/** The engine, and an image of what is compiled now. */
+/** Connects to Docker and ensures an image of the current build. */
 export async function dockerForTests(): Promise<DockerForTests> {
   const engine = await connectEngine();
   const { image } = await ensureImages({ engine, onProgress: () => {} });

@@ -1,10 +1,10 @@
 import type { AgentClient } from "../../network/agent/agent-client.ts";
 import type { DesiredState, ProbeOutcome, ProbeTarget } from "../../network/agent/protocol.ts";
 
-/** An agent that remembers what it was told to set, and answers probes as it is told to. */
+/** A fake agent that records the states it is given and returns configurable probe results. */
 export class FakeAgent implements Pick<AgentClient, "apply" | "probe"> {
   readonly states: DesiredState[] = [];
-  /** The states that cannot be set. */
+  /** Selects the states that `apply` rejects. */
   refuses: (state: DesiredState) => boolean = () => false;
   probes: (target: ProbeTarget, timeoutMs: number) => ProbeOutcome = () => "open";
 

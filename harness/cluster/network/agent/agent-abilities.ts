@@ -7,21 +7,21 @@ import { restoreText, rulesOf } from "./rules.ts";
 import { tcpRtoMaxMs } from "./sockets.ts";
 import { shapeText } from "./traffic.ts";
 
-/** An address that nobody has (RFC 5737). */
-const NOBODY = "192.0.2.1";
+/** An address that is never assigned (RFC 5737). */
+const UNUSED_ADDRESS = "192.0.2.1";
 const TRIAL_QUEUE_NUMBER = 6;
 const STATE = {
-  drops: [{ from: NOBODY, port: 1, what: "everything" as const }],
-  resets: [NOBODY],
+  drops: [{ from: UNUSED_ADDRESS, port: 1, what: "everything" as const }],
+  resets: [UNUSED_ADDRESS],
   packet: null,
   bandwidthKbit: 1000,
-  peers: [NOBODY],
+  peers: [UNUSED_ADDRESS],
   peerPort: 1,
 };
 
 /**
- * Tries everything in this namespace, in chains and on the loopback device, and takes it away again. For a namespace
- * without nodes.
+ * Tries each mechanism, using temporary chains and the loopback device, and then cleans up. Use this only in a
+ * namespace without running nodes.
  */
 export async function findAbilities(): Promise<AgentAbilities> {
   const [rules, queue, traffic] = await Promise.all([tryRules(), tryQueue(), tryTraffic()]);
@@ -34,29 +34,29 @@ export async function findAbilities(): Promise<AgentAbilities> {
   };
 }
 
-/** Whether `tc` takes netem. Tried on the loopback device, which carries nothing between nodes. */
+/** Returns why `tc` rejects netem, or null. Uses the loopback device, which carries no traffic between nodes. */
 export function tryNetem(): Promise<string | null> {
-  return reasonAgainst(async () => {
+  return failureOf(async () => {
     await run("tc", ["qdisc", "add", "dev", "lo", "root", "netem", "delay", "0ms"]);
     await run("tc", ["qdisc", "del", "dev", "lo", "root"]);
   });
 }
 
-/** Whether rules can tell payload from bare acknowledgements. */
+/** Returns why rules cannot distinguish payload from bare acknowledgments, or null if they can. */
 export function tryPayloadFilter(): Promise<string | null> {
-  const drops = [{ from: NOBODY, port: 1, what: "payload" as const }];
-  return reasonAgainst(() =>
+  const drops = [{ from: UNUSED_ADDRESS, port: 1, what: "payload" as const }];
+  return failureOf(() =>
     tryChain("FAULTLINE-TRYP", rulesOf({ ...STATE, drops, resets: [] }, false)),
   );
 }
 
 async function tryRules(): Promise<Pick<AgentAbilities, "iptables">> {
-  return { iptables: await reasonAgainst(() => tryChain("FAULTLINE-TRY", rulesOf(STATE, false))) };
+  return { iptables: await failureOf(() => tryChain("FAULTLINE-TRY", rulesOf(STATE, false))) };
 }
 
 function tryQueue(): Promise<string | null> {
   const queue = new PacketQueue(TRIAL_QUEUE_NUMBER, 0);
-  return reasonAgainst(async () => {
+  return failureOf(async () => {
     await tryChain("FAULTLINE-TRYQ", rulesOf({ ...STATE, drops: [], resets: [] }, true));
     await queue.start();
     queue.close();
@@ -70,17 +70,17 @@ async function tryChain(chain: string, rules: readonly string[]): Promise<void> 
   await run("iptables", ["-X", chain]);
 }
 
-/** One after the other: both need the root of the device. */
+/** Sequential, because both probes replace the device's root qdisc. */
 async function tryTraffic(): Promise<Pick<AgentAbilities, "netem" | "shaper">> {
   const netem = await tryNetem();
-  const shaper = await reasonAgainst(async () => {
+  const shaper = await failureOf(async () => {
     await run("tc", ["-batch", "-"], shapeText("lo", { ...STATE, netem: null }));
     await run("tc", ["qdisc", "del", "dev", "lo", "root"]);
   });
   return { netem, shaper };
 }
 
-async function reasonAgainst(attempt: () => Promise<void>): Promise<string | null> {
+async function failureOf(attempt: () => Promise<void>): Promise<string | null> {
   try {
     await attempt();
     return null;

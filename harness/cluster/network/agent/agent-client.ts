@@ -19,32 +19,32 @@ import {
   probeResultSchema,
 } from "./protocol.ts";
 
-/** The controller's end of the line to one agent. Every method is rejected with a HarnessError when the agent ends. */
+/** The controller's client for one network agent. Methods reject with a HarnessError if the agent exits. */
 export interface AgentClient {
-  /** Makes `state` all that is in place at this node, at once, and reads it back. */
+  /** Replaces all of this node's network faults with `state` in one step, and reads them back. */
   apply(state: DesiredState): Promise<Applied>;
-  /** Connects from this node to each target. In the order of the targets. */
+  /** Connects from this node to each target. Results are in the order of the targets. */
   probe(targets: readonly ProbeTarget[], timeoutMs: number): Promise<readonly Probed[]>;
   connects(measurement: Of<"connects">): Promise<Connects>;
   flood(measurement: Of<"flood">): Promise<Flood>;
   counters(): Promise<Counters>;
   abilities(): Promise<AgentAbilities>;
-  /** Closes the agent's input, so that it clears its rules and ends. Never throws. */
+  /** Closes the agent's input, which makes it remove its rules and exit. Never throws. */
   close(): void;
-  /** Resolves when the agent's output has ended, whoever ended it. */
+  /** Resolves when the agent's output closes, for any reason. */
   readonly ended: Promise<void>;
 }
 
 type Of<Kind extends Measurement["kind"]> = Omit<Extract<Measurement, { kind: Kind }>, "kind">;
 
 export interface AgentOptions {
-  /** Whose agent it is, for error messages. */
+  /** The node that the agent belongs to, for error messages. */
   readonly node: string;
-  /** Added to the time that a request itself may take. */
+  /** The response timeout, in addition to the time that the requested work may take. */
   readonly deadlineMs?: number;
 }
 
-/** Speaks with an agent that runs already. */
+/** Connects to a running agent. */
 export function connectAgent(
   streams: HelperStreams,
   { deadlineMs = 10_000, node }: AgentOptions,

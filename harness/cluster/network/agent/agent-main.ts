@@ -9,10 +9,10 @@ import { type AgentRequest, requestSchema } from "./protocol.ts";
 import { QUEUE_NUMBER } from "./rules.ts";
 
 /**
- * The main process of a node's network container: sets, reads back and measures the faults of the network in its
- * namespace. Protocol: protocol.ts. It ends, and takes its rules away, when stdin ends.
+ * The main process of a node's network container. It injects, reads back and measures network faults in its namespace
+ * (see protocol.ts). When stdin closes, it removes its rules and exits.
  *
- *     node agent-main.js [seed]
+ *      node agent-main.js [seed]
  */
 const seed = Number(process.argv[2] ?? 0);
 const queue = new PacketQueue(QUEUE_NUMBER, seed);
@@ -24,7 +24,7 @@ answerRequests({
   perform,
   async end(lanes) {
     await lanes.get("apply");
-    // Where that does not work, nothing was in place.
+    // If this fails, no rules could have been set either.
     await network.clear().catch(() => {});
     queue.close();
   },

@@ -2,23 +2,23 @@ import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
 import { Turns } from "../../common/turns.ts";
 
 /**
- * Runs a program and resolves to what it printed on stdout. One program runs at a time, in the order of the calls.
+ * Runs a program and resolves to its stdout. Programs run one at a time, in call order.
  *
- * @throws Error with the command and what it printed on stderr, when it cannot be started or does not exit with 0.
+ * @throws Error with the command and its stderr, if it cannot be started or exits with a nonzero status.
  */
 export function run(file: string, args: readonly string[], input = ""): Promise<string> {
-  return turns.take(() => runInShell([file, ...args], input));
+  return queue.take(() => runInShell([file, ...args], input));
 }
 
-const turns = new Turns();
+const queue = new Turns();
 
 /**
- * A shell that stays: it starts a program in a fraction of the time that Node needs, which halves the time of a
- * partition on a busy machine.
+ * A persistent shell. It starts programs much faster than Node does, which halves the time to set up a partition on a
+ * busy machine.
  */
 let shell: ChildProcessWithoutNullStreams | null = null;
 
-/** Stands after the output of a program, on both streams; the exit code follows. */
+/** Printed on both streams after a program's output, followed by the exit code. */
 const MARK = "--- faultline: exit code";
 const END_OF_INPUT = "--- faultline: end of input";
 
@@ -26,14 +26,14 @@ function runInShell(command: readonly string[], input: string): Promise<string> 
   const { stdin, stdout, stderr } = runningShell();
   return new Promise((resolve, reject) => {
     const texts = { output: "", errors: "" };
-    const finish = (fate: () => void): void => {
+    const finish = (settle: () => void): void => {
       for (const stream of [stdout, stderr]) {
         stream.removeAllListeners("data");
         stream.removeAllListeners("close");
       }
-      fate();
+      settle();
     };
-    const look = (): void => {
+    const check = (): void => {
       const output = ended(texts.output);
       const errors = ended(texts.errors);
       if (output === null || errors === null) return;
@@ -42,15 +42,17 @@ function runInShell(command: readonly string[], input: string): Promise<string> 
     };
     stdout.on("data", (chunk: string) => {
       texts.output += chunk;
-      look();
+      check();
     });
     stderr.on("data", (chunk: string) => {
       texts.errors += chunk;
-      look();
+      check();
     });
     stdout.once("close", () => {
       shell = null;
-      finish(() => reject(failure(command, "was ended with its shell", texts.errors)));
+      finish(() =>
+        reject(failure(command, "was interrupted because its shell exited", texts.errors)),
+      );
     });
     stdin.write(scriptOf(command, input));
   });
@@ -61,17 +63,17 @@ function runningShell(): ChildProcessWithoutNullStreams {
   shell = spawn("sh", [], { stdio: "pipe" });
   shell.stdout.setEncoding("utf8");
   shell.stderr.setEncoding("utf8");
-  // That it could not be started, or is gone, shows in the end of its output.
+  // A shell that fails to start or exits is detected when its output closes.
   shell.on("error", () => {});
   shell.stdin.on("error", () => {});
   return shell;
 }
 
 function scriptOf(command: readonly string[], input: string): string {
-  const words = command.map((word) => `'${word.replaceAll("'", `'\\''`)}'`).join(" ");
+  const quoted = command.map((word) => `'${word.replaceAll("'", `'\\''`)}'`).join(" ");
   const text = input === "" || input.endsWith("\n") ? input : `${input}\n`;
   return [
-    `${words} <<'${END_OF_INPUT}'\n${text}${END_OF_INPUT}`,
+    `${quoted} <<'${END_OF_INPUT}'\n${text}${END_OF_INPUT}`,
     `code=$?; printf '\\n${MARK} %s\\n' $code; printf '\\n${MARK} %s\\n' $code >&2\n`,
   ].join("\n");
 }

@@ -5,11 +5,11 @@ import type { NodeNetwork } from "./node-network.ts";
 import { measureConnects } from "./probe.ts";
 import type { Flood, Measurement } from "./protocol.ts";
 
-/** The port of the discard service (RFC 863), which nobody runs. */
+/** The port of the discard service (RFC 863), which is normally unused. */
 const DISCARD_PORT = 9;
 const PAUSE_MS = 5;
 
-/** What the network in this namespace does at this moment, in numbers. */
+/** Measures the current behavior of the network in this namespace. */
 export async function measure(network: NodeNetwork, measurement: Measurement): Promise<Json> {
   switch (measurement.kind) {
     case "connects": {
@@ -29,14 +29,14 @@ async function flood(
 ): Promise<Flood> {
   const { address, datagrams, bytes, durationMs } = wanted;
   const socket = dgram.createSocket("udp4");
-  // That nobody listens is what the answer would say.
+  // Ignore "port unreachable" errors, which are expected.
   socket.on("error", () => {});
   const before = await network.counters();
   const startedMs = performance.now();
   const datagram = Buffer.alloc(bytes);
   const sending: Promise<unknown>[] = [];
   const send = () => new Promise((done) => socket.send(datagram, DISCARD_PORT, address, done));
-  // Spread over the time: at once, most of them would find the queue of a slow link full.
+  // Spread the datagrams over the duration, because a burst would overflow the queue of a slow link.
   for (let sent = 0, part = 0; part < 1; ) {
     part = Math.min(1, (performance.now() - startedMs) / durationMs);
     for (; sent < datagrams * part; sent++) sending.push(send());
@@ -44,7 +44,7 @@ async function flood(
   }
   const after = await network.counters();
   const elapsedMs = Math.round((performance.now() - startedMs) * 100) / 100;
-  // What still waits in the socket would be gone with it.
+  // Closing earlier would discard datagrams that are still queued in the socket.
   void Promise.all(sending).then(() => socket.close());
   return { datagrams, elapsedMs, before, after };
 }

@@ -27,29 +27,29 @@ const NO_FAULTS: DesiredState = {
   peerPort: 1,
 };
 
-/** The faults of the network in the namespace in which this process runs. */
+/** Manages the network faults in this process's network namespace. */
 export class NodeNetwork {
   readonly #queue: PacketQueue;
   readonly #hooked: Promise<void>;
-  /** Why this kernel cannot do it, once that was asked; null: it can. */
-  #againstNetem: Promise<string | null> | null = null;
-  #againstPayloadFilter: Promise<string | null> | null = null;
-  /** As `tc` was last told; "unknown" before that, and when it did not do all of it. */
+  /** Cached probe results: why the kernel lacks the feature, or null if it is supported. */
+  #whyNoNetem: Promise<string | null> | null = null;
+  #whyNoPayloadFilter: Promise<string | null> | null = null;
+  /** The shape last applied with `tc`. "unknown" initially and after a partial failure. */
   #shape: Shape | null | "unknown" = "unknown";
   #device: string | null = null;
 
   constructor(queue: PacketQueue) {
     this.#queue = queue;
     this.#hooked = hookChain();
-    // Whoever applies a state gets the error.
+    // The error is reported by `apply`.
     this.#hooked.catch(() => {});
   }
 
-  /** Makes `state` all that is in place, and reads it back. Not to be called again before it has settled. */
-  async apply(asked: DesiredState): Promise<Applied> {
+  /** Replaces all faults with the given state and reads it back. Calls must not overlap. */
+  async apply(requested: DesiredState): Promise<Applied> {
     const startedMs = performance.now();
     await this.#hooked;
-    const { state, leftOut } = await this.#doable(asked);
+    const { state, leftOut } = await this.#supportedPart(requested);
     const netem = await this.#netemFor(state.packet);
     const queued = state.packet !== null && netem === null;
     if (queued) await this.#queue.set(state.packet ?? PERFECT_LINKS);
@@ -81,7 +81,7 @@ export class NodeNetwork {
     };
   }
 
-  /** Takes everything away. */
+  /** Removes all faults. */
   async clear(): Promise<void> {
     await this.apply(NO_FAULTS);
   }
@@ -91,23 +91,23 @@ export class NodeNetwork {
     return { queue: await this.#queue.counters(), shaper: shaperCounters(shaper) };
   }
 
-  /** A cut of one direction that would cut both is left out. */
-  async #doable(
-    asked: DesiredState,
+  /** Skips one-way partitions if the kernel could only block both directions. */
+  async #supportedPart(
+    requested: DesiredState,
   ): Promise<{ readonly state: DesiredState; readonly leftOut: string | null }> {
-    const drops = asked.drops.filter(({ what }) => what === "everything");
-    if (drops.length === asked.drops.length) return { state: asked, leftOut: null };
-    this.#againstPayloadFilter ??= tryPayloadFilter();
-    const reason = await this.#againstPayloadFilter;
-    if (reason === null) return { state: asked, leftOut: null };
-    return { state: { ...asked, drops }, leftOut: `cuts of one direction: ${reason}` };
+    const drops = requested.drops.filter(({ what }) => what === "everything");
+    if (drops.length === requested.drops.length) return { state: requested, leftOut: null };
+    this.#whyNoPayloadFilter ??= tryPayloadFilter();
+    const reason = await this.#whyNoPayloadFilter;
+    if (reason === null) return { state: requested, leftOut: null };
+    return { state: { ...requested, drops }, leftOut: `one-way partitions: ${reason}` };
   }
 
   async #netemFor(conditions: LinkConditions | null): Promise<string | null> {
-    const words = conditions && netemWords(conditions);
-    if (words === null) return null;
-    this.#againstNetem ??= tryNetem();
-    return (await this.#againstNetem) === null ? words : null;
+    const args = conditions && netemWords(conditions);
+    if (args === null) return null;
+    this.#whyNoNetem ??= tryNetem();
+    return (await this.#whyNoNetem) === null ? args : null;
   }
 
   async #shapeTraffic(shape: Shape | null): Promise<void> {
@@ -117,7 +117,7 @@ export class NodeNetwork {
     if (shape) this.#device = await deviceTowards(shape.peers);
     if (before !== null && this.#device !== null)
       await run("tc", ["qdisc", "del", "dev", this.#device, "root"]).catch((error: unknown) => {
-        // It says so when there is nothing to delete, and then nothing is wrong.
+        // tc fails if there is nothing to delete, which is fine when the previous state is unknown.
         if (before !== "unknown") throw error;
       });
     if (shape && this.#device !== null)
@@ -140,7 +140,7 @@ export class NodeNetwork {
   }
 }
 
-/** Makes the chain, and lets all packets that come in and go out pass through it, once. */
+/** Creates the chain and routes all incoming and outgoing packets through it. Idempotent. */
 async function hookChain(): Promise<void> {
   await run("iptables-restore", ["--noflush"], restoreText([]));
   for (const hook of ["INPUT", "OUTPUT"])
@@ -164,7 +164,7 @@ async function deviceTowards(peers: readonly string[]): Promise<string> {
   return schema.parse(JSON.parse(route))[0]?.dev ?? "";
 }
 
-/** Whether a program takes the packets of this queue: the first column of the kernel's list. */
+/** Whether a program is bound to this queue. The queue number is the first column of the kernel's list. */
 function isBound(queueNumber: number): boolean {
   const list = readFileSync("/proc/net/netfilter/nfnetlink_queue", "utf8");
   return list.split("\n").some((line) => Number.parseInt(line, 10) === queueNumber);

@@ -5,7 +5,7 @@ import type { LinkConditions } from "../../cluster.ts";
 import { countersSchema, type QueueCounters } from "./protocol.ts";
 import { COPY_MARK } from "./rules.ts";
 
-/** In every image of ours; built from queue/queue-agent.c. */
+/** Built from queue/queue-agent.c and included in all of Faultline's images. */
 const PROGRAM = "faultline-queue";
 
 interface Waiter {
@@ -14,9 +14,9 @@ interface Waiter {
 }
 
 /**
- * The program that loses, delays, duplicates and reorders packets where netem cannot. It is started when it is first
- * needed and lives as long as the agent. Should it end, packets pass untouched, and every later call is rejected until
- * {@link set} starts it again.
+ * Controls the queue agent, which drops, delays, duplicates and reorders packets when netem is unavailable. It starts
+ * on first use and runs as long as the network agent. If it exits, packets pass unchanged and all calls reject until
+ * {@link set} restarts it.
  */
 export class PacketQueue {
   readonly #queueNumber: number;
@@ -30,15 +30,16 @@ export class PacketQueue {
     this.#seed = seed;
   }
 
-  /** From now on packets that come to the queue meet these conditions. Packets may come as soon as this resolves. */
+  /** Applies these conditions to queued packets. Packets can be sent to the queue as soon as this resolves. */
   async set(conditions: LinkConditions): Promise<void> {
     if (this.#program === null) await this.start();
-    const words = conditionWords(conditions);
-    const answer = await this.#ask(`set ${words}`);
-    if (JSON.parse(answer).set !== words) throw new Error(`${PROGRAM} answered ${answer}`);
+    const args = conditionArgs(conditions);
+    const answer = await this.#ask(`set ${args}`);
+    if (JSON.parse(answer).set !== args)
+      throw new Error(`${PROGRAM} sent an unexpected response: ${answer}`);
   }
 
-  /** Counts since the program started; null when it was never needed. */
+  /** The counters since the program started, or null if it was never started. */
   async counters(): Promise<QueueCounters | null> {
     if (this.#program === null && this.#death === null) return null;
     return countersSchema.shape.queue.parse(JSON.parse(await this.#ask("stats")));
@@ -52,36 +53,36 @@ export class PacketQueue {
     eachLine(program.stdout, (line) => this.#waiters.shift()?.resolve(line));
     program.stdin.on("error", () => {});
     program.once("error", (error) => this.#die(`could not be started: ${error.message}`));
-    program.once("exit", (code, signal) => this.#die(`ended by itself (${signal ?? code})`));
+    program.once("exit", (code, signal) => this.#die(`exited unexpectedly (${signal ?? code})`));
     await this.#answer();
   }
 
-  /** Lets go of all packets that it holds. */
+  /** Stops the program, which releases all packets that it holds. */
   close(): void {
     this.#program?.stdin.end();
   }
 
   #ask(line: string): Promise<string> {
     if (this.#program === null)
-      return Promise.reject(this.#death ?? new Error(`${PROGRAM} is not up`));
+      return Promise.reject(this.#death ?? new Error(`${PROGRAM} is not running`));
     this.#program.stdin.write(`${line}\n`);
     return this.#answer();
   }
 
-  /** The program answers in the order of the questions. */
+  /** The program responds in request order. */
   #answer(): Promise<string> {
     return new Promise((resolve, reject) => this.#waiters.push({ resolve, reject }));
   }
 
   #die(how: string): void {
-    this.#death ??= new Error(`${PROGRAM} ${how}; packets passed untouched since then`);
+    this.#death ??= new Error(`${PROGRAM} ${how}; packets have passed unchanged since then`);
     this.#program = null;
     for (const { reject } of this.#waiters.splice(0)) reject(this.#death);
   }
 }
 
-/** As the program reads them: times in microseconds. */
-function conditionWords(conditions: LinkConditions): string {
+/** Formats the conditions as the program expects them, with times in microseconds. */
+function conditionArgs(conditions: LinkConditions): string {
   const { latency, lossPpm, duplicatePpm, reorderPpm } = conditions;
   const meanUs = latency.kind === "none" ? 0 : Math.round(latency.meanMs * 1000);
   return [latency.kind, meanUs, lossPpm, duplicatePpm, reorderPpm].join(" ");

@@ -3,40 +3,40 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Connects, Probed, ProbeOutcome, ProbeTarget } from "./protocol.ts";
 import { hasUnacknowledged } from "./sockets.ts";
 
-/** A lost packet must not make an open way look closed: a silent target is tried again this often. */
+/** The retry interval for a silent target, so that one lost packet does not make an open link look blocked. */
 const TRY_EVERY_MS = 100;
 
-/** Connects to all targets at once. Each is asked until it answers, or until `timeoutMs` have gone by. */
+/** Connects to all targets concurrently. Each is retried until it responds or `timeoutMs` has passed. */
 export function probe(
   targets: readonly ProbeTarget[],
   timeoutMs: number,
 ): Promise<readonly Probed[]> {
   return Promise.all(
     targets.map((target) =>
-      target.speaks ? speakTo(target, timeoutMs) : askTarget(target, timeoutMs),
+      target.speaks ? probeWithData(target, timeoutMs) : probeConnect(target, timeoutMs),
     ),
   );
 }
 
-/** What is said on a connection, however long it is, must not be acknowledged by the other kernel if nothing gets through. */
-async function speakTo(target: ProbeTarget, timeoutMs: number): Promise<Probed> {
-  const met: { outcome: ProbeOutcome; connectUs: number | null } = {
+/** Connects and sends data. If the link blocks payload, the peer's kernel must not acknowledge even one byte. */
+async function probeWithData(target: ProbeTarget, timeoutMs: number): Promise<Probed> {
+  const result: { outcome: ProbeOutcome; connectUs: number | null } = {
     outcome: "silent",
     connectUs: null,
   };
   const socket = connect(target.address, target.port, (outcome, connectUs) => {
-    Object.assign(met, { outcome, connectUs });
+    Object.assign(result, { outcome, connectUs });
   });
   socket.once("connect", () => socket.write("?"));
   await sleep(timeoutMs);
   const { localPort } = socket;
-  if (met.outcome === "open" && localPort !== undefined && (await hasUnacknowledged(localPort)))
-    met.outcome = "unheard";
+  if (result.outcome === "open" && localPort !== undefined && (await hasUnacknowledged(localPort)))
+    result.outcome = "unheard";
   socket.resetAndDestroy();
-  return { node: target.node, ...met };
+  return { node: target.node, ...result };
 }
 
-function askTarget(target: ProbeTarget, timeoutMs: number): Promise<Probed> {
+function probeConnect(target: ProbeTarget, timeoutMs: number): Promise<Probed> {
   return new Promise((resolve) => {
     const attempts: net.Socket[] = [];
     const finish = (outcome: ProbeOutcome, connectUs: number | null): void => {
@@ -47,7 +47,7 @@ function askTarget(target: ProbeTarget, timeoutMs: number): Promise<Probed> {
     };
     const attempt = (): void => {
       const socket = connect(target.address, target.port, finish);
-      // Leaves nothing behind: neither a half-open connection there nor one that waits for its end here.
+      // Reset the connection, so that neither side keeps a half-open or closing socket.
       socket.once("connect", () => socket.resetAndDestroy());
       attempts.push(socket);
     };
@@ -57,7 +57,7 @@ function askTarget(target: ProbeTarget, timeoutMs: number): Promise<Probed> {
   });
 }
 
-/** Makes `times` connections at once, and tells how long each took to be answered. */
+/** Opens `times` connections concurrently and reports how long each took to get a response. */
 export async function measureConnects(
   address: string,
   port: number,
@@ -86,7 +86,7 @@ function timeConnect(address: string, port: number, timeoutMs: number): Promise<
 
 type OnAnswer = (outcome: ProbeOutcome, connectUs: number) => void;
 
-/** Reports an answer from the other side. Says nothing when there is none, or no way. */
+/** Calls `onAnswer` if the peer accepts, refuses or resets. Does not call it on silence or if there is no route. */
 function connect(address: string, port: number, onAnswer: OnAnswer): net.Socket {
   const startedMs = performance.now();
   const answer = (outcome: ProbeOutcome): void => {

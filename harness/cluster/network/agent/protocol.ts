@@ -2,8 +2,8 @@ import { z } from "zod";
 import { id, json } from "../../common/requests/reply.ts";
 
 /**
- * What controller and agent say to each other: one JSON object a line. Each request has an id, and each reply the id of
- * its request. Replies may overtake each other, but requests of one `op` are done one after the other.
+ * The protocol between the controller and a network agent. Each line is one JSON object, and a reply carries the id of
+ * its request. Replies can arrive out of order, but requests with the same `op` run sequentially.
  */
 
 const count = z.int().nonnegative();
@@ -26,8 +26,8 @@ const linkConditions = z.strictObject({
 
 const desiredState = z.strictObject({
   /**
-   * What comes over TCP from `from` is dropped where either side uses this port, whoever dialled; with port null, every
-   * packet from there. `payload`: what carries data alone, so that the other direction goes on.
+   * Drops TCP packets from `from` if either end uses `port`, regardless of which side connected. With a null port,
+   * drops every packet from there. `payload` drops only segments with data, so the other direction keeps working.
    */
   drops: z
     .array(
@@ -38,32 +38,32 @@ const desiredState = z.strictObject({
       }),
     )
     .readonly(),
-  /** Connections with these addresses are reset, and cannot be made. */
+  /** Connections with these addresses are reset, and new ones are refused. */
   resets: z.array(z.ipv4()).readonly(),
-  /** For every packet from here to a peer. */
+  /** The conditions for every packet sent to a peer. */
   packet: linkConditions.nullable(),
-  /** For all packets from here to peers together. */
+  /** The combined rate limit for all packets sent to peers. */
   bandwidthKbit: z.int().positive().max(100_000_000).nullable(),
-  /** The other nodes. What goes elsewhere, to clients above all, is never touched by `packet` and `bandwidthKbit`. */
+  /** The other nodes. `packet` and `bandwidthKbit` never affect other traffic, such as replies to clients. */
   peers: z.array(z.ipv4()).readonly(),
-  /** Where the nodes listen for each other. */
+  /** The port on which nodes listen for their peers. */
   peerPort: port,
 });
 
-/** All faults of the network that one node has at a time. */
+/** The complete set of network faults on one node. */
 export type DesiredState = z.infer<typeof desiredState>;
 
 const probeTarget = z.strictObject({
   node: z.string(),
   address: z.ipv4(),
   port,
-  /** Whether something is said on the connection, to see whether it arrives. Left out: nothing is. */
+  /** Whether to send data on the connection to check that it arrives. Default: false. */
   speaks: z.boolean().exactOptional(),
 });
 export type ProbeTarget = z.infer<typeof probeTarget>;
 
 const measurement = z.discriminatedUnion("kind", [
-  /** Makes `times` connections at once and tells how long each took. */
+  /** Opens `times` connections concurrently and reports how long each took. */
   z.strictObject({
     kind: z.literal("connects"),
     address: z.ipv4(),
@@ -71,7 +71,7 @@ const measurement = z.discriminatedUnion("kind", [
     times: z.int().min(1).max(200),
     timeoutMs,
   }),
-  /** Sends datagrams, spread over `durationMs`, to a port where nobody listens, and counts what became of them. */
+  /** Sends datagrams to an unused port, spread over `durationMs`, and reports the counters before and after. */
   z.strictObject({
     kind: z.literal("flood"),
     address: z.ipv4(),
@@ -97,7 +97,7 @@ export const requestSchema = z.discriminatedUnion("op", [
 export type AgentRequest = z.infer<typeof requestSchema>;
 
 export const appliedSchema = z.strictObject({
-  /** What was read back is what was asked for. */
+  /** Whether the state that was read back matches the request. */
   ok: z.boolean(),
   evidence: z.record(z.string(), json),
   tookMs: z.number(),
@@ -105,9 +105,9 @@ export const appliedSchema = z.strictObject({
 export type Applied = z.infer<typeof appliedSchema>;
 
 /**
- * What a connection to a target met. `open`: accepted. `refused`: a reset in answer to the first packet; the way is open
- * and nobody listens, or a reset fault is in place. `reset`: a reset later on. `silent`: no answer within the time. `unheard`:
- * accepted, and nothing of what was said then arrived within the time.
+ * The outcome of connecting to a target. `open`: accepted. `refused`: the first packet got a reset, so either the link
+ * is open and nothing is listening, or a reset fault is active. `reset`: reset later. `silent`: no response before the
+ * timeout. `unheard`: accepted, but the data sent afterwards did not arrive before the timeout.
  */
 export const PROBE_OUTCOMES = ["open", "refused", "reset", "silent", "unheard"] as const;
 export type ProbeOutcome = (typeof PROBE_OUTCOMES)[number];
@@ -115,7 +115,7 @@ export type ProbeOutcome = (typeof PROBE_OUTCOMES)[number];
 const probedSchema = z.strictObject({
   node: z.string(),
   outcome: z.enum(PROBE_OUTCOMES),
-  /** From the first packet sent to the answer; null without an answer. */
+  /** The time from the first packet to the response, or null if there was no response. */
   connectUs: count.nullable(),
 });
 export type Probed = z.infer<typeof probedSchema>;
@@ -123,21 +123,21 @@ export const probeResultSchema = z.array(probedSchema).readonly();
 
 /** Counts since the agent started. */
 export const countersSchema = z.strictObject({
-  /** Of the userspace queue; null when it was never needed. */
+  /** The counters of the userspace queue, or null if it was never started. */
   queue: z
     .strictObject({
       queued: count,
       dropped: count,
       duplicated: count,
       reordered: count,
-      /** Packets that wait at this moment, and the most that ever did. */
+      /** The number of packets waiting now, and the maximum so far. */
       waiting: count,
       mostWaiting: count,
-      /** Times the kernel had to throw packets away because the queue was too slow. */
+      /** How often the kernel dropped packets because the queue was too slow. */
       overruns: count,
     })
     .nullable(),
-  /** Of the kernel's class for what goes to peers; null when there is none. */
+  /** The counters of the kernel's traffic class for peers, or null if there is none. */
   shaper: z
     .strictObject({ bytes: count, packets: count, drops: count, backlogBytes: count })
     .nullable(),
@@ -147,7 +147,7 @@ export type QueueCounters = NonNullable<Counters["queue"]>;
 export type ShaperCounters = NonNullable<Counters["shaper"]>;
 
 export const connectsSchema = z.strictObject({
-  /** Of those that were answered, accepted or refused, in ascending order. */
+  /** The durations of the attempts that were accepted or refused, in ascending order. */
   connectUs: z.array(count).readonly(),
   silent: count,
 });
@@ -161,16 +161,16 @@ export const floodSchema = z.strictObject({
 });
 export type Flood = z.infer<typeof floodSchema>;
 
-/** Null where the agent is able, otherwise the reason why not. */
+/** Null if the agent supports the feature, otherwise the reason why it does not. */
 const ability = z.string().nullable();
 export const agentAbilitiesSchema = z.strictObject({
   iptables: ability,
   netem: ability,
   queue: ability,
   shaper: ability,
-  /** Where the library is in the image; null when it is not there. */
+  /** The library's path in the image, or null if it is missing. */
   libfaketime: z.string().nullable(),
-  /** The longest time between two tries to send again; null where the kernel has no such limit (before Linux 6.15). */
+  /** The maximum TCP retransmission timeout. Null if the kernel has no such setting (before Linux 6.15). */
   tcpRtoMaxMs: count.nullable(),
 });
 export type AgentAbilities = z.infer<typeof agentAbilitiesSchema>;

@@ -1,17 +1,17 @@
 import type { DesiredState } from "./protocol.ts";
 
-/** All our rules stand in a chain of our own, to which INPUT and OUTPUT jump. Docker's own rules are never touched. */
+/** All rules go in this chain, which INPUT and OUTPUT jump to. Docker's own rules are never touched. */
 export const CHAIN = "FAULTLINE";
 
-/** The number under which the userspace queue takes packets. */
+/** The NFQUEUE number of the userspace queue. */
 export const QUEUE_NUMBER = 5;
 
-/** Carried by the second copies that the queue sends, so that they are not queued again. */
+/** The mark on duplicates sent by the queue, which prevents them from being queued again. */
 export const COPY_MARK = 0x46;
 
 /**
- * The rules for a state, in order and in the very words of `iptables -S`, so that what is read back can be compared.
- * What comes in matches by its source, what goes out by its destination: one chain serves both directions.
+ * The rules for a state, in order and in the exact format of `iptables -S`, for comparison with what is read back.
+ * Incoming packets match by source and outgoing packets by destination, so one chain covers both directions.
  *
  * @param queued whether packets to peers go through the userspace queue.
  */
@@ -30,7 +30,7 @@ export function rulesOf(state: DesiredState, queued: boolean): readonly string[]
   return rules.map((rule) => `-A ${CHAIN} ${rule}`);
 }
 
-/** Connections carry data both ways: a cut that asked who dialled would let half of it through. */
+/** Matches both source and destination port, because a connection carries data both ways, whichever side opened it. */
 function dropRules({ from, port, what }: DesiredState["drops"][number]): readonly string[] {
   const match =
     what === "payload"
@@ -43,34 +43,34 @@ function dropRules({ from, port, what }: DesiredState["drops"][number]): readonl
 }
 
 /**
- * A program for the kernel's packet filter: true for a segment that is longer than its headers. Handshakes and bare
- * acknowledgements are not, and pass: without them the other direction would stand still too.
+ * A BPF program that matches TCP segments that have a payload. Handshakes and bare acknowledgments pass, because the
+ * open direction of a one-way partition would stall without them.
  */
 const PAYLOAD_FILTER = [
-  "40 0 0 2", // the length of the packet
+  "40 0 0 2", // load the packet length
   "2 0 0 0",
-  "177 0 0 0", // x = the length of its header
-  "80 0 0 12", // the length of TCP's header, in words, in the upper half of this byte
+  "177 0 0 0", // x = the IP header length
+  "80 0 0 12", // the upper half of this byte is the TCP header length in words
   "84 0 0 240",
   "116 0 0 2",
-  "12 0 0 0", // both headers
+  "12 0 0 0", // the sum of both header lengths
   "7 0 0 0",
   "96 0 0 0",
-  "29 0 1 0", // as long as the packet?
+  "29 0 1 0", // is it equal to the packet length?
   "6 0 0 0",
   "6 0 0 65535",
 ];
 
-/** The resets that these rules make must get through both of them. */
+/** Exempts RST packets, so that the resets that these rules generate get through. */
 const RESET_ALL_BUT_RESETS =
   "-p tcp -m tcp ! --tcp-flags RST RST -j REJECT --reject-with tcp-reset";
 
-/** For `iptables-restore --noflush`: replaces the whole chain in one transaction, and leaves all others alone. */
+/** Input for `iptables-restore --noflush`: replaces this chain in one transaction and leaves others alone. */
 export function restoreText(rules: readonly string[], chain = CHAIN): string {
   return ["*filter", `:${chain} - [0:0]`, ...rules, "COMMIT", ""].join("\n");
 }
 
-/** How many packets the rules of cuts have dropped, in the output of `iptables -v -S FAULTLINE`. */
+/** The number of packets that partition rules dropped, from the output of `iptables -v -S FAULTLINE`. */
 export function countDropped(listing: string): number {
   const counts = listing.matchAll(/ -c (\d+) \d+ -j DROP$/gm);
   return [...counts].reduce((sum, [, packets]) => sum + Number(packets), 0);
@@ -82,12 +82,12 @@ export interface RuleComparison {
   readonly inOrder: boolean;
 }
 
-/** Compares what was asked for with the output of `iptables -S FAULTLINE`. */
-export function compareRules(asked: readonly string[], listing: string): RuleComparison {
+/** Compares the requested rules with the output of `iptables -S FAULTLINE`. */
+export function compareRules(requested: readonly string[], listing: string): RuleComparison {
   const found = listing.split("\n").filter((line) => line.startsWith("-A "));
   return {
-    missing: asked.filter((rule) => !found.includes(rule)),
-    unasked: found.filter((rule) => !asked.includes(rule)),
-    inOrder: asked.join("\n") === found.join("\n"),
+    missing: requested.filter((rule) => !found.includes(rule)),
+    unasked: found.filter((rule) => !requested.includes(rule)),
+    inOrder: requested.join("\n") === found.join("\n"),
   };
 }

@@ -1,11 +1,11 @@
 import { readFileSync } from "node:fs";
 import { run } from "./command.ts";
 
-/** Where the kernel waits at most this long between two tries to send again, a healed connection goes on by itself. */
+/** If the retransmission timeout is at most this long, a connection recovers by itself after healing. */
 const SHORT_WAIT_MS = 2000;
 const RTO_MAX_FILE = "/proc/sys/net/ipv4/tcp_rto_max_ms";
 
-/** The longest time between two tries to send again; null where the kernel has no such limit (before Linux 6.15). */
+/** The maximum TCP retransmission timeout. Null if the kernel has no such setting (before Linux 6.15). */
 export function tcpRtoMaxMs(): number | null {
   try {
     return Number(readFileSync(RTO_MAX_FILE, "utf8"));
@@ -14,15 +14,15 @@ export function tcpRtoMaxMs(): number | null {
   }
 }
 
-/** Closes all connections of TCP with these addresses, with a reset to both sides. Resolves to their number. */
+/** Closes all TCP connections with these addresses by resetting both ends. Resolves to their count. */
 export async function closeSockets(addresses: readonly string[]): Promise<number> {
   if (addresses.length === 0) return 0;
   return lines(await run("ss", ["-HtnK", ...anyOf(addresses)])).length;
 }
 
 /**
- * After a long cut the kernel may wait minutes before it tries to send again, and the cut seems to go on. Closes such
- * connections, where the kernel has not been told to try more often. Resolves to their number.
+ * After a long partition, the kernel can wait minutes before it retransmits, so the partition seems to continue. Closes
+ * such connections, unless the retransmission timeout is capped. Resolves to their count.
  */
 export async function closeStuckSockets(addresses: readonly string[]): Promise<number> {
   if (addresses.length === 0 || (tcpRtoMaxMs() ?? Number.POSITIVE_INFINITY) <= SHORT_WAIT_MS)
@@ -36,7 +36,7 @@ export async function closeStuckSockets(addresses: readonly string[]): Promise<n
   return stuck.length;
 }
 
-/** Whether something that was sent from this port has not been acknowledged yet. */
+/** Whether data sent from this port is still unacknowledged. */
 export async function hasUnacknowledged(localPort: number): Promise<boolean> {
   return /\bunacked:[1-9]/.test(await run("ss", ["-Htin", "sport", "=", `:${localPort}`]));
 }
@@ -45,7 +45,7 @@ function anyOf(addresses: readonly string[]): readonly string[] {
   return addresses.flatMap((address, i) => (i === 0 ? ["dst", address] : ["or", "dst", address]));
 }
 
-/** The connections in the output of `ss -Hton` that will not try again soon, as filters for `ss`. */
+/** Finds the connections in `ss -Hton` output that will not retransmit soon, and returns `ss` filters for them. */
 export function stuckSockets(output: string): readonly (readonly string[])[] {
   return lines(output).flatMap((line) => {
     const timer = /timer:\(on,([^,]*),/.exec(line)?.[1];
@@ -59,7 +59,7 @@ function filterFor(local: string, remote: string): readonly string[] {
   return ["(", "src", local, "and", "dst", remote, ")"];
 }
 
-/** As `ss` prints it: `096ms`, `2sec`, `2.708ms` for 2 seconds and 708 ms, `1min12sec`. */
+/** Parses a duration as `ss` prints it: `096ms`, `2sec`, `2.708ms` (2 seconds and 708 ms) or `1min12sec`. */
 function durationMs(text: string): number {
   const [, min = "0", sec = "0", ms = "0"] =
     /^(?:(\d+)min)?(?:(\d+)(?:sec|\.))?(?:(\d+)ms)?$/.exec(text) ?? [];

@@ -2,11 +2,11 @@ import { z } from "zod";
 import type { LinkConditions } from "../../cluster.ts";
 import type { DesiredState, ShaperCounters } from "./protocol.ts";
 
-/** What `tc` is to set up for packets to peers; null where they need nothing. */
+/** The `tc` configuration for packets to peers. */
 export interface Shape {
   readonly peers: readonly string[];
   readonly bandwidthKbit: number | null;
-  /** Words for netem; null without it. */
+  /** The arguments for netem, or null if it is not used. */
   readonly netem: string | null;
 }
 
@@ -17,17 +17,17 @@ export function shapeOf(state: DesiredState, netem: string | null): Shape | null
 }
 
 /**
- * The conditions in the words of netem, or null where it would mean something else: it lets packets overtake each other
- * when their delays differ, has no exponential distribution, and reorders by sending at once.
+ * Translates the conditions to netem arguments. Returns null if netem would behave differently: it reorders packets
+ * whose delays differ, has no exponential distribution, and implements reordering by sending a packet immediately.
  */
 export function netemWords(conditions: LinkConditions): string | null {
   const { latency, lossPpm, duplicatePpm, reorderPpm } = conditions;
   if (reorderPpm > 0 || latency.kind === "uniform" || latency.kind === "exponential") return null;
-  const words = [`limit ${NETEM_LIMIT_PACKETS}`];
-  if (latency.kind === "constant") words.push(`delay ${Math.round(latency.meanMs * 1000)}us`);
-  if (lossPpm > 0) words.push(`loss random ${lossPpm / PPM_PER_PERCENT}%`);
-  if (duplicatePpm > 0) words.push(`duplicate ${duplicatePpm / PPM_PER_PERCENT}%`);
-  return words.join(" ");
+  const args = [`limit ${NETEM_LIMIT_PACKETS}`];
+  if (latency.kind === "constant") args.push(`delay ${Math.round(latency.meanMs * 1000)}us`);
+  if (lossPpm > 0) args.push(`loss random ${lossPpm / PPM_PER_PERCENT}%`);
+  if (duplicatePpm > 0) args.push(`duplicate ${duplicatePpm / PPM_PER_PERCENT}%`);
+  return args.join(" ");
 }
 
 const PPM_PER_PERCENT = 10_000;
@@ -35,16 +35,16 @@ const NETEM_LIMIT_PACKETS = 65_536;
 /** Faster than any virtual device, so that the class itself never limits. */
 const UNLIMITED = "rate 100gbit quantum 65536";
 const FULL_PACKET_BYTES = 1514;
-/** What waits longer than this at the limit of the bandwidth is dropped, as in a router; but some packets fit always. */
+/** As in a router, packets that would queue longer than this are dropped. The buffer also has a minimum size. */
 const LONGEST_WAIT_MS = 500;
 const LEAST_BUFFER_BYTES = 10 * FULL_PACKET_BYTES;
 const BURST_MS = 10;
 const LEAST_BURST_BYTES = 2 * FULL_PACKET_BYTES;
 
-/** For `tc -batch`, on a device without a queueing discipline of ours. */
+/** Input for `tc -batch`, for a device that has none of Faultline's qdiscs yet. */
 export function shapeText(device: string, shape: Shape): string {
   const lines = [
-    // What no filter takes goes straight through: replies to clients.
+    // Traffic that matches no filter, such as replies to clients, passes unshaped.
     `qdisc add dev ${device} root handle 1: htb`,
     `class add dev ${device} parent 1: classid 1:20 htb ${UNLIMITED}`,
     ...shape.peers.map(
@@ -54,8 +54,8 @@ export function shapeText(device: string, shape: Shape): string {
   ];
   const { bandwidthKbit, netem } = shape;
   if (bandwidthKbit !== null)
-    // Not htb's own limit: tbf cuts large segments up, htb lets each through whole and is silent for seconds after it.
-    lines.push(`qdisc add dev ${device} parent 1:20 handle 20: ${tbfWords(bandwidthKbit)}`);
+    // Use tbf, which splits large segments. htb's own limit sends each one whole and then stalls for seconds.
+    lines.push(`qdisc add dev ${device} parent 1:20 handle 20: ${tbfArgs(bandwidthKbit)}`);
   if (netem !== null) {
     const parent = bandwidthKbit === null ? "1:20" : "20:1";
     lines.push(`qdisc add dev ${device} parent ${parent} handle 30: netem ${netem}`);
@@ -63,14 +63,14 @@ export function shapeText(device: string, shape: Shape): string {
   return `${lines.join("\n")}\n`;
 }
 
-function tbfWords(kbit: number): string {
+function tbfArgs(kbit: number): string {
   const bytesPerMs = kbit / 8;
   const burst = Math.max(LEAST_BURST_BYTES, Math.round(bytesPerMs * BURST_MS));
   const limit = Math.max(LEAST_BUFFER_BYTES, Math.round(bytesPerMs * LONGEST_WAIT_MS)) + burst;
   return `tbf rate ${kbit}kbit burst ${burst}b limit ${limit}b`;
 }
 
-/** What we need of `tc -s -j qdisc show`. */
+/** The fields of `tc -s -j qdisc show` that Faultline uses. */
 const disciplinesSchema = z.array(
   z.looseObject({
     kind: z.string(),
@@ -89,7 +89,7 @@ export function parseDisciplines(output: string): Disciplines {
   return disciplinesSchema.parse(JSON.parse(output === "" ? "[]" : output));
 }
 
-/** What is wrong with what `tc` shows, in words; an empty list when it is what was asked for. */
+/** Describes how the output of `tc` differs from the requested shape. Empty if it matches. */
 export function shapeProblems(
   shape: Shape | null,
   disciplines: Disciplines,
@@ -109,7 +109,7 @@ export function shapeProblems(
   return problems;
 }
 
-/** As `tc filter show` prints it. */
+/** Formats an address as `tc filter show` prints it. */
 function hexAddress(address: string): string {
   return address
     .split(".")
@@ -117,7 +117,7 @@ function hexAddress(address: string): string {
     .join("");
 }
 
-/** Counts of all that goes to peers: of netem where it is, since what it loses does not show further out. */
+/** The counters for all traffic to peers: from tbf if it is present, otherwise from netem. */
 export function shaperCounters(disciplines: Disciplines): ShaperCounters | null {
   const shaper =
     disciplines.find(({ handle }) => handle === "20:") ??

@@ -12,7 +12,7 @@ import { type EventListener, World } from "../world.ts";
 
 const NODES: readonly NodeId[] = ["n1", "n2", "n3", "n4", "n5"];
 const CLIENT_COUNT = 3;
-const CALLS_A_CLIENT = 200;
+const CALLS_PER_CLIENT = 200;
 const LONGEST_REST_MS = 20;
 const FAULT_COUNT = 30;
 const FAULT_PAUSE_MS = 100;
@@ -25,8 +25,8 @@ export interface MixedRun {
 }
 
 /**
- * Some virtual seconds of fixture programs with clients and all faults of the simulator: a little of everything that a run
- * may hold. It gives the same hash on every machine and Node version.
+ * Simulates a few seconds of fixture programs with clients and every simulator fault, to exercise a bit of everything.
+ * The hash is the same on every machine and Node version.
  */
 export async function mixedRun(seed: Seed, listener: EventListener = () => {}): Promise<MixedRun> {
   const world = new World();
@@ -62,29 +62,29 @@ export async function mixedRun(seed: Seed, listener: EventListener = () => {}): 
   return { hash, eventCount, virtualMs: Math.floor(nowUs / 1_000) };
 }
 
-async function callOften({ clock }: World, session: Session, dice: Random): Promise<void> {
-  for (let call = 0; call < CALLS_A_CLIENT; call++) {
-    const body = dice.pick<Body>([
+async function callOften({ clock }: World, session: Session, rng: Random): Promise<void> {
+  for (let call = 0; call < CALLS_PER_CLIENT; call++) {
+    const body = rng.pick<Body>([
       { type: "echo", value: call },
-      { type: "ask", to: dice.pick(NODES) },
-      { type: "tell", to: dice.pick(NODES), token: `t${call}` },
+      { type: "ask", to: rng.pick(NODES) },
+      { type: "tell", to: rng.pick(NODES), token: `t${call}` },
       { type: "save", file: "log", record: call },
       { type: "append", file: "log", record: call },
       { type: "overwrite", file: "term", records: [call] },
       { type: "timers" },
     ]);
-    await session.call(dice.pick(NODES), body, CALL_TIMEOUT_MS).catch(() => null);
-    await sleep(clock, dice.below(LONGEST_REST_MS));
+    await session.call(rng.pick(NODES), body, CALL_TIMEOUT_MS).catch(() => null);
+    await sleep(clock, rng.below(LONGEST_REST_MS));
   }
 }
 
-async function disturb({ clock }: World, cluster: Cluster, dice: Random): Promise<void> {
+async function disturb({ clock }: World, cluster: Cluster, rng: Random): Promise<void> {
   const { network, processes, disturbances } = cluster;
   for (let fault = 0; fault < FAULT_COUNT; fault++) {
-    const node = dice.pick(NODES);
+    const node = rng.pick(NODES);
     const damage = { kind: "truncate", bound: "none", seed: fault } as const;
     const conditions = { ...PERFECT_LINKS, lossPpm: 300_000, reorderPpm: 300_000 };
-    const act = dice.pick([
+    const action = rng.pick([
       () => network.cut(new Map([[node, new Set(NODES.filter((other) => other !== node))]])),
       () => network.heal(),
       () => processes.kill(node),
@@ -95,7 +95,7 @@ async function disturb({ clock }: World, cluster: Cluster, dice: Random): Promis
       () => disturbances.impose(node, { kind: "clock", offsetMs: 5_000, driftPpm: 200 }),
       () => disturbances.impose(node, { kind: "disk-full" }),
     ]);
-    await act();
+    await action();
     await sleep(clock, FAULT_PAUSE_MS);
     await processes.resume(node);
     await disturbances.lift(node, "packet");

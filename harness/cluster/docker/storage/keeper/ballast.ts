@@ -5,21 +5,21 @@ import { run } from "./commands.ts";
 import { isMounted } from "./is-mounted.ts";
 import type { Space } from "./protocol.ts";
 
-/** How often a full disk is looked after: the node may give up blocks of its own. */
+/** How often to refill a full disk, because the node can free its own blocks. */
 const REFILL_MS = 50;
 const BLOCK_BYTES = 1024;
 const NAME = ".faultline-ballast";
 
 /**
- * A file without a name that takes up all the space of a disk, and goes on taking what becomes free. The node cannot see
- * it and it is gone when the keeper is.
+ * An unlinked file that fills a disk and keeps taking any space that becomes free. The node cannot see it, and it
+ * disappears when the disk helper exits.
  */
 export class Ballast {
   readonly #folder: string;
   #fd: number | null = null;
   #timer: NodeJS.Timeout | null = null;
   #refusal: string | null = null;
-  readonly #turns = new Turns();
+  readonly #queue = new Turns();
 
   constructor(folder: string) {
     this.#folder = folder;
@@ -29,7 +29,7 @@ export class Ballast {
     return this.#fd !== null;
   }
 
-  /** @throws Error where the disk is not mounted. */
+  /** @throws Error if the disk is not mounted. */
   async fill(): Promise<void> {
     if (!isMounted(this.#folder)) throw new Error(`no disk is mounted at ${this.#folder}`);
     if (this.#fd === null) {
@@ -43,11 +43,11 @@ export class Ballast {
     }, REFILL_MS);
   }
 
-  /** Gives all of it back. Idempotent. */
+  /** Releases all the space. Idempotent. */
   async free(): Promise<void> {
     if (this.#timer) clearInterval(this.#timer);
     this.#timer = null;
-    await this.#turns.take(async () => {
+    await this.#queue.take(async () => {
       if (this.#fd !== null) closeSync(this.#fd);
       this.#fd = null;
       this.#refusal = null;
@@ -64,9 +64,9 @@ export class Ballast {
     };
   }
 
-  /** One after the other: two at a time would see the same free space. */
+  /** Serialized, because two concurrent calls would see the same free space. */
   #takeWhatIsFree(): Promise<void> {
-    return this.#turns.take(async () => {
+    return this.#queue.take(async () => {
       if (this.#fd === null) return;
       await allocate(this.#fd, availableBytes(this.#folder));
       this.#refusal = writeUntilRefused(this.#fd);
@@ -74,7 +74,7 @@ export class Ballast {
   }
 }
 
-/** Room without anything to write. It may be refused although it looks free: the file system needs some for itself. */
+/** Allocates space without writing. Halves the size on failure, because the file system needs some for metadata. */
 async function allocate(fd: number, bytes: number): Promise<void> {
   const file = `/proc/${process.pid}/fd/${fd}`;
   const offset = String(fstatSync(fd).size);
@@ -87,7 +87,7 @@ async function allocate(fd: number, bytes: number): Promise<void> {
   }
 }
 
-/** The error with which the disk refuses one more block. */
+/** Appends blocks until a write fails, and returns the error code. */
 function writeUntilRefused(fd: number): string {
   const block = Buffer.alloc(BLOCK_BYTES);
   for (;;) {

@@ -4,19 +4,19 @@ import { promisify } from "node:util";
 
 const execute = promisify(execFile);
 
-/** What a command prints on stdout, trimmed. @throws Error with its arguments and its last words. */
+/** Runs a command and returns its trimmed stdout. @throws Error with the command line and its stderr. */
 export async function run(command: string, ...args: readonly string[]): Promise<string> {
   try {
     const { stdout } = await execute(command, args);
     return stdout.trim();
   } catch (thrown) {
     const { stderr, message } = thrown as Error & { stderr?: string };
-    const said = (stderr ?? "").trim() || message;
-    throw new Error(`${[command, ...args].join(" ")}: ${said}`, { cause: thrown });
+    const reason = (stderr ?? "").trim() || message;
+    throw new Error(`${[command, ...args].join(" ")}: ${reason}`, { cause: thrown });
   }
 }
 
-/** Tries until it works; gives up after `timeoutMs` with the last error. */
+/** Retries until an attempt succeeds. Throws the last error after `timeoutMs`. */
 export async function untilItWorks(
   timeoutMs: number,
   attempt: () => Promise<unknown>,

@@ -16,20 +16,20 @@ import { isMounted } from "./is-mounted.ts";
 import type { PowerCut } from "./protocol.ts";
 
 /** The node may run as any user. */
-const ANYBODY = 0o777;
-/** `losetup -a` on the engine's machine shows this path, and with its argument whose it is. */
+const WORLD_WRITABLE = 0o777;
+/** `losetup -a` on the Docker host shows this path. It contains the helper's name, which identifies the run. */
 const IMAGES = path.join("/var/tmp", process.argv[2] ?? "faultline");
-/** The kernel writes nothing back by itself before this many seconds, longer than a run. */
+/** The journal commit interval. It is longer than a run, so the kernel commits nothing without a sync. */
 const COMMIT_SECONDS = 600;
-/** Written right before the power goes, and never synced. */
+/** A file written just before a power loss and never synced. Its disappearance verifies the fault. */
 const WITNESS = ".faultline-witness";
-/** How long the engine may take to let go of the disk of a dead container; one that builds images meanwhile takes many seconds. */
+/** How long Docker may take to release a dead container's disk. It takes many seconds during an image build. */
 const RELEASE_TIMEOUT_MS = 25_000;
-/** `EXT4_IOC_SHUTDOWN` with `EXT4_GOING_FLAGS_NOLOGFLUSH`: as if the power went, nothing more gets to the disk. */
-const CUT =
+/** `EXT4_IOC_SHUTDOWN` with `EXT4_GOING_FLAGS_NOLOGFLUSH`: as in a power loss, no more writes reach the disk. */
+const SHUTDOWN_SCRIPT =
   'sysopen(F, $ARGV[0], 0) or die "open: $!"; my $how = pack("L", 2); ioctl(F, 0x8004587d, $how) or die "ioctl: $!";';
 
-/** The disk of one node as the keeper has it before it: mounted, so that it lives on while the node is down. */
+/** One node's disk. The disk helper keeps it mounted, so that it persists while the node is down. */
 export class Disk {
   readonly folder: string;
   readonly ballast: Ballast;
@@ -40,17 +40,17 @@ export class Disk {
     this.ballast = new Ballast(folder);
   }
 
-  /** Takes a folder of the engine's own disk for what it is. */
+  /** Uses an existing folder on the Docker host's disk. */
   adopt(): void {
-    chmodSync(this.folder, ANYBODY);
+    chmodSync(this.folder, WORLD_WRITABLE);
   }
 
-  /** Makes an ext4 of its own on a loop device, whose name is the answer. The kernel detaches it after its last user. */
+  /** Creates an ext4 file system on a loop device and returns the device, which detaches after its last user. */
   async create(megabytes: number): Promise<string> {
     const image = path.join(IMAGES, `${path.basename(this.folder)}.img`);
     mkdirSync(IMAGES, { recursive: true });
     mkdirSync(this.folder, { recursive: true });
-    // Small blocks: the last block of a file takes up to a block more, even on a full disk.
+    // Use small blocks, because a file can still grow into its last block when the disk is full.
     await run(
       "mkfs.ext4",
       "-q",
@@ -63,37 +63,38 @@ export class Disk {
       image,
       `${megabytes}M`,
     );
-    // `mount` chooses a free loop device and marks it autoclear in one go: no moment at which it could be left over.
+    // `mount` picks a free loop device and marks it autoclear atomically, so the device cannot leak.
     await run("mount", "-o", `loop,${options}`, image, this.folder);
     const name = await run("findmnt", "-n", "-o", "SOURCE", "--mountpoint", this.folder);
-    // Held open, the device stays attached while nothing is mounted.
+    // Keeping the device open keeps it attached while it is unmounted.
     this.#device = { name, fd: openSync(name, "r+") };
     rmSync(image);
     rmdirSync(path.join(this.folder, "lost+found"));
-    chmodSync(this.folder, ANYBODY);
+    chmodSync(this.folder, WORLD_WRITABLE);
     await run("sync", "-f", this.folder);
     return name;
   }
 
-  /** Leaves on the disk what was synced and nothing else, as after a loss of power, and mounts it again. */
+  /** Simulates a power loss by discarding all unsynced data, then mounts the disk again. */
   async cutPower(): Promise<PowerCut> {
-    if (!this.#device) throw new Error("a folder of the engine's own disk has no power to lose");
+    if (!this.#device)
+      throw new Error("power loss needs a loop device, but this disk is a plain folder");
     const startMs = performance.now();
     const device = this.#device.name;
-    // An earlier cut may have stopped half way. What would be shut down then is the file system below.
-    if (!isMounted(this.folder)) await this.#mountAfresh(device);
+    // An interrupted earlier attempt can leave the disk unmounted. The ioctl would then hit the parent file system.
+    if (!isMounted(this.folder)) await this.#remount(device);
     const before = contentsOf(this.folder);
     const wasFull = this.ballast.inPlace;
     const witness = path.join(this.folder, WITNESS);
     try {
       writeFileSync(witness, "written, and not synced");
     } catch {
-      // A full disk takes nothing more.
+      // The disk is full.
     }
-    await run("perl", "-e", CUT, this.folder);
+    await run("perl", "-e", SHUTDOWN_SCRIPT, this.folder);
     await this.ballast.free();
     await run("umount", this.folder);
-    await this.#mountAfresh(device);
+    await this.#remount(device);
     const isProven = !existsSync(witness);
     rmSync(witness, { force: true });
     const changed = changesBetween(before, contentsOf(this.folder));
@@ -101,7 +102,7 @@ export class Disk {
     return { changed, isProven, tookMs: Math.round(performance.now() - startMs) };
   }
 
-  /** Lets go of it. Containers that have it mounted keep it until they end. */
+  /** Releases the disk. Containers that have it mounted keep it until they exit. */
   async close(): Promise<void> {
     await this.ballast.free();
     if (!this.#device) return;
@@ -110,9 +111,9 @@ export class Disk {
     await run("umount", this.folder).catch(() => {});
   }
 
-  async #mountAfresh(device: string): Promise<void> {
-    // Refused while anyone has it mounted. It also drops all that the kernel remembers of the device: without that, a block
-    // that never reached the disk could be read again.
+  async #remount(device: string): Promise<void> {
+    // This fails while the device is mounted anywhere. It also drops the device's page cache, from which a block that
+    // never reached the disk could otherwise still be read.
     await untilItWorks(RELEASE_TIMEOUT_MS, () => run("blockdev", "--setbsz", "4096", device));
     await run("mount", "-o", options, device, this.folder);
   }

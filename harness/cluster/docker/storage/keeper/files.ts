@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import type { ChangedFile } from "./protocol.ts";
 
-/** What the files of a folder hold at one moment. */
+/** A snapshot of the size and hash of each file in a folder. */
 export type Contents = ReadonlyMap<string, { readonly bytes: number; readonly hash: string }>;
 
 export function contentsOf(folder: string): Contents {
@@ -16,7 +16,7 @@ export function contentsOf(folder: string): Contents {
   );
 }
 
-/** The files that came, went or hold something else. */
+/** The files that were added, removed or modified. */
 export function changesBetween(before: Contents, after: Contents): readonly ChangedFile[] {
   return [...new Set([...before.keys(), ...after.keys()])]
     .filter((file) => before.get(file)?.hash !== after.get(file)?.hash)
@@ -28,7 +28,7 @@ export function changesBetween(before: Contents, after: Contents): readonly Chan
     }));
 }
 
-/** In the order of their names, which are relative to it. */
+/** The relative paths of all files in the folder, sorted. */
 function filesBelow(folder: string): readonly string[] {
   return readdirSync(folder, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())

@@ -1,4 +1,4 @@
-/** Where the keeper has the disks, one folder a node. */
+/** Where the disk helper mounts the disks, one folder per node. */
 export const DISKS_FOLDER = "/faultline-disks";
-/** Where the keeper, and every node, have the lines that libfaketime reads, one file a node. */
+/** Where the disk helper and the nodes mount the libfaketime files, one file per node. */
 export const CLOCKS_FOLDER = "/faultline-clocks";

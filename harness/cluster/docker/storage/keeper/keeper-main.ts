@@ -11,7 +11,7 @@ import { Disk } from "./disk.ts";
 import { CLOCKS_FOLDER, DISKS_FOLDER } from "./folders.ts";
 import { type KeeperRequest, requestSchema } from "./protocol.ts";
 
-/** Looks after the disks and the clock files of one run, and ends when the controller does: its input ends. */
+/** The disk helper manages the disks and clock files of one run. It exits when the controller closes its input. */
 
 const disks = new Map<string, Disk>();
 
@@ -47,10 +47,10 @@ async function perform(request: KeeperRequest): Promise<Json> {
       return { ...disk.ballast.space() };
     case "can-damage":
       return {
-        canDamage: (isForeign(disk) ? canDamageForeign : canDamage)(disk.folder, request.damage),
+        canDamage: (isThirdParty(disk) ? canDamageForeign : canDamage)(disk.folder, request.damage),
       };
     case "damage":
-      return { ...(isForeign(disk) ? damageForeign : damageFiles)(disk.folder, request.damage) };
+      return { ...(isThirdParty(disk) ? damageForeign : damageFiles)(disk.folder, request.damage) };
     case "set-clock":
       setClock(node, request.line);
       return {};
@@ -59,12 +59,12 @@ async function perform(request: KeeperRequest): Promise<Json> {
   }
 }
 
-/** Our own nodes keep all that they have in files of records. */
-function isForeign({ folder }: Disk): boolean {
+/** Built-in nodes store all their data in record files, so a disk without any belongs to a third-party server. */
+function isThirdParty({ folder }: Disk): boolean {
   return recordFiles(folder).length === 0;
 }
 
-/** A program that reads it at any moment finds the old line or the new one. */
+/** Replaces the file atomically, so that a reader sees either the old line or the new one. */
 function setClock(node: string, line: string): void {
   const file = path.join(CLOCKS_FOLDER, node);
   mkdirSync(CLOCKS_FOLDER, { recursive: true });

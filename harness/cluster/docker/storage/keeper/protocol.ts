@@ -3,12 +3,12 @@ import { DAMAGE_KINDS, type FileDamage } from "../../../cluster.ts";
 import { id, json } from "../../../common/requests/reply.ts";
 
 /**
- * What the controller and the keeper of a run's disks say to each other: one JSON object a line. Each request has an id,
- * and each reply the id of its request. Requests for one node are done one after the other.
+ * The protocol between the controller and the disk helper. Each line is one JSON object, and a reply carries the id of
+ * its request. Requests for the same node run sequentially.
  */
 
 const count = z.int().nonnegative();
-/** Node names become names of files. */
+/** Node names are used as file names. */
 const node = z.string().regex(/^[\w.-]+$/);
 
 const damage: z.ZodType<FileDamage> = z.strictObject({
@@ -18,18 +18,18 @@ const damage: z.ZodType<FileDamage> = z.strictObject({
 });
 
 export const requestSchema = z.discriminatedUnion("op", [
-  /** Makes a disk of so many megabytes and mounts it. Null: the disk is a folder that is there already. */
+  /** Creates and mounts a disk of this size. If the size is null, uses an existing folder. */
   z.strictObject({ id, op: z.literal("open"), node, megabytes: z.int().positive().nullable() }),
-  /** Throws away what was not synced. Nobody else may have the disk mounted. */
+  /** Discards unsynced data. No other container may have the disk mounted. */
   z.strictObject({ id, op: z.literal("cut-power"), node }),
-  /** Nothing that stands there now is lost with the power any more. */
+  /** Syncs the disk, so that its current contents survive a power loss. */
   z.strictObject({ id, op: z.literal("sync"), node }),
   z.strictObject({ id, op: z.literal("fill"), node }),
   z.strictObject({ id, op: z.literal("free"), node }),
-  /** Whether there is anything that could be damaged so. */
+  /** Asks whether the disk has any data that this kind of corruption applies to. */
   z.strictObject({ id, op: z.literal("can-damage"), node, damage }),
   z.strictObject({ id, op: z.literal("damage"), node, damage }),
-  /** Writes the line that libfaketime of this node reads. */
+  /** Writes the line that this node's libfaketime reads. */
   z.strictObject({ id, op: z.literal("set-clock"), node, line: z.string() }),
 ]);
 export type KeeperRequest = z.infer<typeof requestSchema>;
@@ -38,18 +38,18 @@ export type KeeperRequest = z.infer<typeof requestSchema>;
 export const openedSchema = z.strictObject({ device: z.string().nullable() });
 
 const changedFile = z.strictObject({
-  /** Below the root of the node's disk. */
+  /** Relative to the root of the node's disk. */
   file: z.string().min(1),
-  /** Null where there was no such file. */
+  /** Null if the file did not exist. */
   bytesBefore: count.nullable(),
   bytesAfter: count.nullable(),
 });
 export type ChangedFile = z.infer<typeof changedFile>;
 
 export const powerCutSchema = z.strictObject({
-  /** Files that are not as the node last saw them. */
+  /** The files that differ from what the node last saw. */
   changed: z.array(changedFile).readonly(),
-  /** What was written right before, and not synced, is gone. */
+  /** Whether the unsynced file written just before the power loss is gone. */
   isProven: z.boolean(),
   tookMs: z.number(),
 });
@@ -57,10 +57,10 @@ export type PowerCut = z.infer<typeof powerCutSchema>;
 
 export const spaceSchema = z.strictObject({
   sizeBytes: count,
-  /** What a program may still write, as `df` says. */
+  /** The available space, as `df` reports it. */
   availableBytes: count,
   ballastBytes: count,
-  /** How the disk answers an attempt to write one more block: `ENOSPC`, or null when it took it. */
+  /** The error from writing one more block, such as `ENOSPC`. Null if the write succeeded. */
   refusal: z.string().nullable(),
 });
 export type Space = z.infer<typeof spaceSchema>;

@@ -2,7 +2,7 @@ import type Dockerode from "dockerode";
 import { type Labels, labelsOf } from "../../labels.ts";
 import type { DockerForTests } from "../../testing/docker-for-tests.ts";
 
-/** Unique among tests that run at the same time; a sweep removes what a test leaves behind. */
+/** Creates a run id that is unique among concurrent tests. A sweep removes whatever a test leaves behind. */
 export function newRun(name: string): { readonly runId: string; readonly labels: Labels } {
   const runId = `test-${process.pid}-${name}`;
   return { runId, labels: labelsOf(runId) };
@@ -10,15 +10,15 @@ export function newRun(name: string): { readonly runId: string; readonly labels:
 
 export interface TrialNode {
   readonly container: Dockerode.Container;
-  /** Kills it and waits for its end. */
+  /** Kills the program and waits for it to exit. */
   kill(): Promise<void>;
   start(): Promise<void>;
-  /** What it has printed since its last start, once that has `count` lines. */
+  /** Waits until the program has printed `count` lines since its last start, and returns them. */
   lines(count: number): Promise<readonly string[]>;
   remove(): Promise<void>;
 }
 
-/** A program without any rights in a container, as a node is. */
+/** Runs a program in an unprivileged container, like a node. */
 export async function startProgram(
   { engine, image }: DockerForTests,
   { runId, labels }: ReturnType<typeof newRun>,
@@ -44,7 +44,7 @@ export async function startProgram(
     },
   });
   let before = 0;
-  // By count, not by time: what a program prints first may bear an earlier time than its start.
+  // Count lines instead of filtering by time, because early output can have a timestamp before the start.
   const start = async (): Promise<void> => {
     before = (await printed(container)).length;
     await container.start();
@@ -77,7 +77,7 @@ async function printed(container: Dockerode.Container): Promise<readonly string[
   return framesOf(log).split("\n").slice(0, -1);
 }
 
-/** The engine puts eight bytes before each piece: which stream it is of, and its length. */
+/** Docker prefixes each chunk with an eight-byte header that holds its stream and its length. */
 function framesOf(log: Buffer): string {
   let text = "";
   for (let at = 0; at + 8 <= log.length; ) {

@@ -1,26 +1,26 @@
 /*
- * faultline-queue: loses, delays, duplicates and reorders the IPv4 packets that a rule like
+ * faultline-queue: drops, delays, duplicates and reorders the IPv4 packets that a rule such as
  *
  *     iptables -A OUTPUT -d PEER -m mark ! --mark MARK -j NFQUEUE --queue-num QUEUE --queue-bypass
  *
- * hands to it. For kernels without netem. Needs CAP_NET_ADMIN, and CAP_NET_RAW to duplicate.
+ * sends to it. For kernels without netem. Needs CAP_NET_ADMIN, and CAP_NET_RAW to duplicate.
  *
  *     faultline-queue QUEUE SEED MARK
  *
- * It reads lines from stdin, and answers each with one line of JSON on stdout:
+ * It reads commands from stdin, and responds to each with one line of JSON on stdout:
  *
  *     set none|constant|uniform|exponential MEAN_US LOSS_PPM DUPLICATE_PPM REORDER_PPM
  *     stats
  *
- * The first line on stdout, before any question, says that the queue is bound. When stdin ends it
- * lets go of all packets that it holds, and ends. Packets to one address keep their order, but for
- * those that are to be overtaken.
+ * The first line on stdout, before any command, reports that the queue is bound. When stdin
+ * closes, it releases all held packets and exits. Packets to the same address keep their order,
+ * except those chosen for reordering.
  *
- * What becomes of packet number n depends on the seed, n and the conditions alone. The conditions
- * mean what LinkConditions in harness/cluster/cluster.ts say.
+ * The outcome of packet number n depends only on the seed, n and the conditions. The conditions
+ * are defined by LinkConditions in harness/cluster/cluster.ts.
  */
 #define _GNU_SOURCE
-/* The headers of libc first: those of the kernel then leave out what they would define twice. */
+/* Include libc's headers first, so that the kernel's headers skip their duplicate definitions. */
 #include <errno.h>
 #include <inttypes.h>
 #include <netinet/in.h>
@@ -45,12 +45,12 @@
 #define NS_PER_SECOND 1000000000ull
 #define NS_PER_US 1000ull
 #define PPM_LIMIT 1000000u
-/* A packet that is overtaken waits longer by up to this, and by up to twice the mean latency. */
+/* The extra delay of a reordered packet is at most this or twice the mean latency, if larger. */
 #define LEAST_EXTRA_DELAY_NS (10000 * NS_PER_US)
-/* Both here and in the kernel: what comes when so many wait is dropped. */
+/* The queue limit, both here and in the kernel. Further packets are dropped. */
 #define WAITING_MAX 65536u
 #define DESTINATIONS_MAX 256u
-/* The longest IPv4 header shows where a packet goes. Whole packets are needed to duplicate them. */
+/* The longest IPv4 header, enough to read the destination. Duplication needs whole packets. */
 #define HEADER_BYTES 60u
 #define WHOLE_PACKET 0xffffu
 #define ATTRIBUTE_HEADER_BYTES sizeof(struct nlattr)
@@ -67,7 +67,7 @@ enum latency {
 static const char *const LATENCY_NAMES[LATENCY_KINDS] = {"none", "constant", "uniform",
                                                          "exponential"};
 
-/* A stream of random numbers for each: taking one condition away does not change the others. */
+/* Each purpose has its own random stream, so removing one condition does not affect the others. */
 enum purpose {
   FOR_LATENCY,
   FOR_LOSS,
@@ -84,17 +84,17 @@ struct conditions {
   uint32_t loss_ppm, duplicate_ppm, reorder_ppm;
 };
 
-/* A packet in the kernel that waits for its verdict, or a second copy of one. */
+/* A packet that waits in the kernel for its verdict, or a duplicate of one. */
 struct waiting {
   uint64_t due_ns;
-  /* Breaks ties, so that packets due at one moment keep their order. */
+  /* Breaks ties, so that packets due at the same time keep their order. */
   uint64_t sequence;
   uint32_t packet_id;
   uint32_t copy_bytes;
   unsigned char *copy; /* NULL: not a copy */
 };
 
-/* When the last packet to an address that keeps its order is due. */
+/* The due time of the last in-order packet to an address. */
 struct destination {
   uint32_t address;
   uint64_t last_due_ns;
@@ -162,7 +162,7 @@ int main(int argc, char **argv) {
     if (ppoll(inputs, 2, agent.heap_size > 0 ? &wait : NULL, NULL) < 0 && errno != EINTR)
       fail("ppoll");
     agent.now_ns = read_clock();
-    /* First what is due: a packet that comes now must not overtake it. */
+    /* Release due packets first, so that a new packet cannot overtake them. */
     release(agent.now_ns);
     if (inputs[1].revents) take_packets();
     if (inputs[0].revents && !take_lines()) break;
@@ -171,7 +171,7 @@ int main(int argc, char **argv) {
   return 0;
 }
 
-/* ---- Chance ---------------------------------------------------------------------------------- */
+/* ---- Randomness ------------------------------------------------------------------------------ */
 
 /* SplitMix64 (Steele, Lea, Flood 2014), used as a hash. */
 static uint64_t mix(uint64_t word) {
@@ -188,12 +188,12 @@ static uint64_t draw(enum purpose purpose) {
 static bool happens(enum purpose purpose, uint32_t ppm) { return draw(purpose) % PPM_LIMIT < ppm; }
 
 /*
- * -ln(u) of a u from (0, 1], which is exponential with mean 1. By ln m = 2 atanh((m - 1) / (m + 1)),
- * to 9 digits, so that no library is needed.
+ * Returns -ln(u) for a uniform u in (0, 1], which is exponential with mean 1. Uses the series for
+ * ln m = 2 atanh((m - 1) / (m + 1)), accurate to 9 digits, to avoid linking the math library.
  */
 static double exponential(uint64_t bits) {
   const double ln_2 = 0.6931471805599453;
-  const uint64_t numerator = (bits >> 11) + 1; /* of u = numerator / 2^53 */
+  const uint64_t numerator = (bits >> 11) + 1; /* u = numerator / 2^53 */
   const int exponent = 63 - __builtin_clzll(numerator);
   const double mantissa = (double)numerator / (double)(1ull << exponent);
   const double z = (mantissa - 1) / (mantissa + 1);
@@ -251,7 +251,7 @@ static void submit(const struct request *request) {
   if (send(agent.netlink, request->bytes, bytes, 0) < 0) fail("send to netlink");
 }
 
-/* Packets may come before the answer: they are taken like any other. */
+/* Packets that arrive before the acknowledgment are handled normally. */
 static void submit_and_wait(const struct request *request) {
   submit(request);
   struct pollfd input = {.fd = agent.netlink, .events = POLLIN};
@@ -293,7 +293,7 @@ static void give_verdict(uint32_t packet_id, uint32_t verdict) {
   submit(&request);
 }
 
-/* ---- Packets that wait: a binary heap, the first due on top ---------------------------------- */
+/* ---- Held packets: a binary min-heap ordered by due time ------------------------------------- */
 
 static bool is_before(const struct waiting *left, const struct waiting *right) {
   if (left->due_ns != right->due_ns) return left->due_ns < right->due_ns;
@@ -346,16 +346,16 @@ static void release(uint64_t until_ns) {
   }
 }
 
-/* ---- The fate of a packet -------------------------------------------------------------------- */
+/* ---- The outcome of a packet ----------------------------------------------------------------- */
 
 static void open_raw_socket(uint32_t mark) {
   agent.raw = socket(AF_INET, SOCK_RAW | SOCK_CLOEXEC, IPPROTO_RAW);
   if (agent.raw < 0) fail("raw socket");
-  /* The rule lets what carries the mark pass, so that a copy does not come here again. */
+  /* The iptables rule skips marked packets, so a duplicate is not queued again. */
   if (setsockopt(agent.raw, SOL_SOCKET, SO_MARK, &mark, sizeof mark) < 0) fail("mark of packets");
 }
 
-/* The last place is shared by all for whom there is no place of their own. */
+/* When the table is full, all further addresses share its last entry. */
 static struct destination *destination_of(uint32_t address) {
   for (uint32_t i = 0; i < agent.destination_count; i++)
     if (agent.destinations[i].address == address) return &agent.destinations[i];
@@ -367,7 +367,7 @@ static struct destination *destination_of(uint32_t address) {
 static void duplicate(const unsigned char *packet, uint32_t bytes) {
   uint16_t whole_bytes;
   memcpy(&whole_bytes, packet + offsetof(struct iphdr, tot_len), sizeof whole_bytes);
-  /* Queued before whole packets were asked for: only its header is here. */
+  /* The packet was queued before whole packets were requested, so only its header is here. */
   if (ntohs(whole_bytes) != bytes) return;
   unsigned char *const copy = malloc(bytes);
   if (!copy) return;
@@ -406,7 +406,7 @@ static void take_message(const struct nlmsghdr *message) {
   if (message->nlmsg_type == NLMSG_ERROR) {
     const struct nlmsgerr *const answer = NLMSG_DATA(message);
     const bool is_verdict = (answer->msg.nlmsg_type & 0xff) == NFQNL_MSG_VERDICT;
-    /* A packet can be gone before its verdict, with its device. */
+    /* A packet can disappear before its verdict if its device is removed. */
     if (answer->error != 0 && !(is_verdict && answer->error == -ENOENT)) {
       errno = -answer->error;
       fail(is_verdict ? "verdict" : "binding the queue");
@@ -453,7 +453,7 @@ static void take_packets(void) {
   }
 }
 
-/* ---- Orders ---------------------------------------------------------------------------------- */
+/* ---- Commands -------------------------------------------------------------------------------- */
 
 static void print_stats(void) {
   printf("{\"queued\":%" PRIu64 ",\"dropped\":%" PRIu64 ",\"duplicated\":%" PRIu64
@@ -488,7 +488,7 @@ static void take_line(const char *line) {
     printf("{\"error\":\"not understood\"}\n");
 }
 
-/* False when the input has ended. */
+/* Returns false when stdin has closed. */
 static bool take_lines(void) {
   static char buffer[512];
   static size_t used;
@@ -504,6 +504,6 @@ static bool take_lines(void) {
   }
   used = strlen(line);
   memmove(buffer, line, used);
-  if (used == sizeof buffer - 1) used = 0; /* No order is that long. */
+  if (used == sizeof buffer - 1) used = 0; /* No valid command is this long. */
   return true;
 }

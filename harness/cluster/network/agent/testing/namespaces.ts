@@ -10,24 +10,24 @@ import type { AgentClient } from "../agent-client.ts";
 const SOURCE = fileURLToPath(new URL("../queue/queue-agent.c", import.meta.url));
 const TALKER = fileURLToPath(new URL("../fixtures/talker.mjs", import.meta.url));
 
-/** A network of its own in which agents can be tried: no container engine, and nothing of the machine's network. */
+/** An isolated network for testing agents. It needs no Docker and does not touch the machine's network. */
 export interface Stand {
   readonly stations: readonly Station[];
   close(): Promise<void>;
 }
 
-/** A network namespace with an address, an agent, and programs that talk. */
+/** A network namespace with an address, an agent, and test programs. */
 export interface Station {
   readonly node: string;
   readonly address: string;
   readonly agent: AgentClient;
   /** Runs a command in the namespace. */
   run(file: string, ...args: string[]): string;
-  /** Starts fixtures/talker.mjs. The answer grows with what it prints. */
+  /** Starts fixtures/talker.mjs. The returned list grows as the program prints. */
   talk(...args: string[]): { readonly words: readonly string[] };
 }
 
-/** Namespaces n1, n2, ... In the last one the kernel's pauses are long, as those of kernels that know no other. */
+/** Creates namespaces n1, n2, and so on. The last has long retransmission timeouts, like a kernel before 6.15. */
 export async function createStand(count: number): Promise<Stand> {
   const bin = mkdtempSync(path.join(tmpdir(), "faultline-agent-"));
   const queue = path.join(bin, "faultline-queue");
@@ -35,16 +35,16 @@ export async function createStand(count: number): Promise<Stand> {
   const env = { ...process.env, PATH: `${bin}:${process.env.PATH}` };
   const nodes = Array.from({ length: count }, (_, index) => `n${index + 1}`);
   const namespaces = await openNamespaces({ nodes, env });
-  const stayers: (() => void)[] = [];
+  const closers: (() => void)[] = [];
   const start = (command: readonly string[]) => {
     const [file = "", ...args] = command;
     const child = spawn(file, args, { env });
-    stayers.push(() => child.stdin.end());
+    closers.push(() => child.stdin.end());
     return child;
   };
   const open = [...namespaces.all].map(
     async ([node, { address, agent, enter }]): Promise<Station> => {
-      // A namespace goes with its last process, which is not to be the agent: what that leaves behind is looked at.
+      // Keeps the namespace alive after the agent exits, so that tests can inspect what the agent left behind.
       const holder = start([...enter, "sh", "-c", "echo in; exec cat"]);
       await once(holder.stdout, "data");
       const [file = "", ...args] = enter.map((word) =>
@@ -70,7 +70,7 @@ export async function createStand(count: number): Promise<Stand> {
   return {
     stations,
     close: async () => {
-      for (const end of stayers) end();
+      for (const end of closers) end();
       await namespaces.close();
       rmSync(bin, { recursive: true });
     },
