@@ -3,21 +3,21 @@ import { describe, expect, it } from "vitest";
 import { type LinkConditions, PERFECT_LINKS } from "../cluster.ts";
 import { fateOf } from "./fate.ts";
 
-const character = { baseUs: 100, tailPpm: 0, tailUs: 0 };
+const baseline = { baseUs: 100, tailPpm: 0, tailUs: 0 };
 const COUNT = 4_000;
 
-/** The fates of many messages under these conditions. */
-function fates(conditions: Partial<LinkConditions>, seed = 1) {
+/** The outcomes of many messages under these conditions. */
+function outcomes(conditions: Partial<LinkConditions>, seed = 1) {
   const all = [{ ...PERFECT_LINKS, ...conditions }];
-  return Array.from({ length: COUNT }, (_, i) => fateOf(seed, i, character, all));
+  return Array.from({ length: COUNT }, (_, i) => fateOf(seed, i, baseline, all));
 }
 
 const mean = (numbers: readonly number[]) => numbers.reduce((a, b) => a + b, 0) / numbers.length;
 const firstDelays = (conditions: Partial<LinkConditions>) =>
-  fates(conditions).map(({ delayUs }) => delayUs as number);
+  outcomes(conditions).map(({ delayUs }) => delayUs as number);
 
 describe("fateOf", () => {
-  it("delays by the character of the link, even where conditions are perfect", () => {
+  it("applies the link's baseline delay even under perfect conditions", () => {
     for (const delay of firstDelays({})) {
       expect(delay).toBeGreaterThanOrEqual(100);
       expect(delay).toBeLessThanOrEqual(200);
@@ -36,16 +36,16 @@ describe("fateOf", () => {
     expect(Math.max(...delays)).toBeLessThanOrEqual(most + 60);
   });
 
-  it("loses, repeats and reorders as often as it is told to", () => {
-    const lost = fates({ lossPpm: 300_000 }).filter(({ delayUs }) => delayUs === null);
-    const doubled = fates({ duplicatePpm: 100_000 }).filter(({ secondUs }) => secondUs !== null);
-    const overtaken = fates({ reorderPpm: 50_000 }).filter((fate) => fate.overtaken);
+  it("drops, duplicates and reorders at the configured rates", () => {
+    const lost = outcomes({ lossPpm: 300_000 }).filter(({ delayUs }) => delayUs === null);
+    const doubled = outcomes({ duplicatePpm: 100_000 }).filter(({ secondUs }) => secondUs !== null);
+    const overtaken = outcomes({ reorderPpm: 50_000 }).filter((outcome) => outcome.overtaken);
     expect(lost.length / COUNT).toBeCloseTo(0.3, 1);
     expect(doubled.length / COUNT).toBeCloseTo(0.1, 1);
     expect(overtaken.length / COUNT).toBeCloseTo(0.05, 1);
   });
 
-  it("gives a message its fate whatever else is sent, and whatever else is done to it", () => {
+  it("gives a message the same outcome regardless of other messages and other conditions", () => {
     const conditions = fc.record({
       latency: fc.constant({ kind: "uniform", meanMs: 5 } as const),
       lossPpm: fc.nat(1_000_000),
@@ -54,10 +54,10 @@ describe("fateOf", () => {
     });
     fc.assert(
       fc.property(conditions, fc.nat(), fc.nat(), (all, stream, nth) => {
-        const fate = fateOf(stream, nth, character, [all]);
-        expect(fateOf(stream, nth, character, [all])).toEqual(fate);
-        const calm = fateOf(stream, nth, character, [{ ...all, lossPpm: 0, duplicatePpm: 0 }]);
-        if (fate.delayUs !== null) expect(fate.delayUs).toBe(calm.delayUs);
+        const outcome = fateOf(stream, nth, baseline, [all]);
+        expect(fateOf(stream, nth, baseline, [all])).toEqual(outcome);
+        const calm = fateOf(stream, nth, baseline, [{ ...all, lossPpm: 0, duplicatePpm: 0 }]);
+        if (outcome.delayUs !== null) expect(outcome.delayUs).toBe(calm.delayUs);
       }),
     );
   });

@@ -19,7 +19,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 const KINDS = ["bit-flip", "misdirected"] as const;
 
-it.each(KINDS)("within the bound is always found out by the host: %s", (kind) => {
+it.each(KINDS)("corruption with the bound found-out is always detected by the host: %s", (kind) => {
   const [log, vote] = [contentOf("log"), contentOf("vote")];
   const seed = fc.nat();
   fc.assert(
@@ -32,7 +32,7 @@ it.each(KINDS)("within the bound is always found out by the host: %s", (kind) =>
   );
 });
 
-it("flips one bit, and tells where", () => {
+it("flips one bit and reports where", () => {
   const before = contentOf("log");
   const vote = contentOf("vote");
   const flip = { kind: "bit-flip", bound: "found-out", seed: 3 } as const;
@@ -45,7 +45,7 @@ it("flips one bit, and tells where", () => {
   expect(Math.log2((bytes.before ?? 0) ^ (bytes.after ?? 0)) % 1).toBe(0);
 });
 
-it("writes a record in the place of another one, and nothing in its own", () => {
+it("a misdirected write overwrites another record and leaves its own position empty", () => {
   const log = contentOf("log");
   const vote = contentOf("vote");
   for (let seed = 0; ; seed++) {
@@ -62,7 +62,7 @@ it("writes a record in the place of another one, and nothing in its own", () => 
   }
 });
 
-it("cuts the end off only without a bound, and no host finds out", () => {
+it("truncates only with the bound none, and the host does not detect it", () => {
   const [log, vote] = [contentOf("log"), contentOf("vote")];
   expect(canDamage(folder, { kind: "truncate", bound: "found-out", seed: 1 })).toBe(false);
   const logs = new Set<string>();
@@ -75,7 +75,7 @@ it("cuts the end off only without a bound, and no host finds out", () => {
   expect(logs).toEqual(new Set(["[]", "[0]", "[0,1]", "[0,1,2]", "[0,1,2,3]"]));
 });
 
-it("empties all files only without a bound, and the host begins anew", () => {
+it("wipes all files only with the bound none, and the host starts empty", () => {
   expect(canDamage(folder, { kind: "wipe", bound: "found-out", seed: 1 })).toBe(false);
   const damage = { kind: "wipe", bound: "none", seed: 1 } as const;
   expect(damageFiles(folder, damage)).toMatchObject({ holds: true, isFoundOut: false });
@@ -83,7 +83,7 @@ it("empties all files only without a bound, and the host begins anew", () => {
   expect(canDamage(folder, damage)).toBe(false);
 });
 
-it("does the same damage for the same seed", () => {
+it("applies the same corruption for the same seed", () => {
   const [log, vote] = [contentOf("log"), contentOf("vote")];
   for (const kind of KINDS) {
     const damage = { kind, bound: "none", seed: 3 } as const;
@@ -96,7 +96,7 @@ it("does the same damage for the same seed", () => {
   }
 });
 
-it("does not pretend to have damaged a disk that holds too little", () => {
+it("reports failure if the disk has too little data to corrupt", () => {
   restore(contentOf("log").subarray(0, contentOf("log").indexOf("\n") + 1), Buffer.alloc(0));
   for (const kind of KINDS) {
     const damage = { kind, bound: "found-out", seed: 1 } as const;

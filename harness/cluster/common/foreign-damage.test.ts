@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { canDamageForeign, damageForeign } from "./foreign-damage.ts";
 
-/** A server's folder: a log with room for more, and a file below. */
+/** A server's data folder: a log with preallocated space, and a file in a subfolder. */
 function folder() {
   const path = mkdtempSync(join(tmpdir(), "faultline-foreign-"));
   mkdirSync(join(path, "snap"));
@@ -15,7 +15,7 @@ function folder() {
 const contentOf = (path) =>
   Buffer.concat(["log", "snap/db"].map((file) => readFileSync(join(path, file))));
 
-test("tutorial: one bit of what a server has written is turned, never of what it keeps free", () => {
+test("tutorial: flips one bit of a server's data, never of its preallocated space", () => {
   for (let seed = 0; seed < 20; seed++) {
     const path = folder();
     const before = contentOf(path);
@@ -28,14 +28,14 @@ test("tutorial: one bit of what a server has written is turned, never of what it
   }
 });
 
-test("or a file ends in the middle of it", () => {
+test("truncates a file in the middle of its data", () => {
   const path = folder();
   const { evidence } = damageForeign(path, { kind: "truncate", bound: "none", seed: 1 });
   expect(statSync(join(path, evidence.file)).size).toBe(evidence.size);
   expect(evidence.size).toBeLessThan(7);
 });
 
-test("where nothing was written, there is nothing to damage; and servers have no records to misplace", () => {
+test("cannot corrupt an empty folder, and does not support misdirected writes for servers", () => {
   const empty = mkdtempSync(join(tmpdir(), "faultline-foreign-"));
   const damage = { kind: "bit-flip", bound: "none", seed: 1 };
   expect(canDamageForeign(empty, damage)).toBe(false);

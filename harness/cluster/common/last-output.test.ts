@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { LastOutput } from "./last-output.ts";
 
-test("what a node prints again and again is told once, with a count", () => {
+test("collapses repeated lines into one line with a count", () => {
   const output = new LastOutput(join(mkdtempSync(join(tmpdir(), "last-output-")), "stderr.log"));
   for (const line of ["a", "a", "b", "a"]) output.addStdoutLine(line);
   output.close();

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { Liars } from "./liars.ts";
 
-/** Time passes by itself. */
+/** A clock whose timers fire immediately. */
 const clock = {
   now: () => 0,
   schedule(_, run) {
@@ -10,39 +10,44 @@ const clock = {
   },
 };
 
-/** A node that has told so many lies each time that it is asked, and what was done to it. */
+/** A fake node that reports the given counts of false messages in turn, and a log of the calls made on it. */
 function start(lies) {
   const done = [];
-  const act = (name) => async (node) => {
-    done.push(`${name} ${node}${liars.has(node) ? " as a liar" : ""}`);
+  const record = (name) => async (node) => {
+    done.push(`${name} ${node}${byzantine.has(node) ? " as Byzantine" : ""}`);
     return { holds: true, evidence: name };
   };
-  const liars = new Liars({
+  const byzantine = new Liars({
     clock,
-    processes: { kill: act("kill"), restart: act("restart"), state: () => "running" },
+    processes: { kill: record("kill"), restart: record("restart"), state: () => "running" },
     inspect: async () => ({ role: "liar", leader: false, lies: lies.shift() ?? 0 }),
   });
-  const others = { impose: act("impose"), lift: act("lift") };
-  return { disturbances: liars.beside(others), done };
+  const others = { impose: record("impose"), lift: record("lift") };
+  return { disturbances: byzantine.beside(others), done };
 }
 
-test("tutorial: a liar takes the place of the node until it is lifted", async () => {
+test("tutorial: a Byzantine program replaces the node until the fault is healed", async () => {
   const { disturbances, done } = start([0, 3, 9]);
   expect(await disturbances.impose("n1", { kind: "byzantine" })).toMatchObject({
     holds: true,
     evidence: { lies: 3 },
   });
   expect(await disturbances.lift("n1", "byzantine")).toMatchObject({ evidence: { lies: 9 } });
-  expect(done).toEqual(["kill n1 as a liar", "restart n1 as a liar", "kill n1", "restart n1"]);
+  expect(done).toEqual([
+    "kill n1 as Byzantine",
+    "restart n1 as Byzantine",
+    "kill n1",
+    "restart n1",
+  ]);
   expect(await disturbances.lift("n1", "byzantine")).toEqual({ holds: true, evidence: null });
 });
 
-test("one that tells no lie did not bite", async () => {
+test("verification fails if the Byzantine node sends no false message", async () => {
   const { disturbances } = start([]);
   expect((await disturbances.impose("n1", { kind: "byzantine" })).holds).toBe(false);
 });
 
-test("all other disturbances are left to the driver", async () => {
+test("passes all other faults on to the driver", async () => {
   const { disturbances, done } = start([]);
   await disturbances.impose("n1", { kind: "disk-full" });
   await disturbances.lift("n1", "disk-full");

@@ -20,7 +20,7 @@ it("matches replies to calls by their ids, whatever their order", async () => {
   expect([(await first).type, (await second).type]).toEqual(["to first", "to second"]);
 });
 
-it("counts replies that nobody waits for, and knows who never was a client", async () => {
+it("counts unmatched replies, and rejects messages to clients that never existed", async () => {
   const { sessions } = create();
   const session = sessions.open();
   await expect(session.call("n1", { type: "late" }, 1)).rejects.toBeInstanceOf(CallTimeout);
@@ -33,7 +33,7 @@ it("counts replies that nobody waits for, and knows who never was a client", asy
     expect(sessions.deliver(reply(stranger, { type: "x", in_reply_to: 1 })), stranger).toBe(false);
 });
 
-it("leaves calls to a dead node open and keeps those to others", async () => {
+it("times out calls to a dead node and keeps calls to other nodes pending", async () => {
   const { sessions } = create();
   const session = sessions.open();
   const dead = session.call("n1", { type: "echo" }, PATIENT_MS);
@@ -44,7 +44,7 @@ it("leaves calls to a dead node open and keeps those to others", async () => {
   expect((await alive).type).toBe("echo_ok");
 });
 
-it("sends a copy of a request under the id that it has", async () => {
+it("resends a request with its original id", async () => {
   const { sessions, requests } = create();
   const session = sessions.open();
   const late = session.call("n1", { type: "echo" }, 1, 7);
@@ -55,7 +55,7 @@ it("sends a copy of a request under the id that it has", async () => {
   expect((await again).type).toBe("from the first");
 });
 
-it("is certain about what was never written", async () => {
+it("fails definitely if the request was never sent", async () => {
   const { sessions } = create(() => false);
   const session = sessions.open();
   const refused = session.call("n1", { type: "echo" }, PATIENT_MS);

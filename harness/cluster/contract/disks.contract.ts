@@ -6,12 +6,12 @@ import { expectToHold } from "./testing/expectations.ts";
 import { PATIENT_MS } from "./testing/patience.ts";
 import type { Stage } from "./testing/stage.ts";
 
-/** What disks lose, damage, and have no room for. */
+/** Disk faults: power loss, corruption and a full disk. */
 export function describeDisks(stage: Stage): void {
   const { skip, start, play, played, eventually, recovered } = stage;
 
   it.skipIf(skip.includes("power-loss"))(
-    "loses with the power what was not synced",
+    "power loss discards unsynced writes",
     played(async () => {
       const session = await start(["n1"]);
       const { processes } = stage.cluster;
@@ -34,7 +34,7 @@ export function describeDisks(stage: Stage): void {
   );
 
   it(
-    "lets a disk stall after a sync: the node goes on, and nothing more is synced until it starts again",
+    "a stalled disk completes no more syncs until the node restarts, while the node keeps running",
     played(async () => {
       const session = await start(["n1"]);
       const { processes } = stage.cluster;
@@ -51,7 +51,7 @@ export function describeDisks(stage: Stage): void {
     }),
   );
 
-  describe.skipIf(skip.includes("corruption"))("damage", () => {
+  describe.skipIf(skip.includes("corruption"))("corruption", () => {
     const saved = async () => {
       const session = await start(["n1"]);
       const write = (body: Body) => session.call("n1", body, PATIENT_MS);
@@ -61,7 +61,7 @@ export function describeDisks(stage: Stage): void {
     };
 
     it.each(["bit-flip", "misdirected"] as const)(
-      "within the bound is found out, and the node does not start: %s",
+      "with the bound found-out is detected, and the node refuses to start: %s",
       (kind) =>
         play(async () => {
           await saved();
@@ -76,7 +76,7 @@ export function describeDisks(stage: Stage): void {
         }),
     );
 
-    it("without the bound may be a lost end, of which nobody knows", () =>
+    it("with the bound none can truncate a file undetected", () =>
       play(async () => {
         const session = await saved();
         const { processes } = stage.cluster;
@@ -88,7 +88,7 @@ export function describeDisks(stage: Stage): void {
         expect([[], [7]]).toContainEqual(term);
       }));
 
-    it("without the bound may be an empty disk, on which the node begins anew", () =>
+    it("with the bound none can wipe the disk, and the node starts empty", () =>
       play(async () => {
         const session = await saved();
         const { processes } = stage.cluster;
@@ -103,7 +103,7 @@ export function describeDisks(stage: Stage): void {
         expect(await recovered(session, "n1")).toMatchObject({ log: [4] });
       }));
 
-    it("needs something to damage, and otherwise leaves the node alone", () =>
+    it("leaves the node running if there is nothing to corrupt", () =>
       play(async () => {
         await start(["n1"]);
         const { processes } = stage.cluster;
@@ -115,14 +115,14 @@ export function describeDisks(stage: Stage): void {
 
   describe.skipIf(skip.includes("disk-full"))("a full disk", () => {
     it(
-      "ends a node that writes, and starts it again when it is lifted",
+      "crashes a node that writes, and healing restarts it",
       played(async () => {
         const session = await start(["n1"]);
         const { processes, disturbances } = stage.cluster;
         await session.call("n1", { type: "save", file: "log", record: 1 }, PATIENT_MS);
         expectToHold(await disturbances.impose("n1", { kind: "disk-full" }));
         expect((await session.call("n1", { type: "echo" }, PATIENT_MS)).type).toBe("echo_ok");
-        // More than the rest of a block that the file has already.
+        // Larger than the free space in the file's last block.
         const record = "x".repeat(1_000_000);
         const save = session.call("n1", { type: "save", file: "log", record }, PATIENT_MS);
         await expect(save).rejects.toBeInstanceOf(CallTimeout);
@@ -139,7 +139,7 @@ export function describeDisks(stage: Stage): void {
     );
 
     it(
-      "stays full over a restart, and leaves alone a node that does not write",
+      "stays full across a restart, and does not affect a node that does not write",
       played(async () => {
         const session = await start(["n1"]);
         const { processes, disturbances } = stage.cluster;
@@ -150,7 +150,7 @@ export function describeDisks(stage: Stage): void {
         const save = session.call("n1", { type: "save", file: "log", record }, PATIENT_MS);
         await expect(save).rejects.toBeInstanceOf(CallTimeout);
         await eventually(() => stage.cluster.incidents().length > 0);
-        // Whoever ends it now wants it to stay down.
+        // After an explicit kill, healing must not restart the node.
         await processes.kill("n1");
         expectToHold(await disturbances.lift("n1", "disk-full"));
         expect(processes.state("n1")).toBe("down");

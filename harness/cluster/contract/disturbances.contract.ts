@@ -9,22 +9,22 @@ import type { Stage } from "./testing/stage.ts";
 
 const HOUR_MS = 3_600_000;
 
-/** What one node can be made to suffer while it runs. */
+/** Faults that stay active on one running node. */
 export function describeDisturbances(stage: Stage): void {
   const { skip, start, played, eventually, expectBlocked } = stage;
 
-  stage.sharing("what is lifted again", () => {
+  stage.sharing("faults that can be healed", () => {
     it.skipIf(skip.includes("clock"))(
-      "makes one clock wrong, also after a restart",
+      "skews one node's clock, and the skew survives a restart",
       played(async () => {
         const session = await start();
         const { processes, disturbances } = stage.cluster;
         const realtimeMs = async (node: NodeId) =>
           Number((await session.call(node, { type: "clock" }, PATIENT_MS)).realtimeMs);
         const beganMs = await realtimeMs("n2");
-        // A cluster that time has to be let pass for lives on a day of its own.
+        // A cluster in virtual time has its own date.
         if (stage.inRealTime) expect(Math.round((beganMs - Date.now()) / HOUR_MS) + 0).toBe(0);
-        // Plus 0, because -0 is not what is expected.
+        // Adding 0 turns -0 into 0.
         const hoursAhead = async (node: NodeId) =>
           Math.round(((await realtimeMs(node)) - beganMs) / HOUR_MS) + 0;
         expect(await hoursAhead("n1")).toBe(0);
@@ -44,7 +44,7 @@ export function describeDisturbances(stage: Stage): void {
     );
 
     it.skipIf(skip.includes("packet"))(
-      "disturbs the messages of one node",
+      "delays and drops the messages of one node",
       played(async () => {
         const session = await start();
         const { disturbances } = stage.cluster;
@@ -65,7 +65,7 @@ export function describeDisturbances(stage: Stage): void {
     );
 
     it.skipIf(skip.includes("bandwidth"))(
-      "narrows the way out of one node",
+      "limits the outgoing bandwidth of one node",
       played(async () => {
         const session = await start();
         const { disturbances } = stage.cluster;
@@ -97,7 +97,7 @@ export function describeDisturbances(stage: Stage): void {
     );
 
     it.skipIf(skip.includes("cpu"))(
-      "takes processor time from one node",
+      "limits the CPU time of one node",
       played(async () => {
         const session = await start();
         const { disturbances } = stage.cluster;
@@ -109,7 +109,7 @@ export function describeDisturbances(stage: Stage): void {
   });
 
   it.skipIf(skip.includes("memory"))(
-    "has the kernel end a node that needs more",
+    "makes the kernel kill a node that exceeds its memory limit",
     played(async () => {
       const session = await start(["n1"]);
       const { processes, disturbances } = stage.cluster;

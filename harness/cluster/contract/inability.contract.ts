@@ -5,12 +5,12 @@ import type { FaultName } from "../../core/faults.ts";
 import { type Cluster, PERFECT_LINKS, type Proof } from "../cluster.ts";
 import type { Stage } from "./testing/stage.ts";
 
-/** A fault that a driver cannot cause is refused, and changes nothing. */
+/** A driver rejects a fault that it does not support, and changes nothing. */
 export function describeInability(stage: Stage): void {
   const { skip, start, play } = stage;
 
   if (skip.length === 0) return;
-  stage.sharing("what it is not able to", () => {
+  stage.sharing("unsupported faults", () => {
     it.each(skip)("rejects: %s", (fault) =>
       play(async () => {
         await start(["n1"]);
@@ -63,7 +63,7 @@ function attempt(
     case "hand-over":
     case "compaction":
     case "defragmentation":
-      throw new Error(`'${fault}' is asked of the system, not of its driver`);
+      throw new Error(`'${fault}' is an admin operation of the system, not a driver fault`);
     default:
       return assertNever(fault);
   }

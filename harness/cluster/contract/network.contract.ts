@@ -6,9 +6,9 @@ import type { Stage } from "./testing/stage.ts";
 
 const NODES = ["n1", "n2", "n3", "n4", "n5"];
 
-/** For each name of a cut: who does not hear whom. */
-const CUTS: Readonly<Record<string, Readonly<Record<NodeId, readonly NodeId[]>>>> = {
-  "one node alone": isolate(["n1"], ["n2", "n3", "n4", "n5"]),
+/** Named partitions. Each maps a node to the nodes whose messages it drops. */
+const PARTITIONS: Readonly<Record<string, Readonly<Record<NodeId, readonly NodeId[]>>>> = {
+  "one isolated node": isolate(["n1"], ["n2", "n3", "n4", "n5"]),
   "a majority and a minority": isolate(["n1", "n2"], ["n3", "n4", "n5"]),
   "a bridge": isolate(["n1", "n2"], ["n4", "n5"]),
   "a ring of majorities": {
@@ -19,21 +19,21 @@ const CUTS: Readonly<Record<string, Readonly<Record<NodeId, readonly NodeId[]>>>
     n5: ["n2", "n3"],
   },
   "one link, one way": { n1: ["n2"] },
-  "a node that hears nobody": { n3: ["n1", "n2", "n4", "n5"] },
-  "a node that nobody hears": { n1: ["n3"], n2: ["n3"], n4: ["n3"], n5: ["n3"] },
+  "a node that cannot receive": { n3: ["n1", "n2", "n4", "n5"] },
+  "a node that cannot send": { n1: ["n3"], n2: ["n3"], n4: ["n3"], n5: ["n3"] },
 };
 
-/** Cuts: which links carry messages, and which do not. */
+/** Partitions and clogs: which links deliver messages. */
 export function describeNetwork(stage: Stage): void {
   const { start, played, expectBlocked } = stage;
 
   stage.sharing("five nodes", () => {
     it(
-      "cuts exactly the links that a grudge names, whatever was cut before, and heals",
+      "blocks exactly the links in a grudge, replacing the previous partition, and heals",
       played(async () => {
         const session = await start(NODES);
         await expectBlocked(session, []);
-        for (const [cut, refusals] of Object.entries(CUTS)) {
+        for (const [cut, refusals] of Object.entries(PARTITIONS)) {
           const grudge = grudgeOf(refusals);
           expect((await stage.cluster.network.cut(grudge)).holds, cut).toBe(true);
           await expectBlocked(session, linksOf(grudge), cut);
@@ -46,7 +46,7 @@ export function describeNetwork(stage: Stage): void {
     );
 
     it(
-      "leaves the lines to clients alone when a node is cut off",
+      "keeps client connections working when a node is isolated",
       played(async () => {
         const session = await start(NODES);
         await stage.cluster.network.cut(grudgeOf(isolate(["n1"], NODES.slice(1))));
@@ -58,7 +58,7 @@ export function describeNetwork(stage: Stage): void {
   });
 
   it.runIf(!stage.skip.includes("clog"))(
-    "lets what is sent over a clogged link wait, and come in its order",
+    "buffers messages on a clogged link and delivers them in order",
     played(async () => {
       const session = await start();
       const { cluster } = stage;

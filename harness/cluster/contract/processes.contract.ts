@@ -5,13 +5,13 @@ import { grudgeOf } from "./testing/grudges.ts";
 import { PATIENT_MS, SHORT_MS } from "./testing/patience.ts";
 import type { Stage } from "./testing/stage.ts";
 
-/** Nodes that end, stop and go on. */
+/** Process faults: kill, terminate, pause and freeze. */
 export function describeProcesses(stage: Stage): void {
   const { skip, start, played, recovered } = stage;
 
   describe.skipIf(skip.includes("kill"))("kill", () => {
     it(
-      "ends a node, and restart brings it back with its data",
+      "stops a node, and restart brings it back with its data",
       played(async () => {
         const session = await start();
         const { processes } = stage.cluster;
@@ -34,7 +34,7 @@ export function describeProcesses(stage: Stage): void {
     );
 
     it(
-      "leaves a call that was under way open, without keeping its client waiting",
+      "times out an in-flight call immediately",
       played(async () => {
         const session = await start(["n1"]);
         const call = session.call("n1", { type: "silence" }, 10 * PATIENT_MS);
@@ -45,7 +45,7 @@ export function describeProcesses(stage: Stage): void {
     );
 
     it(
-      "leaves a healed network to prove itself among the nodes that run",
+      "verifies partitions and healing among the running nodes only",
       played(async () => {
         await start();
         await stage.cluster.processes.kill("n3");
@@ -55,9 +55,9 @@ export function describeProcesses(stage: Stage): void {
     );
   });
 
-  stage.sharing("standing still", () => {
+  stage.sharing("pause and freeze", () => {
     it.skipIf(skip.includes("pause"))(
-      "pause stops a node, and resume lets it go on where it was",
+      "pause suspends a node, and resume continues it",
       played(async () => {
         const session = await start();
         const { processes } = stage.cluster;
@@ -75,7 +75,7 @@ export function describeProcesses(stage: Stage): void {
     );
 
     it.skipIf(skip.includes("pause") || skip.includes("kill"))(
-      "a pause can be ended by a kill",
+      "a paused node can be killed",
       played(async () => {
         await start();
         const { processes } = stage.cluster;

@@ -3,12 +3,12 @@ import { CallTimeout } from "../../client/client.ts";
 import { PATIENT_MS, SHORT_MS } from "./testing/patience.ts";
 import type { Stage } from "./testing/stage.ts";
 
-/** Calls of clients, and what a cluster tells of its nodes. */
+/** Client calls, and what a cluster reports about its nodes. */
 export function describeService(stage: Stage): void {
   const { start, played, eventually } = stage;
 
   it(
-    "starts all nodes, carries calls and stops, more than once if asked",
+    "starts all nodes, delivers calls, and can be stopped more than once",
     played(async () => {
       const session = await start();
       expect(stage.cluster.nodes).toEqual(["n1", "n2", "n3"]);
@@ -28,9 +28,9 @@ export function describeService(stage: Stage): void {
     }),
   );
 
-  stage.sharing("while all is well", () => {
+  stage.sharing("without faults", () => {
     it(
-      "gives every session a client id of its own, and an end",
+      "gives every session a unique client id, and lets it close",
       played(async () => {
         const session = await start(["n1", "n2"]);
         const other = stage.cluster.openSession();
@@ -43,7 +43,7 @@ export function describeService(stage: Stage): void {
     );
 
     it(
-      "hands over error replies as they are, and times out without a reply",
+      "returns error replies unchanged, and times out without a reply",
       played(async () => {
         const session = await start(["n1", "n2"]);
         const reply = await session.call("n1", { type: "nonsense" }, PATIENT_MS);
@@ -54,7 +54,7 @@ export function describeService(stage: Stage): void {
     );
 
     it(
-      "tells what a node says of itself",
+      "reports a node's self-reported state",
       played(async () => {
         await start(["n1", "n2"]);
         expect(await stage.cluster.inspect("n1")).toMatchObject({ role: "fixture", leader: true });
@@ -64,7 +64,7 @@ export function describeService(stage: Stage): void {
   });
 
   it(
-    "has kept what a node noted of its waiting when all is over, and nothing else",
+    "returns only a node's blocking events after the cluster has stopped",
     played(async () => {
       const session = await start();
       for (const event of ["blocked", "rested", "unblocked"])
@@ -81,7 +81,7 @@ export function describeService(stage: Stage): void {
   );
 
   it(
-    "tells once of a destination that does not exist, and counts its messages as dropped",
+    "reports an unknown destination once, and counts its messages as dropped",
     played(async () => {
       const session = await start(["n1"]);
       for (let times = 0; times < 3; times++)
@@ -91,7 +91,7 @@ export function describeService(stage: Stage): void {
         { node: "n1", kind: "unknown-destination" },
       ]);
       expect(stage.cluster.incidents()[0]?.message).toContain("n9");
-      // The last one may still be on its way.
+      // The last message may still be in flight.
       await eventually(() => (stage.cluster.messageCounts()?.dropped ?? 3) === 3);
       const counts = stage.cluster.messageCounts();
       if (!counts) return;
@@ -100,13 +100,13 @@ export function describeService(stage: Stage): void {
   );
 
   it(
-    "tells at once of a node that dies by itself, and can start it again",
+    "reports a node crash immediately, and can restart the node",
     played(async () => {
       const session = await start();
-      const told = new Promise((resolve) => stage.cluster.onIncident(resolve));
+      const reported = new Promise((resolve) => stage.cluster.onIncident(resolve));
       const call = session.call("n2", { type: "throw", to: "n1" }, PATIENT_MS);
       await expect(call).rejects.toBeInstanceOf(CallTimeout);
-      expect(await told).toMatchObject({ node: "n2", kind: "exited" });
+      expect(await reported).toMatchObject({ node: "n2", kind: "exited" });
       expect(stage.cluster.incidents()).toHaveLength(1);
       expect(stage.cluster.processes.state("n2")).toBe("down");
       expect((await stage.cluster.processes.restart("n2")).holds).toBe(true);

@@ -3,13 +3,13 @@ import { probeAbilities } from "./abilities.ts";
 import { RUN_LABEL } from "./labels.ts";
 import { dockerForTests } from "./testing/docker-for-tests.ts";
 
-it("finds out what the engine can do, and leaves no container behind", async () => {
+it("finds out which faults Docker supports, and leaves no container behind", async () => {
   const { engine, image } = await dockerForTests();
   const startedMs = performance.now();
   const abilities = await probeAbilities(engine, image);
   if (process.env.FAULTLINE_FIGURES)
     console.info("probing took ms", Math.round(performance.now() - startedMs), abilities);
-  // The container can do this wherever a pod can be had.
+  // These faults work on every machine that can run a pod.
   expect(abilities).toMatchObject({ partition: null, reset: null, packet: null });
   const own = `${RUN_LABEL}=probe-${process.pid}`;
   const containers = await engine.docker.listContainers({ all: true });

@@ -14,7 +14,7 @@ const NETWORK: AgentAbilities = {
 const STORAGE = { powerLoss: null, diskFull: null, corruption: null };
 const LIMITS = { cpu: true, memory: true, freezer: true };
 
-it("is able to do everything where all means are there, with or without netem", () => {
+it("supports every fault if all mechanisms are available, even without netem", () => {
   const abilities = abilitiesOf(NETWORK, STORAGE, LIMITS);
   expect(Object.keys(abilities).sort()).toEqual([...FAULT_NAMES].sort());
   const missing = Object.entries(abilities).filter(([, reason]) => reason !== null);
@@ -22,7 +22,7 @@ it("is able to do everything where all means are there, with or without netem", 
   expect(missing.map(([fault]) => fault)).toEqual(["clog"]);
 });
 
-it("gives the reason for each fault that it cannot bring about", () => {
+it("gives the reason for each unsupported fault", () => {
   const withoutRules = abilitiesOf({ ...NETWORK, iptables: "no such table" }, STORAGE, LIMITS);
   const reason = "packets cannot be filtered: no such table";
   expect(withoutRules).toMatchObject({

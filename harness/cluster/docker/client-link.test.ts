@@ -19,7 +19,7 @@ afterEach(() => {
   bad.length = 0;
 });
 
-it("sends init, is ready when it is answered, and then carries lines both ways", async () => {
+it("sends init, becomes ready on the response, and then carries lines both ways", async () => {
   await serve((socket, line) => socket.write(line === INIT ? `${INIT_OK}\n` : `${line}\n`));
   expect(link.write("too early")).toBe(false);
   await link.ready;
@@ -28,7 +28,7 @@ it("sends init, is ready when it is answered, and then carries lines both ways",
   expect(messages[0]?.dest).toBe("c1");
 });
 
-it("tries again while connections end at once, as those to a published port without a node", async () => {
+it("retries while connections close immediately, as on a published port before the node listens", async () => {
   let connections = 0;
   await serve((socket) => {
     if (++connections < 4) socket.destroy();
@@ -38,7 +38,7 @@ it("tries again while connections end at once, as those to a published port with
   expect(connections).toBe(4);
 });
 
-it("is ready when the node has had an init on an earlier connection", async () => {
+it("becomes ready if the node received init on an earlier connection", async () => {
   let inits = 0;
   const refusal = { type: "error", code: 12, in_reply_to: 0 };
   await serve((socket) => {
@@ -48,7 +48,7 @@ it("is ready when the node has had an init on an earlier connection", async () =
   await link.ready;
 });
 
-it("tells of an init that was refused, and of lines that are no messages", async () => {
+it("reports a refused init and invalid lines", async () => {
   const refusal = { type: "error", code: 13, text: "not today", in_reply_to: 0 };
   await serve((socket) => {
     socket.write(`garbage\n${JSON.stringify({ src: "n1", dest: "c0", body: refusal })}\n`);
@@ -57,7 +57,7 @@ it("tells of an init that was refused, and of lines that are no messages", async
   expect(bad).toEqual(["garbage"]);
 });
 
-it("dials again when its connection breaks, and takes nothing meanwhile", async () => {
+it("reconnects when the connection breaks, and refuses writes until then", async () => {
   const sockets: Socket[] = [];
   await serve((socket, line) => {
     if (!sockets.includes(socket)) sockets.push(socket);

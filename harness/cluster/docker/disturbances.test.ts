@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { NodeDisturbances } from "./disturbances.ts";
 
-test("a node whose end by a full disk is told after the disk was freed is started again", async () => {
+test("restarts a node whose disk-full crash is reported only after the disk was freed", async () => {
   const proven = async () => ({ holds: true, evidence: "proven" });
   const node = { state: "running", endedBy: null, restart: proven };
   const disturbances = new NodeDisturbances({ node, disk: { fill: proven, free: proven } });

@@ -20,7 +20,7 @@ import { healEngine, sweepDeadRuns } from "./sweep.ts";
 import { type DockerForTests, dockerForTests } from "./testing/docker-for-tests.ts";
 
 const PATIENT_MS = 60_000;
-/** What the reaper has to be done in. */
+/** The time that the reaper gets to finish. */
 const REAPED_MS = 60_000;
 
 const root = mkdtempSync(path.join(tmpdir(), "faultline-docker-failures-"));
@@ -33,14 +33,14 @@ afterEach(async () => {
 
 describe("docker failures", () => {
   describeStarts(docker);
-  describeNeighbours(docker);
+  describeConcurrentRuns(docker);
   describeDeadControllers(docker);
   describeLostEngine(docker);
   describeNetworks(docker);
 });
 
 function describeStarts({ engine }: DockerForTests): void {
-  it("leaves nothing on the engine after a run", async () => {
+  it("leaves no Docker resources after a run", async () => {
     const cluster = create();
     await cluster.start();
     const [run] = await ownRuns(engine.docker);
@@ -50,7 +50,7 @@ function describeStarts({ engine }: DockerForTests): void {
     expect(await ownRuns(engine.docker)).toEqual([]);
   });
 
-  it("tells of a missing image, with the command that mends it, and leaves nothing behind", async () => {
+  it("reports a missing image with the command that fixes it, and leaves nothing behind", async () => {
     const error = await failureOf(create({ image: "faultline-no-such-image:1" }).start());
     expect(error.exitCode).toBe(255);
     expect(error.message).toContain("No such image: faultline-no-such-image:1");
@@ -58,7 +58,7 @@ function describeStarts({ engine }: DockerForTests): void {
     expect(await ownRuns(engine.docker)).toEqual([]);
   });
 
-  it("tells of a node that ends while it starts, with its last words, and keeps them", async () => {
+  it("reports a node that exits during startup, and keeps its output", async () => {
     const cluster = create({ entry: "no/such/program.js" });
     const error = await failureOf(cluster.start());
     expect(error.exitCode).toBe(255);
@@ -69,9 +69,9 @@ function describeStarts({ engine }: DockerForTests): void {
     expect(await ownRuns(engine.docker)).toEqual([]);
   });
 
-  it("tells of a node that does not answer init in time", async () => {
+  it("reports a node that does not respond to init in time", async () => {
     const error = await failureOf(create({ initTimeoutMs: 1 }).start());
-    expect(error.message).toContain("did not answer 'init' within 1 ms");
+    expect(error.message).toContain("did not respond to 'init' within 1 ms");
     expect(await ownRuns(engine.docker)).toEqual([]);
   });
 
@@ -79,27 +79,27 @@ function describeStarts({ engine }: DockerForTests): void {
     const cluster = create();
     const start = failureOf(cluster.start());
     await cluster.stop();
-    expect((await start).message).toContain("the cluster was stopped");
+    expect((await start).message).toContain("cluster was stopped");
     expect(await ownRuns(engine.docker)).toEqual([]);
   });
 
-  it("tells when a node's container is removed by someone else, and can start it again", async () => {
+  it("reports a container that was removed externally, and can restart the node", async () => {
     const cluster = create();
     await cluster.start();
-    const told = new Promise((resolve) => cluster.onIncident(resolve));
+    const reported = new Promise((resolve) => cluster.onIncident(resolve));
     const filters = { name: ["-n1$"] };
     const own = (await ownRuns(engine.docker)).flatMap(({ containers }) => containers);
     const [victim] = (await engine.docker.listContainers({ filters })).filter(({ Id }) =>
       own.includes(Id),
     );
     await engine.docker.getContainer(victim?.Id ?? "").remove({ force: true });
-    expect(await told).toMatchObject({ node: "n1", kind: "exited" });
+    expect(await reported).toMatchObject({ node: "n1", kind: "exited" });
     expect((await cluster.processes.restart("n1")).holds).toBe(true);
   });
 }
 
-function describeNeighbours({ engine }: DockerForTests): void {
-  it("runs side by side with another, and a sweep touches neither", async () => {
+function describeConcurrentRuns({ engine }: DockerForTests): void {
+  it("runs alongside another cluster, and a sweep touches neither", async () => {
     const [left, right] = [create(), create()];
     await Promise.all([left.start(), right.start()]);
     await left.network.cut(new Map([["n1", new Set(["n2"])]]));
@@ -118,9 +118,9 @@ function describeNeighbours({ engine }: DockerForTests): void {
 
 function describeDeadControllers({ engine, image }: DockerForTests): void {
   it.each([
-    ["when its nodes run, stand still and are frozen", []],
+    ["while its nodes are running, paused and frozen", []],
     ["while its nodes start", ["early"]],
-  ])("removes everything of a controller that gets a kill -9 %s", async (_, args) => {
+  ])("removes all resources of a controller that gets SIGKILL %s", async (_, args) => {
     const entry = compiledEntry("harness/cluster/docker/fixtures/controller-main.js");
     const controller = spawn(process.execPath, [entry, image, path.join(root, "dead"), ...args], {
       stdio: ["ignore", "pipe", "inherit"],
@@ -132,7 +132,7 @@ function describeDeadControllers({ engine, image }: DockerForTests): void {
     expect(await until(REAPED_MS, () => isQuiet(engine.docker, pid))).toBe(true);
   });
 
-  it("sweeps up what a dead controller left when its reaper died with it", async () => {
+  it("sweeps up after a dead controller whose reaper also died", async () => {
     const runId = `dead${process.pid}`;
     const Labels = { ...labelsOf(runId), "faultline.started": "1" };
     await engine.docker.createNetwork({ Name: `faultline-${runId}`, Labels });
@@ -146,7 +146,7 @@ function describeDeadControllers({ engine, image }: DockerForTests): void {
 }
 
 function describeLostEngine({ engine }: DockerForTests): void {
-  it("hangs nowhere when the engine goes away in the middle of a run, and says how to clean up", async () => {
+  it("does not hang if the daemon disappears during a run, and says how to clean up", async () => {
     const { client, lose } = losableClient(engine);
     const cluster = create({ engine: { ...engine, docker: client } });
     await cluster.start();
@@ -160,12 +160,12 @@ function describeLostEngine({ engine }: DockerForTests): void {
     expect(errors.map(({ exitCode }) => exitCode)).toEqual([255, 255]);
     expect(errors[0]?.hint).toContain("faultline heal");
     await cluster.stop();
-    // The reaper has a line of its own to the engine, which is really there.
+    // The reaper has its own connection to the daemon, which is still running.
     expect(await until(REAPED_MS, () => isQuiet(engine.docker, process.pid))).toBe(true);
   });
 }
 
-/** A client of the engine whose connections can all end at once; from then on it gets none. */
+/** A Docker client whose connections can all be closed at once, after which it cannot reconnect. */
 function losableClient({ endpoint }) {
   const socketPath = endpoint.replace("unix://", "");
   const open = new Set();
@@ -185,7 +185,7 @@ function losableClient({ endpoint }) {
 }
 
 function describeNetworks({ engine }: DockerForTests): void {
-  it("goes on to the next address range when one is in use, and says so when all are", async () => {
+  it("tries the next address range if one is in use, and reports when all are", async () => {
     const runId = `net${process.pid}`;
     const spec = { engine, nodes: ["n1"], labels: labelsOf(runId) };
     const prefixes = ["10.251.77", "10.251.78"];
@@ -221,13 +221,13 @@ function create(options: Partial<ProgramsInContainers> = {}): Cluster {
   return cluster;
 }
 
-/** What this process, or the controller `pid`, has on the engine; other tests may use it at the same time. */
+/** The Docker resources of this process, or of controller `pid`. Other tests may share the daemon. */
 async function ownRuns(engine: Dockerode, pid = process.pid) {
   const runs = await tracesOf(engine);
   return runs.filter(({ labels }) => labels["faultline.pid"] === String(pid));
 }
 
-/** Nothing is there, and nothing appears any more. */
+/** Whether several consecutive checks find no resources. */
 async function isQuiet(engine: Dockerode, pid: number): Promise<boolean> {
   for (let look = 0; look < 5; look++) {
     if ((await ownRuns(engine, pid)).length > 0) return false;

@@ -15,16 +15,16 @@ beforeEach(() => {
 });
 afterAll(() => rmSync(root, { recursive: true }));
 
-it("tutorial: without any setting, the usual socket", () => {
+it("tutorial: uses the default socket if nothing is configured", () => {
   expect(engineAddress({ HOME: home })).toMatchObject({
     endpoint: "unix:///var/run/docker.sock",
-    source: "the usual place",
+    source: "the default location",
     host: "127.0.0.1",
     options: { socketPath: "/var/run/docker.sock", protocol: "http" },
   });
 });
 
-it("takes Docker Desktop's socket where there is one", () => {
+it("uses Docker Desktop's socket if it exists", () => {
   mkdirSync(path.join(config, "run"));
   writeFileSync(path.join(config, "run", "docker.sock"), "");
   expect(engineAddress({ HOME: home }).options.socketPath).toBe(`${config}/run/docker.sock`);
@@ -50,13 +50,13 @@ it.each(["/var/run/docker.sock", "tcp://", "fd://3", "tcp://a b", "ssh://"])(
   (endpoint) => {
     const read = () => engineAddress({ HOME: home, DOCKER_HOST: endpoint });
     expect(read).toThrow(HarnessError);
-    expect(read).toThrow(`"${endpoint}" (from DOCKER_HOST) is no address`);
+    expect(read).toThrow(`"${endpoint}" (from DOCKER_HOST) is not a valid`);
   },
 );
 
-it("reads certificates when TLS is asked for", () => {
+it("reads certificates if TLS is enabled", () => {
   const env = { HOME: home, DOCKER_HOST: "tcp://lab:2376", DOCKER_TLS_VERIFY: "1" };
-  expect(() => engineAddress(env)).toThrow(/certificate cannot be read: .*\.docker\/ca\.pem/);
+  expect(() => engineAddress(env)).toThrow(/Cannot read the TLS certificate.*\.docker\/ca\.pem/);
   const certificates = path.join(root, "certificates");
   writeCertificates(certificates);
   const { options } = engineAddress({ ...env, DOCKER_CERT_PATH: certificates });
@@ -73,14 +73,14 @@ it("follows the current context, with its certificates", () => {
   expect(address.options).toMatchObject({ protocol: "https", ca: "ca", agent: undefined });
 });
 
-it("does not verify where the context says so", () => {
+it("skips certificate verification if the context says so", () => {
   writeContext("lax", { Host: "tcp://lab:2376", SkipTLSVerify: true });
   const { options } = engineAddress({ HOME: home, DOCKER_CONTEXT: "lax" });
   expect(options.protocol).toBe("https");
   expect(options.agent?.options.rejectUnauthorized).toBe(false);
 });
 
-it("DOCKER_HOST goes over DOCKER_CONTEXT, which goes over the current context", () => {
+it("DOCKER_HOST overrides DOCKER_CONTEXT, which overrides the current context", () => {
   writeContext("one", { Host: "unix:///one.sock" });
   writeContext("two", { Host: "unix:///two.sock" });
   writeConfig({ currentContext: "one" });
@@ -96,11 +96,11 @@ it("names contexts and files that cannot be used", () => {
   const read = (env = {}) => engineAddress({ HOME: home, ...env });
   expect(() => read({ DOCKER_CONTEXT: "gone" })).toThrow('context "gone" does not exist');
   writeConfig({ currentContext: 5 });
-  expect(read).toThrow(/config\.json cannot be understood: .*expected string/s);
+  expect(read).toThrow(/Cannot parse .*config\.json: .*expected string/s);
   writeFileSync(path.join(config, "config.json"), "{");
-  expect(read).toThrow(/config\.json cannot be understood/);
+  expect(read).toThrow(/Cannot parse .*config\.json/);
   writeContext("odd", { Port: 7 });
-  expect(() => read({ DOCKER_CONTEXT: "odd" })).toThrow(/meta\.json cannot be understood/);
+  expect(() => read({ DOCKER_CONTEXT: "odd" })).toThrow(/Cannot parse .*meta\.json/);
 });
 
 function idOf(context: string): string {

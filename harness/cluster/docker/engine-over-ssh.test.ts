@@ -8,7 +8,7 @@ import { agentOverSsh } from "./engine-over-ssh.ts";
 
 const folder = mkdtempSync(path.join(tmpdir(), "faultline-ssh-"));
 const socket = path.join(folder, "docker.sock");
-const told = path.join(folder, "told");
+const argsFile = path.join(folder, "told");
 const PATH = process.env.PATH;
 let server: Server;
 
@@ -20,7 +20,7 @@ beforeAll(async () => {
     response.end(JSON.stringify(answer));
   });
   await new Promise<void>((resolve) => server.listen(socket, resolve));
-  // Nothing else: the machine's own ssh must not be found.
+  // Use only this folder, so that the machine's real ssh is not found.
   process.env.PATH = folder;
 });
 afterAll(async () => {
@@ -30,24 +30,24 @@ afterAll(async () => {
   rmSync(folder, { recursive: true });
 });
 
-it("tutorial: speaks with the engine through the user's own ssh, and with its agent", async () => {
+it("tutorial: connects to the daemon through the user's ssh program", async () => {
   ssh(`
-    require("node:fs").writeFileSync(${JSON.stringify(told)}, JSON.stringify(process.argv.slice(2)));
+    require("node:fs").writeFileSync(${JSON.stringify(argsFile)}, JSON.stringify(process.argv.slice(2)));
     const engine = require("node:net").connect(${JSON.stringify(socket)});
     process.stdin.pipe(engine).pipe(process.stdout);`);
   const engine = await connectEngine({ DOCKER_HOST: "ssh://me@lab:2222" }, 20_000);
   expect(engine).toMatchObject({ version: "27.1.0", host: "lab", isLocal: false });
-  const args = JSON.parse(readFileSync(told, "utf8")).join(" ");
+  const args = JSON.parse(readFileSync(argsFile, "utf8")).join(" ");
   expect(args).toMatch(/-l me -p 2222 -- lab docker system dial-stdio$/);
 });
 
-it("passes on what ssh says when it cannot", async () => {
+it("reports the error message of ssh", async () => {
   ssh(`console.error("me@lab: Permission denied (publickey)."); process.exitCode = 255;`);
   const connecting = connectEngine({ DOCKER_HOST: "ssh://me@lab" }, 20_000);
   await expect(connecting).rejects.toThrow("Permission denied (publickey)");
 });
 
-it("tells why ssh has ended, also to who writes to it afterwards", async () => {
+it("reports why ssh exited, even if a write comes afterwards", async () => {
   const closed = path.join(folder, "closed");
   ssh(`
     require("node:fs").closeSync(0);

@@ -8,7 +8,7 @@ import { HarnessError } from "../../core/errors.ts";
 import { connectEngine } from "./engine.ts";
 
 const folder = mkdtempSync(path.join(tmpdir(), "faultline-engine-"));
-// A new one for each test: connections to an old one may live on.
+// Each test gets a new socket, because connections to an old one may stay open.
 let socket = "";
 let sockets = 0;
 const servers: (Server | TcpServer)[] = [];
@@ -26,7 +26,7 @@ afterEach(async () => {
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-it("tutorial: finds the engine and asks who it is", async () => {
+it("tutorial: finds the daemon and reads its version and configuration", async () => {
   await listen(engine(VERSION, INFO));
   const { docker, ...facts } = await connectEngine({ DOCKER_HOST: `unix://${socket}` });
   expect(facts).toEqual({
@@ -43,7 +43,7 @@ it("tutorial: finds the engine and asks who it is", async () => {
   expect(await docker.version()).toEqual(VERSION);
 });
 
-it("asks by the version that both speak: an engine's own, or the newest that we know", async () => {
+it("uses the daemon's API version, or the newest supported one if that is older", async () => {
   for (const [ApiVersion, path] of [
     ["1.46", "/v1.46/info"],
     ["1.99", "/v1.50/info"],
@@ -59,7 +59,7 @@ it("asks by the version that both speak: an engine's own, or the newest that we 
   }
 });
 
-it("knows Podman, and an engine without rights over the machine", async () => {
+it("detects Podman and a rootless daemon", async () => {
   const components = [{ Name: "Podman Engine", Version: "5.4.2" }, { Name: "Conmon" }];
   const info = { ...INFO, SecurityOptions: ["name=seccomp,profile=default", "name=rootless"] };
   await listen(engine({ ...VERSION, Components: components }, info));
@@ -67,7 +67,7 @@ it("knows Podman, and an engine without rights over the machine", async () => {
   expect(found).toMatchObject({ isPodman: true, isRootless: true });
 });
 
-it("knows an engine in a virtual machine, and one over the network, for not being here", async () => {
+it("treats a daemon in a virtual machine or on the network as not local", async () => {
   await listen(engine(VERSION, { ...INFO, KernelVersion: "6.6.12-linuxkit" }));
   const inMachine = await connectEngine({ DOCKER_HOST: `unix://${socket}` });
   expect(inMachine).toMatchObject({ isLocal: false, host: "127.0.0.1" });
@@ -76,110 +76,110 @@ it("knows an engine in a virtual machine, and one over the network, for not bein
   expect(remote).toMatchObject({ isLocal: false, host: "localhost" });
 });
 
-it("says how to start an engine where there is no socket", async () => {
+it("says how to start Docker if the socket is missing", async () => {
   const error = await failure(`unix://${socket}`);
   expect(error.message).toBe(
-    `No usable container engine: the socket does not exist (unix://${socket}, from DOCKER_HOST).`,
+    `Cannot use the Docker daemon: the socket does not exist (unix://${socket}, from DOCKER_HOST).`,
   );
   expect(error.hint).toContain("sudo systemctl start docker");
 });
 
-it("says how to start an engine where nobody listens any more", async () => {
+it("says how to start Docker if the connection is refused", async () => {
   const port = await listen(engine(VERSION, INFO), 0);
   await new Promise((resolve) => servers.pop()?.close(resolve));
   const error = await failure(`tcp://127.0.0.1:${port}`);
-  expect(error.message).toContain("nobody listens there");
+  expect(error.message).toContain("the connection was refused");
   expect(error.hint).toContain("sudo systemctl start docker");
 });
 
-it("says how to start an engine where a file lies in the socket's place", async () => {
+it("says how to start Docker if the socket path is a regular file", async () => {
   writeFileSync(socket, "");
   const error = await failure(`unix://${socket}`);
-  expect(error.message).toMatch(/nobody listens there|no socket/);
+  expect(error.message).toMatch(/connection was refused|not a socket/);
   expect(error.hint).toContain("sudo systemctl start docker");
 });
 
-it("says how to get the right to use it", async ({ onTestFinished }) => {
+it("says how to get permission to use the socket", async ({ onTestFinished }) => {
   await listen(engine(VERSION, INFO));
   chmodSync(socket, 0);
-  // Root may use everything. The client is loaded before, from where nobody else may read.
+  // Root can use any socket, so switch users. Load the client first, because only root may be able to read it.
   await import("dockerode");
   if (process.geteuid() === 0) {
     process.seteuid("nobody");
     onTestFinished(() => process.seteuid(0));
   }
   const error = await failure(`unix://${socket}`);
-  expect(error.message).toContain("this user may not use it");
+  expect(error.message).toContain("permission denied");
   expect(error.hint).toContain("usermod -aG docker");
 });
 
-it("does not wait for ever", async () => {
+it("times out", async () => {
   await listen(() => {});
   const error = await failure(`unix://${socket}`, 200);
-  expect(error.message).toContain("no answer within 200 ms");
+  expect(error.message).toContain("no response within 200 ms");
 });
 
-it("does not wait for ever for the second answer", async () => {
+it("times out on the second request", async () => {
   await listen((request, response) => {
     if (request.url?.startsWith("/version")) response.end(JSON.stringify(VERSION));
   });
-  expect((await failure(`unix://${socket}`, 500)).message).toContain("no answer within 500 ms");
+  expect((await failure(`unix://${socket}`, 500)).message).toContain("no response within 500 ms");
 });
 
 it.each([
   ["a page", (_: unknown, response: { end(text: string): void }) => response.end("<html>")],
   ["other JSON", engine({ version: 3 }, INFO)],
-  ["control groups of another kind", engine(VERSION, { ...INFO, CgroupVersion: "" })],
-])("knows %s for no answer of an engine", async (_, listener) => {
+  ["an unknown cgroup version", engine(VERSION, { ...INFO, CgroupVersion: "" })],
+])("rejects %s as a daemon's response", async (_, listener) => {
   await listen(listener);
   const error = await failure(`unix://${socket}`);
-  expect(error.message).toContain("has another shape");
+  expect(error.message).toContain("does not look like Docker's");
   expect(error.hint).toContain("DOCKER_HOST");
 });
 
-it("knows a server that speaks something else", async () => {
+it("rejects a server that uses another protocol", async () => {
   const server = createTcpServer((connection) => {
     connection.write("SSH-2.0-OpenSSH_9.2\r\n");
     connection.destroySoon();
   });
   const port = await listening(server, 0);
   const error = await failure(`tcp://127.0.0.1:${port}`);
-  expect(error.message).toContain("No usable container engine: ");
+  expect(error.message).toContain("Cannot use the Docker daemon: ");
   expect(error.hint).toContain("docker info");
 });
 
-it("passes on what an engine answers instead", async () => {
+it("reports the daemon's error message", async () => {
   await listen((_, response) => response.writeHead(503).end(JSON.stringify({ message: "busy" })));
   expect((await failure(`unix://${socket}`)).message).toContain("busy");
 });
 
-it("says that TLS is missing", async () => {
+it("reports that the daemon requires TLS", async () => {
   const text = "Client sent an HTTP request to an HTTPS server.\n";
   const port = await listen((_, response) => response.writeHead(400).end(text), 0);
   const error = await failure(`tcp://127.0.0.1:${port}`);
-  expect(error.message).toContain("it speaks TLS only");
+  expect(error.message).toContain("accepts only TLS");
   expect(error.hint).toContain("DOCKER_TLS_VERIFY=1");
 });
 
-it("says that TLS is too much", async () => {
+it("reports that the daemon does not support TLS", async () => {
   const port = await listen(engine(VERSION, INFO), 0);
   const error = await failure(`https://127.0.0.1:${port}`);
   expect(error.message).toContain("TLS failed");
   expect(error.hint).toContain("DOCKER_CERT_PATH");
 });
 
-it("refuses engines that are too old, or have no Linux", async () => {
+it("refuses a daemon that is too old or does not run Linux containers", async () => {
   await listen(engine({ Version: "18.09.1", ApiVersion: "1.39" }, INFO));
   const old = await failure(`unix://${socket}`);
-  expect(old.message).toContain("version 18.09.1 speaks API 1.39, Faultline needs 1.41");
+  expect(old.message).toContain("version 18.09.1 supports API 1.39, but Faultline needs 1.41");
   await listen(engine(VERSION, { ...INFO, OSType: "windows" }), 0).then(async (port) => {
     const windows = await failure(`tcp://127.0.0.1:${port}`);
-    expect(windows.message).toContain("runs windows containers");
+    expect(windows.message).toContain("set up for windows containers");
   });
 });
 
-it("names a host that nobody knows", async () => {
-  // No name can have an empty part, so nobody is asked for it.
+it("names a host that cannot be resolved", async () => {
+  // A name with an empty label is invalid, so no DNS query is sent.
   const error = await failure("tcp://no..host:2375");
   expect(error.message).toContain("tcp://no..host:2375");
   expect(error.hint).toMatch(/tcp:\/\/no\.\.host:2375|docker info/);
@@ -196,7 +196,7 @@ function listen(listener: RequestListener, where: string | number = socket): Pro
   return listening(createServer(listener), where);
 }
 
-/** The port. */
+/** Returns the port. */
 async function listening(server: Server | TcpServer, where: string | number): Promise<number> {
   servers.push(server);
   const place = typeof where === "string" ? { path: where } : { port: where, host: "127.0.0.1" };

@@ -1,20 +1,20 @@
 import { expect, it } from "vitest";
 import { controllerOf, labelsOf, RUN_LABEL } from "./labels.ts";
 
-it("knows its own runs, and by whom they are led", () => {
+it("recognizes this process as the live controller of its runs", () => {
   const labels = labelsOf("run1");
   expect(labels[RUN_LABEL]).toBe("run1");
   expect(controllerOf(labels, true)).toBe("alive");
 });
 
-it("takes a controller for dead whose process is gone, or whose id another process has now", () => {
+it("treats a controller as dead if its process is gone or its pid was reused", () => {
   const labels = labelsOf("run1");
   expect(controllerOf({ ...labels, "faultline.pid": "999999999" }, true)).toBe("dead");
   expect(controllerOf({ ...labels, "faultline.pid": "nonsense" }, true)).toBe("dead");
   expect(controllerOf({ ...labels, "faultline.started": "1" }, true)).toBe("dead");
 });
 
-it("leaves runs of other machines alone, and of an earlier boot only on an engine of several machines", () => {
+it("treats other machines as unknown, and an earlier boot as dead only on a local daemon", () => {
   const labels = labelsOf("run1");
   const [machine, , namespace] = (labels["faultline.host"] ?? "").split("/");
   const earlier = { ...labels, "faultline.host": `${machine || "m"}/another-boot/${namespace}` };

@@ -6,7 +6,7 @@ import { createRealClock } from "../../runner/real-clock.ts";
 import { createDockerCluster } from "./docker-cluster.ts";
 import { dockerForTests } from "./testing/docker-for-tests.ts";
 
-/** Somebody's server: keeps what it is sent, synced or not, and tells the time. */
+/** A third-party server that stores what it is sent, with or without a sync, and reports its time. */
 const PROGRAM = `
   const fs = require("node:fs");
   require("node:http").createServer(({ url }, response) => {
@@ -47,7 +47,7 @@ beforeAll(async () => {
 });
 afterAll(() => cluster.stop());
 
-it("loses with the power what it did not sync, and no proof is asked of it", async () => {
+it("power loss discards unsynced writes, and is verified without the server's help", async () => {
   await ask("sync/kept");
   await ask("write/lost");
   expect(await ask("read")).toBe("lost");
@@ -57,14 +57,14 @@ it("loses with the power what it did not sync, and no proof is asked of it", asy
   expect(await ask("read")).not.toBe("lost");
 });
 
-it("has a disk that can be full", async () => {
+it("fills and frees the server's disk", async () => {
   expect((await cluster.disturbances.impose("n1", { kind: "disk-full" })).holds).toBe(true);
   expect(await ask(`sync/${"x".repeat(5_000)}`)).toBe("ENOSPC");
   expect((await cluster.disturbances.lift("n1", "disk-full")).holds).toBe(true);
   expect(await ask("sync/whole")).toBe("ok");
 });
 
-it("has a clock that is wrong, also when it was started again", async () => {
+it("skews the server's clock, and the skew survives a restart", async () => {
   const aheadMs = async () => (await ask("time")) - Date.now();
   const clock = { kind: "clock", offsetMs: 3_600_000, driftPpm: 0 };
   expect((await cluster.disturbances.impose("n1", clock)).holds).toBe(true);
@@ -76,7 +76,7 @@ it("has a clock that is wrong, also when it was started again", async () => {
   expect(Math.abs(await aheadMs())).toBeLessThan(60_000);
 });
 
-it("has files that can be damaged", async () => {
+it("corrupts the server's files", async () => {
   await ask("sync/whole");
   const damage = { kind: "bit-flip", bound: "found-out", seed: 1 };
   expect((await cluster.processes.corrupt("n1", damage)).holds).toBe(true);

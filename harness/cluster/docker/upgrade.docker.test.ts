@@ -7,7 +7,7 @@ import { createDockerCluster } from "./docker-cluster.ts";
 import { ensureImageWithFolder } from "./images/server-image.ts";
 import { dockerForTests } from "./testing/docker-for-tests.ts";
 
-/** In the home of whoever runs this, as real ones. */
+/** Under the user's home folder, like real server installations. */
 const cache = join(homedir(), ".cache", "faultline");
 mkdirSync(cache, { recursive: true });
 const folder = mkdtempSync(join(cache, "test-"));
@@ -20,11 +20,11 @@ afterAll(async () => {
   rmSync(folder, { recursive: true });
 });
 
-it("nodes run the programs of a folder, and after an upgrade those of another one", async () => {
+it("nodes run the programs from one folder, and from another after an upgrade", async () => {
   let url = "";
   const server = {
     kind: "server",
-    // Not as root, whose home is closed to others.
+    // Run as a non-root user, which normally cannot read root's home.
     command: () => ["setpriv", "--reuid=1000", "--clear-groups", "tells-version"],
     ports: { client: 8080 },
     ready: async (endpoint) => {

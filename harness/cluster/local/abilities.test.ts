@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { FAULT_NAMES } from "../../core/faults.ts";
 import { localAbilities } from "./abilities.ts";
 
-it("tells of every fault whether it is possible, and why not", () => {
+it("reports which faults are supported, with a reason for the others", () => {
   const builtIn = localAbilities("program");
   const foreign = localAbilities("binary");
   const able = (abilities: typeof builtIn) =>

@@ -32,7 +32,7 @@ beforeEach(async () => {
 afterEach(() => cluster.stop());
 afterAll(() => rmSync(root, { recursive: true }));
 
-it("proves a disturbance of packets by what became of probes", async () => {
+it("verifies a packet fault with probes", async () => {
   const conditions = {
     ...PERFECT_LINKS,
     latency: { kind: "constant", meanMs: 100 },
@@ -47,7 +47,7 @@ it("proves a disturbance of packets by what became of probes", async () => {
   expect(lifted).toMatchObject({ holds: true, evidence: { conditions: PERFECT_LINKS, lost: 0 } });
 });
 
-it("proves a wrong clock by asking it, before and after", async () => {
+it("verifies clock skew by reading the clock before and after", async () => {
   const skew = { kind: "clock", offsetMs: -60_000, driftPpm: 0 } as const;
   const { holds, evidence } = await cluster.disturbances.impose("n2", skew);
   expect(holds, JSON.stringify(evidence)).toBe(true);
@@ -56,7 +56,7 @@ it("proves a wrong clock by asking it, before and after", async () => {
   expect(Math.round((after?.errorMs ?? 9e9) / 1000)).toBe(-60);
 });
 
-it("proves a full disk by a write that fails", async () => {
+it("verifies a full disk with a write that fails", async () => {
   const imposed = await cluster.disturbances.impose("n1", { kind: "disk-full" });
   expect(imposed).toMatchObject({ holds: true, evidence: { full: true, writable: false } });
   const lifted = await cluster.disturbances.lift("n1", "disk-full");
@@ -65,14 +65,14 @@ it("proves a full disk by a write that fails", async () => {
   expect((await session.call("n1", save, PATIENT_MS)).type).toBe("save_ok");
 });
 
-it("does not claim to disturb a node that is down", async () => {
+it("fails verification of a fault on a node that is down", async () => {
   await cluster.processes.kill("n1");
   const skew = { kind: "clock", offsetMs: 60_000, driftPpm: 0 } as const;
   expect((await cluster.disturbances.impose("n1", skew)).holds).toBe(false);
   expect((await cluster.disturbances.lift("n1", "clock")).holds).toBe(true);
 });
 
-it("tells what a loss of power took", async () => {
+it("reports what a power loss discarded", async () => {
   await session.call("n1", { type: "save", file: "log", record: 1 }, PATIENT_MS);
   await session.call("n1", { type: "append", file: "log", record: 2 }, PATIENT_MS);
   const { holds, evidence } = await cluster.processes.losePower("n1");

@@ -7,7 +7,7 @@ afterEach(() => {
   vi.unstubAllGlobals();
 });
 
-it("goes on to the next group where the system forbids one", () => {
+it("continues with the next group if signaling one is not permitted", () => {
   const asked: number[] = [];
   vi.spyOn(process, "kill").mockImplementation((pid) => {
     asked.push(pid);
@@ -21,7 +21,7 @@ it.each([
   ["darwin", "EPERM", false],
   ["linux", "ESRCH", false],
   ["linux", "EPERM", "throws"],
-])("on %s, %s of a group means: %s", (platform, code, meaning) => {
+])("on %s, signaling a group that fails with %s gives: %s", (platform, code, meaning) => {
   vi.stubGlobal("process", { ...process, platform, kill: refuse });
   const signal = () => signalGroup(71, "SIGKILL");
   if (meaning === "throws") expect(signal).toThrow(code);

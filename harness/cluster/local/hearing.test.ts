@@ -4,7 +4,7 @@ import { Hearing } from "./hearing.ts";
 
 const LINE = '{"src":"n1","dest":"c1","body":{}}';
 
-/** What is told of a node that leaves this line without an end. */
+/** A diagnosis of a fake node that prints `lines` lines when its input closes, and the problems reported. */
 function listen(lines) {
   const told = [];
   const clock = { nowMs: 0, now: () => clock.nowMs * NS_PER_MS };
@@ -19,13 +19,15 @@ function listen(lines) {
   return { hearing, lateAt, told };
 }
 
-test("tutorial: a message that stays without a newline is told once", () => {
+test("tutorial: reports a message that stays without a newline, once", () => {
   const { lateAt, told } = listen(0);
   for (let nowMs = 0; nowMs < 9_000; nowMs += 1_000) lateAt(nowMs, LINE.repeat(1 + nowMs / 1_000));
-  expect(told).toEqual([expect.stringContaining("n1 prints no newline after its message")]);
+  expect(told).toEqual([
+    expect.stringContaining("n1 printed a message without a trailing newline"),
+  ]);
 });
 
-test("one that was about to print it is not blamed", async () => {
+test("does not report a newline that is only delayed", async () => {
   const { hearing, lateAt, told } = listen(0);
   lateAt(0, LINE);
   lateAt(2_000, LINE);
@@ -36,12 +38,12 @@ test("one that was about to print it is not blamed", async () => {
   expect(told).toEqual([]);
 });
 
-test("only who answered nobody in time is heard out", async () => {
+test("flushes only the nodes that never responded in time", async () => {
   const silent = listen(3);
   silent.lateAt(0, null);
   silent.hearing.onAnswer("n1", "read_ok", false);
   await silent.hearing.hearOut();
-  expect(silent.told).toEqual([expect.stringContaining("n1 keeps its answers in a buffer")]);
+  expect(silent.told).toEqual([expect.stringContaining("n1 buffers its responses")]);
 
   const served = listen(3);
   served.lateAt(0, null);
@@ -50,7 +52,7 @@ test("only who answered nobody in time is heard out", async () => {
   expect(served.told).toEqual([]);
 });
 
-test("what it had never answered is strange to it", () => {
+test("lists the request types that the node has never responded to", () => {
   const { hearing } = listen(0);
   hearing.onAnswer("n1", "read_ok", true);
   hearing.onAnswer("n1", "error", true);

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, afterEach, describe, expect, it, vi } from "vitest";
-import { NodeUnreachable } from "../../client/client.ts";
+import { CallTimeout, NodeUnreachable } from "../../client/client.ts";
 import { FaultlineError } from "../../core/errors.ts";
 import { compiledEntry } from "../../node/compiled-entry.ts";
 import { createRealClock } from "../../runner/real-clock.ts";
@@ -21,8 +21,8 @@ let dataRoot: string;
 afterEach(() => cluster.stop());
 afterAll(() => rmSync(root, { recursive: true }));
 
-describe("foreign programs", () => {
-  it.skipIf(!hasPython)("runs a Python program that knows nothing of Faultline", async () => {
+describe("third-party programs", () => {
+  it.skipIf(!hasPython)("runs a plain Maelstrom program in Python", async () => {
     create({ file: "python3", args: [fixture("echo.py")] }, { nodes: ["n1", "n2"] });
     await cluster.start();
     const relay = { type: "relay", to: "n2", echo: ["ü", { a: 1 }] };
@@ -40,22 +40,22 @@ describe("foreign programs", () => {
     expect(reply).toMatchObject({ type: "echo_ok", echo: 5 });
   });
 
-  it("is not put off by blank lines, unknown keys and a missing line end", async () => {
+  it("tolerates blank lines, unknown keys and a missing final newline", async () => {
     createMisbehaving("sloppy");
     await cluster.start();
     const session = cluster.openSession();
     expect((await session.call("n1", { type: "echo" }, PATIENT_MS)).type).toBe("echo_ok");
-    const lastWords = await session.call("n1", { type: "last-words" }, PATIENT_MS);
-    expect(lastWords.type).toBe("last-words_ok");
+    const finalReply = await session.call("n1", { type: "last-words" }, PATIENT_MS);
+    expect(finalReply.type).toBe("last-words_ok");
     expect(cluster.incidents().filter(({ kind }) => kind !== "exited")).toEqual([]);
   });
 
-  it("sends them nothing but their protocol, and nothing before they have answered init", async () => {
+  it("sends only protocol messages, and none before the response to init", async () => {
     createMisbehaving("strict", { isForeign: true });
     const start = cluster.start();
     const session = cluster.openSession();
     const echo = () => session.call("n1", { type: "echo" }, PATIENT_MS);
-    // Until there is a process.
+    // Retry until the process exists.
     const early = await vi.waitFor(echo, { timeout: PATIENT_MS });
     await start;
     expect(early).toMatchObject({ type: "echo_ok", in_reply_to: expect.any(Number) });
@@ -64,7 +64,7 @@ describe("foreign programs", () => {
     expect(cluster.incidents()).toEqual([]);
   });
 
-  it("reports garbage line by line and goes on reading", async () => {
+  it("reports invalid output line by line and keeps reading", async () => {
     createMisbehaving("garbage-later");
     await cluster.start();
     const session = cluster.openSession();
@@ -83,49 +83,53 @@ describe("foreign programs", () => {
   });
 });
 
-describe("foreign programs that nobody can hear", () => {
+describe("third-party programs whose responses do not arrive", () => {
   const SOON_MS = 300;
 
   it.each([
-    ["endless-later", "n1 prints no newline after its message", '"type":"echo_ok"'],
-    ["buffered-later", "n1 keeps its answers in a buffer", "Flush stdout after each message"],
-  ])("says why of one that is %s", async (habit, problem, more) => {
-    createMisbehaving(habit, { isForeign: true });
+    ["endless-later", "n1 printed a message without a trailing newline", '"type":"echo_ok"'],
+    ["buffered-later", "n1 buffers its responses", "Flush stdout after each message"],
+  ])("diagnoses a program in mode %s", async (mode, problem, more) => {
+    createMisbehaving(mode, { isForeign: true });
     await cluster.start();
     const session = cluster.openSession();
     for (let times = 0; times < 2; times++)
-      await expect(session.call("n1", { type: "echo" }, SOON_MS)).rejects.toThrow("did not answer");
+      await expect(session.call("n1", { type: "echo" }, SOON_MS)).rejects.toBeInstanceOf(
+        CallTimeout,
+      );
     await cluster.stop();
     expect(cluster.incidents()).toMatchObject([{ node: "n1", kind: "unheard" }]);
     expect(cluster.incidents()[0]?.message).toContain(problem);
     expect(cluster.incidents()[0]?.message).toContain(more);
   });
 
-  it("names the message that a program may not know, and has ended on", async () => {
+  it("names the new message type on which a program exited", async () => {
     createMisbehaving("strict", { isForeign: true });
     await cluster.start();
     const session = cluster.openSession();
     await session.call("n1", { type: "echo" }, PATIENT_MS);
     await expect(session.call("n1", { type: "gossip" }, PATIENT_MS)).rejects.toThrow();
     const [{ message = "" } = {}] = cluster.incidents();
-    expect(message).toMatch(/^n1 exited with status 4 by itself when it first got 'gossip'\.\n/);
+    expect(message).toMatch(
+      /^n1 exited with status 4 unexpectedly when it first received 'gossip'\.\n/,
+    );
     expect(message).toContain("faultline list workloads");
   });
 });
 
-describe("nodes that do not come up", () => {
+describe("nodes that fail to start", () => {
   it.each([
     ["exits", "n1 did not start: it exited with status 3", "cannot open the database"],
-    ["killed", "n1 did not start: it was ended by SIGKILL", "Its stderr was empty"],
+    ["killed", "n1 did not start: it was killed by SIGKILL", "Its stderr was empty"],
     [
       "garbage-first",
       "n1 did not start: line 1 of its stdout is not JSON.\n",
       "Welcome to node 0.1!",
     ],
-    ["refuses", "it answered 'init' with", "not today"],
-    ["silent", "it did not answer 'init' within 300 ms", "Its stdout was empty"],
-  ])("says so of one that is %s", async (habit, problem, lastOutput) => {
-    createMisbehaving(habit, habit === "silent" ? { initTimeoutMs: 300 } : {});
+    ["refuses", "it responded to 'init' with", "not today"],
+    ["silent", "it did not respond to 'init' within 300 ms", "Its stdout was empty"],
+  ])("reports the failure of a program in mode %s", async (mode, problem, lastOutput) => {
+    createMisbehaving(mode, mode === "silent" ? { initTimeoutMs: 300 } : {});
     const error = await failureOf(cluster.start());
     expect(error.exitCode).toBe(255);
     expect(error.message).toContain(problem);
@@ -133,29 +137,29 @@ describe("nodes that do not come up", () => {
     expect(cluster.processes.state("n1")).toBe("down");
   });
 
-  it("names the newline that is missing", async () => {
+  it("points out a missing newline", async () => {
     createMisbehaving("endless", { initTimeoutMs: 2_000 });
     const error = await failureOf(cluster.start());
     expect(error.message).toContain('"in_reply_to":1}}  (without a newline)');
-    expect(error.hint).toContain("print a newline after each message");
+    expect(error.hint).toContain("Print a newline after each message");
   });
 
   it.each([
-    ["buffered", "the answer waited in a buffer"],
-    ["silent", "gets more time with --init-timeout 60"],
-    ["garbage-first", "print everything else to stderr"],
-    ["exits", "What it printed last says why it ended"],
-    ["refuses", "Its `in_reply_to` is the `msg_id` of the question"],
-  ])("gives the cure for one that is %s", async (habit, cure) => {
-    createMisbehaving(habit, { initTimeoutMs: 2_000 });
-    expect((await failureOf(cluster.start())).hint).toContain(cure);
+    ["buffered", "the response stayed in a buffer"],
+    ["silent", "--init-timeout 60"],
+    ["garbage-first", "Print everything else to stderr"],
+    ["exits", "may show why it exited"],
+    ["refuses", "Set `in_reply_to` to the request's `msg_id`"],
+  ])("gives a hint for a program in mode %s", async (mode, hint) => {
+    createMisbehaving(mode, { initTimeoutMs: 2_000 });
+    expect((await failureOf(cluster.start())).hint).toContain(hint);
   });
 
   it.each([
     ["./no/such/program", "does not exist", "Check the path"],
     ["no-such-program", "does not exist", "not on the PATH"],
-    [root, "may not be executed", "a folder cannot be run"],
-  ])("takes '%s' for a mistake of the user", async (file, problem, hint) => {
+    [root, "is not executable", "not a folder"],
+  ])("treats '%s' as a usage error", async (file, problem, hint) => {
     create({ file, args: [] });
     const error = await failureOf(cluster.start());
     expect(error.exitCode).toBe(254);
@@ -166,7 +170,7 @@ describe("nodes that do not come up", () => {
   it.each([
     ["not executable", "#!/bin/sh\n", 0o644, "chmod +x"],
     ["without an interpreter", "#!/no/such/interpreter\n", 0o755, "interpreter"],
-  ])("takes a file that is %s for a mistake of the user", async (_, text, mode, hint) => {
+  ])("treats a file that is %s as a usage error", async (_, text, mode, hint) => {
     const file = path.join(root, "program");
     writeFileSync(file, text);
     chmodSync(file, mode);
@@ -180,7 +184,7 @@ describe("nodes that do not come up", () => {
     createMisbehaving("silent", { initTimeoutMs: 300 });
     const restart = await cluster.processes.restart("n1");
     expect(restart.holds).toBe(false);
-    expect(JSON.stringify(restart.evidence)).toContain("did not answer 'init'");
+    expect(JSON.stringify(restart.evidence)).toContain("did not respond to 'init'");
     expect(cluster.processes.state("n1")).toBe("down");
     expect(cluster.incidents()).toEqual([]);
   });
@@ -194,7 +198,7 @@ describe("nodes that do not come up", () => {
 });
 
 describe("a node that does not read", () => {
-  it("gets a bounded queue; what is too much is refused", async () => {
+  it("gets a bounded queue, and further messages are refused", async () => {
     createFixture();
     await cluster.start();
     const session = cluster.openSession();
@@ -214,7 +218,7 @@ describe("a node that does not read", () => {
 });
 
 describe("links with latency", () => {
-  it("drops what is under way when a cut begins, and says how much when it heals", async () => {
+  it("drops in-flight messages when a partition starts, and reports their count on healing", async () => {
     const latency = { kind: "constant", meanMs: 400 } as const;
     createFixture({ nodes: ["n1", "n2"], linkConditions: { ...PERFECT_LINKS, latency } });
     await cluster.start();
@@ -226,7 +230,7 @@ describe("links with latency", () => {
     expect((await session.call("n2", { type: "heard" }, PATIENT_MS)).tokens).toEqual([]);
   });
 
-  it("proves cuts and cures over links that lose half of everything", async () => {
+  it("verifies partitions and healing over links with 50% loss", async () => {
     const linkConditions = { ...PERFECT_LINKS, lossPpm: 500_000 };
     createFixture({ nodes: ["n1", "n2", "n3"], linkConditions });
     await cluster.start();
@@ -250,9 +254,9 @@ function createFixture(options: Partial<LocalClusterOptions> = {}): void {
   create({ file: process.execPath, args: [entry] }, options);
 }
 
-function createMisbehaving(habit: string, options: Partial<LocalClusterOptions> = {}): void {
+function createMisbehaving(mode: string, options: Partial<LocalClusterOptions> = {}): void {
   const entry = compiledEntry("harness/cluster/local/fixtures/misbehaving-main.js");
-  create({ file: process.execPath, args: [entry, habit] }, options);
+  create({ file: process.execPath, args: [entry, mode] }, options);
 }
 
 function fixture(name: string): string {

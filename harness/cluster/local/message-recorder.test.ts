@@ -14,17 +14,17 @@ function recording(options = {}) {
   });
   const begin = () =>
     recorder.onOp({ index: 0, time: 0, ...noteOp({ note: "began", realtimeMs: 0 }) });
-  const say = (from, to, type) => {
+  const send = (from, to, type) => {
     const sent = recorder.onSent(from, to, line(type));
     recorder.onReceived(sent, from, to, line(type));
   };
-  return { begin, clock, recorder, say };
+  return { begin, clock, recorder, say: send };
 }
 
-const told = ({ events }) =>
+const received = ({ events }) =>
   events.flatMap((e) => (e.kind === "received" ? [`${e.atUs} ${e.from}>${e.lane} ${e.type}`] : []));
 
-test("tutorial: what clients, nodes and services say, from when the run begins", () => {
+test("tutorial: records messages of clients, nodes and services from the start of the run", () => {
   const { begin, clock, recorder, say } = recording();
   say("n0", "n1", "too early");
   begin();
@@ -34,11 +34,11 @@ test("tutorial: what clients, nodes and services say, from when the run begins",
   say("n0", "lin-kv", "read");
   say("c0", "n0", "init");
   const trace = recorder.trace();
-  expect(told(trace)).toEqual(["2 p3>n0 read", "2 n0>lin-kv read"]);
+  expect(received(trace)).toEqual(["2 p3>n0 read", "2 n0>lin-kv read"]);
   expect(trace.nodes).toEqual(["n0", "n1", "lin-kv"]);
 });
 
-test("a loss has its reason, and a node its end and its return", () => {
+test("records why a message was lost, and a node's exit and restart", () => {
   const { begin, recorder } = recording();
   begin();
   recorder.onLost(recorder.onSent("n0", "n1", line("gossip")), "n0", "n1", line("gossip"), "cut");
@@ -56,18 +56,18 @@ test("a loss has its reason, and a node its end and its return", () => {
   ]);
 });
 
-test("a flood is written down in samples, and what is missing is counted", () => {
+test("samples heavy traffic and counts the unrecorded messages", () => {
   const { begin, clock, recorder, say } = recording({ mostInSpell: 10 });
   begin();
   for (let at = 0; at < 1_000; at++) say("n0", "n1", "flood");
   clock.nowNs += 200_000_000;
   for (let at = 0; at < 1_000; at++) say("n0", "n1", "flood");
   const trace = recorder.trace();
-  expect(told(trace)).toHaveLength(20);
+  expect(received(trace)).toHaveLength(20);
   expect(trace.unwrittenCount).toBe(1_980);
 });
 
-test("who saw no messages has no picture", () => {
+test("returns no trace if it saw no messages", () => {
   const { begin, recorder } = recording();
   begin();
   expect(recorder.trace()).toBeNull();

@@ -5,7 +5,7 @@ import { probeDisturbance } from "./probes.ts";
 
 const SLOW = { ...PERFECT_LINKS, latency: { kind: "constant", meanMs: 100 } };
 
-test("what is lost on a link that is cut meanwhile says nothing of a disturbance", async () => {
+test("ignores probes lost on a link that was partitioned in the meantime", async () => {
   let now = 0;
   const cut = new Set();
   const router = {

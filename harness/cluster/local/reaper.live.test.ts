@@ -8,7 +8,7 @@ import { createRealClock } from "../../runner/real-clock.ts";
 import { processExists, processState, waitUntil } from "../common/process-state.ts";
 import { createLocalCluster } from "./local-cluster.ts";
 
-/** It takes a fraction of a second; a busy machine gets more. */
+/** Reaping takes a fraction of a second, but a busy machine needs more. */
 const PATIENT_MS = 60_000;
 
 const dataRoot = mkdtempSync(path.join(tmpdir(), "faultline-reaper-"));
@@ -18,7 +18,7 @@ afterEach(() => {
   for (const pid of leftOver.splice(0)) if (!isGone(pid)) process.kill(pid, "SIGKILL");
 });
 
-it("ends nodes that do not want to end, and their children, when the controller is killed", async () => {
+it("kills nodes that ignore signals, and their children, when the controller is killed", async () => {
   const entry = compiledEntry("harness/cluster/local/fixtures/controller-main.js");
   const controller = execa(process.execPath, [entry, dataRoot], { buffer: false, reject: false });
   await new Promise((resolve) => controller.stdout.once("data", resolve));
@@ -33,7 +33,7 @@ it("ends nodes that do not want to end, and their children, when the controller 
   expect(pids.filter((pid) => !isGone(pid))).toEqual([]);
 });
 
-it("kills a node behind a wrapper, and sweeps up at the end what ran away from its group", async () => {
+it("kills a node behind a wrapper, and at shutdown also processes that left its group", async () => {
   const entry = compiledEntry("harness/cluster/local/fixtures/stubborn-main.js");
   const cluster = createLocalCluster({
     nodes: ["n1"],
@@ -57,7 +57,7 @@ function pidsOf(node: string): readonly number[] {
   return JSON.parse(readFileSync(path.join(dataRoot, node, "data", "pids"), "utf8"));
 }
 
-/** A zombie that nobody has asked for its status yet does nothing any more. */
+/** A zombie counts as gone, because it no longer runs. */
 function isGone(pid: number): boolean {
   return !processExists(pid) || processState(pid) === "Z";
 }

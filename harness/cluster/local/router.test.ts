@@ -10,7 +10,7 @@ const NODES = ["n1", "n2", "n3"];
 const MS_100: Latency = { kind: "constant", meanMs: 100 };
 
 describe("router", () => {
-  it("hands messages over at once on perfect links", () => {
+  it("delivers messages immediately on perfect links", () => {
     const { router, arrived } = network(PERFECT_LINKS);
     router.carry("n1", "n2", "a");
     router.carry("n2", "n1", "b");
@@ -27,7 +27,7 @@ describe("router", () => {
     expect(arrived).toEqual(["n1: near", "n2: far"]);
   });
 
-  it("drops what arrives at a cut, also what was sent before it; what arrives after it comes through", () => {
+  it("drops messages that arrive during a partition, regardless of when they were sent", () => {
     const { router, arrived, clock } = network({ ...PERFECT_LINKS, latency: MS_100 });
     router.carry("n1", "n2", "before");
     router.cut(new Map([["n2", new Set(["n1"])]]));
@@ -51,7 +51,7 @@ describe("router", () => {
     expect(arrived).toEqual(["n3: other link", "n2: slow", "n2: fast"]);
   });
 
-  it("counts what a node does not take", () => {
+  it("counts messages that a node refuses", () => {
     const { router, down } = network(PERFECT_LINKS);
     down.add("n2");
     router.carry("n1", "n2", "a");
@@ -60,7 +60,7 @@ describe("router", () => {
     expect(router.counts).toMatchObject({ sent: 3, delivered: 1, refused: 2 });
   });
 
-  it("shows an onlooker what is sent, with what becomes of it; a service is asked before it answers", () => {
+  it("reports each message and its outcome to an observer, with a service's request before its response", () => {
     const seen: string[] = [];
     let count = 0;
     const look = {
@@ -91,7 +91,7 @@ describe("router", () => {
     ]);
   });
 
-  it("loses, doubles and reorders about as often as it is told", () => {
+  it("drops, duplicates and reorders at about the configured rates", () => {
     const count = 20_000;
     const { router, arrived, clock } = network({
       latency: { kind: "uniform", meanMs: 1 },
@@ -114,7 +114,7 @@ describe("router", () => {
     expect(numbers).not.toEqual(numbers.toSorted((left, right) => left - right));
   });
 
-  it("disturbs what one node sends to others, on top of the conditions of all links", () => {
+  it("applies a node's packet fault in addition to the network-wide conditions", () => {
     const { router, arrived, clock } = network({ ...PERFECT_LINKS, latency: MS_100 });
     router.disturb("n1", { ...PERFECT_LINKS, latency: MS_100 });
     router.carry("n1", "n2", "disturbed");
@@ -129,7 +129,7 @@ describe("router", () => {
     expect(arrived.slice(2)).toEqual(["n2: disturbed", "n2: in order"]);
   });
 
-  it("loses and doubles on both links of a disturbed message", () => {
+  it("applies loss and duplication from both sets of conditions", () => {
     const count = 20_000;
     const { router, arrived, clock } = network({ ...PERFECT_LINKS, lossPpm: 500_000 });
     router.disturb("n1", { ...PERFECT_LINKS, lossPpm: 500_000, duplicatePpm: 1_000_000 });
@@ -139,7 +139,7 @@ describe("router", () => {
     expect(arrived).toHaveLength(2 * (count - router.counts.lost));
   });
 
-  it("ends probes where messages end, and forgets everything when it is closed", () => {
+  it("routes probes like messages, and drops everything when closed", () => {
     const { router, arrived, clock } = network({ ...PERFECT_LINKS, latency: MS_100 });
     const ends: string[] = [];
     router.cut(new Map([["n2", new Set(["n1"])]]));
@@ -157,7 +157,7 @@ describe("router", () => {
     expect(arrived).toEqual([]);
   });
 
-  it("refuses cuts of nodes that do not exist", () => {
+  it("rejects a partition that names an unknown node", () => {
     const { router } = network(PERFECT_LINKS);
     expect(() => router.cut(new Map([["n1", new Set(["n9"])]]))).toThrow("n9");
   });
@@ -182,45 +182,45 @@ const steps: fc.Arbitrary<readonly Step[]> = fc.array(
   { maxLength: 40, size: "max" },
 );
 
-describe("router against its twin", () => {
+describe("router compared with a reference model", () => {
   it("delivers the same messages at the same times over links of constant latency", () => {
     fc.assert(
       fc.property(steps, (script) => {
         const { router, arrived, clock } = network(PERFECT_LINKS);
-        const twin = new Twin();
+        const model = new Model();
         let sent = 0;
         for (const step of script) {
           switch (step.kind) {
             case "send":
               router.carry(step.from, step.to, String(sent));
-              twin.send(step.from, step.to, String(sent++));
+              model.send(step.from, step.to, String(sent++));
               break;
             case "wait":
               clock.advance(step.ms);
-              twin.advance(step.ms);
+              model.advance(step.ms);
               break;
             case "cut":
               router.cut(new Map([[step.to, new Set([step.from])]]));
-              twin.cut = step;
+              model.cut = step;
               break;
             case "heal":
               router.cut(new Map());
-              twin.cut = null;
+              model.cut = null;
               break;
             case "shape":
               router.shape({
                 ...PERFECT_LINKS,
                 latency: { kind: "constant", meanMs: step.meanMs },
               });
-              twin.latencyMs = step.meanMs;
+              model.latencyMs = step.meanMs;
           }
-          expect(arrived.toSorted()).toEqual(twin.arrived.toSorted());
+          expect(arrived.toSorted()).toEqual(model.arrived.toSorted());
         }
         clock.advance(1000);
-        twin.advance(1000);
+        model.advance(1000);
         for (const to of NODES) {
           const inOrder = (lines: readonly string[]) => lines.filter((line) => line.startsWith(to));
-          expect(inOrder(arrived)).toEqual(inOrder(twin.arrived));
+          expect(inOrder(arrived)).toEqual(inOrder(model.arrived));
         }
         const { counts } = router;
         expect(counts.delivered + counts.droppedByCut).toBe(sent);
@@ -230,8 +230,8 @@ describe("router against its twin", () => {
   });
 });
 
-/** Looks at every millisecond at every message under way. */
-class Twin {
+/** A reference model that checks every in-flight message every millisecond. */
+class Model {
   readonly arrived: string[] = [];
   latencyMs = 0;
   cut: { readonly from: string; readonly to: string } | null = null;
@@ -267,7 +267,7 @@ class Twin {
   }
 }
 
-/** A clock that stands still until it is told to go on. */
+/** A clock that advances only on request. */
 class ManualClock implements Clock {
   #nowNs = 0;
   #alarms: { readonly atNs: number; readonly run: () => void }[] = [];
@@ -297,7 +297,7 @@ class ManualClock implements Clock {
   }
 }
 
-function network(conditions: LinkConditions, onlooker: Onlooker | null = null) {
+function network(conditions: LinkConditions, observer: Onlooker | null = null) {
   const clock = new ManualClock();
   const arrived: string[] = [];
   const down = new Set<string>();
@@ -314,7 +314,7 @@ function network(conditions: LinkConditions, onlooker: Onlooker | null = null) {
     },
   };
   const nodes = NODES.map((id): [string, Inlet] => [id, { accept: accept(id) }]);
-  const router: Router = new Router(clock, 1, new Map([...nodes, ["tso", service]]), onlooker);
+  const router: Router = new Router(clock, 1, new Map([...nodes, ["tso", service]]), observer);
   router.shape(conditions);
   return { router, arrived, clock, down };
 }

@@ -22,7 +22,7 @@ afterAll(async () => {
   rmSync(dataRoot, { recursive: true });
 });
 
-test("nodes reach Maelstrom's services before they are ready, and when they are cut off from each other", async () => {
+test("nodes reach Maelstrom's services before they are ready and during a partition", async () => {
   await cluster.start();
   const session = cluster.openSession();
   const ask = async (node, service, request) => {

@@ -6,10 +6,10 @@ import { Traffic } from "./traffic.ts";
 
 const n1 = node("n1", "10.0.0.1");
 const n2 = node("n2", "10.0.0.2");
-/** n2 does not hear n1. */
+/** n2 drops messages from n1. */
 const isCut = (from: string, to: string): boolean => from === "n1" && to === "n2";
 
-it("proves a one-way cut: silence over it, an answer the other way", async () => {
+it("verifies a one-way partition: one direction is silent and the other responds", async () => {
   n1.fake.probes = () => "silent";
   n2.fake.probes = () => "refused";
   const { holds, evidence } = await probe();
@@ -17,20 +17,20 @@ it("proves a one-way cut: silence over it, an answer the other way", async () =>
   expect(evidence).toMatchObject({ linksProbed: 2, blocked: 1, open: 1, disagreeing: [] });
 });
 
-it("names the links that are not as the rules say", async () => {
+it("names the links that do not match the partition", async () => {
   n1.fake.probes = () => "open";
   n2.fake.probes = () => "silent";
   const { holds, evidence } = await probe();
   expect(holds).toBe(false);
   expect(evidence).toMatchObject({
     disagreeing: [
-      "n1->n2:7000 should be unheard, and is open",
-      "n2->n1:7000 should be open, and is silent",
+      "n1->n2:7000 should be unheard, but is open",
+      "n2->n1:7000 should be open, but is silent",
     ],
   });
 });
 
-it("gives an open link that loses packets more chances, and more time for each", async () => {
+it("retries a lossy open link with increasing timeouts", async () => {
   const timeoutsMs: number[] = [];
   n1.fake.probes = () => "silent";
   n2.fake.probes = (_, timeoutMs) => (timeoutsMs.push(timeoutMs) < 3 ? "silent" : "open");
@@ -38,7 +38,7 @@ it("gives an open link that loses packets more chances, and more time for each",
   expect(timeoutsMs).toEqual([300, 600, 1200]);
 });
 
-it("expects no way through to a node whose connections are reset", async () => {
+it("expects no connection to a node with a reset fault", async () => {
   n1.fake.probes = () => "refused";
   n2.fake.probes = () => "reset";
   await n1.traffic.change({ reset: true });

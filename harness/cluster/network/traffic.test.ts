@@ -20,13 +20,13 @@ it("gives the agent the whole state, whichever fault changes", async () => {
   ]);
 });
 
-it("cuts the ports that it was told to", async () => {
+it("blocks the configured ports", async () => {
   const { agent, traffic } = create({ cutPorts: [1, 2] });
   await traffic.change({ unheard: [{ address: "10.0.0.2", hears: false }] });
   expect(agent.states[0]?.drops.map(({ port }) => port)).toEqual([1, 2]);
 });
 
-it("puts a fault on top of what the links are like for the whole run, and takes only the fault away", async () => {
+it("adds a fault to the baseline conditions, and healing keeps the baseline", async () => {
   const { agent, traffic } = create({ linkConditions: { ...SLOW, lossPpm: 500_000 } });
   await traffic.change({ packet: LOSSY });
   await traffic.change({ packet: null });
@@ -36,14 +36,14 @@ it("puts a fault on top of what the links are like for the whole run, and takes 
   ]);
 });
 
-it("asks for nothing on perfect links", async () => {
+it("requests no packet conditions on perfect links", async () => {
   const { agent, traffic } = create();
   await traffic.change({ packet: SLOW });
   await traffic.change({ packet: null });
   expect(agent.states.map(({ packet }) => packet)).toEqual([SLOW, null]);
 });
 
-it("goes on after an agent could not do something", async () => {
+it("keeps working after an agent error", async () => {
   const { agent, traffic } = create();
   agent.refuses = ({ packet }) => packet !== null;
   await expect(traffic.change({ packet: SLOW })).rejects.toThrow("refused");

@@ -30,26 +30,26 @@ test("tutorial: a key-value store that is always up to date", () => {
     { type: "cas_ok" },
     { type: "error", code: 22, text: "current value 2 is not 1" },
     { type: "read_ok", value: 2 },
-    { type: "error", code: 10, text: "this service does not know 'delete'" },
+    { type: "error", code: 10, text: "this service does not support 'delete'" },
   ]);
 });
 
-test("timestamps count from 0, whoever asks", () => {
+test("timestamps count from 0 across all clients", () => {
   const { "lin-tso": service } = createServices(1);
   const stamps = ["n1", "n2", "n1"].map((node) => service.answer(node, { type: "ts" }).ts);
   expect(stamps).toEqual([0, 1, 2]);
 });
 
-/** What three clients see who write and read two keys, one after the other, and whether each read gave the last value. */
-function play(name, seed) {
+/** Three clients take turns writing and reading two keys. Returns the history, and whether all reads were fresh. */
+function exercise(name, seed) {
   const service = createServices(seed)[name];
-  const dice = random(seed, "clients");
+  const rng = random(seed, "clients");
   const last = new Map();
   let isRecent = true;
-  const deeds = Array.from({ length: 16 }, (_, value) => {
-    const process = dice.below(3);
-    const key = dice.pick(["x", "y"]);
-    if (dice.chance(1, 2)) {
+  const steps = Array.from({ length: 16 }, (_, value) => {
+    const process = rng.below(3);
+    const key = rng.pick(["x", "y"]);
+    if (rng.chance(1, 2)) {
       service.answer(`n${process}`, write(key, value));
       last.set(key, value);
       return { process, deed: { f: "write", key, value, type: "ok" } };
@@ -58,7 +58,7 @@ function play(name, seed) {
     isRecent &&= result === (last.get(key) ?? null);
     return { process, deed: { f: "read", key, value: null, type: "ok", result } };
   });
-  const history = interleaved(deeds.flatMap((turn) => [turn, turn]));
+  const history = interleaved(steps.flatMap((turn) => [turn, turn]));
   return { history, isRecent, isSequential: sequential(registersOf(history)).holds };
 }
 
@@ -68,18 +68,18 @@ test.each([
   ["lin-kv", { isRecent: "always", isSequential: "always" }],
   ["seq-kv", { isRecent: "sometimes", isSequential: "always" }],
   ["lww-kv", { isRecent: "sometimes", isSequential: "sometimes" }],
-])("%s keeps its promise, and no more", (name, promise) => {
-  const played = seeds.map((seed) => play(name, seed));
+])("%s provides its guarantee and nothing stronger", (name, guarantee) => {
+  const results = seeds.map((seed) => exercise(name, seed));
   const howOften = (what) => {
-    const count = played.filter((one) => one[what]).length;
+    const count = results.filter((one) => one[what]).length;
     return count === SEEDS ? "always" : count > 0 ? "sometimes" : "never";
   };
   expect({ isRecent: howOften("isRecent"), isSequential: howOften("isSequential") }).toEqual(
-    promise,
+    guarantee,
   );
 });
 
-test("what was written to lww-kv is the same for all in the end, though some of it is lost", () => {
+test("lww-kv converges eventually, although some writes are lost", () => {
   for (const seed of seeds) {
     const { "lww-kv": service } = createServices(seed);
     for (let value = 0; value < 5; value++) service.answer("n1", write("x", value));
@@ -88,14 +88,14 @@ test("what was written to lww-kv is the same for all in the end, though some of 
   }
 });
 
-test("a stale read comes again with its seed", () => {
-  const stale = seeds.find((seed) => !play("seq-kv", seed).isRecent);
-  expect(play("seq-kv", stale).history.ops).toEqual(play("seq-kv", stale).history.ops);
-  const others = seeds.map((seed) => JSON.stringify(play("seq-kv", seed).history.ops));
+test("the same seed reproduces a stale read", () => {
+  const stale = seeds.find((seed) => !exercise("seq-kv", seed).isRecent);
+  expect(exercise("seq-kv", stale).history.ops).toEqual(exercise("seq-kv", stale).history.ops);
+  const others = seeds.map((seed) => JSON.stringify(exercise("seq-kv", seed).history.ops));
   expect(new Set(others).size).toBe(SEEDS);
 });
 
-test("whoever writes to seq-kv sees it at once, and a state of 32 changes ago is forgotten", () => {
+test("seq-kv shows clients their own writes, and never a state older than 32 changes", () => {
   const { "seq-kv": service } = createServices(7);
   for (let value = 0; value < 200; value++) {
     service.answer("n1", write("x", value));

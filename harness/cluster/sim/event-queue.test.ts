@@ -5,7 +5,7 @@ import { EventQueue, type QueuedEvent } from "./event-queue.ts";
 const event = (atUs: number, sequence: number): QueuedEvent => ({ atUs, sequence, run: () => {} });
 
 describe("EventQueue", () => {
-  it("gives the earliest event first, of one moment the one asked for first, and none that was cancelled", () => {
+  it("pops events by time, then by sequence, and skips canceled ones", () => {
     const queue = new EventQueue();
     const [late, cancelled, early, second] = [event(9, 0), event(1, 1), event(5, 2), event(5, 3)];
     for (const one of [late, second, cancelled, early]) queue.push(one);
@@ -18,7 +18,7 @@ describe("EventQueue", () => {
     ]);
   });
 
-  it("forgets cancelled events when they are the most", () => {
+  it("removes canceled events once they are the majority", () => {
     const queue = new EventQueue();
     const events = Array.from({ length: 1_000 }, (_, i) => event(i, i));
     for (const one of events) queue.push(one);
@@ -27,7 +27,7 @@ describe("EventQueue", () => {
     expect(queue.pop()).toBe(events[900]);
   });
 
-  it("does what a sorted list does", () => {
+  it("behaves like a sorted list", () => {
     const step = fc.oneof(
       fc.record({ act: fc.constant("push" as const), atUs: fc.nat(50) }),
       fc.record({ act: fc.constant("cancel" as const), which: fc.nat() }),

@@ -20,14 +20,14 @@ describe("guardRealWorld", () => {
   };
 
   it.each(Object.entries(REAL))(
-    "%s throws in a node, naming both, and nowhere else",
+    "%s throws inside a node, naming the node and the API, and works elsewhere",
     (name, use) => {
       expect(() => asNode("n3", use, undefined)).toThrow(`n3 used ${name} inside the simulator`);
       expect(use).not.toThrow();
     },
   );
 
-  it("leaves dates alone that do not ask for the time", () => {
+  it("allows dates that do not read the clock", () => {
     let date = new Date(0);
     const setDate = (ms: number): void => {
       date = new Date(ms);
@@ -37,7 +37,7 @@ describe("guardRealWorld", () => {
     expect(date).toBeInstanceOf(Date);
   });
 
-  it("goes away without a trace", () => {
+  it("restores the original functions when removed", () => {
     const guarded = Math.random;
     remove();
     expect(Math.random).not.toBe(guarded);

@@ -25,7 +25,7 @@ test("tutorial: a skewed wall clock jumps and drifts; the monotonic one has its 
   expect(clock.monotonic()).toBe(990);
 });
 
-test("a timer never fires before the monotonic clock shows its time, and no later than need be", () => {
+test("a timer fires exactly when the monotonic clock reaches its time", () => {
   for (const driftPpm of [-200_000, -1, 0, 1, 3, 200_000]) {
     const { clock, pass } = create(driftPpm);
     pass(clock.rightUs(333_000) / US_PER_MS);
@@ -33,7 +33,7 @@ test("a timer never fires before the monotonic clock shows its time, and no late
   }
 });
 
-test("a start begins the monotonic clock anew", () => {
+test("a restart resets the monotonic clock", () => {
   const { clock, pass } = create(200_000);
   pass(1_000);
   expect(clock.monotonic()).toBe(1_200);

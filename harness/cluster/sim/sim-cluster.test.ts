@@ -35,7 +35,7 @@ describeCluster({
     ),
 });
 
-it("tells clients of a crash before anything else happens", async () => {
+it("notifies clients of a crash before any other event", async () => {
   const world = new World();
   const cluster = createSimCluster({
     world,

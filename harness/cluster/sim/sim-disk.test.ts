@@ -3,7 +3,7 @@ import type { FileDamage } from "../cluster.ts";
 import type { LineDamage } from "./lined-file.ts";
 import { SimDisk } from "./sim-disk.ts";
 
-/** A disk whose syncs are done when the test says so. */
+/** A disk whose syncs complete when the test calls `finishSyncs`. */
 function openDisk(disk = new SimDisk()) {
   const syncs: (() => void)[] = [];
   const store = disk.open((done) => syncs.push(done));
@@ -14,7 +14,7 @@ function openDisk(disk = new SimDisk()) {
 }
 
 describe("SimDisk", () => {
-  it("keeps after a loss of power what was synced, and of the rest a first part of each file", () => {
+  it("keeps the synced writes and a prefix of each file's unsynced writes after a power loss", () => {
     const outcomes = new Set<string>();
     for (let seed = 0; seed < 200; seed++) {
       const { disk, store, finishSyncs } = openDisk();
@@ -30,7 +30,7 @@ describe("SimDisk", () => {
     expect([...outcomes].sort()).toEqual(["[1,2,3]", "[1,2]", "[1]"]);
   });
 
-  it("may tear the first record of a new file: the file is there, and empty", () => {
+  it("may tear the first record of a new file, which leaves the file empty", () => {
     const outcomes = new Set<string>();
     for (let seed = 0; seed < 200; seed++) {
       const { disk, store } = openDisk();
@@ -43,7 +43,7 @@ describe("SimDisk", () => {
     expect([...outcomes].sort()).toEqual(["[1]", "[]", "absent"]);
   });
 
-  it("overwrites a file wholly or not at all", () => {
+  it("overwrites a file atomically", () => {
     for (let seed = 0; seed < 50; seed++) {
       const { disk, store, finishSyncs } = openDisk();
       store.overwrite("term", [1]);
@@ -55,7 +55,7 @@ describe("SimDisk", () => {
     }
   });
 
-  it("makes durable what was written before the sync was asked for, and no more", () => {
+  it("makes durable only what was written before the sync started", () => {
     const { disk, store, finishSyncs } = openDisk();
     store.append("log", 1);
     store.sync(() => {});
@@ -65,7 +65,7 @@ describe("SimDisk", () => {
     expect(disk.unsyncedCount).toBe(1);
   });
 
-  it("keeps everything when only the process ends", () => {
+  it("keeps everything when only the process crashes", () => {
     const { disk, store } = openDisk();
     store.append("log", 1);
     expect(disk.contents()).toEqual(new Map([["log", [1]]]));
@@ -79,7 +79,7 @@ describe("SimDisk", () => {
     expect(disk.contents()).toEqual(new Map());
   });
 
-  describe("damage", () => {
+  describe("corruption", () => {
     const damaged = (kind: LineDamage["kind"], bound: FileDamage["bound"], seed: number) => {
       const { disk, store } = openDisk();
       store.append("log", 0);
@@ -92,15 +92,13 @@ describe("SimDisk", () => {
     const WHOLE = { log: [0, 1, 2, 3], vote: [7] };
 
     it.each(["bit-flip", "misdirected"] as const)(
-      "within the bound is always found out: %s",
+      "with the bound found-out is always detected: %s",
       (kind) => {
         const hits = new Set<string>();
         for (let seed = 0; seed < 100; seed++) {
           const { hit, refusal, contents } = damaged(kind, "found-out", seed);
           expect(hit?.isFoundOut).toBe(true);
-          expect(refusal).toBe(
-            `line ${(hit?.line ?? 0) + 1} of '${hit?.file}' is not what was written there`,
-          );
+          expect(refusal).toBe(`line ${(hit?.line ?? 0) + 1} of '${hit?.file}' is corrupt`);
           expect(contents).toEqual(WHOLE);
           hits.add(`${hit?.file} ${hit?.line}`);
         }
@@ -109,7 +107,7 @@ describe("SimDisk", () => {
       },
     );
 
-    it("without a bound cuts the end off when a flipped bit is in the last line", () => {
+    it("with the bound none truncates the file if a flipped bit is in the last line", () => {
       const outcomes = new Set<string>();
       for (let seed = 0; seed < 100; seed++) {
         const { hit, refusal, contents } = damaged("bit-flip", "none", seed);
@@ -123,7 +121,7 @@ describe("SimDisk", () => {
       expect(outcomes).toEqual(new Set([JSON.stringify(shorter), JSON.stringify(older)]));
     });
 
-    it("without a bound may take any end of a file, and goes back to what an overwrite replaced", () => {
+    it("with the bound none may truncate anywhere, and falls back to the version before an overwrite", () => {
       const outcomes = new Set<string>();
       for (let seed = 0; seed < 200; seed++) {
         const { hit, refusal, contents } = damaged("truncate", "none", seed);
@@ -133,7 +131,7 @@ describe("SimDisk", () => {
       expect([...outcomes].sort()).toEqual(["[0,1,2]", "[0,1]", "[0]", "[6]", "[]"]);
     });
 
-    it("leaves alone what it has no room for", () => {
+    it("is impossible if the disk has too little data", () => {
       const { disk, store } = openDisk();
       const possible = (kind: FileDamage["kind"], bound: FileDamage["bound"]) =>
         disk.canDamage({ kind, bound, seed: 1 });
@@ -151,7 +149,7 @@ describe("SimDisk", () => {
       expect(possible("truncate", "found-out")).toBe(false);
     });
 
-    it("wiped, it is as a new disk, and holds what is written afterwards", () => {
+    it("a wiped disk is empty and accepts new writes", () => {
       const { disk, store } = openDisk();
       expect(disk.canDamage({ kind: "wipe", bound: "none", seed: 1 })).toBe(false);
       store.append("log", 1);
@@ -164,7 +162,7 @@ describe("SimDisk", () => {
       expect(disk.contents()).toEqual(new Map([["log", [2]]]));
     });
 
-    it("asking for it changes nothing", () => {
+    it("canDamage has no side effects", () => {
       const { disk, store } = openDisk();
       store.append("log", 1);
       disk.canDamage({ kind: "truncate", bound: "none", seed: 1 });

@@ -33,7 +33,7 @@ const MANY = [...Array(300).keys()];
 const SECOND_US = 1_000_000;
 
 describe("SimNetwork", () => {
-  it("carries messages in order, each link at a pace of its own", () => {
+  it("delivers messages in order, with the link's baseline delay", () => {
     const { arrived, send, runAll, numbers } = createNetwork();
     for (const n of MANY) send("n1", "n2", n);
     runAll();
@@ -41,7 +41,7 @@ describe("SimNetwork", () => {
     expect(arrived[0]?.atUs).toBeGreaterThan(50);
   });
 
-  it("keeps what is sent over a clogged link, up to a limit, and lets it come in its order", () => {
+  it("buffers messages on a clogged link up to a limit, and delivers them in order", () => {
     const { world, network, lost, send, runAll, numbers } = createNetwork();
     for (const n of [0, 1]) send("n1", "n2", n);
     network.clog([
@@ -67,7 +67,7 @@ describe("SimNetwork", () => {
     expect(numbers().slice(6)).toEqual(MANY.slice(0, 200));
   });
 
-  it("lets messages overtake, repeats and loses them where conditions say so", () => {
+  it("reorders, duplicates and drops messages as configured", () => {
     const reordered = createNetwork({ reorderPpm: 300_000 });
     for (const n of MANY) reordered.send("n1", "n2", n);
     reordered.runAll();
@@ -85,7 +85,7 @@ describe("SimNetwork", () => {
     expect([gone.lost, gone.network.counts.lost]).toEqual([["loss"], 1]);
   });
 
-  it("gives a message the same fate whatever else is sent", () => {
+  it("gives a message the same outcome regardless of other traffic", () => {
     const arrivals = (withOthers: boolean) => {
       const { world, arrived, send, runAll } = createNetwork({
         latency: { kind: "exponential", meanMs: 20 },
@@ -110,7 +110,7 @@ describe("SimNetwork", () => {
     expect(arrivals(true)).toEqual(alone);
   });
 
-  it("takes with a cut what is on its way, in that direction only", () => {
+  it("a one-way partition drops in-flight messages in that direction only", () => {
     const { network, lost, send, runAll, numbers } = createNetwork();
     send("n1", "n2", 1);
     send("n2", "n1", 2);
@@ -125,7 +125,7 @@ describe("SimNetwork", () => {
     expect(network.counts).toEqual({ sent: 3, delivered: 2, cut: 1, lost: 0, refused: 0 });
   });
 
-  it("tells of what came to a node that is down", () => {
+  it("reports messages sent to a node that is down", () => {
     const { network, lost, down, send, runAll } = createNetwork();
     down.add("n2");
     send("n1", "n2", 1);
@@ -133,7 +133,7 @@ describe("SimNetwork", () => {
     expect([lost, network.counts.refused]).toEqual([["receiver-down"], 1]);
   });
 
-  it("clogs a link with a long delay: everything waits, and comes at once when that is over", () => {
+  it("a long delay holds back later messages, which then arrive all at once", () => {
     const { world, network, arrived, send, runAll } = createNetwork();
     const clog = { ...PERFECT_LINKS, latency: { kind: "constant", meanMs: 5_000 } } as const;
     network.shape("n1", clog);

@@ -4,7 +4,7 @@ import type { Body, Message } from "../../node/message.ts";
 import { SimNode } from "./sim-node.ts";
 import { World } from "./world.ts";
 
-/** A node alone in a world, and all that it said and did: `what at so many microseconds`. */
+/** A single simulated node, with the messages that it sent and a log of its events. */
 function startNode(seed = 1) {
   const world = new World();
   const said: Message[] = [];
@@ -36,7 +36,7 @@ function startNode(seed = 1) {
 }
 
 describe("SimNode", () => {
-  it("answers within the event that asks, and lets time pass for its timers", () => {
+  it("responds within the request's event, and its timers advance time", () => {
     const { world, said, ask, runAll } = startNode();
     ask({ type: "echo", value: 1 });
     expect(said.map(({ body }) => body)).toEqual([{ type: "echo_ok", value: 1, in_reply_to: 1 }]);
@@ -46,14 +46,14 @@ describe("SimNode", () => {
     expect(world.nowUs).toBe(40_000);
   });
 
-  it("calls back syncs in the order in which they were asked for, however slow each is", () => {
+  it("completes syncs in request order, however slow each is", () => {
     const { said, ask, runAll } = startNode();
     for (let times = 0; times < 200; times++) ask({ type: "sync-twice" });
     runAll();
     expect(said.map(({ body }) => body.nth)).toEqual(Array(200).fill([1, 2]).flat());
   });
 
-  it("has a disk whose syncs take their time, each its own", () => {
+  it("has a disk whose sync durations vary", () => {
     const { world, ask, runAll } = startNode();
     const tookUs = Array.from({ length: 2_000 }, () => {
       const beganUs = world.nowUs;
@@ -66,7 +66,7 @@ describe("SimNode", () => {
     expect(new Set(tookUs).size).toBeGreaterThan(100);
   });
 
-  it("says nothing of a handler that throws, and is told of as crashed", () => {
+  it("sends nothing from a handler that throws, and reports a crash", () => {
     const { node, said, log, ask } = startNode();
     ask({ type: "throw", to: "n2" });
     expect(said).toEqual([]);
@@ -74,7 +74,7 @@ describe("SimNode", () => {
     expect(node.state).toBe("down");
   });
 
-  it("says nothing of a handler whose write finds the disk full", () => {
+  it("sends nothing from a handler whose write hits a full disk", () => {
     const { node, said, log, ask } = startNode();
     node.disk.isFull = true;
     ask({ type: "append", file: "log", record: 1 });
@@ -83,7 +83,7 @@ describe("SimNode", () => {
     expect(node.endedBy).toBe("disk-full");
   });
 
-  it("does nothing while it is paused, and everything when it goes on", () => {
+  it("does nothing while paused, and catches up when resumed", () => {
     const { node, said, ask, runAll } = startNode();
     ask({ type: "save", file: "log", record: 1 });
     node.pause();
@@ -95,7 +95,7 @@ describe("SimNode", () => {
     expect(said.map(({ body }) => body.type)).toEqual(["save_ok", "echo_ok"].reverse());
   });
 
-  it("forgets what was under way when it ends", () => {
+  it("drops pending work when it stops", () => {
     const { node, said, log, ask, runAll } = startNode();
     ask({ type: "save", file: "log", record: 1 });
     ask({ type: "timers" });

@@ -7,7 +7,7 @@ import { eventLabel, World } from "./world.ts";
 
 const WRITE = eventLabel("disk", "n1", "write");
 
-/** Two nodes of which there is nothing but the disk. */
+/** Two fake nodes that have only a disk. */
 function create() {
   const world = new World();
   const disks = { n1: new SimDisk(), n2: new SimDisk() };
@@ -18,7 +18,7 @@ function create() {
     onPowerLost() {},
     member: (id) => ({ disk: disks[id as "n1"] }) as SimNode,
   });
-  /** When it resolved, in microseconds. */
+  /** Returns when `untilWriting` resolved, in microseconds. */
   const waitUs = async (more: Partial<Patience>, ...nodes: readonly string[]) => {
     const patience: Patience = { withinMs: 100, writes: 1, kind: "any", lagMs: 0, ...more };
     let atUs: number | null = null;
@@ -39,27 +39,27 @@ function create() {
   return { waitUs, writeAt, overwriteAt };
 }
 
-test("tutorial: the moment after a write of one of the nodes, or after a while", async () => {
+test("tutorial: resolves just after one of the nodes writes", async () => {
   const { waitUs, writeAt } = create();
   writeAt("n2", 5_000);
   expect(await waitUs({}, "n1", "n2")).toBe(5_001);
 });
 
-test("a lag comes on top, of the last write that is waited for", async () => {
+test("adds the lag to the time of the last awaited write", async () => {
   const { waitUs, writeAt } = create();
   writeAt("n1", 5_000);
   writeAt("n2", 7_000);
   expect(await waitUs({ lagMs: 1.5, writes: 2 }, "n1", "n2")).toBe(8_500);
 });
 
-test("where only overwriting counts, adding to a file does not", async () => {
+test("ignores appends when waiting for an overwrite", async () => {
   const { waitUs, writeAt, overwriteAt } = create();
   writeAt("n1", 5_000);
   overwriteAt("n1", 9_000);
   expect(await waitUs({ kind: "overwrite" }, "n1")).toBe(9_001);
 });
 
-test("other nodes' writes do not count, and patience has an end", async () => {
+test("ignores other nodes' writes, and times out", async () => {
   const { waitUs, writeAt } = create();
   writeAt("n2", 5_000);
   expect(await waitUs({}, "n1")).toBe(100_000);

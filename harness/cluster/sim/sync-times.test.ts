@@ -18,7 +18,7 @@ test("tutorial: disks are fast or slow for a whole run, and some are busy now an
   for (const us of disks.flat()) expect(us >= 100 && us < 221_000).toBe(true);
 });
 
-test("the same for the same seed", () => {
+test("gives the same durations for the same seed", () => {
   expect(syncsOf(7)).toEqual(syncsOf(7));
   expect(syncsOf(7)).not.toEqual(syncsOf(8));
 });

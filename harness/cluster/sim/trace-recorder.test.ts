@@ -58,7 +58,7 @@ function ofKind<K extends TraceEvent["kind"]>({ events }: Trace, kind: K) {
 }
 
 describe("a trace", () => {
-  it("follows a call through the nodes and back, each message with its sending and its reason", async () => {
+  it("follows a call through the nodes and back, linking each event to its cause", async () => {
     const call: Op = { index: 0, time: 0, process: 3, type: "invoke", f: "ask", value: null };
     const { trace } = await traceOf(async (cluster, recorder) => {
       recorder.onOp(call);
@@ -90,7 +90,7 @@ describe("a trace", () => {
     ]);
   });
 
-  it("changes nothing: the run has the hash that it has without", async () => {
+  it("does not change the run's hash", async () => {
     const world = new World();
     const cluster = createSimCluster({
       world,
@@ -109,7 +109,7 @@ describe("a trace", () => {
     expect(hash).toBe(world.hash);
   });
 
-  it("gives both copies of a message the same sending", async () => {
+  it("links both copies of a message to the same send event", async () => {
     const { trace } = await traceOf(
       async (cluster) => {
         await ask(cluster);
@@ -124,7 +124,7 @@ describe("a trace", () => {
     expect(pings[0]?.sent).toBe(pings[1]?.sent);
   });
 
-  it("tells what befalls nodes", async () => {
+  it("records the process events of nodes", async () => {
     const { trace } = await traceOf(async ({ processes }) => {
       await processes.pause("n2");
       await processes.resume("n2");
@@ -146,7 +146,7 @@ describe("a trace", () => {
     ]);
   });
 
-  it("names the reason of a loss, and of a crash", async () => {
+  it("records the reason for a lost message and for a crash", async () => {
     const { trace } = await traceOf(async (cluster) => {
       await cluster.network.cut(new Map([["n2", new Set(["n1"])]]));
       const session = cluster.openSession();
@@ -160,7 +160,7 @@ describe("a trace", () => {
     expect(ofKind(trace, "received").at(-1)).toMatchObject({ id: crash?.cause, type: "throw" });
   });
 
-  it("keeps the newest events, says how many it dropped, and points at none of those", async () => {
+  it("keeps the newest events, counts the dropped ones, and never refers to them", async () => {
     const { trace: whole } = await traceOf((cluster) => ask(cluster, 50));
     const { trace } = await traceOf((cluster) => ask(cluster, 50), { newest: 30 });
     expect(trace.events).toHaveLength(30);
@@ -173,7 +173,7 @@ describe("a trace", () => {
     expect(ofKind(trace, "received").some(({ sent }) => sent === null)).toBe(true);
   });
 
-  it("has the breaches, stalls and faults that stand in the history", async () => {
+  it("includes the violations, stalls and faults from the history", async () => {
     const note = { index: 0, time: 0, process: "nemesis", type: "info", f: "note" } as const;
     const { trace } = await traceOf(async (_, recorder) => {
       const breach = { note: "invariant", node: "n2", name: "one-leader", message: "two lead" };

@@ -17,7 +17,7 @@ describe("runInVirtualTime", () => {
     expect(result).toBe(3_600_000 * MS);
   });
 
-  it("waits for a chain of promises of any length before time goes on", async () => {
+  it("drains a promise chain of any length before time advances", async () => {
     const world = new World();
     const seen: string[] = [];
     const chain = async (links: number) => {
@@ -38,12 +38,12 @@ describe("runInVirtualTime", () => {
     ]);
   });
 
-  it("says so when everything waits", async () => {
+  it("reports a deadlock", async () => {
     const forever = new Promise(() => {});
-    await expect(runInVirtualTime(new World(), forever)).rejects.toThrow("everything waits");
+    await expect(runInVirtualTime(new World(), forever)).rejects.toThrow("deadlock");
   });
 
-  it("fails with the work, and with an event that throws", async () => {
+  it("rejects if the work rejects or an event throws", async () => {
     const world = new World();
     const failing = sleep(world, 1).then(() => Promise.reject(new Error("work")));
     await expect(runInVirtualTime(world, failing)).rejects.toThrow("work");
@@ -53,7 +53,7 @@ describe("runInVirtualTime", () => {
     await expect(runInVirtualTime(world, sleep(world, 9))).rejects.toThrow("event");
   });
 
-  it("lets real signals through while it works", async () => {
+  it("lets real timers and signals run during the simulation", async () => {
     const world = new World();
     const controller = new AbortController();
     setTimeout(() => controller.abort(), 1);

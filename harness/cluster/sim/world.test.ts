@@ -9,7 +9,7 @@ function runAll(world: World): void {
 }
 
 describe("World", () => {
-  it("lets things happen in the order of time, then of asking, and jumps in between", () => {
+  it("runs events by time, then in scheduling order, and skips idle time", () => {
     const world = new World();
     const seen: string[] = [];
     const note = (name: string) => () => seen.push(`${name} at ${world.nowUs}`);
@@ -26,16 +26,16 @@ describe("World", () => {
     expect(world.step()).toBe(false);
   });
 
-  it("does not let anybody stop time for ever", () => {
+  it("throws if time stops advancing", () => {
     const world = new World();
     const again = () => world.at(7, label("again"), again);
     world.at(7, label("first"), again);
     expect(() => runAll(world)).toThrow(
-      "time stands still at 7 us: 1000000 events there, the last: timer n1 again",
+      "stuck at 7 us after 1000000 events; the last was: timer n1 again",
     );
   });
 
-  it("leaves out what was cancelled, without a trace in the hash", () => {
+  it("canceled events do not affect the hash", () => {
     const once = new World();
     once.at(1, label("kept"), () => {});
     runAll(once);
@@ -65,7 +65,9 @@ describe("World", () => {
   });
 
   it("refuses times between microseconds", () => {
-    expect(() => new World().at(0.5, label(""), () => {})).toThrow("whole microseconds");
+    expect(() => new World().at(0.5, label(""), () => {})).toThrow(
+      "integer number of microseconds",
+    );
   });
 
   it("gives the harness a clock in nanoseconds, never early", () => {

@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { RIGHT } from "../../../node/skewed-clock.ts";
 import { setSkew, skewOf } from "./wrong-time.ts";
 
-/** Programs that print their wall clock and their monotonic one in milliseconds, again and again. */
+/** Programs that repeatedly print their wall clock and monotonic clock in milliseconds. */
 const PROGRAMS = {
   "Node.js": ["node", "-e", "setInterval(() => console.log(Date.now(), performance.now()), 5)"],
   perl: [
@@ -17,11 +17,11 @@ const PROGRAMS = {
 };
 
 test.each(Object.entries(PROGRAMS))(
-  "tutorial: the clock of a running program goes wrong, and right again: %s",
+  "tutorial: skews and resets the clock of a running program: %s",
   async (_, [file, ...args]) => {
     const program = spawn(file, args, { stdio: ["ignore", "pipe", "inherit"] });
     const lines = createInterface(program.stdout);
-    /** What it says now, against our own clocks. */
+    /** Reads the program's clocks and compares them with this process's. */
     const look = async () => {
       await once(lines, "line");
       const [line] = await once(lines, "line");
@@ -53,6 +53,6 @@ test.each(Object.entries(PROGRAMS))(
   },
 );
 
-test("a process that is gone has no clock", () => {
+test("throws for a process that does not exist", () => {
   expect(() => setSkew(2 ** 30, RIGHT)).toThrow("ENOENT");
 });

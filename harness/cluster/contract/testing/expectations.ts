@@ -8,8 +8,8 @@ const POLL_MS = 50;
 let rounds = 0;
 
 /**
- * Expects that these links, and no others, carry no messages: `n1->n2`, sorted. Open links may take their time to come
- * back, and lose messages until then; of what was sent over a blocked one nothing may have come when all open ones work.
+ * Expects that exactly these links (sorted, such as `n1->n2`) are blocked. Open links may lose messages while they
+ * recover. Once all open links work, nothing sent over a blocked link may have arrived.
  */
 export async function expectBlockedLinks(
   eventually: (holds: () => Promise<boolean>, state: () => unknown) => Promise<void>,
@@ -43,19 +43,19 @@ async function allHeard(cluster: Cluster, session: Session): Promise<Set<string>
   return heard;
 }
 
-/** Waits until something holds, for a long time at most. `state` is told when it never does. */
+/** Polls until `holds` returns true. On a timeout, the error includes the result of `state`. */
 export async function waitUntil(
   sleep: (durationMs: number) => Promise<void>,
   holds: () => boolean | Promise<boolean>,
-  state: () => unknown = () => "nothing more is known",
+  state: () => unknown = () => "no details",
 ): Promise<void> {
   for (let waitedMs = 0; !(await holds()); waitedMs += POLL_MS) {
     if (waitedMs > PATIENT_MS)
-      throw new Error(`Not within ${PATIENT_MS} ms: ${JSON.stringify(state())}`);
+      throw new Error(`Timed out after ${PATIENT_MS} ms: ${JSON.stringify(state())}`);
     await sleep(POLL_MS);
   }
 }
 
 export function expectToHold(proof: Proof | null): void {
-  expect(proof?.holds, JSON.stringify(proof?.evidence ?? "nothing to be hit")).toBe(true);
+  expect(proof?.holds, JSON.stringify(proof?.evidence ?? "the fault had no target")).toBe(true);
 }

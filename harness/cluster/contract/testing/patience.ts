@@ -1,4 +1,4 @@
-/** For what is expected to come: long, because the machine may be busy. */
+/** The timeout for something that is expected to happen. It is long because the machine may be busy. */
 export const PATIENT_MS = 60_000;
-/** For what cannot come. */
+/** The timeout for something that must not happen. */
 export const SHORT_MS = 100;

@@ -11,15 +11,15 @@ import { PATIENT_MS } from "./patience.ts";
 
 export interface ClusterUnderTest {
   readonly name: string;
-  /** A cluster, not started, whose nodes run the fixture program (`node/fixtures/fixture-program.ts`). */
+  /** Creates a cluster, not yet started, whose nodes run `node/fixtures/fixture-program.ts`. */
   readonly createCluster: (spec: ClusterSpec) => Cluster | Promise<Cluster>;
-  /** What this driver cannot do here. */
+  /** The faults that this driver does not support on this machine. */
   readonly skip?: readonly FaultName[];
-  /** Lets time pass for the cluster until the work has come to its end. Absent: time passes by itself. */
+  /** Advances the cluster's virtual time until the work is done. Absent for clusters in real time. */
   readonly play?: (work: () => Promise<void>) => Promise<void>;
-  /** Waits in the time of the cluster. */
+  /** Sleeps on the cluster's clock. */
   readonly sleep?: (durationMs: number) => Promise<void>;
-  /** A loss of power may spare a first part of what was not synced. Otherwise all of it is lost. */
+  /** Whether a power loss may keep a prefix of the unsynced writes. Otherwise all of them are lost. */
   readonly mayKeepUnsynced?: boolean;
 }
 
@@ -28,17 +28,17 @@ interface ClusterSpec {
   readonly seed: Seed;
 }
 
-/** Where the parts of the contract play: a cluster for each test or for several, and the ways to wait in its time. */
+/** The fixture for the contract tests: a cluster per test or group of tests, and ways to wait on its clock. */
 export interface Stage {
   readonly skip: readonly FaultName[];
   readonly mayKeepUnsynced: boolean;
   readonly inRealTime: boolean;
-  /** The cluster of this test, once it was started. */
+  /** The current test's cluster, once it has been started. */
   readonly cluster: Cluster;
   readonly start: (nodes?: readonly NodeId[]) => Promise<Session>;
-  /** The tests in it leave their cluster as they found it: the first `start` makes one for all of them. */
+  /** Groups tests that share one cluster, created by the first `start`. Each must leave it as it found it. */
   readonly sharing: (what: string, tests: () => void) => void;
-  /** After each test. What one that failed has left, nobody shares. */
+  /** Runs after each test. A failed test's cluster is never reused. */
   readonly clear: (hasFailed: boolean) => Promise<void>;
   readonly play: (work: () => Promise<void>) => Promise<void>;
   readonly played: (work: () => Promise<void>) => () => Promise<void>;
@@ -46,13 +46,13 @@ export interface Stage {
     holds: () => boolean | Promise<boolean>,
     state?: () => unknown,
   ) => Promise<void>;
-  /** Expects that these links, and no others, carry no messages: `n1->n2`, sorted. */
+  /** Expects that exactly these links (sorted, such as `n1->n2`) are blocked. */
   readonly expectBlocked: (
     session: Session,
     blocked: readonly string[],
     what?: string,
   ) => Promise<void>;
-  /** The files that a node found when it started. */
+  /** The files that a node recovered when it started. */
   readonly recovered: (session: Session, node: NodeId) => Promise<Json | undefined>;
 }
 
@@ -79,13 +79,16 @@ export function createStage(driver: ClusterUnderTest): Stage {
         await cluster.start();
         isUp = true;
       }
-      assert(`${cluster.nodes}` === `${nodes}`, "tests that share a cluster want the same nodes");
+      assert(
+        `${cluster.nodes}` === `${nodes}`,
+        "tests that share a cluster must use the same nodes",
+      );
       return cluster.openSession();
     },
     sharing: (what, tests) =>
       describe(what, () => {
         beforeAll(() => {
-          // In virtual time each test has a world of its own, and a start costs nothing.
+          // In virtual time, each test has its own world and starting a cluster is free.
           isShared = driver.play === undefined;
         });
         afterAll(() => {

@@ -35,7 +35,7 @@ describe("clocks of containers", () => {
     await disks?.destroy();
   });
 
-  it("jump and drift on the wall alone", async () => {
+  it("jumps and drift affect only the wall clock", async () => {
     const before = await times();
     expectHeld(await clock.skew({ offsetMs: 3_600_000, driftPpm: 0 }));
     const after = await times();
@@ -52,12 +52,12 @@ describe("clocks of containers", () => {
     expectHeld(await clock.mend());
     const { realtimeMs } = await times();
     const behindMs = Date.now() - realtimeMs;
-    // What it printed takes its time on a busy machine.
+    // Output can be delayed on a busy machine.
     expect(behindMs).toBeGreaterThanOrEqual(0);
     expect(behindMs).toBeLessThan(60_000);
   });
 
-  /** What the program last printed: a node would be asked, and answer at once. */
+  /** The times that the program printed last. A real node would respond to a request instead. */
   async function times(): Promise<{ realtimeMs: number; monotonicMs: number }> {
     const seen = (await program.lines(1)).length;
     const lines = await program.lines(seen + 1);

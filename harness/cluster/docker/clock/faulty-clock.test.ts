@@ -2,12 +2,12 @@ import { describe, expect, it } from "vitest";
 import { type ClockFile, createFaultyClock, type FaultyClock } from "./faulty-clock.ts";
 
 const LIBRARY = "/usr/lib/libfaketime.so.1";
-/** A busy machine answers late. */
+/** The tolerance for late responses on a busy machine. */
 const CLOSE_MS = 100;
 const PATIENT_MS = 60_000;
 
 describe("a clock file", () => {
-  it("makes a clock jump, from where it is, and brings it back", async () => {
+  it("makes a clock jump from its current value, and resets it", async () => {
     const node = new NodeUnderLibfaketime();
     const clock = clockOf(node);
     await clock.beforeStart();
@@ -23,7 +23,7 @@ describe("a clock file", () => {
     expect(node.lines.at(-1)).toBe("+0.000000 x1.000000");
   });
 
-  it("drifts on from the jump, although libfaketime counts a drift from the start", async () => {
+  it("drifts from the time of the jump, although libfaketime counts drift from the process start", async () => {
     const node = new NodeUnderLibfaketime(-20_000);
     const clock = clockOf(node);
     const proof = await clock.skew({ offsetMs: 1000, driftPpm: 100_000 });
@@ -34,7 +34,7 @@ describe("a clock file", () => {
     expect(node.wrongByMs()).toBeLessThan(1000 + PATIENT_MS);
   });
 
-  it("keeps a clock wrong over a restart, as much as it was", async () => {
+  it("keeps the same skew across a restart", async () => {
     const node = new NodeUnderLibfaketime(-20_000);
     const clock = clockOf(node);
     await clock.skew({ offsetMs: 0, driftPpm: -100_000 });
@@ -46,7 +46,7 @@ describe("a clock file", () => {
     expect(Math.abs(node.wrongByMs())).toBeLessThan(CLOSE_MS);
   });
 
-  it("is right about a machine whose own clock differs from ours", async () => {
+  it("accounts for a Docker host whose clock differs from the controller's", async () => {
     const node = new NodeUnderLibfaketime(0, 5000);
     const clock = clockOf(node);
     expect(await clock.skew({ offsetMs: 1000, driftPpm: 0 })).toMatchObject({
@@ -56,7 +56,7 @@ describe("a clock file", () => {
     expect(await clock.mend()).toMatchObject({ holds: true });
   });
 
-  it("does not hold when the node's clock stays right, or the node does not answer", async () => {
+  it("fails verification if the clock does not change or the node does not respond", async () => {
     const deaf = new NodeUnderLibfaketime();
     deaf.isDeaf = true;
     expect(await clockOf(deaf).skew({ offsetMs: 1000, driftPpm: 0 })).toMatchObject({
@@ -83,7 +83,7 @@ function clockOf(node: NodeUnderLibfaketime): FaultyClock {
   });
 }
 
-/** Reads its file as libfaketime does: the process' start, the offset, and the rate from the start on. */
+/** Interprets its file as libfaketime does, from the process start time, the offset and the rate. */
 class NodeUnderLibfaketime implements ClockFile {
   readonly mount = { Type: "volume", Source: "clocks", Target: "/clocks" } as const;
   readonly path = "/clocks/n1";

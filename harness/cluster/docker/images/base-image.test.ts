@@ -8,7 +8,7 @@ import { findBase } from "./base-image.ts";
 
 let folder: string;
 let server: Server;
-/** What an engine has, as `name: id`. */
+/** The fake daemon's images, as `name: id`. */
 let images: Record<string, string>;
 let onPull: RequestListener;
 beforeEach(async () => {
@@ -26,7 +26,7 @@ afterEach(async () => {
   rmSync(folder, { recursive: true });
 });
 
-it("tutorial: takes what is there before it fetches anything", async () => {
+it("tutorial: prefers a local image to pulling one", async () => {
   images["node:22-bookworm-slim"] = "sha256:of-node";
   expect(await find()).toEqual({ name: "node:22-bookworm-slim", id: "sha256:of-node" });
   images["faultline-base:old"] = "sha256:01";
@@ -38,7 +38,7 @@ it("tutorial: takes what is there before it fetches anything", async () => {
   expect(await find()).toEqual({ name: "mine:1", id: "sha256:mine" });
 });
 
-it("fetches the image of Node.js where there is nothing", async () => {
+it("pulls the Node.js image if there is no local base", async () => {
   onPull = (request, response) => {
     expect(decodeURIComponent(request.url ?? "")).toContain("fromImage=node");
     images["node:22-bookworm-slim"] = "sha256:fetched";
@@ -47,19 +47,19 @@ it("fetches the image of Node.js where there is nothing", async () => {
   expect(await find()).toEqual({ name: "node:22-bookworm-slim", id: "sha256:fetched" });
 });
 
-it("says how to do without a registry", async () => {
+it("says how to proceed without a registry", async () => {
   await expect(find()).rejects.toMatchObject({
-    message: "No base image, and node:22-bookworm-slim cannot be fetched: no such host",
+    message: "No base image is present, and pulling node:22-bookworm-slim failed: no such host",
     hint: expect.stringContaining("faultline doctor --fix"),
     exitCode: 255,
   });
 });
 
-it("does not wait for a registry that says nothing", async () => {
+it("times out on a silent registry", async () => {
   onPull = () => {};
-  await expect(find(100)).rejects.toThrow("the registry said nothing for 100 ms");
+  await expect(find(100)).rejects.toThrow("the registry sent nothing for 100 ms");
   onPull = (_, response) => response.write(`${JSON.stringify({ status: "Pulling" })}\r\n`);
-  await expect(find(100)).rejects.toThrow("the registry said nothing for 100 ms");
+  await expect(find(100)).rejects.toThrow("the registry sent nothing for 100 ms");
 });
 
 async function find(silenceMs?: number) {

@@ -6,7 +6,7 @@ import { imageId } from "./build-image.ts";
 const NAME = `faultline-trial:base-${process.pid}`;
 const ARCHIVE = "tar -c -C / etc/hostname";
 
-describe("making a base", () => {
+describe("building a base image", () => {
   let engine: Engine;
   afterEach(async () => {
     await engine.docker
@@ -15,28 +15,28 @@ describe("making a base", () => {
       .catch(() => {});
   });
 
-  it("tutorial: what a command prints becomes an image", async () => {
+  it("tutorial: imports a command's output as an image", async () => {
     expect(await made(`echo 'I: extracting archives...' >&2; ${ARCHIVE}`)).toEqual([
       "faultline-base: extracting archives...",
     ]);
     expect(await imageId(engine.docker, NAME)).toMatch(/^sha256:/);
   });
 
-  it("makes no image of what a command printed before it failed", async () => {
+  it("creates no image from the output of a command that fails", async () => {
     await expect(made(`${ARCHIVE}; echo E: no such suite >&2; exit 5`)).rejects.toMatchObject({
       exitCode: 255,
-      message: "Building a base image failed: sh ended with 5\n    E: no such suite",
+      message: "Building a base image failed: sh exited with status 5\n    E: no such suite",
     });
-    await expect(made("exit 5")).rejects.toThrow("sh ended with 5");
+    await expect(made("exit 5")).rejects.toThrow("sh exited with status 5");
     expect(await imageId(engine.docker, NAME)).toBeNull();
   });
 
-  it("passes on why the engine does not take it", async () => {
+  it("reports why the daemon rejects the archive", async () => {
     await expect(made("echo this is no archive")).rejects.toThrow(/image failed: .*(tar|archive)/i);
     expect(await imageId(engine.docker, NAME)).toBeNull();
   });
 
-  /** What it told meanwhile. */
+  /** Returns the progress lines. */
   async function made(script: string): Promise<readonly string[]> {
     engine = await connectEngine();
     const lines: string[] = [];

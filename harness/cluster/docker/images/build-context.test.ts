@@ -10,7 +10,7 @@ const folder = mkdtempSync(path.join(tmpdir(), "faultline-tar-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 const hasTar = spawnSync("tar", ["--version"]).status === 0;
 
-it.skipIf(!hasTar)("tutorial: what goes in comes out", () => {
+it.skipIf(!hasTar)("tutorial: tar extracts the original files", () => {
   const files = [
     file("Dockerfile", "FROM scratch\n"),
     file("empty", ""),
@@ -28,7 +28,7 @@ it("says which path is too long", () => {
   expect(() => tarOf([file("n".repeat(101), "")])).toThrow(/too long for a tar archive: nnn/);
 });
 
-it("archives of the same files are the same, in whatever order they are given", () => {
+it("the same files give the same archive and hash in any order", () => {
   fc.assert(
     fc.property(someFiles(), (files) => {
       const turned = files.toReversed();
@@ -39,7 +39,7 @@ it("archives of the same files are the same, in whatever order they are given", 
   );
 });
 
-it("hashes of other files are others", () => {
+it("different files give different hashes", () => {
   fc.assert(
     fc.property(someFiles(), someFiles(), (one, other) => {
       fc.pre(!tarOf(one).equals(tarOf(other)));

@@ -16,7 +16,7 @@ describe("images", () => {
     base = await localBase(engine);
   });
   afterAll(async () => {
-    // An image that others stand on is seen only when they are gone, and one that a build still uses goes with the build.
+    // Repeat, because a parent image is listed only after its children are gone, and a running build holds its image.
     for (let ids = await trials(engine); ids.length > 0; ids = await trials(engine)) {
       const removals = ids.map((id) => engine.docker.getImage(id).remove({ force: true }));
       await Promise.allSettled(removals);
@@ -24,7 +24,7 @@ describe("images", () => {
     }
   });
 
-  it("tutorial: builds what is missing, and the second time nothing", async () => {
+  it("tutorial: builds missing images, and builds nothing the second time", async () => {
     const names = await ensureImages({ engine, onProgress: silent });
     const again: string[] = [];
     expect(await ensureImages({ engine, onProgress: (line) => again.push(line) })).toEqual(names);
@@ -40,7 +40,7 @@ describe("images", () => {
       '  command -v $tool >/dev/null || echo "no $tool"; done',
       "test -x /usr/local/bin/faultline-queue",
       "ls /usr/lib/*/faketime/libfaketime.so.1 >/dev/null",
-      // An agent whose input is empty ends; a module that is missing would say so.
+      // The agent exits on empty input, and would report a missing module first.
       "node /faultline/dist/harness/cluster/network/agent/agent-main.js </dev/null 2>&1 |",
       "  grep -i 'cannot find' || true",
       "stat -c %a /data",
@@ -51,7 +51,7 @@ describe("images", () => {
     ]);
   });
 
-  it("two builds of the same at the same time give one image", async () => {
+  it("two concurrent identical builds give one image", async () => {
     const steps: string[] = [];
     const build = {
       tag: TAG,
@@ -85,18 +85,18 @@ describe("images", () => {
     expect(containers.filter(({ Command }) => Command.includes(failing.slice(4)))).toEqual([]);
   });
 
-  it("knows a build without a network, and says so", async () => {
+  it("recognizes a build that fails for lack of a network", async () => {
     const buildWithoutNetwork = (context, options) =>
       engine.docker.buildImage(context, { ...options, networkmode: "none" });
     const docker = Object.create(engine.docker, { buildImage: { value: buildWithoutNetwork } });
     const files = [dockerfile(NO_MIRROR)];
     const build = { tag: `${TAG}-cut`, args: {}, onProgress: silent, files };
     await expect(buildImage(docker, build)).rejects.toMatchObject({
-      hint: expect.stringContaining("the Debian mirrors cannot be reached"),
+      hint: expect.stringContaining("cannot reach the Debian mirrors"),
     });
   });
 
-  it("ends a build when it is told to", async () => {
+  it("aborts a build on a signal", async () => {
     const abort = new AbortController();
     const build = {
       tag: `${TAG}-long`,
@@ -127,7 +127,7 @@ describe("images", () => {
   }
 });
 
-/** The lines that a command prints in a container of its own. */
+/** Runs a command in a new container and returns its output lines. */
 async function printed(
   { docker }: Engine,
   image: string,

@@ -9,7 +9,7 @@ const root = path.join(top, "node_modules", "faultline");
 beforeEach(() => rmSync(path.join(top, "node_modules"), { recursive: true, force: true }));
 afterAll(() => rmSync(top, { recursive: true }));
 
-it("tutorial: programs, what they import, and the packages that those need", () => {
+it("tutorial: collects programs, their imports, and the packages that those need", () => {
   write("dist/systems-under-test/kv/main.js", [
     'import { readFileSync } from "node:fs";',
     'import { host } from "../../harness/node/host.js";',
@@ -48,7 +48,7 @@ it("tutorial: programs, what they import, and the packages that those need", () 
   ]);
 });
 
-it("finds packages that npm put beside this one, and those that are links", () => {
+it("finds hoisted and symlinked packages", () => {
   write("dist/harness/cluster/network/agent/agent-main.js", ['import "zod";', 'import "linked";']);
   write("../zod/package.json", ["{}"]);
   write("workspace/package.json", ["{}"]);

@@ -3,7 +3,7 @@ import { newRun, startProgram, type TrialNode } from "../storage/testing/trial.t
 import { dockerForTests } from "../testing/docker-for-tests.ts";
 import { type Limits, limitsOf } from "./limits.ts";
 
-/** Everything here takes a second or two; a busy machine gets more. */
+/** Each step takes a second or two, but a busy machine needs more. */
 const PATIENT_MS = 60_000;
 
 describe("limits", () => {
@@ -11,7 +11,7 @@ describe("limits", () => {
   let limits: Limits;
 
   beforeAll(async () => {
-    // Holds 40 MB, and takes 100 MB more each time it is told.
+    // Holds 40 MB, and allocates 100 MB more on each SIGUSR2.
     const source = `
       const held = [Buffer.alloc(40e6, 1)];
       process.on("SIGUSR2", () => held.push(Buffer.alloc(100e6, 1)));
@@ -25,7 +25,7 @@ describe("limits", () => {
   afterAll(() => program?.remove(), PATIENT_MS);
 
   it(
-    "gives a container a share of a core, and takes that back",
+    "sets and lifts a CPU limit",
     async () => {
       expect(await limits.limitCpu(5)).toEqual({
         holds: true,
@@ -40,7 +40,7 @@ describe("limits", () => {
   );
 
   it(
-    "sets a limit of memory, which the kernel enforces",
+    "sets a memory limit, which the kernel enforces",
     async () => {
       const limitBytes = 120 * 1024 * 1024;
       expect(await limits.limitMemory(120)).toEqual({
@@ -69,7 +69,7 @@ describe("limits", () => {
   );
 
   it(
-    "lifts the memory limit of a container that goes on",
+    "lifts the memory limit of a running container",
     async () => {
       expect(await limits.limitMemory(200)).toMatchObject({ holds: true });
       expect(await limits.liftMemory()).toMatchObject({ holds: true });
@@ -79,13 +79,13 @@ describe("limits", () => {
   );
 
   it(
-    "does not leave a container that needs more already as it was",
+    "still limits a container that already uses more than the limit",
     async () => {
       const { holds, evidence } = await limits.limitMemory(20);
       const { wantedBytes, limitBytes } = evidence as { wantedBytes: number; limitBytes: number };
       expect(holds).toBe(true);
       expect(wantedBytes).toBe(20 * 1024 * 1024);
-      // Killed at once, or squeezed as far as the kernel takes part.
+      // The container is either killed immediately or given the lowest limit that the kernel accepts.
       expect(limitBytes).toBeLessThan(120 * 1024 * 1024);
       await program.container.kill({ signal: "SIGUSR2" }).catch(() => {});
       await program.container.wait();
@@ -95,7 +95,7 @@ describe("limits", () => {
     PATIENT_MS,
   );
 
-  /** The container's own control group, as it sees it: of version 1 or of version 2. */
+  /** Reads a file of the container's cgroup from inside it, for cgroups v1 or v2. */
   async function kernelSays(v1: string, v2: string): Promise<string> {
     const folder = v1.split(".")[0] ?? "";
     const command = `cat /sys/fs/cgroup/${folder}/${v1} 2>/dev/null || cat /sys/fs/cgroup/${v2}`;

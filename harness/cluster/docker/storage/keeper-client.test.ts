@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { connectKeeper, type KeeperClient } from "./keeper-client.ts";
 
 it("matches replies to requests, in whatever order they come", async () => {
-  const { client, requests, answer } = stand();
+  const { client, requests, answer } = setUp();
   const opened = client.open("n1", 64);
   const freed = client.free("n2");
   expect(requests()).toEqual([
@@ -17,41 +17,45 @@ it("matches replies to requests, in whatever order they come", async () => {
   expect(await freed).toEqual(space);
 });
 
-it("tells what the keeper could not do, with its last words", async () => {
-  const { client, errors, answer } = stand();
+it("reports the disk helper's error with the end of its stderr", async () => {
+  const { client, errors, answer } = setUp();
   const filled = client.fill("n1");
   errors.write("loop: something is wrong\n");
   await new Promise(setImmediate);
   answer({ id: 1, ok: false, error: "mount: permission denied" });
   await expect(filled).rejects.toThrow(
-    /could not do it: mount: permission denied\.\nIts stderr ends:\nloop: something is wrong/,
+    /reported an error: mount: permission denied\.\nThe end of its stderr:\nloop: something is wrong/,
   );
 });
 
 it.each([
-  { what: "no JSON", line: "Segmentation fault", error: /did not keep to the protocol: Segm/ },
+  { what: "not JSON", line: "Segmentation fault", error: /violated the protocol: Segm/ },
   {
-    what: "a request that it did not understand",
+    what: "an unknown request",
     line: '{"id":null,"ok":false,"error":"unknown op"}',
-    error: /did not keep to the protocol: unknown op/,
+    error: /violated the protocol: unknown op/,
   },
-  { what: "another shape", line: '{"id":1,"ok":true,"result":{}}', error: /of another shape/ },
-])("rejects an answer: $what", async ({ line, error }) => {
-  const { client, output } = stand();
+  {
+    what: "a malformed result",
+    line: '{"id":1,"ok":true,"result":{}}',
+    error: /malformed response/,
+  },
+])("rejects on a bad response: $what", async ({ line, error }) => {
+  const { client, output } = setUp();
   const freed = client.free("n1");
   output.write(`${line}\n`);
   await expect(freed).rejects.toThrow(error);
 });
 
-it("rejects everything once the keeper has ended", async () => {
-  const { client, output } = stand();
+it("rejects all requests once the disk helper has exited", async () => {
+  const { client, output } = setUp();
   const freed = client.free("n1");
   output.end();
-  await expect(freed).rejects.toThrow("The keeper of the disks ended.");
-  await expect(client.setClock("n1", "+0")).rejects.toThrow("The keeper of the disks ended.");
+  await expect(freed).rejects.toThrow("The disk helper exited.");
+  await expect(client.setClock("n1", "+0")).rejects.toThrow("The disk helper exited.");
 });
 
-interface Stand {
+interface Fixture {
   readonly client: KeeperClient;
   readonly output: PassThrough;
   readonly errors: PassThrough;
@@ -59,7 +63,7 @@ interface Stand {
   answer(reply: unknown): void;
 }
 
-function stand(): Stand {
+function setUp(): Fixture {
   const [input, output, errors] = [new PassThrough(), new PassThrough(), new PassThrough()];
   return {
     client: connectKeeper({ input, output, errors }),

@@ -1,7 +1,7 @@
 import type Dockerode from "dockerode";
 import { startHelper } from "../helper-container.ts";
 import type { Labels } from "../labels.ts";
-import { CLOCKS_FOLDER, DISKS_FOLDER } from "./keeper/folders.ts";
+import { CLOCKS_FOLDER, DISKS_FOLDER } from "./keeper/protocol.ts";
 import { connectKeeper, type KeeperClient } from "./keeper-client.ts";
 import { volumeMount } from "./volume-mount.ts";
 

@@ -16,7 +16,7 @@ import { newRun, startProgram, type TrialNode } from "./testing/trial.ts";
 
 const docker = await dockerForTests();
 
-it("this machine has all that disks need", async () => {
+it("this machine supports all disk faults", async () => {
   const abilities = await inTrialRun((runId) => probeStorage(docker.engine, docker.image, runId));
   expect(abilities).toEqual({ powerLoss: null, diskFull: null, corruption: null });
 });
@@ -38,7 +38,7 @@ describe("disks", () => {
     const reader = await start(`console.log(JSON.stringify(
       fs.existsSync("/data/${file}") ? fs.readFileSync("/data/${file}", "utf8") : "no such file"))`);
     const [line] = await reader.lines(1);
-    // It has the disk mounted for as long as it lives.
+    // The container keeps the disk mounted until it exits.
     await reader.container.wait();
     return JSON.parse(line ?? "null");
   }
@@ -52,7 +52,7 @@ describe("disks", () => {
     await disks.destroy();
   });
 
-  it("loses with the power what was not synced, and nothing else", async () => {
+  it("power loss discards unsynced data and nothing else", async () => {
     const node = await start(`
       const fd = fs.openSync("/data/log", "a");
       fs.writeSync(fd, "x".repeat(5000));
@@ -100,7 +100,7 @@ describe("disks", () => {
     expect(await read("killed")).toBe("not synced");
   });
 
-  it("does not lose power under a node that still runs, nor take the machine's disk for its own then", async () => {
+  it("refuses power loss under a running node, and then does not mistake the host's disk for the node's", async () => {
     const other = disks.of("n2");
     const node = await startProgram(docker, run, "setInterval(() => {}, 1000)", {
       mounts: [other.mount],
@@ -111,7 +111,7 @@ describe("disks", () => {
     expect(await other.losePower(() => node.kill())).toMatchObject({ holds: true });
   });
 
-  it("loses power though a server of another run has begun with a copy of all mounts", async () => {
+  it("power loss works although a server of another run started with a copy of all mounts", async () => {
     const node = await start("setInterval(() => {}, 1000)");
     const server = execa("sh", ["-c", `${notAsRoot("nobody")} $as sh -c 'echo begun; cat'`], {
       cwd: mkdtempSync(join(tmpdir(), "server-")),
@@ -125,7 +125,7 @@ describe("disks", () => {
     }
   });
 
-  it("is full for a node that runs, whatever the node deletes, until it is freed", async () => {
+  it("stays full for a running node until it is freed, even if the node deletes files", async () => {
     const node = await start(`
       let files = 0;
       const write = () => {
@@ -150,7 +150,7 @@ describe("disks", () => {
     await node.kill();
   });
 
-  it("can be filled and freed while the node is down, and stays full after a loss of power", async () => {
+  it("can be filled and freed while the node is down, and stays full after a power loss", async () => {
     await disk.fill();
     expect(await disk.losePower(async () => {})).toMatchObject({ holds: true });
     expect(await disk.fill()).toMatchObject({ holds: true, evidence: { availableBytes: 0 } });
@@ -158,7 +158,7 @@ describe("disks", () => {
     expect(await disk.free()).toMatchObject({ holds: true });
   });
 
-  it("damages what a host has written, for good", async () => {
+  it("permanently corrupts a host's data", async () => {
     const damage = { kind: "misdirected", bound: "found-out", seed: 1 } as const;
     expect(await disk.canCorrupt(damage)).toBe(false);
     const bytes = encodeOverwrite({ file: "log", at: 0 }, ["1", "2"]);
@@ -196,7 +196,7 @@ describe("disks", () => {
     });
     await client.getContainer(`faultline-${other.runId}-keeper`).remove({ force: true });
     expect(loopDevices(other.runId)).toHaveLength(1);
-    await expect(doomed.of("n1").fill()).rejects.toThrow("The keeper of the disks");
+    await expect(doomed.of("n1").fill()).rejects.toThrow("The disk helper");
     await node.remove();
     expect(await waitUntil(10_000, () => loopDevices(other.runId).length === 0)).toBe(true);
     await doomed.destroy();
@@ -207,8 +207,8 @@ describe("disks", () => {
   });
 });
 
-describe("an engine without loop devices", () => {
-  it("gives plain volumes, whose files can be damaged", async () => {
+describe("a Docker daemon without loop devices", () => {
+  it("falls back to plain volumes, which support corruption", async () => {
     const { engine, image } = docker;
     const run = newRun("folders");
     const client: typeof engine.docker = Object.create(engine.docker, {
@@ -230,13 +230,15 @@ describe("an engine without loop devices", () => {
     );
     try {
       expect(disks.abilities).toEqual({
-        powerLoss: expect.stringMatching(/^no file system on a loop device: .*mount/s),
-        diskFull: expect.stringMatching(/^no file system on a loop device/),
+        powerLoss: expect.stringMatching(
+          /^could not create a file system on a loop device: .*mount/s,
+        ),
+        diskFull: expect.stringMatching(/^could not create a file system on a loop device/),
         corruption: null,
       });
       expect(await node.lines(1)).toEqual(["written"]);
-      await expect(disk.losePower(async () => {})).rejects.toThrow("cannot lose power");
-      await expect(disk.fill()).rejects.toThrow("cannot be full");
+      await expect(disk.losePower(async () => {})).rejects.toThrow("do not support power loss");
+      await expect(disk.fill()).rejects.toThrow("do not support the disk-full fault");
       const damage = { kind: "truncate", bound: "none", seed: 1 } as const;
       expect(await disk.corrupt(damage)).toMatchObject({
         holds: true,
@@ -250,7 +252,7 @@ describe("an engine without loop devices", () => {
   });
 });
 
-/** Of this machine, those of one run. */
+/** The loop devices on this machine that belong to one run. */
 function loopDevices(runId: string): readonly string[] {
   return readdirSync("/sys/block").filter((device) => {
     const file = `/sys/block/${device}/loop/backing_file`;

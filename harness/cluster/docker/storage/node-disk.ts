@@ -5,8 +5,7 @@ import type { DamageProof, FileDamage, Proof } from "../../cluster.ts";
 import { askEngine } from "../ask-engine.ts";
 import type { ClockFile } from "../clock/faulty-clock.ts";
 import type { Labels } from "../labels.ts";
-import { CLOCKS_FOLDER } from "./keeper/folders.ts";
-import type { Space } from "./keeper/protocol.ts";
+import { CLOCKS_FOLDER, type Space } from "./keeper/protocol.ts";
 import { type Keeper, startKeeper } from "./keeper-container.ts";
 import { volumeMount } from "./volume-mount.ts";
 

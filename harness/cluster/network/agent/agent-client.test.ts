@@ -27,48 +27,48 @@ it("matches replies to requests, in whatever order they come", async () => {
   expect(await probed).toEqual([{ node: "n2", outcome: "silent", connectUs: null }]);
 });
 
-it("passes on what an agent could not do", async () => {
+it("reports an agent's error", async () => {
   const { client, say } = connect();
   const applied = client.apply(STATE);
   say({ id: 1, ok: false, error: "'iptables-restore' exited with 4" });
   await expect(applied).rejects.toThrow(
-    "The network agent of n1 could not do it: 'iptables-restore' exited with 4.",
+    "The network agent of n1 reported an error: 'iptables-restore' exited with 4.",
   );
 });
 
-it("rejects everything, with the agent's last words, once the agent is gone", async () => {
+it("rejects all requests, with the end of stderr, once the agent has exited", async () => {
   const { client, output, errors } = connect();
   const counters = client.counters();
   errors.write("Killed\n");
   await new Promise(setImmediate);
   output.end();
   await expect(counters).rejects.toThrow(
-    "The network agent of n1 ended.\nIts stderr ends:\nKilled",
+    "The network agent of n1 exited.\nThe end of its stderr:\nKilled",
   );
-  await expect(client.abilities()).rejects.toThrow("The network agent of n1 ended.");
+  await expect(client.abilities()).rejects.toThrow("The network agent of n1 exited.");
   await client.ended;
 });
 
-it("does not wait for ever", async () => {
+it("times out", async () => {
   const { client } = connect({ deadlineMs: 20 });
-  await expect(client.counters()).rejects.toThrow("has not answered 'measure' within 20 ms");
+  await expect(client.counters()).rejects.toThrow("did not respond to 'measure' within 20 ms");
 });
 
 it.each([
   ["garbage", "agent? which agent"],
-  ["an answer of another shape", JSON.stringify({ id: 1, ok: true, result: { rules: 3 } })],
-])("takes %s for a defect", async (_, line) => {
+  ["a malformed response", JSON.stringify({ id: 1, ok: true, result: { rules: 3 } })],
+])("rejects on %s", async (_, line) => {
   const { client, output } = connect();
   const counters = client.counters();
   output.write(`${line}\n`);
-  await expect(counters).rejects.toThrow(/of n1 (did not keep to the protocol|gave an answer)/);
+  await expect(counters).rejects.toThrow(/of n1 (violated the protocol|sent a malformed response)/);
 });
 
 it.each([
-  ["an address that is none", { drops: [{ from: "n2; reboot", port: 1 }] }],
-  ["a port that is none", { drops: [{ from: "10.0.0.11", port: 0, what: "everything" }] }],
-  ["a bandwidth of nothing", { bandwidthKbit: 0 }],
-])("lets no state through with %s", (_, wrong) => {
+  ["an invalid address", { drops: [{ from: "n2; reboot", port: 1 }] }],
+  ["an invalid port", { drops: [{ from: "10.0.0.11", port: 0, what: "everything" }] }],
+  ["zero bandwidth", { bandwidthKbit: 0 }],
+])("rejects a state with %s", (_, wrong) => {
   const request = { id: 1, op: "apply", state: { ...STATE, ...wrong } };
   expect(requestSchema.safeParse(request).success).toBe(false);
 });

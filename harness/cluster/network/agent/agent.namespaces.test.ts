@@ -4,7 +4,7 @@ import { waitUntil } from "../../common/process-state.ts";
 import type { DesiredState } from "./protocol.ts";
 import { createStand, type Stand, type Station } from "./testing/namespaces.ts";
 
-/** Everything here takes milliseconds; a busy machine gets more. */
+/** Each step takes milliseconds, but a busy machine needs more. */
 const PATIENT_MS = 60_000;
 const PEER_PORT = 7000;
 
@@ -16,7 +16,7 @@ describe("agents in namespaces", () => {
   afterAll(() => stand.close());
   afterEach(() => Promise.all(cluster().map((one) => one.agent.apply(state(one)))));
 
-  it("cuts a link, and opens it again", async () => {
+  it("blocks a link and reopens it", async () => {
     const [n1, n2] = pair();
     const deaf = { from: n2.address, port: PEER_PORT, what: "everything" };
     const cut = await n1.agent.apply(state(n1, { drops: [deaf] }));
@@ -32,10 +32,10 @@ describe("agents in namespaces", () => {
   });
 
   it.each([
-    { dialled: "who is not heard", port: 7400 },
-    { dialled: "who does not hear", port: 7500 },
-  ])("cuts one direction alone of a connection that $dialled has dialled", async ({ port }) => {
-    // Whose connections no other test counts.
+    { openedBy: "the blocked sender", port: 7400 },
+    { openedBy: "the receiver", port: 7500 },
+  ])("blocks one direction of a connection opened by $openedBy", async ({ port }) => {
+    // Use nodes whose connections no other test counts.
     const [n1, n2] = cluster().slice(3) as [Station, Station];
     const [dials, listens] = port === 7400 ? [n2, n1] : [n1, n2];
     const listener = listens.talk("listen", String(port), "talks");
@@ -52,7 +52,7 @@ describe("agents in namespaces", () => {
     expect(await n1.agent.apply(state(n1, { drops: [unheard] }))).toMatchObject({ ok: true });
     const [before1, before2] = [countOf(n1), countOf(n2)];
     expect(await waitUntil(PATIENT_MS, () => countOf(n2) > before2 + 10)).toBe(true);
-    // One that was on its way.
+    // One message may have been in flight.
     expect(countOf(n1)).toBeLessThanOrEqual(before1 + 1);
     expect(await outcome(n2, n1, port, true)).toBe(listens === n1 ? "unheard" : "refused");
     if (listens === n2) expect(await outcome(n1, n2, port, true)).toBe("open");
@@ -61,7 +61,7 @@ describe("agents in namespaces", () => {
     expect(await waitUntil(PATIENT_MS, () => countOf(n1) > before1 + 3)).toBe(true);
   });
 
-  it("cuts one port, or everything", async () => {
+  it("blocks one port, or all traffic", async () => {
     const [n1, n2] = pair();
     await n1.agent.apply(
       state(n1, { drops: [{ from: n2.address, port: PEER_PORT, what: "everything" }] }),
@@ -71,7 +71,7 @@ describe("agents in namespaces", () => {
       state(n1, { drops: [{ from: n2.address, port: null, what: "everything" }] }),
     );
     expect(await outcome(n2, n1, 8000)).toBe("silent");
-    // Not even the answers come back.
+    // Responses are dropped too.
     expect(await outcome(n1, n2)).toBe("silent");
   });
 
@@ -113,7 +113,7 @@ describe("agents in namespaces", () => {
     expect(matrix).toEqual(["11..1", "111..", ".111.", "..111", "1..11"]);
   });
 
-  it("tells an accepted connection from a refused one, with its time", async () => {
+  it("reports an accepted connection with its duration", async () => {
     const [n1, n2] = pair();
     const { words } = n2.talk("listen", "7100");
     expect(await waitUntil(PATIENT_MS, () => words.includes("listening"))).toBe(true);
@@ -121,13 +121,13 @@ describe("agents in namespaces", () => {
     expect(probed).toMatchObject({ node: "n2", outcome: "open", connectUs: expect.any(Number) });
   });
 
-  it("resets connections that stand, and refuses new ones, until it is lifted", async () => {
+  it("resets open connections and refuses new ones until healed", async () => {
     const [n1, n2] = pair();
     const listener = n2.talk("listen", "7200");
     await waitUntil(PATIENT_MS, () => listener.words.includes("listening"));
     const talker = n1.talk("talk", n2.address, "7200");
     expect(await waitUntil(PATIENT_MS, () => listener.words.includes("3"))).toBe(true);
-    // One that says nothing, so that no rule meets a packet of it.
+    // An idle connection, whose packets never hit a rule.
     const quiet = n1.talk("stay", n2.address, "7200");
     expect(await waitUntil(PATIENT_MS, () => quiet.words.includes("connected"))).toBe(true);
 
@@ -144,7 +144,7 @@ describe("agents in namespaces", () => {
     expect(await outcome(n1, n2, 7200)).toBe("open");
   });
 
-  it("closes connections that a cut has made wait for long, where the kernel does not try again", async () => {
+  it("closes connections that a partition left with a long retransmission timeout", async () => {
     const [n1] = pair();
     const spare = spareStation();
     const listener = n1.talk("listen", "7300");
@@ -180,11 +180,11 @@ describe("agents in namespaces", () => {
   it.each([
     { latency: { kind: "uniform", meanMs: 20 }, least: 0.6, most: 1.7 },
     { latency: { kind: "exponential", meanMs: 20 }, least: 0.5, most: 2 },
-  ] as const)("draws delays from $latency.kind", async ({ latency, least, most }) => {
+  ] as const)("samples delays from $latency.kind", async ({ latency, least, most }) => {
     const [n1, n2] = pair();
     await n1.agent.apply(state(n1, { packet: conditions({ latency }) }));
     const all: number[] = [];
-    // One after the other: packets on one link wait for those before them.
+    // Connect sequentially, because packets on one link wait for earlier ones.
     for (let i = 0; i < 60; i++) {
       const target = { address: n2.address, port: PEER_PORT, times: 1, timeoutMs: 5000 };
       all.push(...(await n1.agent.connects(target)).connectUs);
@@ -192,11 +192,11 @@ describe("agents in namespaces", () => {
     const meanMs = all.reduce((sum, us) => sum + us, 0) / all.length / 1000;
     report(`20 ms ${latency.kind} delay, connects in ms`, summary(all.sort((a, b) => a - b)));
     expect(meanMs).toBeGreaterThan(20 * least);
-    // The time of connecting itself grows with the load of the machine.
+    // The time to connect also grows with the machine's load.
     expect(Math.min(...all) / 1000).toBeLessThan(20 * most);
   });
 
-  it("loses, duplicates and reorders as many packets as it is told", async () => {
+  it("drops, duplicates and reorders packets at the configured rates", async () => {
     const [n1, n2] = pair();
     const packet = conditions({ lossPpm: 300_000, duplicatePpm: 200_000, reorderPpm: 100_000 });
     await n1.agent.apply(state(n1, { packet }));
@@ -209,7 +209,7 @@ describe("agents in namespaces", () => {
     });
     const count = (name: "queued" | "dropped" | "duplicated" | "reordered") =>
       (after.queue?.[name] ?? 0) - (before.queue?.[name] ?? 0);
-    // The last ones may still wait in their socket.
+    // The last datagrams may still be queued in their socket.
     const queuedByNow = async () => {
       after = await n1.agent.counters();
       return count("queued");
@@ -224,7 +224,7 @@ describe("agents in namespaces", () => {
     expect(count("dropped") / count("queued")).toBeCloseTo(0.3, 1);
     expect(count("duplicated") / kept).toBeCloseTo(0.2, 1);
     expect(count("reordered") / kept).toBeCloseTo(0.1, 1);
-    // The other kernel counts the same.
+    // The receiving kernel's count must agree.
     const arrived = () => packetsReceived(n2) - received;
     await expect.poll(arrived).toBeGreaterThanOrEqual(kept + count("duplicated"));
     expect(arrived()).toBeLessThan(kept + count("duplicated") + 100);
@@ -239,7 +239,7 @@ describe("agents in namespaces", () => {
     const bytes = (after.shaper?.bytes ?? 0) - (before.shaper?.bytes ?? 0);
     const kbit = (bytes * 8) / elapsedMs;
     report("limit 400 kbit/s", { kbit });
-    // The burst comes on top, and a busy machine may be slow.
+    // The burst adds to the rate, and a busy machine may be slow.
     expect(kbit).toBeGreaterThan(100);
     expect(kbit).toBeLessThan(520);
     expect(after.shaper?.drops).toBeGreaterThan(0);
@@ -247,7 +247,7 @@ describe("agents in namespaces", () => {
     expect(n1.run("tc", "qdisc", "show", "dev", "eth0")).not.toContain("htb");
   });
 
-  it("holds several faults at a time, each in its place", async () => {
+  it("applies several faults at the same time", async () => {
     const [n1, n2] = pair();
     const applied = await n1.agent.apply(
       state(n1, {
@@ -262,7 +262,7 @@ describe("agents in namespaces", () => {
     expect((await n1.agent.connects(target)).connectUs[0]).toBeGreaterThanOrEqual(30_000);
   });
 
-  it("says when the queue program has ended, and starts it again", async () => {
+  it("reports when the queue program has exited, and restarts it", async () => {
     const [n1] = pair();
     const packet = conditions({ latency: { kind: "constant", meanMs: 5 } });
     await n1.agent.apply(state(n1, { packet }));
@@ -272,19 +272,19 @@ describe("agents in namespaces", () => {
     const died = async () => (await n1.agent.counters().catch(() => null)) === null;
     await expect.poll(died, { timeout: PATIENT_MS }).toBe(true);
     await expect(n1.agent.counters()).rejects.toThrow(
-      /faultline-queue ended by itself \(SIGKILL\)/,
+      /faultline-queue exited unexpectedly \(SIGKILL\)/,
     );
     expect(await n1.agent.apply(state(n1, { packet }))).toMatchObject({ ok: true });
   });
 
-  it("says what it is able to", async () => {
+  it("reports its capabilities", async () => {
     const { agent } = spareStation();
     const abilities = await agent.abilities();
     expect(abilities).toMatchObject({ iptables: null, queue: null, shaper: null });
     report("abilities", abilities);
   });
 
-  it("takes all rules away when the controller is gone", async () => {
+  it("removes all rules when the controller disconnects", async () => {
     const spare = spareStation();
     await spare.agent.apply(
       state(spare, {
@@ -296,14 +296,14 @@ describe("agents in namespaces", () => {
     await spare.agent.ended;
     expect(spare.run("iptables", "-S", "FAULTLINE").trim()).toBe("-N FAULTLINE");
     expect(spare.run("tc", "qdisc", "show", "dev", "eth0")).not.toContain("htb");
-    await expect(spare.agent.apply(state(spare))).rejects.toThrow(/agent of n6 ended/);
+    await expect(spare.agent.apply(state(spare))).rejects.toThrow(/agent of n6 exited/);
   });
 
   function cluster(): readonly Station[] {
     return stand.stations.slice(0, 5);
   }
 
-  /** For what leaves it unusable. */
+  /** A namespace for tests that leave it unusable. */
   function spareStation(): Station {
     return stand.stations[5] as Station;
   }
@@ -331,7 +331,7 @@ function conditions(some: Partial<LinkConditions>): LinkConditions {
   return { ...PERFECT_LINKS, ...some };
 }
 
-/** All packets of IP that the other kernel got. */
+/** The number of IP packets that this namespace has received. */
 function packetsReceived(station: Station): number {
   const statistics = station.run("ip", "-s", "-j", "link", "show", "eth0");
   return JSON.parse(statistics)[0].stats64.rx.packets;

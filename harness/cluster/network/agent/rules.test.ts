@@ -38,7 +38,7 @@ it("resets both directions, but lets the resets themselves pass", () => {
   ]);
 });
 
-it("queues what goes to peers after what is dropped and reset, and never copies again", () => {
+it("queues traffic to peers after the drop and reset rules, and skips duplicates", () => {
   const rules = rulesOf({ ...NONE, resets: ["10.0.0.12"] }, true);
   expect(rules.slice(2)).toEqual([
     "-A FAULTLINE -d 10.0.0.11/32 -m mark ! --mark 0x46 -j NFQUEUE --queue-num 5 --queue-bypass",
@@ -46,7 +46,7 @@ it("queues what goes to peers after what is dropped and reset, and never copies 
   ]);
 });
 
-it("sees rules that are missing, that nobody asked for, and that stand in another order", () => {
+it("detects missing, unexpected and reordered rules", () => {
   const [first = "", second = ""] = rulesOf(NONE, true);
   const asked = [first, second];
   const listing = (rules: readonly string[]) => ["-N FAULTLINE", ...rules, ""].join("\n");

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { stuckSockets } from "./sockets.ts";
 
-it("finds the connections that will not try again soon", () => {
+it("finds the connections that will not retransmit soon", () => {
   const output = [
     "ESTAB 0 0 10.0.0.10:40000 10.0.0.11:7000",
     "ESTAB 0 9 10.0.0.10:40001 10.0.0.11:7000 timer:(on,096ms,1)",

@@ -12,7 +12,7 @@ import {
 const PEERS = ["10.0.0.11", "10.0.0.12"];
 const NO_FAULTS = { drops: [], resets: [], packet: null, bandwidthKbit: null, peerPort: 7000 };
 
-it("limits what goes to peers, and lets everything else straight through", () => {
+it("limits traffic to peers and leaves other traffic unshaped", () => {
   expect(shapeText("eth0", { peers: PEERS, bandwidthKbit: 400, netem: null })).toBe(
     [
       "qdisc add dev eth0 root handle 1: htb",
@@ -46,11 +46,11 @@ it.each<[Partial<LinkConditions>, string | null]>([
     { latency: { kind: "constant", meanMs: 50.5 }, duplicatePpm: 20_000 },
     "limit 65536 delay 50500us duplicate 2%",
   ],
-  // netem would let packets overtake each other, or knows no such distribution.
+  // netem would reorder packets, or does not have this distribution.
   [{ latency: { kind: "uniform", meanMs: 50 } }, null],
   [{ latency: { kind: "exponential", meanMs: 50 } }, null],
   [{ reorderPpm: 1 }, null],
-])("says %j to netem as %j", (some, words) => {
+])("translates %j to the netem arguments %j", (some, words) => {
   expect(netemWords({ ...PERFECT_LINKS, ...some })).toBe(words);
 });
 

@@ -1,8 +1,15 @@
-import { closeSync, fstatSync, openSync, statfsSync, unlinkSync, writeSync } from "node:fs";
+import {
+  closeSync,
+  fstatSync,
+  openSync,
+  statfsSync,
+  statSync,
+  unlinkSync,
+  writeSync,
+} from "node:fs";
 import path from "node:path";
 import { Turns } from "../../../common/turns.ts";
 import { run } from "./commands.ts";
-import { isMounted } from "./is-mounted.ts";
 import type { Space } from "./protocol.ts";
 
 /** How often to refill a full disk, because the node can free its own blocks. */
@@ -106,4 +113,9 @@ function availableBytes(folder: string): number {
 
 function allocatedBytes(fd: number): number {
   return fstatSync(fd).blocks * 512;
+}
+
+/** Whether the folder is a mount point. If it is not, operations on it would affect the Docker host's disk. */
+export function isMounted(folder: string): boolean {
+  return statSync(folder).dev !== statSync(path.dirname(folder)).dev;
 }

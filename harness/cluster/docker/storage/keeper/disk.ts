@@ -9,10 +9,9 @@ import {
   writeFileSync,
 } from "node:fs";
 import path from "node:path";
-import { Ballast } from "./ballast.ts";
+import { Ballast, isMounted } from "./ballast.ts";
 import { run, untilItWorks } from "./commands.ts";
 import { changesBetween, contentsOf } from "./files.ts";
-import { isMounted } from "./is-mounted.ts";
 import type { PowerCut } from "./protocol.ts";
 
 /** The node may run as any user. */

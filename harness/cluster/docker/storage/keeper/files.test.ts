@@ -14,7 +14,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-it("tells which files came, went and hold something else", () => {
+it("lists added, removed and modified files", () => {
   const before = contentsOf(folder);
   write("term", "8");
   write("new", "n");

@@ -8,8 +8,7 @@ import { canDamageForeign, damageForeign } from "../../../common/foreign-damage.
 import { answerRequests } from "../../../common/requests/answer-requests.ts";
 import { run } from "./commands.ts";
 import { Disk } from "./disk.ts";
-import { CLOCKS_FOLDER, DISKS_FOLDER } from "./folders.ts";
-import { type KeeperRequest, requestSchema } from "./protocol.ts";
+import { CLOCKS_FOLDER, DISKS_FOLDER, type KeeperRequest, requestSchema } from "./protocol.ts";
 
 /** The disk helper manages the disks and clock files of one run. It exits when the controller closes its input. */
 

@@ -7,6 +7,11 @@ import { id, json } from "../../../common/requests/reply.ts";
  * its request. Requests for the same node run sequentially.
  */
 
+/** Where the disk helper mounts the disks, one folder per node. */
+export const DISKS_FOLDER = "/faultline-disks";
+/** Where the disk helper and the nodes mount the libfaketime files, one file per node. */
+export const CLOCKS_FOLDER = "/faultline-clocks";
+
 const count = z.int().nonnegative();
 /** Node names are used as file names. */
 const node = z.string().regex(/^[\w.-]+$/);
