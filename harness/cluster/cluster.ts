@@ -20,7 +20,6 @@ export interface Cluster {
 
   /**
    * Starts all nodes and waits until each is ready for clients.
-   *
    * @throws HarnessError with the node, its exit status or unanswered `init`, and its last output.
    */
   start(): Promise<void>;

@@ -40,7 +40,6 @@ const LOST: Fate = { delayUs: null, secondUs: null, overtaken: false };
  * Decides the outcome of the `nth` message of a stream. `stream` is the seed for all messages of one kind on one link.
  * Random numbers are keyed by stream and index instead of generated in sequence. Removing a fault, a client or a
  * message from a run therefore leaves other outcomes unchanged, and impossible outcomes cost nothing.
- *
  * @param conditions at most 14, with the network-wide conditions first.
  */
 export function fateOf(
@@ -92,7 +91,6 @@ function latencyUs(latency: Latency, stream: Seed, draw: number): number {
 /**
  * Samples an exponential distribution with integer arithmetic, because `Math.log` can differ between JavaScript
  * engines. Counts coin flips until the first head, then interpolates linearly within that half-life.
- *
  * @param bits 48 random bits.
  */
 function exponentialUs(mean: number, bits: number): number {

@@ -4,11 +4,11 @@ import { NOT_JSON } from "../../node/parse-message.ts";
 import type { Incident } from "../cluster.ts";
 
 /** The number of invalid output lines reported per node. Further lines are only counted. */
-const MAX_BAD_LINES_REPORTED = 20;
+const MAX_BAD_LINES = 20;
 const EXCERPT_CHARS = 200;
 
 const UNKNOWN_TYPE =
-  "The program may not handle this message type. Run `faultline list workloads` to check which workload it implements.";
+  "The program must handle every message type of its workload. See `faultline list workloads`.";
 
 /** Records unplanned failures, oldest first. */
 export class IncidentLog {
@@ -46,11 +46,8 @@ export class IncidentLog {
   badOutput(node: NodeId, lineNumber: number, problem: string, line: string): void {
     const count = (this.#badLines.get(node) ?? 0) + 1;
     this.#badLines.set(node, count);
-    if (count > MAX_BAD_LINES_REPORTED) return;
-    const rest =
-      count === MAX_BAD_LINES_REPORTED
-        ? " Further invalid lines from this node are not listed."
-        : "";
+    if (count > MAX_BAD_LINES) return;
+    const rest = count === MAX_BAD_LINES ? " Further invalid lines are not listed." : "";
     const message = `${describeBadLine(node, lineNumber, problem, line)}${rest}`;
     this.#add({ node, kind: "bad-output", message });
   }

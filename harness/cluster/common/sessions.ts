@@ -15,7 +15,7 @@ interface OpenCall {
   /** Whether only the called node may respond. */
   readonly own: boolean;
   readonly type: string;
-  readonly begunNs: TimeNs;
+  readonly startNs: TimeNs;
   readonly deadlineNs: TimeNs;
   readonly resolve: (reply: Body) => void;
   readonly reject: (failure: CallTimeout) => void;
@@ -137,16 +137,7 @@ class CallTable {
     const deadlineNs = startNs + timeoutMs * NS_PER_MS;
     this.#alarm.setFor(deadlineNs);
     return new Promise((resolve, reject) => {
-      this.#calls.push({
-        id,
-        node,
-        own,
-        type: body.type,
-        begunNs: startNs,
-        deadlineNs,
-        resolve,
-        reject,
-      });
+      this.#calls.push({ id, node, own, type: body.type, startNs, deadlineNs, resolve, reject });
     });
   }
 
@@ -171,8 +162,8 @@ class CallTable {
     if (ended.length === 0) return ended;
     this.#calls = this.#calls.filter((call) => !ended.includes(call));
     const now = this.#clock.now();
-    for (const { node, type, begunNs, deadlineNs, reject } of ended) {
-      const waitedMs = Math.round((Math.min(now, deadlineNs) - begunNs) / NS_PER_MS);
+    for (const { node, type, startNs, deadlineNs, reject } of ended) {
+      const waitedMs = Math.round((Math.min(now, deadlineNs) - startNs) / NS_PER_MS);
       reject(new CallTimeout(node, type, waitedMs));
     }
     return ended;

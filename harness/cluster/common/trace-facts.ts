@@ -41,11 +41,8 @@ export function termOf({ term }: NodeView): number | null {
 
 export function factsOf(body: Body): { type: string; detail: string } {
   const members = Object.entries(body).filter(([name]) => !ENVELOPE_FIELDS.has(name));
-  const fields = members.map(([name, value]) => `${name} ${briefJson(value)}`);
-  return {
-    type: clipped(body.type, VALUE_CHARS),
-    detail: clipped(fields.join(", "), DETAIL_CHARS),
-  };
+  const detail = members.map(([name, value]) => `${name} ${briefJson(value)}`).join(", ");
+  return { type: clipped(body.type, VALUE_CHARS), detail: clipped(detail, DETAIL_CHARS) };
 }
 
 export function briefJson(value: Json): string {

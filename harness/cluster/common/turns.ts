@@ -15,7 +15,6 @@ export class Turns {
 
 /**
  * Restarts a node. Verified by its response.
- *
  * @param running details of the running process, if the node is not down. The node is then left alone.
  * @param start resolves to what the node is still waiting for, or null when it is ready.
  * @param incarnationOf identifies the new incarnation in the evidence.

@@ -14,7 +14,6 @@ import { inTrialRun } from "./trial-run.ts";
 /**
  * Finds out which faults this Docker daemon and its kernel support. Each mechanism is tried in temporary containers,
  * and nothing is inferred from version numbers.
- *
  * @param image the image that nodes run.
  * @throws HarnessError if the daemon cannot run the probe containers.
  */

@@ -18,7 +18,6 @@ export interface AgentContainer extends HelperContainer {
 
 /**
  * Starts a network agent in its own container. The agent manages the rules of that container's network namespace.
- *
  * @param node the node that the agent belongs to, for error messages.
  * @throws HarnessError if Docker fails to start the container.
  */

@@ -8,7 +8,6 @@ const CLEAN_UP = "Once Docker is back, run `faultline heal` to remove what this 
 
 /**
  * Awaits a Docker API request with a timeout, so that an unresponsive daemon cannot hang a run.
- *
  * @param what the action, for the error message, such as `start container x`.
  * @throws HarnessError on a timeout, or on a failure with the original error as its cause.
  */
@@ -20,9 +19,7 @@ export async function askEngine<T>(
   try {
     return await within(timeoutMs, request, () => {
       const message = `The Docker daemon did not respond within ${timeoutMs} ms to a request to ${what}.`;
-      throw new HarnessError(message, {
-        hint: `Check the daemon with \`docker info\`. ${CLEAN_UP}`,
-      });
+      throw new HarnessError(message, { hint: `Check \`docker info\`. ${CLEAN_UP}` });
     });
   } catch (thrown) {
     throw thrown instanceof HarnessError ? thrown : requestError(what, thrown);
@@ -40,13 +37,10 @@ export function statusOf(thrown: unknown): number | null {
 function requestError(what: string, cause: unknown): HarnessError {
   const reason = messageOf(cause);
   if (statusOf(cause) === null)
-    return new HarnessError(
-      `The Docker daemon is unreachable (${reason}), so Faultline could not ${what}.`,
-      {
-        hint: `Run \`docker info\` to check that the daemon is running. ${CLEAN_UP}`,
-        cause,
-      },
-    );
+    return new HarnessError(`The Docker daemon is unreachable (${reason}). Cannot ${what}.`, {
+      hint: `Run \`docker info\` to check that the daemon is running. ${CLEAN_UP}`,
+      cause,
+    });
   return new HarnessError(`The Docker daemon could not ${what}: ${reason}`, {
     hint: hintFor(reason),
     cause,

@@ -73,7 +73,7 @@ class DockerCluster implements Cluster {
     });
     this.#members = new Members(options, this.#runId, this.#control, {
       ...this.#memberEvents(),
-      isLiar: (node) => byzantine.has(node),
+      isByzantine: (node) => byzantine.has(node),
     });
     const of = (node: NodeId): Member => this.#members.get(node);
     this.network = {
@@ -183,7 +183,7 @@ class DockerCluster implements Cluster {
     return cutLinks(this.#members.list(), grudge, this.#members.cutPorts);
   }
 
-  #memberEvents(): Omit<MemberEvents, "isLiar"> {
+  #memberEvents(): Omit<MemberEvents, "isByzantine"> {
     return {
       onMessage: (from, message) => this.#onMessage(from, message),
       onBadOutput: (node, ...facts) => this.#incidents.badOutput(node, ...facts),

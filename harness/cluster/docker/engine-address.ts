@@ -42,7 +42,6 @@ const LOOPBACK = "127.0.0.1";
 
 /**
  * Resolves the daemon's address as the docker CLI does, without using the network.
- *
  * @throws HarnessError that names the invalid address, context or certificate.
  */
 export function engineAddress(env: Environment): EngineAddress {

@@ -35,7 +35,6 @@ export function configFolder(env: Environment): string {
 
 /**
  * The context named by DOCKER_CONTEXT, otherwise the current context. Null if none is selected.
- *
  * @throws HarnessError if the context does not exist or a docker CLI file cannot be parsed.
  */
 export function chosenContext(env: Environment): Context | null {

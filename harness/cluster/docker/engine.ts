@@ -31,7 +31,6 @@ const ANSWER_TIMEOUT_MS = 5_000;
  * Finds the Docker daemon as the docker CLI does: DOCKER_HOST (with DOCKER_TLS_VERIFY and DOCKER_CERT_PATH), then
  * DOCKER_CONTEXT, then the current context, then the default socket. Requests its version and configuration, waiting up
  * to 5 seconds for each.
- *
  * @throws HarnessError that describes the problem and the command that fixes it.
  */
 export async function connectEngine(

@@ -24,7 +24,6 @@ export function labelsOf(runId: string): Labels {
 
 /**
  * Whether a run's controller is still running. `unknown` means it was started on another machine that uses this daemon.
- *
  * @param engineIsLocal no other machine can use the daemon, so a controller from an earlier boot is dead.
  */
 export function controllerOf(labels: Labels, engineIsLocal: boolean): "alive" | "dead" | "unknown" {

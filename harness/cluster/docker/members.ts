@@ -30,7 +30,7 @@ export interface Member extends Probed {
 
 export interface MemberEvents {
   /** Whether to run the Byzantine implementation. Checked on every start of the node. */
-  isLiar(node: NodeId): boolean;
+  isByzantine(node: NodeId): boolean;
   onMessage(from: NodeId, message: Message): void;
   onBadOutput(node: NodeId, lineNumber: number, problem: string, line: string): void;
   onExited(node: NodeId, how: string, lastOutput: string, cause: FaultName | null): void;
@@ -69,7 +69,7 @@ export class Members {
     this.#runId = runId;
     this.#control = control;
     this.#events = events;
-    this.#starts = new NodeStarts(options, runId, (id) => events.isLiar(id));
+    this.#starts = new NodeStarts(options, runId, (id) => events.isByzantine(id));
   }
 
   /** The ports that a partition blocks. */

@@ -186,22 +186,17 @@ export class NodeContainer {
         if (!state.Running) return endOf(state);
         silentSinceMs = null;
       } catch (thrown) {
-        if (statusOf(thrown) === 404)
-          return { ...UNKNOWN_EXIT, how: "was removed outside Faultline" };
+        if (statusOf(thrown) === 404) return { ...NO_STATUS, how: "was removed externally" };
         silentSinceMs ??= performance.now();
         if (performance.now() - silentSinceMs > ENGINE_LOST_MS)
-          return {
-            ...UNKNOWN_EXIT,
-            isLost: true,
-            how: "was lost because the Docker daemon is unreachable",
-          };
+          return { ...NO_STATUS, isLost: true, how: "was lost: Docker is unreachable" };
       }
       await sleep(RETRY_MS);
     }
   }
 }
 
-const UNKNOWN_EXIT = { exitCode: null, oomKilled: false, isLost: false } as const;
+const NO_STATUS = { exitCode: null, oomKilled: false, isLost: false } as const;
 
 /** Ignores failures. The next incarnation reports the name conflict, and the final cleanup removes the container. */
 async function discard(container: Dockerode.Container): Promise<void> {

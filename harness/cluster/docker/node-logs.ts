@@ -23,7 +23,6 @@ export class NodeLogs {
 
   /**
    * Attaches to a container that has been created but not started, so that no output is missed.
-   *
    * @throws HarnessError if Docker fails to attach.
    */
   static async follow(

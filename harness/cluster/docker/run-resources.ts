@@ -23,7 +23,6 @@ export interface RunResources {
 /**
  * Creates the network, disks and pods of all nodes, in parallel where possible. A failure can leave some of them
  * behind, with the run's labels.
- *
  * @throws HarnessError if Docker fails.
  */
 export async function createResources(

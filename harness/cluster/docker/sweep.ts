@@ -11,7 +11,6 @@ export interface HealReport extends Removed {
 
 /**
  * Removes the Docker resources of this machine's runs whose controller is dead. Active runs are not touched.
- *
  * @throws HarnessError if Docker fails to list its resources.
  */
 export function sweepDeadRuns(engine: Engine): Promise<HealReport> {
@@ -20,7 +19,6 @@ export function sweepDeadRuns(engine: Engine): Promise<HealReport> {
 
 /**
  * Like {@link sweepDeadRuns}. With `all`, removes the resources of every run, including active ones.
- *
  * @throws HarnessError if Docker fails to list its resources.
  */
 export async function healEngine(

@@ -31,7 +31,6 @@ const OWN_DISK = "servers have their own disks only in containers; use --on dock
 
 /**
  * The faults that the local driver supports for servers, whose nodes connect to each other directly.
- *
  * @param network the network faults that this machine supports.
  * @param clock why clock skew is unsupported, or null if it is supported.
  */

@@ -5,7 +5,6 @@ import { isProgramHere } from "./program-in-path.ts";
 
 /**
  * Installs Debian packages as root or through sudo. The output of apt goes to stderr.
- *
  * @throws HarnessError if the packages do not exist or cannot be installed.
  */
 export async function installPackages(packages: readonly string[]): Promise<void> {

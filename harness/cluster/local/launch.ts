@@ -31,7 +31,6 @@ export type Child = ChildProcess & {
 /**
  * Starts a node as the leader of a new process group. Its stderr goes directly to a file, whereas execa would pipe it
  * through this process.
- *
  * @throws UsageError if the program does not exist or is not executable.
  */
 export async function launch(spec: ProcessSpec, stderrFd: number): Promise<Child> {

@@ -97,7 +97,6 @@ export class LocalNode implements Inlet {
 
   /**
    * Closes the node's input, so that it flushes its buffered output and exits.
-   *
    * @returns the number of lines that it printed.
    */
   async hearOut(): Promise<number> {

@@ -72,7 +72,6 @@ export class NodeProcess {
 
   /**
    * Queues a line, or returns false if the queue is full. Lines queued in the same tick are written together.
-   *
    * @param isUrgent whether to write the line without waiting for {@link NodeProcess.release}.
    */
   write(line: string, isUrgent = false): boolean {

@@ -19,7 +19,6 @@ import type { Onlooker } from "./onlooker.ts";
 export interface Inlet {
   /**
    * Delivers a line. Returns false if the node is down or its queue is full.
-   *
    * @param isAnswer whether the line is a response, which the node may need before it can become ready.
    */
   accept(line: string, isAnswer: boolean): boolean;

@@ -44,7 +44,6 @@ const TRIES = 5;
  * Connects from every node to every other node and compares the results with the partition. A blocked link must not
  * respond. An open link must respond, and a refusal counts because it comes from the peer's kernel. If only one
  * direction is blocked, connecting works but data must not arrive.
- *
  * @throws HarnessError if an agent has exited.
  */
 export async function probeLinks(plan: ProbePlan): Promise<Proof> {

@@ -37,7 +37,6 @@ export function addressAt(node: number): string {
 
 /**
  * Needs root on Linux, and the programs `ip`, `unshare` and `nsenter`.
- *
  * @throws HarnessError with the output of the program that failed.
  */
 export async function openNamespaces(options: NamespacesOptions): Promise<Namespaces> {

@@ -10,7 +10,6 @@ export interface Cuttable extends Probed {
 /**
  * Replaces the current partition with `grudge`. All agents apply their rules concurrently and read them back. Then
  * every link between running nodes is probed.
- *
  * @throws HarnessError if an agent has exited.
  */
 export async function cutLinks(

@@ -8,7 +8,7 @@ export interface QueuedEvent {
 }
 
 /** Below this many canceled events, removing them costs more than keeping them. */
-const MIN_CANCELED_FOR_REBUILD = 64;
+const FEW = 64;
 
 /**
  * A binary min-heap of events. Most simulated events are timeouts that are canceled long before they are due. Once
@@ -54,11 +54,7 @@ export class EventQueue<E extends QueuedEvent> {
     if (event.run === null) return;
     event.run = null;
     this.#cancelledCount++;
-    if (
-      this.#cancelledCount > MIN_CANCELED_FOR_REBUILD &&
-      2 * this.#cancelledCount > this.#heap.length
-    )
-      this.#rebuild();
+    if (this.#cancelledCount > FEW && 2 * this.#cancelledCount > this.#heap.length) this.#rebuild();
   }
 
   #rebuild(): void {

@@ -16,7 +16,6 @@ const { nextTick } = process;
  * awaits is enough for every promise chain. Node runs its next-tick queue, then all microtasks, and only then the
  * next-tick queue again. A tick requested *from inside a microtask* therefore runs when no microtask is left, whereas a
  * tick requested from another tick would run before them.
- *
  * @throws whatever `work` or an event throws, and an error if `work` is still pending when no events remain.
  */
 export function runInVirtualTime<T>(world: World, work: Promise<T>): Promise<T> {

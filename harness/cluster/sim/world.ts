@@ -83,7 +83,6 @@ export class World {
 
   /**
    * Runs the next event. Returns false if there is none.
-   *
    * @throws Error, naming the last event, if a million events ran without time advancing.
    */
   step(): boolean {

@@ -15,7 +15,6 @@ const ALIGNMENT = 64;
  *
  * Each time function is patched with a jump in a single write, so the process keeps running. Chaos Mesh uses the same
  * technique.
- *
  * @throws if the process is gone, its memory is not writable, or its vDSO has no free space.
  */
 export function setSkew(pid: number, skew: ClockSkew): void {

@@ -21,7 +21,6 @@ const SILENCE_MS = 20_000;
 /**
  * Finds a base image without pulling: FAULTLINE_BASE_IMAGE, then the newest locally built base, then the official
  * Node.js image. Returns null if none is present.
- *
  * @throws HarnessError if FAULTLINE_BASE_IMAGE names an image that the daemon does not have.
  */
 export async function localBase({ docker }: Engine): Promise<BaseImage | null> {
@@ -50,7 +49,6 @@ async function newestOwnBase(docker: Docker): Promise<BaseImage | null> {
 
 /**
  * Returns {@link localBase}, or pulls the official Node.js image if there is none.
- *
  * @throws HarnessError if no registry is reachable, with the command that builds a base instead.
  */
 export async function findBase(

@@ -20,7 +20,6 @@ const STAGE = /^I: (?:running apt-get|downloading|extracting|installing|creating
 /**
  * Builds `faultline-base:<suite>-node<version>` from this machine's Debian package sources and the running Node.js
  * binary. Takes about half a minute. Does nothing if the image exists.
- *
  * @returns the image name.
  * @throws HarnessError if this machine is not Debian-based, or mmdebstrap is missing or fails.
  */
@@ -58,7 +57,6 @@ function isInstalled(program: string): boolean {
 
 /**
  * Runs a command that prints a root file system archive and, if it succeeds, imports the archive as an image.
- *
  * @throws HarnessError with the end of the command's stderr.
  */
 export async function importOutput(

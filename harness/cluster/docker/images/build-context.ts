@@ -30,7 +30,6 @@ const MAX_PREFIX_BYTES = 155;
 /**
  * Packs the files as a POSIX.1-1988 ustar archive. Entries are owned by root, world-readable and have no timestamp, so
  * the same files always give the same bytes.
- *
  * @throws RangeError if a path is too long for ustar.
  */
 export function tarOf(files: readonly ContextFile[]): Buffer {

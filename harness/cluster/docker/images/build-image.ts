@@ -35,7 +35,6 @@ const MAX_COMMAND_CHARS = 70;
  * Builds and tags an image, and leaves no container behind even on failure. If several processes build the same image
  * concurrently, the first keeps the tag and the others remove their result. Two builds that finish simultaneously leave
  * one untagged image, which is removed later with the other labeled images.
- *
  * @throws HarnessError with the last lines of the build's output.
  */
 export async function buildImage(docker: Docker, build: Build): Promise<void> {

@@ -13,7 +13,6 @@ const eventSchema = z.object({
 
 /**
  * Passes each event to `onEvent` until the stream ends.
- *
  * @throws Error with the daemon's message for an error event, or if the stream breaks.
  */
 export async function followEvents(

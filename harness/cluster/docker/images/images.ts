@@ -27,7 +27,6 @@ const KEPT_COUNT = 10;
 /**
  * Builds any missing images for this version of Faultline. Images are tagged with a hash of their contents and kept for
  * later runs.
- *
  * @throws HarnessError if there is no base image or a build fails.
  */
 export async function ensureImages(options: ImageOptions): Promise<ImageNames> {

@@ -7,7 +7,6 @@ import { ensureImages, type ImageNames } from "./images.ts";
 /**
  * Like {@link ensureImages}, but if there is no base image and no registry, first builds a base from this machine's
  * Debian packages.
- *
  * @throws HarnessError if that fails too.
  */
 export async function mendImages(options: ImageOptions): Promise<ImageNames> {

@@ -30,7 +30,6 @@ const manifestSchema = z.object({ dependencies: z.record(z.string(), z.string())
 /**
  * Collects the compiled programs that run in containers, the modules that they import and the packages that those need,
  * with their paths in the image: `faultline/dist/...` and `faultline/node_modules/...`.
- *
  * @throws HarnessError if something has not been built or installed.
  */
 export function programFiles(root: string = packageRoot()): readonly ContextFile[] {

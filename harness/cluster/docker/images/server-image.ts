@@ -9,7 +9,6 @@ const LABEL = "LABEL faultline.image=server";
 
 /**
  * Returns an image with these Debian packages. It is built if missing and kept for later runs.
- *
  * @param base a Debian-based image from `ensureImages`.
  * @throws HarnessError if the build fails.
  */
@@ -31,7 +30,6 @@ export function ensureServerImage(
 /**
  * Returns an image that contains a local folder, with its `bin` first in PATH. It is built if it is missing or the
  * folder has changed. The folder keeps its absolute path, because its programs may depend on that path.
- *
  * @throws HarnessError if the build fails.
  */
 export async function ensureImageWithFolder(

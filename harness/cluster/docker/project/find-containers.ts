@@ -10,7 +10,6 @@ const NUMBER = "com.docker.compose.container-number";
 
 /**
  * The container ids of a Compose project, by service name. Replicas are named `web-1`, `web-2`, and so on.
- *
  * @throws UsageError if a service has no running container. The hint lists the running services.
  */
 export async function findContainers(

@@ -16,7 +16,6 @@ export interface NodeDisk {
   /**
    * Calls `kill`, which must stop every container that has the disk mounted, then discards all unsynced data. The
    * evidence lists the files that differ from what the node last saw.
-   *
    * @throws HarnessError if the disk does not support power loss or is still mounted elsewhere.
    */
   losePower(kill: () => Promise<unknown>): Promise<Proof>;
@@ -64,7 +63,6 @@ const MEGABYTES = 64;
 /**
  * Creates a disk for each node: an ext4 file system on a loop device or, if Docker does not allow that, a plain volume,
  * which supports neither power loss nor disk-full.
- *
  * @throws HarnessError if even plain volumes cannot be created.
  */
 export async function createDisks(spec: DisksSpec): Promise<Disks> {

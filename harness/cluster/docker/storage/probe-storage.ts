@@ -13,7 +13,6 @@ import {
 /**
  * Finds out which disk faults work here by trying them on a temporary disk: a program writes a file, syncs it, and
  * appends to it. Takes about two seconds and leaves nothing behind.
- *
  * @param runId the id of a trial run (see `inTrialRun`).
  * @throws HarnessError if the daemon cannot run the probe containers.
  */

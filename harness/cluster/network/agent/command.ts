@@ -3,7 +3,6 @@ import { Turns } from "../../common/turns.ts";
 
 /**
  * Runs a program and resolves to its stdout. Programs run one at a time, in call order.
- *
  * @throws Error with the command and its stderr, if it cannot be started or exits with a nonzero status.
  */
 export function run(file: string, args: readonly string[], input = ""): Promise<string> {

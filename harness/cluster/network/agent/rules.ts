@@ -12,7 +12,6 @@ export const COPY_MARK = 0x46;
 /**
  * The rules for a state, in order and in the exact format of `iptables -S`, for comparison with what is read back.
  * Incoming packets match by source and outgoing packets by destination, so one chain covers both directions.
- *
  * @param queued whether packets to peers go through the userspace queue.
  */
 export function rulesOf(state: DesiredState, queued: boolean): readonly string[] {
