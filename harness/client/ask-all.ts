@@ -6,15 +6,14 @@ import { isAboutRequest, TEMPORARILY_UNAVAILABLE } from "./outcomes.ts";
 
 export interface Electorate {
   readonly nodes: readonly NodeId[];
-  /** So many nodes have to give the same answer. */
+  /** The number of nodes that must return the same response. */
   readonly wanted: number;
 }
 
 /**
- * A session that sends each request to all nodes at once, and takes for an answer what enough of them say alike. For systems
- * that carry out a request once, however many of them get it.
- *
- * A refusal is passed on when nobody did anything else with the request. CallTimeout: too few gave the same answer.
+ * A session that sends each request to all nodes at once and accepts a response when enough nodes agree on it. Use it
+ * only for systems that deduplicate requests.
+ * If every node refuses the request, the refusal is returned. If too few nodes agree, the call throws CallTimeout.
  */
 export function askAll(session: Session, { nodes, wanted }: Electorate): Session {
   let nextId = 1;
@@ -44,7 +43,7 @@ export function askAll(session: Session, { nodes, wanted }: Electorate): Session
   };
 }
 
-/** What nobody did anything with is refused; null: somebody may have. */
+/** Returns a refusal if every node refused or was unreachable, or null if a node may have executed the request. */
 function refusalOf(answers: readonly (Body | Error)[]): Body | Error | null {
   const isRefusal = (answer: Body | Error): boolean =>
     answer instanceof Error

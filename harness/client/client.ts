@@ -2,30 +2,30 @@ import type { NodeId } from "../core/ids.ts";
 import type { Completion, Invocation } from "../core/op.ts";
 import type { Body } from "../node/message.ts";
 
-/** What the runner drives: one for each process, one operation at a time. */
+/** Executes the operations of one process, one at a time. */
 export interface Client {
-  /** Never rejects for what the system under test did; a rejection is recorded as `info`. */
+  /** Does not reject on errors of the system under test. A rejection is recorded as `info`. */
   invoke(op: Invocation): Promise<Completion>;
   close(): void;
 }
 
-/** One client's line to the cluster, under one client id of Maelstrom's protocol. */
+/** One client's connection to the cluster, with its own client ID in the Maelstrom protocol. */
 export interface Session {
   /** The client id, unique in the run: `c7`. */
   readonly id: string;
   /**
-   * Sends `body` to `node` and resolves with the body of the reply, of whatever type, error replies included.
+   * Sends `body` to `node` and resolves with the body of the reply, which may be an error reply.
    *
-   * @param id its `msg_id`: that of an earlier request makes it another copy of that one. Left out: the next one.
-   * @param own whether only what the node itself sends is its answer. Left out: others may answer for it.
-   * @throws CallTimeout when no reply came within `timeoutMs`: the request may still be carried out.
-   * @throws NodeUnreachable when it is certain that the node never got the request.
+   * @param id the `msg_id`. Reuse an earlier ID to retry that request. Default: the next unused ID.
+   * @param own accept a reply only from `node` itself. Default: other nodes may reply on its behalf.
+   * @throws CallTimeout if no reply arrives within `timeoutMs`. The request may still be executed.
+   * @throws NodeUnreachable if the node definitely did not receive the request.
    */
   call(node: NodeId, body: Body, timeoutMs: number, id?: number, own?: boolean): Promise<Body>;
   close(): void;
 }
 
-/** Under faults calls fail all the time, and are told apart by their class. So it has no stack: that costs more than a call. */
+/** Has no stack trace: calls fail constantly during faults, and capturing a stack costs more than the call. */
 class CallFailure extends Error {
   constructor(message: string) {
     const { stackTraceLimit } = Error;
@@ -35,7 +35,7 @@ class CallFailure extends Error {
   }
 }
 
-/** Nothing came back in time: nobody knows whether the call was carried out. */
+/** No reply arrived in time, so the request may or may not have been executed. */
 export class CallTimeout extends CallFailure {
   constructor(node: NodeId, type: string, timeoutMs: number) {
     super(`${node} did not answer '${type}' within ${timeoutMs} ms`);
@@ -43,7 +43,7 @@ export class CallTimeout extends CallFailure {
   }
 }
 
-/** The call certainly never reached the node. */
+/** The request definitely did not reach the node. */
 export class NodeUnreachable extends CallFailure {
   constructor(node: NodeId, why: string) {
     super(`${node} cannot be reached: ${why}`);

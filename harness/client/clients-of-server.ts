@@ -1,64 +1,65 @@
 import { messageOf } from "../core/errors.ts";
 import { DefiniteFailure, type Server, type ServerClient, type ServerEndpoint } from "./server.ts";
 
-interface Held {
+interface PooledClient {
   readonly client: Promise<ServerClient>;
   isBusy: boolean;
   isDismissed: boolean;
 }
 
 /**
- * A client of the server for each client of the run. One that is asked while it is still at its last request has been given up:
- * it is closed, and another one opened, as two requests on one connection would end up in one transaction.
+ * Keeps one server client per Faultline client. If a request arrives while the previous one is still pending, the
+ * previous one has timed out. Its client is then closed and replaced, because two requests on one connection could end
+ * up in the same transaction.
  */
 export class ClientsOfServer {
   readonly #clients: Server["client"];
   readonly #endpoint: ServerEndpoint;
-  readonly #held = new Map<string, Held>();
+  readonly #pool = new Map<string, PooledClient>();
 
   constructor(clients: Server["client"], endpoint: ServerEndpoint) {
     this.#clients = clients;
     this.#endpoint = endpoint;
   }
 
-  /** @throws what the work throws; DefiniteFailure where there is no client: then nothing was asked either. */
+  /** @throws whatever `work` throws, or DefiniteFailure if no client could be opened (nothing was sent). */
   async use<T>(src: string, work: (client: ServerClient) => Promise<T>): Promise<T> {
-    const held = this.#hold(src);
-    held.isBusy = true;
+    const pooled = this.#acquire(src);
+    pooled.isBusy = true;
     try {
-      return await work(await held.client);
+      return await work(await pooled.client);
     } finally {
-      held.isBusy = false;
-      if (held.isDismissed && this.#held.get(src) === held) this.dismiss(src);
+      pooled.isBusy = false;
+      if (pooled.isDismissed && this.#pool.get(src) === pooled) this.dismiss(src);
     }
   }
 
-  /** Closes the client of one that will not ask again. What it is at may still take effect, late as it is. */
+  /** Closes the client of `src` once it is idle. A pending request may still take effect. */
   dismiss(src: string): void {
-    const held = this.#held.get(src);
-    if (held === undefined) return;
-    held.isDismissed = true;
-    if (held.isBusy) return;
-    close(held);
-    this.#held.delete(src);
+    const pooled = this.#pool.get(src);
+    if (pooled === undefined) return;
+    pooled.isDismissed = true;
+    if (pooled.isBusy) return;
+    close(pooled);
+    this.#pool.delete(src);
   }
 
   close(): void {
-    for (const held of this.#held.values()) close(held);
-    this.#held.clear();
+    for (const pooled of this.#pool.values()) close(pooled);
+    this.#pool.clear();
   }
 
-  #hold(src: string): Held {
-    const known = this.#held.get(src);
+  #acquire(src: string): PooledClient {
+    const known = this.#pool.get(src);
     if (known && !known.isBusy) return known;
     if (known) close(known);
-    const held: Held = { client: this.#open(), isBusy: false, isDismissed: false };
-    this.#held.set(src, held);
-    // The next operation tries again.
-    held.client.catch(() => {
-      if (this.#held.get(src) === held) this.#held.delete(src);
+    const pooled: PooledClient = { client: this.#open(), isBusy: false, isDismissed: false };
+    this.#pool.set(src, pooled);
+    // If opening fails, the next operation tries again.
+    pooled.client.catch(() => {
+      if (this.#pool.get(src) === pooled) this.#pool.delete(src);
     });
-    return held;
+    return pooled;
   }
 
   async #open(): Promise<ServerClient> {
@@ -71,11 +72,11 @@ export class ClientsOfServer {
   }
 }
 
-function close({ client }: Held): void {
+function close({ client }: PooledClient): void {
   client.then((it) => it.close?.()).catch(() => {});
 }
 
-/** `fetch failed` says nothing; its cause does. */
+/** Includes the error's cause, because a message such as `fetch failed` explains nothing on its own. */
 export function textOf(thrown: unknown): string {
   const cause = thrown instanceof Error && thrown.cause ? ` (${messageOf(thrown.cause)})` : "";
   return `${messageOf(thrown)}${cause}`;

@@ -1,25 +1,25 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { subscribe } from "node:diagnostics_channel";
 
-const carried = new AsyncLocalStorage<string>();
+const currentTraceparent = new AsyncLocalStorage<string>();
 let isWatching = false;
 
 /**
- * Whatever `work` asks for with `fetch` carries this header of W3C Trace Context: so the traces of a user's services belong to the
- * operation that they served.
+ * Adds a W3C Trace Context header to every `fetch` request that `work` makes, so that traces from the user's services
+ * are linked to the operation that caused them.
  *
- * @param traceparent undefined: nobody traces this run.
+ * @param traceparent the header value, or undefined if the run has no telemetry.
  */
 export function correlated<T>(traceparent: unknown, work: () => T): T {
   if (typeof traceparent !== "string") return work();
   if (!isWatching) subscribe("undici:request:create", addHeader);
   isWatching = true;
-  return carried.run(traceparent, work);
+  return currentTraceparent.run(traceparent, work);
 }
 
-/** For clients that do not use `fetch`: what their requests are to carry, while a run has telemetry. */
+/** The current `traceparent` header, for clients that do not use `fetch`. Undefined if the run has no telemetry. */
 export function traceparent(): string | undefined {
-  return carried.getStore();
+  return currentTraceparent.getStore();
 }
 
 interface FetchRequest {
@@ -30,7 +30,7 @@ interface FetchRequest {
 function addHeader(message: unknown): void {
   const { request } = message as { readonly request: FetchRequest };
   const value = traceparent();
-  // Somebody else may trace this process too.
+  // Other instrumentation in this process may already have added the header.
   if (value !== undefined && !String(request.headers).includes("traceparent"))
     request.addHeader("traceparent", value);
 }

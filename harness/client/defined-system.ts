@@ -8,13 +8,13 @@ import type { Server, ServerAdministration, ServerClients, ServerNode } from "./
 
 const port = z.number().int().min(1).max(65_535);
 const name = z.string().min(1);
-/** What a function returns is looked at where it is called. */
+/** Checks only that the value is a function. Callers validate its result. */
 const func = <F>(example: string) =>
   z.custom<F>((value) => typeof value === "function", `expected a function such as ${example}`);
 const variablesSchema = z.record(z.string(), z.string());
 const folder = z.string().startsWith("/", "expected an absolute path in the container");
 
-/** A system that stands in a user's configuration. */
+/** A system defined in a user's configuration. */
 export interface DefinedSystem {
   readonly summary: string;
   readonly settings: readonly {
@@ -22,9 +22,9 @@ export interface DefinedSystem {
     readonly summary: string;
     readonly initial: string;
   }[];
-  /** Left out: those whose requests its clients understand. */
+  /** Default: all workloads whose requests the system's client supports. */
   readonly workloads?: readonly string[] | undefined;
-  /** What it promises with these settings; left out: nobody said. */
+  /** The guarantees that the system claims with these settings. Default: unspecified. */
   readonly claimOf?: (
     settings: Settings,
     workload?: string,
@@ -43,10 +43,10 @@ const clientSchema = z.custom<ServerClients>(
   (value) =>
     typeof value === "function" ||
     typeof (value as { readonly open?: unknown } | null)?.open === "function",
-  "expected a class of clients, or { open: ({ url }) => ({ read, write }) }",
+  "expected a client class, or { open: ({ url }) => ({ read, write }) }",
 );
 
-const chore = func<NonNullable<ServerAdministration[Chore]>>("async ({ url }) => {}");
+const maintenanceSchema = func<NonNullable<ServerAdministration[Chore]>>("async ({ url }) => {}");
 const administrationSchema = z.strictObject({
   members: func<ServerAdministration["members"]>('async ({ url }) => ["n1", "n2"]'),
   changeMembers: func<ServerAdministration["changeMembers"]>(
@@ -55,8 +55,8 @@ const administrationSchema = z.strictObject({
   handOver: func<NonNullable<ServerAdministration["handOver"]>>(
     "async ({ url }, to) => {}",
   ).optional(),
-  compaction: chore.optional(),
-  defragmentation: chore.optional(),
+  compaction: maintenanceSchema.optional(),
+  defragmentation: maintenanceSchema.optional(),
 });
 
 const existingSchema = z.union([
@@ -79,7 +79,7 @@ const commonFields = {
 
 const NOT_STARTABLE = {
   message:
-    "expected an image (for --on docker), a command (for --on local), both, or nodes that exist",
+    "expected an image (for --on docker), a command (for --on local), both, or existing nodes",
 };
 
 const serverSchema = z
@@ -93,7 +93,7 @@ const serverSchema = z
       .record(name, port)
       .refine(
         (ports) => Object.keys(ports).length > 0,
-        "expected one port at the least, as in { client: 2379 }",
+        "expected at least one port, such as { client: 2379 }",
       ),
     dataFolder: folder.optional(),
     isImageWhole: z.boolean().optional(),
@@ -109,10 +109,10 @@ const claimSchema = z.strictObject({
   assumptions: z.string().default(""),
 });
 
-/** A server with what is said of it, as the built-in ones are written. */
+/** The full form, which the bundled server definitions also use: a server plus its settings and claims. */
 const systemSchema = z
   .strictObject({
-    summary: z.string().default("Your own"),
+    summary: z.string().default("User-defined system"),
     settings: z
       .array(z.strictObject({ name, summary: z.string(), initial: z.string() }))
       .default([]),
@@ -131,7 +131,7 @@ const systemSchema = z
     }),
   );
 
-/** A server alone, with one port or two. */
+/** The short form: only a server, with one or two ports. */
 const serviceSchema = z
   .strictObject({
     ...commonFields,
@@ -153,23 +153,23 @@ const serviceSchema = z
       dataFolder: data,
       readyTimeoutMs,
     });
-    return { summary: "Your own", settings: [], nodes };
+    return { summary: "User-defined system", settings: [], nodes };
   });
 
-type Written = z.input<typeof systemSchema> | z.input<typeof serviceSchema>;
+type SystemInput = z.input<typeof systemSchema> | z.input<typeof serviceSchema>;
 
-/** Either form, told apart by `nodes`, so that what is wrong is said of the one that was meant. */
+/** Accepts either form. The `nodes` key selects the schema, so that errors refer to the form that the user meant. */
 export const definedSystemSchema = z
-  .custom<Written>((value) => typeof value === "object" && value !== null, "expected an object")
-  .transform((written, context): DefinedSystem => {
-    const parsed = ("nodes" in written ? systemSchema : serviceSchema).safeParse(written);
+  .custom<SystemInput>((value) => typeof value === "object" && value !== null, "expected an object")
+  .transform((input, context): DefinedSystem => {
+    const parsed = ("nodes" in input ? systemSchema : serviceSchema).safeParse(input);
     if (parsed.success) return parsed.data;
     for (const { message, path } of parsed.error.issues)
-      context.issues.push({ code: "custom", message, path, input: written });
+      context.issues.push({ code: "custom", message, path, input: input });
     return z.NEVER;
   });
 
-/** With an environment that is looked at. */
+/** Wraps the server's `env` function so that its result is validated. */
 function checked(server: Server): Server {
   const { env } = server;
   return env === undefined ? server : { ...server, env: checkedEnvironment(env) };
@@ -183,7 +183,7 @@ function isStartable({
   return [command, existing, image].some((it) => it !== undefined);
 }
 
-/** What users write may return anything. */
+/** A user's `env` function can return anything, so validate the result of each call. */
 function checkedEnvironment(env: Environment): Environment {
   return (node) => {
     const parsed = variablesSchema.safeParse(env(node));
@@ -192,9 +192,9 @@ function checkedEnvironment(env: Environment): Environment {
       ({ path, message }) => `${path.join(".")}: ${message}`,
     );
     throw new UsageError(
-      `env of ${node.name} returned what is no environment: ${problems.join(", ")}`,
+      `env returned an invalid environment for ${node.name}: ${problems.join(", ")}`,
       {
-        hint: "It returns an object of strings, as in { PORT: String(node.port) }.",
+        hint: "Return an object of strings, such as { PORT: String(node.port) }.",
       },
     );
   };

@@ -1,25 +1,25 @@
 import type { NodeId } from "../core/ids.ts";
 import type { Session } from "./client.ts";
 
-/** This client will not ask again. */
+/** The message type that notifies a node that a client has closed. */
 export const GOODBYE = "faultline.goodbye";
 
 /**
- * A session that tells the nodes of a server which it has asked when it is closed. Each operation without an answer makes a new
- * client, and a server would run out of connections for those that are gone.
+ * A session that, when closed, notifies every node that it has used. A client is replaced after each timeout, so
+ * without this a server would run out of connections.
  */
 export function sayingGoodbye(session: Session): Session {
-  const asked = new Set<NodeId>();
+  const contacted = new Set<NodeId>();
   return {
     id: session.id,
     call(node, ...request) {
-      asked.add(node);
+      contacted.add(node);
       return session.call(node, ...request);
     },
     close() {
-      // Nobody waits for the answer, and a node that is down has no connections.
-      for (const node of asked) session.call(node, { type: GOODBYE }, 0).catch(() => {});
-      asked.clear();
+      // Do not wait for replies, and ignore errors: a node that is down has no connections to close.
+      for (const node of contacted) session.call(node, { type: GOODBYE }, 0).catch(() => {});
+      contacted.clear();
       session.close();
     },
   };

@@ -3,7 +3,7 @@ import type { Body } from "../node/message.ts";
 import type { Session } from "./client.ts";
 import { errorMeaning } from "./outcomes.ts";
 
-/** A leader that moves on while we follow it is not worth chasing for long. */
+/** Limits how long a call follows redirects while leadership keeps changing. */
 const MAX_REDIRECTS = 2;
 
 export interface LeaderSeekerOptions {
@@ -14,8 +14,8 @@ export interface LeaderSeekerOptions {
 }
 
 /**
- * Asks the home node first. A node that refuses for certain and names a `leader` is taken at its word, and the leader asked
- * instead; further calls begin with whoever answered last.
+ * Sends requests to the home node first. If a node returns a definite error that names a `leader`, the request is
+ * resent to that leader. Later calls start with the node that was contacted last.
  */
 export class LeaderSeeker {
   readonly #options: LeaderSeekerOptions;
@@ -26,24 +26,24 @@ export class LeaderSeeker {
     this.#node = options.home;
   }
 
-  /** Whom the last call asked last. */
+  /** The node that was contacted last. */
   get node(): NodeId {
     return this.#node;
   }
 
-  /** @throws as {@link Session.call} does. */
+  /** @throws the same errors as {@link Session.call}. */
   call(request: Body): Promise<Body> {
-    return this.#ask(request, MAX_REDIRECTS);
+    return this.#send(request, MAX_REDIRECTS);
   }
 
-  /** Without `async`, as every operation comes by here, and most ask once: it would take twice the memory. */
-  #ask(request: Body, redirectsLeft: number): Promise<Body> {
+  /** Not `async`, which would double the allocations on this hot path. Most operations need one request. */
+  #send(request: Body, redirectsLeft: number): Promise<Body> {
     const { session, nodes, callTimeoutMs } = this.#options;
     return session.call(this.#node, request, callTimeoutMs).then((reply) => {
       const hint = leaderHint(reply, this.#node, nodes);
       if (hint === null || redirectsLeft === 0) return reply;
       this.#node = hint;
-      return this.#ask(request, redirectsLeft - 1);
+      return this.#send(request, redirectsLeft - 1);
     });
   }
 }

@@ -1,6 +1,6 @@
 import { connect } from "node:net";
 
-/** Whether somebody accepts connections there. Never rejects. */
+/** Whether the address accepts TCP connections. Never rejects. */
 export function listens({
   host,
   port,

@@ -6,14 +6,14 @@ import { CallTimeout, NodeUnreachable } from "./client.ts";
 interface ErrorMeaning {
   readonly code: number;
   readonly name: string;
-  /** True: the operation certainly did not happen. */
+  /** True if the operation definitely did not take effect. */
   readonly definite: boolean;
 }
 
-/** Maelstrom's code for "not now". */
+/** Maelstrom's error code for a request that the node cannot serve right now. */
 export const TEMPORARILY_UNAVAILABLE = 11;
 
-/** Maelstrom's error codes: the one place that decides between `fail` and `info`. */
+/** Maelstrom's error codes. This table alone decides whether an error completes as `fail` or `info`. */
 export const ERROR_CODES: readonly ErrorMeaning[] = [
   { code: 0, name: "timeout", definite: false },
   { code: 1, name: "node-not-found", definite: true },
@@ -28,7 +28,7 @@ export const ERROR_CODES: readonly ErrorMeaning[] = [
   { code: 30, name: "txn-conflict", definite: true },
 ];
 
-/** The meaning of an error code; one that nobody documented is indefinite. */
+/** Looks up an error code. Unknown codes are indefinite. */
 export function errorMeaning(code: Json | undefined): ErrorMeaning {
   const known = ERROR_CODES.find((meaning) => meaning.code === code);
   return (
@@ -36,15 +36,15 @@ export function errorMeaning(code: Json | undefined): ErrorMeaning {
   );
 }
 
-/** Whether a node says something of the request itself, not only of the copy of it that it got. */
+/** Whether a reply settles the request's outcome, rather than only the outcome of one retry. */
 export function isAboutRequest({ type, code }: Body): boolean {
   if (type !== "error") return true;
   return code !== TEMPORARILY_UNAVAILABLE && errorMeaning(code).definite;
 }
 
 /**
- * How an operation ends that got an error reply. An operation that changes nothing may always end as `fail`: whether
- * it happened makes no difference.
+ * The completion of an operation that got an error reply. A read-only operation can always complete as `fail`, because
+ * it does not matter whether it was executed.
  */
 export function completionOfErrorReply(reply: Body, changesState: boolean): Completion {
   const { name, definite } = errorMeaning(reply.code);
@@ -53,16 +53,16 @@ export function completionOfErrorReply(reply: Body, changesState: boolean): Comp
   return { type: definite || !changesState ? "fail" : "info", error };
 }
 
-/** At most so much of a reply that nobody understands is told. */
-const MOST_REPLY_CHARACTERS = 200;
+/** A malformed reply is truncated to this length in the history. */
+const MAX_REPLY_CHARACTERS = 200;
 
-/** How an operation ends whose reply is none of those that it may have: what the node did, nobody knows. */
+/** The completion of an operation that got an unexpected reply, so its outcome is unknown. */
 export function completionOfMalformedReply(reply: Body, changesState: boolean): Completion {
-  const error = ["malformed-reply", JSON.stringify(reply).slice(0, MOST_REPLY_CHARACTERS)];
+  const error = ["malformed-reply", JSON.stringify(reply).slice(0, MAX_REPLY_CHARACTERS)];
   return { type: changesState ? "info" : "fail", error };
 }
 
-/** How an operation ends whose call threw. Whatever is not known to be definite is indefinite. */
+/** The completion of an operation whose call threw. An error is indefinite unless it is known to be definite. */
 export function completionOfThrown(thrown: unknown, changesState: boolean): Completion {
   if (thrown instanceof NodeUnreachable) return { type: "fail", error: "unreachable" };
   if (thrown instanceof CallTimeout)
@@ -70,7 +70,7 @@ export function completionOfThrown(thrown: unknown, changesState: boolean): Comp
   throw thrown;
 }
 
-/** Whether an operation failed because nobody was there who could serve it. */
+/** Whether an operation failed because no node was available to execute it. */
 export function wasNotServed(event: {
   readonly type: string;
   readonly error?: Json | undefined;

@@ -9,33 +9,32 @@ import { type Call, Repeater } from "./repeater.ts";
 export interface Persistence {
   readonly clock: Clock;
   readonly nodes: readonly NodeId[];
-  /** Of one request, the first one included; a single one is waited for as long as the call may take. */
+  /** Maximum attempts per request, including the first. A single attempt gets the call's full timeout. */
   readonly copies: number;
-  /** Whether some requests come once more after they were answered, as proxies send them that lost the answer; left out: none does. */
+  /** Whether to resend some completed requests, like a proxy that lost the response. Default: false. */
   readonly repeats?: boolean;
 }
 
-/** A part of the time that a call may take: then another copy goes out. */
-const PATIENCE = 1 / 5;
+/** The fraction of the call's timeout to wait before the next attempt. */
+const ATTEMPT_TIMEOUT_FRACTION = 1 / 5;
 const PAUSE_MS = 50;
 
 /**
- * A session that does not take silence for an answer, as those of real clients: it sends the same request, under the same
- * `msg_id`, to one node after the other, or to the one that was named as leader. For systems that carry out a request once,
- * however often they get it.
+ * A session that retries after a timeout, as real clients do. It resends the request with the same `msg_id` to the next
+ * node, or to the leader if a reply named one. Use it only for systems that deduplicate requests.
  *
- * A call throws CallTimeout when a copy was left without an answer and none had another: what a node says of its own copy,
- * that it cannot serve it, tells nothing of those before it. NodeUnreachable and refusals of the first copy are passed on.
+ * A call throws CallTimeout if one attempt timed out and no other attempt settled the request: a node that refuses a
+ * retry says nothing about earlier attempts. NodeUnreachable and refusals on the first attempt are passed through.
  */
 export function persistentSession(session: Session, options: Persistence): Session {
   const repeater = options.repeats ? new Repeater(session, options.clock) : null;
-  const patience = options.copies === 1 ? 1 : PATIENCE;
+  const fraction = options.copies === 1 ? 1 : ATTEMPT_TIMEOUT_FRACTION;
   let nextId = 1;
   return {
     id: session.id,
     call(node, body, timeoutMs) {
-      const call = { node, body, id: nextId++, patienceMs: Math.ceil(patience * timeoutMs) };
-      // Most calls are answered at once, and need none of what follows.
+      const call = { node, body, id: nextId++, patienceMs: Math.ceil(fraction * timeoutMs) };
+      // Most calls get a reply on the first attempt and skip the retry logic.
       return session.call(node, body, call.patienceMs, call.id).then(
         (answer) => {
           if (isAboutRequest(answer)) repeater?.onAnswered(call);
@@ -43,7 +42,7 @@ export function persistentSession(session: Session, options: Persistence): Sessi
         },
         (thrown: unknown) => {
           repeater?.onOutage();
-          return callOthers(session, call, failureOf(thrown), options);
+          return retryOnOtherNodes(session, call, failureOf(thrown), options);
         },
       );
     },
@@ -51,15 +50,15 @@ export function persistentSession(session: Session, options: Persistence): Sessi
   };
 }
 
-/** Goes on after the first copy, which had no answer. */
-async function callOthers(
+/** Retries a request whose first attempt got no reply. */
+async function retryOnOtherNodes(
   session: Session,
   { node: first, body, id, patienceMs }: Call,
   failure: CallTimeout | NodeUnreachable,
   { clock, copies, nodes }: Persistence,
 ): Promise<Body> {
   if (failure instanceof NodeUnreachable) throw failure;
-  let silence = failure;
+  let timeout = failure;
   let node = first;
   let answer: Body | CallTimeout | NodeUnreachable = failure;
   for (let copy = 2; copy <= copies; copy++) {
@@ -70,13 +69,13 @@ async function callOthers(
     } catch (thrown) {
       answer = failureOf(thrown);
     }
-    if (answer instanceof CallTimeout) silence = answer;
+    if (answer instanceof CallTimeout) timeout = answer;
     else if (!(answer instanceof NodeUnreachable) && isAboutRequest(answer)) return answer;
   }
-  throw silence;
+  throw timeout;
 }
 
-/** @throws what is no lack of an answer. */
+/** Rethrows any error other than a timeout or an unreachable node. */
 function failureOf(thrown: unknown): CallTimeout | NodeUnreachable {
   if (thrown instanceof CallTimeout || thrown instanceof NodeUnreachable) return thrown;
   throw thrown;

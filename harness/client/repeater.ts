@@ -15,13 +15,14 @@ const REPEATED_EACH = 2;
 const KEPT = 6;
 
 /**
- * Sends requests again that were answered, as a proxy does that lost the answer: some a little later, and the last ones that
- * changed something when a node answers again after an outage. Their client has long gone on: what comes of them concerns nobody.
+ * Resends completed requests, like a proxy that lost the response. Every second request is resent shortly afterwards.
+ * The most recent other updates are resent when a node responds again after an outage. The client has moved on by then,
+ * so the replies are ignored.
  */
 export class Repeater {
   readonly #session: Session;
   readonly #clock: Clock;
-  /** The oldest first. */
+  /** Recent updates, oldest first. */
   #kept: Call[] = [];
   #answers = 0;
   #isAfterOutage = false;

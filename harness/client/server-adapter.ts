@@ -16,13 +16,13 @@ const READY_TIMEOUT_MS = 10_000;
 const NOT_SUPPORTED = 10;
 const CRASH = 13;
 
-/** What the adapter needs to know of a server. */
+/** The parts of a server definition that the adapter needs. */
 export type Spoken = Pick<
   Server,
   "administration" | "client" | "leads" | "ready" | "readyTimeoutMs"
 >;
 
-/** Speaks Maelstrom's protocol in the place of one incarnation of a node that does not: `init` is its readiness probe. */
+/** Speaks the Maelstrom protocol on behalf of one incarnation of a server node. `init` runs the readiness probe. */
 export class ServerAdapter {
   readonly #clock: Clock;
   readonly #server: Spoken;
@@ -37,7 +37,7 @@ export class ServerAdapter {
     this.#clients = new ClientsOfServer(server.client, endpoint);
   }
 
-  /** The reply to a message. Never rejects: what the user's client throws is an error reply, as in `outcomes.ts`. */
+  /** Replies to a message. Never rejects: an exception from the user's client becomes an error reply. */
   async answer({ src, dest, body }: Message): Promise<Message> {
     const reply = await this.#reply(src, body).catch(replyOfThrown);
     return { src: dest, dest: src, body: { ...reply, in_reply_to: body.msg_id ?? null } };
@@ -71,11 +71,11 @@ export class ServerAdapter {
   async #init(): Promise<Body> {
     const { readyTimeoutMs = READY_TIMEOUT_MS } = this.#server;
     const deadline = this.#clock.now() + readyTimeoutMs * NS_PER_MS;
-    let last = "it said false";
+    let last = "returned false";
     while (!this.#closed.signal.aborted && this.#clock.now() < deadline) {
       try {
         if (await this.#probe()) return { type: "init_ok" };
-        last = "it said false";
+        last = "returned false";
       } catch (thrown) {
         last = textOf(thrown);
       }
@@ -83,12 +83,12 @@ export class ServerAdapter {
     }
     return errorReply(
       TEMPORARILY_UNAVAILABLE,
-      `it was not ready within ${readyTimeoutMs / 1_000} s; the last probe of ${this.#endpoint.url}: ${last}`,
+      `not ready within ${readyTimeoutMs / 1_000} s; last readiness probe of ${this.#endpoint.url}: ${last}`,
     );
   }
 
   async #probe(): Promise<unknown> {
-    // Not AbortSignal.timeout: Node.js 20 collects one that only AbortSignal.any knows of, and it never fires.
+    // Avoid AbortSignal.timeout: Node.js 20 garbage-collects it, unfired, if only AbortSignal.any refers to it.
     const late = new AbortController();
     const deadline = this.#clock.now() + PROBE_TIMEOUT_MS * NS_PER_MS;
     const cancel = this.#clock.schedule(deadline, () => late.abort());
@@ -102,10 +102,10 @@ export class ServerAdapter {
 
   async #inspect(): Promise<Body> {
     const { administration, leads } = this.#server;
-    if (!leads) return errorReply(NOT_SUPPORTED, "nobody knows whether it leads");
+    if (!leads) return errorReply(NOT_SUPPORTED, "the system does not define isLeader");
     const [leader, members] = await Promise.all([
       leads(this.#endpoint),
-      // Who does not know the members now may lead all the same.
+      // A node can be the leader even if it cannot list the members right now.
       administration?.members(this.#endpoint).catch(() => undefined),
     ]);
     const view = { role: leader ? "leader" : "follower", leader };
@@ -118,10 +118,10 @@ function replyOfThrown(thrown: unknown): Body {
   return errorReply(isDefinite ? TEMPORARILY_UNAVAILABLE : CRASH, textOf(thrown));
 }
 
-/** A probe that does not look at its signal must not hold up the start for ever. */
+/** Rejects on abort, so that a probe that ignores its signal cannot block startup forever. */
 function unlessAborted(work: unknown, signal: AbortSignal): Promise<unknown> {
   return new Promise((resolve, reject) => {
-    signal.addEventListener("abort", () => reject(new Error("it did not end in time")), {
+    signal.addEventListener("abort", () => reject(new Error("timed out")), {
       once: true,
     });
     Promise.resolve(work).then(resolve, reject);

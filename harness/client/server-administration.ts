@@ -10,10 +10,10 @@ export const DO_CHORE = "faultline.do-chore";
 const nodesSchema = z.array(z.string()).readonly();
 const viewSchema = z.object({ members: nodesSchema });
 const changeSchema = z.object({ add: nodesSchema, remove: nodesSchema });
-const choreSchema = z.object({ chore: z.enum(CHORES) });
-const handOverSchema = z.object({ to: z.string() });
+const maintenanceSchema = z.object({ chore: z.enum(CHORES) });
+const transferSchema = z.object({ to: z.string() });
 
-/** How nemeses ask for what a server can be asked. Undefined: nothing. */
+/** Builds the admin requests that nemeses send to a server. Undefined if the server has no admin operations. */
 export function serverAdministration({ administration }: Server): Administration | undefined {
   if (administration === undefined) return undefined;
   const chores = CHORES.filter((chore) => administration[chore] !== undefined);
@@ -26,16 +26,16 @@ export function serverAdministration({ administration }: Server): Administration
   };
 }
 
-/** Does what such a request asks for. @throws what the server's own words throw. */
+/** Executes an admin request. @throws whatever the server definition's admin function throws. */
 export async function administer(
   administration: ServerAdministration | undefined,
   endpoint: ServerEndpoint,
   request: Body,
 ): Promise<Body> {
   if (request.type === DO_CHORE)
-    await administration?.[choreSchema.parse(request).chore]?.(endpoint);
+    await administration?.[maintenanceSchema.parse(request).chore]?.(endpoint);
   else if (request.type === HAND_OVER)
-    await administration?.handOver?.(endpoint, handOverSchema.parse(request).to);
+    await administration?.handOver?.(endpoint, transferSchema.parse(request).to);
   else await administration?.changeMembers(endpoint, changeSchema.parse(request));
   return { type: `${request.type}_ok` };
 }

@@ -3,7 +3,7 @@ import type { Body } from "../node/message.ts";
 import { errorMeaning } from "./outcomes.ts";
 import type { MicroOperation, ServerClient, ServerClients } from "./server.ts";
 
-/** The requests of Maelstrom's protocol that the client of a server may understand. Others are handed to methods of their name. */
+/** The standard request types. Any other request is passed to the client method of the same name. */
 const REQUEST_NAMES = [
   "read",
   "write",
@@ -18,17 +18,17 @@ const REQUEST_NAMES = [
   "release",
   "watch",
 ] as const;
-/** Workloads of a user's own may have requests of these names, too: those have no key. */
+/** Standard requests of these types always have a key. Without a key, they come from a user-defined workload. */
 const ALWAYS_KEYED: readonly string[] = ["acquire", "release", "watch"];
 type RequestName = (typeof REQUEST_NAMES)[number];
-/** Methods of clients that nobody can ask for. */
+/** Client methods that a request must never call. */
 const NO_REQUESTS: readonly string[] = ["constructor", "close"];
 
 const NOT_SUPPORTED = 10;
 const KEY_DOES_NOT_EXIST = 20;
 const PRECONDITION_FAILED = 22;
 
-/** What may be asked of these clients, known before there is one. */
+/** The request types that a client supports, determined without opening one. */
 export function requestsOf(clients: ServerClients): readonly string[] {
   if ("open" in clients) return ["read", "write", "cas"];
   const names: string[] = [];
@@ -41,28 +41,28 @@ export function requestsOf(clients: ServerClients): readonly string[] {
   return names.filter((name) => !NO_REQUESTS.includes(name));
 }
 
-/** Turns a request into a call of the client, and what that gives into a reply. @throws what the client throws. */
+/** Calls the client method for a request and turns its result into a reply. @throws whatever the client throws. */
 export async function callClient(client: ServerClient, body: Body): Promise<Body> {
   const key = String(body.key);
   const { type } = body;
   const method = methodOf(client, type);
   if (method === null) {
     const hint = type === "cas" ? ": run with -w sessions" : "";
-    return errorReply(NOT_SUPPORTED, `its client has no method '${type}'${hint}`);
+    return errorReply(NOT_SUPPORTED, `the client has no method '${type}'${hint}`);
   }
-  const isOwn = ALWAYS_KEYED.includes(type) && body.key === undefined;
-  if (isOwn || !REQUEST_NAMES.some((name) => name === type))
+  const isUserDefined = ALWAYS_KEYED.includes(type) && body.key === undefined;
+  if (isUserDefined || !REQUEST_NAMES.some((name) => name === type))
     return { type: `${type}_ok`, value: (await method.call(client, operand(body.value))) ?? null };
   switch (type as RequestName) {
     case "generate":
       return { type: "generate_ok", id: (await method.call(client, null)) ?? null };
     case "read": {
       const value = (await client.read?.(key)) ?? null;
-      if (value === null) return errorReply(KEY_DOES_NOT_EXIST, "it has no value");
-      // What was written is no text: "5" for 5 would look like a value that nobody wrote.
+      if (value === null) return errorReply(KEY_DOES_NOT_EXIST, "the key does not exist");
+      // Workloads never write strings. Reading "5" instead of 5 would look like a value that was never written.
       if (typeof value === "string" || Number.isNaN(value))
         throw new TypeError(
-          `client.read returned ${describe(value)}: expected a value as it was written, or null`,
+          `client.read returned ${describe(value)}: expected the value with the type it was written with, or null`,
         );
       return { type: "read_ok", value };
     }
@@ -75,15 +75,17 @@ export async function callClient(client: ServerClient, body: Body): Promise<Body
       if (typeof isSet !== "boolean")
         throw new TypeError(`client.cas returned ${String(isSet)}: expected true or false`);
       if (isSet) return { type: "cas_ok" };
-      // A client may make no keys with a cas: who wants one is to know that, and not that it came too late.
+      // Some clients cannot create a key with cas. Report the missing key, so the caller does not assume it lost a
+      // race.
       const isMissing = body.create_if_not_exists && ((await client.read?.(key)) ?? null) === null;
       return isMissing
-        ? errorReply(KEY_DOES_NOT_EXIST, "it has no value")
-        : errorReply(PRECONDITION_FAILED, "it has another value");
+        ? errorReply(KEY_DOES_NOT_EXIST, "the key does not exist")
+        : errorReply(PRECONDITION_FAILED, "the key has a different value");
     }
     case "txn": {
       const txn = await client.txn?.(body.txn as unknown as readonly MicroOperation[]);
-      if (!Array.isArray(txn)) throw new TypeError("client.txn returned no list of operations");
+      if (!Array.isArray(txn))
+        throw new TypeError("client.txn did not return an array of operations");
       return { type: "txn_ok", txn };
     }
     case "enqueue":
@@ -98,7 +100,7 @@ export async function callClient(client: ServerClient, body: Body): Promise<Body
     }
     case "acquire": {
       const grant = await client.acquire?.(key);
-      if (!grant) return errorReply(PRECONDITION_FAILED, "somebody else holds it");
+      if (!grant) return errorReply(PRECONDITION_FAILED, "another client holds the lock");
       const { leaseMs, token } = grant;
       return {
         type: "acquire_ok",
@@ -111,7 +113,11 @@ export async function callClient(client: ServerClient, body: Body): Promise<Body
       return { type: "release_ok" };
     case "watch": {
       const changes = await client.watch?.(key, (body.after ?? null) as number | null);
-      if (!changes) return errorReply(PRECONDITION_FAILED, "what came after it is kept no more");
+      if (!changes)
+        return errorReply(
+          PRECONDITION_FAILED,
+          "the changes after this revision are no longer retained",
+        );
       return { type: "watch_ok", value: changes as unknown as Json };
     }
   }
@@ -126,14 +132,14 @@ function methodOf(client: ServerClient, type: string): Method | null {
 }
 
 function describe(value: Json): string {
-  return typeof value === "string" ? `the text ${JSON.stringify(value)}` : String(value);
+  return typeof value === "string" ? `the string ${JSON.stringify(value)}` : String(value);
 }
 
 function operand(value: Json | undefined): Json {
   return value ?? null;
 }
 
-/** With the name that the protocol gives to the code. */
+/** An error reply that includes the protocol's name for the code. */
 export function errorReply(code: number, text: string): Body {
   return { type: "error", code, name: errorMeaning(code).name, text };
 }

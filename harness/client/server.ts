@@ -5,28 +5,28 @@ import type { Json } from "../core/json.ts";
 export interface ServerAddress {
   readonly name: NodeId;
   readonly host: string;
-  /** By the names that the server gives them. */
+  /** The node's ports, keyed by the names in the server definition. */
   readonly ports: Readonly<Record<string, number>>;
-  /** For clients: the first of its ports. */
+  /** The client port, which is the first of `ports`. */
   readonly port: number;
-  /** The second one, or the first where there is no other. */
+  /** The second of `ports`, or the first if there is only one. */
   readonly peerPort: number;
 }
 
-/** What a node is told before it starts. Addresses are those by which nodes reach each other. */
+/** The information needed to start a node. Its addresses are the ones that nodes use to reach each other. */
 export interface ServerNode extends ServerAddress {
-  /** All nodes, this one among them. */
+  /** All nodes, including this one. */
   readonly nodes: readonly ServerAddress[];
-  /** What it leaves here is there again after a restart. */
+  /** A folder whose contents survive a restart. */
   readonly dataFolder: string;
-  /** What the run sets: `--set key=value`. */
+  /** The run's settings, from `--set key=value`. */
   readonly settings: Readonly<Record<string, string>>;
 }
 
-/** Where Faultline reaches the clients' port of a node. */
+/** The address at which Faultline reaches a node's client port. */
 export interface ReachedNode {
   readonly name: NodeId;
-  /** Where other nodes reach it. */
+  /** The address at which other nodes reach this node. */
   readonly address: ServerAddress;
   readonly host: string;
   readonly port: number;
@@ -34,141 +34,145 @@ export interface ReachedNode {
   readonly url: string;
 }
 
-/** What clients and probes are told: one node, and where the others are. */
+/** Passed to clients and probes: the node to connect to, plus the addresses of all nodes. */
 export interface ServerEndpoint extends ReachedNode {
   readonly nodes: readonly ReachedNode[];
   readonly settings: ServerNode["settings"];
 }
 
-/** `["r", key, null]`, `["w", key, value]` or `["append", key, element]`, as Maelstrom has them. */
+/** `["r", key, null]`, `["w", key, value]` or `["append", key, element]`, as in Maelstrom. */
 export type MicroOperation = readonly [f: string, key: Json, value: Json];
 
 /**
- * One client of one node: a method for each request of Maelstrom's protocol that it understands. A call that throws may or
- * may not have been carried out, unless what it throws is marked `definite: true`, as {@link DefiniteFailure} is. A call that
- * takes too long is given up, and counts as one that threw.
+ * A client of one node, with one method for each request type that it supports. If a call throws or times out, its
+ * outcome is unknown. To report that a call definitely had no effect, throw {@link DefiniteFailure} or any error with
+ * `definite: true`.
  */
 export interface ServerClient {
-  /** Null, or undefined: there is no such key. */
+  /** Returns null or undefined if the key does not exist. */
   read?(key: string): Promise<Json | undefined>;
   write?(key: string, value: Json): Promise<unknown>;
   /**
-   * Sets the value if it is `from`. False: it was not, and nothing was changed.
+   * Sets the value to `to` if it is currently `from`. Otherwise changes nothing and returns false.
    *
-   * @param createIfMissing a key that does not exist is to be set as well.
+   * @param createIfMissing also set the key if it does not exist.
    */
   cas?(key: string, from: Json, to: Json, createIfMissing: boolean): Promise<boolean>;
-  /** The same operations with what they have read, carried out as one. */
+  /** Executes the operations as one transaction, and returns them with the values of the reads filled in. */
   txn?(operations: readonly MicroOperation[]): Promise<readonly MicroOperation[]>;
   /** Adds an element to a set, or a number to a counter. */
   add?(key: string, value: Json): Promise<unknown>;
-  /** Puts an element into a queue; done when it is sure to come out. */
+  /** Adds an element to a queue. Resolve only once its delivery is guaranteed. */
   enqueue?(key: string, element: Json): Promise<unknown>;
-  /** Takes the next element out of a queue. Null: there is none. */
+  /** Removes and returns the next element of a queue, or null if the queue is empty. */
   dequeue?(key: string): Promise<Json>;
-  /** Takes an element out of a set. */
+  /** Removes an element from a set. */
   remove?(key: string, element: Json): Promise<unknown>;
-  /** Null: somebody else holds the lock, and nothing was changed. */
+  /** Acquires a lock. If another client holds it, changes nothing and returns null. */
   acquire?(lock: string): Promise<LockGrant | null>;
-  /** @param token the one that came with the lock; null: none did. */
+  /** @param token the fencing token from `acquire`, or null if the lock has none. */
   release?(lock: string, token: number | null): Promise<unknown>;
   /**
-   * All changes of a key that came after revision `after` and until it was asked, as `[revision, value]`, in order. Null: only
-   * how things are now. What it gives is null where changes after `after` are kept no more.
+   * Returns all changes to a key after revision `after`, up to the time of the call, as ordered `[revision, value]`
+   * pairs. If `after` is null, returns only the current state. Returns null if those changes are no longer retained.
    */
   watch?(
     key: string,
     after: number | null,
   ): Promise<readonly (readonly [revision: number, value: Json])[] | null>;
-  /** When its process is over: after an operation without an answer, or with the run. */
+  /** Called when the client's process is retired: after an operation times out, or at the end of the run. */
   close?(): void;
 }
 
-/** What comes with a lock. */
+/** The result of acquiring a lock. */
 export interface LockGrant {
-  /** Higher than those of all earlier holders, so that what the lock guards can turn them away. Left out: it has none. */
+  /** A fencing token, higher than that of every earlier holder, so a resource can reject them. Default: none. */
   readonly token?: number | undefined;
-  /** Left out: the client keeps the lock until it gives it back. */
+  /** The lease duration. Default: the client holds the lock until it releases it. */
   readonly leaseMs?: number | undefined;
 }
 
-/** A class tells by its methods what may be asked, before anything starts; of what `open` gives, reads, writes and cas are expected. */
+/** With a class, its methods determine the supported requests. With `open`, read, write and cas are assumed. */
 export type ServerClients =
   | (new (
       endpoint: ServerEndpoint,
     ) => ServerClient)
   | { readonly open: (endpoint: ServerEndpoint) => ServerClient | Promise<ServerClient> };
 
-/** What people do to a server that is well: it is asked of one node, in the server's own words. What throws counts as refused. */
+/** Admin operations, each sent to one node through the server's own API. An exception counts as a refusal. */
 export interface ServerAdministration {
-  /** The nodes that belong to it, by the account of this one. */
+  /** The cluster's members, according to this node. */
   members(endpoint: ServerEndpoint): Promise<readonly NodeId[]>;
-  /** Takes nodes in and sends others away; done when it resolves. */
+  /** Adds and removes members. Resolve when the change is complete. */
   changeMembers(
     endpoint: ServerEndpoint,
     change: { readonly add: readonly NodeId[]; readonly remove: readonly NodeId[] },
   ): Promise<unknown>;
-  /** Asks the leader to make way for another member. */
+  /** Requests that the leader transfer leadership to the member `to`. */
   readonly handOver?: ((endpoint: ServerEndpoint, to: NodeId) => Promise<unknown>) | undefined;
-  /** Has the node throw away what it keeps of the past. */
+  /** Makes the node discard its old revisions or log entries. */
   readonly compaction?: ((endpoint: ServerEndpoint) => Promise<unknown>) | undefined;
-  /** Has the node write its files anew, without gaps. */
+  /** Makes the node rewrite its files to reclaim free space. */
   readonly defragmentation?: ((endpoint: ServerEndpoint) => Promise<unknown>) | undefined;
 }
 
-/** Nodes that are there already, and stay: services of a Docker Compose project, or places where somebody answers. */
+/** Nodes that Faultline does not create or remove: services of a Docker Compose project, or plain addresses. */
 export type ExistingServer =
   | { readonly project: string; readonly services: readonly NodeId[] }
   | { readonly addresses: readonly string[] };
 
-/** Somebody's server: how a node is started, when it is ready, and how clients speak to it. */
+/** A third-party server: how to start a node, how to detect that it is ready, and how clients talk to it. */
 export interface Server {
   readonly kind: "server";
-  /** Where its nodes are not started, but found. Left out: `command`, `packages` or `image` say how they are started. */
+  /** Use nodes that are already running. Default: start nodes from `command`, `packages` or `image`. */
   readonly existing?: ExistingServer | undefined;
-  /** Debian's packages that it comes in: `faultline doctor --fix` installs them, and images for `--on docker` are built of them. */
+  /**
+   * The server's Debian packages. `faultline doctor --fix` installs them, and `--on docker` builds images from them.
+   */
   readonly packages?: readonly string[] | undefined;
   /**
-   * By which name conda-forge has other versions of it. Its settings `version`, and `upgrade` for the fault of that name, then say
-   * in which it runs. Left out: there is one.
+   * The conda-forge package that provides other versions of the server. The `version` setting then selects the version
+   * to run, and the `upgrade` setting the version for the upgrade fault. Default: only one version is available.
    */
   readonly versionedPackage?: string | undefined;
-  /** By which program, or file, one knows that they are installed. Left out: by the one that `command` begins with. */
+  /** A program or file whose presence shows that the packages are installed. Default: the first word of `command`. */
   readonly program?: string | undefined;
-  /** Packages of npm that its client needs, for built-in servers: they come with Faultline only where somebody asks for them. */
+  /** The npm packages that a bundled server's client needs. They are not installed with Faultline by default. */
   readonly clientPackages?: readonly string[] | undefined;
-  /** For `--on docker`, instead of packages: an image on the engine. */
+  /** A Docker image to use with `--on docker` instead of building one from `packages`. */
   readonly image?: string | undefined;
-  /** A program and its arguments. Left out: only `--on docker`, with the command of the image. */
+  /** The program and its arguments. If omitted, the server runs only `--on docker`, with the image's command. */
   readonly command?: ((node: ServerNode) => readonly string[]) | undefined;
-  /** Whether the image has a command of its own, so that `command` is for `--on local` alone. */
+  /** True if the image has its own command, so that `command` applies only to `--on local`. */
   readonly isImageWhole?: boolean | undefined;
   /**
-   * Whether its processes need the network of this machine. Left out: each node has one of its own, where that is possible, so
-   * that nodes can be cut off from each other.
+   * True if the node processes need the host's network. Default: each node gets its own network namespace where
+   * possible, so that nodes can be partitioned.
    */
   readonly sharesNetwork?: boolean | undefined;
-  /** By name; child processes that share a network get free ones. The first is for clients, and partitions cut all. */
+  /**
+   * Ports by name, client port first. Partitions block all of them. Nodes that share a network get free ports instead.
+   */
   readonly ports: Readonly<Record<string, number>>;
-  /** Where its container keeps what must outlive it; left out: nothing is kept. */
+  /** The container path of data that must survive a restart. Default: no data is kept. */
   readonly dataFolder?: string | undefined;
-  /** Of a node's disk in containers. Default: 64. */
+  /** The size of a node's disk in containers. Default: 64. */
   readonly diskMegabytes?: number | undefined;
-  /** What stands in the data folder before the first start, by path in it. */
+  /** Files to create before the first start: their contents, keyed by path relative to the data folder. */
   readonly files?: ((node: ServerNode) => Readonly<Record<string, string>>) | undefined;
   readonly env?: ((node: ServerNode) => Readonly<Record<string, string>>) | undefined;
-  /** True as soon as the node serves clients. It is asked again when it says false or throws. */
+  /** Returns true once the node can serve clients. Faultline retries if it returns false or throws. */
   readonly ready: (endpoint: ServerEndpoint & { readonly signal: AbortSignal }) => unknown;
   /** Default: 10 seconds. */
   readonly readyTimeoutMs?: number | undefined;
-  /** Whether the node leads the others, so that faults can aim at leaders. Left out: nobody knows. */
+  /** Whether the node is the leader, so that faults can target leaders. Default: the leader is unknown. */
   readonly leads?: ((endpoint: ServerEndpoint) => boolean | Promise<boolean>) | undefined;
-  /** Left out: its members are the same from start to end. */
+  /** Admin operations. Default: none, and membership is fixed for the whole run. */
   readonly administration?: ServerAdministration | undefined;
   readonly client: ServerClients;
 }
 
-/** Thrown by a client that knows for certain that nothing was changed. */
+/** Throw this from a client when the operation definitely had no effect. */
 export class DefiniteFailure extends Error {
   readonly definite = true;
 
@@ -180,12 +184,12 @@ export class DefiniteFailure extends Error {
 
 const START_MS = 10_000;
 
-/** How long a node may take to start: longer than its probe, which says more when it gives up. */
+/** A node's startup timeout. It exceeds the readiness timeout, whose error message is more informative. */
 export function initTimeoutMsOf({ readyTimeoutMs = START_MS }: Server): number {
   return START_MS + readyTimeoutMs;
 }
 
-/** The address of a node whose ports are these. */
+/** Builds a node's address from its named ports. */
 export function addressOf(
   name: NodeId,
   host: string,
@@ -195,7 +199,7 @@ export function addressOf(
   return { name, host, ports, port, peerPort };
 }
 
-/** A node as Faultline reaches it. */
+/** Describes a node that Faultline reaches at `host` and `port`. */
 export function reachedAt(address: ServerAddress, host: string, port: number): ReachedNode {
   return { name: address.name, address, host, port, url: `http://${host}:${port}` };
 }

@@ -2,8 +2,8 @@ import type { Context, Generator, GeneratorEvent, Next } from "./generator.ts";
 import { type SideBySide, type Slots, soonest, updateSlots } from "./soonest.ts";
 
 /**
- * All of `gs` at the same time: at each moment whichever can begin soonest. Of those that can begin now, each is asked
- * first in its turn, so that none waits for ever. Done when all are.
+ * Runs all of `gs` concurrently, always taking the operation that can start soonest. Generators that are ready at the
+ * same time take turns, so none starves. Done when all are done.
  */
 export function any(...gs: readonly Generator[]): Generator {
   return new Any(gs, 0);
@@ -11,7 +11,7 @@ export function any(...gs: readonly Generator[]): Generator {
 
 class Any implements Generator, SideBySide {
   readonly #slots: Slots;
-  /** Who is asked first. */
+  /** The index of the generator to poll first. */
   readonly #turn: number;
 
   constructor(slots: Slots, turn: number) {

@@ -2,10 +2,10 @@ import { followedBy } from "./followed-by.ts";
 import type { Context, GeneratedOp, Generator, GeneratorEvent, Next } from "./generator.ts";
 
 /**
- * A generator around another that only touches its offers: done when that is done, pending when that is pending.
+ * Base class for wrappers that only change the inner generator's offers. Done and pending pass through.
  *
- * A class, like all generators that stand in the way of every operation: each of these is made for one operation, and an
- * object with two closures and what they close over cost four times the memory (1.5 of 4.9 kB that a simulated event took).
+ * Generators on the hot path are classes because a new one is allocated for every operation. An object with two
+ * closures took four times the memory (1.5 kB of the 4.9 kB per simulated event).
  */
 export abstract class Around implements Generator {
   protected readonly inner: Generator;
@@ -14,10 +14,10 @@ export abstract class Around implements Generator {
     this.inner = inner;
   }
 
-  /** The same wrapper around what the inner generator has become without an operation of its own being taken. */
+  /** Wraps the inner generator's new state when it changed without an operation being taken. */
   protected abstract rewrap(inner: Generator): Generator;
 
-  /** What becomes of an offer of the inner generator; `rest` is what follows it, not yet wrapped. */
+  /** Transforms an offer from the inner generator. `rest` is the inner generator's next state, not yet wrapped. */
   protected abstract offer(op: GeneratedOp, rest: Generator, context: Context): Next;
 
   next(context: Context): Next {
@@ -33,7 +33,7 @@ export abstract class Around implements Generator {
   }
 }
 
-/** The same offer at another time. */
+/** A copy of the operation with a different start time. */
 export function opAt(op: GeneratedOp, time: number): GeneratedOp {
   if (op.time === time) return op;
   if (op.kind !== "invoke") return { ...op, time };

@@ -14,20 +14,19 @@ import {
 import { type ThreadId, ThreadView } from "./thread-view.ts";
 
 /**
- * Who works under which process and who is free: the changing side of contexts, kept by whoever runs a generator.
- * Contexts made before a change keep showing what was.
+ * Tracks each thread's current process and whether it is free. This is the mutable state behind contexts, owned by the
+ * code that runs a generator. A context is a snapshot and does not see later changes.
  */
 export class ThreadTable {
   readonly #view: ThreadView;
   readonly #workerCount: number;
   #state: ThreadState;
 
-  /** `threads` has client workers as numbers and lanes as names; `seed` decides who takes which operation. */
+  /**
+   * In `threads`, numbers are client workers and strings are lanes. `seed` decides which worker gets each operation.
+   */
   constructor(threads: readonly ThreadId[], seed: Seed = 0) {
-    assert(
-      new Set(threads).size === threads.length,
-      `threads occur twice in ${threads.join(", ")}`,
-    );
+    assert(new Set(threads).size === threads.length, `duplicate threads in ${threads.join(", ")}`);
     this.#view = ThreadView.ofAll(threads);
     this.#workerCount = threads.filter((thread) => typeof thread === "number").length;
     this.#state = {
@@ -48,7 +47,7 @@ export class ThreadTable {
     return this.#state.processes[this.#positionOf(thread)] as Process;
   }
 
-  /** The thread begins something. */
+  /** Marks the thread as busy. */
   occupy(thread: ThreadId): void {
     const position = this.#positionOf(thread);
     assert(hasBit(this.#state.freeBits, position), () => `thread ${thread} is busy already`);
@@ -58,7 +57,7 @@ export class ThreadTable {
     this.#state = { freeBits, processes, begunCount: begunCount + begun, seed };
   }
 
-  /** The thread has finished what it began. */
+  /** Marks the thread as free. */
   release(thread: ThreadId): void {
     const position = this.#positionOf(thread);
     assert(!hasBit(this.#state.freeBits, position), () => `thread ${thread} is free already`);
@@ -68,8 +67,8 @@ export class ThreadTable {
   }
 
   /**
-   * A client worker goes on under a new process, its old one plus the number of workers, because nobody knows how its
-   * operation ended. Lanes stay the nemesis for ever.
+   * Gives a client worker a new process (the old one plus the number of workers) after an operation with an unknown
+   * outcome. Lanes always keep the nemesis process.
    */
   retire(thread: ThreadId): void {
     const position = this.#positionOf(thread);
@@ -89,7 +88,7 @@ export class ThreadTable {
 interface ThreadState {
   readonly freeBits: ThreadBits;
   readonly processes: readonly Process[];
-  /** Operations that client workers have begun: the number of the next draw. */
+  /** The number of client operations invoked so far, which indexes the next random choice. */
   readonly begunCount: number;
   readonly seed: number;
 }

@@ -5,17 +5,17 @@ import type { Context, Generator, Next } from "./generator.ts";
 import { type Slots, updateSlots } from "./soonest.ts";
 
 /**
- * Gives each generator a window of time, one after the other, and begins anew after the last. Between its windows a
- * generator rests and keeps its state; one that is done leaves its window empty. Done when all are. Operations begin in
- * their window and may end outside it. The first window opens when the first operation is asked for; beside others, by
- * the time one of theirs has begun.
+ * Gives each generator a time window in turn, and starts over after the last window. A generator keeps its state
+ * between its windows, and one that is done leaves its window empty. Done when all are done. Operations start inside
+ * their window but may complete outside it. The first window opens when the generator is first polled or, if it runs
+ * alongside other generators, no later than their first operation.
  */
 export function cycleTimes(
   windows: readonly (readonly [durationMs: number, g: Generator])[],
 ): Generator {
   const durations = windows.map(([durationMs]) => durationNs("cycleTimes", durationMs));
   if (durations.includes(0))
-    throw new UsageError("cycleTimes: a window of no length", { hint: "Leave it out." });
+    throw new UsageError("cycleTimes: a window has zero length", { hint: "Remove that window." });
   const ends = durations.map((_, index) => sum(durations.slice(0, index + 1)));
   const rotation = { ends, period: sum(durations) };
   return rotating(
@@ -26,19 +26,19 @@ export function cycleTimes(
 }
 
 interface Rotation {
-  /** When each window ends, from the beginning of its period. */
+  /** The end of each window, relative to the start of the period. */
   readonly ends: readonly TimeNs[];
   readonly period: TimeNs;
 }
 
-/** `start` is null until an answer has been kept. */
+/** `start` is null until the caller has kept the result of a poll. */
 function rotating(rotation: Rotation, start: TimeNs | null, slots: Slots): Generator {
   const self: Generator = {
     next(context) {
       if (start !== null) return nextInWindows(rotation, start, slots, context);
       const started = rotating(rotation, context.time, slots);
       const next = started.next(context);
-      // An offer for later would be thrown away when it is not due, and with it the moment at which all began.
+      // The caller discards an offer that is not due yet, which would also discard the start time.
       const isLater = next.kind === "op" && next.op.time > context.time;
       return isLater ? { kind: "pending", rest: started } : next;
     },
@@ -53,14 +53,14 @@ function rotating(rotation: Rotation, start: TimeNs | null, slots: Slots): Gener
 function nextInWindows(rotation: Rotation, start: TimeNs, slots: Slots, context: Context): Next {
   const left = [...slots];
   let time = context.time;
-  // Through each window once, and again through what is left of this one: later operations will be found in time.
+  // Check each window once, then the current window again. Later polls find any operations beyond that.
   for (let ahead = 0; ahead <= slots.length; ahead++) {
     if (left.every((g) => g === null)) return { kind: "done" };
     const { index, end } = windowAt(rotation, start, time);
     const next: Next = left[index]?.next(context.at(time)) ?? { kind: "done" };
     if (next.kind === "done") left[index] = null;
     if (next.kind === "pending") {
-      // What it learnt of a time that has not come yet must not be kept.
+      // Do not keep state that came from polling at a future time.
       if (ahead === 0) left[index] = next.rest;
       break;
     }

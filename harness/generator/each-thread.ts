@@ -3,7 +3,7 @@ import { type Slots, soonest } from "./soonest.ts";
 import { type ThreadGroups, threadGroups } from "./thread-groups.ts";
 import type { ThreadView } from "./thread-view.ts";
 
-/** A copy of `g` of its own for each thread, which sees that thread and its events only. Done when all copies are. */
+/** Runs a separate copy of `g` on each thread. A copy sees only its own thread's events. Done when all copies are. */
 export function eachThread(g: Generator): Generator {
   return copies(
     { original: g, groupsOf: threadGroups((threads) => threads.map((t) => [t])) },

@@ -2,8 +2,8 @@ import { pendingUntilEvent } from "./emit.ts";
 import type { Generator, GeneratorEvent, OpTemplate, ThreadId } from "./generator.ts";
 
 /**
- * Endless: operations `template(0)`, `template(1)`, ..., each for the thread that takes it and by what is known then: `learn`
- * says what is known after an event. Both must give the same answer for the same arguments.
+ * An infinite, stateful generator. `template` builds the n-th operation from the thread that takes it and the current
+ * state. `learn` returns the new state after an event. Both functions must be pure.
  */
 export function emitKnowing<Known>(
   known: Known,

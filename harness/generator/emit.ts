@@ -2,23 +2,23 @@ import type { Context, Generator, InvokeOp, Next, OpTemplate } from "./generator
 
 const DONE: Next = { kind: "done" };
 
-/** Offers nothing, and is done at once. */
+/** An empty generator, which is done immediately. */
 export const nothing: Generator = {
   next: () => DONE,
   update: () => nothing,
 };
 
-/** Nothing before the next event: of one that waits for a thread, say. */
+/** A pending result that cannot change before the next event, for example while waiting for a free thread. */
 export function pendingUntilEvent(rest: Generator): Next {
   return { kind: "pending", rest, standsUntil: Number.POSITIVE_INFINITY };
 }
 
-/** One operation after the other, once each, as soon as a thread is free. */
+/** Emits each operation once, in order, as soon as a thread is free. */
 export function emit(...templates: readonly OpTemplate[]): Generator {
   return emitFrom(templates, 0);
 }
 
-/** Endless: operations `template(0)`, `template(1)`, ... `template` must give the same answer for the same number. */
+/** An infinite generator of `template(0)`, `template(1)`, and so on. `template` must be pure. */
 export function emitEach(template: (n: number) => OpTemplate): Generator {
   return emitEachFrom(template, 0);
 }
@@ -33,7 +33,7 @@ function emitFrom(templates: readonly OpTemplate[], position: number): Generator
   return self;
 }
 
-/** An offer may be thrown away and asked for many times: its template is made once. */
+/** Caches the template, because an offer can be discarded and requested again many times. */
 function emitEachFrom(template: (n: number) => OpTemplate, n: number): Generator {
   let made: OpTemplate | null = null;
   const self: Generator = {

@@ -1,7 +1,7 @@
 import { followedBy } from "./followed-by.ts";
 import type { Generator } from "./generator.ts";
 
-/** An operation of `a`, then one of `b`, then one of `a` ... Done when the one whose turn it is has no more. */
+/** Alternates between operations from `a` and `b`. Done when the generator whose turn it is is done. */
 export function flipFlop(a: Generator, b: Generator): Generator {
   const self: Generator = {
     next(context) {

@@ -1,9 +1,8 @@
 import type { Generator, Next } from "./generator.ts";
 
 /**
- * The same answer, followed by another generator. Written out, because `{ ...next, rest }` takes V8 half a microsecond where
- * answers of several shapes come by: a spread that is written over goes through its runtime. Each operation of a run comes
- * by here a dozen times.
+ * Copies `next` with a different `rest`. The fields are written out because `{ ...next, rest }` takes V8's slow path
+ * (half a microsecond) when it sees several object shapes, and this runs a dozen times per operation.
  */
 export function followedBy(next: Exclude<Next, { kind: "done" }>, rest: Generator): Next {
   const { standsUntil } = next;

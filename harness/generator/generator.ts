@@ -6,43 +6,43 @@ import type { ThreadId, ThreadView } from "./thread-view.ts";
 
 export type { NemesisLane, ThreadId } from "./thread-view.ts";
 
-/** A moment of a run as a generator sees it. Immutable; made by `ThreadTable` of `context.ts`. */
+/** An immutable snapshot of the time and the threads, passed to generators. Created by `ThreadTable`. */
 export interface Context {
   readonly time: TimeNs;
   /** All threads that this generator may use, client workers first, in order. */
   readonly threads: readonly ThreadId[];
-  /** Those without an open operation, in the order of `threads`. */
+  /** The threads with no operation in progress, in the order of `threads`. */
   readonly freeThreads: readonly ThreadId[];
   readonly freeCount: number;
-  /** Which threads of the whole run are free, by their place in it: those of `threads` are among them. */
+  /** A bitset of the free threads in the whole run, by position. It also covers threads outside `threads`. */
   readonly freeBits: ThreadBits;
-  /** `threads` as a set, the same object in every context that shows the same threads. */
+  /** `threads` as a set. Contexts with the same threads share this object. */
   readonly view: ThreadView;
-  /** Under which process a thread works now. */
+  /** The thread's current process. */
   processOf(thread: ThreadId): Process;
   isFree(thread: ThreadId): boolean;
   /**
-   * Who takes the next operation that does not care: a free client worker drawn at random, each as likely as the
-   * others, and the same one until some client operation has begun. Where there are no client workers at all, the first
-   * free lane, so that no read ever goes to a nemesis. Null when nobody is free.
+   * Picks a thread for an operation that can run anywhere: a uniformly random free client worker. The choice stays the
+   * same until another client operation starts. Only a context with no client workers picks the first free lane, so
+   * client operations never go to the nemesis. Returns null if no thread is free.
    */
   pickFree(): ThreadId | null;
-  /** The same threads, at another time. */
+  /** A copy of this context at a different time. */
   at(time: TimeNs): Context;
-  /** The same moment with fewer threads. */
+  /** A copy of this context restricted to the threads in `view`. */
   within(view: ThreadView): Context;
-  /** The same moment, as if these threads were busy. */
+  /** A copy of this context in which these threads are busy. */
   without(threads: readonly ThreadId[]): Context;
 }
 
-/** What is asked of whoever is free, now. A left-out value is null. */
+/** An operation without a time or thread, to be run by any free thread. `value` defaults to null. */
 export interface OpTemplate {
   readonly f: string;
   readonly key?: Json;
   readonly value?: Json;
 }
 
-/** An operation that may begin at `time`, on `thread`, which must be free. */
+/** An operation that can start at `time` on `thread`. The thread must be free. */
 export type GeneratedOp =
   | {
       readonly kind: "invoke";
@@ -52,14 +52,14 @@ export type GeneratedOp =
       readonly key?: Json;
       readonly value: Json;
     }
-  /** Keeps `thread` busy for a while; not recorded. */
+  /** Keeps `thread` busy for a duration. Not recorded in the history. */
   | {
       readonly kind: "sleep";
       readonly time: TimeNs;
       readonly thread: ThreadId;
       readonly durationNs: number;
     }
-  /** Says something on the terminal; not recorded. */
+  /** Prints a message to the terminal. Not recorded in the history. */
   | {
       readonly kind: "log";
       readonly time: TimeNs;
@@ -70,30 +70,30 @@ export type GeneratedOp =
 export type InvokeOp = Extract<GeneratedOp, { kind: "invoke" }>;
 
 export type Next =
-  /** `op` is an offer: whoever asked may throw it away and ask again later. `rest` follows once it is taken. */
-  | (Standing & {
+  /** `op` is an offer: the caller may discard it and poll again later. If the caller takes it, `rest` comes next. */
+  | (CacheHint & {
       readonly kind: "op";
       readonly op: GeneratedOp;
       readonly rest: Generator;
-      /** Before `op` is due, something else may have an offer: ask again then. Left out: nothing has. */
+      /** An earlier time to poll again, because another offer may be ready before `op` is due. Default: none. */
       readonly soonerAt?: TimeNs | undefined;
     })
   /**
-   * Nothing now; ask `rest` again after the next event, or a moment later. `rest` and not the generator that was
-   * asked: it may have learnt something, such as when its window began.
+   * No operation is ready. Poll again after the next event or a short delay. Poll `rest` rather than the original
+   * generator, because its state may have changed (for example, it recorded when its time window opened).
    */
-  | (Standing & { readonly kind: "pending"; readonly rest: Generator })
+  | (CacheHint & { readonly kind: "pending"; readonly rest: Generator })
   | { readonly kind: "done" };
 
-interface Standing {
+interface CacheHint {
   /**
-   * Until then there is no need to ask again, as long as no event comes and the same threads are free: the answer would be
-   * the same. `Infinity`: until the next event. Never later than the offer. Left out: nobody knows.
+   * The result stays valid until this time, provided that no event occurs and the same threads are free. `Infinity`
+   * means until the next event. Never later than the offered operation. Default: unknown.
    */
   readonly standsUntil?: TimeNs | undefined;
 }
 
-/** Something that happened on a thread: a line of the history, or the end of a sleep or log. */
+/** An event on a thread: a history entry, or the completion of a sleep or log. */
 export interface GeneratorEvent {
   readonly thread: ThreadId;
   readonly type: Op["type"] | "sleep" | "log";
@@ -106,11 +106,11 @@ export interface GeneratorEvent {
 }
 
 /**
- * A plan of operations as an immutable value. Asking changes nothing; what follows is in the answer. Random ones
- * carry their own seed and count, so the same generator always gives the same operations.
+ * An immutable source of operations. Polling it with `next` has no side effects: the result carries the next state.
+ * Random generators hold their own seed and counter, so the same generator always yields the same operations.
  */
 export interface Generator {
   next(context: Context): Next;
-  /** What the generator becomes after an event: invocations and completions, also of operations it did not offer. */
+  /** Returns the state after an event. Events include invocations and completions from other generators. */
   update(context: Context, event: GeneratorEvent): Generator;
 }

@@ -9,13 +9,13 @@ import { type ThreadGroups, threadGroups } from "./thread-groups.ts";
 import type { ThreadView } from "./thread-view.ts";
 import { mapOps } from "./transform.ts";
 
-/** Key number `n`, or null when there are no more. Must give the same answer for the same number. */
+/** Returns the n-th key, or null if there are no more. Must be pure. */
 export type Keys = (n: number) => Json | null;
 
-/** So many keys in a row without any operation mean that none will ever come. */
+/** After this many consecutive keys without an operation, assume that there will never be one. */
 const MAX_EMPTY_KEYS = 10_000;
 
-/** `generatorOf` each key, one key after the other. Sets `key` on every operation. */
+/** Runs `generatorOf(key)` for one key after another. Sets `key` on every operation. */
 export function independentSequential(
   keys: Keys,
   generatorOf: (key: Json) => Generator,
@@ -24,10 +24,10 @@ export function independentSequential(
 }
 
 /**
- * Divides the client workers into groups of `threadsPerKey`; each group works on a key of its own and takes the next
- * key when `generatorOf` its key is done. Sets `key` on every operation. Done when there are no more keys.
+ * Divides the client workers into groups of `threadsPerKey`. Each group runs `generatorOf(key)` for its own key, then
+ * moves on to the next unused key. Sets `key` on every operation. Done when there are no more keys.
  *
- * Throws UsageError, when it is asked, if the workers cannot be divided without a rest.
+ * Throws UsageError when polled if the number of workers is not a multiple of `threadsPerKey`.
  */
 export function independentConcurrent(
   threadsPerKey: number,
@@ -49,15 +49,15 @@ interface Grouping extends KeySource {
 }
 
 interface Progress {
-  /** The generator of each group for the key that it is at. */
+  /** Each group's generator for its current key. */
   readonly slots: Slots;
-  /** The number of the next key that nobody has taken. */
+  /** The index of the next unused key. */
   readonly nextKey: number;
 }
 
-interface Answer {
+interface PollResult {
   readonly next: Next;
-  /** Who gave it: the generator that was asked, or that of a later key. */
+  /** The generator that produced `next`: either the original one or that of a later key. */
   readonly asked: Generator;
   readonly nextKey: number;
 }
@@ -65,8 +65,8 @@ interface Answer {
 function inSequence(source: KeySource, current: Generator, nextKey: number): Generator {
   const self: Generator = {
     next(context) {
-      const answer = askOrMoveOn(source, current, nextKey, context);
-      const { next, nextKey: following } = answer;
+      const result = pollOrMoveOn(source, current, nextKey, context);
+      const { next, nextKey: following } = result;
       if (next.kind === "done") return next;
       if (next.kind === "pending" && next.rest === current && following === nextKey)
         return followedBy(next, self);
@@ -95,12 +95,12 @@ function inGroups(grouping: Grouping, progress: Progress | null): Generator {
         ask: (g: Generator, _: Context, group: number): Next => {
           const seen = context.within(views[group] as ThreadView);
           if (seen.freeCount === 0) return pendingUntilEvent(g);
-          const answer = askOrMoveOn(grouping, g, nextKey, seen);
-          nextKey = answer.nextKey;
-          if (answer.asked !== g) movedOn.set(group, answer.asked);
-          return answer.next;
+          const result = pollOrMoveOn(grouping, g, nextKey, seen);
+          nextKey = result.nextKey;
+          if (result.asked !== g) movedOn.set(group, result.asked);
+          return result.next;
         },
-        // Whose offer comes later than that of others stays as it is, but at the key that it has come to.
+        // A group whose offer was not chosen keeps its state, except that it keeps any new key it moved to.
         rest: (left: Slots) => {
           const slots = left.map((g, group) =>
             g === start.slots[group] ? (movedOn.get(group) ?? g) : g,
@@ -150,8 +150,13 @@ function firstKeys(source: KeySource, groupCount: number): Progress {
   return { slots: [...slots, ...idle], nextKey };
 }
 
-/** Asks `g`; while that is done, the generator of the next key. */
-function askOrMoveOn(source: KeySource, g: Generator, firstKey: number, context: Context): Answer {
+/** Polls `g`. While the result is done, moves on to the next key's generator. */
+function pollOrMoveOn(
+  source: KeySource,
+  g: Generator,
+  firstKey: number,
+  context: Context,
+): PollResult {
   let asked = g;
   let nextKey = firstKey;
   for (let emptyCount = 0; emptyCount <= MAX_EMPTY_KEYS; emptyCount++) {
@@ -162,11 +167,11 @@ function askOrMoveOn(source: KeySource, g: Generator, firstKey: number, context:
     asked = forKey(key, source.generatorOf(key));
   }
   throw new UsageError(`independent: ${MAX_EMPTY_KEYS} keys in a row had no operations`, {
-    hint: "The generator of a key is done at once, and the keys never end.",
+    hint: "Each key's generator is done immediately, and the keys never run out. Check both functions.",
   });
 }
 
-/** Events reach `g` whatever their key: it may have been changed again further out. */
+/** `g` receives events regardless of their key, because an outer generator may have changed it. */
 function forKey(key: Json, g: Generator): Generator {
   return mapOps((op) => ({ ...op, key }), g);
 }

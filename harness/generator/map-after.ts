@@ -11,14 +11,14 @@ import type {
 } from "./generator.ts";
 
 export interface Spell {
-  /** An event after which it begins, or begins anew. */
+  /** Whether an event starts, or restarts, the period. */
   readonly begins: (event: GeneratorEvent) => boolean;
-  /** It is over after so many operations that succeeded, or after so long. */
+  /** The period ends after this many successful operations or after `durationMs`, whichever comes first. */
   readonly successes: number;
   readonly durationMs: number;
 }
 
-/** `g`, with its operations changed by `transform` for a spell after certain events. Events reach `g` unchanged. */
+/** Applies `transform` to the operations of `g` for a period after certain events. `g` receives events unchanged. */
 export function mapAfter(
   spell: Spell,
   transform: (op: InvokeOp) => InvokeOp,
@@ -33,18 +33,18 @@ interface Rule {
   readonly transform: (op: InvokeOp) => InvokeOp;
 }
 
-interface Left {
+interface Remaining {
   readonly successes: number;
   readonly untilNs: TimeNs;
 }
 
-const NONE: Left = { successes: 0, untilNs: 0 };
+const NONE: Remaining = { successes: 0, untilNs: 0 };
 
 class MappedAfter extends Around {
   readonly #rule: Rule;
-  readonly #left: Left;
+  readonly #left: Remaining;
 
-  constructor(rule: Rule, left: Left, inner: Generator) {
+  constructor(rule: Rule, left: Remaining, inner: Generator) {
     super(inner);
     this.#rule = rule;
     this.#left = left;
@@ -68,7 +68,7 @@ class MappedAfter extends Around {
     return { kind: "op", op: offered, rest: this.rewrap(rest) };
   }
 
-  #after(event: GeneratorEvent): Left {
+  #after(event: GeneratorEvent): Remaining {
     const { begins, durationMs, successes } = this.#rule.spell;
     if (begins(event))
       return { successes, untilNs: event.time + durationNs("mapAfter", durationMs) };

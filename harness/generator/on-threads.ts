@@ -7,25 +7,25 @@ import { threadGroups } from "./thread-groups.ts";
 import type { ThreadView } from "./thread-view.ts";
 
 /**
- * `g` on the threads that `accepts` names, as if there were no others: it sees them only, and their events only.
+ * Restricts `g` to the threads for which `accepts` is true. `g` sees only those threads and their events.
  *
- * Throws UsageError, when it is asked, if `g` has something to offer but the run has no such thread.
+ * Throws UsageError when polled if `g` is not done and no thread matches.
  */
 export function onThreads(accepts: (thread: ThreadId) => boolean, g: Generator): Generator {
   return restricted("onThreads", accepts, g);
 }
 
-/** `g` on client workers. */
+/** Restricts `g` to the client workers. */
 export function clients(g: Generator): Generator {
   return restricted("clients", (thread) => typeof thread === "number", g);
 }
 
-/** `g` on all nemesis lanes. */
+/** Restricts `g` to the nemesis lanes. */
 export function nemesis(g: Generator): Generator {
   return restricted("nemesis", (thread) => typeof thread === "string", g);
 }
 
-/** `g` on the nemesis lane of this name. */
+/** Restricts `g` to the nemesis lane with this name. */
 export function onLane(name: string, g: Generator): Generator {
   return restricted(`onLane '${name}'`, (thread) => thread === name, g);
 }
@@ -37,16 +37,16 @@ function restricted(name: string, accepts: (thread: ThreadId) => boolean, g: Gen
     if (known?.[0] !== outer) known = [outer, groupsOf(outer).views[0] ?? outer];
     return known[1];
   };
-  return new Confined({ name, viewIn }, g);
+  return new Restricted({ name, viewIn }, g);
 }
 
-interface Confines {
+interface Restriction {
   readonly name: string;
   readonly viewIn: (view: ThreadView) => ThreadView;
 }
 
-/** What was answered on lanes, and when it is the answer. */
-interface Remembered {
+/** A cached poll result for lanes, and the conditions under which it is valid. */
+interface CachedResult {
   readonly next: Next;
   readonly view: ThreadView;
   readonly free: ThreadBits;
@@ -54,54 +54,54 @@ interface Remembered {
   readonly until: TimeNs;
 }
 
-class Confined implements Generator {
-  readonly #confines: Confines;
+class Restricted implements Generator {
+  readonly #restriction: Restriction;
   readonly #g: Generator;
-  #remembered: Remembered | null = null;
+  #cached: CachedResult | null = null;
 
-  constructor(confines: Confines, g: Generator) {
-    this.#confines = confines;
+  constructor(restriction: Restriction, g: Generator) {
+    this.#restriction = restriction;
     this.#g = g;
   }
 
   next(context: Context): Next {
-    const view = this.#confines.viewIn(context.view);
-    const known = this.#remembered;
-    if (known !== null && isFor(known, context, view)) return known.next;
-    const next = this.#ask(context, view);
-    this.#remember(next, context, view);
+    const view = this.#restriction.viewIn(context.view);
+    const known = this.#cached;
+    if (known !== null && isValidFor(known, context, view)) return known.next;
+    const next = this.#poll(context, view);
+    this.#cache(next, context, view);
     return next;
   }
 
   update(context: Context, event: GeneratorEvent): Generator {
-    const view = this.#confines.viewIn(context.view);
+    const view = this.#restriction.viewIn(context.view);
     if (!view.has(event.thread)) return this;
     const updated = this.#g.update(context.within(view), event);
-    return updated === this.#g ? this : new Confined(this.#confines, updated);
+    return updated === this.#g ? this : new Restricted(this.#restriction, updated);
   }
 
-  #ask(context: Context, view: ThreadView): Next {
+  #poll(context: Context, view: ThreadView): Next {
     const next = this.#g.next(context.within(view));
     if (next.kind === "done") return next;
-    if (view.threads.length === 0) throw nobodyError(this.#confines.name, context.threads);
+    if (view.threads.length === 0) throw noThreadError(this.#restriction.name, context.threads);
     const isSame = next.rest === this.#g;
-    return followedBy(next, isSame ? this : new Confined(this.#confines, next.rest));
+    return followedBy(next, isSame ? this : new Restricted(this.#restriction, next.rest));
   }
 
   /**
-   * Lanes wait most of the time, and are asked whenever anything happens anywhere. All that their generator sees are the time
-   * and which lanes are free. With client workers, it would be more: who has which process, and whose turn it is.
+   * Lanes are idle most of the time but are polled on every event, so cache their results. A lane's generator depends
+   * only on the time and on which lanes are free. Client generators also depend on processes and the worker choice.
    */
-  #remember(next: Next, context: Context, view: ThreadView): void {
+  #cache(next: Next, context: Context, view: ThreadView): void {
     if (next.kind === "done" || next.standsUntil === undefined) return;
     if (view.hasWorkers || next.standsUntil <= context.time) return;
     const { freeBits: free, time: from } = context;
-    this.#remembered = { next, view, free, from, until: next.standsUntil };
+    this.#cached = { next, view, free, from, until: next.standsUntil };
   }
 }
 
-function isFor(
-  { view, free, from, until }: Remembered,
+function isValidFor(
+  { view, free, from, until }: CachedResult,
   context: Context,
   asked: ThreadView,
 ): boolean {
@@ -109,8 +109,8 @@ function isFor(
   return agreeOn(view.bits, free, context.freeBits);
 }
 
-function nobodyError(name: string, threads: readonly ThreadId[]): UsageError {
-  return new UsageError(`${name}: there is no such thread to give operations to`, {
-    hint: `The threads at hand are: ${threads.join(", ") || "none"}.`,
+function noThreadError(name: string, threads: readonly ThreadId[]): UsageError {
+  return new UsageError(`${name}: no matching thread to run operations on`, {
+    hint: `The available threads are: ${threads.join(", ") || "none"}.`,
   });
 }

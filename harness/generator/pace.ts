@@ -5,14 +5,14 @@ import { Around, opAt } from "./around.ts";
 import type { GeneratedOp, Generator, Next } from "./generator.ts";
 
 /**
- * Operations that come late by no more than this count as having come in time: a timer is no more exact on a busy
- * machine, and without this the rate would be lower than asked for. A longer delay is not made up for.
+ * An operation that is at most this late counts as on time. Timers on a busy machine are no more precise, so the rate
+ * would otherwise fall below the requested one. Longer delays are not made up for.
  */
-const FORGIVEN_LAG_NS = 20 * NS_PER_MS;
+const TOLERATED_LAG_NS = 20 * NS_PER_MS;
 
 /**
- * Spaces the operations of `g` at random, `meanMs` apart on average (uniform from 0 to twice that), over all threads
- * together. What threads miss while they are busy is not made up for.
+ * Spaces the operations of `g` at random intervals, uniform between 0 and twice `meanMs`, across all threads. It does
+ * not catch up on time that was lost while all threads were busy.
  */
 export function stagger(seed: Seed, meanMs: number, g: Generator): Generator {
   const spread = 2 * durationNs("stagger", meanMs);
@@ -21,8 +21,8 @@ export function stagger(seed: Seed, meanMs: number, g: Generator): Generator {
 }
 
 /**
- * Spaces the operations of `g` exactly `intervalMs` apart, over all threads together. After a delay they follow as
- * fast as threads allow until the schedule is caught up with.
+ * Spaces the operations of `g` exactly `intervalMs` apart, across all threads. After falling behind, it emits
+ * operations as fast as the threads allow until it has caught up.
  */
 export function delay(intervalMs: number, g: Generator): Generator {
   return new Delayed(durationNs("delay", intervalMs), null, g);
@@ -35,9 +35,9 @@ interface Staggering {
 
 class Staggered extends Around {
   readonly #staggering: Staggering;
-  /** When the next operation is due; null: whenever it comes. */
+  /** When the next operation is due. Null before the first operation, which is not delayed. */
   readonly #due: TimeNs | null;
-  /** The number of the next draw. */
+  /** The index of the next random interval. */
   readonly #count: number;
 
   constructor(staggering: Staggering, due: TimeNs | null, count: number, inner: Generator) {
@@ -55,7 +55,7 @@ class Staggered extends Around {
     const { seed, spread } = this.#staggering;
     const planned = this.#due ?? op.time;
     const time = Math.max(planned, op.time);
-    const base = time - planned <= FORGIVEN_LAG_NS ? planned : time;
+    const base = time - planned <= TOLERATED_LAG_NS ? planned : time;
     const nextDue = base + drawBelow(seed, this.#count, spread);
     const following = new Staggered(this.#staggering, nextDue, this.#count + 1, rest);
     return { kind: "op", op: opAt(op, time), rest: following };

@@ -4,7 +4,7 @@ import { nothing } from "./emit.ts";
 import { followedBy } from "./followed-by.ts";
 import type { GeneratedOp, Generator, Next } from "./generator.ts";
 
-/** The first operation of `g`, again and again, `count` times or for ever: `g` never gets beyond it. */
+/** Repeats the first operation of `g`, `count` times or forever. `g` never advances past that operation. */
 export function repeat(g: Generator, count?: number): Generator {
   if (count !== undefined) checkCount("repeat", count);
   return count === 0 ? nothing : new Repeated(g, count ?? Infinity);
@@ -32,7 +32,7 @@ class Repeated extends Around {
   }
 }
 
-/** All of `g`, and again from the beginning when it is done, `count` times in all or for ever. */
+/** Runs `g` to the end and restarts it, `count` times in total or forever. */
 export function cycle(g: Generator, count?: number): Generator {
   if (count !== undefined) checkCount("cycle", count);
   return count === 0 ? nothing : cycling({ original: g, leftCount: count ?? Infinity }, g);
@@ -40,7 +40,7 @@ export function cycle(g: Generator, count?: number): Generator {
 
 interface Cycle {
   readonly original: Generator;
-  /** This round included. */
+  /** The remaining passes, including the current one. */
   readonly leftCount: number;
 }
 

@@ -6,10 +6,10 @@ import { type ThreadGroups, threadGroups } from "./thread-groups.ts";
 import type { ThreadView } from "./thread-view.ts";
 
 /**
- * The first threads for the first generator, as many as its count says, the next ones for the next, and all others for
- * `rest`. Each sees its own threads and their events only. Done when all are.
+ * Reserves `count` threads for each generator in order, and gives the remaining threads to `rest`. Each generator sees
+ * only its own threads and their events. Done when all are done.
  *
- * Throws UsageError, when it is asked, if there are fewer threads than reserved.
+ * Throws UsageError when polled if more threads are reserved than exist.
  */
 export function reserve(
   shares: readonly (readonly [count: number, g: Generator])[],
@@ -17,15 +17,15 @@ export function reserve(
 ): Generator {
   for (const [count] of shares) checkCount("reserve", count, 1);
   const counts = shares.map(([count]) => count);
-  const groupsOf = threadGroups((threads) => deal(counts, threads));
+  const groupsOf = threadGroups((threads) => allocate(counts, threads));
   return reserved(groupsOf, [...shares.map(([, g]) => g), rest]);
 }
 
-function deal(counts: readonly number[], threads: readonly ThreadId[]) {
+function allocate(counts: readonly number[], threads: readonly ThreadId[]) {
   const needed = counts.reduce((sum, count) => sum + count, 0);
   if (needed > threads.length)
     throw new UsageError(
-      `reserve: ${needed} threads are reserved, but there are ${threads.length}`,
+      `reserve: ${needed} threads are reserved, but only ${threads.length} exist`,
       {
         hint: "Raise the concurrency, or reserve fewer threads.",
       },
@@ -43,11 +43,11 @@ function reserved(groupsOf: (view: ThreadView) => ThreadGroups, slots: Slots): G
     next(context) {
       const { views, groupOf } = groupsOf(context.view);
       const picked = context.pickFree();
-      // Whoever owns a thread drawn at random goes first: each gets turns in proportion to its free threads.
+      // Poll the owner of a random free thread first, so each generator's share matches its free threads.
       const first = picked === null ? 0 : (groupOf.get(picked) ?? 0);
       const all = {
         ask: (g: Generator, _: Context, group: number) =>
-          askGroup(g, context.within(views[group] as ThreadView)),
+          pollGroup(g, context.within(views[group] as ThreadView)),
         rest: (left: Slots) => (left === slots ? self : reserved(groupsOf, left)),
       };
       return soonest(all, slots, first, context);
@@ -64,10 +64,13 @@ function reserved(groupsOf: (view: ThreadView) => ThreadGroups, slots: Slots): G
   return self;
 }
 
-function askGroup(g: Generator, context: Context): Next {
+function pollGroup(g: Generator, context: Context): Next {
   const next = g.next(context);
   if (context.threads.length > 0 || next.kind === "done") return next;
-  throw new UsageError("reserve: all threads are reserved, and none is left for the rest", {
-    hint: "Raise the concurrency, reserve fewer threads, or give `nothing` as the rest.",
-  });
+  throw new UsageError(
+    "reserve: all threads are reserved, so none is left for the default generator",
+    {
+      hint: "Raise the concurrency, reserve fewer threads, or pass `nothing` as the default generator.",
+    },
+  );
 }

@@ -3,7 +3,9 @@ import { durationNs } from "./arguments.ts";
 import { followedBy } from "./followed-by.ts";
 import type { Context, Generator, GeneratorEvent, Next, ThreadId } from "./generator.ts";
 
-/** `g`, which does without a thread for `durationMs` after each event of that thread that `tires`. Others may use it. */
+/**
+ * After an event that matches `tires`, hides its thread from `g` for `durationMs`. Other generators can still use it.
+ */
 export function restAfter(
   tires: (event: GeneratorEvent) => boolean,
   durationMs: number,
@@ -24,7 +26,7 @@ interface Rest {
 
 class Resting implements Generator {
   readonly #rule: Rule;
-  /** Those that may not be over, in the order in which they end. */
+  /** Pauses that may still be in effect, ordered by end time. */
   readonly #rests: readonly Rest[];
   readonly #g: Generator;
 
@@ -64,7 +66,7 @@ class Resting implements Generator {
   }
 }
 
-/** The same answer until `time`, when there may be another. */
+/** Limits a result's validity to `time`, when a paused thread becomes available again. */
 function sooner(next: Next, time: TimeNs): Next {
   if (next.kind === "done") return next;
   const standsUntil = next.standsUntil === undefined ? undefined : Math.min(next.standsUntil, time);

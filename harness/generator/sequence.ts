@@ -2,12 +2,12 @@ import { nothing, pendingUntilEvent } from "./emit.ts";
 import { followedBy } from "./followed-by.ts";
 import type { Generator } from "./generator.ts";
 
-/** One after the other: each begins when the one before has no more to offer, though its last operations may be open. */
+/** Runs the generators in order. Each starts when the previous one is done, without waiting for its completions. */
 export function concat(...gs: readonly Generator[]): Generator {
   return inTurn(gs.length, (position) => gs[position] ?? nothing);
 }
 
-/** The same for `count` generators that are made when it is their turn: there may be millions. */
+/** Like {@link concat}, but creates each of the `count` generators on demand, because there may be millions. */
 export function inTurn(count: number, make: (position: number) => Generator): Generator {
   return turnFrom({ count, make }, 0, count > 0 ? make(0) : nothing);
 }
@@ -17,7 +17,7 @@ interface Turns {
   readonly make: (position: number) => Generator;
 }
 
-/** `current` stands for the one at `position`. */
+/** `current` is the current state of the generator at `position`. */
 function turnFrom(turns: Turns, position: number, current: Generator): Generator {
   const self: Generator = {
     next(context) {
@@ -40,7 +40,7 @@ function turnFrom(turns: Turns, position: number, current: Generator): Generator
   return self;
 }
 
-/** `g`, once all threads that it may use are free. */
+/** Waits until all threads in the context are free, then runs `g`. */
 export function synchronize(g: Generator): Generator {
   const self: Generator = {
     next(context) {
@@ -55,14 +55,14 @@ export function synchronize(g: Generator): Generator {
   return self;
 }
 
-/** One after the other, each once all operations of the one before have come to their end. */
+/** Runs the generators in order. Each starts when all operations of the previous one have completed. */
 export function phases(...gs: readonly Generator[]): Generator {
   return concat(...gs.map(synchronize));
 }
 
 /**
- * `first`, and `second` once all operations of `first` have come to their end. Not called `then`: a module with an
- * export of that name is taken for a promise by `await import()`, which then waits for ever.
+ * Runs `first`, waits for its operations to complete, then runs `second`. It is not named `then`, because `await
+ * import()` would treat a module with that export as a promise and wait forever.
  */
 export function andThen(first: Generator, second: Generator): Generator {
   return concat(first, synchronize(second));

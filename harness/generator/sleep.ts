@@ -2,7 +2,7 @@ import { durationNs } from "./arguments.ts";
 import { nothing, pendingUntilEvent } from "./emit.ts";
 import type { Context, GeneratedOp, Generator, ThreadId } from "./generator.ts";
 
-/** Keeps one thread busy for a while: a lane waits, one of many client workers rests. Not recorded. */
+/** Keeps one thread (a lane or a single client worker) busy for a duration. Not recorded in the history. */
 export function sleep(durationMs: number): Generator {
   const duration = durationNs("sleep", durationMs);
   return special((context, thread) => ({
@@ -13,7 +13,7 @@ export function sleep(durationMs: number): Generator {
   }));
 }
 
-/** Says something on the terminal, once. Not recorded. */
+/** Prints a message to the terminal once. Not recorded in the history. */
 export function log(message: string): Generator {
   return special((context, thread) => ({ kind: "log", time: context.time, thread, message }));
 }

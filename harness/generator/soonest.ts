@@ -1,21 +1,21 @@
 import type { Context, Generator, GeneratorEvent, Next } from "./generator.ts";
 
-/** Generators side by side; null stands for one that is done. */
+/** Generators that run concurrently. A generator that is done is replaced by null. */
 export type Slots = readonly (Generator | null)[];
 
-/** Whose slots they are. */
+/** The combinator that owns the slots. */
 export interface SideBySide {
-  /** Asks the generator in a slot. */
+  /** Polls the generator in a slot. */
   ask(generator: Generator, context: Context, index: number): Next;
-  /** What follows with these slots; `taken` is that of the offer, null when there was none. */
+  /** The combinator's next state. `taken` is the slot that made the offer, or null if there was no offer. */
   rest(slots: Slots, taken: number | null): Generator;
 }
 
 /**
- * The soonest offer of several generators. They are asked in turn from `first` on and the first of equals wins; once
- * one is due now, the others need not be asked. Slots of which none changes stay the same array.
+ * Returns the earliest offer of several generators. They are polled in order starting at `first`, and the first one
+ * wins a tie. Polling stops at an offer that is due now. If no slot changes, the same array is reused.
  *
- * Written without parts, as it stands in the way of every operation: what each answer changes is kept in variables.
+ * This runs for every operation, so it is deliberately one function that keeps its state in local variables.
  */
 export function soonest(all: SideBySide, slots: Slots, first: number, context: Context): Next {
   const { length } = slots;
@@ -44,7 +44,7 @@ export function soonest(all: SideBySide, slots: Slots, first: number, context: C
         own ??= [...slots];
         own[index] = next.rest;
       }
-      // "Now" says that nobody knows: to ask at once, again and again, would let no time pass.
+      // Ignore a time of "now", which means unknown. Polling again immediately would keep time from advancing.
       if (next.standsUntil !== undefined && next.standsUntil > now)
         soonerAt = Math.min(soonerAt, next.standsUntil);
       continue;
@@ -67,7 +67,7 @@ export function soonest(all: SideBySide, slots: Slots, first: number, context: C
   return { kind: "op", op, rest: all.rest(own, bestIndex), soonerAt: sooner, standsUntil };
 }
 
-/** The slots after an event that all of them get to know; the same array when nothing changed. */
+/** Passes an event to every slot. Returns the same array if nothing changed. */
 export function updateSlots(slots: Slots, context: Context, event: GeneratorEvent): Slots {
   let changed: (Generator | null)[] | null = null;
   for (let index = 0; index < slots.length; index++) {

@@ -1,4 +1,4 @@
-/** Bit `i % 32` of word `i / 32` stands for the thread at position `i` of a run. */
+/** A bitset of threads. Bit `i % 32` of word `i / 32` represents the thread at position `i`. */
 export type ThreadBits = readonly number[];
 
 export function hasBit(bits: ThreadBits, position: number): boolean {
@@ -18,7 +18,7 @@ export function clearBits(bits: ThreadBits, positions: readonly number[]): Threa
   return cleared;
 }
 
-/** Whether the bits that are set in `mask` are the same in both. */
+/** Whether `left` and `right` are equal at every bit that is set in `mask`. */
 export function agreeOn(mask: ThreadBits, left: ThreadBits, right: ThreadBits): boolean {
   if (left === right) return true;
   for (let i = 0; i < mask.length; i++)
@@ -33,7 +33,7 @@ export function countCommon(left: ThreadBits, right: ThreadBits): number {
   return count;
 }
 
-/** The position of the bit that is set in both and has `nth` such bits before it; -1 when there is none. */
+/** The position of the `nth` (zero-based) bit that is set in both, or -1 if there is none. */
 export function nthCommon(left: ThreadBits, right: ThreadBits, nth: number): number {
   let before = nth;
   for (let i = 0; i < left.length; i++) {

@@ -2,11 +2,11 @@ import type { ThreadId, ThreadView } from "./thread-view.ts";
 
 export interface ThreadGroups {
   readonly views: readonly ThreadView[];
-  /** The group of each thread, as an index of `views`; threads may belong to none. */
+  /** Each thread's group, as an index into `views`. A thread may belong to no group. */
   readonly groupOf: ReadonlyMap<ThreadId, number>;
 }
 
-/** Splits the threads of a view into groups that share no thread. The answer for one view is worked out once. */
+/** Splits the threads of a view into disjoint groups. The result is cached per view. */
 export function threadGroups(
   split: (threads: readonly ThreadId[]) => readonly (readonly ThreadId[])[],
 ): (view: ThreadView) => ThreadGroups {

@@ -1,6 +1,6 @@
 import { hasBit, type ThreadBits } from "./thread-bits.ts";
 
-/** A client worker by number, or a nemesis lane by the name of its package. */
+/** A client worker's number, or the name of a nemesis lane (the thread that runs one fault type). */
 export type ThreadId = number | NemesisLane;
 export type NemesisLane = string;
 
@@ -10,17 +10,17 @@ interface Roster {
 }
 
 /**
- * Some threads of a run, as a set that never changes. Contexts share views, so what depends on the threads alone (who
- * belongs to which group) is worked out once and found again by the identity of the view.
+ * An immutable subset of a run's threads. Contexts share views, so anything that depends only on the threads, such as
+ * grouping, can be computed once and cached by view identity.
  */
 export class ThreadView {
   /** Client workers first, in order. */
   readonly threads: readonly ThreadId[];
   readonly bits: ThreadBits;
-  /** The client workers among them; where there are none, all of them. */
+  /** The client workers in this view, or all of its threads if it has no workers. */
   readonly preferredBits: ThreadBits;
   readonly hasWorkers: boolean;
-  /** A number of its own for each set, so that draws from different sets have nothing to do with each other. */
+  /** A hash of the set, which makes random choices from different sets independent. */
   readonly salt: number;
   readonly #roster: Roster;
 
@@ -43,7 +43,7 @@ export class ThreadView {
     return new ThreadView(ordered, { threads: ordered, positions });
   }
 
-  /** Those of this view that `threads` names. */
+  /** The intersection of this view and `threads`. */
   subset(threads: readonly ThreadId[]): ThreadView {
     const named = new Set(threads);
     return new ThreadView(
@@ -56,12 +56,12 @@ export class ThreadView {
     return hasBit(this.bits, this.positionOf(thread));
   }
 
-  /** The place of a thread among all threads of the run, or -1. */
+  /** The position of a thread among all threads of the run, or -1. */
   positionOf(thread: ThreadId): number {
     return this.#roster.positions.get(thread) ?? -1;
   }
 
-  /** The thread at a place among all threads of the run. */
+  /** The inverse of `positionOf`. */
   threadAt(position: number): ThreadId | null {
     return this.#roster.threads[position] ?? null;
   }

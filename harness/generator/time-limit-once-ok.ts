@@ -2,7 +2,7 @@ import { Around } from "./around.ts";
 import type { Context, GeneratedOp, Generator, GeneratorEvent, Next } from "./generator.ts";
 import { timeLimit } from "./time-limit.ts";
 
-/** `g` without a limit until one of its operations has completed as ok, and with {@link timeLimit} from then on. */
+/** Runs `g` without a limit until an operation completes as ok, then applies {@link timeLimit}. */
 export function timeLimitOnceOk(durationMs: number, g: Generator): Generator {
   return new LimitedOnceOk(durationMs, g);
 }

@@ -3,7 +3,7 @@ import { durationNs } from "./arguments.ts";
 import { followedBy } from "./followed-by.ts";
 import type { Context, Generator, GeneratorEvent, Next } from "./generator.ts";
 
-/** The operations of `g` that begin less than `durationMs` after its first one. */
+/** The operations of `g` that start less than `durationMs` after its first operation. */
 export function timeLimit(durationMs: number, g: Generator): Generator {
   return new TimeLimited(durationNs("timeLimit", durationMs), null, g);
 }

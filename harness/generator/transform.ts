@@ -2,17 +2,17 @@ import { UsageError } from "../core/errors.ts";
 import { Around } from "./around.ts";
 import type { Context, GeneratedOp, Generator, InvokeOp, Next } from "./generator.ts";
 
-/** So many operations refused in a row mean that none will ever pass. */
-const MAX_REFUSED = 100_000;
+/** After this many consecutive rejections, assume that no operation will ever pass the filter. */
+const MAX_REJECTED = 100_000;
 
-/** `g` with each operation changed by `transform`; sleeps and logs pass as they are. Events reach `g` unchanged. */
+/** Applies `transform` to each operation of `g`, except sleeps and logs. `g` receives events unchanged. */
 export function mapOps(transform: (op: InvokeOp) => InvokeOp, g: Generator): Generator {
   return new Mapped(transform, g);
 }
 
 /**
- * The operations of `g` that `accepts` lets through; sleeps and logs always pass. `g` is told that a refused operation
- * has failed: it certainly did not happen.
+ * Keeps only the operations of `g` for which `accepts` is true. Sleeps and logs always pass. For each rejected
+ * operation, `g` receives a `fail` event, because the operation definitely did not happen.
  */
 export function filterOps(accepts: (op: InvokeOp) => boolean, g: Generator): Generator {
   return new Filtered(accepts, g);
@@ -51,16 +51,16 @@ class Filtered extends Around {
   protected offer(op: GeneratedOp, rest: Generator, context: Context): Next {
     let current = this.inner;
     let next: Next = { kind: "op", op, rest };
-    for (let refused = 0; next.kind === "op" && !this.#passes(next.op); refused++) {
-      if (refused === MAX_REFUSED) throw refusesAll();
-      current = afterRefusal(next, context);
+    for (let rejected = 0; next.kind === "op" && !this.#passes(next.op); rejected++) {
+      if (rejected === MAX_REJECTED) throw rejectsAllError();
+      current = afterRejection(next, context);
       next = current.next(context);
     }
     if (next.kind === "done") return next;
-    // Refused operations may have been spaced from this very question. Refused anew at the next question, they would
-    // put off what follows them for ever; so they are left behind before anything later is offered.
-    const isPutOff = next.kind === "op" && next.op.time > context.time && current !== this.inner;
-    if (isPutOff) return { kind: "pending", rest: this.rewrap(current) };
+    // Rejected operations may have been spaced relative to this poll. Rejecting them again on every poll would postpone
+    // the next operation forever, so advance past them before offering anything in the future.
+    const isPostponed = next.kind === "op" && next.op.time > context.time && current !== this.inner;
+    if (isPostponed) return { kind: "pending", rest: this.rewrap(current) };
     const passed = this.rewrap(next.rest);
     if (next.kind === "pending") return { kind: "pending", rest: passed };
     return { kind: "op", op: next.op, rest: passed };
@@ -71,14 +71,14 @@ class Filtered extends Around {
   }
 }
 
-function afterRefusal({ op, rest }: Extract<Next, { kind: "op" }>, context: Context): Generator {
+function afterRejection({ op, rest }: Extract<Next, { kind: "op" }>, context: Context): Generator {
   if (op.kind !== "invoke") return rest;
   const { kind: _, ...refused } = op;
   return rest.update(context, { ...refused, type: "fail" });
 }
 
-function refusesAll(): UsageError {
-  return new UsageError(`filterOps: ${MAX_REFUSED} operations in a row were refused`, {
-    hint: "The filter lets nothing through, and an endless generator would be asked for ever.",
+function rejectsAllError(): UsageError {
+  return new UsageError(`filterOps: ${MAX_REJECTED} operations in a row were rejected`, {
+    hint: "The filter rejects everything, so an infinite generator would be polled forever. Check the filter.",
   });
 }

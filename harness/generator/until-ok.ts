@@ -3,22 +3,22 @@ import { followedBy } from "./followed-by.ts";
 import type { Context, Generator, GeneratorEvent, Next, ThreadId } from "./generator.ts";
 
 /**
- * The operations of `g` until one of them has completed as ok. If `g` runs out before, and all of its operations came
- * back otherwise, it begins anew: `untilOk(emit(read))` tries one read after the other, `untilOk(repeat(emit(read)))`
- * on all free threads at once, and `limit(3, untilOk(emit(read)))` at most three times.
+ * Runs `g` until one of its operations completes as ok. If `g` runs out and none of its operations succeeded, it
+ * restarts. For example, `untilOk(emit(read))` tries one read at a time, `untilOk(repeat(emit(read)))` tries on all
+ * free threads at once, and `limit(3, untilOk(emit(read)))` tries at most three times.
  *
  * Nemesis operations never complete as ok.
  */
 export function untilOk(g: Generator): Generator {
-  return new UntilOk(g, g, NOBODY);
+  return new UntilOk(g, g, NO_THREADS);
 }
 
-const NOBODY: ReadonlySet<ThreadId> = new Set();
+const NO_THREADS: ReadonlySet<ThreadId> = new Set();
 
 class UntilOk implements Generator {
   readonly #original: Generator;
   readonly #current: Generator;
-  /** Threads with an operation of ours. */
+  /** Threads that are running an operation from this generator. */
   readonly #openThreads: ReadonlySet<ThreadId>;
 
   constructor(original: Generator, current: Generator, openThreads: ReadonlySet<ThreadId>) {
@@ -37,7 +37,7 @@ class UntilOk implements Generator {
   update(context: Context, event: GeneratorEvent): Generator {
     const current = this.#current.update(context, event);
     const open = this.#openThreads;
-    // A nemesis operation is `info` when it begins as well; only at its end is the thread free.
+    // A nemesis invocation is also `info`. Only its completion leaves the thread free.
     if (!open.has(event.thread) || !context.isFree(event.thread))
       return current === this.#current ? this : new UntilOk(this.#original, current, open);
     if (event.type === "ok") return nothing;

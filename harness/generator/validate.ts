@@ -3,29 +3,29 @@ import { HarnessError } from "../core/errors.ts";
 import type { Context, GeneratedOp } from "./generator.ts";
 
 /**
- * Makes sure that an offer can be taken at `context`.
+ * Checks that an offer can be taken in `context`.
  *
- * @throws HarnessError naming the offer and what is wrong with it: the generator that made it has a bug.
+ * @throws HarnessError describing the offer and its problem, which is a bug in the generator.
  */
 export function validateOffer(op: GeneratedOp, context: Context): void {
-  const offence = threadOffence(op, context) ?? timeOffence(op, context) ?? contentOffence(op);
-  if (offence === null) return;
-  throw new HarnessError(`The generator offered ${describe(op)}, ${offence.what}`, {
-    hint: offence.hint,
+  const problem = threadProblem(op, context) ?? timeProblem(op, context) ?? contentProblem(op);
+  if (problem === null) return;
+  throw new HarnessError(`The generator offered ${describe(op)}, ${problem.what}`, {
+    hint: problem.hint,
   });
 }
 
-interface Offence {
+interface Problem {
   readonly what: string;
   readonly hint: string;
 }
 
-function threadOffence(op: GeneratedOp, context: Context): Offence | null {
+function threadProblem(op: GeneratedOp, context: Context): Problem | null {
   if (context.isFree(op.thread)) return null;
   if (context.view.has(op.thread))
     return {
-      what: `but that thread is busy until its operation ends`,
-      hint: "Offer operations only to context.freeThreads, or take context.pickFree().",
+      what: "but that thread is busy with another operation",
+      hint: "Offer operations only to context.freeThreads, or use context.pickFree().",
     };
   return {
     what: `but there is no such thread`,
@@ -33,20 +33,20 @@ function threadOffence(op: GeneratedOp, context: Context): Offence | null {
   };
 }
 
-function timeOffence(op: GeneratedOp, context: Context): Offence | null {
+function timeProblem(op: GeneratedOp, context: Context): Problem | null {
   if (!Number.isSafeInteger(op.time))
     return {
-      what: "whose time is not a whole number of nanoseconds",
+      what: "whose time is not an integer number of nanoseconds",
       hint: "Round durations before adding them to context.time.",
     };
   if (op.time >= context.time) return null;
   return {
     what: `which is ${context.time - op.time} ns in the past`,
-    hint: "An operation begins at context.time or later.",
+    hint: "An operation must start at context.time or later.",
   };
 }
 
-function contentOffence(op: GeneratedOp): Offence | null {
+function contentProblem(op: GeneratedOp): Problem | null {
   switch (op.kind) {
     case "invoke":
       if (typeof op.f !== "string" || op.f === "")
@@ -54,23 +54,23 @@ function contentOffence(op: GeneratedOp): Offence | null {
       if (isJsonAtTop(op.value) && (op.key === undefined || isJsonAtTop(op.key))) return null;
       return {
         what: "whose key or value cannot be written as JSON",
-        hint: "Use null, booleans, finite numbers, strings, lists and plain objects.",
+        hint: "Use null, booleans, finite numbers, strings, arrays and plain objects.",
       };
     case "sleep":
       if (Number.isSafeInteger(op.durationNs) && op.durationNs >= 0) return null;
       return {
-        what: `whose length of ${op.durationNs} ns is not a whole number from 0 on`,
+        what: `whose duration of ${op.durationNs} ns is not a non-negative integer`,
         hint: "Round durations before putting them into a sleep.",
       };
     case "log":
       if (typeof op.message === "string") return null;
-      return { what: "without a message", hint: "Set `message` to a text." };
+      return { what: "without a message", hint: "Set `message` to a string." };
     default:
       return assertNever(op);
   }
 }
 
-/** Only the outside is looked at: this is done for every operation of a run. */
+/** Checks only the top level, because this runs for every operation. */
 function isJsonAtTop(value: unknown): boolean {
   switch (typeof value) {
     case "number":

@@ -1,22 +1,22 @@
 import type { VerdictDocument } from "../core/verdict-document.ts";
 
 /**
- * What is wrong, without when and where: `invariants/one-leader-a-term`, `linearizable/nonlinearizable`,
- * `availability/stall`. Two runs with the same one have, most likely, met the same mistake. Of several objections the one
- * nearest to the cause counts: invariants speak up at the moment when it happens, what clients see follows from it, and
- * that nobody serves any more comes last.
+ * Identifies the type of a violation regardless of when and where it occurred, such as `invariants/one-leader-a-term`,
+ * `linearizable/nonlinearizable` or `availability/stall`. Runs with the same fingerprint most likely hit the same bug.
+ * If several checkers fail, the one closest to the cause is used: invariants fail when the bug occurs, client-visible
+ * anomalies follow, and unavailability comes last.
  *
  * @returns null unless the run is invalid.
  */
 export function fingerprintOf(verdict: Pick<VerdictDocument, "checkers">): string | null {
-  const objections = Object.entries(verdict.checkers).filter(([, { valid }]) => valid === false);
-  const [first] = objections.toSorted(([a], [b]) => distanceOf(a) - distanceOf(b));
+  const failures = Object.entries(verdict.checkers).filter(([, { valid }]) => valid === false);
+  const [first] = failures.toSorted(([a], [b]) => distanceOf(a) - distanceOf(b));
   if (!first) return null;
   const [checker, { findings }] = first;
   return `${checker}/${findings?.[0]?.anomaly ?? "invalid"}`;
 }
 
-/** From the cause. */
+/** How far a checker's failure is from the root cause. */
 function distanceOf(checker: string): number {
   if (checker === "invariants") return 0;
   return checker === "availability" ? 2 : 1;

@@ -7,11 +7,11 @@ import { withDeadline } from "../core/waiting.ts";
 import { lostRun, type RunSummary } from "./run-summary.ts";
 import { Tally } from "./tally.ts";
 
-/** Simulates one plan after the other, somewhere else. */
+/** A worker that simulates plans one at a time, outside the calling thread. */
 export interface HuntWorker {
   /**
-   * Runs that were asked for meanwhile wait for their turn. Rejects when the worker came to its end, or does not understand;
-   * it is not used again then.
+   * Simulates a plan. Concurrent calls are queued. Rejects if the worker exits or on a protocol error, after which the
+   * worker is not used again.
    */
   run(plan: Plan): Promise<RunSummary>;
   stop(): void;
@@ -20,21 +20,21 @@ export interface HuntWorker {
 export interface HuntOptions {
   readonly planOf: (seed: Seed) => Plan;
   readonly firstSeed: Seed;
-  /** Null: until the time is up. */
+  /** Null: run until the time limit. */
   readonly seedCount: number | null;
-  /** Null: until all seeds are done. */
+  /** Null: run until all seeds are done. */
   readonly timeLimitMs: number | null;
   readonly jobs: number;
-  /** True: goes on after a violation, for others. */
+  /** Whether to keep searching for other violations after the first one. */
   readonly keepGoing: boolean;
   readonly startWorker: () => HuntWorker;
   readonly clock: Clock;
   readonly interrupt: AbortSignal;
-  /** What is counted while the hunt goes on. */
+  /** Receives the tally, which is updated as the hunt progresses. */
   readonly onStart?: (tally: Tally) => void;
 }
 
-/** A violation with its plan; of each fingerprint, the one with the fewest faults, and of those the lowest seed. */
+/** A violation and its plan. For each fingerprint, the run with the fewest faults is kept, then the lowest seed. */
 export interface Find {
   readonly fingerprint: string;
   readonly plan: Plan;
@@ -43,25 +43,26 @@ export interface Find {
 
 export interface HuntResult {
   readonly tally: Tally;
-  /** By seed. */
+  /** Sorted by seed. */
   readonly finds: readonly Find[];
   readonly elapsedMs: number;
 }
 
-/** After the first violation, so many more seeds are looked at for one of its kind that is easier to understand. */
-const LOOK_ON_SEEDS = 32;
-/** Longer than any checker may take. */
+/** After the first violation, try this many more seeds for a simpler run with the same fingerprint. */
+const EXTRA_SEEDS = 32;
+/** Longer than any checker's timeout. */
 const RUN_TIMEOUT_MS = 120_000;
 
-/** One seed in so many is simulated twice: what cannot be repeated was not found, whatever it was. */
-const TWICE_EVERY = 64;
+/** One in this many seeds is simulated twice to check determinism, because a finding must be reproducible. */
+const DETERMINISM_CHECK_EVERY = 64;
 
 /**
- * Simulates seeds, one after the other in each of `jobs` workers, until the first violation, or until seeds, time or the
- * user's patience are at their end. Seeds that are under way are finished: so what is found first does not depend on which
- * worker was quicker, as long as they keep pace. A run with which two workers were lost is unknown, and a new one goes on.
+ * Searches for violations by simulating many seeds on `jobs` workers. Stops at the first violation, when the seeds or
+ * the time run out, or on an interrupt. Seeds in progress are finished, so the first finding does not depend on which
+ * worker was faster, as long as they roughly keep pace. A run that crashes two workers counts as unknown, and the hunt
+ * continues with a new worker.
  *
- * @throws HarnessError when a seed that was simulated twice gave two different runs; the hunt has stopped then.
+ * @throws HarnessError if a seed that was simulated twice gave two different runs. The hunt stops in that case.
  */
 export async function hunt(options: HuntOptions): Promise<HuntResult> {
   const { clock } = options;
@@ -77,20 +78,20 @@ export async function hunt(options: HuntOptions): Promise<HuntResult> {
   };
 }
 
-/** Where a worker is, and after it is lost, another one. */
-interface Seat {
+/** Holds a worker, which is replaced if it fails. */
+interface WorkerSlot {
   worker: HuntWorker | null;
 }
 
 class Search {
   readonly tally = new Tally();
-  /** Why nothing that was found can be relied on. */
+  /** Set if a seed was not deterministic, which makes all findings unreliable. */
   difference: HarnessError | null = null;
   readonly #options: HuntOptions;
   readonly #startedNs: number;
   readonly #finds = new Map<string, Find>();
   #first: Find | null = null;
-  #handedOut = 0;
+  #startedCount = 0;
 
   constructor(options: HuntOptions, startedNs: number) {
     this.#options = options;
@@ -103,31 +104,32 @@ class Search {
     return finds.filter(({ fingerprint }) => fingerprint === this.#first?.fingerprint);
   }
 
-  /** Each worker has two seeds at a time: while it simulates one, the next is there already. */
+  /** Each worker gets two seeds at a time, so the next one is already queued when it finishes one. */
   async run(): Promise<void> {
-    const seats = Array.from({ length: this.#options.jobs }, (): Seat => ({ worker: null }));
-    await Promise.all([...seats, ...seats].map((seat) => this.#takeSeeds(seat)));
-    for (const { worker } of seats) worker?.stop();
+    const slots = Array.from({ length: this.#options.jobs }, (): WorkerSlot => ({ worker: null }));
+    await Promise.all([...slots, ...slots].map((slot) => this.#takeSeeds(slot)));
+    for (const { worker } of slots) worker?.stop();
   }
 
-  async #takeSeeds(seat: Seat): Promise<void> {
+  async #takeSeeds(slot: WorkerSlot): Promise<void> {
     for (let seed = this.#nextSeed(); seed !== null; seed = this.#nextSeed()) {
       const plan = this.#options.planOf(seed);
-      const run = await this.#runIn(seat, plan);
-      if (seed % TWICE_EVERY === 0) this.#compare(plan, run, await this.#runIn(seat, plan));
+      const run = await this.#runIn(slot, plan);
+      if (seed % DETERMINISM_CHECK_EVERY === 0)
+        this.#compare(plan, run, await this.#runIn(slot, plan));
       this.#add(plan, run);
     }
   }
 
-  /** With a worker, the run that waits is lost as well. Each is tried again alone: then it is clear whose fault it was. */
-  async #runIn(seat: Seat, plan: Plan): Promise<RunSummary> {
-    seat.worker ??= this.#options.startWorker();
-    const { worker } = seat;
+  /** A failed worker also loses its queued run. Each run is retried alone to find out which one caused the failure. */
+  async #runIn(slot: WorkerSlot, plan: Plan): Promise<RunSummary> {
+    slot.worker ??= this.#options.startWorker();
+    const { worker } = slot;
     try {
       return await this.#run(worker, plan);
     } catch {
       worker.stop();
-      if (seat.worker === worker) seat.worker = null;
+      if (slot.worker === worker) slot.worker = null;
       return this.#runAlone(plan);
     }
   }
@@ -148,26 +150,28 @@ class Search {
     const elapsedMs = (clock.now() - this.#startedNs) / NS_PER_MS;
     if (this.difference !== null) return null;
     if (interrupt.aborted) return null;
-    if (seedCount !== null && this.#handedOut >= seedCount) return null;
+    if (seedCount !== null && this.#startedCount >= seedCount) return null;
     if (timeLimitMs !== null && elapsedMs >= timeLimitMs) return null;
-    const seed = firstSeed + this.#handedOut;
+    const seed = firstSeed + this.#startedCount;
     if (!keepGoing && seed > this.#lastSeed) return null;
-    this.#handedOut++;
+    this.#startedCount++;
     return seed;
   }
 
   #run(worker: HuntWorker, plan: Plan): Promise<RunSummary> {
     return withDeadline(this.#options.clock, RUN_TIMEOUT_MS, worker.run(plan), () => {
-      throw new Error(`the run had not ended after ${RUN_TIMEOUT_MS / 1_000} s`);
+      throw new Error(`the run did not finish within ${RUN_TIMEOUT_MS / 1_000} s`);
     });
   }
 
-  /** A run without a hash did not come to its end; why is told already. */
+  /** A run without a hash did not finish, and the reason has already been reported. */
   #compare({ seed }: Plan, { hash: first }: RunSummary, { hash: second }: RunSummary): void {
     if (first === null || second === null || first === second) return;
     this.difference ??= new HarnessError(
-      `Seed ${seed} was another run the second time: hash ${first}, then ${second}`,
-      { hint: "faultline run --on sim --check-determinism finds the first event that differs." },
+      `Seed ${seed} is not deterministic: the first run had hash ${first}, the second ${second}`,
+      {
+        hint: "Use faultline run --on sim --check-determinism to find the first event that differs.",
+      },
     );
   }
 
@@ -178,16 +182,16 @@ class Search {
     const find = { fingerprint, plan, run };
     if (this.#first === null || plan.seed < this.#first.plan.seed) this.#first = find;
     const known = this.#finds.get(fingerprint);
-    if (!known || isEasier(find, known)) this.#finds.set(fingerprint, find);
+    if (!known || isSimpler(find, known)) this.#finds.set(fingerprint, find);
   }
 
-  /** Seeds beyond it are not looked at: the result must not depend on how far each worker has come. */
+  /** Later seeds are not started, so that the result does not depend on the speed of each worker. */
   get #lastSeed(): Seed {
-    return this.#first === null ? Number.POSITIVE_INFINITY : this.#first.plan.seed + LOOK_ON_SEEDS;
+    return this.#first === null ? Number.POSITIVE_INFINITY : this.#first.plan.seed + EXTRA_SEEDS;
   }
 }
 
-function isEasier(a: Find, b: Find): boolean {
+function isSimpler(a: Find, b: Find): boolean {
   const fewer = a.run.faultCount - b.run.faultCount;
   return fewer < 0 || (fewer === 0 && a.plan.seed < b.plan.seed);
 }

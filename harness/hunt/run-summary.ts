@@ -2,7 +2,7 @@ import { z } from "zod";
 
 const validity = z.union([z.boolean(), z.literal("unknown")]);
 
-/** What is told of one run of a hunt: enough to count it, and to know it again. */
+/** The result of one run of a hunt: enough to count it and to recognize it again. */
 export const runSummarySchema = z
   .object({
     valid: validity,
@@ -10,27 +10,27 @@ export const runSummarySchema = z
     fingerprint: z.string().nullable(),
     /** One sentence. */
     reason: z.string(),
-    /** Null when the run did not come to its end. */
+    /** Null if the run did not finish. */
     hash: z.string().nullable(),
     eventCount: z.number(),
     virtualMs: z.number(),
-    /** What it took of a processor's time: unlike that of a wall clock, it is the same on a busy machine. */
+    /** CPU time, which unlike wall-clock time is the same on a busy machine. */
     cpuMs: z.number(),
     operationCount: z.number(),
-    /** How many faults were put in place. */
+    /** The number of faults that were injected. */
     faultCount: z.number(),
-    /** What was reached, and how often: notes of nodes by name, faults as `fault kill`. */
+    /** Coverage counts: node notes by name, and faults as `fault kill`. */
     marks: z.record(z.string(), z.number()),
-    /** Which consistency models its history satisfies; empty where no checker looks at more than what is claimed. */
+    /** Which consistency models the history satisfies. Empty if only the claimed model was checked. */
     models: z.record(z.string(), validity),
-    /** By model that its history does not satisfy: the anomaly that shows it, where it has a name. */
+    /** For each violated model, the anomaly that violates it, if the anomaly has a name. */
     brokenBy: z.record(z.string(), z.string()),
   })
   .readonly();
 
 export type RunSummary = z.infer<typeof runSummarySchema>;
 
-/** A run of which nothing is known but why. */
+/** The summary of a run that produced no result, with the reason. */
 export function lostRun(reason: string): RunSummary {
   return {
     valid: "unknown",

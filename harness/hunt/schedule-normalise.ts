@@ -5,10 +5,10 @@ import type { Schedule, ScheduledFault } from "../core/schedule.ts";
 import { effectParts, partsOn, valueOfParts } from "../nemesis/effect-values.ts";
 
 /**
- * The plan without what cannot be done: operations of clients that it does not have, faults of nodes that it does not have,
- * faults that last no time, or begin before the last one of their kind is over. `faults` names the kinds that are left.
- * Harm that no cure undoes is kept from all but a minority of the nodes, unless the plan wants it without a bound: no system
- * survives more. A plan without a schedule stays as it is.
+ * Removes the impossible parts of a plan's schedule: operations of nonexistent clients, faults on nonexistent nodes,
+ * faults of zero length, and overlaps between faults of the same type. Updates `faults` to the types that remain.
+ * Permanent damage is limited to a minority of nodes, because no system survives more, unless the plan sets
+ * `unboundedDamage`. A plan without a schedule is returned unchanged.
  */
 export function normalise(plan: Plan): Plan {
   const { schedule } = plan;
@@ -21,7 +21,7 @@ export function normalise(plan: Plan): Plan {
   return { ...plan, faults: names, schedule: { operations, faults } };
 }
 
-const LASTING: readonly FaultName[] = ["corruption"];
+const PERMANENT: readonly FaultName[] = ["corruption"];
 
 function possibleFaults(
   { nodes, unboundedDamage = false }: Plan,
@@ -34,7 +34,7 @@ function possibleFaults(
     .flatMap((each): readonly ScheduledFault[] => {
       const startAtMs = Math.max(each.startAtMs, freeFrom.get(each.fault) ?? 0);
       if (each.stopAtMs <= startAtMs) return [];
-      const isBounded = LASTING.includes(each.fault) && !unboundedDamage;
+      const isBounded = PERMANENT.includes(each.fault) && !unboundedDamage;
       const kept = isBounded
         ? (node: NodeId) => nodes.includes(node) && mayHarm(node, nodes, harmed)
         : (node: NodeId) => nodes.includes(node);
@@ -45,7 +45,7 @@ function possibleFaults(
     });
 }
 
-/** Remembers whom it lets through. */
+/** Whether the node can be damaged without exceeding a minority. If so, adds it to `harmed`. */
 function mayHarm(node: NodeId, nodes: readonly NodeId[], harmed: Set<NodeId>): boolean {
   if (harmed.has(node)) return true;
   if (2 * (harmed.size + 1) >= nodes.length) return false;
@@ -53,7 +53,7 @@ function mayHarm(node: NodeId, nodes: readonly NodeId[], harmed: Set<NodeId>): b
   return true;
 }
 
-/** A value that leaves its nodes to be drawn stays as it is. Null when nothing is left. */
+/** Restricts a fault to the kept nodes, or returns null if none remain. A value that only names a target is kept. */
 function onNodes(fault: ScheduledFault, isKept: (node: NodeId) => boolean): ScheduledFault | null {
   const parts = effectParts(fault.value);
   if (parts === null) return fault;

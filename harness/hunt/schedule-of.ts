@@ -9,11 +9,11 @@ import { explicitNodesSchema } from "../nemesis/explicit-values.ts";
 import { FAULTS } from "../nemesis/packages.ts";
 
 /**
- * What a recorded run did, as data: each client operation with its time and its client, the final ones included, and each
- * fault that was put in place, with everything named that had been drawn.
+ * Extracts an explicit schedule from a recorded run: every client operation (including final ones) with its time and
+ * client, and every injected fault with its random choices filled in.
  *
- * Where the run asked for liveness at its end, what clients did there is left out: the phase comes again by itself.
- * Starts that were skipped, and records of versions that did not write `effect`, are left out.
+ * Operations from the liveness phase are omitted, because a replay runs that phase again. Skipped faults are omitted
+ * too, as are records from versions that did not write `effect`.
  */
 export function scheduleOf(history: History, plan: Plan): Schedule {
   const liveness = history.nemesisOps.find((op) => harnessNote(op)?.note === "liveness");
@@ -21,7 +21,7 @@ export function scheduleOf(history: History, plan: Plan): Schedule {
   return { operations, faults: faultsOf(history, plan.driver) };
 }
 
-/** The operations that began before line number `until`; left out: all. */
+/** The operations invoked before history index `until`. Default: all. */
 export function operationsOf(
   history: History,
   concurrency: number,
@@ -33,28 +33,28 @@ export function operationsOf(
 }
 
 /**
- * An operation that began at the very moment when that of another client had ended, as final ones do, is due a moment later:
- * a timer set for that moment may fire before the end is known, and the two would look concurrent.
+ * An operation invoked at the exact time that another client's operation completed (as final reads are) is scheduled
+ * one tick later. Otherwise its timer could fire before the completion, and the two would look concurrent.
  */
 function dueNs({ index, time, process }: Op, { ops }: History, concurrency: number): TimeNs {
   let followsOther = false;
   for (let at = index - 1; ops[at]?.time === time; at--) {
     const before = ops[at];
     if (before === undefined || before.process === NEMESIS || before.type === "invoke") continue;
-    // Its own client was busy up to now, and will be again.
+    // Its own client was busy until now, and will be in the replay too, so no delay is needed.
     if (threadOf(before.process, concurrency) === threadOf(process, concurrency)) return time;
     followsOther = true;
   }
-  return followsOther ? time + A_MOMENT_NS : time;
+  return followsOther ? time + TICK_NS : time;
 }
 
-/** A client goes on under other processes after open outcomes: always its own number plus a multiple of their count. */
+/** After an indefinite outcome, a client's process number grows by `concurrency`, so the remainder identifies it. */
 function threadOf(process: Op["process"], concurrency: number): number {
   return Number(process) % concurrency;
 }
 
 /** The simulator's time is in whole microseconds. */
-const A_MOMENT_NS = 1_000;
+const TICK_NS = 1_000;
 
 function operationOf(
   { process, f, key, value }: Op,
@@ -66,21 +66,22 @@ function operationOf(
   return { atMs: atNs / NS_PER_MS, thread, ...keyed, value };
 }
 
-type Begun = Omit<ScheduledFault, "stopAtMs">;
+type StartedFault = Omit<ScheduledFault, "stopAtMs">;
 
 /**
- * Lines of lanes overlap: an invocation and its completion are paired by `f`, a start and its stop by the fault. Real nodes
- * take time to be hit, so there a start is due when it was asked for. In the simulator it is over at once, but may have
- * waited for its moment. What the system itself is asked for takes time everywhere, and waits for nothing before.
+ * Lanes interleave in the history, so an invocation is paired with its completion by `f`, and a start with its stop by
+ * fault name. On real nodes injection takes time, so a fault is scheduled at its invocation. In the simulator injection
+ * is instant but may first wait for the right moment, so the completion time is used. Admin operations take time on
+ * every driver and do not wait first, so they always use the invocation time.
  */
 function faultsOf(history: History, driver: Plan["driver"]): readonly ScheduledFault[] {
   const faults: ScheduledFault[] = [];
   const invokedAt = new Map<string, TimeNs>();
-  const begun = new Map<string, Begun>();
+  const started = new Map<string, StartedFault>();
   const end = (fault: string, atNs: TimeNs): void => {
-    const open = begun.get(fault);
+    const open = started.get(fault);
     if (!open) return;
-    begun.delete(fault);
+    started.delete(fault);
     faults.push({ ...open, stopAtMs: atNs / NS_PER_MS });
   };
   for (const op of history.nemesisOps) {
@@ -93,9 +94,9 @@ function faultsOf(history: History, driver: Plan["driver"]): readonly ScheduledF
     invokedAt.delete(op.f);
     if (record.phase === "start" && record.effect !== undefined) {
       end(record.fault, atNs);
-      begun.set(
+      started.set(
         record.fault,
-        begunOf(
+        startedFaultOf(
           record,
           mayHaveWaited(record) && driver === "sim" ? op.time - stalledNs(record) : atNs,
         ),
@@ -104,11 +105,11 @@ function faultsOf(history: History, driver: Plan["driver"]): readonly ScheduledF
     if (record.phase === "stop") end(record.fault, atNs);
   }
   const lastNs = history.ops.at(-1)?.time ?? 0;
-  for (const fault of [...begun.keys()]) end(fault, stopUnderWayNs(fault, invokedAt) ?? lastNs);
+  for (const fault of [...started.keys()]) end(fault, stopUnderWayNs(fault, invokedAt) ?? lastNs);
   return faults.sort((a, b) => a.startAtMs - b.startAtMs);
 }
 
-/** When the stop was asked for that the end of the run cut short: what it had done by then may have led to the violation. */
+/** When a stop that the end of the run interrupted was invoked. Its partial effect may have caused the violation. */
 function stopUnderWayNs(fault: string, invokedAt: ReadonlyMap<string, TimeNs>): TimeNs | undefined {
   const stop = FAULTS.find(({ name }) => name === fault)?.stop;
   return stop === undefined ? undefined : invokedAt.get(stop);
@@ -118,11 +119,11 @@ function mayHaveWaited({ fault }: FaultRecord): boolean {
   return !FAULTS.some(({ name, isAct }) => name === fault && isAct);
 }
 
-/** A crash that disks stalled before began when they did. */
+/** How long disks stalled before a crash. The fault starts when the stall does. */
 function stalledNs({ effect }: FaultRecord): TimeNs {
   return (explicitNodesSchema.safeParse(effect).data?.stalledMs ?? 0) * NS_PER_MS;
 }
 
-function begunOf({ fault, effect = null }: FaultRecord, atNs: TimeNs): Begun {
+function startedFaultOf({ fault, effect = null }: FaultRecord, atNs: TimeNs): StartedFault {
   return { fault: fault as ScheduledFault["fault"], startAtMs: atNs / NS_PER_MS, value: effect };
 }

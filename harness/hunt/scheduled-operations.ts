@@ -4,7 +4,7 @@ import type { Context, Generator, InvokeOp, Next } from "../generator/generator.
 
 interface Due {
   readonly atNs: TimeNs;
-  /** Its place among all operations: of two that are due at once, the first one goes first. */
+  /** The position among all operations, which breaks ties between operations that are due at the same time. */
   readonly order: number;
   readonly op: Omit<InvokeOp, "time">;
 }
@@ -15,9 +15,9 @@ interface Script {
 }
 
 /**
- * These operations, each by its own client at its time, counted from the run's beginning. One whose client is still busy
- * then comes as soon as the client is free. Done at `endMs`, or after the last operation, whichever is later: a run
- * without operations lasts as long as one with them.
+ * Generates these operations, each on its own client at its time from the start of the run. If the client is busy, the
+ * operation starts as soon as it is free. Done at `endMs` or after the last operation, whichever is later, so removing
+ * operations does not shorten the run.
  */
 export function scheduledOperations(
   operations: readonly ScheduledOperation[],
@@ -37,7 +37,7 @@ export function scheduledOperations(
   );
 }
 
-/** `positions`: how many of each queue were taken. */
+/** @param positions the number of operations taken from each queue. */
 function scripted(script: Script, positions: readonly number[]): Generator {
   const self: Generator = {
     next(context) {

@@ -9,69 +9,74 @@ import {
 import { deriveSeed, type Random, random, type Seed } from "../core/random.ts";
 import { FAULTS } from "../nemesis/packages.ts";
 
-/** Settings of the system for a cluster of these nodes, those that the user has fixed among them. */
+/** Generates random system settings for a cluster of this size, keeping those that the user has set. */
 export type DrawSettings = (stream: Random, nodeCount: number) => Plan["settings"];
 
-/** Values that stand twice are twice as likely. */
+/** A value that is listed twice is twice as likely. */
 const NODE_COUNTS = [3, 3, 5, 5, 5, 7] as const;
-const CLIENTS_A_NODE = [1, 2, 3] as const;
+const CLIENTS_PER_NODE = [1, 2, 3] as const;
 const RATES = [20, 50, 100, 200, 400] as const;
 const KEY_COUNTS = [1, 2, 3, 5] as const;
-/** Few values let a stale one pass for a new one; they also make a lost one hard to prove. */
+/** With few distinct values, a stale read can look fresh and a lost write is hard to detect. */
 const VALUE_COUNTS = [null, null, null, 3, 5] as const;
-/** Long ones want many locks at once, short ones show what single reads see. */
+/** Long transactions hold many locks at once. Short ones reveal what single reads see. */
 const TRANSACTION_LENGTHS = [
   [1, 2],
   [1, 4],
   [2, 4],
   [1, 8],
 ] as const;
-/** Few leave keys behind before much can happen to them; with many, versions pile up on few keys. */
-const MOST_WRITES = [4, 16, 64] as const;
-/** Of the longest that a run may last. */
+/** A low limit retires keys before much happens to them. A high limit piles up versions on a few keys. */
+const MAX_WRITES_PER_KEY = [4, 16, 64] as const;
+/** A fraction of the maximum run time. */
 const SHORTEST_RUN = 3 / 8;
-/** Short ones let crashes and cuts fall into one election. */
+/** Short intervals let crashes and partitions occur within the same election. */
 const NEMESIS_INTERVALS_MS = [300, 600, 1_000, 2_000, 3_000] as const;
-/** So many of them a run has room for, at least, if it can be. */
-const FEWEST_INTERVALS = 2.5;
-/** Well below what election timeouts are: a system that is never given the time to agree owes no progress. */
+/** A run should last at least this many fault intervals, if possible. */
+const MIN_INTERVALS = 2.5;
+/** Well below typical election timeouts, because a system that never has time to agree need not make progress. */
 const LATENCY_MEANS_MS = [0, 0, 1, 5, 20] as const;
 const LATENCY_KINDS = ["constant", "uniform", "exponential"] as const;
-const MOST_PPM = { loss: 50_000, duplicate: 100_000, reorder: 200_000 } as const;
+const MAX_PPM = { loss: 50_000, duplicate: 100_000, reorder: 200_000 } as const;
 const LIVENESS_MS = 15_000;
 
 /**
- * One of a hunt's runs: everything that `base` leaves open is drawn from the seed, above all which kinds of fault are left
- * out altogether. Runs in which everything happens a little are all alike (Groce et al., "Swarm Testing", 2012).
+ * Generates the plan for one run of a hunt. The seed determines everything that `base` leaves open, most importantly
+ * which fault types are omitted entirely. Runs that have a little of everything are all alike (Groce et al., "Swarm
+ * Testing", 2012).
  *
- * @param base faults: those that may come; `timeLimitMs`: the longest that a run lasts; settings, workload, bugs and timeouts are taken as they are.
+ * @param base its `faults` are the candidates, and its `timeLimitMs` is the maximum run time. Its workload, bugs and
+ * timeouts are used unchanged.
  */
 export function swarmPlan(base: Plan, seed: Seed, drawSettings: DrawSettings): Plan {
-  const draw = (purpose: string): Random => random(seed, "swarm", purpose);
-  const nodeCount = draw("nodes").pick(NODE_COUNTS);
-  const faults = someOf(base.faults, draw);
+  const streamFor = (purpose: string): Random => random(seed, "swarm", purpose);
+  const nodeCount = streamFor("nodes").pick(NODE_COUNTS);
+  const faults = someOf(base.faults, streamFor);
   return {
     ...base,
     seed,
     noiseSeed: deriveSeed(seed, "noise"),
     nodes: nodeNames(nodeCount),
-    settings: drawSettings(draw("settings"), nodeCount),
-    concurrency: nodeCount * draw("clients").pick(CLIENTS_A_NODE),
-    rate: draw("rate").pick(RATES),
-    keyCount: draw("keys").pick(KEY_COUNTS),
-    valueCount: draw("values").pick(VALUE_COUNTS),
-    transactions: transactionsOf(base, draw("transactions")),
-    timeLimitMs: draw("time").between(Math.ceil(SHORTEST_RUN * base.timeLimitMs), base.timeLimitMs),
+    settings: drawSettings(streamFor("settings"), nodeCount),
+    concurrency: nodeCount * streamFor("clients").pick(CLIENTS_PER_NODE),
+    rate: streamFor("rate").pick(RATES),
+    keyCount: streamFor("keys").pick(KEY_COUNTS),
+    valueCount: streamFor("values").pick(VALUE_COUNTS),
+    transactions: transactionsOf(base, streamFor("transactions")),
+    timeLimitMs: streamFor("time").between(
+      Math.ceil(SHORTEST_RUN * base.timeLimitMs),
+      base.timeLimitMs,
+    ),
     faults,
-    ...targetsOf(base, faults, draw("targets")),
-    ...copiesOf(base, draw("copies")),
-    quickRestarts: draw("restarts").chance(1, 2),
-    readers: draw("readers").chance(1, 2),
-    nemesisIntervalMs: draw("interval").pick(intervalsWithin(base.timeLimitMs)),
-    latency: latencyOf(draw("latency")),
-    lossPpm: ppmOf(draw("loss"), MOST_PPM.loss),
-    duplicatePpm: ppmOf(draw("duplicate"), MOST_PPM.duplicate),
-    reorderPpm: ppmOf(draw("reorder"), MOST_PPM.reorder),
+    ...targetsOf(base, faults, streamFor("targets")),
+    ...copiesOf(base, streamFor("copies")),
+    quickRestarts: streamFor("restarts").chance(1, 2),
+    readers: streamFor("readers").chance(1, 2),
+    nemesisIntervalMs: streamFor("interval").pick(intervalsWithin(base.timeLimitMs)),
+    latency: latencyOf(streamFor("latency")),
+    lossPpm: ppmOf(streamFor("loss"), MAX_PPM.loss),
+    duplicatePpm: ppmOf(streamFor("duplicate"), MAX_PPM.duplicate),
+    reorderPpm: ppmOf(streamFor("reorder"), MAX_PPM.reorder),
     recoveryMs: 0,
     livenessMs: LIVENESS_MS,
     schedule: null,
@@ -79,37 +84,37 @@ export function swarmPlan(base: Plan, seed: Seed, drawSettings: DrawSettings): P
   };
 }
 
-/** As the base has them, every other time. */
+/** Half of the time, keeps the base plan's transaction shape. */
 function transactionsOf(
   { transactions = DEFAULT_TRANSACTION_SHAPE }: Plan,
   stream: Random,
 ): TransactionShape {
   if (stream.chance(1, 2)) return transactions;
   const [minLength, maxLength] = stream.pick(TRANSACTION_LENGTHS);
-  const maxWritesPerKey = stream.pick(MOST_WRITES);
+  const maxWritesPerKey = stream.pick(MAX_WRITES_PER_KEY);
   return { minLength, maxLength, maxWritesPerKey, keyDistribution: stream.pick(KEY_DISTRIBUTIONS) };
 }
 
 function intervalsWithin(runTimeMs: number): readonly number[] {
   const [shortest, ...longer] = NEMESIS_INTERVALS_MS;
-  return [shortest, ...longer.filter((ms) => FEWEST_INTERVALS * ms <= runTimeMs)];
+  return [shortest, ...longer.filter((ms) => MIN_INTERVALS * ms <= runTimeMs)];
 }
 
 function nodeNames(count: number): readonly NodeId[] {
   return Array.from({ length: count }, (_, i) => `n${i + 1}`);
 }
 
-/** Each is left out every other time; one stays, where there are any. */
+/** Keeps each fault with probability 1/2, but always keeps at least one. */
 function someOf(
   faults: readonly FaultName[],
-  draw: (purpose: string) => Random,
+  streamFor: (purpose: string) => Random,
 ): readonly FaultName[] {
   if (faults.length === 0) return [];
-  const kept = faults.filter((fault) => draw(`fault ${fault}`).chance(1, 2));
-  return kept.length > 0 ? kept : [draw("last fault").pick(faults)];
+  const kept = faults.filter((fault) => streamFor(`fault ${fault}`).chance(1, 2));
+  return kept.length > 0 ? kept : [streamFor("last fault").pick(faults)];
 }
 
-/** Every third run is about leaders alone: one loses office after the other. What `base` says stands. */
+/** A third of the runs target only leaders, deposing one after another. Targets set in `base` take precedence. */
 function targetsOf(
   { faultTargets: given }: Plan,
   faults: readonly FaultName[],
@@ -125,9 +130,9 @@ function targetsOf(
   return { faultTargets: { ...Object.fromEntries(atLeaders), ...given } };
 }
 
-/** As many as the base allows, every other time. */
-function copiesOf({ requestCopies: most = 1 }: Plan, stream: Random): Pick<Plan, "requestCopies"> {
-  return { requestCopies: stream.chance(1, 2) ? most : 1 };
+/** Half of the time, allows as many attempts per request as the base plan does. Otherwise allows one. */
+function copiesOf({ requestCopies: max = 1 }: Plan, stream: Random): Pick<Plan, "requestCopies"> {
+  return { requestCopies: stream.chance(1, 2) ? max : 1 };
 }
 
 function latencyOf(stream: Random): Plan["latency"] {
@@ -135,7 +140,7 @@ function latencyOf(stream: Random): Plan["latency"] {
   return { meanMs, kind: meanMs === 0 ? "none" : stream.pick(LATENCY_KINDS) };
 }
 
-/** Nothing every other time. */
-function ppmOf(stream: Random, most: number): number {
-  return stream.chance(1, 2) ? 0 : stream.between(1, most);
+/** Zero half of the time, otherwise a random rate up to `max`. */
+function ppmOf(stream: Random, max: number): number {
+  return stream.chance(1, 2) ? 0 : stream.between(1, max);
 }

@@ -7,21 +7,21 @@ export interface UnknownRun {
   readonly reason: string;
 }
 
-/** In how many runs a model held, was broken, or could not be decided. */
+/** The number of runs in which a consistency model held, was violated, or could not be decided. */
 export interface ModelCount {
   readonly held: number;
   readonly broken: number;
   readonly undecided: number;
-  /** The lowest seed that broke it, with the anomaly that shows it, if that has a name; null: none did. */
+  /** The lowest seed that violated the model, and the anomaly if it has a name. Null if no seed did. */
   readonly first: { readonly seed: Seed; readonly anomaly: string | null } | null;
 }
 
 const NONE: ModelCount = { held: 0, broken: 0, undecided: 0, first: null };
 
-/** How many different reasons to remember in words; they are counted all the same. */
-const MOST_UNKNOWN = 100;
+/** The maximum number of unknown runs whose reasons are kept. All of them are still counted. */
+const MAX_UNKNOWN_RUNS = 100;
 
-/** What a hunt has done so far. Its size does not grow with the number of seeds. */
+/** The running totals of a hunt. Memory use does not grow with the number of seeds. */
 export class Tally {
   seeds = 0;
   events = 0;
@@ -32,7 +32,7 @@ export class Tally {
   unknown = 0;
   readonly #fingerprints = new Set<string>();
   readonly #unknownRuns: UnknownRun[] = [];
-  /** By mark: in how many runs it came up. */
+  /** The number of runs in which each coverage mark occurred. */
   readonly #marks = new Map<string, number>();
   readonly #models = new Map<string, ModelCount>();
 
@@ -56,17 +56,17 @@ export class Tally {
     return this.#models;
   }
 
-  /** How many kinds of violation. */
+  /** The number of distinct violation types. */
   get fingerprints(): number {
     return this.#fingerprints.size;
   }
 
-  /** The first ones. */
+  /** The first runs with an unknown result. */
   get unknownRuns(): readonly UnknownRun[] {
     return this.#unknownRuns;
   }
 
-  /** In how many runs each mark came up, rarest first. */
+  /** The number of runs in which each coverage mark occurred, rarest first. */
   get marks(): readonly (readonly [mark: string, runs: number])[] {
     return [...this.#marks].sort(([a, m], [b, n]) => m - n || (a < b ? -1 : 1));
   }
@@ -84,6 +84,6 @@ export class Tally {
 
   #addUnknown(seed: Seed, reason: string): void {
     this.unknown++;
-    if (this.#unknownRuns.length < MOST_UNKNOWN) this.#unknownRuns.push({ seed, reason });
+    if (this.#unknownRuns.length < MAX_UNKNOWN_RUNS) this.#unknownRuns.push({ seed, reason });
   }
 }

@@ -3,21 +3,23 @@ import type { Proof } from "../cluster/cluster.ts";
 import { HarnessError, messageOf } from "../core/errors.ts";
 import type { Json } from "../core/json.ts";
 
-/** What the driver's act proved. One that throws proves nothing; its error is the evidence. */
-export async function attempt<P extends Proof | null>(act: () => Promise<P>): Promise<P | Proof> {
+/** Runs a driver action and returns its verification. An exception counts as unverified, with the error as evidence. */
+export async function attempt<P extends Proof | null>(
+  action: () => Promise<P>,
+): Promise<P | Proof> {
   try {
-    return await act();
+    return await action();
   } catch (thrown) {
     return { holds: false, evidence: { error: messageOf(thrown) } };
   }
 }
 
-/** Whom a start operation hits: one of the nemesis' targets, or everything named. */
+/** What a start operation affects: a named target such as `one`, or an explicit list of nodes or links. */
 export type Aim<T extends string, E> =
   | { readonly kind: "target"; readonly target: T }
   | { readonly kind: "explicit"; readonly explicit: E };
 
-/** What the value of a start operation may be. */
+/** The values that a start operation accepts. */
 export interface AimFormat<T extends string, E> {
   readonly targets: readonly T[];
   readonly explicit: z.ZodType<E>;
@@ -26,9 +28,9 @@ export interface AimFormat<T extends string, E> {
 }
 
 /**
- * Reads the value of a start operation: `{"target":"one"}`, or a value that leaves nothing to be drawn.
+ * Parses the value of a start operation: `{"target":"one"}`, or an explicit value that needs no random choices.
  *
- * @throws HarnessError when it is neither.
+ * @throws HarnessError if the value has neither form.
  */
 export function parseAim<T extends string, E>(
   f: string,
@@ -39,9 +41,12 @@ export function parseAim<T extends string, E>(
   if (named !== undefined) return { kind: "target", target: named };
   const parsed = explicit.safeParse(value);
   if (parsed.success) return { kind: "explicit", explicit: parsed.data };
-  throw new HarnessError(`Nemesis operation '${f}' with the value ${JSON.stringify(value)}`, {
-    hint: `It needs {"target": ...} with one of ${targets.join(", ")}, or everything named: ${example}.`,
-  });
+  throw new HarnessError(
+    `Nemesis operation '${f}' has an invalid value: ${JSON.stringify(value)}`,
+    {
+      hint: `Use {"target": ...} with one of ${targets.join(", ")}, or an explicit value such as ${example}.`,
+    },
+  );
 }
 
 /** The target of `{"target":"one"}`. */

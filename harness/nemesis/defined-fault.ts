@@ -17,21 +17,21 @@ import type { Fault, Means } from "./fault.ts";
 import type { Nemesis } from "./package.ts";
 import { chooseNodes, firstNodeTargets, leadersFor, type NodeTarget } from "./targets.ts";
 
-/** A fault of a user's own: what is done to a node that runs, how one knows that it is in place, and how it is undone. */
+/** A user-defined fault: how to inject it on a running node, how to verify that it is active, and how to heal it. */
 export interface FaultDefinition {
   readonly name: string;
-  /** Whom it hits, by turns. Left out: one node. */
+  /** The targets to rotate through. Default: one node. */
   readonly targets?: readonly NodeTarget[];
   readonly act: (node: ServerEndpoint) => unknown;
   /**
-   * True while it is in place: it is asked after `act` and after `cure`. A fault that did not bite proves nothing, and a run that
-   * leaves one behind says so.
+   * Returns true while the fault is active. Called after injecting and after healing, so that a run can report a fault
+   * that had no effect or was not healed.
    */
   readonly proof: (node: ServerEndpoint) => unknown;
   readonly cure: (node: ServerEndpoint) => unknown;
 }
 
-/** @param endpointOf where the node answers now. */
+/** @param endpointOf returns a node's current endpoint. */
 export function faultOf(
   definition: FaultDefinition,
   endpointOf: (node: NodeId) => ServerEndpoint,
@@ -39,12 +39,12 @@ export function faultOf(
   const { name, targets = ["one"] } = definition;
   return {
     name,
-    summary: "your own",
+    summary: "User-defined fault",
     targets,
     firstTargets: firstNodeTargets(targets),
     start: `start-${name}`,
     stop: `stop-${name}`,
-    create: (means) => new DefinedNemesis(definition, endpointOf, means),
+    create: (context) => new DefinedNemesis(definition, endpointOf, context),
   };
 }
 
@@ -52,16 +52,20 @@ class DefinedNemesis implements Nemesis {
   readonly #fault: FaultDefinition;
   readonly #endpointOf: (node: NodeId) => ServerEndpoint;
   readonly #cluster: Cluster;
-  readonly #means: Means;
-  readonly #afflicted = new Set<NodeId>();
+  readonly #context: Means;
+  readonly #affected = new Set<NodeId>();
   #target: string = "none";
   #starts = 0;
 
-  constructor(fault: FaultDefinition, endpointOf: (node: NodeId) => ServerEndpoint, means: Means) {
+  constructor(
+    fault: FaultDefinition,
+    endpointOf: (node: NodeId) => ServerEndpoint,
+    context: Means,
+  ) {
     this.#fault = fault;
     this.#endpointOf = endpointOf;
-    this.#cluster = means.cluster;
-    this.#means = means;
+    this.#cluster = context.cluster;
+    this.#context = context;
   }
 
   async invoke(f: string, value: Json): Promise<FaultRecord> {
@@ -71,30 +75,33 @@ class DefinedNemesis implements Nemesis {
   async #start(f: string, value: Json): Promise<FaultRecord> {
     const { name, targets = ["one"] } = this.#fault;
     const example = '{"nodes":["n1"]}';
-    const aim = parseAim(f, value, { targets, explicit: explicitNodesSchema, example });
+    const selection = parseAim(f, value, { targets, explicit: explicitNodesSchema, example });
     const { nodes } = this.#cluster;
     const isUp = (node: NodeId): boolean => this.#cluster.processes.state(node) === "running";
-    const order = random(this.#means.seed, name, this.#starts++).shuffle(nodes);
+    const order = random(this.#context.seed, name, this.#starts++).shuffle(nodes);
     const chosen =
-      aim.kind === "explicit"
-        ? { nodes: nodes.filter((it) => aim.explicit.nodes.includes(it) && isUp(it)), remark: null }
+      selection.kind === "explicit"
+        ? {
+            nodes: nodes.filter((it) => selection.explicit.nodes.includes(it) && isUp(it)),
+            remark: null,
+          }
         : chooseNodes({
-            target: aim.target,
+            target: selection.target,
             nodes,
-            leaders: await leadersFor(aim.target, this.#cluster),
+            leaders: await leadersFor(selection.target, this.#cluster),
             order,
             canHit: isUp,
             atMost: nodes.length,
           });
-    this.#target = aim.kind === "explicit" ? EXPLICIT : aim.target;
-    for (const node of chosen.nodes) this.#afflicted.add(node);
+    this.#target = selection.kind === "explicit" ? EXPLICIT : selection.target;
+    for (const node of chosen.nodes) this.#affected.add(node);
     const effects = await Promise.all(chosen.nodes.map((node) => this.#do("act", node)));
     const hit = nodesWith(effects, "proven");
     return {
       ...recordOfStart(effects, {
         fault: name,
         target: this.#target,
-        words: WORDS.start,
+        words: LABELS.start,
         remark: chosen.remark,
       }),
       ...(hit.length > 0 && { effect: { nodes: hit } }),
@@ -102,21 +109,23 @@ class DefinedNemesis implements Nemesis {
   }
 
   async #stop(): Promise<FaultRecord> {
-    const effects = await Promise.all([...this.#afflicted].map((node) => this.#do("cure", node)));
-    for (const node of nodesWith(effects, "proven")) this.#afflicted.delete(node);
+    const effects = await Promise.all([...this.#affected].map((node) => this.#do("cure", node)));
+    for (const node of nodesWith(effects, "proven")) this.#affected.delete(node);
     const target = effects.length === 0 ? "none" : this.#target;
-    return recordOfStop(effects, { fault: this.#fault.name, target, words: WORDS.stop });
+    return recordOfStop(effects, { fault: this.#fault.name, target, words: LABELS.stop });
   }
 
-  /** A node that another fault has taken down is not what this one was about. */
+  /** If another fault takes the node down during injection, the result is `superseded` rather than a failure. */
   async #do(step: "act" | "cure", node: NodeId): Promise<Effect> {
-    const { holds, evidence } = await attempt(() => this.#seen(step, this.#endpointOf(node)));
+    const { holds, evidence } = await attempt(() =>
+      this.#runAndVerify(step, this.#endpointOf(node)),
+    );
     if (holds) return { node, result: "proven", evidence };
     const isGone = step === "act" && this.#cluster.processes.state(node) !== "running";
     return { node, result: isGone ? "superseded" : "unproven", evidence };
   }
 
-  async #seen(step: "act" | "cure", node: ServerEndpoint): Promise<Proof> {
+  async #runAndVerify(step: "act" | "cure", node: ServerEndpoint): Promise<Proof> {
     await this.#fault[step](node);
     const proof = await this.#fault.proof(node);
     return {
@@ -126,17 +135,17 @@ class DefinedNemesis implements Nemesis {
   }
 }
 
-const WORDS: Readonly<Record<FaultRecord["phase"], EffectWords>> = {
+const LABELS: Readonly<Record<FaultRecord["phase"], EffectWords>> = {
   start: {
     proven: (nodes) => `on ${nodes.join(" ")}`,
-    unproven: "not seen to be in place",
-    superseded: "went down meanwhile",
-    none: "no node to be hit",
+    unproven: "not verified as active",
+    superseded: "went down in the meantime",
+    none: "no eligible node",
   },
   stop: {
-    proven: (nodes) => `undone on ${nodes.join(" ")}`,
-    unproven: "not seen to be undone",
-    superseded: "went down meanwhile",
-    none: "nothing to be undone",
+    proven: (nodes) => `healed on ${nodes.join(" ")}`,
+    unproven: "not verified as healed",
+    superseded: "went down in the meantime",
+    none: "nothing to heal",
   },
 };

@@ -19,9 +19,9 @@ import {
   explicitChangesSchema,
 } from "./faults/membership/membership-changes.ts";
 
-/** What a start operation with nothing left to be drawn does, by its parts. Parts can be left out. */
+/** The explicit value of a start operation, split into parts that the shrinker can remove. */
 export type EffectParts =
-  /** Links, `from` unheard by `to`. */
+  /** Blocked links: `to` drops messages from `from`. */
   | { readonly kind: "links"; readonly links: readonly Link[] }
   | {
       readonly kind: "nodes";
@@ -41,12 +41,12 @@ export interface Link {
 type Disturbed = readonly [NodeId, Disturbance];
 type Seeds = Readonly<Record<NodeId, number>>;
 
-/** The parts of the value of a start operation; null for one that names a target and leaves the rest to be drawn. */
+/** Splits the value of a start operation into parts. Returns null if the value only names a target. */
 export function effectParts(value: Json): EffectParts | null {
   const cut = explicitCutSchema.safeParse(value);
   if (cut.success) {
-    const links = Object.entries(cut.data.grudge).flatMap(([to, unheard]) =>
-      unheard.map((from) => ({ to, from })),
+    const links = Object.entries(cut.data.grudge).flatMap(([to, blocked]) =>
+      blocked.map((from) => ({ to, from })),
     );
     return { kind: "links", links };
   }
@@ -69,7 +69,7 @@ function administrativeParts(value: Json): EffectParts | null {
   return handed.success ? { kind: "hand-over", handOver: handed.data.handOver } : null;
 }
 
-/** The value that has these parts; null when there are none. */
+/** The inverse of `effectParts`. Returns null if no parts remain. */
 export function valueOfParts(parts: EffectParts): Json {
   switch (parts.kind) {
     case "links": {
@@ -100,7 +100,7 @@ export function valueOfParts(parts: EffectParts): Json {
   }
 }
 
-/** The same with those nodes only that `isKept`. */
+/** Keeps only the parts that involve nodes accepted by `isKept`. */
 export function partsOn(parts: EffectParts, isKept: (node: NodeId) => boolean): EffectParts {
   switch (parts.kind) {
     case "links":
@@ -123,7 +123,7 @@ export function partsOn(parts: EffectParts, isKept: (node: NodeId) => boolean): 
   }
 }
 
-/** How many parts there are, and of disturbances by packets each trouble for itself. */
+/** The number of parts. Each impairment of a packet disturbance (loss, delay and so on) counts separately. */
 export function effectSize(value: Json): number {
   const parts = effectParts(value);
   if (parts === null) return 1;
@@ -133,7 +133,7 @@ export function effectSize(value: Json): number {
     case "nodes":
       return parts.nodes.length;
     case "disturbances":
-      return parts.disturbances.reduce((sum, [, each]) => sum + troublesIn(each).length, 0);
+      return parts.disturbances.reduce((sum, [, each]) => sum + impairmentsIn(each).length, 0);
     case "clogs":
       return parts.clogs.reduce((sum, clog) => sum + Object.keys(clog).length, 0);
     case "changes":
@@ -145,13 +145,13 @@ export function effectSize(value: Json): number {
   }
 }
 
-/** The same effect with less in it: fewer nodes, fewer cuts, fewer troubles. Not all that there are, but at most a few. */
+/** A few smaller variants of an effect, with fewer nodes, links or impairments. The list is not exhaustive. */
 export function lesserEffects(value: Json): readonly Json[] {
   const parts = effectParts(value);
   if (parts === null) return [];
   switch (parts.kind) {
     case "links":
-      return lesserCuts(parts.links).map((links) => valueOfParts({ ...parts, links }));
+      return smallerPartitions(parts.links).map((links) => valueOfParts({ ...parts, links }));
     case "nodes":
       if (parts.nodes.length < 2) return [];
       return parts.nodes.map((left) => valueOfParts(partsOn(parts, (node) => node !== left)));
@@ -166,9 +166,9 @@ export function lesserEffects(value: Json): readonly Json[] {
         .map((kept) => valueOfParts({ ...parts, disturbances: kept }));
     }
     case "clogs":
-      return lesserClogs(parts.clogs).map((clogs) => valueOfParts({ ...parts, clogs }));
+      return smallerClogs(parts.clogs).map((clogs) => valueOfParts({ ...parts, clogs }));
     case "changes":
-      return lesserChanges(parts.changes).map((changes) => valueOfParts({ ...parts, changes }));
+      return smallerChanges(parts.changes).map((changes) => valueOfParts({ ...parts, changes }));
     case "hand-over":
       return [];
     default:
@@ -176,8 +176,8 @@ export function lesserEffects(value: Json): readonly Json[] {
   }
 }
 
-/** One link less, or a link that is clogged as long as the fault lasts. */
-function lesserClogs(clogs: readonly Clog[]): readonly (readonly Clog[])[] {
+/** Variants with one link removed, or with one link's timing removed so that it stays clogged until the stop. */
+function smallerClogs(clogs: readonly Clog[]): readonly (readonly Clog[])[] {
   const fewer = clogs.map((left) => clogs.filter((each) => each !== left));
   const simpler = clogs.flatMap(({ from, to, ...times }, at) =>
     Object.keys(times).length === 0 ? [] : [clogs.with(at, { from, to })],
@@ -185,7 +185,7 @@ function lesserClogs(clogs: readonly Clog[]): readonly (readonly Clog[])[] {
   return [...fewer, ...simpler].filter((kept) => kept.length > 0);
 }
 
-/** Without nodes that are not kept, and without changes that come to nothing. */
+/** Removes the nodes that are not kept, and any change that becomes empty. */
 function changesOn(
   changes: readonly AskedChange[],
   isKept: (node: NodeId) => boolean,
@@ -196,8 +196,8 @@ function changesOn(
     .filter(({ add, remove }) => add.length + remove.length > 0);
 }
 
-/** One change less, or one node less that comes or goes. */
-function lesserChanges(changes: readonly AskedChange[]): readonly (readonly AskedChange[])[] {
+/** Variants with one change removed, or with one node removed from a change. */
+function smallerChanges(changes: readonly AskedChange[]): readonly (readonly AskedChange[])[] {
   const fewer = changes.map((left) => changes.filter((each) => each !== left));
   const smaller = changes.flatMap((change, at) => {
     const nodes = [...change.add, ...change.remove];
@@ -208,32 +208,36 @@ function lesserChanges(changes: readonly AskedChange[]): readonly (readonly Aske
   return [...fewer, ...smaller].filter((kept) => kept.length > 0);
 }
 
-/** One node alone instead of a group; or one node less that is deaf. */
-function lesserCuts(links: readonly Link[]): readonly (readonly Link[])[] {
+/** Variants that keep only one node's blocked links, or that unblock one node's incoming links. */
+function smallerPartitions(links: readonly Link[]): readonly (readonly Link[])[] {
   const nodes = [...new Set(links.flatMap(({ to, from }) => [to, from]))];
   const alone = nodes.map((node) => links.filter(({ to, from }) => to === node || from === node));
   const fewer = nodes.map((node) => links.filter(({ to }) => to !== node));
   return [...alone, ...fewer].filter((kept) => kept.length > 0 && kept.length < links.length);
 }
 
-/** What is wrong, one by one: a disturbance of another kind than packets is one trouble, a drifting clock two. */
-function troublesIn(disturbance: Disturbance): readonly string[] {
+/** Lists a disturbance's impairments. Packet and clock disturbances can have several; other kinds have one. */
+function impairmentsIn(disturbance: Disturbance): readonly string[] {
   if (disturbance.kind === "clock")
-    return (["offsetMs", "driftPpm"] as const).filter((trouble) => disturbance[trouble] !== 0);
+    return (["offsetMs", "driftPpm"] as const).filter(
+      (impairment) => disturbance[impairment] !== 0,
+    );
   if (disturbance.kind !== "packet") return [disturbance.kind];
   const { latency, lossPpm, duplicatePpm, reorderPpm } = disturbance.conditions;
   const ppms = { lossPpm, duplicatePpm, reorderPpm };
-  const troubles = Object.entries(ppms).flatMap(([trouble, ppm]) => (ppm > 0 ? [trouble] : []));
-  return latency.kind === "none" ? troubles : ["latency", ...troubles];
+  const impairments = Object.entries(ppms).flatMap(([impairment, ppm]) =>
+    ppm > 0 ? [impairment] : [],
+  );
+  return latency.kind === "none" ? impairments : ["latency", ...impairments];
 }
 
 function milderThan(disturbance: Disturbance): readonly Disturbance[] {
-  const troubles = troublesIn(disturbance);
-  if (troubles.length < 2) return [];
-  return troubles.map((trouble) => {
-    if (disturbance.kind === "clock") return { ...disturbance, [trouble]: 0 };
+  const impairments = impairmentsIn(disturbance);
+  if (impairments.length < 2) return [];
+  return impairments.map((impairment) => {
+    if (disturbance.kind === "clock") return { ...disturbance, [impairment]: 0 };
     if (disturbance.kind !== "packet") return disturbance;
-    const none = trouble === "latency" ? { kind: "none" } : 0;
-    return { ...disturbance, conditions: { ...disturbance.conditions, [trouble]: none } };
+    const none = impairment === "latency" ? { kind: "none" } : 0;
+    return { ...disturbance, conditions: { ...disturbance.conditions, [impairment]: none } };
   });
 }

@@ -3,8 +3,9 @@ import type { NodeId } from "../core/ids.ts";
 import type { Json } from "../core/json.ts";
 
 /**
- * What came of an act on one node; `superseded` when another fault took the node at the same moment, `refused` when the
- * system itself does not start on data that were damaged on purpose, `spared` when there was nothing to be hit.
+ * The result of injecting or healing a fault on one node. `superseded`: another fault affected the node at the same
+ * time. `refused`: the system refuses to start on deliberately corrupted data. `spared`: the fault had nothing to act
+ * on.
  */
 export interface Effect {
   readonly node: NodeId;
@@ -12,16 +13,16 @@ export interface Effect {
   readonly evidence: Json;
 }
 
-/** How effects are told; each is followed by the nodes. */
+/** Labels for each result in a record's description. Each label is followed by the node names. */
 export interface EffectWords {
   readonly proven: (nodes: readonly NodeId[]) => string;
   readonly unproven: string;
   readonly superseded: string;
-  /** When there is nothing else to say. */
+  /** The description to use when there are no results. */
   readonly none: string;
 }
 
-/** What is told of a start or a stop, beside what came of it. */
+/** The parts of a start or stop record that do not depend on the results. */
 export interface Act {
   readonly fault: string;
   readonly target: string;
@@ -29,14 +30,14 @@ export interface Act {
   readonly remark?: string | null;
 }
 
-/** Installed when every node was proven to be hit, or taken by another fault meanwhile; skipped when all were. */
-export function recordOfStart(effects: readonly Effect[], act: Act): FaultRecord {
+/** The outcome is `failed` if any node is unverified, `installed` if at least one is verified, else `skipped`. */
+export function recordOfStart(effects: readonly Effect[], details: Act): FaultRecord {
   const isHit = nodesWith(effects, "proven").length > 0;
-  return recordOf("start", isHit ? "installed" : "skipped", effects, act);
+  return recordOf("start", isHit ? "installed" : "skipped", effects, details);
 }
 
-export function recordOfStop(effects: readonly Effect[], act: Act): FaultRecord {
-  return recordOf("stop", "healed", effects, act);
+export function recordOfStop(effects: readonly Effect[], details: Act): FaultRecord {
+  return recordOf("stop", "healed", effects, details);
 }
 
 function recordOf(
@@ -60,7 +61,7 @@ export function nodesWith(effects: readonly Effect[], result: Effect["result"]):
   return effects.filter((effect) => effect.result === result).map(({ node }) => node);
 }
 
-/** `paused n1 n2; not proven paused: n4; went down meanwhile: n5`. */
+/** For example: `paused n1 n2; not verified as paused: n4; went down in the meantime: n5`. */
 function describeEffects(
   effects: readonly Effect[],
   words: EffectWords,
@@ -75,8 +76,8 @@ function describeEffects(
   if (proven.length > 0) parts.push(words.proven(proven));
   if (unproven.length > 0) parts.push(`${words.unproven}: ${unproven.join(" ")}`);
   if (superseded.length > 0) parts.push(`${words.superseded}: ${superseded.join(" ")}`);
-  if (refused.length > 0) parts.push(`does not start on damaged data: ${refused.join(" ")}`);
-  if (spared.length > 0) parts.push(`nothing to be hit on: ${spared.join(" ")}`);
+  if (refused.length > 0) parts.push(`refuses to start on corrupted data: ${refused.join(" ")}`);
+  if (spared.length > 0) parts.push(`nothing to act on: ${spared.join(" ")}`);
   if (remark !== null) parts.push(remark);
   return parts.length > 0 ? parts.join("; ") : words.none;
 }

@@ -2,22 +2,22 @@ import { z } from "zod";
 import type { Disturbance } from "../cluster/cluster.ts";
 import type { NodeId } from "../core/ids.ts";
 
-/** What a record says it was aimed at when the start operation named everything itself. */
+/** The `target` of a record whose start operation had an explicit value. */
 export const EXPLICIT = "explicit";
 
 const nodesSchema = z.array(z.string()).readonly();
 
-/** For each node, those that it does not hear: `{"grudge":{"n1":["n2"]}}`. */
+/** Maps each node to the nodes whose messages it drops: `{"grudge":{"n1":["n2"]}}`. */
 export const explicitCutSchema = z
   .object({ grudge: z.record(z.string(), nodesSchema).readonly() })
   .readonly();
 
-/** The nodes of a process fault, and where harm is drawn, from which seeds: `{"nodes":["n1"],"seeds":{"n1":7}}`. */
+/** The nodes of a process fault, with seeds for any random data loss: `{"nodes":["n1"],"seeds":{"n1":7}}`. */
 export const explicitNodesSchema = z
   .object({
     nodes: nodesSchema,
     seeds: z.record(z.string(), z.number().int().nonnegative()).readonly().exactOptional(),
-    /** So long their disks did no sync before they were hit. */
+    /** How long disk syncs on these nodes were stalled before the fault was injected. */
     stalledMs: z.number().positive().exactOptional(),
   })
   .readonly();
@@ -51,7 +51,7 @@ const disturbanceSchema: z.ZodType<Disturbance> = z.discriminatedUnion("kind", [
   z.object({ kind: z.literal("byzantine") }),
 ]);
 
-/** By node, what is wrong with it: `{"disturbances":{"n1":{"kind":"cpu","percent":20}}}`. */
+/** The disturbance for each node: `{"disturbances":{"n1":{"kind":"cpu","percent":20}}}`. */
 export const explicitDisturbancesSchema = z
   .object({ disturbances: z.record(z.string(), disturbanceSchema).readonly() })
   .readonly();
@@ -60,14 +60,14 @@ const clogSchema = z
   .object({
     from: z.string(),
     to: z.string(),
-    /** Milliseconds since the start. */
+    /** Delay in milliseconds after the start operation. */
     afterMs: z.number().nonnegative().exactOptional(),
-    /** Left out: until the stop. */
+    /** Default: until the stop operation. */
     forMs: z.number().positive().exactOptional(),
   })
   .readonly();
 
-/** Links that carry nothing: `{"clogs":[{"from":"n1","to":"n2","forMs":200}]}`. */
+/** The links to clog: `{"clogs":[{"from":"n1","to":"n2","forMs":200}]}`. */
 export const explicitClogsSchema = z.object({ clogs: z.array(clogSchema).readonly() }).readonly();
 
 export type ExplicitClogs = z.infer<typeof explicitClogsSchema>;
@@ -75,7 +75,7 @@ export type ExplicitCut = z.infer<typeof explicitCutSchema>;
 export type ExplicitNodes = z.infer<typeof explicitNodesSchema>;
 export type ExplicitDisturbances = z.infer<typeof explicitDisturbancesSchema>;
 
-/** The members of `named` that belong to nodes of the cluster, in the order of the cluster. */
+/** The entries of `named` whose keys are in `nodes`, in the order of `nodes`. */
 export function ofNodes<T>(
   nodes: readonly NodeId[],
   named: Readonly<Record<NodeId, T>>,

@@ -7,45 +7,45 @@ import type { NodeHolds } from "./node-holds.ts";
 import type { Nemesis } from "./package.ts";
 import type { Administered } from "./requests.ts";
 
-/** A kind of fault: whom it may hit, and how it is brought about and undone. Each has a folder in `faults/`. */
+/** A type of fault: its targets, and how it is injected and healed. The built-in faults are in `faults/`. */
 export interface Fault<Name extends string = FaultName> {
   readonly name: Name;
-  /** What it does, in one sentence. */
+  /** A one-sentence description. */
   readonly summary: string;
-  /** Whom it can be aimed at. */
+  /** The targets that the fault supports. */
   readonly targets: readonly string[];
   /**
-   * Those of the targets that come first. Followers: whatever else is drawn, there was service while this fault was in
-   * place. Then leaders: most of what systems get wrong shows when they lose theirs.
+   * The targets to use first. Followers come first, so that the system is available during this fault at least once.
+   * Leaders come next, because most bugs appear when a system loses its leader.
    */
   readonly firstTargets: readonly string[];
-  /** The operations that bring it about and undo it. */
+  /** The names of the operations that inject and heal the fault. */
   readonly start: string;
   readonly stop: string;
-  /** What is done and over at once, at any time. It takes no turns with others, and is undone once, at the end. */
+  /** True for admin operations. They are scheduled independently of faults and undone once, at the end. */
   readonly isAct?: true;
-  /** Whether it comes and goes several times in one turn now and then. */
+  /** Whether the fault is sometimes injected and healed several times in one turn. */
   readonly flaps?: true;
-  /** Whether it ends nodes that may be back within milliseconds. */
+  /** Whether the fault crashes nodes, which may be restarted within milliseconds. */
   readonly isCrash?: true;
-  /** The same without a bound that systems survive; left out: it has none. */
+  /** A variant without the limit that keeps the fault survivable. Omitted if the fault has no such limit. */
   readonly unbounded?: Fault;
-  /** @throws UsageError where this system cannot have it. */
-  create(means: Means): Nemesis;
+  /** @throws UsageError if the system does not support this fault. */
+  create(context: Means): Nemesis;
 }
 
 export interface Means {
   readonly cluster: Cluster;
   readonly seed: Seed;
   readonly holds: NodeHolds;
-  /** Nodes that corruption may take for good; null, or left out: members are changed without a thought of them. */
+  /** Nodes that corruption may destroy permanently. If null or omitted, membership changes ignore that risk. */
   readonly endangered?: readonly NodeId[] | null;
-  /** Whether a campaign says at which moment each comes: then faults wait for nothing but leaders. Left out: it does not. */
+  /** True if scenarios control the timing, so faults wait only for a leader. Default: false. */
   readonly scenes?: boolean;
-  /** By which faults wait for leaders where there are none; left out: they do not. */
+  /** The clock used to wait for a leader when there is none. Default: faults do not wait. */
   readonly clock?: Clock | undefined;
-  /** The nodes of which a majority must be spared lasting harm; left out: all. */
+  /** The voting nodes, a majority of which must be spared permanent damage. Default: all nodes. */
   readonly voters?: readonly NodeId[];
-  /** How the system is asked for what only it can do; absent: it cannot be asked. */
+  /** Access to the system's admin operations, if it has any. */
   readonly administered?: Administered | undefined;
 }

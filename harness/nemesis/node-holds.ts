@@ -1,17 +1,17 @@
 import type { FaultName } from "../core/faults.ts";
 import type { NodeId } from "../core/ids.ts";
 
-/** `recovering`: what waits for the node to come back would wait for ever if another fault stopped it now. */
+/** `recovering`: a fault is waiting for the node to come back, and would wait forever if another fault stopped it. */
 type Hold = "taken" | "recovering";
 
 /**
- * Which faults have which nodes, shared by the lanes of a run. Two faults that both end or stop a node would undo each
- * other's work: one starts the node that the other has just killed, or both start it at once.
+ * Tracks which faults hold which nodes, across all lanes of a run. Without it, two faults that kill or pause the same
+ * node would interfere: one restarts the node that the other just killed, or both restart it at once.
  */
 export class NodeHolds {
   readonly #holds = new Map<NodeId, Map<FaultName, Hold>>();
 
-  /** Whether `fault` may take the node: nobody else has it but for faults in `over`, and it is not coming back just now. */
+  /** True if the node is not recovering, and is held only by `fault` itself or by faults in `over`. */
   mayTake(node: NodeId, fault: FaultName, over: readonly FaultName[]): boolean {
     const holds = [...(this.#holds.get(node) ?? [])];
     return holds.every(
@@ -23,7 +23,7 @@ export class NodeHolds {
     this.#set(node, fault, "taken");
   }
 
-  /** Keeps the node from everybody until it is taken again or released. */
+  /** Blocks all faults from taking the node until `take` or `release` is called. */
   beginRecovery(node: NodeId, fault: FaultName): void {
     this.#set(node, fault, "recovering");
   }

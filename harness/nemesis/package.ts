@@ -2,33 +2,33 @@ import type { FaultRecord } from "../core/faults.ts";
 import type { Json } from "../core/json.ts";
 import type { Generator } from "../generator/generator.ts";
 
-/** The operation `f`, and the record that it would have had at this moment. */
+/** An operation that is in progress, and its record so far. */
 export interface UnderWay {
   readonly f: string;
   readonly record: FaultRecord;
 }
 
-/** Carries out the operations of one kind of fault. */
+/** Executes the operations of one fault type. */
 export interface Nemesis {
-  /** Does what `f` and `value` say and tells, with evidence, what came of it. A rejection is recorded as `failed`. */
+  /** Executes an operation and returns its outcome with evidence. A rejection is recorded as `failed`. */
   invoke(f: string, value: Json): Promise<FaultRecord>;
   /**
-   * What an operation that has not come to its end has done so far: without it, what led to a violation would be missing
-   * from the record of a run that the violation ended. Null: no operation is under way, or it has done nothing yet.
+   * What the operation in progress has done so far, or null if there is none or it has done nothing yet. If a violation
+   * ends the run mid-operation, this keeps the fault that caused it in the history.
    */
   underWay?(): UnderWay | null;
 }
 
 /**
- * A kind of fault that cannot be had without its cure. Each package has a lane of its own in the runner, so a slow
- * fault never keeps another waiting.
+ * A nemesis bundled with the generators that inject and heal its fault. Each package runs on its own lane (a generator
+ * thread), so a slow fault never delays another.
  */
 export interface NemesisPackage {
-  /** The name of the fault and of the lane: `partition`. */
+  /** The name of both the fault and its lane, such as `partition`. */
   readonly name: string;
   readonly nemesis: Nemesis;
-  /** When and whom to hit; starts and stops alternate. Null: one campaign says so for several packages. */
+  /** Generates alternating start and stop operations. Null if the scenario scheduler drives this package. */
   readonly generator: Generator | null;
-  /** What undoes everything that the fault may have left behind; also asked after an interrupt. */
+  /** Heals anything that the fault left active. Also runs after an interrupt. */
   readonly finalGenerator: Generator;
 }

@@ -28,7 +28,7 @@ export type { Administered } from "./requests.ts";
 export { targetsWithoutLeaders } from "./targets-without-leaders.ts";
 
 const LOSING_MEMBERS: readonly FaultName[] = ["corruption", "membership"];
-/** Rounds draw what they drew before there were these targets: their plans give the same runs. */
+/** These targets were added later. Rounds exclude them so that existing plans still produce the same runs. */
 const NEVER_IN_ROUNDS: readonly string[] = [
   "leader-minority",
   "leader-deaf",
@@ -36,41 +36,43 @@ const NEVER_IN_ROUNDS: readonly string[] = [
 
 export interface NemesisOptions {
   readonly faults: readonly string[];
-  /** Faults beside them that do not come with Faultline; left out: none. */
+  /** Additional user-defined faults. Default: none. */
   readonly defined?: readonly Fault<string>[];
   readonly cluster: Cluster;
   readonly seed: Seed;
-  /** The length of a round; `rounds.ts` says how many faults come in one. */
+  /** The length of a round. `rounds.ts` decides how many faults each round has. */
   readonly intervalMs: number;
-  /** Whom to hit, by fault; left out: everything that {@link FAULTS} lists. */
+  /** The targets to use for each fault. Default: all targets listed in {@link FAULTS}. */
   readonly targets?: Readonly<Partial<Record<string, readonly string[]>>>;
-  /** Every second crash is over within milliseconds. */
+  /** Restart nodes within milliseconds after about half of the crashes. */
   readonly quickRestarts?: boolean;
-  /** The nodes of which a majority must be spared lasting harm for the system to go on; left out: all. */
+  /** The voting nodes, a majority of which must be spared permanent damage. Default: all nodes. */
   readonly voters?: readonly NodeId[];
-  /** Corruption damages anything on any nodes: no system survives that for certain. */
+  /** Allow any kind of corruption on any node. No system is guaranteed to survive this. */
   readonly unboundedDamage?: boolean;
-  /** How the system is asked for what only it can do; absent: it cannot be asked. */
+  /** Access to the system's admin operations, if it has any. */
   readonly administered?: Administered | undefined;
-  /** By which faults wait for leaders where there are none; left out: they do not. */
+  /** The clock used to wait for a leader when there is none. Default: faults do not wait. */
   readonly clock?: Clock | undefined;
-  /** Kinds of operation that any fault may stop: scenes see to it that all others succeed under each fault; left out: none. */
+  /**
+   * Operation types that may be unavailable during any fault. Scenarios wait for all others to succeed. Default: none.
+   */
   readonly mayStop?: (f: string) => boolean;
   /** See {@link CampaignOptions}. */
   readonly failoverMs?: CampaignOptions["failoverMs"];
   readonly rejoinMs?: CampaignOptions["rejoinMs"];
   readonly isSharded?: CampaignOptions["isSharded"];
-  /** Whether {@link createCampaign} says when faults come; acts come by themselves all the same. */
+  /** Whether {@link createCampaign} schedules the faults. Admin operations always have their own schedule. */
   readonly scenes?: boolean;
-  /** Each fault comes and goes at random times, as Jepsen's do, and takes no turns with others. */
+  /** Start and stop each fault at independent random times, as Jepsen does, instead of taking turns. */
   readonly flipFlops?: boolean;
 }
 
 /**
- * The packages for these faults. Whom the n-th start of each hits, and how hard, is drawn from the seed and its own name:
- * it is the same whichever others are there. When it comes depends on how many others it takes turns with.
+ * Creates the packages for these faults. The nodes and severity of a fault's n-th injection depend only on the seed and
+ * the fault's name, not on the other faults. Its timing depends on how many faults take turns.
  *
- * @throws UsageError for an unknown fault or target, and for one that is asked of a system that cannot be asked.
+ * @throws UsageError for an unknown fault or target, or an admin operation that the system does not support.
  */
 export function createNemesisPackages(options: NemesisOptions): readonly NemesisPackage[] {
   const { defined = [], flipFlops = false, seed, intervalMs, scenes = false } = options;
@@ -86,8 +88,8 @@ export function createNemesisPackages(options: NemesisOptions): readonly Nemesis
   );
   return [...kinds, ...defined].map((fault) => {
     const { name, start, stop, firstTargets } = fault;
-    const drawn = fault.targets.filter((target) => !NEVER_IN_ROUNDS.includes(target));
-    const targets = targetsNamed(fault, options.targets?.[name] ?? drawn);
+    const defaultTargets = fault.targets.filter((target) => !NEVER_IN_ROUNDS.includes(target));
+    const targets = targetsNamed(fault, options.targets?.[name] ?? defaultTargets);
     const isBrief = options.quickRestarts === true && fault.isCrash === true;
     const flaps = fault.flaps === true;
     const timing = {
@@ -103,12 +105,12 @@ export function createNemesisPackages(options: NemesisOptions): readonly Nemesis
       name,
       nemesis: fault.create({ ...options, holds, endangered }),
       generator: fault.isAct ? drawnActs(plan) : turns.includes(name) ? faultRounds(plan) : null,
-      finalGenerator: cureOf(fault),
+      finalGenerator: healerOf(fault),
     };
   });
 }
 
-/** When the faults of these packages come, and whom they hit, until `endMs`. */
+/** Creates the scenario scheduler, which chooses the timing and targets of these faults until `endMs`. */
 export function createCampaign(options: NemesisOptions, endMs: number): Generator {
   const { cluster, faults: names, targets = {} } = options;
   const { voters = cluster.nodes } = options;
@@ -123,7 +125,7 @@ export function createCampaign(options: NemesisOptions, endMs: number): Generato
   return campaign({ ...options, endMs, faults, membersChange });
 }
 
-/** Whether it comes with a bound that systems survive, or without. */
+/** Selects the fault's unbounded variant if the options request it and the fault has one. */
 function boundedBy(
   fault: Fault,
   { unboundedDamage }: Pick<NemesisOptions, "unboundedDamage">,
@@ -132,22 +134,22 @@ function boundedBy(
 }
 
 export interface ScheduledOptions {
-  /** In any order; those of one kind must not overlap. */
+  /** In any order. Faults of the same type must not overlap. */
   readonly faults: readonly ScheduledFault[];
   readonly cluster: Cluster;
   readonly seed: Seed;
-  /** By which disks stall before crashes that say so; left out: they do not. */
+  /** The clock used to stall disks before a crash that has `stalledMs`. Default: disks do not stall. */
   readonly clock?: Clock;
   /** See {@link NemesisOptions}. */
   readonly unboundedDamage?: boolean;
-  /** Faults that last so long are never stopped, but for the cure; left out: each is stopped in its time. */
+  /** Faults that last until this time are stopped only by the final heal. Default: each stops on schedule. */
   readonly endMs?: number;
   readonly administered?: Administered | undefined;
 }
 
 /**
- * The packages that do exactly these faults at these times. Each kind has its lane, as always, and the same cure at the
- * end.
+ * Creates packages that inject exactly these faults at the given times. As usual, each fault type has its own lane and
+ * is healed at the end.
  */
 export function createScheduledPackages(options: ScheduledOptions): readonly NemesisPackage[] {
   const { faults, endMs = Number.POSITIVE_INFINITY } = options;
@@ -163,19 +165,19 @@ export function createScheduledPackages(options: ScheduledOptions): readonly Nem
       generator: fault.isAct
         ? scheduledActs({ lane: name, start, acts: own })
         : scheduledFaults({ lane: name, start, stop, faults: own, endMs }),
-      finalGenerator: cureOf(fault),
+      finalGenerator: healerOf(fault),
     };
   });
 }
 
-/** A system may need a while after the other faults before it takes a request. */
-const MOST_RESTORE_ATTEMPTS = 20;
+/** After the other faults are healed, a system may need time before it accepts admin requests. */
+const MAX_RESTORE_ATTEMPTS = 20;
 
-function cureOf({ name, stop, isAct }: Fault<string>): Generator {
-  return isAct ? cureUntilHealed(name, stop, MOST_RESTORE_ATTEMPTS) : cureUntilHealed(name, stop);
+function healerOf({ name, stop, isAct }: Fault<string>): Generator {
+  return isAct ? cureUntilHealed(name, stop, MAX_RESTORE_ATTEMPTS) : cureUntilHealed(name, stop);
 }
 
-/** Whom corruption may hit in this run. Rounds do not ask: their plans give the runs that they always gave. */
+/** The nodes that corruption may affect. Null for rounds, so that existing plans still produce the same runs. */
 function endangeredBy(options: NemesisOptions): readonly NodeId[] | null {
   const { cluster, faults, scenes, seed, voters } = options;
   if (!scenes) return null;
@@ -189,8 +191,8 @@ function targetsNamed(
   targets: readonly string[],
 ): readonly string[] {
   if (targets.length === 0) {
-    throw new UsageError(`The fault '${name}' is given no targets`, {
-      hint: `It has ${known.join(", ")}.`,
+    throw new UsageError(`The fault '${name}' has an empty list of targets`, {
+      hint: `Choose at least one of: ${known.join(", ")}.`,
     });
   }
   for (const target of targets) {

@@ -4,7 +4,7 @@ import { UsageError } from "../core/errors.ts";
 import { ADMINISTRATIVE_FAULTS, FAULT_NAMES, type FaultName } from "../core/faults.ts";
 import { unknownName } from "../core/unknown-name.ts";
 
-/** What a run has when nobody says otherwise, as far as driver and claim allow. */
+/** The default faults of a run, limited to those that the driver supports and the system tolerates. */
 export const DEFAULT_FAULTS: readonly FaultName[] = [
   "partition",
   "kill",
@@ -15,16 +15,16 @@ export const DEFAULT_FAULTS: readonly FaultName[] = [
 ];
 
 export interface FaultLimits {
-  /** What the driver is able to do; left out: everything. */
+  /** The driver's capabilities. Default: it supports every fault. */
   readonly abilities?: Abilities;
-  /** The faults under which the system promises anything; left out: all of them. */
+  /** The faults that the system claims to tolerate. Default: all faults. */
   readonly tolerated?: readonly FaultName[];
 }
 
 export interface ParsedFaults {
-  /** In the order of `FAULT_NAMES`, each once. */
+  /** In the order of `FAULT_NAMES`, without duplicates. */
   readonly faults: readonly FaultName[];
-  /** Those that `all` does not stand for this time. */
+  /** The faults that `all` skipped, with reasons. */
   readonly leftOut: readonly LeftOutFault[];
 }
 
@@ -34,17 +34,16 @@ export interface LeftOutFault {
 }
 
 /**
- * The faults that the flag `--nemesis` names: `partition,kill`, `none`, or `all` that the limits allow. Faults given by name
- * need not be tolerated: who names one wants to see what it does.
+ * Parses the value of `--faults`: a list such as `partition,kill`, `none`, or `all` (all that the limits allow). A
+ * fault named explicitly is used even if the system does not claim to tolerate it.
  *
- * @throws UsageError for a name that is none, with the closest match and the list, and for one that the driver is not
- * able to do, with the reason.
+ * @throws UsageError for an unknown fault, or one that the driver does not support.
  */
 export function parseFaults(text: string, limits: FaultLimits = {}): ParsedFaults {
   const names = text.split(",").map((name) => name.trim());
   if (names.length > 1 && names.some((name) => name === "all" || name === "none")) {
-    throw new UsageError(`'${text}': all and none stand alone`, {
-      hint: "Name the faults one by one, or give all or none and nothing else.",
+    throw new UsageError(`'${text}': all and none cannot be combined with other faults`, {
+      hint: "List the faults by name, or use all or none on its own.",
     });
   }
   if (names[0] === "none") return { faults: [], leftOut: [] };
@@ -53,8 +52,8 @@ export function parseFaults(text: string, limits: FaultLimits = {}): ParsedFault
   for (const fault of faults) {
     const why = limits.abilities?.[fault] ?? null;
     if (why !== null) {
-      throw new UsageError(`The fault '${fault}' is not possible here: ${why}`, {
-        hint: "Leave it out, or give all, which skips what is not possible. `faultline doctor` tells more.",
+      throw new UsageError(`The fault '${fault}' is not supported here: ${why}`, {
+        hint: "Remove it, or use all, which skips unsupported faults. Run `faultline doctor` for details.",
       });
     }
   }
@@ -62,9 +61,9 @@ export function parseFaults(text: string, limits: FaultLimits = {}): ParsedFault
 }
 
 /**
- * In the order of `FAULT_NAMES`, each once.
+ * The named faults in the order of `FAULT_NAMES`, without duplicates.
  *
- * @throws UsageError for a name that is none.
+ * @throws UsageError for an unknown name.
  */
 export function faultsNamed(names: readonly string[]): readonly FaultName[] {
   for (const name of names) {
@@ -74,41 +73,41 @@ export function faultsNamed(names: readonly string[]): readonly FaultName[] {
   return FAULT_NAMES.filter((name) => names.includes(name));
 }
 
-/** What the driver is able to do with a system that can be asked for so much; undefined: it cannot be asked for anything. */
+/** Restricts the driver's capabilities to the admin operations that the system supports, if it has any. */
 export function withAdministration(
   abilities: Abilities,
   administration: Administration | undefined,
 ): Abilities {
-  const asked = ADMINISTRATIVE_FAULTS.map((fault) => [
+  const admin = ADMINISTRATIVE_FAULTS.map((fault) => [
     fault,
     abilities[fault] ?? whyNotAsked(fault, administration),
   ]);
-  return { ...abilities, ...Object.fromEntries(asked) };
+  return { ...abilities, ...Object.fromEntries(admin) };
 }
 
-/** Null: the system can be asked for it. */
+/** Why the system does not support this admin operation, or null if it does. */
 export function whyNotAsked(
   fault: FaultName,
   administration: Administration | undefined,
 ): string | null {
-  if (administration === undefined) return "the system has no requests by which it is administered";
+  if (administration === undefined) return "the system has no admin operations";
   if (fault === "hand-over" && !administration.transferRequest)
-    return "the system has no leaders that could make way";
-  if (isChore(fault) && administration.chores?.[fault] === undefined)
-    return `the system has no request for ${fault}`;
+    return "the system does not support leadership transfer";
+  if (isMaintenance(fault) && administration.chores?.[fault] === undefined)
+    return `the system does not support ${fault}`;
   return null;
 }
 
-function isChore(fault: FaultName): fault is Chore {
-  return CHORES.some((chore) => chore === fault);
+function isMaintenance(fault: FaultName): fault is Chore {
+  return CHORES.some((operation) => operation === fault);
 }
 
 function allWithin({ abilities, tolerated = FAULT_NAMES }: FaultLimits): ParsedFaults {
   const leftOut = FAULT_NAMES.flatMap((fault): readonly LeftOutFault[] => {
-    const inability = abilities?.[fault] ?? null;
-    if (inability !== null) return [{ fault, why: inability }];
+    const reason = abilities?.[fault] ?? null;
+    if (reason !== null) return [{ fault, why: reason }];
     if (tolerated.includes(fault)) return [];
-    return [{ fault, why: "the system does not promise anything under it" }];
+    return [{ fault, why: "the system does not claim to tolerate it" }];
   });
   const faults = FAULT_NAMES.filter((name) => leftOut.every(({ fault }) => fault !== name));
   return { faults, leftOut };

@@ -8,32 +8,32 @@ import type { FaultName } from "../core/faults.ts";
 import type { NodeId } from "../core/ids.ts";
 import { whyNotAsked } from "./parse-faults.ts";
 
-/** How the system is administered, and who belonged to it when the run began. */
+/** The system's admin operations and its initial members. */
 export interface Administered {
   readonly administration: Administration;
   readonly membersAtStart: readonly NodeId[];
   readonly clock: Clock;
 }
 
-/** @throws UsageError where the system cannot be asked for this. */
+/** @throws UsageError if the system does not support this admin operation. */
 export function administeredFor(
   fault: FaultName,
   administered: Administered | undefined,
 ): Administered {
   const why = whyNotAsked(fault, administered?.administration);
   if (administered && why === null) return administered;
-  throw new UsageError(`The fault '${fault}' is not possible here: ${why}`, {
-    hint: "Leave it out, or choose a system with an administration of its own.",
+  throw new UsageError(`The fault '${fault}' is not supported here: ${why}`, {
+    hint: "Remove it, or choose a system that supports this admin operation.",
   });
 }
 
-/** `open`: nobody knows, and it may happen at any later time. */
+/** `open`: the outcome is unknown, and the request may take effect at any later time. */
 export interface Answer {
   readonly kind: "done" | "refused" | "open";
   readonly text: string;
 }
 
-/** Asks nodes, as a client of its own, which comes to be with the first question. */
+/** Sends admin requests to nodes over its own session, which is opened on first use. */
 export class Requests {
   readonly #cluster: Cluster;
   #session: Session | null = null;
@@ -42,11 +42,11 @@ export class Requests {
     this.#cluster = cluster;
   }
 
-  /** Never rejects for what the system did. */
-  async ask(node: NodeId, request: AdministrationRequest, patienceMs: number): Promise<Answer> {
+  /** Does not reject on errors of the system under test. */
+  async ask(node: NodeId, request: AdministrationRequest, timeoutMs: number): Promise<Answer> {
     this.#session ??= this.#cluster.openSession();
     try {
-      const reply = await this.#session.call(node, request, patienceMs);
+      const reply = await this.#session.call(node, request, timeoutMs);
       if (reply.type !== "error") return { kind: "done", text: `${node} answered ${reply.type}` };
       const { definite, name } = errorMeaning(reply.code);
       const why = typeof reply.text === "string" ? reply.text : name;

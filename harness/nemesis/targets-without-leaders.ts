@@ -10,7 +10,7 @@ const LEADERS: readonly string[] = [
   "rivals",
 ];
 
-/** Whom these faults can be aimed at in a system whose nodes never say that they lead. */
+/** The targets of each fault that remain usable in a system that does not report leaders. */
 export function targetsWithoutLeaders(
   faults: readonly FaultName[],
 ): Readonly<Partial<Record<FaultName, readonly string[]>>> {

@@ -5,16 +5,16 @@ import type { NodeView } from "../node/program.ts";
 import { majorityOf } from "./faults/partition/grudges.ts";
 import { viewsOf } from "./views.ts";
 
-/** Whom a fault of single nodes hits; `followers` are a minority of nodes that do not say that they lead. */
+/** The targets of faults that affect individual nodes. `followers` is a minority that contains no leader. */
 export const NODE_TARGETS = ["one", "minority", "majority", "all", "leaders", "followers"] as const;
 export type NodeTarget = (typeof NODE_TARGETS)[number];
 
-/** What comes first of them; see `Fault.firstTargets`. */
+/** The targets to use first. See `Fault.firstTargets`. */
 export function firstNodeTargets(targets: readonly NodeTarget[]): readonly NodeTarget[] {
   return (["followers", "leaders"] as const).filter((target) => targets.includes(target));
 }
 
-/** How many nodes a target means, of `nodeCount`; `leaders` are as many as there are. */
+/** The number of nodes that a target selects. `leaders` has no fixed size. */
 export function targetSize(target: Exclude<NodeTarget, "leaders">, nodeCount: number): number {
   switch (target) {
     case "one":
@@ -32,8 +32,8 @@ export function targetSize(target: Exclude<NodeTarget, "leaders">, nodeCount: nu
 }
 
 /**
- * The nodes that say they lead, in the order of the cluster. When they tell a term, only those of the highest one: a
- * deposed leader that has not noticed yet still says that it leads. Nodes that are down or paused are not asked.
+ * The running nodes that report being the leader, in cluster order. If nodes report a term, only the highest term
+ * counts, because a deposed leader may not have noticed yet.
  */
 export async function findLeaders(cluster: Cluster): Promise<readonly NodeId[]> {
   const views = await viewsOf(cluster);
@@ -46,15 +46,15 @@ function termOf({ term }: NodeView): number {
   return typeof term === "number" ? term : Number.NEGATIVE_INFINITY;
 }
 
-/** The leaders, where the target has to do with them; the others need nobody to be asked. */
+/** The leaders, if the target depends on them. For other targets, no node is queried. */
 export async function leadersFor(target: NodeTarget, cluster: Cluster): Promise<readonly NodeId[]> {
   return target === "leaders" || target === "followers" ? findLeaders(cluster) : [];
 }
 
 export interface Choice {
-  /** In the order of the cluster. */
+  /** In cluster order. */
   readonly nodes: readonly NodeId[];
-  /** What there is to say about the choice. */
+  /** A note on how the nodes were chosen, for the record's description. */
   readonly remark: string | null;
 }
 
@@ -63,36 +63,33 @@ export interface Choosing {
   /** All nodes of the cluster. */
   readonly nodes: readonly NodeId[];
   readonly leaders: readonly NodeId[];
-  /** Who may be hit at all; the first ones are taken. */
+  /** The candidate nodes, in order of preference. */
   readonly order: readonly NodeId[];
-  /** Those that no majority needs, however members change; left out: none is known. */
+  /** Nodes that no majority depends on, however the membership changes. Default: none. */
   readonly dispensable?: readonly NodeId[];
   readonly canHit: (node: NodeId) => boolean;
-  /** However many leaders there are. */
+  /** The maximum number of nodes to choose. Also applies to `leaders`. */
   readonly atMost: number;
 }
 
-/**
- * Whom to hit. It does not wait for anything: whoever takes the nodes at once takes them before another lane
- * chooses.
- */
-export function chooseNodes(choosing: Choosing): Choice {
-  const { target, nodes, leaders, order, canHit, atMost, dispensable = [] } = choosing;
+/** Chooses the nodes to inject a fault on. It is synchronous, so the caller can take them before another lane does. */
+export function chooseNodes(options: Choosing): Choice {
+  const { target, nodes, leaders, order, canHit, atMost, dispensable = [] } = options;
   if (target === "leaders") {
-    const remark = leaders.length === 0 ? "no running node says that it leads" : null;
+    const remark = leaders.length === 0 ? "no running node reports being the leader" : null;
     const hit = leaders.filter((node) => order.includes(node) && canHit(node));
     return { nodes: hit.slice(0, atMost), remark };
   }
   const wanted = Math.min(atMost, targetSize(target, nodes.length));
   const candidates = order.filter((node) => canHit(node) && !leaders.includes(node));
-  // `one` is how a fault is seen to be survived. Of three nodes two may be members, which then need each other.
+  // `one` must be survivable. With three nodes, only two may be members, and neither can be lost.
   const first =
     target === "one" && nodes.length === 3
       ? candidates.filter((node) => dispensable.includes(node))
       : [];
   const chosen = new Set([...first, ...candidates].slice(0, wanted));
   const shortfall =
-    chosen.size === 0 ? "no node could be hit" : `only ${chosen.size} of ${wanted} could be hit`;
+    chosen.size === 0 ? "no eligible node" : `only ${chosen.size} of ${wanted} nodes were eligible`;
   return {
     nodes: nodes.filter((node) => chosen.has(node)),
     remark: chosen.size < wanted ? shortfall : null,

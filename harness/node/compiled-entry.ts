@@ -4,10 +4,10 @@ import { fileURLToPath } from "node:url";
 import { HarnessError } from "../core/errors.ts";
 
 /**
- * The absolute path of a compiled module, given its path below the compiled root
- * (`systems-under-test/raft-kv/main.js`). The answer is the same whether the caller runs from source or compiled.
+ * The absolute path of a compiled module, given its path relative to `dist`, such as
+ * `systems-under-test/raft-kv/main.js`. The result is the same whether the caller runs from source or compiled code.
  *
- * @throws HarnessError when it has not been built.
+ * @throws HarnessError if the module has not been built.
  */
 export function compiledEntry(entry: string): string {
   const file = path.join(packageRoot(), "dist", entry);

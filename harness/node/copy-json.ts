@@ -1,8 +1,8 @@
 import type { Json, JsonObject } from "../core/json.ts";
 
 /**
- * What `JSON.parse(JSON.stringify(value))` gives for whatever JSON can carry, at a fifth of the cost: numbers that it cannot
- * carry become null, members that are undefined are left out. The same object twice becomes two; a circle has no end.
+ * A deep copy equivalent to `JSON.parse(JSON.stringify(value))`, at a fifth of the cost. Non-finite numbers become
+ * null, and undefined properties are omitted. Shared objects are duplicated, and cycles are not detected.
  */
 export function copyJson<T extends Json>(value: T): T;
 export function copyJson(value: Json): Json {
@@ -17,7 +17,7 @@ export function copyJson(value: Json): Json {
   return copyMembers(value);
 }
 
-/** `for in` over a plain object costs half of what a list of its keys does. What is inherited is no part of the JSON. */
+/** `for in` on a plain object costs half as much as `Object.keys`. Inherited properties are skipped, as in JSON. */
 function copyMembers(value: JsonObject): JsonObject {
   const copies: Record<string, Json> = {};
   const mayInherit = Object.getPrototypeOf(value) !== Object.prototype;
@@ -35,7 +35,7 @@ function isArray(value: object): value is readonly Json[] {
   return Array.isArray(value);
 }
 
-/** Assignment would set the prototype. */
+/** Defines the property directly, because assigning to `__proto__` would set the prototype. */
 function setMember(object: object, name: string, value: Json): void {
   const descriptor = { value, enumerable: true, configurable: true, writable: true };
   Object.defineProperty(object, name, descriptor);

@@ -3,39 +3,39 @@ import { recordOf, type ScannedLine, scanLines } from "./record-line.ts";
 
 export interface DecodedFile {
   readonly records: readonly Json[];
-  /** Where the overwrite begins that they come from; 0 where there was none. What lies before is of no use any more. */
+  /** The offset of the last complete overwrite, or 0 if there is none. Earlier bytes are obsolete. */
   readonly liveFrom: number;
-  /** How far the file is good: the end of the last good line that counts. */
+  /** The length of the valid prefix: the end of the last valid line that is used. */
   readonly goodBytes: number;
-  /** What is wrong with the end after that, as a crash may leave it; null when there is nothing. */
+  /** Describes a torn tail after `goodBytes`, as a crash can leave. Null if there is none. */
   readonly tail: string | null;
-  /** What is wrong with the file otherwise; then nothing else of this is to be used. */
+  /** Corruption that a crash cannot explain. If this is set, do not use the other fields. */
   readonly damage: LineDamage | null;
 }
 
 export interface LineDamage {
-  /** Counted from 1. */
+  /** One-based. */
   readonly line: number;
   readonly atByte: number;
   readonly problem: string;
 }
 
 /**
- * The records of a file, with crashes told from damage. A crash leaves a first part of what was written: a bad line with
- * nothing good after it, or an overwrite that is not complete, is the end of a file whose last writes were lost, and
- * nobody was promised those. A bad line before a good one, or a whole line in the wrong place, is none of that: the disk
- * has lost what it had. To cut the file off there would forget what the node has acknowledged.
+ * Decodes a file's records, distinguishing torn writes from corruption. A crash leaves a prefix of what was written, so
+ * a bad line with no good line after it, or an incomplete overwrite, means only that unacknowledged writes were lost. A
+ * bad line before a good one, or an intact line in the wrong place, means that the disk lost data. Truncating the file
+ * there would discard writes that the node has acknowledged.
  *
- * A last line that was good and is bad now looks like a torn one, and no checksum helps: crash and corruption cannot always be
- * disentangled (Alagappan et al., "Protocol-Aware Recovery for Consensus-Based Storage", FAST 2018, and its extended version
- * in ACM Transactions on Storage 14, 3, with the proof).
+ * A corrupted last line looks like a torn write, and no checksum helps: crashes and corruption cannot always be
+ * distinguished (Alagappan et al., "Protocol-Aware Recovery for Consensus-Based Storage", FAST 2018; the proof is in
+ * the extended version, ACM Transactions on Storage 14, 3).
  *
- * What an overwrite has made useless may be as damaged as it likes.
+ * Corruption in data that an overwrite has made obsolete is ignored.
  */
 export function decodeRecords(file: string, bytes: Buffer): DecodedFile {
-  const reading = new Reading();
-  for (const line of scanLines(file, bytes)) reading.take(line);
-  return reading.result();
+  const decoder = new Decoder();
+  for (const line of scanLines(file, bytes)) decoder.take(line);
+  return decoder.result();
 }
 
 interface Overwrite {
@@ -45,18 +45,18 @@ interface Overwrite {
 }
 
 interface Flaw extends LineDamage {
-  /** Whether no crash can have left it. */
+  /** True if a crash cannot explain the flaw. */
   isDamage: boolean;
 }
 
-class Reading {
+class Decoder {
   #records: Json[] = [];
   #liveFrom = 0;
   #goodBytes = 0;
   #lines = 0;
-  /** One that is not complete yet. */
+  /** The overwrite that is being read and is still incomplete. */
   #overwrite: Overwrite | null = null;
-  /** The first one since the last complete overwrite. */
+  /** The first flaw since the last complete overwrite. */
   #flaw: Flaw | null = null;
 
   take(line: ScannedLine): void {

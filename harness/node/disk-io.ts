@@ -21,25 +21,25 @@ import { DurableMark, RECORDS_SUFFIX, recordFiles } from "./durable-length.ts";
 
 const TEMPORARY = ".tmp";
 
-/** The few things that a file disk asks of an operating system, which answers refusals by throwing. */
+/** The operating system calls that a file disk needs. Failures are thrown. */
 export interface DiskIo {
   files(): readonly string[];
   read(file: string): Buffer;
-  /** Where people find the file. */
+  /** The file's location, for messages. */
   placeOf(file: string): string;
-  /** Cuts the file off after so many bytes. They are durable when it returns, whoever wrote them. */
+  /** Truncates the file to `bytes` and syncs it, including data written by an earlier process. */
   settle(file: string, bytes: number): void;
   /**
-   * Outlives this process when it returns, and a loss of power once a later {@link DiskIo.sync} has resolved. A crash in
-   * between may leave any first part of what was appended, cut at any byte.
+   * Appends text. The data survives a process crash once this returns, and a power loss once a later {@link
+   * DiskIo.sync} resolves. A failure before that may leave any prefix of the data.
    *
    * @returns the size of the file, in bytes.
    */
   append(file: string, text: string): number;
-  /** All that was appended to the file before this call is durable once it resolves. */
+  /** Once this resolves, everything appended to the file before the call is durable. */
   sync(file: string): Promise<void>;
   /**
-   * Puts other content, which is shorter, in place of the file's, wholly or not at all. It is durable when this returns.
+   * Atomically replaces the file's content with shorter content, which is durable when this returns.
    *
    * @returns the size of the file, in bytes.
    */
@@ -49,7 +49,7 @@ export interface DiskIo {
 export interface FolderOptions {
   readonly folder: string;
   readonly space: DiskSpace;
-  /** Keep beside each file how much of it is durable. */
+  /** Record each file's durable length in a marker file next to it. */
   readonly marked: boolean;
 }
 
@@ -61,7 +61,7 @@ interface OpenFile {
   nameIsDurable: boolean;
 }
 
-/** Files in a folder, which is created if it is missing, with real fsync. */
+/** Real files with real fsync, in a folder that is created if it is missing. */
 export function folderIo(options: FolderOptions): DiskIo & { canWrite(): boolean } {
   const { folder } = options;
   mkdirSync(folder, { recursive: true });
@@ -112,7 +112,7 @@ class FolderIo implements DiskIo {
     const { bytes } = open;
     await promisify(fdatasync)(open.fd);
     if (!open.nameIsDurable) await this.#syncName(open);
-    // After the data: what is durable without a mark was not promised to anybody yet.
+    // Mark after syncing. Data that is durable but not yet marked has not been acknowledged, so it is safe to lose.
     open.mark?.write(bytes);
   }
 
@@ -129,12 +129,12 @@ class FolderIo implements DiskIo {
     const after = { ...before, fd: openSync(this.placeOf(file), "a"), bytes };
     this.#open.set(file, after);
     this.#syncNameNow(after);
-    // Last: until then the mark of the longer file stands, which cuts off nothing of what was durable in it.
+    // Mark last. Until then the old file's mark applies, and it truncates nothing that was durable.
     after.mark?.write(bytes);
     return bytes;
   }
 
-  /** Tries it out. */
+  /** Checks by writing a probe file. */
   canWrite(): boolean {
     const probe = this.placeOf("probe") + TEMPORARY;
     try {
@@ -164,7 +164,7 @@ class FolderIo implements DiskIo {
     return open;
   }
 
-  /** The name of a file stands in its folder, which is a file with caches of its own. */
+  /** A new file's name is durable only after its directory has been synced too. */
   async #syncName(file: OpenFile): Promise<void> {
     const fd = openSync(this.#options.folder, "r");
     try {
@@ -186,10 +186,10 @@ class FolderIo implements DiskIo {
   }
 }
 
-/** More than the rest of a block that happens to be there. */
+/** Larger than the free space in any partly used block. */
 const PROBE_BYTES = 64 * 1024;
 
-/** A disk that is almost full takes a part. */
+/** Loops because a write can be partial, for example on a nearly full disk. */
 function writeAll(fd: number, bytes: Buffer): number {
   for (let written = 0; written < bytes.length; )
     written += writeSync(fd, bytes, written, bytes.length - written);

@@ -1,4 +1,4 @@
-/** The room on a node's disk, of which a fault can pretend that there is none. */
+/** Lets a fault simulate a full disk on a node. */
 export class DiskSpace {
   full: boolean;
 
@@ -6,7 +6,7 @@ export class DiskSpace {
     this.full = full;
   }
 
-  /** @throws an error with the code ENOSPC, as a write of the operating system would. */
+  /** @throws an ENOSPC error if the disk is full, as a real write would. */
   check(): void {
     if (!this.full) return;
     const failure: NodeJS.ErrnoException = new Error("ENOSPC: no space left on device, write");

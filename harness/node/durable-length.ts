@@ -11,15 +11,15 @@ import {
 } from "node:fs";
 import path from "node:path";
 
-/** Files of records end so; beside `log.jsonl` stands `log.durable`: how many bytes of it are durable, in decimal. */
+/** The suffix of record files. Next to `log.jsonl`, `log.durable` holds its durable length in bytes, in decimal. */
 export const RECORDS_SUFFIX = ".jsonl";
 const MARK_SUFFIX = ".durable";
-/** Marks have one length, so that a new one covers the old one. */
+/** Marks have a fixed width, so that a new one completely overwrites the old one. */
 const MARK_CHARS = 16;
 
 /**
- * Writes down how much of a file is durable, for those who cannot cut the power for real: {@link dropUnsynced} does to
- * the folder of a dead process what a loss of power would have done. The mark itself has to outlive the process only.
+ * Records how much of a file is durable, so that drivers can simulate power loss: after the process is killed, {@link
+ * dropUnsynced} discards the rest. The mark itself only has to survive a process crash, so it is not synced.
  */
 export class DurableMark {
   readonly #fd: number;
@@ -34,14 +34,14 @@ export class DurableMark {
   }
 }
 
-/** What a file lost: its end, from `durableBytes` on. */
+/** The unsynced tail that a file lost, starting at `durableBytes`. */
 export interface LostTail {
   readonly file: string;
   readonly durableBytes: number;
   readonly lostBytes: number;
 }
 
-/** Cuts every file that has a mark back to what is durable of it. For folders of which no process is left. */
+/** Truncates every marked file to its durable length. Call this only after the node's process has exited. */
 export function dropUnsynced(folder: string): readonly LostTail[] {
   return recordFiles(folder).flatMap((file) => {
     const mark = path.join(folder, file + MARK_SUFFIX);
@@ -50,14 +50,14 @@ export function dropUnsynced(folder: string): readonly LostTail[] {
     const text = readFileSync(mark, "utf8");
     const durableBytes = Number(text);
     const lostBytes = statSync(place).size - durableBytes;
-    // Never marked, never synced: not even the name is durable.
+    // An empty mark means that the file was never synced, so even its directory entry is lost.
     if (text === "") rmSync(place);
     else if (lostBytes > 0) truncateSync(place, durableBytes);
     return lostBytes > 0 ? [{ file, durableBytes, lostBytes }] : [];
   });
 }
 
-/** The names of the files of records in a folder, sorted. */
+/** The sorted names of the record files in a folder. */
 export function recordFiles(folder: string): readonly string[] {
   return readdirSync(folder)
     .filter((name) => name.endsWith(RECORDS_SUFFIX))

@@ -6,30 +6,30 @@ import { encodeOverwrite, encodeRecord, rebase } from "./record-line.ts";
 import type { Damage, OpenedStore, RecordStore } from "./record-store.ts";
 
 const FILE_NAME = /^[A-Za-z0-9][A-Za-z0-9_-]*$/;
-/** A file with more bytes before its last overwrite gets rid of them. */
-const USELESS_BYTES_LIMIT = 1024 * 1024;
+/** A file is compacted when more than this many bytes precede its last overwrite. */
+const MAX_OBSOLETE_BYTES = 1024 * 1024;
 
-/** The operating system refused a write or an fsync. The message is for people and complete. */
+/** A write or fsync failed. The message is complete enough to show to the user without a stack trace. */
 export class DiskFailure extends Error {
-  constructor(act: string, cause: unknown) {
-    super(`The disk failed: ${act}: ${messageOf(cause)}`, { cause });
+  constructor(action: string, cause: unknown) {
+    super(`The disk failed: ${action}: ${messageOf(cause)}`, { cause });
     this.name = "DiskFailure";
   }
 }
 
 /**
- * A store over real files, one a record file, one JSON line a record; an overwrite is appended too. Writes are with the
- * operating system when they return, so they outlive the process; a loss of power takes what was not synced. Tails that
- * a crash may have left are cut off while opening.
+ * Opens a store backed by real files, with one JSON line per record. Overwrites are also appended. A write has reached
+ * the operating system when it returns, so it survives a process crash, but a power loss discards whatever was not
+ * synced. Torn tails left by a crash are truncated on opening.
  *
- * What is recovered is durable, also where a dead process had written it without a sync: a program acts on what it
- * recovers, and nobody would sync it again.
+ * Recovered data is synced on opening, even if the previous process had not synced it, because the program acts on that
+ * data and would never sync it again.
  *
- * @param onFailure called with a {@link DiskFailure} when an fsync fails. The store is dead then and the node has to
- *   crash: after a failed fsync nobody knows what is on disk, and asking again may answer "fine" (Rebello et al., "Can
- *   Applications Recover from fsync Failures?", USENIX ATC 2020). A write that fails throws one.
- * @throws HarnessError naming file, line and byte when a file is damaged in a way that no crash can have left it. Nothing
- *   is changed then. A node that went on without what it has lost would break what it promised to others.
+ * @param onFailure called with a {@link DiskFailure} if an fsync fails. The node must then crash: the state on disk is
+ * unknown, and a retried fsync may falsely succeed (Rebello et al., "Can Applications Recover from fsync Failures?",
+ * USENIX ATC 2020). A failed write throws a DiskFailure instead.
+ * @throws HarnessError with the file, line and byte if a file has corruption that a crash cannot explain. No file is
+ * modified in that case. A node that continued without the lost data would break its guarantees.
  */
 export function openFileDisk(io: DiskIo, onFailure: (failure: DiskFailure) => void): OpenedStore {
   const recovered = new Map<string, readonly Json[]>();
@@ -37,7 +37,8 @@ export function openFileDisk(io: DiskIo, onFailure: (failure: DiskFailure) => vo
   const sizes = new Map<string, FileSize>();
   const files = io.files().map((file) => ({ file, bytes: io.read(file) }));
   const decoded = files.map(({ file, bytes }) => ({ file, bytes, ...decodeRecords(file, bytes) }));
-  for (const { file, damage } of decoded) if (damage) throw damaged(io.placeOf(file), damage);
+  for (const { file, damage } of decoded)
+    if (damage) throw corruptionError(io.placeOf(file), damage);
   for (const { file, bytes, goodBytes, liveFrom, records, tail } of decoded) {
     attempt(`recover '${file}'`, () => io.settle(file, goodBytes));
     if (tail !== null)
@@ -48,23 +49,23 @@ export function openFileDisk(io: DiskIo, onFailure: (failure: DiskFailure) => vo
   return { store: new GroupCommitStore(io, sizes, onFailure), recovered, damage: lost };
 }
 
-function damaged(place: string, { line, atByte, problem }: LineDamage): HarnessError {
+function corruptionError(place: string, { line, atByte, problem }: LineDamage): HarnessError {
   return new HarnessError(
-    `The disk of this node is damaged: ${place}, line ${line}, byte ${atByte}: ${problem}. No crash leaves that: records ` +
-      "that were safe are lost, and the node does not start without them.",
+    `This node's disk is corrupted: ${place}, line ${line}, byte ${atByte}: ${problem}. A crash cannot cause this. ` +
+      "Durable records are lost, so the node refuses to start.",
     {
-      hint: "Restore its data folder from a backup, or empty the folder and let the node join again as a new one.",
+      hint: "Restore its data folder from a backup, or empty the folder and add the node to the cluster as a new member.",
     },
   );
 }
 
 interface FileSize {
   readonly bytes: number;
-  /** What lies before has been overwritten. */
+  /** Bytes before this offset have been superseded by an overwrite. */
   readonly liveFrom: number;
 }
 
-/** All syncs that are asked for while one commit is under way share the next one. */
+/** Group commit: all syncs requested while a commit is in progress share the next commit. */
 class GroupCommitStore implements RecordStore<string> {
   readonly #io: DiskIo;
   readonly #sizes: Map<string, FileSize>;
@@ -122,30 +123,30 @@ class GroupCommitStore implements RecordStore<string> {
       this.#unsynced = new Set();
       for (const file of unsynced) {
         await this.#io.sync(file);
-        this.#dropUseless(file);
+        this.#compact(file);
       }
       for (const done of waiting) done();
     }
     this.#committing = false;
   }
 
-  #dropUseless(file: string): void {
+  #compact(file: string): void {
     const { liveFrom } = this.#sizeOf(file);
-    if (liveFrom <= USELESS_BYTES_LIMIT) return;
+    if (liveFrom <= MAX_OBSOLETE_BYTES) return;
     const bytes = this.#io.replace(file, rebase(file, this.#io.read(file), liveFrom));
     this.#sizes.set(file, { bytes, liveFrom: 0 });
   }
 }
 
-function attempt<T>(act: string, run: () => T): T {
+function attempt<T>(action: string, run: () => T): T {
   try {
     return run();
   } catch (thrown) {
-    throw new DiskFailure(act, thrown);
+    throw new DiskFailure(action, thrown);
   }
 }
 
 function checkName(file: string): void {
   if (!FILE_NAME.test(file))
-    throw new Error(`'${file}' is no name for a file: use letters, digits, "-" and "_".`);
+    throw new Error(`'${file}' is not a valid file name: use letters, digits, "-" and "_".`);
 }

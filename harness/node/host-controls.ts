@@ -4,13 +4,13 @@ import type { NodeDisk } from "./node-disk.ts";
 import { RIGHT, type SkewedClock } from "./skewed-clock.ts";
 
 /**
- * What a controller asks of a host rather than of its program:
+ * Control requests that the host handles itself instead of passing them to the node program:
  *
- *     faultline.clock {offsetMs?, driftPpm?}  -> faultline.clock_ok {realtimeMs, monotonicMs}, as the program sees them;
- *                                                with a number it is first set how wrong the wall clock is from now on
- *     faultline.disk {full?}                  -> faultline.disk_ok {full, writable}; `full` makes every write fail from
- *                                                now on, `writable` tells what became of a write that was tried
- *     faultline.stall {afterSyncs}            -> faultline.stall_ok; so many more syncs are done, and then none
+ *     faultline.clock {offsetMs?, driftPpm?}  -> faultline.clock_ok {realtimeMs, monotonicMs}, as the program sees them.
+ *                                                If either argument is given, the wall clock's skew is set first.
+ *     faultline.disk {full?}                  -> faultline.disk_ok {full, writable}. `full` makes all later writes fail.
+ *                                                `writable` is the result of a test write.
+ *     faultline.stall {afterSyncs}            -> faultline.stall_ok. Only that many more syncs complete.
  */
 export class HostControls {
   readonly #clock: SkewedClock;
@@ -21,22 +21,22 @@ export class HostControls {
     this.#disk = disk;
   }
 
-  /** Null: this is for the program. */
-  answer(question: Body): Body | null {
-    switch (question.type) {
+  /** Handles a control request. Returns null for any other request, which goes to the program. */
+  answer(request: Body): Body | null {
+    switch (request.type) {
       case "faultline.clock":
-        return this.#answerClock(question);
+        return this.#handleClock(request);
       case "faultline.disk":
-        return this.#answerDisk(question);
+        return this.#handleDisk(request);
       case "faultline.stall":
-        return this.#answerStall(question);
+        return this.#handleStall(request);
       default:
         return null;
     }
   }
 
-  #answerClock(question: Body): Body {
-    const parsed = clockSchema.safeParse(question);
+  #handleClock(request: Body): Body {
+    const parsed = clockSchema.safeParse(request);
     if (!parsed.success) return malformed(parsed.error);
     const { offsetMs, driftPpm } = parsed.data;
     if (offsetMs !== undefined || driftPpm !== undefined)
@@ -45,16 +45,16 @@ export class HostControls {
     return { type: "faultline.clock_ok", realtimeMs, monotonicMs };
   }
 
-  #answerDisk(question: Body): Body {
-    const parsed = diskSchema.safeParse(question);
+  #handleDisk(request: Body): Body {
+    const parsed = diskSchema.safeParse(request);
     if (!parsed.success) return malformed(parsed.error);
     const { space } = this.#disk;
     space.full = parsed.data.full ?? space.full;
     return { type: "faultline.disk_ok", full: space.full, writable: this.#disk.canWrite() };
   }
 
-  #answerStall(question: Body): Body {
-    const parsed = stallSchema.safeParse(question);
+  #handleStall(request: Body): Body {
+    const parsed = stallSchema.safeParse(request);
     if (!parsed.success) return malformed(parsed.error);
     this.#disk.stall(parsed.data.afterSyncs);
     return { type: "faultline.stall_ok" };

@@ -13,10 +13,10 @@ import type { NodeClock, ProgramFactory, Request } from "./program.ts";
 import { SkewedClock } from "./skewed-clock.ts";
 import { startTimer } from "./start-timer.ts";
 
-/** The message that tells a node who it is, taken apart. */
+/** A parsed `init` message, which gives a node its identity. */
 export interface Init {
   readonly self: NodeId;
-  /** All nodes, this one too. */
+  /** All nodes, including this one. */
   readonly nodes: readonly NodeId[];
   readonly request: Request;
 }
@@ -28,7 +28,7 @@ const initSchema = z.object({
   node_ids: z.array(z.string()),
 });
 
-/** The settings that this process was started with. Exits with 254 when they make no sense. */
+/** The settings that this process was started with. Exits with code 254 if they are invalid. */
 export function settingsOrExit(): NodeSettings {
   try {
     return parseNodeSettings(process.env[NODE_SETTINGS_VARIABLE]);
@@ -37,7 +37,7 @@ export function settingsOrExit(): NodeSettings {
   }
 }
 
-/** Null, and a note, when the message is no `init`. */
+/** Parses an `init` message. For any other message, logs a note and returns null. */
 export function readInit({ src, body }: Message): Init | null {
   const init = initSchema.safeParse(body);
   if (!init.success) {
@@ -49,8 +49,8 @@ export function readInit({ src, body }: Message): Init | null {
 }
 
 /**
- * Opens the disk and starts the program, which answers `init`. The process exits with 1 when a handler throws or the disk
- * fails, and with 255 when the disk is damaged.
+ * Opens the disk, starts the program and replies to `init`. The process exits with code 1 if a handler throws or the
+ * disk fails, and with 255 if the disk is corrupted.
  */
 export function startProgram(
   createProgram: ProgramFactory,
@@ -87,14 +87,14 @@ function openOrCrash(settings: NodeSettings): NodeDisk {
   }
 }
 
-/** Writes a line of the node's log to stderr. Its times are those of the machine, whatever the program is told. */
+/** Writes a log line to stderr. Its timestamps come from the real clock, ignoring any skew. */
 export function note(event: string, detail: JsonObject): void {
   const [monotonicMs, realtimeMs] = [processClock.monotonic(), processClock.realtime()];
   const line = { monotonicMs, realtimeMs, event, detail };
   process.stderr.write(`${JSON.stringify(line)}\n`);
 }
 
-/** Ends the process: with the text and exit code of an error that is meant for people, or as a crash. */
+/** Exits with the message and exit code of a FaultlineError. Any other error is reported as a crash. */
 export function exitWith(thrown: unknown): never {
   if (!(thrown instanceof FaultlineError)) crash(thrown);
   process.stderr.write(`${thrown.message}\n${thrown.hint ?? ""}\n`);
@@ -107,11 +107,11 @@ const processClock: NodeClock = {
 };
 
 function crash(thrown: unknown): never {
-  process.stderr.write(`${lastWords(thrown)}\n`);
+  process.stderr.write(`${crashText(thrown)}\n`);
   process.exit(1);
 }
 
-function lastWords(thrown: unknown): string {
+function crashText(thrown: unknown): string {
   if (thrown instanceof DiskFailure) return thrown.message;
   return thrown instanceof Error ? (thrown.stack ?? thrown.message) : String(thrown);
 }

@@ -5,20 +5,20 @@ import type { Body, Message } from "./message.ts";
 interface HostSpec {
   readonly self: NodeId;
   readonly nodes: readonly NodeId[];
-  /** Hosts started under one name share one disk. */
+  /** Hosts started with the same disk name share one disk. */
   readonly disk: string;
 }
 
 /** A host that runs the fixture program, seen from the network. */
 export interface RunningHost {
   send(message: Message): void;
-  /** The next message that comes out, whoever it is for. */
+  /** The next message that the host sends, to any destination. */
   receive(): Promise<Message>;
-  /** All that came out and was not received yet, up to the node's end. */
+  /** All messages that the host sent before it exited and that have not been received yet. */
   remaining(): Promise<readonly Message[]>;
-  /** Ends the node without any warning. */
+  /** Kills the node without warning. */
   kill(): Promise<void>;
-  /** Resolves once the node has ended. True: it crashed by itself. */
+  /** Resolves once the node has exited, with true if it crashed on its own. */
   ended(): Promise<boolean>;
 }
 
@@ -26,11 +26,11 @@ export interface NodeHostUnderTest {
   readonly name: string;
   /** Starts the fixture program (`fixtures/fixture-program.ts`). Does not send `init`. */
   readonly startHost: (spec: HostSpec) => Promise<RunningHost>;
-  /** Takes from a disk, whose host was killed, what was not synced. Absent: nothing here can. */
+  /** Discards the unsynced data of a killed host's disk. Omitted if the host cannot simulate power loss. */
   readonly losePower?: (disk: string) => void;
 }
 
-/** What every host of node programs has to do. */
+/** The contract that every host of node programs must satisfy. */
 export function describeNodeHost({ name, startHost, losePower }: NodeHostUnderTest): void {
   describe(`${name} host`, () => {
     const hosts: RunningHost[] = [];
@@ -63,7 +63,7 @@ export function describeNodeHost({ name, startHost, losePower }: NodeHostUnderTe
       expect(await call(host, { type: "init" })).toMatchObject({ type: "error", code: 12 });
     });
 
-    it("carries messages to peers and from peers", async () => {
+    it("sends messages to peers and receives messages from them", async () => {
       const host = await start();
       host.send(fromClient({ type: "ask", msg_id: 3, to: "n2" }));
       const ping = await host.receive();
@@ -79,21 +79,21 @@ export function describeNodeHost({ name, startHost, losePower }: NodeHostUnderTe
       expect((await call(host, { type: "timers" })).fired).toEqual(["replaced", "last"]);
     });
 
-    it("sends nothing of a handler that throws, and crashes", async () => {
+    it("crashes without sending anything when a handler throws", async () => {
       const host = await start();
       host.send(fromClient({ type: "throw", msg_id: 4, to: "n2" }));
       expect(await host.ended()).toBe(true);
       expect(await host.remaining()).toEqual([]);
     });
 
-    it("calls back syncs in the order in which they were asked for", async () => {
+    it("runs sync callbacks in the order of the calls", async () => {
       const host = await start();
       host.send(fromClient({ type: "sync-twice", msg_id: 5 }));
       expect((await host.receive()).body.nth).toBe(1);
       expect((await host.receive()).body.nth).toBe(2);
     });
 
-    it("gives back after a kill what was synced", async () => {
+    it("recovers synced data after a kill", async () => {
       const first = await start("kept");
       await call(first, { type: "save", file: "log", record: 1 });
       await call(first, { type: "save", file: "log", record: { two: 2 } });
@@ -107,7 +107,7 @@ export function describeNodeHost({ name, startHost, losePower }: NodeHostUnderTe
       expect(files).toEqual({ log: [1, { two: 2 }], term: [3, 4] });
     });
 
-    it("may keep after a kill what was not synced, and loses nothing before it", async () => {
+    it("may keep unsynced data after a kill, and loses nothing written before it", async () => {
       const first = await start("torn");
       await call(first, { type: "save", file: "log", record: "synced" });
       await call(first, { type: "append", file: "log", record: "unsynced" });
@@ -118,22 +118,19 @@ export function describeNodeHost({ name, startHost, losePower }: NodeHostUnderTe
       expect([{ log: ["synced"] }, { log: ["synced", "unsynced"] }]).toContainEqual(files);
     });
 
-    it.skipIf(!losePower)(
-      "loses with the power what was not synced, and nothing else",
-      async () => {
-        const first = await start("dark");
-        await call(first, { type: "save", file: "log", record: "synced" });
-        await call(first, { type: "overwrite", file: "term", records: [1] });
-        await call(first, { type: "append", file: "log", record: "unsynced" });
-        await call(first, { type: "rewrite", file: "term", records: [2, 3] });
-        await first.kill();
-        losePower?.("dark");
+    it.skipIf(!losePower)("loses only unsynced data on power loss", async () => {
+      const first = await start("dark");
+      await call(first, { type: "save", file: "log", record: "synced" });
+      await call(first, { type: "overwrite", file: "term", records: [1] });
+      await call(first, { type: "append", file: "log", record: "unsynced" });
+      await call(first, { type: "rewrite", file: "term", records: [2, 3] });
+      await first.kill();
+      losePower?.("dark");
 
-        const second = await start("dark");
-        const { files } = await call(second, { type: "recovered" });
-        expect(files).toEqual({ log: ["synced"], term: [1] });
-      },
-    );
+      const second = await start("dark");
+      const { files } = await call(second, { type: "recovered" });
+      expect(files).toEqual({ log: ["synced"], term: [1] });
+    });
 
     it("makes earlier appends durable with a later sync", async () => {
       const first = await start("carried");
@@ -146,7 +143,7 @@ export function describeNodeHost({ name, startHost, losePower }: NodeHostUnderTe
       expect(files).toEqual({ log: [1], other: [2] });
     });
 
-    it("tells the time, and is wrong about it when told to be", async () => {
+    it("reports its clock, and skews it on request", async () => {
       const host = await start();
       const right = await call(host, { type: "faultline.clock" });
       const offsetMs = 3_600_000;
@@ -163,7 +160,7 @@ export function describeNodeHost({ name, startHost, losePower }: NodeHostUnderTe
       });
     });
 
-    it("crashes when it writes to a disk that is full, and not before", async () => {
+    it("crashes on a full disk only when it writes", async () => {
       const host = await start();
       const state = await call(host, { type: "faultline.disk" });
       expect(state).toMatchObject({ type: "faultline.disk_ok", full: false, writable: true });

@@ -4,13 +4,13 @@ import { hostOnStdio } from "./stdio-host.ts";
 import { hostOnTcp } from "./tcp-host.ts";
 
 /**
- * Runs a node program as this process, on stdin and stdout or over TCP: as its settings say.
+ * Runs a node program in this process, over stdio or TCP depending on its settings.
  *
- * @param createLiar the one that is to run in its place while the node lies; left out: there is none.
+ * @param createByzantine the program to run instead while the node is Byzantine. Default: none.
  */
-export function host(createHonest: ProgramFactory, createLiar?: ProgramFactory): void {
+export function host(createHonest: ProgramFactory, createByzantine?: ProgramFactory): void {
   const settings = settingsOrExit();
-  const createProgram = (settings.isLiar && createLiar) || createHonest;
+  const createProgram = (settings.isLiar && createByzantine) || createHonest;
   if (settings.tcp === null) hostOnStdio(createProgram, settings);
   else hostOnTcp(createProgram, settings, settings.tcp);
 }

@@ -1,16 +1,16 @@
-/** Longer than any message that makes sense; beyond it a line is thrown away, so that memory stays bounded. */
+/** Longer than any reasonable message. Longer lines are discarded to keep memory bounded. */
 export const LINE_LIMIT_CHARS = 16 * 1024 * 1024;
 
-/** Gets a line without its line end, and its number in the stream, from 1. */
+/** Receives a line without its newline, and its one-based line number. */
 type OnLine = (line: string, lineNumber: number) => void;
 
-/** Hands over the lines of a stream as they come. */
+/** Calls `onLine` for each line of a stream as it arrives. */
 export function eachLine(stream: NodeJS.ReadableStream, onLine: OnLine): void {
   const splitter = new LineSplitter(onLine);
   stream.setEncoding("utf8").on("data", (chunk: string) => splitter.push(chunk));
 }
 
-/** Cuts a stream of text into lines. Blank lines are counted, but left out. */
+/** Splits a text stream into lines. Blank lines are counted but not emitted. */
 export class LineSplitter {
   readonly #onLine: OnLine;
   #lineNumber = 0;
@@ -30,28 +30,28 @@ export class LineSplitter {
     if (this.#overlong) return;
     this.#rest += chunk.slice(start);
     if (this.#rest.length <= LINE_LIMIT_CHARS) return;
-    // Told at once, by its head: it may never end.
+    // Report the start of an overlong line immediately, because the line may never end.
     this.#onLine(this.#rest.slice(0, 200), this.#lineNumber + 1);
     this.#rest = "";
     this.#overlong = true;
   }
 
-  /** How many lines have ended. */
+  /** The number of complete lines so far. */
   get lineCount(): number {
     return this.#lineNumber;
   }
 
-  /** What came after the last line end, as far as it is kept. */
+  /** The buffered text after the last newline. */
   get rest(): string {
     return this.#rest.trim();
   }
 
-  /** Whether something came after the last line end. */
+  /** Whether any text followed the last newline. */
   get isInsideLine(): boolean {
     return this.#overlong || this.#rest.trim() !== "";
   }
 
-  /** Takes what came after the last line end for a line: for a stream that ended without one. */
+  /** Emits the text after the last newline as a line, for a stream that ended without a newline. */
   finish(onRest: OnLine): void {
     const rest = this.#rest.trim();
     this.#rest = "";

@@ -1,13 +1,13 @@
 import type { NodeId } from "../core/ids.ts";
 import type { Json, JsonObject } from "../core/json.ts";
 
-/** The body of a message (Maelstrom's protocol): `type` always, `msg_id` and `in_reply_to` for calls and replies. */
+/** A Maelstrom message body. It always has a `type`. Requests have a `msg_id`, and replies an `in_reply_to`. */
 export interface Body extends JsonObject {
   readonly type: string;
   readonly [name: string]: Json;
 }
 
-/** Maelstrom's envelope, in every driver. `src` and `dest` are node ids, client ids (`c7`) or services. */
+/** Maelstrom's message envelope, used by every driver. `src` and `dest` are nodes, clients (`c7`) or services. */
 export interface Message {
   readonly src: string;
   readonly dest: NodeId | string;

@@ -4,16 +4,16 @@ import { type DiskFailure, openFileDisk } from "./file-disk.ts";
 import type { NodeSettings } from "./node-settings.ts";
 import { type OpenedStore, openMemoryStore } from "./record-store.ts";
 
-/** A node's disk, and what can be done to it from outside. */
+/** A node's disk, with controls for injecting faults. */
 export interface NodeDisk extends OpenedStore {
   readonly space: DiskSpace;
-  /** Whether a write succeeds, found out by one. */
+  /** Whether a test write succeeds. */
   canWrite(): boolean;
-  /** Of the syncs that are asked for from now on, only so many are done. */
+  /** Lets only this many more syncs complete. Later syncs never call back. */
   stall(afterSyncs: number): void;
 }
 
-/** Opens the disk that the settings name: files, or memory where they name no folder. */
+/** Opens the disk in the settings' data folder, or an in-memory disk if there is no folder. */
 export function openNodeDisk(
   settings: NodeSettings,
   onFailure: (failure: DiskFailure) => void,

@@ -17,26 +17,26 @@ import type {
 } from "./program.ts";
 import type { RecordStore } from "./record-store.ts";
 
-/** What a host lends to the runtime: the part of the world that differs from host to host. */
+/** The services that a host provides to the runtime. Their implementations differ between hosts. */
 export interface HostPorts {
   readonly clock: NodeClock;
   readonly random: Random;
   readonly store: RecordStore<unknown>;
-  /** Answers what is asked of the host itself; absent where its clock and disk are in reach of whoever would ask. */
+  /** Handles control requests. Omitted if the controller can access the host's clock and disk directly. */
   readonly controls?: Pick<HostControls, "answer">;
   startTimer(delayMs: number, run: () => void): Cancel;
-  /** Sends what one handler had to say, in order. Never called with nothing. */
+  /** Sends one handler's messages, in order. Never called with an empty list. */
   flush(outputs: readonly Output[]): void;
   note(event: string, detail: JsonObject): void;
-  /** A handler threw, or the disk refused what it wrote. The runtime does nothing more; the host has to end the node. */
+  /** Called if a handler throws or one of its writes fails. The runtime stops, and the host must terminate the node. */
   crash(thrown: unknown): void;
 }
 
-/** A message on its way out: what it was when the program sent it, whatever the program does to its objects since. */
+/** An outgoing message. It is a snapshot, so later changes to the program's objects do not affect it. */
 export class Output {
   readonly message: Message;
 
-  /** @param body a copy that nobody else has. */
+  /** @param body a private copy of the message body. */
   constructor(src: NodeId, dest: string, body: Body) {
     this.message = { src, dest, body };
   }
@@ -45,7 +45,7 @@ export class Output {
     return this.message.dest;
   }
 
-  /** The whole message as JSON, without a line end. */
+  /** The whole message as JSON, without a newline. */
   get line(): string {
     return JSON.stringify(this.message);
   }
@@ -59,8 +59,8 @@ export interface Identity {
 }
 
 /**
- * Runs one incarnation of a node program: the part that all hosts have in common. A handler's messages and disk writes
- * take effect together when it returns; a handler that throws has neither.
+ * Runs one incarnation of a node program. All hosts share this code. A handler's messages and disk writes take effect
+ * together when it returns. If it throws, they are all discarded.
  */
 export class NodeRuntime {
   readonly #identity: Identity;
@@ -69,7 +69,9 @@ export class NodeRuntime {
   readonly #env: Env;
   readonly #timers = new Map<TimerName, Cancel>();
   #program: NodeProgram | undefined;
-  /** What the present handler has to say, and to write. Mostly one: a list that is made with it takes a tenth of the room. */
+  /**
+   * The current handler's messages and writes. Usually there is one, and `[x]` needs a tenth of a grown array's memory.
+   */
   #outputs: Output[] | null = null;
   #writes: (() => void)[] | null = null;
   #crashed = false;
@@ -82,7 +84,7 @@ export class NodeRuntime {
     this.#env = this.#createEnv();
   }
 
-  /** Makes the program, starts it on `recovered` and answers `init`. */
+  /** Creates the program, starts it with `recovered`, and replies to `init`. */
   start(
     createProgram: ProgramFactory,
     options: ProgramOptions,
@@ -96,7 +98,7 @@ export class NodeRuntime {
     }, init);
   }
 
-  /** Hands a message to the handler that is meant for it. Questions to the host itself are answered here. */
+  /** Dispatches a message to the program's handler, or handles it here if it is a request for the host. */
   readonly deliver = (message: Message): void => {
     const { src } = message;
     if (this.#nodes.has(src) || !src.startsWith("c")) this.#run(onMessage, message);
@@ -110,26 +112,26 @@ export class NodeRuntime {
       return;
     }
     const request = { client: src, id, body };
-    const answer = this.#answer(program, body);
+    const answer = this.#handleHostRequest(program, body);
     if (answer) this.#env.reply(request, answer);
     else program.onRequest(request);
   };
 
-  /** Null: the question is for the program. */
-  #answer(program: NodeProgram, question: Body): Body | null {
-    switch (question.type) {
+  /** Handles a request for the host. Returns null for any other request, which goes to the program. */
+  #handleHostRequest(program: NodeProgram, request: Body): Body | null {
+    switch (request.type) {
       case "init":
         return ALREADY_STARTED;
       case "faultline.inspect":
         return { type: "faultline.inspect_ok", view: program.inspect() };
       default:
-        return this.#ports.controls?.answer(question) ?? null;
+        return this.#ports.controls?.answer(request) ?? null;
     }
   }
 
   /**
-   * Runs one handler to its end, and only then lets anything out: writes first. Handlers of messages and timers take what
-   * they handle as `argument`: a closure for each would be made for every event of a simulation.
+   * Runs one handler to completion, then applies its writes and sends its messages. Handlers receive their event as
+   * `argument`, which avoids allocating a closure for every simulated event.
    */
   #run<A>(handler: (program: NodeProgram, argument: A) => void, argument: A): void {
     if (this.#crashed) return;
@@ -206,27 +208,27 @@ export class NodeRuntime {
   }
 
   #guardRandom(random: Random): Random {
-    const drawn = (): Random => {
+    const guarded = (): Random => {
       this.#expectHandler("random");
       return random;
     };
     return {
-      below: (limit) => drawn().below(limit),
-      between: (low, high) => drawn().between(low, high),
-      chance: (numerator, denominator) => drawn().chance(numerator, denominator),
-      pick: (list) => drawn().pick(list),
-      shuffle: (list) => drawn().shuffle(list),
+      below: (limit) => guarded().below(limit),
+      between: (low, high) => guarded().between(low, high),
+      chance: (numerator, denominator) => guarded().chance(numerator, denominator),
+      pick: (list) => guarded().pick(list),
+      shuffle: (list) => guarded().shuffle(list),
     };
   }
 
   /**
-   * What goes on after an `await` runs between handlers, at a moment that no event is. The clock may be asked there: it
-   * changes nothing, and `inspect` is no handler either.
+   * Rejects calls from outside a handler, such as after an `await`, because they would not belong to any event. Reading
+   * the clock is exempt: it has no side effects, and `inspect` also runs outside handlers.
    */
   #expectHandler(call: string): void {
     if (this.#inHandler) return;
     throw new Error(
-      `${this.#identity.self} used env.${call} outside of a handler. Handlers run to completion: a node program has no promises.`,
+      `${this.#identity.self} used env.${call} outside of a handler. Handlers run to completion, so a node program cannot use promises.`,
     );
   }
 
@@ -243,8 +245,10 @@ export class NodeRuntime {
 
   #setTimer(name: TimerName, delayMs: number): void {
     if (!(delayMs >= 0 && delayMs <= MAX_DELAY_MS))
-      throw new Error(`Timer '${name}' cannot go off in ${delayMs} ms.`);
-    // Set again and again, most of them: the entry stays.
+      throw new Error(
+        `Timer '${name}' has an invalid delay of ${delayMs} ms. Use 0 to ${MAX_DELAY_MS} ms.`,
+      );
+    // Most timers are reset repeatedly, so keep the map entry rather than deleting it.
     this.#timers.get(name)?.();
     const cancel = this.#ports.startTimer(delayMs, () => {
       if (this.#timers.get(name) !== cancel) return;
@@ -272,11 +276,11 @@ function callBack(_: NodeProgram, done: () => void): void {
   done();
 }
 
-/** What fits into a setTimeout. */
+/** The longest delay that setTimeout supports. */
 const MAX_DELAY_MS = 2 ** 31 - 1;
 
 const ALREADY_STARTED: Body = {
   type: "error",
   code: 12,
-  text: "This node has had its init already.",
+  text: "This node is already initialized.",
 };

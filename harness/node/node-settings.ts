@@ -8,24 +8,24 @@ const schema = z
   .object({
     bugs: z.array(z.string()).readonly().default([]),
     settings: z.record(z.string(), z.string()).readonly().default({}),
-    /** Where the node keeps its disk, absolute. Null: in memory, lost with the process. */
+    /** The absolute path of the node's data folder. Null: data is kept in memory and lost on exit. */
     dataFolder: z.string().nullable().default(null),
     /** Different for each incarnation of each node. */
     seed: z.number().int().nonnegative().default(0),
-    /** How wrong the node's wall clock is from its start on. */
+    /** The initial skew of the node's wall clock. */
     clock: z
       .object({ offsetMs: z.number().int(), driftPpm: z.number().int() })
       .readonly()
       .default({ offsetMs: 0, driftPpm: 0 }),
-    /** A server's: in the version of its setting `upgrade`. */
+    /** For servers: run the version in the `upgrade` setting. */
     isUpgraded: z.boolean().exactOptional(),
-    /** Runs the program that lies, instead of its own. */
+    /** Run the Byzantine implementation instead of the normal program. */
     isLiar: z.boolean().exactOptional(),
-    /** Nothing more can be written to the disk. */
+    /** All disk writes fail. */
     diskFull: z.boolean().default(false),
-    /** Keep beside each file how much of it is durable, for a driver that cannot cut the power for real. */
+    /** Record each file's durable length, so that the driver can simulate power loss. */
     durableMarks: z.boolean().exactOptional(),
-    /** Where to listen instead of stdin, and the host names or addresses of all nodes. Null: stdin and stdout. */
+    /** The ports to listen on, and the host names or addresses of all nodes. Null: use stdin and stdout. */
     tcp: z
       .object({
         peerPort: z.number().int().positive(),
@@ -38,10 +38,10 @@ const schema = z
   })
   .readonly();
 
-/** How one incarnation of a built-in node is to run. All of it has defaults, so that plain Maelstrom can start it too. */
+/** The settings of one incarnation of a built-in node. All have defaults, so plain Maelstrom can start it too. */
 export type NodeSettings = z.infer<typeof schema>;
 
-/** @throws UsageError when `text` is not what the schema says. */
+/** @throws UsageError if `text` is not JSON or does not match the schema. */
 export function parseNodeSettings(text: string | undefined): NodeSettings {
   if (text === undefined || text === "") return schema.parse({});
   let value: unknown;
@@ -49,14 +49,14 @@ export function parseNodeSettings(text: string | undefined): NodeSettings {
     value = JSON.parse(text);
   } catch (cause) {
     throw new UsageError(`${NODE_SETTINGS_VARIABLE} is not JSON: ${text}`, {
-      hint: "Leave it out to run with defaults.",
+      hint: "Unset it to use the defaults.",
       cause,
     });
   }
   const parsed = schema.safeParse(value);
   if (parsed.success) return parsed.data;
-  throw new UsageError(`${NODE_SETTINGS_VARIABLE} is wrong: ${z.prettifyError(parsed.error)}`, {
-    hint: 'It looks like {"bugs":[],"settings":{},"dataFolder":"/some/folder","seed":1}.',
+  throw new UsageError(`${NODE_SETTINGS_VARIABLE} is invalid: ${z.prettifyError(parsed.error)}`, {
+    hint: 'Example: {"bugs":[],"settings":{},"dataFolder":"/some/folder","seed":1}.',
     cause: parsed.error,
   });
 }

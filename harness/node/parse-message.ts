@@ -4,22 +4,22 @@ export type ParsedLine =
   | { readonly kind: "message"; readonly message: Message }
   | { readonly kind: "garbage"; readonly problem: string };
 
-/** What a message has; keys beside these are allowed, and ignored. */
+/** The required fields of a message. Other keys are allowed and ignored. */
 const FIELDS = {
-  src: "the node's own name",
-  dest: "the name of who is to get it",
+  src: "the sender's ID",
+  dest: "the recipient's ID",
   body: "an object",
 } as const;
-const MOST_VALUE_CHARACTERS = 40;
+const MAX_VALUE_CHARACTERS = 40;
 
-/** To throw and catch an error for each line of a log costs a hundred times as much. */
+/** A cheap pre-check. Throwing and catching a parse error for every log line costs a hundred times as much. */
 const BEGINS_JSON = /^\s*[[{"\-\dtfn]/;
 
 export const NOT_JSON = "not JSON";
 export const WITHOUT_NEWLINE = "two messages without a newline between them";
 const TWO_MESSAGES = /^\s*\{.*\}\s*\{\s*"(src|dest|body|id)"/;
 
-/** Reads one line of the protocol. Never throws: what is wrong with a line is in the answer, in words. */
+/** Parses one protocol line. Never throws: for an invalid line, the result describes the problem. */
 export function parseMessage(line: string): ParsedLine {
   if (!BEGINS_JSON.test(line)) return { kind: "garbage", problem: NOT_JSON };
   let value: unknown;
@@ -34,13 +34,13 @@ export function parseMessage(line: string): ParsedLine {
 }
 
 function whyNot(value: unknown): string {
-  for (const [name, belongs] of Object.entries(FIELDS)) {
+  for (const [name, expected] of Object.entries(FIELDS)) {
     const field: unknown = Object(value)[name];
     if (name === "body" ? isObject(field) : typeof field === "string") continue;
-    const shown = JSON.stringify(field)?.slice(0, MOST_VALUE_CHARACTERS) ?? "missing";
-    return `its "${name}" is ${shown}, where ${belongs} belongs`;
+    const shown = JSON.stringify(field)?.slice(0, MAX_VALUE_CHARACTERS) ?? "missing";
+    return `"${name}" is ${shown}, expected ${expected}`;
   }
-  throw new Error("Invariant broken: a message is not taken for one");
+  throw new Error("Invariant broken: a valid message was rejected");
 }
 
 function looksLikeMessage(value: unknown): value is Message {

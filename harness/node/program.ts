@@ -4,27 +4,27 @@ import type { Random } from "../core/random.ts";
 import type { Body } from "./message.ts";
 
 /**
- * A built-in system under test: event handlers over an injected {@link Env}, nothing else. It imports no `node:*`
- * module, no timer, no `Date` and no `Math.random`, so that the same class runs as a child process, in a container
- * and as an object of the simulator.
+ * A node of a built-in system under test: event handlers that use only an injected {@link Env}. A node program uses no
+ * `node:*` modules, timers, `Date` or `Math.random`, so the same class runs as a child process, in a container and in
+ * the simulator.
  *
- * Handlers run to completion. What a handler sends is flushed when it returns; one that throws sends nothing and
- * crashes the node. A crash falls between handlers, never inside one.
+ * Handlers run to completion. A handler's messages are sent when it returns. If it throws, nothing is sent and the node
+ * crashes. Crashes happen between handlers, never inside one.
  */
 export interface NodeProgram {
-  /** Called once, before anything else, with what the disk holds. */
+  /** Called once, before any other handler, with the contents of the disk. */
   onStart(recovered: DiskContents): void;
   /** A message from a peer. */
   onMessage(from: NodeId, body: Body): void;
-  /** A call from a client; answer with {@link Env.reply}, now or later, at most once. */
+  /** A request from a client. Respond with {@link Env.reply} at most once, now or later. */
   onRequest(request: Request): void;
-  /** A timer of {@link Env.setTimer} went off. */
+  /** A timer set with {@link Env.setTimer} fired. */
   onTimer(name: TimerName): void;
-  /** Role, term, commit index ...: read by invariants, nemesis targets and reports. Must not change anything. */
+  /** Reports state such as role, term and commit index to invariants, faults and reports. Must have no side effects. */
   inspect(): NodeView;
 }
 
-/** A client's call. `client` and `id` together are the same for every copy of one call. */
+/** A client request. `client` and `id` together identify it, and stay the same when it is retried. */
 export interface Request {
   readonly client: string;
   /** The `msg_id` that the client gave this call. */
@@ -32,16 +32,16 @@ export interface Request {
   readonly body: Body;
 }
 
-/** Timers are known by name; setting one again replaces it. */
+/** Timers are identified by name. Setting a timer again replaces it. */
 export type TimerName = string;
 
-/** A node's own account of itself. `leader: true` is what the nemesis aims at when told to hit leaders. */
+/** The state that a node reports about itself. Faults that target leaders select nodes with `leader: true`. */
 export interface NodeView extends JsonObject {
   readonly role: string;
   readonly leader: boolean;
 }
 
-/** All that one incarnation of a node may see or do. After a crash, nothing of it is used again. */
+/** The whole environment of one incarnation of a node. It is not reused after a crash. */
 export interface Env {
   readonly self: NodeId;
   /** All other nodes. */
@@ -49,40 +49,40 @@ export interface Env {
   readonly clock: NodeClock;
   readonly random: Random;
   readonly disk: Disk;
-  /** May be lost, delayed, duplicated or reordered. */
+  /** Sends a message, which may be lost, delayed, duplicated or reordered. */
   send(to: NodeId, body: Body): void;
-  /** Answers a request, or a relayed copy of it: `request` need not be the object that came in. */
+  /** Replies to a request. `request` may be a copy, such as one forwarded by another node. */
   reply(request: Request, body: Body): void;
-  /** Milliseconds from now. Forgotten in a crash. */
+  /** Sets a timer to fire after `delayMs`. Timers do not survive a crash. */
   setTimer(name: TimerName, delayMs: number): void;
   clearTimer(name: TimerName): void;
-  /** A mark in the node's log: state changes and coverage, one short line each. */
+  /** Writes a short line to the node's log, for state changes and coverage marks. */
   note(event: string, detail?: JsonObject): void;
 }
 
 export interface NodeClock {
-  /** Milliseconds since the node started; never goes back. */
+  /** Milliseconds since the node started. Never decreases. */
   monotonic(): number;
-  /** Milliseconds since 1970, as this node believes: may be wrong, and may jump. */
+  /** The node's wall clock, in milliseconds since 1970. It may be skewed and may jump. */
   realtime(): number;
 }
 
 /**
- * Files of JSON records. Writes are volatile until a {@link Disk.sync} after them has called back: a loss of power may
- * take them, wholly or from some record on. The end of the process alone may, but need not.
+ * Files of JSON records. A write is volatile until a later {@link Disk.sync} has called back. A power loss may discard
+ * all volatile writes, or any suffix of them. A process crash may do the same, but does not have to.
  */
 export interface Disk {
   append(file: string, record: Json): void;
-  /** Replaces the whole file; a crash leaves the old content or the new, never a mixture. */
+  /** Atomically replaces the whole file. A crash leaves either the old content or the new content. */
   overwrite(file: string, records: readonly Json[]): void;
-  /** Calls back once all writes made before this call are durable. Callbacks come in the order of the calls. */
+  /** Calls back once all earlier writes are durable. Callbacks run in the order of the calls. */
   sync(done: () => void): void;
 }
 
-/** What survived, by file. A file never written is absent; one whose first records were lost may be there, empty. */
+/** The recovered records, by file. A file that was never written is absent. One that lost all records may be empty. */
 export type DiskContents = ReadonlyMap<string, readonly Json[]>;
 
-/** How a node is to be run: planted bugs by name, and the system's own settings. */
+/** A node's options: the names of the planted bugs to enable, and the system's settings. */
 export interface ProgramOptions {
   readonly bugs: ReadonlySet<string>;
   readonly settings: Readonly<Record<string, string>>;

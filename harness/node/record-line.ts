@@ -1,30 +1,29 @@
 import { crc32 } from "node:zlib";
 import type { Json } from "../core/json.ts";
 
-const SUM_CHARS = 8;
+const CHECKSUM_CHARS = 8;
 const LINE = /^\{"file":"([\w-]+)","at":(\d+),"crc":"([0-9a-f]{8})","(record|overwrite)":(.*)\}$/s;
 const NEWLINE = 0x0a;
-const NOTHING = 0x00;
+const ZERO_BYTE = 0x00;
 
-/** Where a line belongs. */
+/** The location of a line. */
 export interface Place {
   readonly file: string;
-  /** The byte of the file that it begins at. */
+  /** The byte offset at which the line starts. */
   readonly at: number;
 }
 
 /**
- * One record as a line that is JSON itself and knows its place: `{"file":"log","at":74,"crc":"1a2b3c4d","record":...}`.
- * The sum covers `log 74 record` and the record's text: a whole line that a disk has put elsewhere is not taken for the one
- * that belongs there.
+ * Encodes a record as a JSON line that includes its location: `{"file":"log","at":74,"crc":"1a2b3c4d","record":...}`.
+ * The checksum covers `log 74 record` and the record's text, so a misdirected write of an intact line is detected.
  */
 export function encodeRecord(place: Place, record: string): string {
   return encodeLine(place, "record", record);
 }
 
 /**
- * New content for a whole file, to be appended to it at `place`: a line `{...,"overwrite":2}`, and then so many records. It
- * counts once the last of them is there.
+ * Encodes new content for a whole file, to be appended at the given location: a header such as `{...,"overwrite":2}`,
+ * followed by that many records. The overwrite takes effect only when its last record is present.
  */
 export function encodeOverwrite({ file, at }: Place, records: readonly string[]): string {
   const lines = [encodeLine({ file, at }, "overwrite", String(records.length))];
@@ -37,16 +36,16 @@ export function encodeOverwrite({ file, at }: Place, records: readonly string[])
   return lines.join("");
 }
 
-/** A stretch of a file: a line with its end, or bytes that were never written, up to the next line. */
+/** A range of a file: a line including its newline, or a run of unwritten (zero) bytes. */
 export type ScannedLine = { readonly start: number; readonly end: number } & (
   | { readonly kind: "record"; readonly text: string }
   | { readonly kind: "overwrite"; readonly count: number }
-  /** Whole, but it belongs elsewhere. */
+  /** An intact line that belongs at another location. */
   | { readonly kind: "misplaced"; readonly home: Place }
   | { readonly kind: "bad"; readonly problem: string }
 );
 
-/** All of a file, from its first byte to its last. */
+/** Scans a whole file. The ranges cover every byte. */
 export function* scanLines(file: string, bytes: Buffer): Generator<ScannedLine> {
   let start = 0;
   while (start < bytes.length) {
@@ -56,14 +55,14 @@ export function* scanLines(file: string, bytes: Buffer): Generator<ScannedLine> 
   }
 }
 
-/** The same records in a file that begins with them. @throws Error when one of them is not as it was written. */
+/** Re-encodes the lines from offset `from` for a file that starts with them. @throws Error if one is corrupted. */
 export function rebase(file: string, bytes: Buffer, from: number): string {
   let text = "";
   let at = 0;
   for (const line of scanLines(file, bytes)) {
     if (line.start < from) continue;
     if (line.kind === "misplaced" || line.kind === "bad")
-      throw new Error(`byte ${line.start} of '${file}' is not as it was written`);
+      throw new Error(`'${file}' is corrupted at byte ${line.start}`);
     const moved =
       line.kind === "record"
         ? encodeRecord({ file, at }, line.text)
@@ -74,19 +73,19 @@ export function rebase(file: string, bytes: Buffer, from: number): string {
   return text;
 }
 
-/** What stands in a record line: its text, as it was written. */
+/** Parses the text of a record line. */
 export function recordOf(text: string): Json {
   return JSON.parse(text) as Json;
 }
 
 function encodeLine({ file, at }: Place, kind: string, text: string): string {
-  return `{"file":"${file}","at":${at},"crc":"${sum({ file, at }, kind, text)}","${kind}":${text}}\n`;
+  return `{"file":"${file}","at":${at},"crc":"${checksum({ file, at }, kind, text)}","${kind}":${text}}\n`;
 }
 
 function lineAt(file: string, bytes: Buffer, start: number): ScannedLine {
-  if (bytes[start] === NOTHING) {
+  if (bytes[start] === ZERO_BYTE) {
     let end = start;
-    while (bytes[end] === NOTHING) end++;
+    while (bytes[end] === ZERO_BYTE) end++;
     return { start, end, kind: "bad", problem: "nothing was written here" };
   }
   const newline = bytes.indexOf(NEWLINE, start);
@@ -94,7 +93,7 @@ function lineAt(file: string, bytes: Buffer, start: number): ScannedLine {
   const end = newline + 1;
   const [, home, at, crc, kind, raw] = LINE.exec(bytes.toString("latin1", start, newline)) ?? [];
   const text = Buffer.from(raw ?? "", "latin1");
-  if (!home || !kind || sum({ file: home, at: Number(at) }, kind, text) !== crc)
+  if (!home || !kind || checksum({ file: home, at: Number(at) }, kind, text) !== crc)
     return { start, end, kind: "bad", problem: "the line does not match its checksum" };
   if (home !== file || Number(at) !== start)
     return { start, end, kind: "misplaced", home: { file: home, at: Number(at) } };
@@ -102,7 +101,7 @@ function lineAt(file: string, bytes: Buffer, start: number): ScannedLine {
   return { start, end, kind: "overwrite", count: Number(text) };
 }
 
-function sum({ file, at }: Place, kind: string, text: string | Buffer): string {
+function checksum({ file, at }: Place, kind: string, text: string | Buffer): string {
   const place = crc32(`${file} ${at} ${kind} `);
-  return crc32(text, place).toString(16).padStart(SUM_CHARS, "0");
+  return crc32(text, place).toString(16).padStart(CHECKSUM_CHARS, "0");
 }

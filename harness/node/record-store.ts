@@ -3,37 +3,37 @@ import { DiskSpace } from "./disk-space.ts";
 import type { DiskContents } from "./program.ts";
 
 /**
- * The {@link Disk} of a program as its host keeps it: the same promises, with every record in the form that the store keeps
- * it in, `R`: a line of JSON where there are files, a copy in the simulator.
+ * The host's side of a program's {@link Disk}, with the same guarantees. `R` is the stored form of a record: a JSON
+ * line for files, or a deep copy in the simulator.
  */
 export interface RecordStore<R> {
-  /** To be called at once: a program that goes on changing an object it wrote cannot change what was written. */
+  /** Call this as soon as the program writes, so that later changes to the object do not affect the stored record. */
   encode(record: Json): R;
-  /** Outlives the process when it returns, where the store is on files at all. Throws when the disk refuses. */
+  /** In a file-backed store, the record survives a process crash once this returns. Throws if the write fails. */
   append(file: string, record: R): void;
-  /** Like {@link RecordStore.append}, wholly or not at all. */
+  /** Atomically replaces the file's records, with the same durability as {@link RecordStore.append}. */
   overwrite(file: string, records: readonly R[]): void;
-  /** Never calls back before it has returned. */
+  /** Always calls `done` asynchronously. */
   sync(done: () => void): void;
 }
 
-/** A store with what was in it when it was opened. */
+/** A store, and its contents at the time it was opened. */
 export interface OpenedStore {
   readonly store: RecordStore<string>;
   readonly recovered: DiskContents;
-  /** What had to be thrown away, one line for each file. */
+  /** The torn tails that were discarded, at most one per file. */
   readonly damage: readonly Damage[];
 }
 
 export interface Damage {
   readonly file: string;
-  /** Where the first bad record begins. Everything from there on is gone. */
+  /** The offset of the first bad record. Everything from there on was discarded. */
   readonly atByte: number;
   readonly lostBytes: number;
   readonly problem: string;
 }
 
-/** Forgets everything when the process ends: for nodes that were given no data folder. */
+/** A store that persists nothing, for nodes without a data folder. */
 export function openMemoryStore(space = new DiskSpace(false)): OpenedStore {
   const write = (): void => space.check();
   return {

@@ -1,6 +1,6 @@
 import type { NodeClock } from "./program.ts";
 
-/** How wrong a wall clock is: `offsetMs` now, and `driftPpm` microseconds more with each second. */
+/** The error of a wall clock: `offsetMs` now, growing by `driftPpm` microseconds per second. */
 export interface ClockSkew {
   readonly offsetMs: number;
   readonly driftPpm: number;
@@ -10,7 +10,7 @@ export const RIGHT: ClockSkew = { offsetMs: 0, driftPpm: 0 };
 
 const ONE_MILLION = 1_000_000;
 
-/** A clock whose wall time is wrong, as it was told last. The monotonic time is that of `base`, always. */
+/** A clock whose wall time has an adjustable skew. Its monotonic time always comes from `base` unchanged. */
 export class SkewedClock implements NodeClock {
   readonly #base: NodeClock;
   #skew: ClockSkew = RIGHT;
@@ -30,14 +30,14 @@ export class SkewedClock implements NodeClock {
     return this.#base.realtime() + offsetMs;
   }
 
-  /** From now on, whatever it was before. */
+  /** Replaces the skew, starting now. */
   skew(skew: ClockSkew): void {
     this.#skew = skew;
     this.#sinceMs = this.#base.monotonic();
   }
 }
 
-/** How wrong a clock is that has gone on for so long. The offset is in whole milliseconds. */
+/** The skew after drifting for `elapsedMs`. The offset is rounded down to whole milliseconds. */
 export function skewAfter({ offsetMs, driftPpm }: ClockSkew, elapsedMs: number): ClockSkew {
   return { offsetMs: offsetMs + Math.floor((elapsedMs * driftPpm) / ONE_MILLION), driftPpm };
 }

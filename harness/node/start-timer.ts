@@ -1,4 +1,4 @@
-/** After a pause Node.js would run timers before it reads the messages that came earlier. The simulator keeps their order. */
+/** Fires after pending input, as in the simulator. After a pause, Node.js would run timers before earlier messages. */
 export function startTimer(delayMs: number, run: () => void): () => void {
   let afterInput: NodeJS.Immediate | undefined;
   const timer = setTimeout(() => {

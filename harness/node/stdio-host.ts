@@ -7,8 +7,8 @@ import { parseMessage } from "./parse-message.ts";
 import type { ProgramFactory } from "./program.ts";
 
 /**
- * Runs a node program as this process: a Maelstrom node, JSON lines on stdin and stdout, its log on stderr. Exits with
- * 0 when stdin ends, with 1 when a handler throws or the disk fails.
+ * Runs a node program in this process as a Maelstrom node, with JSON lines on stdin and stdout and its log on stderr.
+ * Exits with code 0 when stdin closes, and with 1 if a handler throws or the disk fails.
  */
 export function hostOnStdio(createProgram: ProgramFactory, settings: NodeSettings): void {
   let runtime: NodeRuntime | undefined;
@@ -23,7 +23,7 @@ export function hostOnStdio(createProgram: ProgramFactory, settings: NodeSetting
     else take(parsed.message);
   });
   process.stdin.on("end", () => process.stdout.write("", () => process.exit(0)));
-  // Whoever read our output is gone: nobody is left to serve.
+  // The process that was reading stdout has exited, so there are no clients left.
   process.stdout.on("error", () => process.exit(0));
 }
 

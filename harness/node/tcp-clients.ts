@@ -4,16 +4,16 @@ import type { Output } from "./node-runtime.ts";
 import { parseMessage } from "./parse-message.ts";
 import { type Note, onLines, refuse } from "./tcp-lines.ts";
 
-/** A connection whose other side has left this much unread is given up, so that memory stays bounded. */
+/** A connection is closed if the client leaves this much data unread, to keep memory bounded. */
 const UNREAD_LIMIT_BYTES = 64 * 1024 * 1024;
 
-/** All connections on the client port. One may carry many clients. */
+/** All connections on the client port. Several clients can share one connection. */
 export class ClientConnections {
   readonly #onMessage: (message: Message) => void;
   readonly #note: Note;
   readonly #open = new Set<Socket>();
-  /** By client id, where it spoke last. */
-  readonly #homes = new Map<string, Socket>();
+  /** The connection that each client ID used last. */
+  readonly #lastSockets = new Map<string, Socket>();
 
   constructor(onMessage: (message: Message) => void, note: Note) {
     this.#onMessage = onMessage;
@@ -27,10 +27,10 @@ export class ClientConnections {
   };
 
   /**
-   * Sends each message to the connection on which its client spoke last; where that is gone, the message is dropped. A
-   * client that never spoke here gets it by way of all connections: its request may have come through a peer.
+   * Sends each message on the connection that its client used last, or drops it if that connection is closed. A message
+   * for an unknown client goes to all connections, because a peer may have forwarded the request.
    *
-   * @returns the destinations that are no client's.
+   * @returns the destinations that are not client IDs.
    */
   send(outputs: readonly Output[]): readonly string[] {
     const unknown: string[] = [];
@@ -45,7 +45,7 @@ export class ClientConnections {
     return unknown;
   }
 
-  /** Writes a line to every connection. False: there is none. */
+  /** Writes a line to every connection. Returns false if there are no connections. */
   tellAll(line: string): boolean {
     for (const socket of this.#open) write(socket, `${line}\n`);
     return this.#open.size > 0;
@@ -55,17 +55,17 @@ export class ClientConnections {
     const parsed = parseMessage(line);
     if (parsed.kind === "garbage") refuse(socket, parsed.problem, line, this.#note);
     else if (!isClientId(parsed.message.src))
-      refuse(socket, "not from a client (their ids begin with c)", line, this.#note);
+      refuse(socket, "not from a client (client IDs start with c)", line, this.#note);
     else {
-      this.#homes.set(parsed.message.src, socket);
+      this.#lastSockets.set(parsed.message.src, socket);
       this.#onMessage(parsed.message);
     }
   }
 
   #connectionsOf(client: string): Iterable<Socket> {
-    const home = this.#homes.get(client);
-    if (!home) return this.#open;
-    return home.destroyed ? [] : [home];
+    const socket = this.#lastSockets.get(client);
+    if (!socket) return this.#open;
+    return socket.destroyed ? [] : [socket];
   }
 }
 

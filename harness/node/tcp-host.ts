@@ -15,17 +15,17 @@ import { watchForStalls } from "./tcp-stalls.ts";
 type TcpSettings = NonNullable<NodeSettings["tcp"]>;
 
 /**
- * Runs a node program as this process, with JSON lines over TCP: calls of clients, `init` first, on the client port of
- * all addresses; messages of peers on the peer port of the node's own address, each direction of each pair of nodes on a
- * connection of its own, dialled by the sender. Its log goes to stderr. Exits with 0 on SIGTERM, with 1 when a handler
- * throws or the disk fails, with 254 when its settings make no sense, with 255 when it cannot listen.
+ * Runs a node program in this process, with JSON lines over TCP. Client requests, starting with `init`, arrive on the
+ * client port on all addresses. Peer messages arrive on the peer port on the node's own address. Each direction between
+ * two nodes has its own connection, opened by the sender. The log goes to stderr. Exit codes: 0 on SIGTERM, 1 if a
+ * handler throws or the disk fails, 254 for invalid settings, and 255 if the node cannot listen.
  */
 export function hostOnTcp(
   createProgram: ProgramFactory,
   settings: NodeSettings,
   tcp: TcpSettings,
 ): void {
-  // The first process of a container gets only the signals that it asked for.
+  // PID 1 in a container ignores signals for which it has no handler.
   process.on("SIGTERM", () => process.exit(0));
   new TcpHost(createProgram, settings, tcp).open().catch(exitWith);
 }
@@ -66,9 +66,9 @@ class TcpHost {
     const { peerPort: port, hosts } = this.#tcp;
     const peers = nodes.filter((node) => node !== self);
     for (const peer of peers) {
-      const dice = random(this.#settings.seed, "retry", self, peer);
+      const stream = random(this.#settings.seed, "retry", self, peer);
       const host = hostOf(peer, hosts);
-      this.#links.set(peer, new PeerLink({ self, peer, host, port, random: dice, note }));
+      this.#links.set(peer, new PeerLink({ self, peer, host, port, random: stream, note }));
     }
     watchForStalls(this.#links);
     const incoming = new IncomingConnections({
@@ -92,16 +92,16 @@ class TcpHost {
       else toClients.push(output);
     }
     for (const [link, lines] of toPeers) link.send(lines);
-    for (const dest of this.#clients.send(toClients)) this.#tellUnknown(self, dest);
+    for (const dest of this.#clients.send(toClients)) this.#reportUnknown(self, dest);
   }
 
-  /** Told once for each destination. */
-  #tellUnknown(self: NodeId, destination: string): void {
+  /** Reports an unknown destination as an incident, once per destination. */
+  #reportUnknown(self: NodeId, destination: string): void {
     if (this.#unknownDestinations.has(destination)) return;
     const kind = "unknown-destination";
     const body = { type: "faultline.incident", kind, destination };
-    const told = this.#clients.tellAll(JSON.stringify({ src: self, dest: "faultline", body }));
-    if (!told) return;
+    const reported = this.#clients.tellAll(JSON.stringify({ src: self, dest: "faultline", body }));
+    if (!reported) return;
     this.#unknownDestinations.add(destination);
     note(kind, { destination });
   }
@@ -110,8 +110,8 @@ class TcpHost {
 function hostOf(node: NodeId, hosts: TcpSettings["hosts"]): string {
   const host = hosts[node];
   if (host !== undefined) return host;
-  throw new UsageError(`FAULTLINE_NODE: tcp.hosts has no address of '${node}'.`, {
-    hint: `It has ${Object.keys(hosts).join(", ") || "none"}; \`init\` names '${node}' too.`,
+  throw new UsageError(`FAULTLINE_NODE: tcp.hosts has no address for '${node}'.`, {
+    hint: `Add '${node}', which the \`init\` message lists. Current entries: ${Object.keys(hosts).join(", ") || "none"}.`,
   });
 }
 

@@ -5,7 +5,7 @@ import type { Message } from "./message.ts";
 import { parseMessage } from "./parse-message.ts";
 import { type Note, onLines, refuse } from "./tcp-lines.ts";
 
-/** Whoever has not said by then who they are is sent away. */
+/** A connection is closed if it has not sent its hello by then. */
 const HELLO_TIMEOUT_MS = 10_000;
 
 const helloSchema = z.object({ hello: z.string() });
@@ -22,8 +22,8 @@ export function helloLine(self: NodeId): string {
 }
 
 /**
- * The connections that peers have dialled to this node, one each. Nothing is sent on them. A connection that ends
- * without having said anything (a probe of the port) leaves no trace.
+ * Incoming connections from peers, one per peer. They are receive-only. A connection that closes without sending
+ * anything, such as a port probe, is not logged.
  */
 export class IncomingConnections {
   readonly #options: IncomingOptions;
@@ -44,16 +44,16 @@ export class IncomingConnections {
     });
   };
 
-  /** Returns who is speaking, or null after having refused. */
+  /** Returns the peer's ID, or closes the connection and returns null if the hello is invalid. */
   #greet(socket: Socket, line: string): NodeId | null {
     const hello = parseHello(line);
     if (hello === null || !this.#peers.has(hello)) {
-      const problem = hello === null ? "no hello" : `a hello of '${hello}', which is no peer`;
+      const problem = hello === null ? "no hello" : `a hello from '${hello}', which is not a peer`;
       refuse(socket, problem, line, this.#options.note);
       return null;
     }
     socket.setTimeout(0);
-    // A peer that dials again has given up its old connection; what may still be on its way there is out of date.
+    // A peer that reconnects has abandoned its old connection, so any data still in flight on it is stale.
     this.#current.get(hello)?.destroy();
     this.#current.set(hello, socket);
     return hello;
@@ -66,7 +66,7 @@ export class IncomingConnections {
     else if (parsed.message.src !== from)
       refuse(
         socket,
-        `a message of '${parsed.message.src}' on the connection of ${from}`,
+        `a message from '${parsed.message.src}' on the connection from ${from}`,
         line,
         note,
       );

@@ -7,18 +7,18 @@ export type Note = (event: string, detail: JsonObject) => void;
 const EXCERPT_CHARS = 200;
 
 /**
- * Gives each line that comes in to `onLine`, until the socket is destroyed: by the other side, or by `onLine`. A last
- * line without a line end was torn off and is dropped.
+ * Calls `onLine` for each incoming line until the socket is destroyed, by the other side or by `onLine`. A final line
+ * without a newline is incomplete and is dropped.
  */
 export function onLines(socket: Socket, onLine: (line: string) => void): void {
   eachLine(socket, (line) => {
     if (!socket.destroyed) onLine(line);
   });
-  // An error is followed by "close", and nobody cares why a connection ended.
+  // A "close" event follows every error, and the reason does not matter here.
   socket.on("error", () => {});
 }
 
-/** Ends a connection whose other side does not keep to the protocol: what follows cannot be trusted either. */
+/** Closes a connection after a protocol violation, because its later data cannot be trusted either. */
 export function refuse(socket: Socket, problem: string, line: string, note: Note): void {
   const excerpt = line.length <= EXCERPT_CHARS ? line : `${line.slice(0, EXCERPT_CHARS)}...`;
   note("bad-input", { problem, from: socket.remoteAddress ?? null, line: excerpt });

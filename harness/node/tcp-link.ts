@@ -6,13 +6,13 @@ import type { Note } from "./tcp-lines.ts";
 import { LineQueue } from "./tcp-queue.ts";
 import { LEAST_PATIENCE_CHECKS, StallDetector } from "./tcp-stall-detector.ts";
 
-/** Long enough for a second SYN, which comes after one second. */
+/** Long enough for one SYN retransmission, which happens after one second. */
 const CONNECT_TIMEOUT_MS = 2_000;
 const FIRST_RETRY_MS = 50;
-const LAST_RETRY_MS = 1_000;
-/** A connection that held so long was a good one: dialling starts again with short waits. */
-const GOOD_MS = 1_000;
-const MOST_PATIENCE_CHECKS = 16;
+const MAX_RETRY_MS = 1_000;
+/** A connection that lasted this long resets the reconnect backoff. */
+const STABLE_MS = 1_000;
+const MAX_STALL_CHECKS = 16;
 const WRITE_CHARS = 64 * 1024;
 const DROPS_PER_NOTE = 10_000;
 
@@ -26,24 +26,24 @@ interface LinkOptions {
 }
 
 /**
- * The way from this node to one peer: a TCP connection, dialled with the first message and again and again from then on.
- * What is sent while there is none waits in a bounded queue. What a connection had taken when it broke may be lost, as in
- * any network; what arrives is in order.
+ * The outgoing link to one peer: a TCP connection that is opened on the first message and reopened whenever it closes.
+ * While it is down, messages wait in a bounded queue. Messages in flight when it breaks may be lost, but those that
+ * arrive are in order.
  */
 export class PeerLink {
   readonly #options: LinkOptions;
   readonly #queue = new LineQueue();
   /** Null while there is no connection. */
   #socket: Socket | null = null;
-  #begun = false;
-  /** The connection stands, and takes more. */
+  #started = false;
+  /** Whether the connection is established and accepts more data. */
   #writable = false;
-  #patienceChecks = LEAST_PATIENCE_CHECKS;
+  #stallChecks = LEAST_PATIENCE_CHECKS;
   #stalls = new StallDetector(LEAST_PATIENCE_CHECKS);
-  /** The last connection was given up by this side. */
+  /** Whether this side closed the last connection because it stalled. */
   #stalled = false;
   #checkedBytes = 0;
-  /** Attempts in a row that failed or did not hold. */
+  /** Consecutive connection attempts that failed or did not last. */
   #failures = 0;
   #outageNoted = false;
   #droppedCount = 0;
@@ -54,16 +54,16 @@ export class PeerLink {
 
   send(lines: readonly string[]): void {
     for (const line of lines) this.#countDrops(this.#queue.push(line));
-    if (!this.#begun) this.#dial();
+    if (!this.#started) this.#dial();
     this.#pump();
   }
 
-  /** False: all that was ever written had been acknowledged at the last check. */
+  /** False if everything written so far had been acknowledged at the last check. */
   mayBeWaiting(): boolean {
     return this.#socket !== null && this.#socket.bytesWritten > this.#checkedBytes;
   }
 
-  /** @param unacknowledged bytes that the kernel holds, by local port. */
+  /** @param unacknowledged the unacknowledged bytes in the kernel's send queue, by local port. */
   check(unacknowledged: ReadonlyMap<number, number>): void {
     const socket = this.#socket;
     if (!socket) return;
@@ -73,16 +73,16 @@ export class PeerLink {
     if (!this.#stalls.check({ writtenBytes, unsentBytes, unacknowledgedBytes })) return;
     this.#options.note("peer-stalled", { peer: this.#options.peer, unacknowledgedBytes });
     this.#stalled = true;
-    // Reset: a mere close would leave the kernel trying to deliver the old bytes.
+    // Send a reset. After a normal close, the kernel would keep trying to deliver the old bytes.
     socket.resetAndDestroy();
   }
 
   #dial(): void {
     const { host, port } = this.#options;
-    const begunMs = performance.now();
-    this.#begun = true;
+    const startedMs = performance.now();
+    this.#started = true;
     let failure: Error | null = null;
-    // Trying several addresses at once gives each of them 250 ms only, which a slowed network does not keep.
+    // autoSelectFamily allows only 250 ms per address, which is too short on a slowed network.
     const socket = connect({ host, port, noDelay: true, autoSelectFamily: false });
     socket.setTimeout(CONNECT_TIMEOUT_MS, () => socket.destroy(new Error("no answer")));
     socket.on("connect", () => this.#connected(socket));
@@ -93,8 +93,8 @@ export class PeerLink {
     socket.on("error", (error) => {
       failure = error;
     });
-    socket.on("close", () => this.#closed(performance.now() - begunMs, failure));
-    // Nothing comes back on this connection but its end, and that is seen by reading only.
+    socket.on("close", () => this.#closed(performance.now() - startedMs, failure));
+    // The peer sends no data on this connection, but the socket must be read to detect that it has closed.
     socket.on("end", () => socket.destroy()).resume();
   }
 
@@ -102,8 +102,8 @@ export class PeerLink {
     const { self, peer, note } = this.#options;
     socket.setTimeout(0);
     this.#socket = socket;
-    this.#adaptPatience();
-    this.#stalls = new StallDetector(this.#patienceChecks);
+    this.#adaptStallChecks();
+    this.#stalls = new StallDetector(this.#stallChecks);
     this.#checkedBytes = 0;
     this.#outageNoted = false;
     note("peer-connected", { peer, waiting: this.#queue.length, dropped: this.#droppedCount });
@@ -112,13 +112,13 @@ export class PeerLink {
     this.#pump();
   }
 
-  /** When the first attempt after a stall succeeds, the way was not cut but slow or lossy: then waiting is better. */
-  #adaptPatience(): void {
+  /** If the first reconnect after a stall succeeds, the link was only slow or lossy, so wait longer next time. */
+  #adaptStallChecks(): void {
     if (!this.#stalled) return;
     this.#stalled = false;
-    this.#patienceChecks =
+    this.#stallChecks =
       this.#failures === 0
-        ? Math.min(MOST_PATIENCE_CHECKS, this.#patienceChecks * 2)
+        ? Math.min(MAX_STALL_CHECKS, this.#stallChecks * 2)
         : LEAST_PATIENCE_CHECKS;
   }
 
@@ -127,7 +127,7 @@ export class PeerLink {
     if (!this.#outageNoted)
       note("peer-unreachable", { peer, host, port, problem: failure?.message ?? "closed" });
     this.#outageNoted = true;
-    this.#failures = this.#socket && sinceDialMs >= GOOD_MS ? 0 : this.#failures + 1;
+    this.#failures = this.#socket && sinceDialMs >= STABLE_MS ? 0 : this.#failures + 1;
     this.#socket = null;
     this.#writable = false;
     const delayMs = retryDelayMs(this.#failures, random);
@@ -150,9 +150,9 @@ export class PeerLink {
   }
 }
 
-/** From the beginning of one attempt to the next, doubled with each failure; up to a half of it is due to chance. */
+/** The time between the starts of two attempts: exponential backoff, with up to half of it as random jitter. */
 export function retryDelayMs(failures: number, random: Random): number {
   const doublings = Math.min(Math.max(0, failures - 1), 10);
-  const longestMs = Math.min(LAST_RETRY_MS, FIRST_RETRY_MS * 2 ** doublings);
+  const longestMs = Math.min(MAX_RETRY_MS, FIRST_RETRY_MS * 2 ** doublings);
   return random.between(longestMs / 2, longestMs);
 }

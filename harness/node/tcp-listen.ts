@@ -3,9 +3,9 @@ import { HarnessError } from "../core/errors.ts";
 
 export interface ListenSpec {
   readonly port: number;
-  /** A name or address of this machine. Null: all of its addresses. */
+  /** A name or address of this machine. Null: all addresses. */
   readonly host: string | null;
-  /** What comes in there, for people. */
+  /** What the port is for, used in error messages. */
   readonly purpose: string;
 }
 
@@ -33,14 +33,14 @@ function cannotListen(spec: ListenSpec, failure: NodeJS.ErrnoException): Harness
 function hintFor({ code }: NodeJS.ErrnoException, { port, host }: ListenSpec): string {
   switch (code) {
     case "EADDRINUSE":
-      return `Another process has it: \`ss -ltnp 'sport = :${port}'\` tells which. End it, or choose another port.`;
+      return `Another process is using the port. Find it with \`ss -ltnp 'sport = :${port}'\` and stop it, or choose another port.`;
     case "ENOTFOUND":
     case "EAI_AGAIN":
-      return `'${host}' has no address. Check tcp.hosts in FAULTLINE_NODE, or the name service.`;
+      return `'${host}' could not be resolved. Check tcp.hosts in FAULTLINE_NODE, or your DNS setup.`;
     case "EADDRNOTAVAIL":
       return `'${host}' is not an address of this machine. Check tcp.hosts in FAULTLINE_NODE.`;
     case "EACCES":
-      return "Ports below 1024 need special rights. Choose one above.";
+      return "Ports below 1024 require extra privileges. Choose a higher port.";
     default:
       return "Check tcp in FAULTLINE_NODE.";
   }

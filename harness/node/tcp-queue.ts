@@ -1,4 +1,4 @@
-/** How much may wait for one peer. What is over the limits pushes out the oldest lines. */
+/** Limits on the queue for one peer. When a limit is exceeded, the oldest lines are dropped. */
 export interface QueueLimits {
   readonly lines: number;
   readonly chars: number;
@@ -6,11 +6,11 @@ export interface QueueLimits {
 
 export const QUEUE_LIMITS: QueueLimits = { lines: 10_000, chars: 8 * 1024 * 1024 };
 
-/** Lines that wait to be sent, oldest first. The newest line is kept however long it is. */
+/** Lines waiting to be sent, oldest first. The newest line is always kept, however long it is. */
 export class LineQueue {
   readonly #limits: QueueLimits;
   #lines: string[] = [];
-  /** Where the queue begins: what lies before was taken and is cut off now and then. */
+  /** The index of the first queued line. Earlier entries have been consumed and are trimmed periodically. */
   #head = 0;
   #chars = 0;
 
@@ -22,7 +22,7 @@ export class LineQueue {
     return this.#lines.length - this.#head;
   }
 
-  /** Returns how many old lines had to go. */
+  /** Returns the number of old lines that were dropped to make room. */
   push(line: string): number {
     this.#lines.push(line);
     this.#chars += line.length;
@@ -34,7 +34,7 @@ export class LineQueue {
     return dropped;
   }
 
-  /** Takes the first lines, each with its line end: as many as fit into `maxChars`, and at least one. */
+  /** Removes and returns as many lines as fit in `maxChars`, but at least one, each with a newline. */
   take(maxChars: number): string {
     let text = "";
     while (this.length > 0) {

@@ -1,34 +1,34 @@
-/** So many checks without an acknowledgement in between, after the one that saw something wait. */
+/** A connection is stalled after this many checks without progress, following the check that first saw queued data. */
 export const LEAST_PATIENCE_CHECKS = 2;
 
-/** One look at one connection. All of it counts from the connection's beginning. */
+/** A snapshot of a connection's send state. Byte counts are measured from when it was opened. */
 export interface SendState {
-  /** Handed over to the connection, whether sent or not. */
+  /** Bytes written to the socket, whether or not they were sent. */
   readonly writtenBytes: number;
-  /** Of those, what the kernel has not taken yet. */
+  /** Written bytes that the kernel has not accepted yet. */
   readonly unsentBytes: number;
-  /** What the kernel has taken, and the other side has not acknowledged. */
+  /** Bytes that the kernel has accepted and the peer has not acknowledged. */
   readonly unacknowledgedBytes: number;
 }
 
-/** Watches one connection. */
+/** Detects when one connection has stalled. */
 export class StallDetector {
-  readonly #patienceChecks: number;
+  readonly #stallChecks: number;
   #acknowledgedBytes = 0;
-  #fruitlessChecks = -1;
+  #checksWithoutProgress = -1;
 
-  constructor(patienceChecks: number) {
-    this.#patienceChecks = patienceChecks;
+  constructor(stallChecks: number) {
+    this.#stallChecks = stallChecks;
   }
 
-  /** To be called at even intervals. True: the connection is stalled. */
+  /** Call this at regular intervals. Returns true if the connection is stalled. */
   check({ writtenBytes, unsentBytes, unacknowledgedBytes }: SendState): boolean {
     const acknowledgedBytes = writtenBytes - unsentBytes - unacknowledgedBytes;
     const waits = unsentBytes + unacknowledgedBytes > 0;
-    if (!waits || acknowledgedBytes > this.#acknowledgedBytes) this.#fruitlessChecks = -1;
-    // Compared to the check before, not to the best so far: while a part of a big write is taken, this number can fall.
+    if (!waits || acknowledgedBytes > this.#acknowledgedBytes) this.#checksWithoutProgress = -1;
+    // Compare with the previous check, not the maximum: this number can fall while a large write is partly accepted.
     this.#acknowledgedBytes = acknowledgedBytes;
-    if (waits) this.#fruitlessChecks++;
-    return this.#fruitlessChecks >= this.#patienceChecks;
+    if (waits) this.#checksWithoutProgress++;
+    return this.#checksWithoutProgress >= this.#stallChecks;
   }
 }

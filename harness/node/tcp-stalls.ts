@@ -5,11 +5,11 @@ import { unacknowledgedBytes } from "./tcp-unacknowledged.ts";
 const CHECK_INTERVAL_MS = 1_000;
 
 /**
- * Dials links again that have had no acknowledgement for two to three seconds although bytes wait for one; for longer on a
- * link whose last stall turned out to be mere slowness. For each loss in a row the kernel doubles the time until it sends
- * again, up to two minutes: after a partition of 8 s an established connection stays silent for 5 s more, while a new one
- * works at once. The kernel is asked, rather than the peer: a peer that is paused or slow is no reason to dial again, and
- * its kernel goes on acknowledging.
+ * Reconnects links whose data has gone unacknowledged for two to three seconds, or for longer if the link's last stall
+ * turned out to be only slowness. The kernel doubles its retransmission timeout after each loss, up to two minutes, so
+ * after an 8 s partition an established connection stays silent for another 5 s while a new one works immediately. This
+ * checks TCP acknowledgments rather than replies from the peer, because a paused or slow peer is no reason to
+ * reconnect, and its kernel keeps acknowledging.
  */
 export function watchForStalls(links: ReadonlyMap<NodeId, PeerLink>): void {
   setInterval(() => {

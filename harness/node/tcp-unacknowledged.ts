@@ -1,11 +1,11 @@
 import { readFileSync } from "node:fs";
 
-/** What the kernel says of all TCP connections of this network namespace. Missing where there is no Linux. */
+/** The kernel's tables of the TCP connections in this network namespace. Only Linux has them. */
 const TABLES = ["/proc/net/tcp", "/proc/net/tcp6"] as const;
 
 /**
- * How many bytes the kernel holds that the other side has not acknowledged, by local port; ports without any are left
- * out. Empty where the kernel does not tell. Reading costs milliseconds on a machine with much memory.
+ * The unacknowledged bytes in the kernel's send queues, by local port. Ports with none are omitted, and the map is
+ * empty if the tables are unavailable. Reading them takes milliseconds on a machine with a lot of memory.
  */
 export function unacknowledgedBytes(): ReadonlyMap<number, number> {
   const bytes = new Map<number, number>();
@@ -16,8 +16,8 @@ export function unacknowledgedBytes(): ReadonlyMap<number, number> {
 }
 
 /**
- * Reads the format of proc(5): `sl local_address rem_address st tx_queue:rx_queue ...`, addresses as `IP:PORT`, all of it
- * hexadecimal. Two connections of one local port to different peers cannot be told apart; the fuller one counts.
+ * Parses the proc(5) format `sl local_address rem_address st tx_queue:rx_queue ...`, with addresses as `IP:PORT` in
+ * hexadecimal. If several connections share a local port, the one with the longest queue is used.
  */
 export function parseTcpTable(text: string): ReadonlyMap<number, number> {
   const bytes = new Map<number, number>();

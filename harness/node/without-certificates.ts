@@ -1,5 +1,5 @@
 /**
- * For the environment of our own programs that never speak TLS. Where a company's certificates are named, Node.js 20 parses all
- * that it knows at every start: three times the processor time of the start itself, for each node that comes back.
+ * Environment for Faultline's own programs, which never use TLS. If extra CA certificates are configured, Node.js 20
+ * parses all its certificates on startup, which costs three times the CPU of the startup itself on every node restart.
  */
 export const WITHOUT_CERTIFICATES = { NODE_EXTRA_CA_CERTS: "" } as const;

@@ -18,16 +18,16 @@ import { validateOffer } from "../generator/validate.ts";
 import type { Journal, OpLine } from "./journal.ts";
 import type { Worker } from "./workers.ts";
 
-/** A generator that has nothing to say now, and does not know until when, is asked again after this long. */
+/** A pending generator that gives no wake-up time is polled again after this delay. */
 const PENDING_RETRY_MS = 10;
 
-/** Turns of the loop between two pauses in which timers and sockets get their turn. */
+/** The number of loop iterations before yielding to timers and sockets. */
 const TURNS_PER_PAUSE = 512;
 
-/** Clocks of simulations tick in microseconds: what is to begin in between begins with the next tick. */
+/** Simulated clocks tick in microseconds. An operation that is due between ticks starts on the next tick. */
 const TICK_NS = 1_000;
 
-/** What waits for this becomes a microtask, at half the cost of `queueMicrotask`. */
+/** Chaining on this promise schedules a microtask at half the cost of `queueMicrotask`. */
 const SETTLED = Promise.resolve();
 
 export interface InterpreterOptions {
@@ -42,20 +42,20 @@ export interface InterpreterOptions {
 interface Settled {
   readonly op: GeneratedOp;
   readonly time: TimeNs;
-  /** Null for what is not recorded. */
+  /** Null for sleeps and logs, which are not recorded. */
   readonly completion: Completion | null;
 }
 
 /**
- * Turns generators into operations. One loop, woken by whatever comes first: a worker that is done, or the time of the
- * next operation. Completions are taken before anything new is begun: a completion recorded late would make
- * operations look concurrent that were not, and hide violations.
+ * Runs generators and dispatches their operations to workers. A single loop wakes up when a worker finishes or the next
+ * operation is due. Completions are recorded before new invocations, because a late completion would make sequential
+ * operations look concurrent and could hide violations.
  */
 export class Interpreter {
   readonly #options: InterpreterOptions;
   readonly #threads: ThreadTable;
   #generator: Generator | null = null;
-  /** What it has offered for later, as long as nothing has happened since. */
+  /** The generator's offer for a future time. Any event invalidates it. */
   #offer: Extract<Next, { kind: "op" }> | null = null;
   #settled: Settled[] = [];
   #outstanding = 0;
@@ -71,10 +71,10 @@ export class Interpreter {
   }
 
   /**
-   * Runs `generator` until it is done and every operation has come to its end. When `signal` aborts, nothing new is
-   * begun. Threads keep their processes from one call to the next.
+   * Runs `generator` until it is done and every operation has completed. After `signal` aborts, no new operation
+   * starts. Threads keep their processes between calls.
    *
-   * @throws what a generator threw.
+   * @throws whatever the generator throws.
    */
   async run(generator: Generator, signal?: AbortSignal): Promise<void> {
     const stop = (): void => {
@@ -102,7 +102,7 @@ export class Interpreter {
     return this.#halted;
   }
 
-  /** Ends the present call of {@link run} and all later ones at once. What is under way is never recorded. */
+  /** Makes the current and all later calls of {@link run} return at once. Pending completions are never recorded. */
   halt(): void {
     this.#halted = true;
     this.#finish?.();
@@ -125,7 +125,7 @@ export class Interpreter {
     }
   };
 
-  /** A generator that waits for nothing but an event needs no timer, as long as there is one to come. */
+  /** When to poll again. A generator that waits only for an event needs no timer if an operation is outstanding. */
   #timeAfterPending(standsUntil: TimeNs, now: TimeNs): TimeNs | null {
     const isForEvents = standsUntil === Number.POSITIVE_INFINITY;
     if (isForEvents && this.#outstanding > 0) return null;
@@ -133,7 +133,7 @@ export class Interpreter {
     return isKnown ? standsUntil : now + PENDING_RETRY_MS * NS_PER_MS;
   }
 
-  /** Most events leave the time of the next operation as it was, and with it the timer. */
+  /** Reuses the timer if the time is unchanged, as it is after most events. */
   #wakeAt(time: TimeNs): void {
     if (this.#timer?.time === time) return;
     this.#cancelTimer();
@@ -149,7 +149,7 @@ export class Interpreter {
     this.#timer = null;
   }
 
-  /** Begins all that is due. @returns when to look again at the latest; null: not before the next event. */
+  /** Starts all due operations. @returns the latest time to run again, or null to wait for the next event. */
   #turn(): TimeNs | null {
     if (this.#halted) {
       this.#finish?.();
@@ -186,7 +186,7 @@ export class Interpreter {
     return this.#options.clock.now();
   }
 
-  /** An offer that was made for this very moment, and that no event has come after, need not be asked for again. */
+  /** Reuses the saved offer if it is due now and no event has occurred since. Otherwise polls the generator. */
   #nextOf(context: Context): Next {
     const offer = this.#offer;
     this.#offer = null;
@@ -259,7 +259,7 @@ export class Interpreter {
     this.#wake();
   }
 
-  /** Tells the generator of an event, `isEnd` when it frees the thread. */
+  /** Passes an event to the generator. `isEnd` is true if the event frees the thread. */
   #emit(event: GeneratorEvent, isEnd: boolean): void {
     if (isEnd) this.#threads.release(event.thread);
     if (this.#generator === null) return;

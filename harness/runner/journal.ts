@@ -7,9 +7,9 @@ import type { Op } from "../core/op.ts";
 export type OpLine = Omit<Op, "index" | "time">;
 
 /**
- * The one place where operations get their index and time. Soundness of every verdict rests on it: an invocation is
- * recorded before the client acts and a completion after it has answered, so that the recorded interval always
- * contains the real one.
+ * Records the history, and is the only place that assigns indexes and times. Every verdict depends on one rule: an
+ * invocation is recorded before the client acts, and a completion after the client responds, so the recorded interval
+ * always contains the real one.
  */
 export class Journal {
   readonly #clock: Clock;
@@ -17,15 +17,15 @@ export class Journal {
   readonly #ops: Op[] = [];
   #lastTime = 0;
 
-  /** `sink` gets every operation at once, in order. */
+  /** `sink` receives each operation immediately, in order. */
   constructor(clock: Clock, sink: (op: Op) => void) {
     this.#clock = clock;
     this.#sink = sink;
   }
 
   /**
-   * Records a line as of now, or as of `at`; never before the line recorded last. (A note may slip in between the end
-   * of an operation and its line; moving that line later only widens its interval, which is always sound.)
+   * Records an entry at `at` (default: now), but never earlier than the previous entry. A note can be recorded between
+   * an operation's completion and its entry. Delaying that entry only widens the operation's interval, which is sound.
    */
   record(line: OpLine, at = this.#clock.now()): Op {
     const time = Math.max(at, this.#lastTime);
@@ -45,7 +45,7 @@ export class Journal {
   }
 }
 
-/** All lines get their members in one order: whoever goes through a history then finds few kinds of object. */
+/** Builds every entry with the same property order, so that code that scans a history sees few object shapes. */
 function opOf(index: number, time: TimeNs, line: OpLine): Op {
   const { process, type, f, key, value, node, error, observed } = line;
   const op: { -readonly [K in keyof Op]: Op[K] } =

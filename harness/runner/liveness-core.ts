@@ -5,15 +5,15 @@ import { random, type Seed } from "../core/random.ts";
 import type { NodeView } from "../node/program.ts";
 
 export interface CoreOptions {
-  /** Decides which nodes are the core. */
+  /** Decides which nodes form the core: the set of nodes that is healed and must make progress. */
   readonly seed: Seed;
-  /** The nodes of which enough must be whole for the system to serve. */
+  /** The voting nodes. Enough of them must be healthy for the system to be available. */
   readonly voters: readonly NodeId[];
-  /** How many; left out: a majority. */
+  /** The number of voters needed. Default: a majority. */
   readonly needed?: number | undefined;
   /**
-   * Where members may have changed meanwhile: the sets of nodes of which this node needs a majority each, by its own
-   * account. Left out: it needs the voters.
+   * For systems whose membership can change: the node sets in each of which a node needs a majority, according to its
+   * own view. Default: only the voters are needed.
    */
   readonly quorumsIn?: ((view: NodeView) => readonly (readonly NodeId[])[]) | undefined;
 }
@@ -24,8 +24,8 @@ interface Subject {
 }
 
 /**
- * Enough of the voters, every other time no more than that. At least one of its nodes has a client. Null: too few of them
- * can start.
+ * Picks the core: a random set of enough voters, which half of the time is exactly the minimum. It includes a node with
+ * a client if possible. Returns null if too few voters can start.
  */
 export function drawCore(
   { cluster, liveness: { needed, seed, voters } }: Subject,
@@ -44,8 +44,8 @@ export function drawCore(
 }
 
 /**
- * Makes the core whole and all others cut off; more than `core`, when its nodes need others for a majority. Null: too few of
- * those can start.
+ * Heals the core and isolates all other nodes. Returns the core, extended by any nodes that it needs for a majority, or
+ * null if too few of those nodes can start.
  */
 export async function wholeCore(
   { cluster, liveness }: Subject,
@@ -66,7 +66,7 @@ export async function wholeCore(
   return core;
 }
 
-/** The nodes of the core that belong to it by the account of each of them. */
+/** The core nodes that every core node considers to be members. */
 export async function servedNodes(
   { cluster, liveness }: Subject,
   core: readonly NodeId[],
@@ -98,8 +98,8 @@ async function keepOnly(cluster: Cluster, core: readonly NodeId[]): Promise<void
 function grudgeAround(nodes: readonly NodeId[], core: readonly NodeId[]): Grudge {
   return new Map(
     nodes.map((node) => {
-      const heard = core.includes(node) ? core : [];
-      return [node, new Set(nodes.filter((other) => other !== node && !heard.includes(other)))];
+      const reachable = core.includes(node) ? core : [];
+      return [node, new Set(nodes.filter((other) => other !== node && !reachable.includes(other)))];
     }),
   );
 }
@@ -123,7 +123,7 @@ async function revive({ processes }: Cluster, node: NodeId): Promise<void> {
   }
 }
 
-/** Nodes that do not start any more. */
+/** The nodes that can no longer start because their disks are corrupted. */
 export function damagedOf({ nodes, processes }: Cluster): readonly NodeId[] {
   return nodes.filter((node) => processes.isDamaged(node));
 }

@@ -7,9 +7,9 @@ import type { Journal } from "./journal.ts";
 import { type CoreOptions, damagedOf, drawCore, servedNodes, wholeCore } from "./liveness-core.ts";
 
 export interface LivenessOptions extends CoreOptions {
-  /** How long the clients of the core have. */
+  /** The time that the core's clients have to complete their operations. */
   readonly budgetMs: number;
-  /** What client number `client` must get done, in this order. Each time that it tries one of them, `attempt` is another number. */
+  /** The operations that a client must complete, in order. `attempt` is different on every try. */
   readonly demands: (client: number, attempt: number) => readonly OpTemplate[];
 }
 
@@ -17,64 +17,64 @@ export interface LivenessPhase {
   readonly liveness: LivenessOptions;
   readonly cluster: Cluster;
   readonly journal: Journal;
-  /** By thread: the node that its client talks to. */
+  /** The node that each thread's client uses. */
   readonly homes: readonly NodeId[];
-  /** Lets clients work until they are done; false when something else ended the run meanwhile. */
+  /** Runs a generator to completion. Resolves to false if something else ended the run in the meantime. */
   readonly drive: (generator: Generator) => Promise<boolean>;
 }
 
-interface Demand {
+interface Requirement {
   readonly thread: number;
   readonly node: NodeId;
   readonly opsOf: (attempt: number) => readonly OpTemplate[];
 }
 
-/** Between two tries of a client: whoever refuses at once is not flooded. */
+/** The delay between a client's attempts, so that a node that refuses immediately is not flooded. */
 const RETRY_MS = 20;
 
-/** More than anybody makes before the core grows, or is complete. */
-const MOST_ATTEMPTS = 10_000;
+/** An upper bound on the attempts in one round, which keeps attempt numbers unique across rounds. */
+const MAX_ATTEMPTS = 10_000;
 
 /**
- * Makes a random majority of nodes whole and what is wrong with all others permanent: their links are cut, and whoever is
- * down, paused or disturbed stays so. Then one client of each node of this core must get its operations done in time; when
- * they do not, the history gets a `stall`. Faults that come and go heal so soon that a system which would never get over one
- * of them is not seen (TigerBeetle's VOPR, "liveness mode").
+ * The liveness phase. Heals a random majority of nodes (the core) and makes the faults on all other nodes permanent:
+ * those nodes are partitioned, and stay down, paused or degraded. One client per core node must then complete its
+ * operations in time, or a `stall` note is added to the history. Ordinary faults heal too quickly to expose a system
+ * that would never recover from one (TigerBeetle's VOPR, "liveness mode").
  *
- * Where members come and go, the core is a majority of whatever its nodes go by, and only clients of nodes that belong to
- * it by all accounts must be served. Should the nodes turn out to need more, as when a change that was under way goes on,
- * the core grows and its clients get their time again.
+ * If membership can change, the core is a majority of every configuration that its nodes use, and only nodes in all of
+ * those configurations must serve clients. If the core turns out to need more nodes, for example because a pending
+ * change completes, it grows and its clients get a new time budget.
  *
- * Nodes that do not start any more, because of damage to their disks, are never in the core. Where there is no majority without
- * them, nobody owes progress, and the history says so.
+ * Nodes that cannot start because of disk corruption are never in the core. If there is no majority without them,
+ * progress is not required, and the history records that.
  */
 export async function demandProgress(phase: LivenessPhase): Promise<void> {
-  const drawn = drawCore(phase, phase.homes);
-  const core = drawn && (await wholeCore(phase, drawn));
-  if (!core) return noteThatNoneIsOwed(phase);
+  const picked = drawCore(phase, phase.homes);
+  const core = picked && (await wholeCore(phase, picked));
+  if (!core) return noteProgressNotRequired(phase);
   phase.journal.note({ note: "liveness", core: [...core] });
-  if ((await servedNodes(phase, core)).length > 0) return demandOf(phase, core);
+  if ((await servedNodes(phase, core)).length > 0) return requireOf(phase, core);
   if (!(await settle(phase, core))) return;
   const settled = await wholeCore(phase, core);
-  return settled ? demandOf(phase, settled) : noteThatNoneIsOwed(phase);
+  return settled ? requireOf(phase, settled) : noteProgressNotRequired(phase);
 }
 
-async function demandOf(phase: LivenessPhase, initialCore: readonly NodeId[]): Promise<void> {
+async function requireOf(phase: LivenessPhase, initialCore: readonly NodeId[]): Promise<void> {
   const { cluster, homes, journal, liveness } = phase;
   let core = initialCore;
   for (let round = 1; ; round++) {
-    const demands = demandsOf(phase, await servedNodes(phase, core), round);
+    const demands = requirementsOf(phase, await servedNodes(phase, core), round);
     const before = journal.history().operations.length;
-    if (!(await phase.drive(demanding(liveness.budgetMs, demands)))) return;
+    if (!(await phase.drive(requiredOperations(liveness.budgetMs, demands)))) return;
     const done = journal.history().operations.slice(before);
     const grown = await wholeCore(phase, core);
-    if (!grown) return noteThatNoneIsOwed(phase);
+    if (!grown) return noteProgressNotRequired(phase);
     const served = await servedNodes(phase, grown);
     const unmet = demands.flatMap(({ thread, node, opsOf }) => {
       const own = done.filter(({ invoke }) => Number(invoke.process) % homes.length === thread);
       const next = opsOf(0)[own.filter(({ completion }) => completion?.type === "ok").length];
       if (next === undefined || !served.includes(node)) return [];
-      return [`its client on ${node} waits for ${opText(next)}`];
+      return [`the client on ${node} is waiting for ${opText(next)}`];
     });
     if (unmet.length === 0) return;
     if (grown.length === core.length) {
@@ -86,34 +86,34 @@ async function demandOf(phase: LivenessPhase, initialCore: readonly NodeId[]): P
 }
 
 /**
- * Nodes that were all ended while their members changed may come up with accounts by which none of them belongs to the core.
- * Before anybody can be demanded to serve, they need time to agree; the clients of all of them try meanwhile.
+ * If all nodes crashed during a membership change, they may restart with configurations that have no core node in
+ * common. Gives them time to agree before progress is required, while all their clients keep trying.
  *
- * @returns false when something else ended the run.
+ * @returns false if something else ended the run.
  */
 function settle(phase: LivenessPhase, core: readonly NodeId[]): Promise<boolean> {
-  return phase.drive(demanding(phase.liveness.budgetMs, demandsOf(phase, core, 0)));
+  return phase.drive(requiredOperations(phase.liveness.budgetMs, requirementsOf(phase, core, 0)));
 }
 
-function noteThatNoneIsOwed({ cluster, journal }: LivenessPhase): void {
+function noteProgressNotRequired({ cluster, journal }: LivenessPhase): void {
   journal.note({ note: "liveness-not-owed", damaged: [...damagedOf(cluster)] });
 }
 
-/** One client for each node of the core that has any. */
-function demandsOf(
+/** The required operations for one client per core node. Nodes without a client are skipped. */
+function requirementsOf(
   { homes, liveness }: LivenessPhase,
   core: readonly NodeId[],
   round: number,
-): readonly Demand[] {
+): readonly Requirement[] {
   return core.flatMap((node) => {
     const thread = homes.indexOf(node);
-    const opsOf = (attempt: number) => liveness.demands(thread, round * MOST_ATTEMPTS + attempt);
+    const opsOf = (attempt: number) => liveness.demands(thread, round * MAX_ATTEMPTS + attempt);
     return thread < 0 ? [] : [{ thread, node, opsOf }];
   });
 }
 
-/** Each client does its operations one by one, each again and again until it has succeeded. */
-function demanding(budgetMs: number, demands: readonly Demand[]): Generator {
+/** Each client runs its operations in order, retrying each one until it succeeds. */
+function requiredOperations(budgetMs: number, demands: readonly Requirement[]): Generator {
   const clients = demands.map(({ thread, opsOf }) => {
     const steps = inTurn(opsOf(0).length, (step) =>
       untilOk(emitEach((attempt) => opsOf(attempt)[step] as OpTemplate)),
@@ -123,7 +123,9 @@ function demanding(budgetMs: number, demands: readonly Demand[]): Generator {
   return timeLimit(budgetMs, any(...clients));
 }
 
-/** `no node of the core n1 n2 leads: n1 candidate (term 9), n2 is down; its client on n1 waits for 'write' of 3`. */
+/**
+ * For example: `the core n1 n2 has no leader: n1 candidate (term 9), n2 is down; the client on n1 is waiting for ...`.
+ */
 async function describeStall(
   cluster: Cluster,
   core: readonly NodeId[],
@@ -135,8 +137,8 @@ async function describeStall(
   const leaders = views.filter(({ view }) => view?.leader === true).map(({ node }) => node);
   const head =
     leaders.length === 0
-      ? `no node of the core ${core.join(" ")} leads`
-      : `of the core ${core.join(" ")}, ${leaders.join(" and ")} leads`;
+      ? `the core ${core.join(" ")} has no leader`
+      : `the core ${core.join(" ")} is led by ${leaders.join(" and ")}`;
   const states = views.map(({ node, view }) =>
     view === null ? `${node} is ${cluster.processes.state(node)}` : viewText(node, view),
   );

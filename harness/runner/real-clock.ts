@@ -1,7 +1,7 @@
 import type { Clock } from "../core/clock.ts";
 import { NS_PER_MS } from "../core/ids.ts";
 
-/** Longer delays overflow Node's timers; they are cut into pieces of this. */
+/** Longer delays overflow Node.js timers, so they are split into chunks of this length. */
 const MAX_TIMER_MS = 2 ** 31 - 1;
 
 /** The machine's monotonic clock, 0 at the time of this call. */

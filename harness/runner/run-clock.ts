@@ -2,8 +2,8 @@ import type { Cancel, Clock } from "../core/clock.ts";
 import type { TimeNs } from "../core/ids.ts";
 
 /**
- * The time of a run: it stands at zero until the cluster is up, and begins then. How long nodes take to start differs from
- * driver to driver; a schedule that was recorded on one finds its times again on another.
+ * A run's clock, which stays at zero until the cluster is up. Startup time differs between drivers, so excluding it
+ * lets a schedule that was recorded on one driver be replayed on another.
  */
 export class RunClock implements Clock {
   readonly #clock: Clock;
@@ -13,7 +13,7 @@ export class RunClock implements Clock {
     this.#clock = clock;
   }
 
-  /** Time runs from now on. */
+  /** Starts the clock. */
   begin(): void {
     this.#beganNs = this.#clock.now();
   }
@@ -22,7 +22,7 @@ export class RunClock implements Clock {
     return this.#beganNs === null ? 0 : this.#clock.now() - this.#beganNs;
   }
 
-  /** What the clock below calls `at`; before the run began, zero. */
+  /** Converts a time of the underlying clock to run time. Times before the start of the run become zero. */
   inRun(at: TimeNs): TimeNs {
     return this.#beganNs === null ? 0 : Math.max(0, at - this.#beganNs);
   }

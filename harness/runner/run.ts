@@ -35,55 +35,57 @@ export type RunPhase = (typeof RUN_PHASES)[number];
 
 export interface RunOptions {
   readonly clock: Clock;
-  /** Decides which free client takes an operation; the generators have seeds of their own. */
+  /** Decides which free client gets each operation. The generators have their own seeds. */
   readonly seed: Seed;
   readonly cluster: Cluster;
   readonly concurrency: number;
   readonly openClient: OpenClient;
-  /** What clients do while faults come and go, already at its rate. */
+  /** The client operations for the main phase, already rate-limited. */
   readonly generator: Generator;
-  /** What clients do at the end, when all is healed. */
+  /** The final client operations, which run after all faults are healed. */
   readonly finalGenerator: Generator | null;
-  /** Left out: {@link FINAL_TIMEOUT_MS}. */
+  /** Default: {@link FINAL_TIMEOUT_MS}. */
   readonly finalTimeoutMs?: number | undefined;
-  /** How long a node may take to serve once it is started: both cures and final operations wait for it. Left out: no time at all. */
+  /**
+   * How long a started node may take to be ready. Extends the timeouts for healing and final operations. Default: 0.
+   */
   readonly startMs?: number | undefined;
   readonly nemeses: readonly NemesisPackage[];
-  /** When and whom to hit, for all packages that do not say so themselves. It sees what clients get done. */
+  /** The scenario scheduler, which drives all packages that have no generator. It also sees client events. */
   readonly campaign?: Generator | null;
   readonly timeLimitMs: number;
-  /** The last part of the time limit, without faults: the cluster must show that it recovers. */
+  /** The fault-free period at the end of the time limit, in which the cluster must recover. */
   readonly recoveryMs: number;
   /**
-   * What a majority must get done while all others stay broken, instead of healing and final operations: faults then last
-   * up to the time limit and beyond.
+   * If set, a liveness phase replaces healing and the final operations: a majority must make progress while the other
+   * nodes stay faulty. Faults then last until the time limit and beyond.
    */
   readonly liveness?: LivenessOptions | null;
-  /** Looks into the nodes: the first property that does not hold ends the run. */
+  /** Checks invariants on the nodes' internal state. The first violation ends the run. */
   readonly watch?: Watch | undefined;
-  /** No client operation may take longer. */
+  /** The timeout for each client operation. */
   readonly opTimeoutMs: number;
-  /** Stops the workload and the faults; what is broken is healed. */
+  /** Stops the workload and the faults. Active faults are healed. */
   readonly interrupt: AbortSignal;
-  /** Gets each line of the history as it happens. */
+  /** Receives each history entry as it is recorded. */
   readonly sink: (op: Op) => void;
-  /** The time of day in milliseconds since 1970, where the run happens in it. */
+  /** The wall-clock time in milliseconds since 1970. Omitted for simulated runs. */
   readonly realtime?: (() => number) | undefined;
   readonly onPhase: (phase: RunPhase) => void;
   readonly log: (message: string) => void;
 }
 
-/** Deadlines of what has no limit of its own: no phase of a run can hang. */
+/** Timeouts for steps that have no other limit, so that no phase of a run can hang. */
 const NEMESIS_OP_TIMEOUT_MS = 30_000;
 const HEAL_TIMEOUT_MS = 45_000;
 export const FINAL_TIMEOUT_MS = 10_000;
 const STOP_TIMEOUT_MS = 15_000;
 
 /**
- * One run: starts the cluster, drives clients and faults until the time limit, heals, lets the clients do their final
- * operations and stops the cluster. Nothing that goes wrong after the start costs the history: it becomes a note.
+ * Executes one run: starts the cluster, runs clients and faults until the time limit, heals, runs the final operations,
+ * and stops the cluster. An error after startup becomes a note in the history, so the history is never lost.
  *
- * @throws HarnessError or UsageError when the cluster did not start; it is stopped then.
+ * @throws HarnessError or UsageError if the cluster did not start. The cluster is stopped in that case.
  */
 export async function runPlan(given: RunOptions): Promise<History> {
   const clock = new RunClock(given.clock);
@@ -148,7 +150,7 @@ async function drive(options: RunOptions, journal: Journal): Promise<void> {
   }
 }
 
-/** A breach ends the run in the midst of what nemeses do, and what they have begun may have led to it. */
+/** Records a nemesis operation that an invariant violation interrupted, because it may have caused the violation. */
 function recordUnderWay(nemesis: Nemesis, journal: Journal): void {
   const begun = nemesis.underWay?.() ?? null;
   if (begun === null) return;
@@ -156,13 +158,13 @@ function recordUnderWay(nemesis: Nemesis, journal: Journal): void {
   journal.record({ process: NEMESIS, type: "info", f, value: { ...record } });
 }
 
-/** What follows when the time of the workload is over. */
+/** Runs the last phase after the workload ends: healing (after an interrupt), liveness, or the final operations. */
 async function end(options: RunOptions, journal: Journal, interpreter: Interpreter): Promise<void> {
   const { cluster, interrupt, liveness = null, nemeses, onPhase } = options;
   if (interrupt.aborted) {
     onPhase("healing");
-    const cures = nemeses.map(({ name, finalGenerator }) => onLane(name, finalGenerator));
-    await interpreter.run(timeLimit(HEAL_TIMEOUT_MS, any(...cures)));
+    const healers = nemeses.map(({ name, finalGenerator }) => onLane(name, finalGenerator));
+    await interpreter.run(timeLimit(HEAL_TIMEOUT_MS, any(...healers)));
   } else if (liveness) {
     onPhase("liveness");
     const homes = Array.from({ length: options.concurrency }, (_, thread) =>
@@ -175,16 +177,16 @@ async function end(options: RunOptions, journal: Journal, interpreter: Interpret
     await demandProgress({ liveness, cluster, journal, homes, drive });
   } else if (options.finalGenerator) {
     onPhase("final");
-    const final = servedOnly(options, options.finalGenerator);
+    const final = onLiveNodes(options, options.finalGenerator);
     const { finalTimeoutMs = FINAL_TIMEOUT_MS, startMs = 0 } = options;
-    // Nodes may have started anew by themselves, so that nobody is served yet.
-    const patient = timeLimitOnceOk(finalTimeoutMs, final);
-    await interpreter.run(timeLimit(startMs + finalTimeoutMs, patient), interrupt);
+    // Nodes may be restarting on their own, so start the timeout at the first successful operation.
+    const limited = timeLimitOnceOk(finalTimeoutMs, final);
+    await interpreter.run(timeLimit(startMs + finalTimeoutMs, limited), interrupt);
   }
 }
 
-/** Without clients of nodes that never come back, as everything is healed: they would try until the time is up. */
-function servedOnly({ cluster, concurrency }: RunOptions, generator: Generator): Generator {
+/** Excludes clients of nodes that are still down after healing. They would retry until the timeout. */
+function onLiveNodes({ cluster, concurrency }: RunOptions, generator: Generator): Generator {
   const threads = Array.from({ length: concurrency }, (_, thread) => thread);
   const { processes } = cluster;
   const served = threads.filter((thread) => {
@@ -195,22 +197,22 @@ function servedOnly({ cluster, concurrency }: RunOptions, generator: Generator):
   return onThreads((thread) => served.some((each) => each === thread), generator);
 }
 
-/** Each lane brings its own cure at the end of its faults, while the clients go on; unless what is broken is to stay so. */
+/** Each lane heals its faults when they end, while the clients continue. With a liveness phase, nothing is healed. */
 function mainGenerator(options: RunOptions): Generator {
   const { campaign = null, liveness = null, nemeses, recoveryMs, timeLimitMs } = options;
   const clients = timeLimit(timeLimitMs, options.generator);
   const faultsMs = liveness ? timeLimitMs : timeLimitMs - recoveryMs;
-  const cured = (faults: Generator, packages: readonly NemesisPackage[]): Generator => {
+  const thenHeal = (faults: Generator, packages: readonly NemesisPackage[]): Generator => {
     if (liveness) return faults;
     return concat(faults, any(...packages.map((it) => onLane(it.name, it.finalGenerator))));
   };
   const lanes = nemeses.flatMap((own) =>
     own.generator === null
       ? []
-      : [cured(onLane(own.name, timeLimit(faultsMs, own.generator)), [own])],
+      : [thenHeal(onLane(own.name, timeLimit(faultsMs, own.generator)), [own])],
   );
-  const led = nemeses.filter(({ generator }) => generator === null);
-  return any(clients, nemesis(any(...lanes)), cured(campaign ?? nothing, led));
+  const scheduled = nemeses.filter(({ generator }) => generator === null);
+  return any(clients, nemesis(any(...lanes)), thenHeal(campaign ?? nothing, scheduled));
 }
 
 function createWorkers(options: RunOptions, journal: Journal): ReadonlyMap<ThreadId, Worker> {

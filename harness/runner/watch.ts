@@ -1,18 +1,18 @@
 import type { NodeId } from "../core/ids.ts";
 
-/** A property of the system's own state that does not hold. */
+/** A violation of an invariant on the system's internal state. */
 export interface Breach {
-  /** `one-leader-a-term` */
+  /** The invariant's name, such as `one-leader-a-term`. */
   readonly name: string;
   readonly message: string;
-  /** The node whose event broke it. */
+  /** The node whose event violated the invariant. */
   readonly node: NodeId;
 }
 
-/** What is seen of a run beside its clients' operations, where nodes can be looked into. */
+/** Observes the internal events of a run, on drivers that can inspect nodes. */
 export interface Watch {
-  /** Over all events so far. */
+  /** A hash of all events so far. */
   hash(): string;
-  /** `listener` is called once, after the first event that broke a property. */
+  /** `listener` is called once, after the first event that violates an invariant. */
   onBreach(listener: (breach: Breach) => void): void;
 }

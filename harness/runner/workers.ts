@@ -7,10 +7,10 @@ import type { Completion, Invocation } from "../core/op.ts";
 import { withDeadline } from "../core/waiting.ts";
 import type { Nemesis } from "../nemesis/package.ts";
 
-/** Opens the client of a process that talks to `node`. A rejection makes the operation fail: it was never sent. */
+/** Opens a client for a process on `node`. If it rejects, the operation fails, because it was never sent. */
 export type OpenClient = (process: Process, node: NodeId) => Promise<Client>;
 
-/** Does one thing at a time for one thread of the generator. `run` never rejects. */
+/** Executes one generator thread's operations, one at a time. `run` never rejects. */
 export interface Worker {
   run(op: Invocation): Promise<Completion>;
   close(): void;
@@ -23,7 +23,7 @@ export interface ClientWorkerOptions {
   readonly opTimeoutMs: number;
 }
 
-/** Drives clients against one node: a new client for each new process. */
+/** Runs client operations against one node, opening a new client for each new process. */
 export function createClientWorker(options: ClientWorkerOptions): Worker {
   return new ClientWorker(options);
 }
@@ -33,17 +33,17 @@ class ClientWorker implements Worker {
   readonly #alarm: Alarm;
   #client: Client | null = null;
   #process: Process | null = null;
-  /** When the operation begun last is given up. */
+  /** When the latest operation times out. */
   #deadline: TimeNs = 0;
-  /** Ends the operation begun last; without effect when it has ended. */
+  /** Completes the latest operation. Has no effect if it has already completed. */
   #end: (completion: Completion) => void = () => {};
 
   constructor(options: ClientWorkerOptions) {
     this.#options = options;
-    this.#alarm = new Alarm(options.clock, (now) => this.#giveUpLate(now));
+    this.#alarm = new Alarm(options.clock, (now) => this.#timeOutIfLate(now));
   }
 
-  /** Every operation comes by here: without `async`, where nothing needs to be waited for, it takes half the promises. */
+  /** Not `async`, which would double the number of promises on this hot path. */
   run(op: Invocation): Promise<Completion> {
     if (this.#client !== null && this.#process === op.process)
       return this.#invoke(this.#client, op);
@@ -78,10 +78,10 @@ class ClientWorker implements Worker {
     });
   }
 
-  #giveUpLate(now: TimeNs): TimeNs | null {
+  #timeOutIfLate(now: TimeNs): TimeNs | null {
     if (now < this.#deadline) return this.#deadline;
     const { node, opTimeoutMs } = this.#options;
-    const why = `the client gave no answer within ${opTimeoutMs} ms`;
+    const why = `the client did not respond within ${opTimeoutMs} ms`;
     this.#end({ type: "info", error: ["client-timeout", why], node });
     return null;
   }
@@ -95,11 +95,11 @@ export interface NemesisWorkerOptions {
   readonly clock: Clock;
   readonly nemesis: Nemesis;
   readonly opTimeoutMs: number;
-  /** Told of every operation that did not come to an end of its own. */
+  /** Called for every operation that throws or times out. */
   readonly onProblem: (message: string) => void;
 }
 
-/** Carries out the operations of one nemesis package. */
+/** Executes the operations of one nemesis package. */
 export function createNemesisWorker(options: NemesisWorkerOptions): Worker {
   return {
     close() {},
@@ -113,7 +113,7 @@ export function createNemesisWorker(options: NemesisWorkerOptions): Worker {
           .invoke(op.f, op.value)
           .then((value): Completion => ({ type: "info", value: { ...value } }));
         return await withDeadline(options.clock, options.opTimeoutMs, record, () =>
-          failed(`no answer within ${options.opTimeoutMs} ms`),
+          failed(`timed out after ${options.opTimeoutMs} ms`),
         );
       } catch (thrown) {
         return failed(messageOf(thrown));

@@ -40,10 +40,10 @@ export interface Sample {
   readonly g: Generator;
 }
 
-/** How many client workers the samples need: a multiple of the groups in them. Lanes must be `kill` and `pause`. */
+/** The threads that samples need: a worker count that their group sizes divide, and the lanes `kill` and `pause`. */
 export const SAMPLE_THREADS = [0, 1, 2, 3, "kill", "pause"] as const;
 
-/** Any combination of combinators, up to three deep; many are endless. */
+/** An arbitrary tree of combinators, up to three levels deep. Many are infinite. */
 export function anyGenerator(): fc.Arbitrary<Sample> {
   return fc.letrec<{ tree: Sample }>((tie) => ({
     tree: fc.oneof(
@@ -56,8 +56,8 @@ export function anyGenerator(): fc.Arbitrary<Sample> {
 }
 
 /**
- * What cannot stand anywhere, around any two generators: what divides all client workers, and windows of time, which
- * inside each other may never be open together.
+ * Wraps two arbitrary generators in a combinator that cannot be nested freely: one that divides all client workers, or
+ * one with time windows (nested windows may never be open at the same time).
  */
 export function outerGenerator(): fc.Arbitrary<Sample> {
   const outers = fc.constantFrom(...OUTERS);
@@ -98,7 +98,7 @@ const WRAPS: readonly Wrap[] = [
   ["limit", (g, n) => limit(n, g)],
   ["once", (g) => once(g)],
   ["repeat", (g, n) => repeat(g, n)],
-  ["repeat for ever", (g) => repeat(g)],
+  ["repeat forever", (g) => repeat(g)],
   ["cycle", (g, n) => cycle(g, n)],
   ["timeLimit", (g, n) => timeLimit(n, g)],
   ["stagger", (g, n) => stagger(n, n, g)],

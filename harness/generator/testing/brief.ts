@@ -2,9 +2,9 @@ import { NS_PER_MS, type TimeNs } from "../../core/ids.ts";
 import type { SimulatedLine } from "./simulate.ts";
 
 /**
- * One short text a line: time, thread and what was asked or came of it, `20 w1 read` or `2ms w1 ok read "x"=5`. Workers
- * are `w0`, `w1` ..., lanes have their names; the type of an invocation and a null value are left out. Times are in
- * nanoseconds up to a millisecond.
+ * Formats each history entry as time, thread and operation, such as `20 w1 read` or `2ms w1 ok read "x"=5`. Workers are
+ * `w0`, `w1` and so on, and lanes appear by name. The `invoke` type and null values are omitted. Times below a
+ * millisecond are in nanoseconds.
  */
 export function brief(lines: readonly SimulatedLine[]): string[] {
   return lines.map(({ time, thread, type, f, key, value }) => {

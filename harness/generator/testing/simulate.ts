@@ -6,14 +6,14 @@ import { ThreadTable } from "../context.ts";
 import type { GeneratedOp, Generator, GeneratorEvent, InvokeOp, ThreadId } from "../generator.ts";
 import { validateOffer } from "../validate.ts";
 
-/** How long a simulated run waits before it asks a pending generator again, when nothing else will happen. */
-const MOMENT_NS = NS_PER_MS;
-/** So many moments in a row without anything mean that nothing will ever come. */
-const MAX_IDLE_MOMENTS = 100_000;
-/** Nobody simulates so many operations on purpose without saying how many. */
-const MAX_UNASKED_OPS = 100_000;
+/** The interval at which a pending generator is polled when nothing else is scheduled. */
+const POLL_INTERVAL_NS = NS_PER_MS;
+/** After this many consecutive idle polls, assume that the generator is stuck. */
+const MAX_IDLE_POLLS = 100_000;
+/** Without `maxOps`, this many operations suggest an unintentionally infinite generator. */
+const DEFAULT_MAX_OPS = 100_000;
 
-/** A line of a simulated history; the ends of sleeps and logs are lines too. */
+/** An entry of a simulated history. Completed sleeps and logs are entries too. */
 export interface SimulatedLine {
   readonly time: TimeNs;
   readonly thread: ThreadId;
@@ -24,7 +24,7 @@ export interface SimulatedLine {
   readonly value: Json;
 }
 
-/** Which operation of its thread it is, from 0 on. */
+/** Decides an operation's completion. `nthOfThread` is its zero-based index on its thread. */
 export type Outcome = (op: InvokeOp, nthOfThread: number) => Pick<Completion, "type" | "value">;
 
 export interface Simulation {
@@ -33,16 +33,16 @@ export interface Simulation {
   readonly latencyNs?: (op: InvokeOp) => TimeNs;
   readonly outcome?: Outcome;
   readonly seed?: Seed;
-  /** After so many operations nothing new is begun: needed for an endless generator. */
+  /** Stop invoking after this many operations. Required for an infinite generator. */
   readonly maxOps?: number;
 }
 
 /**
- * Runs a generator on a virtual clock and answers the exact history: no threads, no waiting. Every offer is checked by
- * {@link validateOffer}; one for later is not taken but asked for again at its time, as a runner does. Completions come
- * before operations that begin at the same time.
+ * Runs a generator on a virtual clock, without real threads or delays, and returns the exact history. Every offer is
+ * checked by {@link validateOffer}. Like the runner, it polls again when a future offer is due rather than taking it
+ * early. Completions precede invocations at the same time.
  *
- * @throws Error when the generator is pending although nothing can happen any more, or endless and `maxOps` not set.
+ * @throws Error if the generator stays pending when nothing more can happen, or is infinite without `maxOps`.
  */
 export function simulate(generator: Generator, simulation: Simulation = {}): SimulatedLine[] {
   return new Simulator(generator, simulation).run();
@@ -50,15 +50,15 @@ export function simulate(generator: Generator, simulation: Simulation = {}): Sim
 
 /** The invocations of a run in which every operation succeeds at once. */
 export function quick(generator: Generator, simulation: Simulation = {}): SimulatedLine[] {
-  return begun(simulate(generator, { latencyNs: () => 0, ...simulation }));
+  return invocations(simulate(generator, { latencyNs: () => 0, ...simulation }));
 }
 
 /** The invocations of a run in which every operation succeeds after 10 ns. */
 export function perfect(generator: Generator, simulation: Simulation = {}): SimulatedLine[] {
-  return begun(simulate(generator, simulation));
+  return invocations(simulate(generator, simulation));
 }
 
-/** All of a run in which the operations of each thread take 10 ns and end as fail, info, ok, fail, ... in turn. */
+/** The full history of a run in which each thread's operations take 10 ns and cycle through fail, info and ok. */
 export function imperfect(generator: Generator, simulation: Simulation = {}): SimulatedLine[] {
   return simulate(generator, { outcome: failInfoOk, ...simulation });
 }
@@ -68,7 +68,7 @@ const failInfoOk: Outcome = (_, nthOfThread) => {
   return { type: types[nthOfThread % types.length] ?? "ok" };
 };
 
-function begun(lines: readonly SimulatedLine[]): SimulatedLine[] {
+function invocations(lines: readonly SimulatedLine[]): SimulatedLine[] {
   const isBeginning = new Map<ThreadId, boolean>();
   return lines.filter(({ thread, type }) => {
     if (type === "sleep" || type === "log") return false;
@@ -100,27 +100,27 @@ class Simulator {
   }
 
   run(): SimulatedLine[] {
-    for (let idleMoments = 0; idleMoments < MAX_IDLE_MOMENTS; ) {
+    for (let idlePolls = 0; idlePolls < MAX_IDLE_POLLS; ) {
       const context = this.#table.context(this.#time);
       const isFull = this.#begunCount === this.#simulation.maxOps;
       const next = isFull ? ({ kind: "done" } as const) : this.#generator.next(context);
       const soonestEnd = this.#running[0]?.endTime ?? Number.POSITIVE_INFINITY;
       if (next.kind === "op" && next.op.time < soonestEnd) {
         validateOffer(next.op, context);
-        idleMoments = next.op.time === this.#time ? 0 : idleMoments + 1;
-        if (idleMoments === 0) this.#begin(next.op, next.rest);
+        idlePolls = next.op.time === this.#time ? 0 : idlePolls + 1;
+        if (idlePolls === 0) this.#begin(next.op, next.rest);
         else this.#time = next.op.time;
         continue;
       }
       if (next.kind === "done" && this.#running.length === 0) return this.#lines;
       if (next.kind === "pending") this.#generator = next.rest;
-      if (next.kind === "pending" && soonestEnd > this.#time + MOMENT_NS) {
-        this.#time += MOMENT_NS;
-        idleMoments++;
+      if (next.kind === "pending" && soonestEnd > this.#time + POLL_INTERVAL_NS) {
+        this.#time += POLL_INTERVAL_NS;
+        idlePolls++;
         continue;
       }
       this.#endSoonest();
-      idleMoments = 0;
+      idlePolls = 0;
     }
     throw new Error(`Still pending after ${this.#time} ns, and nothing can happen any more`);
   }
@@ -129,12 +129,12 @@ class Simulator {
     this.#time = op.time;
     this.#generator = rest;
     this.#begunCount++;
-    if (this.#simulation.maxOps === undefined && this.#begunCount > MAX_UNASKED_OPS)
-      throw new Error(`Still not done after ${MAX_UNASKED_OPS} operations: set maxOps`);
+    if (this.#simulation.maxOps === undefined && this.#begunCount > DEFAULT_MAX_OPS)
+      throw new Error(`Still not done after ${DEFAULT_MAX_OPS} operations: set maxOps`);
     this.#table.occupy(op.thread);
     if (op.kind === "invoke") {
       const type = typeof op.thread === "number" ? "invoke" : "info";
-      this.#tell(op, type, op.value);
+      this.#record(op, type, op.value);
     }
     this.#running.push({ op, endTime: op.time + this.#durationOf(op) });
     this.#running.sort((left, right) => left.endTime - right.endTime);
@@ -152,7 +152,7 @@ class Simulator {
     this.#time = endTime;
     this.#table.release(op.thread);
     if (op.kind !== "invoke") {
-      this.#tell(op, op.kind, op.kind === "log" ? op.message : null);
+      this.#record(op, op.kind, op.kind === "log" ? op.message : null);
       return;
     }
     const nth = this.#opCounts.get(op.thread) ?? 0;
@@ -161,12 +161,12 @@ class Simulator {
     const { type, value } = isLane
       ? { type: "info" as const, value: op.value }
       : (this.#simulation.outcome?.(op, nth) ?? { type: "ok" as const });
-    this.#tell(op, type, value ?? op.value);
+    this.#record(op, type, value ?? op.value);
     if (type === "info") this.#table.retire(op.thread);
   }
 
-  /** Records a line and tells the generator. */
-  #tell(op: GeneratedOp, type: GeneratorEvent["type"], value: Json): void {
+  /** Records a history entry and passes it to the generator. */
+  #record(op: GeneratedOp, type: GeneratorEvent["type"], value: Json): void {
     const { thread } = op;
     const named = op.kind === "invoke" ? { f: op.f } : { f: op.kind };
     const keyed = op.kind === "invoke" && op.key !== undefined ? { key: op.key } : {};

@@ -3,17 +3,17 @@ import type { Schedule, ScheduledOperation } from "../../core/schedule.ts";
 import { ddmin } from "./ddmin.ts";
 import type { Search } from "./search.ts";
 
-/** Leaves out faults until each that is left is needed. */
+/** Removes faults until every remaining one is needed. */
 export async function dropFaults(search: Search): Promise<void> {
   await ddmin(search.schedule.faults, (faults) => tryWith(search, { faults }));
 }
 
 /** With more faults, there are too many pairs to try. */
-const MOST_PAIRED = 10;
+const MAX_FAULTS_TO_PAIR = 10;
 
-/** Leaves out two faults at once, or makes one of two of a kind: where one undoes what the other does, each is needed. */
+/** Removes faults in pairs, or merges two of a type. If one undoes the other, neither can be removed alone. */
 export async function pairFaults(search: Search): Promise<void> {
-  while (search.schedule.faults.length <= MOST_PAIRED && (await dropPair(search)));
+  while (search.schedule.faults.length <= MAX_FAULTS_TO_PAIR && (await dropPair(search)));
   while (await mergeTwo(search));
 }
 
@@ -43,18 +43,18 @@ async function mergeTwo(search: Search): Promise<boolean> {
   return false;
 }
 
-/** Leaves out operations: those of whole keys first, then in big groups, at last one by one. */
+/** Removes operations: first all operations on a key, then large groups, then single ones. */
 export async function dropOperations(search: Search): Promise<void> {
   await dropGroups(search, ({ key = null }) => canonicalJson(key));
   await ddmin(search.schedule.operations, (operations) => tryWith(search, { operations }));
 }
 
-/** Leaves out clients with all that they do. */
+/** Removes clients along with all their operations. */
 export async function dropClients(search: Search): Promise<void> {
   await dropGroups(search, ({ thread }) => String(thread));
 }
 
-/** Groups are named by what operations have in common. */
+/** Removes whole groups of operations. Operations with the same `nameOf` result form a group. */
 async function dropGroups(
   search: Search,
   nameOf: (operation: ScheduledOperation) => string,

@@ -4,12 +4,12 @@ import type { Plan } from "../../core/plan.ts";
 import type { Search } from "./search.ts";
 import type { Simulated } from "./simulated.ts";
 
-/** What may be needed after the moment of the violation: operations that come to their end, nodes that come up. */
+/** Margins to keep after the violation, so that operations can complete and nodes can restart. */
 const SLACKS_MS = [1, 200, 1_000, 3_000];
-/** When nobody knows the moment. */
+/** Fractions of the run to try if the time of the violation is unknown. */
 const FRACTIONS = [1 / 4, 1 / 2, 3 / 4];
 
-/** Leaves out all that came after the violation. */
+/** Removes everything that happened after the violation. */
 export async function cutAfterViolation(search: Search): Promise<void> {
   const { timeLimitMs } = search.plan;
   const endMs = violatedAtMs(search.run);
@@ -29,7 +29,7 @@ function planUntil({ plan, schedule }: Search, endMs: number): Partial<Plan> {
   return { timeLimitMs, schedule: { operations, faults } };
 }
 
-/** When it was there to be seen: at the breach of an invariant, or at the last line of the shortest proof. */
+/** When the violation became visible: at the invariant failure, or the earliest end of a counterexample. */
 function violatedAtMs({ history, verdict, fingerprint }: Simulated): number | null {
   const breach = history.nemesisOps.find((op) => harnessNote(op)?.note === "invariant");
   if (breach) return breach.time / NS_PER_MS;

@@ -1,9 +1,9 @@
 /**
- * Leaves out of `items` what `holds` can do without: first everything, then halves, quarters and so on, at last one by one
- * until no single item can be left out. Zeller's delta debugging (Zeller and Hildebrandt, "Simplifying and isolating
- * failure-inducing input", 2002), with complements only.
+ * Removes items while `holds` stays true: first all of them, then halves, quarters and so on, until no single item can
+ * be removed. This is delta debugging (Zeller and Hildebrandt, "Simplifying and isolating failure-inducing input",
+ * 2002), with complements only.
  *
- * @param holds whether a part of the items still does what all of them did.
+ * @param holds whether a subset of the items still reproduces the failure.
  */
 export async function ddmin<T>(
   items: readonly T[],
@@ -19,7 +19,7 @@ export async function ddmin<T>(
   return kept;
 }
 
-/** One round, from the end: what came last is most often not needed. */
+/** One pass, starting from the end, because later items are the least likely to be needed. */
 async function withoutGroups<T>(
   items: readonly T[],
   size: number,

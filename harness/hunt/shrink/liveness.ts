@@ -6,18 +6,18 @@ import { operationsOf } from "../schedule-of.ts";
 import type { Search } from "./search.ts";
 
 /**
- * Leaves out the question for liveness at the end: it cuts links and asks clients for more, and none of that stands in the
- * schedule. Where the violation does not show without, what the phase did is written down, as a partition and operations.
+ * Removes the final liveness phase, whose partition and client operations are not part of the schedule. If the
+ * violation disappears without it, replaces the phase with an explicit partition and explicit operations.
  */
 export async function dropLiveness(search: Search): Promise<void> {
   if (search.plan.livenessMs === 0) return;
   if (await search.try({ livenessMs: 0 })) return;
-  const written = writtenDown(search);
-  if (written !== null) await search.try(written);
+  const explicit = asExplicitSchedule(search);
+  if (explicit !== null) await search.try(explicit);
 }
 
-/** Null when the run did not come to that phase. */
-function writtenDown({ plan, run: { history }, schedule }: Search): Partial<Plan> | null {
+/** The liveness phase as an explicit schedule. Null if the run did not reach that phase. */
+function asExplicitSchedule({ plan, run: { history }, schedule }: Search): Partial<Plan> | null {
   const line = history.nemesisOps.find((op) => harnessNote(op)?.note === "liveness");
   const note = line && harnessNote(line);
   if (line === undefined || note?.note !== "liveness") return null;
@@ -34,7 +34,7 @@ function endedBy({ faults }: Schedule, endMs: number): readonly ScheduledFault[]
     .map((fault) => ({ ...fault, stopAtMs: Math.min(fault.stopAtMs, endMs) }));
 }
 
-/** Those of the core hear each other, and nobody hears anybody else. */
+/** A partition in which the core nodes reach each other and every other node is isolated. */
 function partitionAround(
   { core }: Extract<HarnessNote, { note: "liveness" }>,
   { nodes }: Plan,
@@ -43,8 +43,8 @@ function partitionAround(
 ): ScheduledFault {
   const grudge = Object.fromEntries(
     nodes.map((node) => {
-      const heard = core.includes(node) ? core : [];
-      return [node, nodes.filter((other) => other !== node && !heard.includes(other))];
+      const reachable = core.includes(node) ? core : [];
+      return [node, nodes.filter((other) => other !== node && !reachable.includes(other))];
     }),
   );
   return { fault: "partition", startAtMs, stopAtMs, value: { grudge } };

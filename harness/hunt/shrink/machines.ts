@@ -2,18 +2,18 @@ import type { NodeId } from "../../core/ids.ts";
 import type { Plan } from "../../core/plan.ts";
 import type { Search } from "./search.ts";
 
-/** With fewer, a majority is everybody: that is no cluster that people recognise. */
-const FEWEST_NODES = 3;
+/** With fewer nodes, a majority is the whole cluster, which is not a realistic deployment. */
+const MIN_NODES = 3;
 
-/** Leaves out nodes, two at a time and then one: five become three, never less. Clients stay with their nodes. */
+/** Removes nodes, two at a time and then singly, down to three. Clients stay connected to the same nodes. */
 export async function dropNodes(search: Search): Promise<void> {
   for (const count of [2, 1]) {
-    const mayDrop = (): boolean => search.plan.nodes.length - count >= FEWEST_NODES;
+    const mayDrop = (): boolean => search.plan.nodes.length - count >= MIN_NODES;
     while (mayDrop() && (await dropSome(search, count)));
   }
 }
 
-/** Gives clients the smallest numbers with which they keep their nodes. */
+/** Gives clients the smallest numbers that keep them connected to the same nodes. */
 export async function renumberClients(search: Search): Promise<void> {
   await search.try(withNodes(search, search.plan.nodes));
 }
@@ -26,14 +26,14 @@ async function dropSome(search: Search, count: number): Promise<boolean> {
   return false;
 }
 
-/** The last ones first. */
+/** All groups of `count` (one or two) nodes, starting with the last nodes. */
 function groupsOf(nodes: readonly NodeId[], count: number): readonly (readonly NodeId[])[] {
   const order = nodes.toReversed();
   if (count === 1) return order.map((node) => [node]);
   return order.flatMap((node, at) => order.slice(at + 1).map((other) => [node, other]));
 }
 
-/** Thread t talks to node t modulo the number of nodes. Whose node is gone takes the smallest number that is left. */
+/** Thread t uses node t modulo the node count. A thread whose node was removed gets the smallest free number. */
 function withNodes({ plan, schedule }: Search, nodes: readonly NodeId[]): Partial<Plan> {
   const threads = [...new Set(schedule.operations.map(({ thread }) => thread))];
   threads.sort((a, b) => a - b);

@@ -6,36 +6,36 @@ import { normalise } from "../schedule-normalise.ts";
 import type { Simulate, Simulated } from "./simulated.ts";
 import { isSmaller, sizeOf } from "./size.ts";
 
-/** Whichever is used up first ends the search. */
+/** The search ends when either limit is reached. */
 export interface ShrinkBudget {
   readonly runs: number;
-  /** Of all runs together: what they cost, but not by anybody's clock, so that a plan shrinks alike on every machine. */
+  /** Simulated events over all runs. Unlike a time limit, this makes a plan shrink the same way on every machine. */
   readonly events: number;
 }
 
-/** What is wanted, and what it may cost. */
+/** The fingerprint to preserve, and the budget for the search. */
 export interface SearchOptions {
   readonly fingerprint: string;
   readonly simulate: Simulate;
   readonly budget: ShrinkBudget;
 }
 
-/** Noise seeds are drawn below this: they stand in plans that people read. */
+/** Noise seeds are kept short because they appear in plans that people read. */
 const NOISE_SEEDS = 1_000_000;
 
-/** The smallest plan so far that shows the fingerprint, and what it has cost to find it. */
+/** The smallest plan found so far that reproduces the fingerprint, and the budget spent. */
 export class Search {
   readonly #options: SearchOptions;
   #plan: Plan;
   #run: Simulated;
   #runs: number;
   #events: number;
-  /** Plans that did not show it: passes come to the same candidates again and again. */
+  /** Plans that did not reproduce it. Passes often generate the same candidates again. */
   readonly #failed = new Set<string>();
-  /** How many other noise seeds a candidate gets that does not show it with the present one. */
+  /** How many other noise seeds to try if a candidate does not reproduce it with the current seed. */
   retries = 0;
 
-  /** `plan`, with a schedule, gave `run`, which shows the fingerprint; `runs` were spent before. */
+  /** `plan` has a schedule and produced `run`, which has the fingerprint. `runs` counts the runs spent so far. */
   constructor(options: SearchOptions, plan: Plan, run: Simulated, runs: number) {
     this.#options = options;
     this.#plan = plan;
@@ -52,7 +52,7 @@ export class Search {
     return scheduleIn(this.#plan);
   }
 
-  /** What came of the plan. */
+  /** The simulated run of the current plan. */
   get run(): Simulated {
     return this.#run;
   }
@@ -70,7 +70,7 @@ export class Search {
     return sizeOf(this.#plan, this.schedule);
   }
 
-  /** Takes what `change` makes of the present plan if it is smaller and shows the same fingerprint. */
+  /** Applies `change` to the current plan, and keeps the result if it is smaller and has the same fingerprint. */
   async try(change: Partial<Plan>): Promise<boolean> {
     const candidate = normalise({ ...this.#plan, ...change });
     if (!isSmaller(sizeOf(candidate, scheduleIn(candidate)), this.size)) return false;
@@ -92,7 +92,7 @@ export class Search {
     return false;
   }
 
-  /** Null when the system refuses the plan: it has settings for more nodes, say. */
+  /** Returns null if the system rejects the plan, for example because its settings need more nodes. */
   async #simulate(plan: Plan): Promise<Simulated | null> {
     this.#runs++;
     try {
@@ -106,12 +106,12 @@ export class Search {
   }
 }
 
-/** Number `attempt` of the other noise seeds that are tried after `noiseSeed`. */
+/** The alternative noise seed for retry number `attempt`. */
 export function otherNoise(noiseSeed: number, attempt: number): number {
   return random(noiseSeed, "shrink", attempt).below(NOISE_SEEDS);
 }
 
-/** All that a search changes in a plan. */
+/** A cache key that covers every plan field that the search can change. */
 function keyOf(plan: Plan): string {
   const { nodes, concurrency, livenessMs, timeLimitMs, noiseSeed, schedule } = plan;
   const { latency, lossPpm, duplicatePpm, reorderPpm } = plan;
@@ -120,6 +120,6 @@ function keyOf(plan: Plan): string {
 }
 
 function scheduleIn({ schedule }: Plan): Schedule {
-  if (schedule === null) throw new Error("Invariant broken: a plan to be shrunk has a schedule");
+  if (schedule === null) throw new Error("Invariant broken: the plan to shrink has no schedule");
   return schedule;
 }

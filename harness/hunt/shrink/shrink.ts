@@ -14,23 +14,23 @@ import { closeGaps, roundTimes, shortenFaults } from "./times.ts";
 export type { ShrinkBudget } from "./search.ts";
 export type { Simulate } from "./simulated.ts";
 
-/** The smallest plan that was found to go wrong in the same way. */
+/** The smallest plan found that fails in the same way. */
 export interface Shrunk {
-  /** With a schedule: nothing in it is left to be drawn but the noise, and that by its own seed. */
+  /** Has an explicit schedule. The only remaining randomness is the noise, which has its own seed. */
   readonly plan: Plan;
-  /** How many runs it took, the last two included, which must be equal. */
+  /** The number of runs used, including the final two that check determinism. */
   readonly runs: number;
   readonly faults: number;
   readonly operations: number;
   readonly nodes: number;
-  /** Of the events of the smallest run. */
+  /** The event hash of the smallest run. */
   readonly hash: string;
-  /** False when the budget ended before nothing could be left out any more. */
+  /** False if the budget ran out while more might still have been removed. */
   readonly isMinimal: boolean;
 }
 
 export interface ShrinkProgress {
-  /** What is being tried: `faults`. */
+  /** The name of the current pass, such as `faults`. */
   readonly pass: string;
   readonly runs: number;
   readonly faults: number;
@@ -41,8 +41,8 @@ export interface ShrinkProgress {
 type Passes = readonly (readonly [name: string, pass: (search: Search) => Promise<void>])[];
 
 /**
- * Cheap ones that take much away come first. Noise is early: in a quiet network, what is left out changes less of what
- * follows, and fewer candidates are lost by bad luck.
+ * Cheap passes that remove a lot come first. Noise is removed early: on a quiet network, a removal changes less of the
+ * rest of the run, so fewer candidates fail by chance.
  */
 const PASSES: Passes = [
   ["liveness", dropLiveness],
@@ -60,7 +60,7 @@ const PASSES: Passes = [
   ["times", roundTimes],
 ];
 
-/** Faults are what a reader of the result has to understand: they are looked at hardest, as soon as runs are short. */
+/** Faults are the hardest part of a result to understand, so they get extra effort as soon as runs are short. */
 const FAULT_PASSES: Passes = [
   ["faults", dropFaults],
   ["pairs of faults", pairFaults],
@@ -68,7 +68,7 @@ const FAULT_PASSES: Passes = [
 
 interface Stage {
   readonly passes: Passes;
-  /** Other noise seeds for a candidate: none while every second candidate succeeds, all of them where it matters. */
+  /** Extra noise seeds per candidate: none while candidates often succeed, and more in the stages that matter most. */
   readonly retries: number;
 }
 
@@ -78,18 +78,18 @@ const STAGES: readonly Stage[] = [
   { passes: PASSES, retries: 2 },
   { passes: [...FAULT_PASSES, ...PASSES], retries: 8 },
 ];
-const MOST_RETRIES = Math.max(...STAGES.map(({ retries }) => retries));
+const MAX_RETRIES = Math.max(...STAGES.map(({ retries }) => retries));
 
 /**
- * Makes a plan that goes wrong as small as it gets, by leaving out and simplifying what is not needed to see the same
- * fingerprint, until a whole round of passes finds nothing more or the budget is used up. Another fingerprint, however
- * bad, is another mistake and is not followed. In the end the plan is run twice, and both runs must be equal.
+ * Shrinks a failing plan by removing and simplifying whatever is not needed to reproduce the fingerprint, until a full
+ * round of passes makes no progress or the budget runs out. A candidate with a different fingerprint shows a different
+ * bug and is rejected. The final plan is run twice, and both runs must be identical.
  *
- * A candidate that does not go wrong is tried with other noise seeds: with one message less, all that follows falls
- * differently, and mostly the violation is lost by bad luck, not because what was left out was needed.
+ * A candidate that does not fail is retried with other noise seeds. Removing one message changes all later timing, so
+ * the violation usually disappears by chance rather than because the removed part was needed.
  *
- * @param simulate must give the same run for the same plan.
- * @throws HarnessError when the plan does not show the fingerprint, or its runs differ.
+ * @param simulate must return the same run for the same plan.
+ * @throws HarnessError if the plan does not reproduce the fingerprint, or its runs differ.
  */
 export async function shrink(
   plan: Plan,
@@ -123,23 +123,23 @@ async function round(
   return search.plan !== before;
 }
 
-/** Writes down what the run did, and sees whether doing just that goes wrong as well. */
+/** Converts the run to an explicit schedule, and checks that the schedule reproduces the violation. */
 async function begin(plan: Plan, options: SearchOptions): Promise<Search> {
   const { fingerprint, simulate } = options;
-  const drawn = await simulate(plan);
-  if (drawn.fingerprint !== fingerprint) throw absent(fingerprint, drawn);
-  if (plan.schedule !== null) return new Search(options, normalise(plan), drawn, 1);
-  const schedule = scheduleOf(drawn.history, plan);
-  for (let attempt = 0; attempt <= MOST_RETRIES; attempt++) {
+  const original = await simulate(plan);
+  if (original.fingerprint !== fingerprint) throw notReproducedError(fingerprint, original);
+  if (plan.schedule !== null) return new Search(options, normalise(plan), original, 1);
+  const schedule = scheduleOf(original.history, plan);
+  for (let attempt = 0; attempt <= MAX_RETRIES; attempt++) {
     const noiseSeed = attempt === 0 ? plan.noiseSeed : otherNoise(plan.noiseSeed, attempt);
-    const written = normalise({ ...plan, schedule, noiseSeed });
-    const run = await simulate(written);
-    if (run.fingerprint === fingerprint) return new Search(options, written, run, attempt + 2);
+    const explicit = normalise({ ...plan, schedule, noiseSeed });
+    const run = await simulate(explicit);
+    if (run.fingerprint === fingerprint) return new Search(options, explicit, run, attempt + 2);
   }
   throw new HarnessError(
-    `What the run did, done again at the same times, does not show ${fingerprint}`,
+    `Replaying the run as an explicit schedule does not reproduce ${fingerprint}`,
     {
-      hint: "The plan itself still replays. It depends on moments that a schedule does not hold.",
+      hint: "You can still replay the original plan. The violation depends on timing that a schedule cannot record.",
     },
   );
 }
@@ -153,18 +153,18 @@ async function verified(
   const first = await simulate(plan);
   const second = await simulate(plan);
   for (const run of [first, second])
-    if (run.fingerprint !== fingerprint) throw absent(fingerprint, run);
+    if (run.fingerprint !== fingerprint) throw notReproducedError(fingerprint, run);
   if (first.hash !== second.hash)
-    throw new HarnessError(`Two runs of one plan differ: ${first.hash} and ${second.hash}`, {
-      hint: "Something in the system or the harness does not depend on the plan alone: --check-determinism finds where.",
+    throw new HarnessError(`Two runs of the same plan differ: ${first.hash} and ${second.hash}`, {
+      hint: "The system or the harness is not deterministic. Use --check-determinism to find where.",
     });
   return { plan, runs: search.runs + 2, ...countsOf(plan), hash: first.hash, isMinimal };
 }
 
-function absent(fingerprint: string, run: Simulated): HarnessError {
-  const found = run.fingerprint ?? "nothing wrong";
-  return new HarnessError(`The plan was to show ${fingerprint}, and showed ${found}`, {
-    hint: "It was made with another version of the harness or of the system, or a run does not depend on its plan alone.",
+function notReproducedError(fingerprint: string, run: Simulated): HarnessError {
+  const found = run.fingerprint ?? "no violation";
+  return new HarnessError(`Expected the plan to reproduce ${fingerprint}, but found ${found}`, {
+    hint: "Either the plan comes from another version of Faultline or the system, or the run is not deterministic.",
   });
 }
 

@@ -11,12 +11,12 @@ const QUIET: readonly Partial<Plan>[] = [
   { reorderPpm: 0 },
 ];
 
-/** Takes the lasting noise of the network away, kind by kind. */
+/** Removes the background network noise, one kind at a time. */
 export async function quietNoise(search: Search): Promise<void> {
   for (const quiet of QUIET) await search.try(quiet);
 }
 
-/** Lets faults hit fewer nodes, cut fewer links, and disturb in fewer ways. */
+/** Reduces the nodes, blocked links and impairments of each fault. */
 export async function weakenFaults(search: Search): Promise<void> {
   for (let at = 0; at < search.schedule.faults.length; at++) while (await weaken(search, at));
 }
@@ -32,7 +32,7 @@ async function weaken(search: Search, at: number): Promise<boolean> {
   return false;
 }
 
-/** Numbers written values from 1 and keys from 0, in the order in which they come up. */
+/** Renumbers written values from 1 and keys from 0, in order of appearance. */
 export async function simplifyValues(search: Search): Promise<void> {
   const { schedule } = search;
   const values = numbering(1);
@@ -55,7 +55,7 @@ function numbering(first: number): (value: number) => number {
   };
 }
 
-/** Numbers inside lists count too: a cas has two. */
+/** Also renumbers inside arrays, such as the two values of a cas. */
 function renumbered(value: Json, numberOf: (value: number) => number): Json {
   if (typeof value === "number") return numberOf(value);
   return Array.isArray(value) ? value.map((each: Json) => renumbered(each, numberOf)) : value;

@@ -2,16 +2,16 @@ import type { History } from "../../core/history.ts";
 import type { Plan } from "../../core/plan.ts";
 import type { VerdictDocument } from "../../core/verdict-document.ts";
 
-/** What the shrinker needs to know of a simulated run. */
+/** The parts of a simulated run that the shrinker needs. */
 export interface Simulated {
   readonly history: History;
   readonly verdict: Pick<VerdictDocument, "checkers">;
-  /** What is wrong with it; null: nothing. */
+  /** The violation's fingerprint, or null if there is no violation. */
   readonly fingerprint: string | null;
-  /** Over all events: equal for equal plans. */
+  /** A hash of all events. Equal plans give equal hashes. */
   readonly hash: string;
   readonly eventCount: number;
 }
 
-/** Runs a plan in the simulator. A plan that the system refuses is rejected with a FaultlineError. */
+/** Runs a plan in the simulator. Rejects with a FaultlineError if the system does not accept the plan. */
 export type Simulate = (plan: Plan) => Promise<Simulated>;

@@ -3,9 +3,9 @@ import type { Schedule } from "../../core/schedule.ts";
 import { effectSize } from "../../nemesis/effect-values.ts";
 
 /**
- * How much there is to read in a plan with a schedule, the most tiresome first: whether liveness is asked
- * for, nodes, clients, faults, operations, what
- * the faults hit, their time, kinds of noise, the length of the run, thread numbers, values, and times that are not round.
+ * Measures how hard a scheduled plan is to read, most significant component first: the liveness phase, nodes, clients,
+ * faults, operations, fault sizes, fault durations, kinds of noise, run length, thread numbers, values, and times that
+ * are not round numbers.
  */
 export function sizeOf(plan: Plan, { operations, faults }: Schedule): readonly number[] {
   const threads = new Set(operations.map(({ thread }) => thread));
@@ -29,7 +29,7 @@ export function sizeOf(plan: Plan, { operations, faults }: Schedule): readonly n
   ];
 }
 
-/** In the order of sizes: the first figure that differs decides. */
+/** Compares sizes lexicographically. */
 export function isSmaller(size: readonly number[], other: readonly number[]): boolean {
   const at = size.findIndex((figure, i) => figure !== other[i]);
   return at >= 0 && (size[at] ?? 0) < (other[at] ?? 0);

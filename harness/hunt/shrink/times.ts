@@ -2,7 +2,7 @@ import type { Plan } from "../../core/plan.ts";
 import type { Schedule, ScheduledFault } from "../../core/schedule.ts";
 import type { Search } from "./search.ts";
 
-/** Makes faults last half as long, from one end or the other, as long as that goes. */
+/** Repeatedly halves each fault's duration, from either end, while the violation remains. */
 export async function shortenFaults(search: Search): Promise<void> {
   for (let at = 0; at < search.schedule.faults.length; at++) {
     while ((await halve(search, at, "end")) || (await halve(search, at, "beginning")));
@@ -22,11 +22,11 @@ async function halve(search: Search, at: number, gone: "beginning" | "end"): Pro
   return search.try({ schedule: { ...schedule, faults: schedule.faults.with(at, half) } });
 }
 
-/** Gaps shorter than this are left alone; what is left of a longer one. */
+/** The length that a long gap is reduced to. Gaps of up to twice this length are left alone. */
 const GAP_MS = 20;
 const GAPS_TRIED = 8;
 
-/** Closes the longest times in which nothing begins or ends: wholly, or by half. */
+/** Shortens the longest gaps in which nothing starts or stops: almost entirely, or else by half. */
 export async function closeGaps(search: Search): Promise<void> {
   for (let tries = 0, skip = 0; tries < GAPS_TRIED; tries++) {
     const gap = longestGaps(search.schedule, search.plan)[skip];
@@ -57,13 +57,13 @@ function longestGaps({ operations, faults }: Schedule, { timeLimitMs }: Plan): r
     .sort((a, b) => b.lengthMs - a.lengthMs);
 }
 
-/** Everything after `fromMs` comes so much earlier. */
+/** Moves everything after `fromMs` earlier by `byMs`. */
 function shifted({ plan, schedule }: Search, fromMs: number, byMs: number): Partial<Plan> {
   const early = (ms: number): number => (ms > fromMs ? ms - byMs : ms);
   return { timeLimitMs: Math.ceil(early(plan.timeLimitMs)), schedule: mapTimes(schedule, early) };
 }
 
-/** Puts times on whole hundreds, tens or single milliseconds: all at once, then each for itself. */
+/** Rounds times to 100, 10 or 1 ms: first all at once, then separately. */
 export async function roundTimes(search: Search): Promise<void> {
   for (const unitMs of [100, 10, 1]) {
     const round = (ms: number): number => Math.round(ms / unitMs) * unitMs;

@@ -3,7 +3,7 @@ import type { Fault } from "../fault.ts";
 import { administeredFor } from "../requests.ts";
 import { CHORE_TARGETS, ChoreNemesis, stopOf } from "./chore-nemesis.ts";
 
-/** An act by which nodes are asked to do a chore. */
+/** Defines an admin operation that makes nodes run a maintenance operation, such as compaction. */
 export function choreFault(name: Chore, summary: string): Fault {
   return {
     name,

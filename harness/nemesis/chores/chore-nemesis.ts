@@ -12,20 +12,20 @@ import { type Administered, Requests } from "../requests.ts";
 import { leadersFor } from "../targets.ts";
 
 export const CHORE_TARGETS = ["one", "leaders", "all"] as const;
-type ChoreTarget = (typeof CHORE_TARGETS)[number];
+type MaintenanceTarget = (typeof CHORE_TARGETS)[number];
 
-/** A node may do nothing else meanwhile. */
-const PATIENCE_MS = 5_000;
+/** Generous, because a maintenance operation can block the node while it runs. */
+const TIMEOUT_MS = 5_000;
 
-const AIMS: AimFormat<ChoreTarget, { readonly nodes: readonly NodeId[] }> = {
+const SELECTION_FORMAT: AimFormat<MaintenanceTarget, { readonly nodes: readonly NodeId[] }> = {
   targets: CHORE_TARGETS,
   explicit: explicitNodesSchema,
   example: '{"nodes":["n1"]}',
 };
 
-/** Asks nodes to do a chore, all of them at once. */
+/** Runs a maintenance operation on the selected nodes concurrently. */
 export class ChoreNemesis implements Nemesis {
-  readonly #chore: Chore;
+  readonly #operation: Chore;
   readonly #cluster: Cluster;
   readonly #seed: Seed;
   readonly #administered: Administered;
@@ -33,7 +33,7 @@ export class ChoreNemesis implements Nemesis {
   #starts = 0;
 
   constructor(chore: Chore, cluster: Cluster, seed: Seed, administered: Administered) {
-    this.#chore = chore;
+    this.#operation = chore;
     this.#cluster = cluster;
     this.#seed = seed;
     this.#administered = administered;
@@ -41,53 +41,58 @@ export class ChoreNemesis implements Nemesis {
   }
 
   async invoke(f: string, value: Json): Promise<FaultRecord> {
-    if (f === this.#chore) {
-      const aim = parseAim(f, value, AIMS);
+    if (f === this.#operation) {
+      const selection = parseAim(f, value, SELECTION_FORMAT);
       const start = this.#starts++;
-      if (aim.kind === "explicit") return this.#ask(EXPLICIT, aim.explicit.nodes);
-      return this.#ask(aim.target, await this.#draw(aim.target, start));
+      if (selection.kind === "explicit") return this.#request(EXPLICIT, selection.explicit.nodes);
+      return this.#request(selection.target, await this.#pickNodes(selection.target, start));
     }
-    if (f !== stopOf(this.#chore))
-      throw new HarnessError(`The nemesis of ${this.#chore} has no operation '${f}'`);
-    const facts = { fault: this.#chore, phase: "stop", outcome: "healed", target: "none" } as const;
+    if (f !== stopOf(this.#operation))
+      throw new HarnessError(`The ${this.#operation} nemesis has no operation '${f}'`);
+    const facts = {
+      fault: this.#operation,
+      phase: "stop",
+      outcome: "healed",
+      target: "none",
+    } as const;
     return { ...facts, nodes: [], description: "nothing to undo", evidence: null };
   }
 
-  async #draw(target: ChoreTarget, start: number): Promise<readonly NodeId[]> {
+  async #pickNodes(target: MaintenanceTarget, start: number): Promise<readonly NodeId[]> {
     const { nodes, processes } = this.#cluster;
     const running = nodes.filter((node) => processes.state(node) === "running");
     if (target === "all") return running;
     if (target === "leaders") return leadersFor(target, this.#cluster);
-    return running.length === 0 ? [] : [random(this.#seed, this.#chore, start).pick(running)];
+    return running.length === 0 ? [] : [random(this.#seed, this.#operation, start).pick(running)];
   }
 
-  async #ask(target: string, nodes: readonly NodeId[]): Promise<FaultRecord> {
-    const request = this.#administered.administration.chores?.[this.#chore];
+  async #request(target: string, nodes: readonly NodeId[]): Promise<FaultRecord> {
+    const request = this.#administered.administration.chores?.[this.#operation];
     const answers = await Promise.all(
       request === undefined
         ? []
         : nodes.map(async (node) => ({
             node,
-            ...(await this.#requests.ask(node, request, PATIENCE_MS)),
+            ...(await this.#requests.ask(node, request, TIMEOUT_MS)),
           })),
     );
     const done = answers.flatMap(({ kind, node }) => (kind === "done" ? [node] : []));
     const others = answers.filter(({ kind }) => kind !== "done").map(({ text }) => text);
-    const told = done.length > 0 ? [`${this.#chore} of ${done.join(" ")}`] : [];
+    const summary = done.length > 0 ? [`${this.#operation} of ${done.join(" ")}`] : [];
     return {
-      fault: this.#chore,
+      fault: this.#operation,
       phase: "start",
       outcome: done.length > 0 ? "installed" : "skipped",
       target,
       nodes: done,
-      description: [...told, ...others].join("; ") || "nobody could be asked",
+      description: [...summary, ...others].join("; ") || "no node was available",
       evidence: Object.fromEntries(answers.map(({ kind, node, text }) => [node, { kind, text }])),
       ...(nodes.length > 0 && { effect: { nodes: [...nodes] } }),
     };
   }
 }
 
-/** There is nothing to undo, but every start has its stop. */
+/** The name of the stop operation. It has nothing to undo, but every start operation needs one. */
 export function stopOf(chore: Chore): string {
   return `stop-${chore}`;
 }

@@ -8,11 +8,11 @@ import {
 
 export type { DisturbanceFault } from "./disturbance-nemesis.ts";
 
-/** With every node hit, nothing would be left to talk to. */
+/** For faults that must leave at least one node reachable. */
 export const NOT_ALL = NODE_TARGETS.filter((target) => target !== "all");
 export const AT_MOST_A_MINORITY = NOT_ALL.filter((target) => target !== "majority");
 
-/** A fault that imposes this on nodes and lifts it again. */
+/** Defines a fault that injects a disturbance on nodes and later heals it. */
 export function disturbanceFault<Name extends DisturbanceName>(
   disturbance: DisturbanceFault<Name>,
 ): DisturbanceFault<Name> & Fault {
@@ -23,7 +23,8 @@ export function disturbanceFault<Name extends DisturbanceName>(
     firstTargets: firstNodeTargets(targets),
     start: `start-${name}`,
     stop: `stop-${name}`,
-    // It is asked to describe what it has drawn, and nothing else.
-    create: (means) => new DisturbanceNemesis(disturbance as unknown as DisturbanceFault, means),
+    // The cast is safe: `describe` only receives disturbances that this fault generated.
+    create: (context) =>
+      new DisturbanceNemesis(disturbance as unknown as DisturbanceFault, context),
   };
 }

@@ -21,53 +21,54 @@ import { disturbancesAsJson } from "./disturbance-json.ts";
 export type DisturbanceName = Disturbance["kind"];
 type Of<Name extends DisturbanceName> = Extract<Disturbance, { readonly kind: Name }>;
 
-/** Something that may be wrong with a node for a while. */
+/** A disturbance is a temporary degradation of a running node, such as packet loss or a CPU limit. */
 export interface DisturbanceFault<Name extends DisturbanceName = DisturbanceName> {
   readonly name: Name;
   readonly summary: string;
-  /** Left out: all that there are. */
+  /** Default: all node targets. */
   readonly targets?: readonly NodeTarget[];
   /**
-   * Whether nodes may end because of it. Then no more than a minority is hit, and no other fault ends or stops them
-   * meanwhile: they would not come up again under it.
+   * Whether the disturbance can crash a node. If so, it affects at most a minority, and other faults do not kill or
+   * pause those nodes while it is active, because they could not restart.
    */
   readonly isDeadly?: true;
-  /** How many nodes of a run are ever hit, by all starts together; left out: any. */
+  /** The maximum number of distinct nodes affected over the whole run. Default: no limit. */
   readonly mostEver?: (nodeCount: number) => number;
-  /** Whether each node gets a strength of its own: clocks that are all wrong alike disagree about nothing. */
+  /** Whether each node gets its own random severity. Clocks that are all skewed equally would still agree. */
   readonly isDrawnByNode?: true;
   /**
-   * How strong it is: it hurts, and a correct system still gets most of its work done. A minority may suffer more than a
-   * majority, without which nothing is ever decided.
+   * Generates a severity that is noticeable but lets a correct system complete most operations. A minority can be
+   * degraded more than a majority, which the system needs to make progress.
    */
   draw(isMinority: boolean, random: Random): Of<Name>;
-  /** The same in scenes, which have no time for one trouble after the other; left out: there is no difference. */
+  /** Replaces `draw` in scenarios, which are too short to try one impairment at a time. Default: `draw`. */
   drawForScene?(isMinority: boolean, random: Random): Of<Name>;
-  /** What is wrong with the node, in a few words: `30 % loss`. */
+  /** A short description of the disturbance, such as `30 % loss`. */
   describe(disturbance: Of<Name>): string;
 }
 
-type Drawn = ReadonlyMap<NodeId, Disturbance>;
+type DisturbancesByNode = ReadonlyMap<NodeId, Disturbance>;
 
 interface Chosen {
-  readonly drawn: Drawn;
-  /** What there is to say about the choice. */
+  readonly drawn: DisturbancesByNode;
+  /** A note on how the nodes were chosen, for the record's description. */
   readonly remark: string | null;
 }
 
 /**
- * Imposes one kind of disturbance on running nodes and lifts it again. Which nodes, and how strong, is drawn when it is
- * imposed, unless the start operation says both. Nodes may end while it is in place; those that ended because of it are back when it is lifted.
+ * Injects one kind of disturbance on running nodes and heals it. The nodes and the severity are chosen at random on
+ * injection, unless the start operation specifies both. Nodes that crash because of the disturbance are restarted when
+ * it is healed.
  */
 export class DisturbanceNemesis implements Nemesis {
   readonly #fault: DisturbanceFault;
-  readonly #draws: DisturbanceFault["draw"];
+  readonly #generator: DisturbanceFault["draw"];
   readonly #cluster: Cluster;
   readonly #seed: Seed;
   readonly #holds: NodeHolds;
   readonly #endangered: readonly NodeId[];
-  /** Where it was imposed and not yet proven lifted, whether or not it was proven in place. */
-  readonly #afflicted = new Set<NodeId>();
+  /** Nodes where injection was attempted, verified or not, and healing has not been verified yet. */
+  readonly #affected = new Set<NodeId>();
   #target: NodeTarget | typeof EXPLICIT | "none" = "none";
   #starts = 0;
 
@@ -76,7 +77,7 @@ export class DisturbanceNemesis implements Nemesis {
     { cluster, endangered, holds, scenes = false, seed }: Means,
   ) {
     this.#fault = fault;
-    this.#draws = (scenes && fault.drawForScene) || fault.draw;
+    this.#generator = (scenes && fault.drawForScene) || fault.draw;
     this.#cluster = cluster;
     this.#seed = seed;
     this.#holds = holds;
@@ -84,41 +85,45 @@ export class DisturbanceNemesis implements Nemesis {
   }
 
   async invoke(f: string, value: Json): Promise<FaultRecord> {
-    if (f === `start-${this.#fault.name}`) return this.#start(this.#aimOf(f, value));
+    if (f === `start-${this.#fault.name}`) return this.#start(this.#parseSelection(f, value));
     if (f === `stop-${this.#fault.name}`) return this.#stop();
     throw new HarnessError(`The ${this.#fault.name} nemesis has no operation '${f}'`);
   }
 
-  #aimOf(f: string, value: Json): Aim<NodeTarget, ExplicitDisturbances> {
-    const aim = parseAim(f, value, {
+  #parseSelection(f: string, value: Json): Aim<NodeTarget, ExplicitDisturbances> {
+    const selection = parseAim(f, value, {
       targets: this.#fault.targets ?? NODE_TARGETS,
       explicit: explicitDisturbancesSchema,
       example: '{"disturbances":{"n1":{"kind":"cpu","percent":20}}}',
     });
-    const named = aim.kind === "explicit" ? Object.values(aim.explicit.disturbances) : [];
+    const named =
+      selection.kind === "explicit" ? Object.values(selection.explicit.disturbances) : [];
     for (const { kind } of named) {
       if (kind === this.#fault.name) continue;
       throw new HarnessError(`Nemesis operation '${f}' names a disturbance of kind '${kind}'`, {
-        hint: `It imposes '${this.#fault.name}' and nothing else.`,
+        hint: `This operation can only inject '${this.#fault.name}'.`,
       });
     }
-    return aim;
+    return selection;
   }
 
-  async #start(aim: Aim<NodeTarget, ExplicitDisturbances>): Promise<FaultRecord> {
+  async #start(selection: Aim<NodeTarget, ExplicitDisturbances>): Promise<FaultRecord> {
     const start = this.#starts++;
-    const target = aim.kind === "target" ? aim.target : EXPLICIT;
-    const leaders = aim.kind === "target" ? await leadersFor(aim.target, this.#cluster) : [];
+    const target = selection.kind === "target" ? selection.target : EXPLICIT;
+    const leaders =
+      selection.kind === "target" ? await leadersFor(selection.target, this.#cluster) : [];
     const { drawn, remark } =
-      aim.kind === "target" ? this.#choose(aim.target, leaders, start) : this.#named(aim.explicit);
+      selection.kind === "target"
+        ? this.#choose(selection.target, leaders, start)
+        : this.#named(selection.explicit);
     const chosen = [...drawn.keys()];
     if (chosen.length > 0) this.#target = target;
-    const effects = await Promise.all([...drawn].map((each) => this.#impose(...each)));
+    const effects = await Promise.all([...drawn].map((each) => this.#inject(...each)));
     const words = {
-      proven: (hit: readonly NodeId[]) => this.#inWords(hit, drawn),
-      unproven: `not proven (${this.#inWords(chosen, drawn)})`,
-      superseded: "taken by another fault meanwhile",
-      none: "no node to be hit",
+      proven: (hit: readonly NodeId[]) => this.#describe(hit, drawn),
+      unproven: `not verified (${this.#describe(chosen, drawn)})`,
+      superseded: "affected by another fault in the meantime",
+      none: "no eligible node",
     };
     return {
       ...recordOfStart(effects, { fault: this.#fault.name, target, words, remark }),
@@ -144,7 +149,7 @@ export class DisturbanceNemesis implements Nemesis {
       atMost,
     });
     const isMinority = chosen.nodes.length <= minority;
-    return { drawn: this.#draw(chosen.nodes, start, isMinority), remark: chosen.remark };
+    return { drawn: this.#generate(chosen.nodes, start, isMinority), remark: chosen.remark };
   }
 
   #named({ disturbances }: ExplicitDisturbances): Chosen {
@@ -157,59 +162,59 @@ export class DisturbanceNemesis implements Nemesis {
     return isRunning && this.#holds.mayTake(node, this.#fault.name, []);
   }
 
-  #draw(nodes: readonly NodeId[], start: number, isMinority: boolean): Drawn {
+  #generate(nodes: readonly NodeId[], start: number, isMinority: boolean): DisturbancesByNode {
     const { isDrawnByNode } = this.#fault;
     return new Map(
       nodes.map((node) => {
         const purpose = ["strength", start, ...(isDrawnByNode ? [node] : [])];
         const stream = random(this.#seed, this.#fault.name, ...purpose);
-        return [node, this.#draws(isMinority, stream)];
+        return [node, this.#generator(isMinority, stream)];
       }),
     );
   }
 
-  async #impose(node: NodeId, disturbance: Disturbance): Promise<Effect> {
+  async #inject(node: NodeId, disturbance: Disturbance): Promise<Effect> {
     const { processes, disturbances } = this.#cluster;
     const { isDeadly } = this.#fault;
-    this.#afflicted.add(node);
+    this.#affected.add(node);
     if (isDeadly) this.#holds.take(node, this.#fault.name);
     const { holds, evidence } = await attempt(() => disturbances.impose(node, disturbance));
-    const isUnseen = hadNoProbe(evidence);
-    if (holds && !isUnseen) return { node, result: "proven", evidence };
-    if (!isUnseen && (isDeadly || processes.state(node) === "running"))
+    const isUnverifiable = hadNoProbe(evidence);
+    if (holds && !isUnverifiable) return { node, result: "proven", evidence };
+    if (!isUnverifiable && (isDeadly || processes.state(node) === "running"))
       return { node, result: "unproven", evidence };
-    // The round may go on without a stop, so nothing may stay behind that no record speaks of.
-    await this.#lift(node);
+    // No stop operation may follow in this round, so heal now rather than leave an unrecorded fault active.
+    await this.#heal(node);
     return { node, result: "superseded", evidence };
   }
 
   async #stop(): Promise<FaultRecord> {
-    const afflicted = this.#cluster.nodes.filter((node) => this.#afflicted.has(node));
-    const effects = await Promise.all(afflicted.map((node) => this.#lift(node)));
+    const affected = this.#cluster.nodes.filter((node) => this.#affected.has(node));
+    const effects = await Promise.all(affected.map((node) => this.#heal(node)));
     const words = {
-      proven: (lifted: readonly NodeId[]) => `lifted from ${lifted.join(" ")}`,
-      unproven: "not proven lifted",
-      superseded: "taken by another fault meanwhile",
-      none: "nothing to be lifted",
+      proven: (healed: readonly NodeId[]) => `healed on ${healed.join(" ")}`,
+      unproven: "not verified as healed",
+      superseded: "affected by another fault in the meantime",
+      none: "nothing to heal",
     };
-    const target = afflicted.length > 0 ? this.#target : "none";
+    const target = affected.length > 0 ? this.#target : "none";
     return recordOfStop(effects, { fault: this.#fault.name, target, words });
   }
 
-  /** A node that another fault has down is no excuse: what is still imposed would be there again when it comes up. */
-  async #lift(node: NodeId): Promise<Effect> {
+  /** Heals a node even if another fault has it down. Otherwise the disturbance would return when it restarts. */
+  async #heal(node: NodeId): Promise<Effect> {
     this.#holds.beginRecovery(node, this.#fault.name);
     const { disturbances } = this.#cluster;
     const { holds, evidence } = await attempt(() => disturbances.lift(node, this.#fault.name));
     const isStillDeadly = !holds && this.#fault.isDeadly;
     if (isStillDeadly) this.#holds.take(node, this.#fault.name);
     else this.#holds.release(node, this.#fault.name);
-    if (holds) this.#afflicted.delete(node);
+    if (holds) this.#affected.delete(node);
     return { node, result: holds ? "proven" : "unproven", evidence };
   }
 
-  /** `n2 n3: 30 % loss`, with the nodes of one strength together. */
-  #inWords(nodes: readonly NodeId[], drawn: Drawn): string {
+  /** Describes the disturbances, grouping nodes with the same severity: `n2 n3: 30 % loss`. */
+  #describe(nodes: readonly NodeId[], drawn: DisturbancesByNode): string {
     const groups = new Map<string, NodeId[]>();
     for (const node of nodes) {
       const disturbance = drawn.get(node);
@@ -221,7 +226,7 @@ export class DisturbanceNemesis implements Nemesis {
   }
 }
 
-/** Where all links of a node are cut, nothing shows whether its messages are disturbed. */
+/** If a node is fully partitioned, no probe can verify that its traffic is disturbed. */
 function hadNoProbe(evidence: Json): boolean {
   return (
     typeof evidence === "object" &&

@@ -23,7 +23,7 @@ import { reset } from "./reset/reset.ts";
 import { terminate } from "./terminate/terminate.ts";
 import { upgrade } from "./upgrade/upgrade.ts";
 
-/** In the order in which they take turns. Those that end nodes are last: nodes still coming up would spoil the next one's turn. */
+/** In scheduling order. Faults that kill nodes come last, because restarting nodes would disturb the next fault. */
 const IN_TURN: readonly Fault[] = [
   partition,
   packet,
@@ -48,14 +48,14 @@ const IN_TURN: readonly Fault[] = [
   upgrade,
 ];
 
-/** Every kind of fault, in the order of `FAULT_NAMES`. */
+/** All fault types, in the order of `FAULT_NAMES`. */
 export const FAULTS: readonly Fault[] = FAULT_NAMES.map((name) => {
   const fault = IN_TURN.find((each) => each.name === name);
   assert(fault !== undefined, () => `there is no fault ${name}`);
   return fault;
 });
 
-/** Those that take turns with others. */
+/** The faults that take turns in rounds: everything except admin operations. */
 export const TURNS: readonly FaultName[] = IN_TURN.flatMap(({ isAct, name }) =>
   isAct ? [] : [name],
 );

@@ -5,22 +5,22 @@ import type { Random } from "../../core/random.ts";
 import { sleep } from "../../core/waiting.ts";
 import { findLeaders } from "../targets.ts";
 
-/** Longer than an election timeout: where nobody leads, votes are all that is written. */
-const PATIENCE_MS = 500;
-/** In an election of three, the first one to write is the candidate, then come those who vote. */
-const MOST_WRITES = 3;
+/** Longer than an election timeout, because votes are the only writes while there is no leader. */
+const WRITE_TIMEOUT_MS = 500;
+/** In a three-node election, the candidate writes first, followed by the two voters. */
+const MAX_WRITES = 3;
 const LONGEST_LAG_MS = 3;
-/** No sync is over so soon. Not none at all: two faults that wait for one write are not to come at one moment. */
+/** Shorter than any sync, but not zero, so that two faults waiting for the same write do not coincide. */
 const SHORT_LAG_MS = 0.09;
-/** Within this, whoever stands for election has won it, most often. */
+/** A candidate usually wins its election within this time. */
 const LONGEST_ELECTION_MS = 30;
-const MOST_ELECTIONS = 4;
+const MAX_ELECTIONS = 4;
 const POLL_MS = 20;
 
 /**
- * Waits, two times out of three, until the nodes have writes that are not synced: crashes and cuts that come then are
- * those that systems get wrong (TigerBeetle's VOPR crashes ten times as often while writes are pending). Drivers that do not
- * see writes do not wait.
+ * Two times out of three, waits until the nodes have unsynced writes. Crashes and partitions at that moment expose the
+ * most bugs (TigerBeetle's VOPR crashes nodes ten times as often while writes are pending). Returns at once if the
+ * driver cannot observe writes.
  */
 export async function awaitPendingWrites(
   { processes }: Cluster,
@@ -29,17 +29,17 @@ export async function awaitPendingWrites(
 ): Promise<void> {
   if (nodes.length === 0 || processes.untilWriting === undefined || !stream.chance(2, 3)) return;
   await processes.untilWriting(nodes, {
-    withinMs: PATIENCE_MS,
-    writes: stream.between(1, MOST_WRITES),
+    withinMs: WRITE_TIMEOUT_MS,
+    writes: stream.between(1, MAX_WRITES),
     kind: stream.chance(1, 2) ? "any" : "overwrite",
     lagMs: fractionOf(stream.chance(1, 2) ? SHORT_LAG_MS : LONGEST_LAG_MS, stream),
   });
 }
 
 /**
- * The nodes that lead; where none does, those that do soon after: votes are written before. A leader that is lost within
- * moments of its election leaves behind what the next one must get right. Where the driver does not see writes, nodes are
- * asked again and again; without a clock for that, once.
+ * Returns the current leaders. If there are none, waits for an election, which is detected by the writes of votes.
+ * Losing a leader just after its election leaves state that is hard for the next leader to handle. If the driver cannot
+ * observe writes, this polls the nodes instead, or queries them once if there is no clock.
  */
 export async function awaitLeaders(
   cluster: Cluster,
@@ -51,9 +51,9 @@ export async function awaitLeaders(
   for (let election = 0; ; election++) {
     const leaders = await findLeaders(cluster);
     if (leaders.length > 0 || processes.untilWriting === undefined) return leaders;
-    if (election === MOST_ELECTIONS) return leaders;
+    if (election === MAX_ELECTIONS) return leaders;
     await processes.untilWriting(nodes, {
-      withinMs: PATIENCE_MS,
+      withinMs: WRITE_TIMEOUT_MS,
       writes: 1,
       kind: "any",
       lagMs: fractionOf(LONGEST_ELECTION_MS, stream),
@@ -62,7 +62,7 @@ export async function awaitLeaders(
 }
 
 async function pollForLeaders(cluster: Cluster, clock: Clock): Promise<readonly NodeId[]> {
-  const endNs = clock.now() + MOST_ELECTIONS * PATIENCE_MS * NS_PER_MS;
+  const endNs = clock.now() + MAX_ELECTIONS * WRITE_TIMEOUT_MS * NS_PER_MS;
   for (;;) {
     const leaders = await findLeaders(cluster);
     if (leaders.length > 0 || clock.now() >= endNs) return leaders;

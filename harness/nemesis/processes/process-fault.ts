@@ -4,17 +4,17 @@ import { type ProcessFault, ProcessNemesis } from "./process-nemesis.ts";
 
 export type { ProcessFault } from "./process-nemesis.ts";
 
-/** A fault that does this to nodes. */
-export function processFault(act: ProcessFault): ProcessFault & Fault {
+/** Defines a fault that kills or pauses node processes. */
+export function processFault(fault: ProcessFault): ProcessFault & Fault {
   return {
-    ...act,
-    firstTargets: firstNodeTargets(act.targets),
-    start: act.name,
-    create: (means) => new ProcessNemesis(act, means),
+    ...fault,
+    firstTargets: firstNodeTargets(fault.targets),
+    start: fault.name,
+    create: (context) => new ProcessNemesis(fault, context),
   };
 }
 
-/** What faults that end a node have in common. */
+/** Shared properties of faults that kill a node. */
 export const ENDING = {
   targets: NODE_TARGETS,
   leaves: "down",
@@ -24,14 +24,14 @@ export const ENDING = {
   isLasting: false,
   keepsToMinority: false,
   awaitsWrites: false,
-  /** A node that is up here came up in an earlier attempt and never answered: it begins again. */
+  /** If the node is up, an earlier attempt restarted it but it never became ready, so kill it first. */
   async cure(processes, node) {
     if (processes.state(node) !== "down") await processes.kill(node);
     return processes.restart(node);
   },
 } as const satisfies Partial<ProcessFault>;
 
-/** What faults that stop a node for a while have in common. */
+/** Shared properties of faults that pause a node. */
 export const STOPPING = {
   targets: NODE_TARGETS,
   canHit: ["running"],

@@ -16,36 +16,36 @@ import { awaitLeaders, awaitPendingWrites } from "./moment.ts";
 import { drawStallMs, stallDisks } from "./stall.ts";
 import { drawVictims } from "./victims.ts";
 
-/** What can be done to a node as a whole, and undone. */
+/** A fault that acts on a node's whole process, such as kill or pause. */
 export interface ProcessFault {
-  /** The fault, and the operation that starts it. */
+  /** The name of both the fault and its start operation. */
   readonly name: FaultName;
   readonly summary: string;
   readonly stop: string;
   readonly targets: readonly NodeTarget[];
-  /** The state that it leaves a node in. */
+  /** The node's state after injection. */
   readonly leaves: Exclude<ProcessState, "running">;
-  /** For descriptions: `killed`, `restarted`. */
+  /** Past participles for descriptions, such as `killed` and `restarted`. */
   readonly hitWord: string;
   readonly curedWord: string;
   readonly canHit: readonly ProcessState[];
-  /** Faults whose nodes it may take: it ends what they have stopped. */
+  /** Faults whose nodes this fault may take over. For example, kill may take a paused node. */
   readonly over: readonly FaultName[];
-  /** Whether it does harm that no cure undoes. Then a node that does not start any more is no failure of the cure. */
+  /** Whether the damage is permanent. If so, a node that cannot restart does not count as a failure to heal. */
   readonly isLasting: boolean;
-  /** Whether all its starts hit the same few nodes, fewer than a half: no system survives such harm to a majority. */
+  /** Whether all injections stay within one fixed minority, because no system survives such damage to a majority. */
   readonly keepsToMinority: boolean;
-  /** Whether it comes with preference while writes of its nodes are pending. */
+  /** Whether to prefer moments when the nodes have unsynced writes. */
   readonly awaitsWrites: boolean;
   readonly isCrash?: true;
-  /** `seed` is that of this start and node. Null: the node holds nothing that could be hit, and was left alone. */
+  /** `seed` is specific to this injection and node. Returns null, changing nothing, if there is nothing to act on. */
   hit(processes: Processes, node: NodeId, seed: Seed): Promise<Proof | null>;
   cure(processes: Processes, node: NodeId): Promise<Proof>;
 }
 
 /**
- * Ends or stops nodes and brings them back. It brings back what it took down itself and nothing else: a node that
- * died by itself stays down, in the open.
+ * Kills or pauses nodes and brings them back. It restores only nodes that it took down itself, so a node that crashed
+ * on its own stays down and the crash remains visible.
  */
 export class ProcessNemesis implements Nemesis {
   readonly #fault: ProcessFault;
@@ -55,14 +55,14 @@ export class ProcessNemesis implements Nemesis {
   readonly #voters: readonly NodeId[];
   readonly #endangered: readonly NodeId[];
   readonly #clock: Clock | null;
-  readonly #isInScenes: boolean;
-  /** Nodes that were hit and not yet proven cured, and whether a cure has been tried in vain. */
-  readonly #afflicted = new Map<NodeId, "hit" | "cure-failed">();
+  readonly #usesScenarios: boolean;
+  /** Affected nodes that are not yet verified as healed, and whether an attempt to heal them has failed. */
+  readonly #affected = new Map<NodeId, "hit" | "cure-failed">();
   #target: NodeTarget | typeof EXPLICIT | "none" = "none";
   #starts = 0;
 
-  constructor(fault: ProcessFault, means: Means) {
-    const { clock, cluster, endangered, holds, scenes = false, seed, voters } = means;
+  constructor(fault: ProcessFault, context: Means) {
+    const { clock, cluster, endangered, holds, scenes = false, seed, voters } = context;
     this.#fault = fault;
     this.#cluster = cluster;
     this.#seed = seed;
@@ -70,43 +70,46 @@ export class ProcessNemesis implements Nemesis {
     this.#voters = voters ?? cluster.nodes;
     this.#endangered = endangered ?? [];
     this.#clock = clock ?? null;
-    this.#isInScenes = scenes;
+    this.#usesScenarios = scenes;
   }
 
   async invoke(f: string, value: Json): Promise<FaultRecord> {
-    if (f === this.#fault.name) return this.#start(parseAim(f, value, this.#aims()));
+    if (f === this.#fault.name) return this.#start(parseAim(f, value, this.#selectionFormat()));
     if (f === this.#fault.stop) return this.#stop();
     throw new HarnessError(`The ${this.#fault.name} nemesis has no operation '${f}'`);
   }
 
-  #aims(): AimFormat<NodeTarget, ExplicitNodes> {
+  #selectionFormat(): AimFormat<NodeTarget, ExplicitNodes> {
     const { targets } = this.#fault;
     return { targets, explicit: explicitNodesSchema, example: '{"nodes":["n1"]}' };
   }
 
-  async #start(aim: Aim<NodeTarget, ExplicitNodes>): Promise<FaultRecord> {
+  async #start(selection: Aim<NodeTarget, ExplicitNodes>): Promise<FaultRecord> {
     const { awaitsWrites, name, hitWord } = this.#fault;
     const start = this.#starts++;
-    const target = aim.kind === "target" ? aim.target : EXPLICIT;
-    const leaders = aim.kind === "target" ? await this.#leadersFor(aim.target, start) : [];
+    const target = selection.kind === "target" ? selection.target : EXPLICIT;
+    const leaders =
+      selection.kind === "target" ? await this.#leadersFor(selection.target, start) : [];
     const chosen =
-      aim.kind === "target" ? this.#draw(aim.target, leaders, start) : this.#named(aim.explicit);
+      selection.kind === "target"
+        ? this.#pickNodes(selection.target, leaders, start)
+        : this.#named(selection.explicit);
     if (chosen.nodes.length > 0) this.#target = target;
-    // At once, before anything is waited for: no other lane is to choose them meanwhile.
+    // Take the nodes before any await, so that no other lane chooses them in the meantime.
     for (const node of chosen.nodes) this.#holds.take(node, name);
     const moment = random(this.#seed, name, "moment", start);
-    if (aim.kind === "target" && awaitsWrites && !this.#isInScenes)
+    if (selection.kind === "target" && awaitsWrites && !this.#usesScenarios)
       await awaitPendingWrites(this.#cluster, chosen.nodes, moment);
-    const stalledMs = this.#stallMsOf(aim, moment);
+    const stalledMs = this.#stallMsOf(selection, moment);
     const isStalled =
       stalledMs > 0 &&
       this.#clock !== null &&
       (await stallDisks(this.#cluster, this.#clock, chosen.nodes, stalledMs));
-    const { effects, seeds } = await this.#hitAll(chosen.nodes, start, aim);
+    const { effects, seeds } = await this.#injectAll(chosen.nodes, start, selection);
     const words = {
       proven: (hit: readonly NodeId[]) => `${hitWord} ${hit.join(" ")}`,
-      unproven: `not proven ${hitWord}`,
-      superseded: "went down meanwhile",
+      unproven: `not verified as ${hitWord}`,
+      superseded: "went down in the meantime",
       none: `no node to be ${hitWord}`,
     };
     return {
@@ -123,7 +126,7 @@ export class ProcessNemesis implements Nemesis {
     return awaitLeaders(this.#cluster, stream, this.#clock);
   }
 
-  #draw(target: NodeTarget, leaders: readonly NodeId[], start: number): Choice {
+  #pickNodes(target: NodeTarget, leaders: readonly NodeId[], start: number): Choice {
     const { nodes } = this.#cluster;
     return chooseNodes({
       target,
@@ -144,28 +147,28 @@ export class ProcessNemesis implements Nemesis {
     };
   }
 
-  /** Scenes have no time to wait for writes that are pending: they see to it that there are some. */
-  #stallMsOf(aim: Aim<NodeTarget, ExplicitNodes>, moment: Random): number {
+  /** Scenarios have no time to wait for unsynced writes, so they stall the disks to create some. */
+  #stallMsOf(selection: Aim<NodeTarget, ExplicitNodes>, moment: Random): number {
     if (!this.#fault.awaitsWrites) return 0;
-    if (aim.kind === "explicit") return aim.explicit.stalledMs ?? 0;
-    return this.#isInScenes ? drawStallMs(moment) : 0;
+    if (selection.kind === "explicit") return selection.explicit.stalledMs ?? 0;
+    return this.#usesScenarios ? drawStallMs(moment) : 0;
   }
 
   /**
-   * Where a node holds nothing that could be hit, another one takes its place, unless the nodes were named. The seeds are
-   * those of nodes to which something was done.
+   * Injects the fault on the chosen nodes. A node with nothing to act on is replaced by another, unless the nodes were
+   * explicit. Returns seeds only for the nodes that were affected.
    */
-  async #hitAll(
+  async #injectAll(
     chosen: readonly NodeId[],
     start: number,
-    aim: Aim<NodeTarget, ExplicitNodes>,
+    selection: Aim<NodeTarget, ExplicitNodes>,
   ): Promise<{ readonly effects: readonly Effect[]; readonly seeds: ReadonlyMap<NodeId, Seed> }> {
-    const order = aim.kind === "target" ? this.#order(start) : [];
+    const order = selection.kind === "target" ? this.#order(start) : [];
     const effects: Effect[] = [];
     const seeds = new Map<NodeId, Seed>();
     for (let next = chosen; next.length > 0; ) {
-      const own = this.#seedsOf(next, start, aim);
-      const hits = await Promise.all([...own].map(([node, seed]) => this.#hit(node, seed)));
+      const own = this.#seedsOf(next, start, selection);
+      const hits = await Promise.all([...own].map(([node, seed]) => this.#inject(node, seed)));
       effects.push(...hits);
       const spared = nodesWith(hits, "spared");
       for (const [node, seed] of own) if (!spared.includes(node)) seeds.set(node, seed);
@@ -178,14 +181,14 @@ export class ProcessNemesis implements Nemesis {
   #seedsOf(
     nodes: readonly NodeId[],
     start: number,
-    aim: Aim<NodeTarget, ExplicitNodes>,
+    selection: Aim<NodeTarget, ExplicitNodes>,
   ): ReadonlyMap<NodeId, Seed> {
-    const given = aim.kind === "explicit" ? aim.explicit.seeds : undefined;
-    const drawn = (node: NodeId): Seed => deriveSeed(this.#seed, this.#fault.name, start, node);
-    return new Map(nodes.map((node) => [node, given?.[node] ?? drawn(node)]));
+    const given = selection.kind === "explicit" ? selection.explicit.seeds : undefined;
+    const derived = (node: NodeId): Seed => deriveSeed(this.#seed, this.#fault.name, start, node);
+    return new Map(nodes.map((node) => [node, given?.[node] ?? derived(node)]));
   }
 
-  /** The seeds say what lasting harm there was; where there is none, nothing is drawn from them. */
+  /** Records the seeds only for permanent damage, which they determine. Other faults do not use them. */
   #effectOf(seeds: ReadonlyMap<NodeId, Seed>): JsonObject {
     const nodes = [...seeds.keys()];
     return this.#fault.isLasting ? { nodes, seeds: Object.fromEntries(seeds) } : { nodes };
@@ -206,17 +209,17 @@ export class ProcessNemesis implements Nemesis {
     return canHit.includes(state) && this.#holds.mayTake(node, name, over);
   }
 
-  async #hit(node: NodeId, seed: Seed): Promise<Effect> {
+  async #inject(node: NodeId, seed: Seed): Promise<Effect> {
     const { processes } = this.#cluster;
     const { name, leaves } = this.#fault;
-    this.#afflicted.set(node, "hit");
+    this.#affected.set(node, "hit");
     this.#holds.take(node, name);
-    const proof = await attempt(() => this.#fault.hit(processes, node, seed));
-    if (proof === null) {
+    const verification = await attempt(() => this.#fault.hit(processes, node, seed));
+    if (verification === null) {
       this.#forget(node);
       return { node, result: "spared", evidence: { state: processes.state(node) } };
     }
-    const { holds, evidence } = proof;
+    const { holds, evidence } = verification;
     if (holds) return { node, result: "proven", evidence };
     const isGone = leaves !== "down" && processes.state(node) === "down";
     return { node, result: isGone ? "superseded" : "unproven", evidence };
@@ -224,24 +227,24 @@ export class ProcessNemesis implements Nemesis {
 
   async #stop(): Promise<FaultRecord> {
     const { name, leaves, curedWord } = this.#fault;
-    const afflicted = this.#cluster.nodes.filter((node) => this.#afflicted.has(node));
-    const effects = await Promise.all(afflicted.map((node) => this.#cure(node)));
+    const affected = this.#cluster.nodes.filter((node) => this.#affected.has(node));
+    const effects = await Promise.all(affected.map((node) => this.#heal(node)));
     const words = {
-      proven: (cured: readonly NodeId[]) => `${curedWord} ${cured.join(" ")}`,
-      unproven: `not proven ${curedWord}`,
+      proven: (healed: readonly NodeId[]) => `${curedWord} ${healed.join(" ")}`,
+      unproven: `not verified as ${curedWord}`,
       superseded: `no longer ${leaves}`,
       none: `no node to be ${curedWord}`,
     };
-    const target = afflicted.length > 0 ? this.#target : "none";
+    const target = affected.length > 0 ? this.#target : "none";
     return recordOfStop(effects, { fault: name, target, words });
   }
 
-  /** A node that another fault has taken out of its state meanwhile needs no cure of ours. */
-  async #cure(node: NodeId): Promise<Effect> {
+  /** Skips a node whose state has since been changed by another fault. */
+  async #heal(node: NodeId): Promise<Effect> {
     const { processes } = this.#cluster;
     const { name, leaves, isLasting } = this.#fault;
     const state = processes.state(node);
-    const isRetry = this.#afflicted.get(node) === "cure-failed" && state !== "down";
+    const isRetry = this.#affected.get(node) === "cure-failed" && state !== "down";
     if (state !== leaves && !isRetry) {
       this.#forget(node);
       return { node, result: "superseded", evidence: { state } };
@@ -254,13 +257,13 @@ export class ProcessNemesis implements Nemesis {
       this.#forget(node);
       return { node, result: holds ? "proven" : "superseded", evidence };
     }
-    this.#afflicted.set(node, "cure-failed");
+    this.#affected.set(node, "cure-failed");
     this.#holds.take(node, name);
     return { node, result: isLasting && isDown ? "refused" : "unproven", evidence };
   }
 
   #forget(node: NodeId): void {
-    this.#afflicted.delete(node);
+    this.#affected.delete(node);
     this.#holds.release(node, this.#fault.name);
   }
 }

@@ -4,12 +4,12 @@ import type { NodeId } from "../../core/ids.ts";
 import type { Random } from "../../core/random.ts";
 import { sleep } from "../../core/waiting.ts";
 
-/** Time for dozens of requests to get there, and too little for anybody to give up on a node. */
+/** Long enough for dozens of requests to arrive, but too short for other nodes to declare this one dead. */
 const SHORTEST_MS = 60;
 const LONGEST_MS = 160;
 /**
- * The next sync is nearly always that of a request's first step: a vote, and not the decision. So disks hang at one of the next few.
- * Which one follows from the duration, so that a schedule has it too.
+ * The next sync almost always belongs to a request's first step (a vote rather than the decision), so disks stall at
+ * one of the next few syncs. The choice is derived from the duration, so a recorded schedule reproduces it.
  */
 const STEPS = 4;
 
@@ -19,10 +19,10 @@ export function drawStallMs(stream: Random): number {
 }
 
 /**
- * Lets the disks of nodes that are about to crash hang, and waits so long. A sync takes a millisecond, and no kill from outside
- * falls into one but by luck; behind a disk that hangs, work piles up that is written and not synced.
+ * Stalls the disks of nodes that are about to crash, then waits for `durationMs`. A sync takes about a millisecond, so
+ * a kill rarely lands inside one. Behind a stalled disk, unsynced writes pile up.
  *
- * @returns whether any did; if none, no time has passed.
+ * @returns whether any disk stalled. If none did, the function returns without waiting.
  */
 export async function stallDisks(
   { processes }: Cluster,
@@ -33,10 +33,10 @@ export async function stallDisks(
   const { stallDisk } = processes;
   if (stallDisk === undefined) return false;
   const running = nodes.filter((node) => processes.state(node) === "running");
-  const proofs = await Promise.all(
+  const verifications = await Promise.all(
     running.map((node, at) => stallDisk(node, (Math.round(durationMs) + at) % STEPS)),
   );
-  if (!proofs.some(({ holds }) => holds)) return false;
+  if (!verifications.some(({ holds }) => holds)) return false;
   await sleep(clock, durationMs);
   return true;
 }

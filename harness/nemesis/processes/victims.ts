@@ -3,17 +3,17 @@ import type { Random } from "../../core/random.ts";
 import { majorityOf } from "../faults/partition/grudges.ts";
 
 /**
- * Some nodes to which lasting harm may come, so that a majority of all nodes and a majority of the voters stay free of it.
- * At least one, where that is possible.
+ * Picks the nodes that may be damaged permanently, sparing a majority of all nodes and a majority of the voters. Picks
+ * at least one node if possible.
  */
 export function drawVictims(
   nodes: readonly NodeId[],
   voters: readonly NodeId[],
-  dice: Random,
+  stream: Random,
 ): readonly NodeId[] {
-  const count = dice.between(1, Math.max(1, spare(nodes)));
+  const count = stream.between(1, Math.max(1, spare(nodes)));
   const victims: NodeId[] = [];
-  for (const node of dice.shuffle(nodes)) {
+  for (const node of stream.shuffle(nodes)) {
     const next = [...victims, node];
     const isBounded =
       next.length <= Math.min(count, spare(nodes)) &&
@@ -23,7 +23,7 @@ export function drawVictims(
   return victims;
 }
 
-/** How many of them can be lost with a majority left. */
+/** The number of nodes that can be lost while a majority remains. */
 function spare(nodes: readonly NodeId[]): number {
   return nodes.length - majorityOf(nodes.length);
 }

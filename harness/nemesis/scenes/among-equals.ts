@@ -3,8 +3,8 @@ import { RESTARTED, type Scene, SLOW } from "./scene.ts";
 const SIDES = [["halves", "majority"]] as const;
 
 /**
- * Some forget what they have just said, and the others act on it. Whoever comes back is asked about it, and is gone again; once for so
- * long that the others go on without them.
+ * Some nodes lose writes that they just acknowledged, and the others act on those writes. The nodes restart, are
+ * queried, and crash again. One outage is long enough for the others to continue without them.
  */
 const FLAPPING: Scene = (
   [
@@ -20,8 +20,8 @@ const FLAPPING: Scene = (
   lasts: [longestMs / 2, longestMs],
 }));
 
-/** What is decided and not told stays so while others are not reached, and all that was only in memory is gone then. */
-const UNTOLD: Scene = [
+/** A partition keeps a decision from reaching some nodes. A crash then loses all state that was only in memory. */
+const UNANNOUNCED_DECISION: Scene = [
   { faults: ["partition"], targets: SIDES, after: [300, 400], lasts: [1_600, 1_800] },
   { ...SLOW, lasts: [400, 500] },
   {
@@ -32,19 +32,19 @@ const UNTOLD: Scene = [
   },
 ];
 
-/** Who is not reached decides alone, or comes back with what the others have replaced. */
+/** Partitioned nodes decide on their own, or rejoin with data that the others have since replaced. */
 export const CUT_WHILE_SLOW: Scene = [
   { faults: ["partition"], targets: SIDES, after: [200, 300], lasts: [1_400, 1_600] },
   SLOW,
 ];
 
-/** What some have got, and others not, is to be made good by all that begin again. */
-const DARK_WHILE_SLOW: Scene = [
+/** All nodes crash while a write has reached only some of them, and must repair that after the restart. */
+const CRASH_ALL_WHILE_SLOW: Scene = [
   { faults: ["power-loss", "kill"], targets: [["all"]], after: [350, 600], lasts: [50, 200] },
   { ...SLOW, lasts: [500, 700] },
 ];
 
-/** The others give up on those that are away, and what they have to tell them, or to ask them, has to survive a restart. */
+/** A minority is down until the others give up on it. Pending messages for it must then survive their restart. */
 export const AWAY: Scene = [
   {
     faults: ["kill", "power-loss"],
@@ -55,12 +55,12 @@ export const AWAY: Scene = [
   { faults: ["power-loss", "kill"], targets: [["majority"]], after: [500, 600], lasts: [50, 100] },
 ];
 
-/** What a few say comes late and in parts, while the others are quick enough to look in between. */
+/** Messages from a minority arrive late and piecemeal, so faster nodes can observe the intermediate states. */
 export const LAGGING: Scene = [
   { faults: ["packet"], targets: [["minority"]], after: [0, 0], lasts: [1_800, 2_200] },
 ];
 
-/** When clients write at full speed again: those that are spared have acted on what the others forget. */
+/** A crash at full write load: the surviving nodes have already acted on writes that the crashed nodes lose. */
 export const SUDDEN: Scene = [
   {
     faults: ["power-loss", "kill"],
@@ -70,14 +70,14 @@ export const SUDDEN: Scene = [
   },
 ];
 
-/** Where all nodes are alike, as {@link AROUND_LEADERS}: nobody is elected, so that most is over sooner. */
+/** The counterpart of {@link AROUND_LEADERS} for leaderless systems. Without elections, most scenarios are shorter. */
 export const AMONG_EQUALS: readonly Scene[] = [
   FLAPPING,
-  UNTOLD,
+  UNANNOUNCED_DECISION,
   SUDDEN,
   LAGGING,
-  DARK_WHILE_SLOW,
-  UNTOLD,
+  CRASH_ALL_WHILE_SLOW,
+  UNANNOUNCED_DECISION,
   AWAY,
   CUT_WHILE_SLOW,
   [

@@ -4,10 +4,10 @@ const LOSES_LEADERS = [["leaders"], ["one", "minority"]] as const;
 const CRASH = ["power-loss", "kill"] as const;
 
 /**
- * Who sleeps while others take over wakes up where it does not hear of them, with the answers of those that followed it: it may go
- * on as if nothing had happened.
+ * The leader is paused while another node takes over. It resumes behind a partition, with queued responses from its old
+ * followers, and may continue as if it were still the leader.
  */
-const WAKES_ALONE: Scene = [
+const RESUMES_PARTITIONED: Scene = [
   { faults: ["pause", "freeze"], targets: LOSES_LEADERS, after: [0, 0], lasts: [1_000, 1_100] },
   {
     faults: ["partition"],
@@ -17,8 +17,8 @@ const WAKES_ALONE: Scene = [
   },
 ];
 
-/** Answers are under way when it falls asleep, and look fresh when it wakes up. */
-const WAKES_TO_OLD_ANSWERS: Scene = [
+/** The leader is paused while responses are in flight. When it resumes, the stale responses look fresh. */
+const RESUMES_TO_STALE_RESPONSES: Scene = [
   { faults: ["pause", "freeze"], targets: LOSES_LEADERS, after: [100, 150], lasts: [1_000, 1_100] },
   { ...SLOW, lasts: [100, 150] },
   {
@@ -29,7 +29,7 @@ const WAKES_TO_OLD_ANSWERS: Scene = [
   },
 ];
 
-/** The last words of who led reach some of those that decide without it, and it hears of that late. */
+/** The old leader's last messages reach some nodes of the new majority, and it learns late that it was deposed. */
 const DEPOSED: Scene = [
   {
     faults: ["partition"],
@@ -40,29 +40,31 @@ const DEPOSED: Scene = [
   SLOW,
 ];
 
-/** All that a leader proposes arrives, and it never learns that: what it gives up on, its successor carries out. */
-const UNANSWERED: Scene = [
+/** The leader's proposals arrive but the responses do not. Its successor commits operations that it gave up on. */
+const LEADER_GETS_NO_RESPONSES: Scene = [
   { faults: ["partition"], targets: [["leader-deaf"]], after: [0, 0], lasts: [700, 800] },
 ];
 
-/** What was acknowledged and not on enough disks is gone; what came twice is carried out again. */
-const DARK: Scene = [{ faults: CRASH, targets: [["all"]], after: [200, 400], lasts: [50, 200] }];
+/** All nodes crash. Exposes acknowledged writes that were not durable, and duplicates that are applied again. */
+const CRASH_ALL: Scene = [
+  { faults: CRASH, targets: [["all"]], after: [200, 400], lasts: [50, 200] },
+];
 
-/** Who leads after that is asked before it has learnt from the others how far they had come. */
-const SLOW_DAWN: Scene = [...DARK, { ...SLOW, after: [450, 450], lasts: [800, 900] }];
+/** After the restart, the new leader gets requests before it has learned how far the other nodes had progressed. */
+const SLOW_RECOVERY: Scene = [...CRASH_ALL, { ...SLOW, after: [450, 450], lasts: [800, 900] }];
 
-/** The same in the midst of it, and once more as soon as somebody leads. */
-const TWICE_DARK: Scene = [
+/** All nodes crash while the network is slow, and again as soon as there is a new leader. */
+const CRASH_ALL_TWICE: Scene = [
   { faults: CRASH, targets: [["all"]], after: [300, 600], lasts: [50, 200] },
   SLOW,
   { faults: ["kill"], targets: [["all"]], after: [1_300, 1_700], lasts: [50, 200] },
 ];
 
 /**
- * A few are cut off to whom much is said twice, and must not take themselves for many. They have missed a part of the log when the
- * leader is lost.
+ * A partitioned minority receives many duplicate messages, and must not count them as a majority. The leader then fails
+ * while that minority is missing part of the log.
  */
-const BEHIND: Scene = [
+const LAGGING_MINORITY: Scene = [
   {
     faults: ["partition"],
     targets: [["followers"], ["one", "majority"]],
@@ -73,33 +75,33 @@ const BEHIND: Scene = [
   leaderLost(["kill", "power-loss", "terminate"]),
 ];
 
-const BEHIND_IN_THE_DARK: Scene = [...BEHIND.slice(0, -1), leaderLost(CRASH)];
+const LAGGING_MINORITY_WITH_CRASH: Scene = [...LAGGING_MINORITY.slice(0, -1), leaderLost(CRASH)];
 
-/** Those that were spared know of what the others have forgotten. */
-const FORGETFUL: Scene = [
+/** A majority crashes, and the surviving nodes still have writes that the majority lost. */
+const CRASH_MAJORITY: Scene = [
   { faults: CRASH, targets: [["majority"]], after: [100, 300], lasts: [50, 200] },
 ];
 
-/** Where nodes say that they lead: in this order at first, and three times of four later on. */
+/** Scenarios for systems with leaders. They run in this order first, then make up three quarters of random picks. */
 export const AROUND_LEADERS: readonly Scene[] = [
-  WAKES_TO_OLD_ANSWERS,
+  RESUMES_TO_STALE_RESPONSES,
   DEPOSED,
-  SLOW_DAWN,
-  BEHIND_IN_THE_DARK,
-  UNANSWERED,
-  DARK,
-  TWICE_DARK,
-  DARK,
-  WAKES_TO_OLD_ANSWERS,
+  SLOW_RECOVERY,
+  LAGGING_MINORITY_WITH_CRASH,
+  LEADER_GETS_NO_RESPONSES,
+  CRASH_ALL,
+  CRASH_ALL_TWICE,
+  CRASH_ALL,
+  RESUMES_TO_STALE_RESPONSES,
   DEPOSED,
-  BEHIND,
-  WAKES_ALONE,
-  TWICE_DARK,
-  FORGETFUL,
+  LAGGING_MINORITY,
+  RESUMES_PARTITIONED,
+  CRASH_ALL_TWICE,
+  CRASH_MAJORITY,
   RESTARTED,
 ];
 
-/** Before the cut is over, with the time that its disk stalls. */
+/** Takes the leader down before the partition heals, allowing time for the disk stall. */
 function leaderLost(faults: Part["faults"]): Part {
   return { faults, targets: LOSES_LEADERS, after: [650, 800], lasts: [500, 900] };
 }

@@ -3,33 +3,33 @@ import type { Seed } from "../../core/random.ts";
 import type { SceneFault } from "./casting.ts";
 
 export interface CampaignFault extends SceneFault {
-  /** The operations that start and stop it, on the lane of its name. */
+  /** The operations that start and stop the fault. They run on the lane with the fault's name. */
   readonly start: string;
   readonly stop: string;
 }
 
 export interface CampaignOptions {
   readonly seed: Seed;
-  /** About so long lies between two faults of one kind. */
+  /** The approximate time between two faults of the same type. */
   readonly intervalMs: number;
-  /** Nothing is begun later; what is in place then is for others to cure. */
+  /** No operation starts after this time. Faults that are still active are left to the final heal. */
   readonly endMs: number;
   readonly faults: readonly CampaignFault[];
-  /** Whether some nodes are no members, or members change or are lost meanwhile; left out: all nodes are members. */
+  /** True if some nodes are not members, or if members can change or be lost. Default: false. */
   readonly membersChange?: boolean;
-  /** So long clients may wait to be served when a leader is lost; left out: an election of a second. */
+  /** Maximum time that clients wait for a new leader after one is lost. Default: 1 second. */
   readonly failoverMs?: number | undefined;
-  /** So long nodes may stay out after a scene, though clients are served; left out: no time. */
+  /** How long nodes may take to rejoin after a scenario, even though operations succeed. Default: 0. */
   readonly rejoinMs?: number | undefined;
-  /** Whether transactions span nodes of which each has data that no other has; left out: they are replicas. */
+  /** True if each node holds different data and transactions span nodes. Default: nodes are replicas. */
   readonly isSharded?: boolean | undefined;
-  /** Kinds of operation that any fault may stop; left out: none. */
+  /** Operation types that may be unavailable during any fault. Default: none. */
   readonly mayStop?: ((f: string) => boolean) | undefined;
 }
 
 const ELECTION_MS = 1_000;
 
-/** A fraction of the interval; a millisecond at least. */
+/** A fraction of the interval, and at least one millisecond. */
 export function partOfIntervalNs({ intervalMs }: CampaignOptions, fraction: number): TimeNs {
   return Math.max(1, Math.round(fraction * intervalMs)) * NS_PER_MS;
 }

@@ -9,11 +9,12 @@ import { afterAcknowledgement, afterAnswer, afterAsking, awaitsClient, dueOf } f
 import { Service } from "./service.ts";
 
 /**
- * Faults in scenes, one scene after the other. It sees what clients get done: a scene begins when the one before has healed and
- * clients are served again, and a fault stays a little longer when some kind of operation has not succeeded under it yet.
+ * The scenario scheduler: runs fault scenarios one after another and watches client operations. A scenario starts once
+ * the previous one has healed and operations succeed again. A fault stays active a little longer if some operation type
+ * has not yet succeeded during it.
  */
 export function campaign(options: CampaignOptions): Generator {
-  return new Campaign(options, {
+  return new ScenarioScheduler(options, {
     scenes: 0,
     beganNs: 0,
     longestNs: 0,
@@ -24,7 +25,7 @@ export function campaign(options: CampaignOptions): Generator {
   });
 }
 
-class Campaign implements Generator {
+class ScenarioScheduler implements Generator {
   readonly #options: CampaignOptions;
   readonly #state: CampaignState;
 
@@ -37,12 +38,12 @@ class Campaign implements Generator {
     const endNs = this.#options.endMs * NS_PER_MS;
     if (context.time >= endNs || this.#options.faults.length === 0) return { kind: "done" };
     const { service, strokes } = this.#state;
-    if (isOver(strokes)) return this.#between(context, endNs);
+    if (isOver(strokes)) return this.#betweenScenarios(context, endNs);
     let wakeNs = endNs;
     for (const [at, played] of strokes.entries()) {
       const dueNs = dueOf(played, service);
       if (dueNs === null || !context.isFree(played.stroke.fault) || isHeldUp(strokes, at)) continue;
-      if (dueNs <= context.time) return this.#act(context, at);
+      if (dueNs <= context.time) return this.#offerStep(context, at);
       wakeNs = Math.min(wakeNs, dueNs);
     }
     return { kind: "pending", rest: this, standsUntil: wakeNs };
@@ -61,19 +62,19 @@ class Campaign implements Generator {
     const status = afterAnswer(played, event, this.#options);
     const seen = new Map(this.#state.seen);
     if (status.kind === "in-place") seen.set(stroke.fault, (seen.get(stroke.fault) ?? 0) + 1);
-    const next = this.#inTime(strokes.with(at, { stroke, status }), seen, event.time);
+    const next = this.#skipRepeatsIfLate(strokes.with(at, { stroke, status }), seen, event.time);
     if (!isOver(next)) return this.#with({ strokes: next, seen });
     return this.#with({ strokes: next, seen, quietNs: event.time, service: service.afterScene() });
   }
 
-  #between(context: Context, endNs: TimeNs): Next {
+  #betweenScenarios(context: Context, endNs: TimeNs): Next {
     const dueNs = dueOfNextScene(this.#state, this.#options);
     if (dueNs > context.time)
       return { kind: "pending", rest: this, standsUntil: Math.min(dueNs, endNs) };
     return this.#with(withNextScene(this.#state, this.#options, context.time)).next(context);
   }
 
-  #act(context: Context, at: number): Next {
+  #offerStep(context: Context, at: number): Next {
     const { strokes } = this.#state;
     const { stroke, status } = strokes[at] as Played;
     const { fault, target } = stroke;
@@ -97,7 +98,7 @@ class Campaign implements Generator {
     return f === "read" ? served : served.#afterWrite(time);
   }
 
-  #afterWrite(nowNs: TimeNs): Campaign {
+  #afterWrite(nowNs: TimeNs): ScenarioScheduler {
     const { scenes, strokes } = this.#state;
     if (!strokes.some((played) => awaitsClient(played, nowNs))) return this;
     const released = strokes.map((played, at) => {
@@ -108,8 +109,8 @@ class Campaign implements Generator {
     return this.#with({ strokes: released });
   }
 
-  /** Where nodes take long to come back, what a scene would repeat gives way to kinds that have not come yet. */
-  #inTime(
+  /** If the scenario is running long, skips steps that repeat a fault type, to leave time for unused types. */
+  #skipRepeatsIfLate(
     strokes: readonly Played[],
     seen: CampaignState["seen"],
     nowNs: TimeNs,
@@ -122,11 +123,11 @@ class Campaign implements Generator {
     );
   }
 
-  #withService(service: Service): Campaign {
+  #withService(service: Service): ScenarioScheduler {
     return service === this.#state.service ? this : this.#with({ service });
   }
 
-  #with(change: Partial<CampaignState>): Campaign {
-    return new Campaign(this.#options, { ...this.#state, ...change });
+  #with(change: Partial<CampaignState>): ScenarioScheduler {
+    return new ScenarioScheduler(this.#options, { ...this.#state, ...change });
   }
 }

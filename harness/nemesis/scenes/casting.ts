@@ -5,16 +5,16 @@ import { AROUND_LEADERS } from "./around-leaders.ts";
 import type { Part, Scene, Span } from "./scene.ts";
 import { AMONG_REPLICAS, AMONG_SHARDS } from "./with-power-loss.ts";
 
-/** One fault, put in place once and healed. */
+/** One step of a scenario: a fault that is injected once and then healed. */
 export interface Stroke {
   readonly fault: FaultName;
   readonly target: string;
-  /** Since its scene began. */
+  /** Delay from the start of the scenario. */
   readonly afterMs: number;
   readonly lastsMs: number;
 }
 
-/** A fault that scenes may have. */
+/** A fault that scenarios can use. */
 export interface SceneFault {
   readonly name: FaultName;
   readonly targets: readonly string[];
@@ -24,52 +24,52 @@ export interface Casting {
   readonly seed: Seed;
   readonly intervalMs: number;
   readonly faults: readonly SceneFault[];
-  /** How often each was seen in place so far. */
+  /** How many times each fault has been injected so far. */
   readonly seen: ReadonlyMap<FaultName, number>;
-  /** Those under which some kind of operation has never succeeded yet. */
+  /** Faults during which some operation type has not succeeded yet. */
   readonly unserved: ReadonlySet<FaultName>;
-  /** Until the last fault has to be healed. */
+  /** The time left until all faults must be healed. */
   readonly leftMs: number;
-  /** The longest that a scene took so far: where nodes start slowly, there is room for fewer. */
+  /** The duration of the longest scenario so far. If nodes start slowly, fewer scenarios fit in the run. */
   readonly sceneMs: number;
-  /** Whether not all nodes are members, or not always: a minority of all may then be too many. */
+  /** True if some nodes are not always members. A minority of the nodes may then be a majority of the members. */
   readonly membersChange: boolean;
-  /** Whether nodes are known to come back slowly: there is room for few scenes, and those come first that can be survived. */
+  /** True if nodes rejoin slowly. Few scenarios fit in the run, so the survivable ones come first. */
   readonly isSlow: boolean;
-  /** Whether transactions span nodes of which each has data that no other has. */
+  /** True if each node holds different data and transactions span nodes. */
   readonly isSharded: boolean;
 }
 
 const USUAL_INTERVAL_MS = 5_000;
-const LED: readonly string[] = ["leaders", "leader", "leader-minority"];
+const LEADER_TARGETS: readonly string[] = ["leaders", "leader", "leader-minority"];
 
-/** The n-th scene of a run. */
+/** Selects the steps of a run's n-th scenario. */
 export function sceneOf(given: Casting, n: number): readonly Stroke[] {
   const stream = random(given.seed, "scene", n);
-  const sceneMs = Math.max(GENTLE_SCENE_MS * scaleOf(given), given.sceneMs);
+  const sceneMs = Math.max(GENTLE_SCENARIO_MS * scaleOf(given), given.sceneMs);
   const casting = {
     ...given,
-    faults: given.faults.filter((fault) => isTime(fault, given, sceneMs)),
+    faults: given.faults.filter((fault) => isAllowedNow(fault, given, sceneMs)),
   };
   const unserved = casting.faults.filter(({ name }) => casting.unserved.has(name));
-  const gentle = gentleScenesFor(given.unserved);
+  const gentle = gentleScenariosFor(given.unserved);
   if (gentle > 0 && (casting.isSlow || (gentle + 1) * sceneMs > casting.leftMs))
-    return gentleScene(casting, unserved, stream);
-  const scenes = scenesFor(given);
+    return gentleScenario(casting, unserved, stream);
+  const scenes = scenariosFor(given);
   const hasOthers = given.faults.some(
     ({ name }) => !scenes.flat().some(({ faults }) => faults.includes(name)),
   );
-  // Kinds that no scene knows get every second one.
-  if (hasOthers && n % 2 === 1) return drawnScene(casting, stream);
+  // If some faults appear in no predefined scenario, every second scenario is random so that they are used too.
+  if (hasOthers && n % 2 === 1) return randomScenario(casting, stream);
   const possible = scenes.filter(([lead]) => lead && faultFor(lead, casting));
   const scene =
     possible[hasOthers ? n / 2 : n] ??
     (possible.length > 0 && stream.chance(3, 4) && stream.pick(possible));
-  if (scene) return strokesOf(scene, casting, stream);
-  return drawnScene(casting, stream);
+  if (scene) return stepsOf(scene, casting, stream);
+  return randomScenario(casting, stream);
 }
 
-function scenesFor(casting: Casting): readonly Scene[] {
+function scenariosFor(casting: Casting): readonly Scene[] {
   if (hasLeaders(casting)) return AROUND_LEADERS;
   const losesPower = casting.faults.some(({ name }) => name === "power-loss");
   if (!losesPower) return AMONG_EQUALS;
@@ -77,41 +77,45 @@ function scenesFor(casting: Casting): readonly Scene[] {
 }
 
 function hasLeaders({ faults }: Casting): boolean {
-  return faults.some(({ targets }) => LED.some((it) => targets.includes(it)));
+  return faults.some(({ targets }) => LEADER_TARGETS.some((it) => targets.includes(it)));
 }
 
-/** Nodes that never come back are missed by all that follows: this comes when the rest has been survived, or at the very end. */
-function isTime({ name }: SceneFault, { leftMs, unserved }: Casting, sceneMs: number): boolean {
+/** Corrupted nodes may never return, so corruption waits until the other faults are covered or the run is ending. */
+function isAllowedNow(
+  { name }: SceneFault,
+  { leftMs, unserved }: Casting,
+  sceneMs: number,
+): boolean {
   return name !== "corruption" || unserved.size <= 1 || leftMs <= 1.2 * sceneMs;
 }
 
-/** With its rest, at least: so long before the end it is made sure that clients are served under each kind of fault. */
-const GENTLE_SCENE_MS = 1_800;
-/** Under the first of them that a fault has, hardly anybody is kept from work. */
+/** The minimum length of a gentle scenario, which lets operations succeed during a fault, including recovery. */
+const GENTLE_SCENARIO_MS = 1_800;
+/** Targets that barely affect availability. The first one that the fault supports is used. */
 const GENTLE_TARGETS: readonly string[] = ["followers", "link", "one", "minority"];
 const GENTLEST_TARGETS: readonly string[] = ["link", "one", "followers", "minority"];
-/** So long nodes may take to come back, in containers on a busy machine: a fault that was to hit all would be the last. */
+/** A container restart can take this long on a busy machine, so a fault on all nodes could be the run's last. */
 const LONG_RESTART_MS = 8_000;
-/** These leave all nodes to the cluster, and may come beside one that does not. */
-const DISTURBING: readonly FaultName[] = ["packet", "clog", "bandwidth", "cpu", "clock"];
+/** These faults take no node out of the cluster, so they can overlap with a fault that does. */
+const DEGRADING: readonly FaultName[] = ["packet", "clog", "bandwidth", "cpu", "clock"];
 
-/** How many it takes until each has been served: two kinds may come at once, where one of them leaves all nodes to the cluster. */
-function gentleScenesFor(unserved: ReadonlySet<FaultName>): number {
-  const disturbing = [...unserved].filter((name) => DISTURBING.includes(name)).length;
-  return Math.max(disturbing, unserved.size - disturbing);
+/** The number of gentle scenarios needed to cover these faults. Each has one degrading fault and one other. */
+function gentleScenariosFor(unserved: ReadonlySet<FaultName>): number {
+  const degrading = [...unserved].filter((name) => DEGRADING.includes(name)).length;
+  return Math.max(degrading, unserved.size - degrading);
 }
 
-function gentleScene(
+function gentleScenario(
   casting: Casting,
   unserved: readonly SceneFault[],
   stream: Random,
 ): readonly Stroke[] {
   const inOrder = leastSeenFirst(casting, unserved, stream);
-  const disturbing = inOrder.find(({ name }) => DISTURBING.includes(name));
-  const others = inOrder.filter(({ name }) => !DISTURBING.includes(name));
+  const degrading = inOrder.find(({ name }) => DEGRADING.includes(name));
+  const others = inOrder.filter(({ name }) => !DEGRADING.includes(name));
   // A slow restart may take the rest of the run.
   const taking = others.find(({ name }) => !(casting.isSlow && name === "kill")) ?? others[0];
-  return [taking, disturbing].flatMap((fault) => {
+  return [taking, degrading].flatMap((fault) => {
     if (fault === undefined) return [];
     return {
       fault: fault.name,
@@ -122,8 +126,8 @@ function gentleScene(
   });
 }
 
-/** It took too many nodes twice already, or there may be no further chance to see it survived. */
-function mustBeServed({ name }: SceneFault, { leftMs, seen, unserved }: Casting): boolean {
+/** Whether to use a gentle target: the fault has blocked operations twice already, or this may be its last use. */
+function needsGentleTarget({ name }: SceneFault, { leftMs, seen, unserved }: Casting): boolean {
   return unserved.has(name) && (leftMs < LONG_RESTART_MS || (seen.get(name) ?? 0) >= 2);
 }
 
@@ -132,21 +136,21 @@ function gentleTarget({ targets }: SceneFault, casting: Casting, stream: Random)
   return gentle.find((it) => targets.includes(it)) ?? stream.pick(targets);
 }
 
-/** One kind, and every other time a second one before it is over. */
-function drawnScene(casting: Casting, stream: Random): readonly Stroke[] {
+/** A random scenario: one fault, and half of the time a second fault that overlaps with it. */
+function randomScenario(casting: Casting, stream: Random): readonly Stroke[] {
   const [first, second] = leastSeenFirst(casting, casting.faults, stream);
-  const drawn = (fault: SceneFault, after: Span, lasts: Span): Stroke => ({
+  const randomStep = (fault: SceneFault, after: Span, lasts: Span): Stroke => ({
     fault: fault.name,
-    target: mustBeServed(fault, casting)
+    target: needsGentleTarget(fault, casting)
       ? gentleTarget(fault, casting, stream)
       : stream.pick(fault.targets),
     afterMs: msOf(after, casting, stream),
     lastsMs: msOf(lasts, casting, stream),
   });
   if (first === undefined) return [];
-  const lead = drawn(first, [0, 0], [600, 1_400]);
+  const lead = randomStep(first, [0, 0], [600, 1_400]);
   if (second === undefined || stream.chance(1, 2)) return [lead];
-  return [lead, drawn(second, [100, 900], [100, 1_000])];
+  return [lead, randomStep(second, [100, 900], [100, 1_000])];
 }
 
 function leastSeenFirst(
@@ -172,17 +176,17 @@ function faultFor({ faults, targets }: Part, casting: Casting): SceneFault | und
     .find((fault) => fault && targets.flat().some((target) => fault.targets.includes(target)));
 }
 
-/** What one part does to all counts for those after it. */
-function strokesOf(scene: Scene, casting: Casting, stream: Random): readonly Stroke[] {
+/** Turns a scenario into steps. Each step counts as an injection when later steps are chosen. */
+function stepsOf(scene: Scene, casting: Casting, stream: Random): readonly Stroke[] {
   const seen = new Map(casting.seen);
   return scene.flatMap((part) => {
-    const strokes = strokeFor(part, { ...casting, seen }, stream);
+    const strokes = stepFor(part, { ...casting, seen }, stream);
     for (const { fault } of strokes) seen.set(fault, (seen.get(fault) ?? 0) + 1);
     return strokes;
   });
 }
 
-function strokeFor(part: Part, casting: Casting, stream: Random): readonly Stroke[] {
+function stepFor(part: Part, casting: Casting, stream: Random): readonly Stroke[] {
   const fault = faultFor(part, casting);
   if (fault === undefined) return [];
   const groups = part.targets.map((group) => group.filter((it) => fault.targets.includes(it)));
@@ -190,7 +194,7 @@ function strokeFor(part: Part, casting: Casting, stream: Random): readonly Strok
   return [
     {
       fault: fault.name,
-      target: mustBeServed(fault, casting)
+      target: needsGentleTarget(fault, casting)
         ? gentleTarget(fault, casting, stream)
         : stream.pick(group),
       afterMs: msOf(part.after, casting, stream),

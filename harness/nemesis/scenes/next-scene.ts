@@ -11,13 +11,13 @@ import { type Played, toBePlayed } from "./played.ts";
 import type { Service } from "./service.ts";
 
 export interface CampaignState {
-  /** Begun so far. */
+  /** The number of scenarios started so far. */
   readonly scenes: number;
   readonly beganNs: TimeNs;
-  /** That a scene took, with the time until clients were served again. */
+  /** The duration of the longest scenario so far, including the time until operations succeeded again. */
   readonly longestNs: TimeNs;
   readonly strokes: readonly Played[];
-  /** When the last one of them was over. */
+  /** When the last step of the latest scenario finished. */
   readonly quietNs: TimeNs;
   readonly seen: ReadonlyMap<FaultName, number>;
   readonly service: Service;
@@ -25,25 +25,25 @@ export interface CampaignState {
 
 /** Fractions of an interval. */
 const SHORTEST_QUIET = 0.03;
-/** A kind comes a little more often than once an interval where scenes are short. */
+/** With short scenarios, each fault type occurs slightly more often than once per interval. */
 const PACE = 0.8;
 
-/** So long the first scene waits for a cluster to get going. */
-const BEGINNING_NS = 3_000 * NS_PER_MS;
+/** How long the first scenario waits for the cluster to become available. */
+const STARTUP_NS = 3_000 * NS_PER_MS;
 
-/** When clients are served again, or have not been for long. */
+/** When the next scenario starts: once operations succeed again, or after the failover timeout if they do not. */
 export function dueOfNextScene(state: CampaignState, options: CampaignOptions): TimeNs {
   const { beganNs, quietNs, scenes, service, strokes } = state;
   const { faults, rejoinMs = 0 } = options;
-  const patienceNs = Math.max(scenes === 0 ? BEGINNING_NS : 0, failoverNs(options));
-  const restNs = service.isBack() ? partOfIntervalNs(options, SHORTEST_QUIET) : patienceNs;
+  const timeoutNs = Math.max(scenes === 0 ? STARTUP_NS : 0, failoverNs(options));
+  const restNs = service.isBack() ? partOfIntervalNs(options, SHORTEST_QUIET) : timeoutNs;
   const kinds = new Set(strokes.map(({ stroke }) => stroke.fault));
   const paceNs = partOfIntervalNs(options, (PACE * kinds.size) / faults.length);
   const soonestNs = Math.max(beganNs + paceNs, quietNs + rejoinMs * NS_PER_MS);
   return Math.max(quietNs + restNs, scenes === 0 ? 0 : soonestNs);
 }
 
-/** With a scene that begins now, and fits what has been survived and the time that is left. */
+/** Starts the next scenario now, chosen to fit the faults covered so far and the remaining time. */
 export function withNextScene(
   state: CampaignState,
   options: CampaignOptions,
@@ -70,14 +70,14 @@ export function withNextScene(
   return { ...state, scenes: scenes + 1, beganNs: nowNs, longestNs, strokes };
 }
 
-/** All kinds; after a scene that took longer than an interval only those that have not come yet, while there are such. */
+/** The faults to choose from: all of them, or only unused ones (if any) after a scenario longer than an interval. */
 export function wantedAfter(
   sceneNs: TimeNs,
   seen: CampaignState["seen"],
   options: CampaignOptions,
 ): readonly CampaignFault[] {
   const { faults } = options;
-  // Damaged nodes may not come back: that waits for the end anyway.
+  // Corruption is postponed until the end anyway, because corrupted nodes may not return.
   const unseen = faults.filter(({ name }) => !seen.has(name) && name !== "corruption");
   return unseen.length > 0 && sceneNs > partOfIntervalNs(options, 1) ? unseen : faults;
 }

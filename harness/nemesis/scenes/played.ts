@@ -2,13 +2,13 @@ import type { FaultName } from "../../core/faults.ts";
 import { NS_PER_MS, type TimeNs } from "../../core/ids.ts";
 import type { Stroke } from "./casting.ts";
 
-/** How far a stroke is. */
+/** The progress of a scenario step. */
 export type Status =
   | {
       readonly kind: "due";
       readonly atNs: TimeNs;
       readonly tries: number;
-      /** From `atNs` on it waits a little for a client to succeed with something, and comes soon after. */
+      /** If true, from `atNs` the step waits briefly for a successful write, and starts just after it. */
       readonly awaitsClient: boolean;
     }
   | { readonly kind: "starting"; readonly tries: number }
@@ -22,10 +22,10 @@ export interface Played {
   readonly status: Status;
 }
 
-/** What these take with them is what was just acknowledged, or being written beside it. */
+/** Crashes are timed to lose a write that was just acknowledged, or a concurrent one. */
 const CRASHES: readonly FaultName[] = ["kill", "power-loss"];
 
-/** The strokes of a scene that begins now. */
+/** The initial state of the steps of a scenario that starts now. */
 export function toBePlayed(scene: readonly Stroke[], nowNs: TimeNs): readonly Played[] {
   return scene.map((stroke) => ({
     stroke,
@@ -49,8 +49,9 @@ export function faultsInPlace(strokes: readonly Played[]): readonly FaultName[] 
 }
 
 /**
- * Whether a stroke has to wait for another: for the one before it of its kind to be over, or for the first of its scene to be in
- * place, if it was to come after that. Whom it hits may depend on it, and real nodes take their time to be hit.
+ * Whether a step must wait for another step. It waits for an earlier step of the same fault type to finish. If it is
+ * scheduled after the scenario's first step, it also waits for that fault to be active, because its targets may depend
+ * on that fault and injection on real nodes takes time.
  */
 export function isHeldUp(strokes: readonly Played[], at: number): boolean {
   const own = strokes[at] as Played;
@@ -59,12 +60,12 @@ export function isHeldUp(strokes: readonly Played[], at: number): boolean {
   return strokes.some(
     (other, place) =>
       (place < at && other.stroke.fault === own.stroke.fault && other.status.kind !== "over") ||
-      (own.status.kind === "due" && keepsNodesFrom(other, own.stroke)),
+      (own.status.kind === "due" && conflictsWith(other, own.stroke)),
   );
 }
 
-/** Links cannot be slowed before their nodes are back from a crash, nor can nodes crash while their links are being mended. */
-function keepsNodesFrom({ status, stroke }: Played, { afterMs, fault }: Stroke): boolean {
+/** A packet fault must wait for crashed nodes to restart, and a crash must wait while a packet fault is healing. */
+function conflictsWith({ status, stroke }: Played, { afterMs, fault }: Stroke): boolean {
   if (fault === "packet")
     return CRASHES.includes(stroke.fault) && stroke.afterMs < afterMs && status.kind !== "over";
   return CRASHES.includes(fault) && stroke.fault === "packet" && status.kind === "stopping";

@@ -10,20 +10,20 @@ import type { Service } from "./service.ts";
 
 /** Fractions of an interval. */
 const RETRY = 0.03;
-/** For so much longer a fault stays that somebody could be served under, while nobody was; an election may take as long. */
+/** A survivable fault is extended by this much if operations have not succeeded yet, to allow for an election. */
 const LONGER = 0.25;
 
-const MOST_TRIES = 4;
-const TAKING_ALL: readonly string[] = ["all", "majority"];
-const PATIENCE_NS = 100 * NS_PER_MS;
-/** Within so long it is on the disks of all that it concerns, most often. */
-const MOST_LAG_US = 4_000;
+const MAX_TRIES = 4;
+const QUORUM_TARGETS: readonly string[] = ["all", "majority"];
+const WRITE_WAIT_NS = 100 * NS_PER_MS;
+/** An acknowledged write usually reaches all replicas' disks within this time. */
+const MAX_LAG_US = 4_000;
 
-/** When the next thing is to be done about a stroke; null: nothing before its lane has answered. */
+/** When the step's next operation is due. Null if the step is finished or its lane is still busy. */
 export function dueOf({ status, stroke }: Played, service: Service): TimeNs | null {
   switch (status.kind) {
     case "due":
-      return status.awaitsClient ? status.atNs + PATIENCE_NS : status.atNs;
+      return status.awaitsClient ? status.atNs + WRITE_WAIT_NS : status.atNs;
     case "stop-due":
       return status.atNs;
     case "in-place":
@@ -37,24 +37,24 @@ export function dueOf({ status, stroke }: Played, service: Service): TimeNs | nu
   }
 }
 
-/** Once its lane was asked for what was due. */
+/** The status after the step's due operation has been invoked. */
 export function afterAsking(status: Status): Status {
   if (status.kind === "due") return { kind: "starting", tries: status.tries };
   return { kind: "stopping", attempt: status.kind === "stop-due" ? status.attempt : 1 };
 }
 
-/** Once its lane has answered: what found nobody to hit, or did not heal, is tried again soon. */
+/** The status after the operation completes. A skipped injection or a failed heal is retried soon. */
 export function afterAnswer(
   { stroke, status }: Played,
-  answer: GeneratorEvent,
+  completion: GeneratorEvent,
   options: CampaignOptions,
 ): Status {
-  const outcome = outcomeOf(answer);
-  const soonNs = answer.time + partOfIntervalNs(options, RETRY);
+  const outcome = outcomeOf(completion);
+  const soonNs = completion.time + partOfIntervalNs(options, RETRY);
   if (status.kind === "starting") {
-    if (outcome !== "skipped") return inPlaceSince(answer.time, stroke, options);
+    if (outcome !== "skipped") return activeSince(completion.time, stroke, options);
     const tries = status.tries + 1;
-    return tries < MOST_TRIES
+    return tries < MAX_TRIES
       ? { kind: "due", atNs: soonNs, tries, awaitsClient: false }
       : { kind: "over" };
   }
@@ -63,23 +63,23 @@ export function afterAnswer(
   return { kind: "stop-due", atNs: soonNs, attempt: attempt + 1 };
 }
 
-function inPlaceSince(nowNs: TimeNs, stroke: Stroke, options: CampaignOptions): Status {
+function activeSince(nowNs: TimeNs, stroke: Stroke, options: CampaignOptions): Status {
   const untilNs = nowNs + stroke.lastsMs * NS_PER_MS;
   const longerNs = Math.max(partOfIntervalNs(options, LONGER), failoverNs(options));
-  return { kind: "in-place", untilNs, latestNs: untilNs + (isServable(stroke) ? longerNs : 0) };
+  return { kind: "in-place", untilNs, latestNs: untilNs + (isSurvivable(stroke) ? longerNs : 0) };
 }
 
-/** Under faults of single nodes, nobody is served when they have hit too many. */
-function isServable({ fault, target }: Stroke): boolean {
-  return fault === "partition" || !TAKING_ALL.includes(target);
+/** Whether operations can succeed during the step. They cannot if a node fault affects a majority. */
+function isSurvivable({ fault, target }: Stroke): boolean {
+  return fault === "partition" || !QUORUM_TARGETS.includes(target);
 }
 
 export function awaitsClient({ status }: Played, nowNs: TimeNs): boolean {
   return status.kind === "due" && status.awaitsClient && status.atNs <= nowNs;
 }
 
-/** Once the write that it waited for was acknowledged. */
+/** The status after the write that the step was waiting for is acknowledged. */
 export function afterAcknowledgement(nowNs: TimeNs, stream: Random): Status {
-  const atNs = nowNs + 1_000 * stream.below(MOST_LAG_US);
+  const atNs = nowNs + 1_000 * stream.below(MAX_LAG_US);
   return { kind: "due", atNs, tries: 0, awaitsClient: false };
 }

@@ -2,20 +2,20 @@ import type { FaultName } from "../../core/faults.ts";
 
 export type Span = readonly [low: number, high: number];
 
-/** Times are milliseconds of an interval of 5 s, and shrink and grow with it. */
+/** The template of a scenario step. Times are in milliseconds for a 5 s fault interval, and scale with the interval. */
 export interface Part {
-  /** The first of them that the run has. */
+  /** Alternatives in order of preference. The first fault that the run enables is used. */
   readonly faults: readonly FaultName[];
-  /** One of the first group of which the run has any. */
+  /** Groups in order of preference. A random target is picked from the first group that has an enabled target. */
   readonly targets: readonly (readonly string[])[];
   readonly after: Span;
   readonly lasts: Span;
 }
 
-/** Parts after the first one may be missing, where a run does not have their faults. */
+/** A combination of timed faults. Steps after the first are skipped if the run does not enable their faults. */
 export type Scene = readonly Part[];
 
-/** With slow messages much is half done when somebody is lost, and nodes come back to what was said before. */
+/** A slow network: more work is half done when a node fails, and restarted nodes receive old messages. */
 export const SLOW: Part = {
   faults: ["packet"],
   targets: [["all"], ["majority", "minority"]],
@@ -23,7 +23,7 @@ export const SLOW: Part = {
   lasts: [1_200, 1_500],
 };
 
-/** All begin again with what is in their logs. */
+/** All nodes restart and recover from their logs. */
 export const RESTARTED: Scene = [
   { faults: ["kill"], targets: [["all"]], after: [0, 0], lasts: [50, 200] },
 ];

@@ -1,16 +1,16 @@
 import type { FaultName } from "../../core/faults.ts";
 
-/** After so many successes there is enough under way again for a fault to go wrong with. */
+/** After this many successes, enough operations are in flight again for a fault to disrupt. */
 const BUSY = 20;
 
-/** What clients got done, by kinds of operation: it says when another scene may begin, and which faults were survived. */
+/** Tracks which operation types succeeded, to decide when the next scenario starts and which faults were survived. */
 export class Service {
   readonly #used: ReadonlySet<string>;
-  /** Succeeded since the last scene was over. */
+  /** Operation types that have succeeded since the last scenario ended. */
   readonly #since: ReadonlySet<string>;
-  /** How many operations did, up to {@link BUSY}. */
+  /** The number of successes since then. Counting stops once the system is known to be back. */
   readonly #successes: number;
-  /** Succeeded while a fault of this kind was in place. */
+  /** For each fault type, the operation types that succeeded while it was active. */
   readonly #under: ReadonlyMap<FaultName, ReadonlySet<string>>;
 
   constructor(
@@ -25,7 +25,7 @@ export class Service {
     this.#successes = successes;
   }
 
-  /** Whether clients have been busy with everything since the last scene was over. */
+  /** Whether enough operations, including every type, have succeeded since the last scenario ended. */
   isBack(): boolean {
     return this.#successes >= BUSY && [...this.#used].every((f) => this.#since.has(f));
   }
@@ -43,13 +43,13 @@ export class Service {
     return new Service(new Set([...this.#used, f]), this.#under, this.#since, this.#successes);
   }
 
-  /** @param isOk of what any fault may stop, it is enough that it was tried under each. */
-  afterServing(f: string, isOk: boolean, inPlace: readonly FaultName[]): Service {
-    const news = inPlace.filter((fault) => !this.#under.get(fault)?.has(f));
+  /** @param isOk false for an operation type that may be unavailable during faults. An attempt is then enough. */
+  afterServing(f: string, isOk: boolean, active: readonly FaultName[]): Service {
+    const newlyCovered = active.filter((fault) => !this.#under.get(fault)?.has(f));
     const isKnown = !isOk || (this.#since.has(f) && this.#successes >= BUSY);
-    if (isKnown && news.length === 0) return this;
+    if (isKnown && newlyCovered.length === 0) return this;
     const under = new Map(this.#under);
-    for (const fault of news) under.set(fault, new Set([...(under.get(fault) ?? []), f]));
+    for (const fault of newlyCovered) under.set(fault, new Set([...(under.get(fault) ?? []), f]));
     const since = isKnown ? this.#since : new Set([...this.#since, f]);
     return new Service(this.#used, under, since, this.#successes + (isOk ? 1 : 0));
   }

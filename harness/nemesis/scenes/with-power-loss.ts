@@ -1,14 +1,19 @@
 import { AMONG_EQUALS, AWAY, CUT_WHILE_SLOW, LAGGING, SUDDEN } from "./among-equals.ts";
 import type { Part, Scene } from "./scene.ts";
 
-/** Beside others: a scene of its own would take a second from those that show more. */
-const NAP: Part = { faults: ["pause"], targets: [["one"]], after: [0, 0], lasts: [200, 300] };
+/** Added to other scenarios, because a scenario of its own would take a second away from more effective ones. */
+const SHORT_PAUSE: Part = {
+  faults: ["pause"],
+  targets: [["one"]],
+  after: [0, 0],
+  lasts: [200, 300],
+};
 
-const DARK: Scene = [powerLoss("all", 300)];
+const POWER_LOSS_ON_ALL: Scene = [powerLoss("all", 300)];
 
-const TWICE_SUDDEN: Scene = [powerLoss("minority", 250), powerLoss("minority", 1_100)];
+const POWER_LOSS_TWICE: Scene = [powerLoss("minority", 250), powerLoss("minority", 1_100)];
 
-/** Those that wait for a decision go on with their logs, crash, and serve clients again before it comes. */
+/** Nodes that await a decision keep appending to their logs, crash, and serve clients again before it arrives. */
 const LEFT_IN_DOUBT: Scene = [
   {
     faults: ["kill", "power-loss"],
@@ -19,36 +24,36 @@ const LEFT_IN_DOUBT: Scene = [
   powerLoss("majority", 700),
 ];
 
-/** Most forget what they were just told, and those that could tell them again are gone when they are back. */
-const NOBODY_TO_ASK: Scene = [
+/** A majority loses messages that it just received. When it restarts, the nodes that could resend them are down. */
+const SENDERS_DOWN: Scene = [
   powerLoss("majority", 250),
   { faults: ["kill"], targets: [["minority"]], after: [400, 450], lasts: [700, 750] },
 ];
 
-/** Equals that can lose their power, and stand in for each other: what they do wrong shows when they know different things. */
+/** For leaderless replicas with power loss enabled. Their bugs appear when the replicas have diverged. */
 export const AMONG_REPLICAS: readonly Scene[] = [
-  [powerLoss("minority", 400), NAP],
+  [powerLoss("minority", 400), SHORT_PAUSE],
   CUT_WHILE_SLOW,
-  DARK,
+  POWER_LOSS_ON_ALL,
   LAGGING,
   AWAY,
   CUT_WHILE_SLOW,
-  DARK,
+  POWER_LOSS_ON_ALL,
   CUT_WHILE_SLOW,
   SUDDEN,
   ...AMONG_EQUALS,
 ];
 
-/** Equals that can lose their power, and need each other: a loss hits one step of a few requests, so it takes many to hit every step. */
+/** For shards with power loss enabled. Each loss interrupts one step of a few requests, so it takes many losses. */
 export const AMONG_SHARDS: readonly Scene[] = [
-  TWICE_SUDDEN,
+  POWER_LOSS_TWICE,
   LEFT_IN_DOUBT,
-  [...CUT_WHILE_SLOW, NAP],
-  NOBODY_TO_ASK,
-  TWICE_SUDDEN,
+  [...CUT_WHILE_SLOW, SHORT_PAUSE],
+  SENDERS_DOWN,
+  POWER_LOSS_TWICE,
   LEFT_IN_DOUBT,
-  NOBODY_TO_ASK,
-  TWICE_SUDDEN,
+  SENDERS_DOWN,
+  POWER_LOSS_TWICE,
   ...AMONG_EQUALS,
 ];
 

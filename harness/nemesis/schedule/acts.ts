@@ -22,16 +22,16 @@ export interface ActPlan {
 
 const NS_PER_US = 1_000;
 
-/** Parts of an interval between the end of one act and the next. */
+/** The delay between one admin operation and the next, in fractions of an interval. */
 const SOON = { low: 0.02, high: 0.15 } as const;
 const LATER = { low: 0.2, high: 0.8 } as const;
 
 /**
- * One act after the other, for ever. Acts are what people do to a system that is well: nothing is stopped between two of
- * them, and they take no turns with faults, but come at any time. Every other time the next one follows soon.
+ * Generates admin operations indefinitely. They are scheduled independently of faults, and are not undone in between.
+ * Half of the time, the next operation follows after only a short delay.
  */
 export function drawnActs({ lane, seed, intervalMs, start, targets }: ActPlan): Generator {
-  return new Acts(lane, start, 0, 0, (position, sinceNs) => {
+  return new AdminOperations(lane, start, 0, 0, (position, sinceNs) => {
     const stream = random(seed, lane, "act", position);
     const { low, high } = stream.chance(1, 2) ? SOON : LATER;
     const inUs = (fraction: number): number => Math.ceil(fraction * intervalMs * 1_000);
@@ -46,44 +46,52 @@ export interface ActSchedule {
   readonly acts: readonly ScheduledFault[];
 }
 
-/** These acts at the times that are written down, counted from the run's beginning; what is late comes at once. */
+/** Generates these admin operations at their given times from the start of the run. Late ones start immediately. */
 export function scheduledActs({ lane, start, acts }: ActSchedule): Generator {
   const inOrder = acts.toSorted((a, b) => a.startAtMs - b.startAtMs);
-  return new Acts(lane, start, 0, 0, (position) => {
-    const act = inOrder[position];
-    return act ? { atNs: Math.round(act.startAtMs * NS_PER_MS), value: act.value } : null;
+  return new AdminOperations(lane, start, 0, 0, (position) => {
+    const operation = inOrder[position];
+    return operation
+      ? { atNs: Math.round(operation.startAtMs * NS_PER_MS), value: operation.value }
+      : null;
   });
 }
 
-interface Act {
+interface AdminOperation {
   readonly atNs: TimeNs;
   readonly value: Json;
 }
 
-/** The act at this position, when the one before it had ended at `sinceNs`; null: there is none. */
-type ActAt = (position: number, sinceNs: TimeNs) => Act | null;
+/** The operation at `position`, given that the previous one completed at `sinceNs`. Null if there are no more. */
+type OperationAt = (position: number, sinceNs: TimeNs) => AdminOperation | null;
 
-class Acts implements Generator {
+class AdminOperations implements Generator {
   readonly #lane: NemesisLane;
   readonly #start: string;
   readonly #position: number;
   readonly #sinceNs: TimeNs;
-  readonly #actAt: ActAt;
+  readonly #operationAt: OperationAt;
 
-  constructor(lane: NemesisLane, start: string, position: number, sinceNs: TimeNs, actAt: ActAt) {
+  constructor(
+    lane: NemesisLane,
+    start: string,
+    position: number,
+    sinceNs: TimeNs,
+    operationAt: OperationAt,
+  ) {
     this.#lane = lane;
     this.#start = start;
     this.#position = position;
     this.#sinceNs = sinceNs;
-    this.#actAt = actAt;
+    this.#operationAt = operationAt;
   }
 
   next(context: Context): Next {
     if (!context.isFree(this.#lane)) return pendingUntilEvent(this);
-    const act = this.#actAt(this.#position, this.#sinceNs);
-    if (act === null) return { kind: "done" };
-    const rest = this.#from(this.#position + 1, act.atNs);
-    return offer(context, this.#lane, act.atNs, this.#start, act.value, rest);
+    const operation = this.#operationAt(this.#position, this.#sinceNs);
+    if (operation === null) return { kind: "done" };
+    const rest = this.#from(this.#position + 1, operation.atNs);
+    return offer(context, this.#lane, operation.atNs, this.#start, operation.value, rest);
   }
 
   update(context: Context, event: GeneratorEvent): Generator {
@@ -91,7 +99,7 @@ class Acts implements Generator {
     return this.#from(this.#position, event.time);
   }
 
-  #from(position: number, sinceNs: TimeNs): Acts {
-    return new Acts(this.#lane, this.#start, position, sinceNs, this.#actAt);
+  #from(position: number, sinceNs: TimeNs): AdminOperations {
+    return new AdminOperations(this.#lane, this.#start, position, sinceNs, this.#operationAt);
   }
 }

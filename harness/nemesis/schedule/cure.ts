@@ -11,13 +11,13 @@ import { isEndOfOperation, MAX_CURE_ATTEMPTS, offer, outcomeOf } from "./lane.ts
 
 const RETRY_MS = 500;
 
-/** Asks for the cure until it is seen to have worked, at most so many times. */
+/** Repeats the stop operation until healing is verified, at most `attempts` times. */
 export function cureUntilHealed(
   lane: NemesisLane,
   stop: string,
   attempts = MAX_CURE_ATTEMPTS,
 ): Generator {
-  return new Cure(lane, stop, attempts, { kind: "due", atNs: 0, attempt: 1 });
+  return new Heal(lane, stop, attempts, { kind: "due", atNs: 0, attempt: 1 });
 }
 
 type Step =
@@ -25,7 +25,7 @@ type Step =
   | { readonly kind: "running"; readonly attempt: number }
   | { readonly kind: "over" };
 
-class Cure implements Generator {
+class Heal implements Generator {
   readonly #lane: NemesisLane;
   readonly #stop: string;
   readonly #attempts: number;
@@ -55,7 +55,7 @@ class Cure implements Generator {
     return this.#with(next);
   }
 
-  #with(step: Step): Cure {
-    return new Cure(this.#lane, this.#stop, this.#attempts, step);
+  #with(step: Step): Heal {
+    return new Heal(this.#lane, this.#stop, this.#attempts, step);
   }
 }

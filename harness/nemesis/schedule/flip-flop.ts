@@ -1,25 +1,25 @@
 import { random, type Seed } from "../../core/random.ts";
 
 export interface FlipFlops {
-  /** Of what the faults are. */
+  /** The name of the fault. */
   readonly lane: string;
   readonly seed: Seed;
   readonly intervalMs: number;
 }
 
-/** A part of an interval that faults last at least: under one that is over at once, nobody would have done anything. */
+/** The minimum duration of a fault, as a fraction of the interval, so that some operations run during it. */
 const SHORTEST = 0.1;
 
 /**
- * When the n-th fault of a lane starts and stops, where they come as Jepsen's do: the first at once, and from each start to its
- * stop, as from there to the next start, anything up to two intervals.
+ * The start and stop times of a lane's n-th fault in a Jepsen-style schedule. The first fault starts immediately. Each
+ * fault, and each gap between faults, lasts a random time of up to two intervals.
  */
 export function flipFlop({ intervalMs, lane, seed }: FlipFlops, n: number) {
-  const dice = random(seed, lane, "flip-flop");
-  const drawMs = (): number => dice.below(2 * intervalMs);
+  const stream = random(seed, lane, "flip-flop");
+  const randomMs = (): number => stream.below(2 * intervalMs);
   const shortestMs = Math.ceil(SHORTEST * intervalMs);
   let startMs = 0;
   for (let earlier = 0; earlier < n; earlier++)
-    startMs += Math.max(shortestMs, drawMs()) + drawMs();
-  return { startMs, stopMs: startMs + Math.max(shortestMs, drawMs()) };
+    startMs += Math.max(shortestMs, randomMs()) + randomMs();
+  return { startMs, stopMs: startMs + Math.max(shortestMs, randomMs()) };
 }

@@ -9,7 +9,7 @@ import type {
   Next,
 } from "../../generator/generator.ts";
 
-/** A cure that fails is tried again so often; then the failure stands in the record. */
+/** The number of attempts to heal a fault. After that, the failure remains in the history. */
 export const MAX_CURE_ATTEMPTS = 3;
 
 /** Offers an operation to a lane at `atNs`, or now if that has passed. */
@@ -25,7 +25,7 @@ export function offer(
   return { kind: "op", op: { kind: "invoke", time, thread, f, value }, rest, standsUntil: time };
 }
 
-/** Nemesis invocations and completions are lines of the same type; only at the end of one is the lane free again. */
+/** Nemesis invocations and completions have the same type. Only a completion leaves the lane free. */
 export function isEndOfOperation(
   context: Context,
   event: GeneratorEvent,
@@ -35,7 +35,7 @@ export function isEndOfOperation(
   return event.thread === lane && isOperation && context.isFree(lane);
 }
 
-/** How an operation ended. One without a record (the nemesis crashed, or was given up on) has failed. */
+/** The outcome of an operation. Without a record (the nemesis crashed or timed out), it counts as failed. */
 export function outcomeOf({ value }: GeneratorEvent): FaultOutcome {
   if (typeof value !== "object" || value === null || !("outcome" in value)) return "failed";
   return FAULT_OUTCOMES.find((outcome) => outcome === value.outcome) ?? "failed";

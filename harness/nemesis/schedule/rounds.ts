@@ -2,73 +2,73 @@ import { NS_PER_MS, type TimeNs } from "../../core/ids.ts";
 import { random, type Seed } from "../../core/random.ts";
 import { flipFlop } from "./flip-flop.ts";
 
-/** What the schedule of one lane depends on, and nothing else. */
+/** Everything that determines the schedule of one lane. */
 export interface FaultPlan {
   readonly lane: string;
   readonly seed: Seed;
   readonly intervalMs: number;
-  /** Every second fault is over within moments. */
+  /** Heal about half of the faults within milliseconds. */
   readonly isBrief?: boolean;
-  /** Every fourth fault flaps, coming and going again and again; in the first round, each is seen for as long as it lasts. */
+  /** Make about a quarter of the faults flap (start and stop repeatedly). Faults never flap in the first round. */
   readonly flaps?: boolean;
   /** The operations that start and stop the fault. */
   readonly start: string;
   readonly stop: string;
-  /** What starts aim at, in random order; each comes up once before one comes up again. */
+  /** The targets, used in random order. Each is used once before any is repeated. */
   readonly targets: readonly string[];
-  /** Those with which every run begins, in this order; left out where `targets` has them not. */
+  /** The targets to use first, in this order. Those that are not in `targets` are ignored. */
   readonly firstTargets: readonly string[];
-  /** No rounds that all lanes share: the fault comes and goes at times of its own. */
+  /** Start and stop the fault at independent random times instead of in shared rounds. */
   readonly flipFlops?: boolean;
-  /** This lane's place among so many, from 0, in rounds in which faults take turns. */
+  /** This lane's zero-based position among the `turnCount` lanes that take turns. */
   readonly turn: number;
   readonly turnCount: number;
 }
 
-/** When a round's fault starts and stops; one that starts late has stopped by `latestNs`. Counted from the first round. */
+/** When a round's fault starts and stops, counted from the first round. A late fault still stops by `latestNs`. */
 export interface Round {
   readonly startNs: TimeNs;
   readonly stopNs: TimeNs;
   readonly latestNs: TimeNs;
-  /** For so long the fault is in place and then not, by turns, until it stops for good; null: it is in place all the time. */
+  /** The length of each on and off period of a flapping fault. Null if the fault does not flap. */
   readonly flapNs: TimeNs | null;
 }
 
-/** In fractions of an interval from the round's beginning. */
+/** In fractions of an interval from the start of the round. */
 interface Bounds {
   readonly start: readonly [low: number, high: number];
   readonly duration: readonly [low: number, high: number];
   readonly latest: number;
 }
 
-/** Faults side by side. */
+/** The bounds for rounds in which faults overlap. */
 const TOGETHER: Bounds = { start: [0.1, 0.4], duration: [0.2, 0.4], latest: 0.8 };
 
-/** The part of a round in which faults take turns; a turn in which a fault lasts its longest leaves a little to breathe. */
+/** The part of a round in which faults take turns. Even the longest fault leaves a short gap in its turn. */
 const TURNS_FROM = 0.1;
 const TURNS_TO = 0.94;
 const TURN: Bounds = { start: [0, 0.1], duration: [0.7, 0.85], latest: 0.95 };
 
-/** In one round there is time for so many turns: in one of 8 s, each lasts 1.3 s, and its fault about a second. */
+/** The maximum number of turns per round. In an 8 s round, each turn lasts 1.3 s and its fault about 1 s. */
 const MAX_TURNS = 5;
-/** A node that crashes comes up again before anybody has noticed. */
+/** Short enough that a crashed node restarts before the other nodes notice. */
 const BRIEF_US = 20_000;
-/** A link that flaps as quickly as that is never down for as long as an election takes, and never up for as long as one. */
-const MOST_FLAPS = 10;
-const FEWEST_FLAPS = 2;
+/** At this rate, a link is never down or up for as long as an election takes. */
+const MAX_FLAPS = 10;
+const MIN_FLAPS = 2;
 const NS_PER_US = 1_000;
-/** When more than this overlap, hardly anything is left to serve anybody. */
+/** If more faults than this overlap, the system is almost never available. */
 const MAX_TOGETHER = 3;
 
 /**
- * First faults take turns, so that each is seen alone, then they overlap at random for one round, and so on. When everything
- * may happen at once in every round, whole runs go by with a majority down: that tests nothing, for a system that
- * serves nothing can do nothing wrong.
+ * Faults first take turns, so that each is tested alone. Then they overlap at random for one round, and the pattern
+ * repeats. If all faults could overlap in every round, whole runs would pass with a majority down, and a system that
+ * completes no operations cannot violate anything.
  *
- * With up to five lanes, even rounds have turns, and in odd ones at most three of them overlap. More lanes
- * take their turns in as many rounds as it needs before there is one in which some overlap.
+ * With up to five lanes, faults take turns in even rounds, and at most three overlap in odd rounds. With more lanes,
+ * the turns are spread over as many rounds as needed before each overlapping round.
  *
- * @returns null when this lane sits the round out.
+ * @returns null if this lane has no fault in the round.
  */
 export function roundOf(plan: FaultPlan, round: number): Round | null {
   if (plan.flipFlops === true) return flipFlopOf(plan, round);
@@ -95,24 +95,24 @@ function flipFlopOf(plan: FaultPlan, round: number): Round {
 function flapOf({ seed, lane, flaps }: FaultPlan, round: number, lastsNs: TimeNs): TimeNs | null {
   const stream = random(seed, lane, "flaps", round);
   if (flaps !== true || round === 0 || !stream.chance(1, 4)) return null;
-  // Each time in place is followed by one in which it is not, but for the last.
-  const times = 2 * stream.between(FEWEST_FLAPS, MOST_FLAPS) - 1;
+  // On and off periods alternate, starting and ending with an on period.
+  const times = 2 * stream.between(MIN_FLAPS, MAX_FLAPS) - 1;
   return Math.max(NS_PER_MS, Math.floor(lastsNs / times / NS_PER_US) * NS_PER_US);
 }
 
-/** Whom the n-th start aims at. */
+/** The target of the n-th start operation. */
 export function targetOf(plan: FaultPlan, start: number): string {
   const { seed, lane, targets, firstTargets } = plan;
   const cycle = Math.floor(start / targets.length);
-  const drawn = random(seed, lane, "targets", cycle).shuffle(targets);
+  const shuffled = random(seed, lane, "targets", cycle).shuffle(targets);
   const first = cycle === 0 ? firstTargets.filter((target) => targets.includes(target)) : [];
-  const order = [...first, ...drawn.filter((target) => !first.includes(target))];
+  const order = [...first, ...shuffled.filter((target) => !first.includes(target))];
   const target = order[start % targets.length];
   if (target === undefined) throw new Error(`Invariant broken: lane ${lane} has no targets`);
   return target;
 }
 
-/** In whole microseconds: what two lanes do is hardly ever to fall on one moment, where only their order would decide. */
+/** Uses microseconds so that two lanes rarely act at the same instant, where only lane order would break the tie. */
 function fractionUs(fraction: number, { intervalMs }: FaultPlan): number {
   return Math.max(1_000, Math.round(fraction * intervalMs * 1_000));
 }
@@ -130,7 +130,7 @@ function boundsOf({ seed, turn, turnCount }: FaultPlan, round: number): Bounds |
     const together = random(seed, "together", round).shuffle(turns).slice(0, MAX_TOGETHER);
     return together.includes(turn) ? TOGETHER : null;
   }
-  // Neighbours go to different rounds: those that take long to recover from are neighbours.
+  // Adjacent lanes go to different rounds, because the faults that are slow to recover from are adjacent.
   if (turn % turnRounds !== phase) return null;
   const turnsInRound = Math.ceil((turnCount - phase) / turnRounds);
   return turnBounds(Math.floor(turn / turnRounds), turnsInRound);

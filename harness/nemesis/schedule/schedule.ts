@@ -5,24 +5,24 @@ import { pendingUntilEvent } from "../../generator/index.ts";
 import { isEndOfOperation, MAX_CURE_ATTEMPTS, offer, outcomeOf } from "./lane.ts";
 import { type FaultPlan, fractionMs, type Round, roundOf, targetOf } from "./rounds.ts";
 
-/** The fraction of an interval between a skipped start, or a failed stop, and the next; and the least that a fault lasts. */
+/** The retry delay after a skipped start or failed stop, and a fault's minimum duration. A fraction of the interval. */
 const SHORT = 0.1;
 
 /**
- * Starts and stops one fault for ever, once in a round, or several times where it flaps. Rounds last one interval and begin,
- * for every lane, when the generator is first asked; `rounds.ts` says in which rounds a fault comes, and when. Around the
- * turn of a round no lane has one in place: there clients see whether the cluster recovers.
+ * Starts and stops one fault indefinitely: once per round, or several times if it flaps. Rounds last one interval and
+ * start, for all lanes, when the generator is first polled. `rounds.ts` decides in which rounds a fault occurs, and
+ * when. No fault is active at the boundary between rounds, so clients can observe whether the cluster recovers.
  *
- * The draws of a round depend on the seed, the lane and the number of the round alone. When the driver is slow, a stop comes
- * late and a round may be left out, but the other rounds stay as they are. A start that was skipped (no leader, or another
- * fault has all nodes down) is followed by one with the next target, as long as the round has time for it.
+ * A round's random choices depend only on the seed, the lane and the round number. A slow driver can delay a stop or
+ * cause a round to be skipped, but other rounds are unaffected. If a start is skipped (there is no leader, or another
+ * fault has all nodes down), the next target is tried as long as the round has time left.
  */
 export function faultRounds(plan: FaultPlan): Generator {
   return new FaultRounds(plan, null, { kind: "unanchored" });
 }
 
 type Step =
-  /** Not asked yet, so without a beginning of time. */
+  /** Not polled yet, so the start time of the first round is unknown. */
   | { readonly kind: "unanchored" }
   | { readonly kind: "start-due"; readonly atNs: TimeNs }
   | { readonly kind: "starting"; readonly begunNs: TimeNs }
@@ -33,7 +33,7 @@ interface Progress {
   /** When the first round began. */
   readonly epochNs: TimeNs;
   readonly round: number;
-  /** Starts asked for so far. */
+  /** The number of start operations invoked so far. */
   readonly starts: number;
 }
 
@@ -64,8 +64,8 @@ class FaultRounds implements Generator {
         return offer(context, lane, begunNs, start, value, rest);
       }
       case "stop-due": {
-        // Not offered before it is due: a time limit ends a generator whose next offer lies beyond it, and the cure that
-        // follows would come at once, however much of the limit was left.
+        // Do not offer the stop before it is due. A time limit ends a generator whose next operation lies beyond the
+        // limit, and the final heal would then run immediately, however much time was left.
         if (step.atNs > context.time)
           return { kind: "pending", rest: this, standsUntil: step.atNs };
         const rest = this.#with(this.#reached(), { kind: "stopping", attempt: step.attempt });
@@ -100,15 +100,15 @@ class FaultRounds implements Generator {
 
   #afterStop(attempt: number, event: GeneratorEvent): Generator {
     const progress = this.#reached();
-    if (outcomeOf(event) === "healed") return this.#afterCure(progress, event.time);
+    if (outcomeOf(event) === "healed") return this.#afterHeal(progress, event.time);
     if (attempt >= MAX_CURE_ATTEMPTS)
       return this.#startFrom(progress, progress.round + 1, event.time);
     const atNs = event.time + this.#shortNs();
     return this.#with(progress, { kind: "stop-due", atNs, attempt: attempt + 1 });
   }
 
-  /** A fault that flaps comes again in its round, as long as it would last if it did not. */
-  #afterCure(progress: Progress, nowNs: TimeNs): Generator {
+  /** A flapping fault restarts within its round, until the time at which it would have stopped without flapping. */
+  #afterHeal(progress: Progress, nowNs: TimeNs): Generator {
     const { stopNs, flapNs } = this.#roundOf(progress);
     const againNs = nowNs + (flapNs ?? 0);
     return flapNs !== null && againNs < progress.epochNs + stopNs
@@ -116,14 +116,14 @@ class FaultRounds implements Generator {
       : this.#startFrom(progress, progress.round + 1, nowNs);
   }
 
-  /** An offer may be thrown away, a taken one is remembered: taking a sleep of no length fixes the beginning of time. */
+  /** Fixes the start time with a zero-length sleep, because state is kept only when an offered operation is taken. */
   #anchor(time: TimeNs): Next {
     const thread = this.#plan.lane;
     const rest = this.#startFrom({ epochNs: time, round: 0, starts: 0 }, 0, time);
     return { kind: "op", op: { kind: "sleep", time, thread, durationNs: 0 }, rest };
   }
 
-  /** Waits for the start of `round`, or of the first one after it that has time left for a fault. */
+  /** Waits for the start of `round`, or of the first later round that has time left for a fault. */
   #startFrom(progress: Progress, round: number, nowNs: TimeNs): FaultRounds {
     const sinceNs = nowNs - progress.epochNs;
     for (let candidate = round; ; candidate++) {
@@ -136,7 +136,7 @@ class FaultRounds implements Generator {
 
   #roundOf({ round }: Progress): Round {
     const times = roundOf(this.#plan, round);
-    if (times === null) throw new Error("Invariant broken: a fault in a round that it sits out");
+    if (times === null) throw new Error("Invariant broken: a fault in a round that its lane skips");
     return times;
   }
 

@@ -19,14 +19,14 @@ export interface LaneSchedule {
   readonly start: string;
   readonly stop: string;
   readonly faults: readonly ScheduledFault[];
-  /** What is to be stopped then or later stays as it is. */
+  /** Faults that are due to stop at or after this time are left active. */
   readonly endMs: number;
 }
 
 /**
- * Starts and stops one kind of fault at the times that are written down, counted from the run's beginning. When the driver
- * is slow, what is due comes as soon as the lane is free; a fault whose time is over by then is left out, and so is the
- * stop of a start that was skipped.
+ * Starts and stops one fault type at the given times from the start of the run. If the driver is slow, an overdue
+ * operation runs as soon as the lane is free, and a fault whose stop time has already passed is skipped. A skipped
+ * start has no stop.
  */
 export function scheduledFaults(schedule: LaneSchedule): Generator {
   const faults = [...schedule.faults].sort((a, b) => a.startAtMs - b.startAtMs);
@@ -41,7 +41,7 @@ type Step =
 
 class ScheduledFaults implements Generator {
   readonly #schedule: LaneSchedule;
-  /** Which of the faults it is about. */
+  /** The index of the current fault in the schedule. */
   readonly #position: number;
   readonly #step: Step;
 

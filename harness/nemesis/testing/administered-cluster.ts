@@ -6,7 +6,7 @@ import type { JsonObject } from "../../core/json.ts";
 import type { Body } from "../../node/message.ts";
 import { FakeCluster } from "./fake-cluster.ts";
 
-/** How the cluster below is told. */
+/** The admin operations of {@link AdministeredCluster}. */
 export const FAKE_ADMINISTRATION = {
   membersAtStart: (nodes) => nodes.slice(0, 3),
   membersIn: ({ members }) => (Array.isArray(members) ? (members as readonly NodeId[]) : null),
@@ -14,7 +14,7 @@ export const FAKE_ADMINISTRATION = {
   transferRequest: (to) => ({ type: "transfer", to }),
 } as const satisfies Administration;
 
-/** Time that passes at once when somebody waits for it, and then does what `meanwhile` says. */
+/** A clock that jumps to each scheduled time immediately, then calls `meanwhile`. */
 export function impatientClock(meanwhile: () => void = () => {}): Clock {
   let now = 0;
   return {
@@ -28,11 +28,11 @@ export function impatientClock(meanwhile: () => void = () => {}): Clock {
   };
 }
 
-/** A cluster whose first three nodes are members at the start, and that does at once what its leaders are asked. */
+/** A fake cluster whose first three nodes are the initial members. Leaders execute admin requests immediately. */
 export class AdministeredCluster extends FakeCluster {
-  /** By leader, how it answers: with an error of this code, or never. */
+  /** Makes a node respond with this error code, or never respond. */
   readonly answers = new Map<NodeId, number | "never">();
-  /** Nodes that don't hear of changes. */
+  /** Nodes that do not learn of membership changes. */
   deaf: readonly NodeId[] = [];
   readonly asked: string[] = [];
 
@@ -49,7 +49,7 @@ export class AdministeredCluster extends FakeCluster {
     };
   }
 
-  /** Besides the leaders that there are. */
+  /** Makes the node a leader without deposing the existing leaders. */
   override elect(node: NodeId): void {
     const members = this.membersBy(node);
     this.views.set(node, { role: "leader", leader: true, members });
@@ -65,12 +65,12 @@ export class AdministeredCluster extends FakeCluster {
     if (answer === "never") throw new CallTimeout(node, body.type, 1);
     if (answer !== undefined) return { type: "error", code: answer, text: "not now" };
     if (!this.views.get(node)?.leader) return { type: "error", code: 11, text: "no leader" };
-    if (body.type === "transfer") this.#handOver(node, String(body.to));
+    if (body.type === "transfer") this.#transferLeadership(node, String(body.to));
     else this.#change(node, body);
     return { type: `${body.type}_ok` };
   }
 
-  #handOver(from: NodeId, to: NodeId): void {
+  #transferLeadership(from: NodeId, to: NodeId): void {
     const members = this.membersBy(from);
     this.views.set(from, { role: "follower", leader: false, members });
     this.elect(to);
@@ -81,8 +81,8 @@ export class AdministeredCluster extends FakeCluster {
       (each) => !(remove as readonly NodeId[]).includes(each),
     );
     const members = [...stay, ...(add as readonly NodeId[])];
-    const hear = this.nodes.filter((each) => !this.deaf.includes(each));
-    this.#show(hear, members);
+    const informed = this.nodes.filter((each) => !this.deaf.includes(each));
+    this.#show(informed, members);
   }
 
   #show(nodes: readonly NodeId[], members: readonly NodeId[]): void {

@@ -11,46 +11,46 @@ import type {
 import type { NodeId } from "../../core/ids.ts";
 import type { NodeView } from "../../node/program.ts";
 
-/** Ways in which a driver, or the machine under it, does not do what it was told. */
+/** Ways in which a driver, or its machine, can fail to do what was requested. */
 export interface Lies {
-  /** Cuts, or heals, that change nothing: their probes tell. */
+  /** Partitioning or healing has no effect, which verification detects. */
   cut?: boolean;
   heal?: boolean;
-  /** Links that go on as before. */
+  /** Clogging has no effect. */
   clog?: boolean;
-  /** Nodes on which the act changes nothing. */
+  /** Nodes on which the action has no effect. */
   kill?: readonly NodeId[];
   pause?: readonly NodeId[];
   resume?: readonly NodeId[];
-  /** Nodes that come up, but never answer. */
+  /** Nodes that restart but never respond. */
   restart?: readonly NodeId[];
-  /** Nodes that end again while they come up. */
+  /** Nodes that exit again during startup. */
   refuse?: readonly NodeId[];
-  /** Nodes whose disks hold nothing that could be damaged. */
+  /** Nodes whose disks have no data to corrupt. */
   empty?: readonly NodeId[];
   impose?: readonly NodeId[];
   lift?: readonly NodeId[];
-  /** Nodes on which every act throws. */
+  /** Nodes on which every action throws. */
   throws?: readonly NodeId[];
 }
 
-/** A cluster of nothing but process states, cuts and disturbances, for tests of what acts on one. */
+/** A fake cluster for nemesis tests. It models only process states, partitions and disturbances. */
 export class FakeCluster implements Cluster {
   readonly driver = "sim" as const;
   readonly nodes: readonly NodeId[];
   readonly states: Map<NodeId, ProcessState>;
   readonly views = new Map<NodeId, NodeView>();
-  /** Every act, in order: `kill n1`. */
+  /** Every action in order, such as `kill n1`. */
   readonly acts: string[] = [];
-  /** What runs between an act's beginning and its end, on another lane. */
+  /** Runs in the middle of each action, to simulate another lane. */
   meanwhile: () => void = () => {};
   lies: Lies = {};
   grudge: Grudge = new Map();
   clogs: readonly Clog[] = [];
   readonly damages: FileDamage[] = [];
-  /** By node and kind: `n1 packet`. */
+  /** Keyed by node and kind, such as `n1 packet`. */
   readonly imposed = new Map<string, Disturbance>();
-  /** Nodes that a disturbance has ended. */
+  /** Nodes that a disturbance has crashed. */
   readonly endedBy = new Map<NodeId, Disturbance["kind"]>();
 
   constructor(nodeCount: number) {
@@ -77,24 +77,24 @@ export class FakeCluster implements Cluster {
   };
 
   readonly processes = {
-    kill: (node: NodeId) => this.#act("kill", node, "down"),
-    terminate: (node: NodeId) => this.#act("terminate", node, "down"),
-    losePower: (node: NodeId) => this.#act("lose-power", node, "down"),
+    kill: (node: NodeId) => this.#perform("kill", node, "down"),
+    terminate: (node: NodeId) => this.#perform("terminate", node, "down"),
+    losePower: (node: NodeId) => this.#perform("lose-power", node, "down"),
     corrupt: async (node: NodeId, damage: FileDamage): Promise<Proof | null> => {
       if (this.lies.empty?.includes(node)) return null;
       this.damages.push(damage);
-      return this.#act("corrupt", node, "down");
+      return this.#perform("corrupt", node, "down");
     },
     isDamaged: (node: NodeId): boolean => this.lies.refuse?.includes(node) === true,
     restart: async (node: NodeId): Promise<Proof> => {
       const refuses = this.lies.refuse?.includes(node) === true;
-      const { evidence } = await this.#act("restart", node, refuses ? "down" : "running");
+      const { evidence } = await this.#perform("restart", node, refuses ? "down" : "running");
       return { holds: !refuses && !this.lies.restart?.includes(node), evidence };
     },
-    pause: (node: NodeId) => this.#act("pause", node, "paused"),
-    resume: (node: NodeId) => this.#act("resume", node, "running"),
-    freeze: (node: NodeId) => this.#act("freeze", node, "frozen"),
-    thaw: (node: NodeId) => this.#act("thaw", node, "running"),
+    pause: (node: NodeId) => this.#perform("pause", node, "paused"),
+    resume: (node: NodeId) => this.#perform("resume", node, "running"),
+    freeze: (node: NodeId) => this.#perform("freeze", node, "frozen"),
+    thaw: (node: NodeId) => this.#perform("thaw", node, "running"),
     state: (node: NodeId): ProcessState => this.states.get(node) ?? "down",
   };
 
@@ -114,7 +114,7 @@ export class FakeCluster implements Cluster {
     },
   };
 
-  /** The node says that it leads, in `term` when given. */
+  /** Makes the node report that it is the leader, in `term` if given. */
   elect(node: NodeId, term?: number): void {
     const view: NodeView = { role: "leader", leader: true };
     this.views.set(node, term === undefined ? view : { ...view, term });
@@ -141,27 +141,27 @@ export class FakeCluster implements Cluster {
     return { sent: 0, delivered: 0, dropped: 0 };
   }
 
-  async #act(act: string, node: NodeId, after: ProcessState): Promise<Proof> {
-    await this.#begin(act, node, node);
-    const needsNoLife = act === "restart" || after === "down";
-    const isFit = needsNoLife || this.states.get(node) !== "down";
-    const isLie = this.#liesAbout(act, node);
-    if (isFit && !isLie) this.states.set(node, after);
+  async #perform(action: string, node: NodeId, after: ProcessState): Promise<Proof> {
+    await this.#begin(action, node, node);
+    const worksWhenDown = action === "restart" || after === "down";
+    const isFit = worksWhenDown || this.states.get(node) !== "down";
+    const isIneffective = this.#isIneffective(action, node);
+    if (isFit && !isIneffective) this.states.set(node, after);
     return {
       holds: this.states.get(node) === after,
       evidence: { state: this.states.get(node) ?? null },
     };
   }
 
-  #liesAbout(act: string, node: NodeId): boolean {
+  #isIneffective(action: string, node: NodeId): boolean {
     const { kill, pause, resume } = this.lies;
     const lies: Readonly<Record<string, readonly NodeId[] | undefined>> = { kill, pause, resume };
-    return lies[act]?.includes(node) === true;
+    return lies[action]?.includes(node) === true;
   }
 
-  async #begin(act: string, what: string, node: NodeId): Promise<void> {
-    this.acts.push(`${act} ${what}`);
-    if (this.lies.throws?.includes(node)) throw new Error(`${act} of ${node} was refused`);
+  async #begin(action: string, what: string, node: NodeId): Promise<void> {
+    this.acts.push(`${action} ${what}`);
+    if (this.lies.throws?.includes(node)) throw new Error(`${action} of ${node} was refused`);
     await Promise.resolve();
     this.meanwhile();
   }

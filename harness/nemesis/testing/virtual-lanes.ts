@@ -8,13 +8,13 @@ import type { Generator, GeneratorEvent, NemesisLane } from "../../generator/gen
 export interface VirtualLane {
   readonly name: NemesisLane;
   readonly generator: Generator;
-  /** What comes of an operation; undefined: it ended without a record. */
+  /** Returns the operation's record, or undefined if it completed without one. */
   invoke(f: string, value: Json, timeMs: number): Promise<FaultRecord | undefined>;
-  /** How long an operation takes; left out: a millisecond. */
+  /** How long an operation takes. Default: 1 millisecond. */
   latencyMs?(f: string, timeMs: number): number;
 }
 
-/** Drives lanes in virtual time up to `untilMs`. The answer is what a history would hold, invocations included. */
+/** Runs lanes in virtual time until `untilMs`. Returns the history, including invocations. */
 export async function driveLanes(
   lanes: readonly VirtualLane[],
   untilMs: number,
@@ -72,7 +72,7 @@ export async function driveLanes(
   }
 }
 
-/** Who has nothing to say now, and does not know until when, is asked again after this long. */
+/** A pending generator that gives no wake-up time is polled again after this delay. */
 const PENDING_RETRY_NS = NS_PER_MS;
 
 function retryNs(standsUntil: TimeNs, now: TimeNs): TimeNs {

@@ -6,10 +6,10 @@ import { compiledEntry } from "../compiled-entry.ts";
 import { LineSplitter } from "../line-splitter.ts";
 import type { Body, Message } from "../message.ts";
 
-/** One address of this machine for each node, so that all can have one peer port. Linux has them without any set-up. */
+/** A loopback address per node, so that all nodes can use the same peer port. Linux provides them without setup. */
 export const HOSTS = { n1: "127.0.0.1", n2: "127.0.0.2", n3: "127.0.0.3" } as const;
 
-/** Things that arrive now or later. */
+/** An asynchronous queue. */
 export class Inbox<T> {
   readonly arrived: T[] = [];
   readonly #waiting: ((item: T) => void)[] = [];
@@ -24,7 +24,7 @@ export class Inbox<T> {
     return this.arrived.shift() ?? new Promise((resolve) => this.#waiting.push(resolve));
   }
 
-  /** Hands over all that arrives, from now on and for ever. */
+  /** Passes every item to `receiver`, indefinitely. */
   async each(receiver: (item: T) => void): Promise<never> {
     for (;;) receiver(await this.next());
   }
@@ -35,7 +35,7 @@ interface Ports {
   readonly clientPort: number;
 }
 
-/** The fixture program as node n1 in a process of its own, without `init`. */
+/** Starts the fixture program as node n1 in its own process. Does not send `init`. */
 export function startFixture(tcp: object, dataFolder: string | null = null) {
   const settings = { dataFolder, durableMarks: true, tcp: { hosts: HOSTS, ...tcp } };
   const child = execa(process.execPath, [compiledEntry("harness/node/fixtures/fixture-main.js")], {
@@ -47,7 +47,7 @@ export function startFixture(tcp: object, dataFolder: string | null = null) {
     if (line.startsWith("{")) notes.push(JSON.parse(line));
   });
   child.stderr.setEncoding("utf8").on("data", (chunk: string) => splitter.push(chunk));
-  /** The detail of the next note of this event. Skips the notes before it. */
+  /** Returns the detail of the next note for this event, skipping other notes. */
   const noted = async (event: string) => {
     for (;;) {
       const note = await notes.next();
@@ -57,7 +57,7 @@ export function startFixture(tcp: object, dataFolder: string | null = null) {
   return { child, noted, notes };
 }
 
-/** What a client sends to n1. */
+/** A client request to n1. */
 export function requestOf(src: string, body: Body): Message {
   return { src, dest: "n1", body: { msg_id: 1, ...body } };
 }
@@ -80,14 +80,14 @@ export class Connection {
     this.socket.write(`${JSON.stringify(value)}\n`);
   }
 
-  /** Sends n1 a client's request and gives back what comes next. */
+  /** Sends a client request to n1 and returns the next message. */
   async call(body: Body, src = "c1"): Promise<Body> {
     this.send(requestOf(src, body));
     return (await this.inbox.next()).body;
   }
 }
 
-/** Connects as soon as somebody listens there. */
+/** Retries until the port accepts a connection. */
 export async function connectTo(port: number): Promise<Connection> {
   for (;;) {
     const socket = connect({ host: HOSTS.n1, port, noDelay: true });
@@ -99,7 +99,7 @@ export async function connectTo(port: number): Promise<Connection> {
   }
 }
 
-/** A peer of the node: listens, and takes what comes on all connections. */
+/** A fake peer that collects the messages from all incoming connections. */
 export class Peer {
   readonly connections = new Inbox<Connection>();
   readonly messages = new Inbox<Message>();
@@ -139,11 +139,11 @@ export class Peer {
   }
 }
 
-/** Two ports that nobody has on any address, below those that the system gives away by itself. */
+/** Two ports that are free on all addresses, below the ephemeral port range. */
 export async function freePorts(): Promise<Ports> {
-  const dice = random(process.pid, "ports", performance.now());
+  const stream = random(process.pid, "ports", performance.now());
   for (;;) {
-    const peerPort = dice.between(10_000, 30_000);
+    const peerPort = stream.between(10_000, 30_000);
     const clientPort = peerPort + 1;
     if ((await isFree(peerPort)) && (await isFree(clientPort))) return { peerPort, clientPort };
   }

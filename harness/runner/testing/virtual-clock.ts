@@ -6,14 +6,14 @@ interface Timer {
   readonly run: () => void;
 }
 
-/** Time that jumps from timer to timer while `work` waits: a minute takes a moment, and always goes the same way. */
+/** A deterministic clock that jumps from timer to timer, so that long waits take no real time. */
 export class VirtualClock implements Clock {
   readonly #tickNs: number;
   #time = 0;
   #sequence = 0;
   readonly #timers = new Set<Timer>();
 
-  /** Timers go off at whole ticks. */
+  /** Timers fire only at multiples of `tickNs`. */
   constructor(tickNs = 1) {
     this.#tickNs = tickNs;
   }
@@ -31,7 +31,7 @@ export class VirtualClock implements Clock {
     };
   }
 
-  /** What `work` resolves to. @throws when it waits for something that no timer will bring. */
+  /** Fires timers until `work` settles, and returns its result. @throws if `work` is pending with no timer set. */
   async runUntil<T>(work: Promise<T>): Promise<T> {
     let settled = false;
     const end = (): void => {
@@ -42,7 +42,7 @@ export class VirtualClock implements Clock {
       await new Promise((resolve) => setImmediate(resolve));
       if (settled) return work;
       const next = [...this.#timers].reduce<Timer | null>(earlier, null);
-      if (next === null) throw new Error("everything waits and no timer is set");
+      if (next === null) throw new Error("deadlock: the work is still pending and no timer is set");
       this.#timers.delete(next);
       this.#time = next.at;
       next.run();

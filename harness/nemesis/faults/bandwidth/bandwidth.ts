@@ -2,7 +2,7 @@ import { disturbanceFault } from "../../disturbances/disturbance-fault.ts";
 
 export const bandwidth = disturbanceFault({
   name: "bandwidth",
-  summary: "Makes links between nodes slow.",
+  summary: "Limits the bandwidth between nodes.",
   draw: (isMinority, random) => ({
     kind: "bandwidth",
     kbitPerSecond: random.between(isMinority ? 50 : 300, 1_000),

@@ -1,21 +1,21 @@
 import { type DisturbanceFault, disturbanceFault } from "../../disturbances/disturbance-fault.ts";
 import type { Fault } from "../../fault.ts";
 
-const LYING: DisturbanceFault<"byzantine"> = {
+const BOUNDED: DisturbanceFault<"byzantine"> = {
   name: "byzantine",
-  summary: "Has up to f of 3f + 1 nodes run another program under their names, one that lies.",
+  summary: "Replaces up to f of 3f + 1 nodes with a Byzantine implementation.",
   targets: ["one", "minority"],
   isDeadly: true,
   mostEver: (nodeCount) => Math.floor((nodeCount - 1) / 3),
   draw: () => ({ kind: "byzantine" }),
-  describe: () => "lying",
+  describe: () => "Byzantine",
 };
 
-/** What a liar has signed stays signed, so all starts of a run hit the same nodes. Without the bound there is one too many. */
+/** A Byzantine node's signed messages outlive the fault, so a run always uses the same nodes. Unbounded: f + 1. */
 export const byzantine: Fault<"byzantine"> = {
-  ...disturbanceFault(LYING),
+  ...disturbanceFault(BOUNDED),
   unbounded: disturbanceFault({
-    ...LYING,
+    ...BOUNDED,
     targets: ["majority"],
     mostEver: (nodeCount) => Math.floor((nodeCount - 1) / 3) + 1,
   }),

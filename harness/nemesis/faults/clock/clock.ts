@@ -4,19 +4,19 @@ import { drawPpm, percentText } from "../../disturbances/parts-in-a-million.ts";
 
 export const clock = disturbanceFault({
   name: "clock",
-  summary: "Makes wall clocks of nodes jump by up to an hour and run too fast or too slow.",
+  summary: "Shifts the wall clocks of nodes by up to an hour and makes them run fast or slow.",
   isDrawnByNode: true,
-  draw: (_, random) => ({ kind: "clock", ...drawSkew(random) }),
-  describe: ({ driftPpm, offsetMs }) => skewInWords(offsetMs, driftPpm),
+  draw: (_, random) => ({ kind: "clock", ...randomSkew(random) }),
+  describe: ({ driftPpm, offsetMs }) => describeSkew(offsetMs, driftPpm),
 });
 
 const SHORTEST_JUMP_MS = 100;
 const LONGEST_JUMP_MS = 60 * 60 * 1_000;
-/** A jump of 100 ms, doubled so often, is nearly an hour. */
+/** Doubling 100 ms this many times gives nearly an hour. */
 const DOUBLINGS = 15;
 
-/** Small jumps are as likely as large ones: timeouts of every length get their share. Half of the clocks drift as well. */
-function drawSkew(random: Random): { offsetMs: number; driftPpm: number } {
+/** Jumps are log-uniform, so they exercise timeouts of every length. Half of the clocks also drift. */
+function randomSkew(random: Random): { offsetMs: number; driftPpm: number } {
   const leastMs = SHORTEST_JUMP_MS * 2 ** random.between(0, DOUBLINGS);
   const jumpMs = Math.min(LONGEST_JUMP_MS, random.between(leastMs, 2 * leastMs));
   const offsetMs = random.chance(1, 2) ? jumpMs : -jumpMs;
@@ -25,7 +25,7 @@ function drawSkew(random: Random): { offsetMs: number; driftPpm: number } {
   return { offsetMs, driftPpm: random.chance(1, 2) ? driftPpm : -driftPpm };
 }
 
-function skewInWords(offsetMs: number, driftPpm: number): string {
+function describeSkew(offsetMs: number, driftPpm: number): string {
   const jump = `clock ${offsetMs < 0 ? "back" : "ahead"} ${Math.abs(offsetMs) / 1_000} s`;
   if (driftPpm === 0) return jump;
   return `${jump}, ${percentText(Math.abs(driftPpm))} too ${driftPpm < 0 ? "slow" : "fast"}`;

@@ -13,15 +13,15 @@ import { CLOG_TARGETS, type ClogTarget, drawClogs } from "./clog-draws.ts";
 export const START_CLOG = "start-clog";
 export const STOP_CLOG = "stop-clog";
 
-const AIMS: AimFormat<ClogTarget, ExplicitClogs> = {
+const SELECTION_FORMAT: AimFormat<ClogTarget, ExplicitClogs> = {
   targets: CLOG_TARGETS,
   explicit: explicitClogsSchema,
   example: '{"clogs":[{"from":"n1","to":"n2","forMs":200}]}',
 };
 
 /**
- * Lets directed links carry nothing for a time: messages wait, and come late and in their order. Links are clogged and opened
- * by themselves while the fault is in place, and its stop opens what is left.
+ * Clogs directed links: messages are held, then delivered late and in order. While the fault is active, each link clogs
+ * and reopens on its own timer. The stop operation reopens any that remain.
  */
 export class ClogNemesis implements Nemesis {
   readonly #cluster: Cluster;
@@ -37,25 +37,28 @@ export class ClogNemesis implements Nemesis {
   async invoke(f: string, value: Json): Promise<FaultRecord> {
     if (f === STOP_CLOG) return this.#stop();
     if (f !== START_CLOG) throw new HarnessError(`The clog nemesis has no operation '${f}'`);
-    const aim = parseAim(f, value, AIMS);
+    const selection = parseAim(f, value, SELECTION_FORMAT);
     const start = this.#starts++;
-    if (aim.kind === "explicit") {
+    if (selection.kind === "explicit") {
       const exists = (node: NodeId): boolean => this.#cluster.nodes.includes(node);
-      const possible = aim.explicit.clogs.filter(({ from, to }) => exists(from) && exists(to));
+      const possible = selection.explicit.clogs.filter(
+        ({ from, to }) => exists(from) && exists(to),
+      );
       return this.#start(EXPLICIT, possible);
     }
-    const leaders = aim.target === "leader" ? await findLeaders(this.#cluster) : [];
+    const leaders = selection.target === "leader" ? await findLeaders(this.#cluster) : [];
     const stream = random(this.#seed, "clog", start);
-    return this.#start(aim.target, drawClogs(aim.target, this.#cluster.nodes, leaders, stream));
+    return this.#start(
+      selection.target,
+      drawClogs(selection.target, this.#cluster.nodes, leaders, stream),
+    );
   }
 
   async #start(target: ClogTarget | typeof EXPLICIT, clogs: readonly Clog[]): Promise<FaultRecord> {
     const facts = { fault: "clog", phase: "start", target } as const;
     if (clogs.length === 0) {
       const description =
-        target === "leader"
-          ? "no running node says that it leads"
-          : "there is no link to be clogged";
+        target === "leader" ? "no running node reports being the leader" : "no link to clog";
       return { ...facts, outcome: "skipped", nodes: [], description, evidence: null };
     }
     this.#target = target;
@@ -65,7 +68,7 @@ export class ClogNemesis implements Nemesis {
       ...facts,
       outcome: holds ? "installed" : "failed",
       nodes: this.#cluster.nodes.filter((node) => clogs.some(({ to }) => to === node)),
-      description: holds ? description : `not proven: ${description}`,
+      description: holds ? description : `not verified: ${description}`,
       evidence,
       effect: { clogs: clogs.map((clog) => ({ ...clog })) },
     };
@@ -82,14 +85,14 @@ export class ClogNemesis implements Nemesis {
       target,
       nodes: [],
       evidence,
-      description: holds ? "every link carries again" : "not proven: every link carries again",
+      description: holds ? "all links reopened" : "not verified: all links reopened",
     };
   }
 }
 
 async function clogOn({ driver, network }: Cluster, clogs: readonly Clog[]) {
   if (network.clog) return network.clog(clogs);
-  throw new HarnessError(`The driver ${driver} cannot clog links`);
+  throw new HarnessError(`The ${driver} driver cannot clog links`);
 }
 
 /** `n1>n2 for 200 ms after 50 ms`. */

@@ -4,7 +4,7 @@ import { ClogNemesis, START_CLOG, STOP_CLOG } from "./clog-nemesis.ts";
 
 export const clog: Fault = {
   name: "clog",
-  summary: "Lets links between nodes carry nothing for a time: what is sent waits, and comes late.",
+  summary: "Holds back messages on links between nodes for a while, then delivers them late.",
   targets: CLOG_TARGETS,
   firstTargets: ["link", "leader"],
   start: START_CLOG,

@@ -10,20 +10,20 @@ import { random, type Seed } from "../../../core/random.ts";
 import type { Fault } from "../../fault.ts";
 import { ENDING, type ProcessFault, processFault } from "../../processes/process-fault.ts";
 
-const DAMAGES: Readonly<Record<DamageBound, readonly FileDamage["kind"][]>> = {
+const CORRUPTION_KINDS: Readonly<Record<DamageBound, readonly FileDamage["kind"][]>> = {
   "found-out": ["bit-flip", "misdirected"],
   none: DAMAGE_KINDS,
 };
 
 /**
- * Within the bound, a minority of nodes loses what a host knows that it has lost, and never comes back: every system that
- * survives the loss of a minority survives that. Without it no system does for certain.
+ * The bounded fault corrupts only a minority, in ways that the host detects, and those nodes may never return. Any
+ * system that tolerates losing a minority must survive it. No system is guaranteed to survive the unbounded fault.
  */
 const BOUNDED: ProcessFault = {
   ...ENDING,
   name: "corruption",
   summary:
-    "Kills nodes of one minority, flips a bit on their disks or writes a record in the wrong place, and starts them again.",
+    "Kills nodes in a fixed minority, flips a bit or misplaces a record on their disks, and restarts them.",
   stop: "start-corrupted",
   hitWord: "corrupted",
   targets: ["one", "minority"],
@@ -42,16 +42,16 @@ export const corruption: ProcessFault & Fault = {
   }),
 };
 
-/** In the first way for which there is something to damage. */
+/** Tries the kinds of corruption in random order until one finds data to corrupt. */
 async function corrupt(
   processes: Processes,
   node: NodeId,
   seed: Seed,
   bound: DamageBound,
 ): Promise<Proof | null> {
-  for (const kind of random(seed, "damage").shuffle(DAMAGES[bound])) {
-    const proof = await processes.corrupt(node, { kind, bound, seed });
-    if (proof) return proof;
+  for (const kind of random(seed, "damage").shuffle(CORRUPTION_KINDS[bound])) {
+    const verification = await processes.corrupt(node, { kind, bound, seed });
+    if (verification) return verification;
   }
   return null;
 }

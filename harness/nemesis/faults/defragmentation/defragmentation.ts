@@ -2,5 +2,5 @@ import { choreFault } from "../../chores/chore-fault.ts";
 
 export const defragmentation = choreFault(
   "defragmentation",
-  "Asks nodes to write their files anew, without gaps.",
+  "Makes nodes rewrite their files to reclaim free space.",
 );

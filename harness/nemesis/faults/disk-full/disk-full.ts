@@ -2,7 +2,7 @@ import { AT_MOST_A_MINORITY, disturbanceFault } from "../../disturbances/disturb
 
 export const diskFull = disturbanceFault({
   name: "disk-full",
-  summary: "Leaves nodes no room on their disk.",
+  summary: "Fills the disks of nodes.",
   targets: AT_MOST_A_MINORITY,
   isDeadly: true,
   draw: () => ({ kind: "disk-full" }),

@@ -3,7 +3,7 @@ import { processFault, STOPPING } from "../../processes/process-fault.ts";
 export const freeze = processFault({
   ...STOPPING,
   name: "freeze",
-  summary: "Stops nodes with all that they have started, from outside.",
+  summary: "Suspends nodes and all their child processes from outside, then resumes them.",
   stop: "thaw",
   leaves: "frozen",
   hitWord: "frozen",

@@ -15,33 +15,33 @@ export const HAND_OVER_TARGETS = ["member"] as const;
 export type HandOverTarget = (typeof HAND_OVER_TARGETS)[number];
 
 export const HAND_OVER = "hand-over";
-/** There is nothing to undo: whoever leads then goes on. */
+/** The stop operation has nothing to undo: the current leader stays in place. */
 export const STOP_HAND_OVER = "stop-hand-over";
 
-const PATIENCE_MS = 1_000;
+const TIMEOUT_MS = 1_000;
 
-/** Who is asked to hand leadership to whom: `{"handOver":{"ask":"n1","to":"n2"}}`. */
+/** The node that gets the request, and the new leader: `{"handOver":{"ask":"n1","to":"n2"}}`. */
 export const explicitHandOverSchema = z
   .object({ handOver: z.object({ ask: z.string(), to: z.string() }).readonly() })
   .readonly();
 
 export type ExplicitHandOver = z.infer<typeof explicitHandOverSchema>;
-type HandOver = ExplicitHandOver["handOver"];
+type Transfer = ExplicitHandOver["handOver"];
 
-const AIMS: AimFormat<HandOverTarget, ExplicitHandOver> = {
+const SELECTION_FORMAT: AimFormat<HandOverTarget, ExplicitHandOver> = {
   targets: HAND_OVER_TARGETS,
   explicit: explicitHandOverSchema,
   example: '{"handOver":{"ask":"n1","to":"n2"}}',
 };
 
-/** Asks the leader to hand its leadership to another member. */
+/** Requests that the leader transfer leadership to another member. */
 export class HandOverNemesis implements Nemesis {
   readonly #cluster: Cluster;
   readonly #seed: Seed;
   readonly #administered: Administered;
   readonly #requests: Requests;
   #starts = 0;
-  #asked: { readonly target: string; readonly handOver: HandOver } | null = null;
+  #pending: { readonly target: string; readonly handOver: Transfer } | null = null;
 
   constructor(cluster: Cluster, seed: Seed, administered: Administered) {
     this.#cluster = cluster;
@@ -52,18 +52,19 @@ export class HandOverNemesis implements Nemesis {
 
   async invoke(f: string, value: Json): Promise<FaultRecord> {
     if (f === HAND_OVER) {
-      const aim = parseAim(f, value, AIMS);
+      const selection = parseAim(f, value, SELECTION_FORMAT);
       const start = this.#starts++;
-      if (aim.kind === "explicit") return this.#handOver(EXPLICIT, aim.explicit.handOver);
-      return this.#handOver(aim.target, await this.#draw(start));
+      if (selection.kind === "explicit")
+        return this.#transfer(EXPLICIT, selection.explicit.handOver);
+      return this.#transfer(selection.target, await this.#pickTransfer(start));
     }
     if (f === STOP_HAND_OVER) return this.#stop();
-    throw new HarnessError(`The hand-over nemesis has no operation '${f}'`);
+    throw new HarnessError(`The leader-transfer nemesis has no operation '${f}'`);
   }
 
   underWay(): UnderWay | null {
-    if (this.#asked === null) return null;
-    const { handOver, target } = this.#asked;
+    if (this.#pending === null) return null;
+    const { handOver, target } = this.#pending;
     return {
       f: HAND_OVER,
       record: {
@@ -72,43 +73,48 @@ export class HandOverNemesis implements Nemesis {
         outcome: "skipped",
         target,
         nodes: [],
-        description: `${handOver.ask} asked to make way for ${handOver.to}, under way when the run ended`,
+        description: `leadership transfer from ${handOver.ask} to ${handOver.to}, in progress when the run ended`,
         evidence: null,
         effect: { handOver: { ...handOver } },
       },
     };
   }
 
-  async #draw(start: number): Promise<HandOver | string> {
+  async #pickTransfer(start: number): Promise<Transfer | string> {
     const [ask] = await findLeaders(this.#cluster);
-    if (ask === undefined) return "no running node says that it leads";
+    if (ask === undefined) return "no running node reports being the leader";
     const view = await this.#cluster.inspect(ask);
     const { nodes, processes } = this.#cluster;
     const members = (view && this.#administered.administration.membersIn(view)) ?? nodes;
     const others = members.filter((node) => node !== ask && processes.state(node) === "running");
-    if (others.length === 0) return `no member but ${ask} is running`;
+    if (others.length === 0) return `${ask} is the only running member`;
     return { ask, to: random(this.#seed, "hand-over", start).pick(others) };
   }
 
-  async #handOver(target: string, handOver: HandOver | string): Promise<FaultRecord> {
+  async #transfer(target: string, handOver: Transfer | string): Promise<FaultRecord> {
     const facts = { fault: "hand-over", phase: "start", target } as const;
     const skipped = { ...facts, outcome: "skipped", nodes: [], evidence: null } as const;
     if (typeof handOver === "string") return { ...skipped, description: handOver };
     const { ask, to } = handOver;
     const request = this.#administered.administration.transferRequest?.(to);
     if (request === undefined || ![ask, to].every((node) => this.#cluster.nodes.includes(node)))
-      return { ...skipped, description: `${ask} cannot be asked to hand over to ${to}` };
-    this.#asked = { target, handOver };
-    const answer = await this.#requests.ask(ask, request, PATIENCE_MS);
+      return {
+        ...skipped,
+        description: `cannot request a leadership transfer from ${ask} to ${to}`,
+      };
+    this.#pending = { target, handOver };
+    const answer = await this.#requests.ask(ask, request, TIMEOUT_MS);
     const leaders = await findLeaders(this.#cluster);
-    this.#asked = null;
-    const isProven = leaders.length > 0 && !leaders.includes(ask);
-    const outcome = isProven ? `${leaders.join(" ")} leads` : `${answer.kind} (${answer.text})`;
+    this.#pending = null;
+    const isVerified = leaders.length > 0 && !leaders.includes(ask);
+    const outcome = isVerified
+      ? `${leaders.join(" ")} leads`
+      : `${leaders.join(" ")} is the leader`;
     return {
       ...facts,
-      outcome: isProven ? "installed" : "skipped",
-      nodes: isProven ? [ask, ...leaders] : [],
-      description: `${ask} asked to make way for ${to}: ${outcome}`,
+      outcome: isVerified ? "installed" : "skipped",
+      nodes: isVerified ? [ask, ...leaders] : [],
+      description: `leadership transfer from ${ask} to ${to}: ${outcome}`,
       evidence: { answer: `${answer.kind}: ${answer.text}`, leaders },
       effect: { handOver: { ask, to } },
     };

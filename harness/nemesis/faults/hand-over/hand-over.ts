@@ -9,7 +9,7 @@ import {
 
 export const handOver: Fault = {
   name: "hand-over",
-  summary: "Asks leaders to hand their leadership to another member.",
+  summary: "Makes the leader transfer leadership to another member.",
   targets: HAND_OVER_TARGETS,
   firstTargets: [],
   start: HAND_OVER,

@@ -3,7 +3,7 @@ import { ENDING, processFault } from "../../processes/process-fault.ts";
 export const kill = processFault({
   ...ENDING,
   name: "kill",
-  summary: "Kills nodes with SIGKILL and starts them again on the data they left.",
+  summary: "Kills nodes with SIGKILL and restarts them with their data.",
   stop: "restart",
   hitWord: "killed",
   awaitsWrites: true,

@@ -7,11 +7,11 @@ import { viewsOf } from "../../views.ts";
 import { majorityOf } from "../partition/grudges.ts";
 import { type AskedChange, changed, changeText } from "./membership-changes.ts";
 
-/** A change that takes longer goes on by itself, and others may follow before it is done. */
-const CHANGE_PATIENCE_MS = 250;
-const RESTORE_PATIENCE_MS = 5_000;
+/** A change that takes longer continues in the background, so later changes can overlap with it. */
+const CHANGE_TIMEOUT_MS = 250;
+const RESTORE_TIMEOUT_MS = 5_000;
 
-/** What one node was asked, and what came of it. */
+/** A membership change that was sent to a node, and the response. */
 export interface Asked {
   readonly change: AskedChange;
   readonly before: readonly NodeId[];
@@ -19,7 +19,7 @@ export interface Asked {
   readonly answer: Answer;
 }
 
-/** By node that says anything: who it says is a member. */
+/** The member list that each responding node reports. */
 export type ShownMembers = ReadonlyMap<NodeId, readonly NodeId[]>;
 
 export interface Restoring {
@@ -27,7 +27,7 @@ export interface Restoring {
   readonly answer: Answer;
 }
 
-/** Asks nodes for other members, and who they think the members are. */
+/** Sends membership changes to nodes and queries their member lists. */
 export class MembershipAsking {
   readonly #cluster: Cluster;
   readonly #administered: Administered;
@@ -40,7 +40,7 @@ export class MembershipAsking {
     this.#requests = new Requests(cluster);
   }
 
-  /** What was asked for since the last {@link forget}, answered or not. */
+  /** The changes requested since the last {@link forget}, including those without a response yet. */
   get asked(): readonly AskedChange[] {
     return this.#asked;
   }
@@ -49,7 +49,7 @@ export class MembershipAsking {
     this.#asked = [];
   }
 
-  /** `waitedMs`: how much of its time has gone by. */
+  /** @param waitedMs how much of the change's `afterMs` delay has already elapsed. */
   async ask(change: AskedChange, waitedMs = 0): Promise<Asked> {
     const { add, ask, handOverTo, remove } = change;
     this.#asked.push(change);
@@ -57,25 +57,25 @@ export class MembershipAsking {
     const { administration, clock } = this.#administered;
     const transfer =
       handOverTo === undefined ? undefined : administration.transferRequest?.(handOverTo);
-    const handingOver = transfer && this.#requests.ask(ask, transfer, CHANGE_PATIENCE_MS);
+    const transferring = transfer && this.#requests.ask(ask, transfer, CHANGE_TIMEOUT_MS);
     if (afterMs > 0) await sleep(clock, afterMs);
     const before = this.membersBy(await this.#cluster.inspect(ask)) ?? [];
     const request = administration.changeRequest({ add, remove });
-    const answer = await this.#requests.ask(ask, request, CHANGE_PATIENCE_MS);
-    await handingOver;
+    const answer = await this.#requests.ask(ask, request, CHANGE_TIMEOUT_MS);
+    await transferring;
     return { change, before, wanted: changed(before, change), answer };
   }
 
   /**
-   * Asks for the members of the run's beginning, in one change, or says that there is nothing to ask. `wanted`: those members,
-   * but for nodes that are out and do not start any more, because of damage to their disks.
+   * Restores the initial membership with a single change, if one is needed. `wanted` is the initial membership, minus
+   * removed nodes that can no longer start because their disks are corrupted.
    */
   async askToRestore(asked: NodeId | undefined): Promise<Restoring> {
     const { administration, membersAtStart } = this.#administered;
     const view = asked === undefined ? null : await this.#cluster.inspect(asked);
     const members = this.membersBy(view);
     if (asked === undefined || view === null || members === null) {
-      const text = "nobody says that it leads and who is a member";
+      const text = "no node reports being the leader and lists the members";
       return { wanted: membersAtStart, answer: { kind: "refused", text } };
     }
     const { processes } = this.#cluster;
@@ -86,12 +86,12 @@ export class MembershipAsking {
     const remove = members.filter((node) => !wanted.includes(node));
     if (add.length + remove.length > 0) {
       const request = administration.changeRequest({ add, remove });
-      return { wanted, answer: await this.#requests.ask(asked, request, RESTORE_PATIENCE_MS) };
+      return { wanted, answer: await this.#requests.ask(asked, request, RESTORE_TIMEOUT_MS) };
     }
     const isSettled = (administration.quorumsIn?.(view).length ?? 1) === 1;
     const answer: Answer = isSettled
       ? { kind: "done", text: "nothing to change" }
-      : { kind: "refused", text: `${asked} is about to change the members` };
+      : { kind: "refused", text: `${asked} has a membership change in progress` };
     return { wanted, answer };
   }
 
@@ -110,23 +110,23 @@ export class MembershipAsking {
   }
 }
 
-/** Whether a majority of these members says that they are the members. */
+/** Whether a majority of `members` report exactly this member list. */
 export function isShown(shown: ShownMembers, members: readonly NodeId[]): boolean {
   const name = members.toSorted().join(" ");
   const agree = members.filter((node) => shown.get(node)?.toSorted().join(" ") === name);
   return agree.length >= majorityOf(members.length);
 }
 
-/** `n1: +n4 -n2, members are n1 n3 n4`, or why they are not. */
-export function describeAsked({ change, wanted, answer }: Asked, isProven: boolean): string {
+/** Describes a change, such as `n1: +n4 -n2, members are n1 n3 n4`, or why it was not verified. */
+export function describeAsked({ change, wanted, answer }: Asked, isVerified: boolean): string {
   const what = changeText(change);
-  if (isProven) return `${what}, members are ${wanted.join(" ")}`;
+  if (isVerified) return `${what}, members are ${wanted.join(" ")}`;
   switch (answer.kind) {
     case "done":
-      return `${what}, done, but not seen on a majority of the members`;
+      return `${what}, acknowledged but not verified on a majority of the members`;
     case "refused":
       return `${what}, refused (${answer.text})`;
     case "open":
-      return `${what}, not done yet, and may still come (${answer.text})`;
+      return `${what}, not complete but may still take effect (${answer.text})`;
   }
 }

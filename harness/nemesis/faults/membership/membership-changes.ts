@@ -6,15 +6,15 @@ import type { Random } from "../../../core/random.ts";
 import { majorityOf } from "../partition/grudges.ts";
 
 /**
- * What is changed: `leader-leaves`: whoever is asked; `replace`: one in, one out, a dead one if there is any; `reshape`: any other set of members, mostly
- * by several nodes in and out at once.
+ * The kinds of change. `leader-leaves` removes the node that gets the request. `replace` adds one node and removes
+ * another, preferring one that is down. `reshape` switches to a random member set, usually changing several nodes.
  */
 const CHANGES = ["leave", "join", "replace", "leader-leaves", "reshape"] as const;
 export type ChangeKind = (typeof CHANGES)[number];
 
 /**
- * `rivals`: the leader is asked to make way and a moment later for a change, and the next node that comes to lead is asked
- * for another change at once. What the first one began may be half done then, and nobody else may know of it (Ongaro,
+ * `rivals` requests a leadership transfer and, a moment later, a change from the old leader. It then requests another
+ * change from the new leader immediately. The first change may be half complete and unknown to the other nodes (Ongaro,
  * "bug in single-server membership changes", raft-dev, 10 July 2015).
  */
 export const MEMBERSHIP_TARGETS = [...CHANGES, "rivals"] as const;
@@ -22,63 +22,63 @@ export type MembershipTarget = (typeof MEMBERSHIP_TARGETS)[number];
 
 const nodesSchema = z.array(z.string()).readonly();
 
-const askedChangeSchema = z
+const requestedChangeSchema = z
   .object({
     ask: z.string(),
     add: nodesSchema,
     remove: nodesSchema,
-    /** Milliseconds since the start. */
+    /** Delay in milliseconds after the start operation. */
     afterMs: z.number().nonnegative().exactOptional(),
-    /** To whom the node that is asked is to hand its leadership, from the start on. */
+    /** A member to transfer leadership to. The transfer is requested immediately, before the delay. */
     handOverTo: z.string().exactOptional(),
   })
   .readonly();
 
-/** What these nodes are asked: `{"changes":[{"ask":"n1","add":["n4"],"remove":[]}]}`. */
+/** The changes, and the node to send each to: `{"changes":[{"ask":"n1","add":["n4"],"remove":[]}]}`. */
 export const explicitChangesSchema = z
   .object({
-    changes: z.array(askedChangeSchema).readonly(),
+    changes: z.array(requestedChangeSchema).readonly(),
   })
   .readonly();
 
-export type AskedChange = z.infer<typeof askedChangeSchema>;
+export type AskedChange = z.infer<typeof requestedChangeSchema>;
 
 export interface MemberSituation {
   readonly nodes: readonly NodeId[];
   readonly running: ReadonlySet<NodeId>;
   /**
-   * Nodes that may be lost for good at any time: no majority is to need one, and a change that would gives way to another one.
-   * Null, or left out: there is none then.
+   * Nodes that may be lost permanently at any time. A change whose majority would depend on them is replaced by another
+   * change. If null or omitted, an unsuitable change is not replaced.
    */
   readonly endangered?: readonly NodeId[] | null;
-  /** As the node sees it that is asked. */
+  /** The members according to the node that gets the request. */
   readonly members: readonly NodeId[];
   readonly asked: NodeId;
 }
 
-/** In clusters of more nodes than that, so many members stay; in smaller ones, all but one. */
-const FEWEST_MEMBERS = 3;
+/** The minimum number of members. In clusters of this size or smaller, at most one node is removed. */
+const MIN_MEMBERS = 3;
 
-/** With so many members, one can be lost. */
+/** The smallest membership that tolerates the loss of one member. */
 export const FEWEST_SAFE = 3;
-const MOST_DRAWS = 20;
+const MAX_ATTEMPTS = 20;
 
-/** A change that leaves enough members, and a majority of them running; or why there is none. */
+/** Picks a change that leaves enough members with a majority running, or returns the reason that none was found. */
 export function drawChange(
   target: MembershipTarget,
   situation: MemberSituation,
   stream: Random,
 ): AskedChange | string {
   const { endangered = null, members } = situation;
-  if (endangered === null) return drawOnce(target, situation, stream);
-  const first = drawOnce(members.length < FEWEST_SAFE ? "join" : target, situation, stream);
+  if (endangered === null) return tryRandomChange(target, situation, stream);
+  const first = tryRandomChange(members.length < FEWEST_SAFE ? "join" : target, situation, stream);
   let change = first;
-  for (let draw = 1; typeof change === "string" && draw < MOST_DRAWS; draw++)
-    change = drawOnce(stream.pick(CHANGES), situation, stream);
+  for (let draw = 1; typeof change === "string" && draw < MAX_ATTEMPTS; draw++)
+    change = tryRandomChange(stream.pick(CHANGES), situation, stream);
   return typeof change === "string" ? first : change;
 }
 
-function drawOnce(
+function tryRandomChange(
   target: MembershipTarget,
   situation: MemberSituation,
   stream: Random,
@@ -90,20 +90,20 @@ function drawOnce(
   if (typeof wanted === "string") return wanted;
   const add = wanted.filter((node) => !members.includes(node));
   const remove = members.filter((node) => !wanted.includes(node));
-  if (add.length + remove.length === 0) return "the members that were drawn are those there are";
-  const fewest = Math.min(FEWEST_MEMBERS, nodes.length - 1);
+  if (add.length + remove.length === 0) return "the chosen members are already the current members";
+  const fewest = Math.min(MIN_MEMBERS, nodes.length - 1);
   if (wanted.length < fewest) return `fewer than ${fewest} members would be left`;
   const fit = wanted.filter((node) => running.has(node));
   if (fit.length < majorityOf(wanted.length))
-    return `of the members ${wanted.join(" ")}, no majority would be running`;
+    return `the members ${wanted.join(" ")} would not have a running majority`;
   if (wanted.filter((node) => !endangered.includes(node)).length < majorityOf(wanted.length))
-    return `of the members ${wanted.join(" ")}, a majority may be lost for good`;
+    return `the members ${wanted.join(" ")} could permanently lose their majority`;
   return { ask: asked, add, remove };
 }
 
 /**
- * When two leaders each take one node away from an even number, there are majorities of both sets that have nobody in common;
- * when they start from an odd number, there are none.
+ * If two leaders each remove one node from an even-sized cluster, the two resulting member sets have disjoint
+ * majorities. That cannot happen with an odd-sized cluster.
  */
 function rivalKind(memberCount: number, stream: Random): ChangeKind {
   return memberCount % 2 === 0 ? "leave" : stream.pick(["join", "join", "leave", "replace"]);
@@ -151,7 +151,7 @@ function wantedMembers(
       return [...members.filter((node) => node !== gone), stream.pick(outsiders)];
     }
     case "reshape": {
-      const fewest = Math.min(FEWEST_MEMBERS, nodes.length);
+      const fewest = Math.min(MIN_MEMBERS, nodes.length);
       return stream.shuffle(nodes).slice(0, stream.between(fewest, nodes.length));
     }
     default:

@@ -29,36 +29,38 @@ import { askRivals, leadersIn } from "./membership-rivals.ts";
 export const CHANGE_MEMBERS = "change-members";
 export const RESTORE_MEMBERS = "restore-members";
 
-const AIMS: AimFormat<MembershipTarget, { readonly changes: readonly AskedChange[] }> = {
-  targets: MEMBERSHIP_TARGETS,
-  explicit: explicitChangesSchema,
-  example: '{"changes":[{"ask":"n1","add":["n4"],"remove":[]}]}',
-};
+const SELECTION_FORMAT: AimFormat<MembershipTarget, { readonly changes: readonly AskedChange[] }> =
+  {
+    targets: MEMBERSHIP_TARGETS,
+    explicit: explicitChangesSchema,
+    example: '{"changes":[{"ask":"n1","add":["n4"],"remove":[]}]}',
+  };
 
 type Views = ReadonlyMap<NodeId, NodeView>;
 
 /**
- * Takes nodes into the system and sends others away, by the system's own requests. Every node that says it leads is asked,
- * each for a change of its own: of two that say so, one has been deposed and doesn't know it. The cure brings back the
- * members of the run's beginning, as far as they can still start.
+ * Adds and removes members through the system's admin API. Every node that reports being the leader gets its own
+ * change, because one of them may be a deposed leader that does not know it yet. Healing restores the initial members
+ * that can still start.
  *
- * A change that is refused, or not done in time, counts as skipped: it is for the system to say when it can be had. One that
- * was not done in time may still come, and its record says so.
+ * A change that is refused or times out is recorded as skipped, because the system may decide when to allow changes.
+ * The record of a timed-out change notes that it may still take effect.
  */
 export class MembershipNemesis implements Nemesis {
   readonly #cluster: Cluster;
   readonly #seed: Seed;
   readonly #administered: Administered;
-  readonly #asking: MembershipAsking;
+  readonly #requests: MembershipAsking;
   readonly #endangered: readonly NodeId[] | null;
   #starts = 0;
-  /** When the last start began. */
-  #beganNs: TimeNs = 0;
+  /** When the latest start operation was invoked. */
+  #startedNs: TimeNs = 0;
   #target = "none";
 
   /**
-   * @param endangered nodes that may be lost for good at any time. A change that a majority might not survive gives way to
-   * another one then, and too few members are soon more again. Null, or left out: it is skipped, and few remain few.
+   * @param endangered nodes that may be lost permanently at any time. If given, a change that could lose the majority
+   * is replaced by another, and a membership that gets too small is soon grown again. If null or omitted, such a change
+   * is skipped and a small membership stays small.
    */
   constructor(
     cluster: Cluster,
@@ -70,27 +72,29 @@ export class MembershipNemesis implements Nemesis {
     this.#cluster = cluster;
     this.#seed = seed;
     this.#administered = administered;
-    this.#asking = new MembershipAsking(cluster, administered);
+    this.#requests = new MembershipAsking(cluster, administered);
   }
 
   async invoke(f: string, value: Json): Promise<FaultRecord> {
     if (f === RESTORE_MEMBERS) return this.#restore();
     if (f !== CHANGE_MEMBERS)
       throw new HarnessError(`The membership nemesis has no operation '${f}'`);
-    const aim = parseAim(f, value, AIMS);
+    const selection = parseAim(f, value, SELECTION_FORMAT);
     const start = this.#starts++;
-    this.#beganNs = this.#administered.clock.now();
-    this.#target = aim.kind === "explicit" ? EXPLICIT : aim.target;
+    this.#startedNs = this.#administered.clock.now();
+    this.#target = selection.kind === "explicit" ? EXPLICIT : selection.target;
     try {
-      if (aim.kind === "explicit") return await this.#explicit(aim.explicit.changes);
-      return await (aim.target === "rivals" ? this.#rivals(start) : this.#drawn(aim.target, start));
+      if (selection.kind === "explicit") return await this.#explicit(selection.explicit.changes);
+      return await (selection.target === "rivals"
+        ? this.#rivals(start)
+        : this.#randomChanges(selection.target, start));
     } finally {
-      this.#asking.forget();
+      this.#requests.forget();
     }
   }
 
   underWay(): UnderWay | null {
-    const { asked } = this.#asking;
+    const { asked } = this.#requests;
     if (asked.length === 0) return null;
     return {
       f: CHANGE_MEMBERS,
@@ -102,7 +106,7 @@ export class MembershipNemesis implements Nemesis {
         nodes: [],
         evidence: null,
         effect: changesAsJson(asked),
-        description: `${asked.map(changeText).join("; ")}, under way when the run ended`,
+        description: `${asked.map(changeText).join("; ")}, in progress when the run ended`,
       },
     };
   }
@@ -111,28 +115,28 @@ export class MembershipNemesis implements Nemesis {
     const possible = possibleOn(this.#cluster.nodes, changes);
     return this.#recorded(
       EXPLICIT,
-      await Promise.all(possible.map((each) => this.#asking.ask(each))),
+      await Promise.all(possible.map((each) => this.#requests.ask(each))),
     );
   }
 
-  async #drawn(target: MembershipTarget, start: number): Promise<FaultRecord> {
+  async #randomChanges(target: MembershipTarget, start: number): Promise<FaultRecord> {
     if (this.#endangered !== null) await this.#leaders(start);
     const views = await viewsOf(this.#cluster);
-    const asked = this.#whomToAsk(views, start).map(async (node) => {
-      const change = this.#draw(target, start, node, views);
-      return typeof change === "string" ? change : this.#askNow(change);
+    const asked = this.#recipients(views, start).map(async (node) => {
+      const change = this.#pickChange(target, start, node, views);
+      return typeof change === "string" ? change : this.#requestNow(change);
     });
-    return this.#recordedAndMended(target, start, await Promise.all(asked));
+    return this.#recordAndRevertIfUnsafe(target, start, await Promise.all(asked));
   }
 
-  /** What is written down says when, where leaders may have been waited for. */
-  #askNow(change: AskedChange): Promise<Asked> {
-    if (this.#endangered === null) return this.#asking.ask(change);
-    const afterMs = Math.ceil((this.#administered.clock.now() - this.#beganNs) / NS_PER_MS);
-    return this.#asking.ask(afterMs > 0 ? { ...change, afterMs } : change, afterMs);
+  /** Sends a change now. Any time spent waiting for a leader is recorded as `afterMs`, for replay. */
+  #requestNow(change: AskedChange): Promise<Asked> {
+    if (this.#endangered === null) return this.#requests.ask(change);
+    const afterMs = Math.ceil((this.#administered.clock.now() - this.#startedNs) / NS_PER_MS);
+    return this.#requests.ask(afterMs > 0 ? { ...change, afterMs } : change, afterMs);
   }
 
-  /** Those that lead now or soon, where anybody does. */
+  /** Returns the leaders, waiting briefly for an election. Empty for leaderless systems. */
   async #leaders(start: number): Promise<readonly NodeId[]> {
     const { administration, clock } = this.#administered;
     if (!administration.transferRequest) return [];
@@ -140,8 +144,8 @@ export class MembershipNemesis implements Nemesis {
     return awaitLeaders(this.#cluster, stream, clock);
   }
 
-  /** Of two members none may fail: whoever left comes back at once, where nodes may be lost. */
-  async #recordedAndMended(
+  /** Records the results. If nodes may be lost, reverts a change that left too few members to survive a failure. */
+  async #recordAndRevertIfUnsafe(
     target: string,
     start: number,
     results: readonly (Asked | string)[],
@@ -153,12 +157,12 @@ export class MembershipNemesis implements Nemesis {
     if (wanted.length >= FEWEST_SAFE || answer.kind === "refused") return record;
     const [ask] = await this.#leaders(start);
     if (ask === undefined) return record;
-    const asked = await this.#askNow({ ask, add: change.remove, remove: change.add });
+    const asked = await this.#requestNow({ ask, add: change.remove, remove: change.add });
     const then = describeAsked(asked, asked.answer.kind === "done");
     return {
       ...record,
       description: `${record.description}; then ${then}`,
-      effect: changesAsJson(this.#asking.asked),
+      effect: changesAsJson(this.#requests.asked),
     };
   }
 
@@ -166,15 +170,15 @@ export class MembershipNemesis implements Nemesis {
     const asked = await askRivals({
       cluster: this.#cluster,
       clock: this.#administered.clock,
-      asking: this.#asking,
+      asking: this.#requests,
       stream: random(this.#seed, "membership", start, "rivals"),
-      draw: (node, views) => this.#draw("rivals", start, node, views),
+      draw: (node, views) => this.#pickChange("rivals", start, node, views),
     });
-    return this.#recordedAndMended("rivals", start, asked);
+    return this.#recordAndRevertIfUnsafe("rivals", start, asked);
   }
 
-  /** Where there are no leaders, any node will do. */
-  #whomToAsk(views: Views, start: number): readonly NodeId[] {
+  /** The leaders, or one random node if the system is leaderless. */
+  #recipients(views: Views, start: number): readonly NodeId[] {
     const leaders = leadersIn(views);
     if (leaders.length > 0 || this.#administered.administration.transferRequest) return leaders;
     return random(this.#seed, "membership", start, "ask")
@@ -182,14 +186,14 @@ export class MembershipNemesis implements Nemesis {
       .slice(0, 1);
   }
 
-  #draw(
+  #pickChange(
     target: MembershipTarget,
     start: number,
     asked: NodeId,
     views: Views,
   ): AskedChange | string {
-    const members = this.#asking.membersBy(views.get(asked));
-    if (members === null) return `${asked} does not say who is a member`;
+    const members = this.#requests.membersBy(views.get(asked));
+    if (members === null) return `${asked} does not report its members`;
     const situation = {
       nodes: this.#cluster.nodes,
       running: new Set(views.keys()),
@@ -201,16 +205,16 @@ export class MembershipNemesis implements Nemesis {
   }
 
   async #recorded(target: string, results: readonly (Asked | string)[]): Promise<FaultRecord> {
-    return membershipRecord(target, results, await this.#asking.shownMembers());
+    return membershipRecord(target, results, await this.#requests.shownMembers());
   }
 
   async #restore(): Promise<FaultRecord> {
     const { administration } = this.#administered;
     const [leader] = await findLeaders(this.#cluster);
-    const [anybody] = administration.transferRequest ? [] : (await viewsOf(this.#cluster)).keys();
-    const { answer, wanted } = await this.#asking.askToRestore(leader ?? anybody);
-    const shown = await this.#asking.shownMembers();
-    const holds = answer.kind === "done" && isShown(shown, wanted);
+    const [anyNode] = administration.transferRequest ? [] : (await viewsOf(this.#cluster)).keys();
+    const { answer, wanted } = await this.#requests.askToRestore(leader ?? anyNode);
+    const reported = await this.#requests.shownMembers();
+    const holds = answer.kind === "done" && isShown(reported, wanted);
     const members = wanted.join(" ");
     return {
       fault: "membership",
@@ -218,13 +222,13 @@ export class MembershipNemesis implements Nemesis {
       target: "members of the beginning",
       outcome: holds ? "healed" : "failed",
       nodes: wanted,
-      description: holds ? `members are ${members} again` : `not proven: members ${members} again`,
-      evidence: { answer: `${answer.kind}: ${answer.text}`, members: Object.fromEntries(shown) },
+      description: `${holds ? "" : "not verified: "}members restored to ${members}`,
+      evidence: { answer: `${answer.kind}: ${answer.text}`, members: Object.fromEntries(reported) },
     };
   }
 }
 
-/** Without nodes that the cluster does not have. */
+/** Drops nodes that are not in the cluster from the changes. */
 function possibleOn(
   nodes: readonly NodeId[],
   changes: readonly AskedChange[],

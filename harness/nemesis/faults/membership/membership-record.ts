@@ -3,32 +3,32 @@ import { type Asked, describeAsked, isShown, type ShownMembers } from "./members
 import { changesAsJson } from "./membership-changes.ts";
 
 /**
- * What came of a start.
+ * Builds the record of a membership start operation.
  *
- * @param results what was asked, or why it was not.
+ * @param results each attempted change, or the reason that it was not attempted.
  */
 export function membershipRecord(
   target: string,
   results: readonly (Asked | string)[],
-  shown: ShownMembers,
+  reported: ShownMembers,
 ): FaultRecord {
   const facts = { fault: "membership", phase: "start", target } as const;
   const asked = results.filter((each) => typeof each !== "string");
   if (asked.length === 0) {
-    const [description = "no running node says that it leads"] = results.filter(
+    const [description = "no running node reports being the leader"] = results.filter(
       (each) => typeof each === "string",
     );
     return { ...facts, outcome: "skipped", nodes: [], description, evidence: null };
   }
-  const proven = asked.filter(
-    ({ answer, wanted }) => answer.kind === "done" && isShown(shown, wanted),
+  const verified = asked.filter(
+    ({ answer, wanted }) => answer.kind === "done" && isShown(reported, wanted),
   );
-  const nodes = proven.flatMap(({ change }) => [...change.add, ...change.remove]);
+  const nodes = verified.flatMap(({ change }) => [...change.add, ...change.remove]);
   return {
     ...facts,
-    outcome: proven.length > 0 ? "installed" : "skipped",
+    outcome: verified.length > 0 ? "installed" : "skipped",
     nodes: [...new Set(nodes)].toSorted(),
-    description: asked.map((each) => describeAsked(each, proven.includes(each))).join("; "),
+    description: asked.map((each) => describeAsked(each, verified.includes(each))).join("; "),
     evidence: {
       asked: asked.map(({ change, before, wanted, answer }) => ({
         ...change,
@@ -36,7 +36,7 @@ export function membershipRecord(
         wanted,
         answer: `${answer.kind}: ${answer.text}`,
       })),
-      members: Object.fromEntries(shown),
+      members: Object.fromEntries(reported),
     },
     effect: changesAsJson(asked.map(({ change }) => change)),
   };

@@ -5,7 +5,7 @@ import { CHANGE_MEMBERS, MembershipNemesis, RESTORE_MEMBERS } from "./membership
 
 export const membership: Fault = {
   name: "membership",
-  summary: "Asks the system to take nodes in and send others away, the leader too.",
+  summary: "Adds and removes cluster members, including the leader.",
   targets: MEMBERSHIP_TARGETS,
   firstTargets: [],
   start: CHANGE_MEMBERS,

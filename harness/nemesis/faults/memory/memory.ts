@@ -2,10 +2,10 @@ import { AT_MOST_A_MINORITY, disturbanceFault } from "../../disturbances/disturb
 
 export const memory = disturbanceFault({
   name: "memory",
-  summary: "Leaves nodes so little memory that the kernel kills them, and starts them again.",
+  summary: "Limits the memory of nodes until the kernel kills them, then restarts them.",
   targets: AT_MOST_A_MINORITY,
   isDeadly: true,
-  // At rest, a Node.js program has about 18 MB that cannot be taken from it; it needs more as soon as it works.
+  // An idle Node.js process has about 18 MB that cannot be reclaimed, and needs more under load.
   draw: (_, random) => ({ kind: "memory", megabytes: random.between(16, 40) }),
   describe: ({ megabytes }) => `${megabytes} MB of memory`,
 });

@@ -6,32 +6,32 @@ import { drawPpm, percentText } from "../../disturbances/parts-in-a-million.ts";
 
 export const packet = disturbanceFault({
   name: "packet",
-  summary: "Delays, loses, repeats and reorders what nodes send to each other.",
+  summary: "Delays, drops, duplicates and reorders packets between nodes.",
   draw: (isMinority, random) => ({
     kind: "packet",
-    conditions: drawConditions(isMinority, random),
+    conditions: randomConditions(isMinority, random),
   }),
   drawForScene: (_isMinority, random) => ({
     kind: "packet",
     conditions: {
-      latency: drawDelay(30, 70, random),
+      latency: randomDelay(30, 70, random),
       lossPpm: drawPpm(3, 10, random),
       duplicatePpm: drawPpm(30, 60, random),
       reorderPpm: drawPpm(20, 50, random),
     },
   }),
-  describe: ({ conditions }) => conditionsInWords(conditions),
+  describe: ({ conditions }) => describeConditions(conditions),
 });
 
-const TROUBLES = ["delay", "loss", "duplicate", "reorder", "mixture"] as const;
+const IMPAIRMENTS = ["delay", "loss", "duplicate", "reorder", "mixture"] as const;
 
-function drawConditions(isMinority: boolean, random: Random): LinkConditions {
+function randomConditions(isMinority: boolean, random: Random): LinkConditions {
   const lossPpm = drawPpm(5, isMinority ? 30 : 15, random);
   const duplicatePpm = drawPpm(5, 30, random);
   const reorderPpm = drawPpm(5, 30, random);
-  const latency = drawDelay(20, isMinority ? 200 : 60, random);
-  const trouble = random.pick(TROUBLES);
-  switch (trouble) {
+  const latency = randomDelay(20, isMinority ? 200 : 60, random);
+  const impairment = random.pick(IMPAIRMENTS);
+  switch (impairment) {
     case "delay":
       return { ...PERFECT_LINKS, latency };
     case "loss":
@@ -39,29 +39,29 @@ function drawConditions(isMinority: boolean, random: Random): LinkConditions {
     case "duplicate":
       return { ...PERFECT_LINKS, duplicatePpm };
     case "reorder":
-      // Without a delay, there is hardly anything under way that could be overtaken.
+      // Without a delay, there are hardly any packets in flight to reorder.
       return { ...PERFECT_LINKS, latency: { kind: "constant", meanMs: 20 }, reorderPpm };
     case "mixture":
-      return { latency: drawDelay(20, 60, random), lossPpm, duplicatePpm, reorderPpm };
+      return { latency: randomDelay(20, 60, random), lossPpm, duplicatePpm, reorderPpm };
     default:
-      return assertNever(trouble);
+      return assertNever(impairment);
   }
 }
 
-/** Both kinds have jitter. */
-function drawDelay(lowMs: number, highMs: number, random: Random): Latency {
+/** Both distributions have jitter. */
+function randomDelay(lowMs: number, highMs: number, random: Random): Latency {
   const kind = random.pick(["uniform", "exponential"] as const);
   return { kind, meanMs: random.between(lowMs, highMs) };
 }
 
-function conditionsInWords(conditions: LinkConditions): string {
-  const parts = latencyInWords(conditions.latency);
+function describeConditions(conditions: LinkConditions): string {
+  const parts = describeLatency(conditions.latency);
   if (conditions.lossPpm > 0) parts.push(`${percentText(conditions.lossPpm)} loss`);
   if (conditions.duplicatePpm > 0) parts.push(`${percentText(conditions.duplicatePpm)} duplicates`);
   if (conditions.reorderPpm > 0) parts.push(`${percentText(conditions.reorderPpm)} reordered`);
   return parts.length > 0 ? parts.join(", ") : "perfect links";
 }
 
-function latencyInWords(latency: Latency): string[] {
+function describeLatency(latency: Latency): string[] {
   return latency.kind === "none" ? [] : [`${latency.meanMs} ms delay (${latency.kind})`];
 }

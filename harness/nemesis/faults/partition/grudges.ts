@@ -3,7 +3,7 @@ import { assertNever } from "../../../core/assert.ts";
 import type { NodeId } from "../../../core/ids.ts";
 import type { Random } from "../../../core/random.ts";
 
-/** Shapes of partition that follow from the list of nodes alone. */
+/** Partition shapes that depend only on the list of nodes, not on their roles. */
 export const SHAPES = [
   "one",
   "majority",
@@ -15,22 +15,22 @@ export const SHAPES = [
 ] as const;
 export type Shape = (typeof SHAPES)[number];
 
-/** A way to cut a cluster. */
+/** A network partition. */
 export interface Partition {
   readonly grudge: Grudge;
-  /** Those that lose: the smaller side, the deaf half, everyone in a ring; in the order of the cluster. */
+  /** The affected nodes, in cluster order: the smaller side, the half that drops messages, or all nodes in a ring. */
   readonly nodes: readonly NodeId[];
-  /** One line for people: `{n1 n2} | {n3 n4 n5}`. */
+  /** A one-line description, such as `{n1 n2} | {n3 n4 n5}`. */
   readonly description: string;
 }
 
 /** Larger clusters get a balanced random ring, as in Jepsen's `majorities-ring`. */
 const EXACT_RING_MAX_NODES = 5;
 
-/** A random ring in which two nodes see the same majority is thrown away; after this many, the exact ring is taken. */
+/** A random ring is rejected if two nodes see the same majority. After this many attempts, use the exact ring. */
 const RING_ATTEMPTS = 20;
 
-/** A random partition of this shape, or null when the cluster is too small to be cut so. */
+/** A random partition of this shape, or null if the cluster is too small for it. */
 export function partitionOf(
   shape: Shape,
   nodes: readonly NodeId[],
@@ -56,7 +56,7 @@ export function partitionOf(
   }
 }
 
-/** Cuts the nodes of `side` off from all others, or null when that cuts nothing. */
+/** Partitions the nodes in `side` from all others. Returns null if either side is empty. */
 export function splitBetween(
   nodes: readonly NodeId[],
   side: ReadonlySet<NodeId>,
@@ -65,7 +65,7 @@ export function splitBetween(
   const outside = nodes.filter((node) => !side.has(node));
   if (inside.length === 0 || outside.length === 0) return null;
   return {
-    grudge: hearing(nodes, (to, from) => side.has(to) === side.has(from)),
+    grudge: grudgeWhere(nodes, (to, from) => side.has(to) === side.has(from)),
     nodes: inside,
     description: `${braced(inside)} | ${braced(outside)}`,
   };
@@ -81,31 +81,31 @@ function splitOff(count: number, nodes: readonly NodeId[], random: Random): Part
 }
 
 /**
- * Every node hears a majority, itself included, and no two nodes hear the same one. Up to five nodes stand in a ring and
- * each hears its nearest neighbours. Above, links are drawn one by one between the nodes that have fewest, so that
- * no node is better connected than the others by more than one or two links, and which majorities arise is random.
+ * Every node sees a majority that includes itself, and no two nodes see the same majority. Up to five nodes form a ring
+ * in which each node sees its nearest neighbors. In larger clusters, links are added one at a time between the
+ * least-connected nodes, so the majorities are random and link counts differ by at most one or two.
  */
 function majoritiesRing(nodes: readonly NodeId[], random: Random): Partition | null {
   if (nodes.length < 3) return null;
-  const heard =
+  const visible =
     (nodes.length > EXACT_RING_MAX_NODES ? balancedRing(nodes, random) : null) ??
     exactRing(random.shuffle(nodes));
-  const views = nodes.map((node) => `${node} hears ${braced(nodes.filter(hears(heard, node)))}`);
+  const views = nodes.map((node) => `${node} sees ${braced(nodes.filter(sees(visible, node)))}`);
   return {
-    grudge: hearing(nodes, (to, from) => hears(heard, to)(from)),
+    grudge: grudgeWhere(nodes, (to, from) => sees(visible, to)(from)),
     nodes,
     description: views.join(", "),
   };
 }
 
-type Heard = ReadonlyMap<NodeId, ReadonlySet<NodeId>>;
+type Visibility = ReadonlyMap<NodeId, ReadonlySet<NodeId>>;
 
-function hears(heard: Heard, to: NodeId): (from: NodeId) => boolean {
-  return (from) => heard.get(to)?.has(from) === true;
+function sees(visible: Visibility, to: NodeId): (from: NodeId) => boolean {
+  return (from) => visible.get(to)?.has(from) === true;
 }
 
-/** Each node hears the majority in whose middle it stands. With an even number of links to keep, all links stay two-way. */
-function exactRing(ring: readonly NodeId[]): Heard {
+/** Each node sees the majority centered on it. If each node keeps an even number of links, all links are two-way. */
+function exactRing(ring: readonly NodeId[]): Visibility {
   const majority = majorityOf(ring.length);
   const before = Math.floor(majority / 2);
   return new Map(
@@ -117,33 +117,33 @@ function exactRing(ring: readonly NodeId[]): Heard {
   );
 }
 
-function balancedRing(nodes: readonly NodeId[], random: Random): Heard | null {
+function balancedRing(nodes: readonly NodeId[], random: Random): Visibility | null {
   for (let attempt = 0; attempt < RING_ATTEMPTS; attempt++) {
-    const heard = balancedLinks(nodes, random);
-    const views = new Set([...heard.values()].map((view) => [...view].sort().join(" ")));
-    if (views.size === nodes.length) return heard;
+    const visible = balancedLinks(nodes, random);
+    const views = new Set([...visible.values()].map((view) => [...view].sort().join(" ")));
+    if (views.size === nodes.length) return visible;
   }
   return null;
 }
 
-/** Links the least linked node with the least linked one that it has no link to, until all hear a majority. */
-function balancedLinks(nodes: readonly NodeId[], random: Random): Heard {
-  const heard = new Map(nodes.map((node) => [node, new Set([node])]));
+/** Repeatedly links the least-connected node to its least-connected non-neighbor, until all nodes see a majority. */
+function balancedLinks(nodes: readonly NodeId[], random: Random): Visibility {
+  const visible = new Map(nodes.map((node) => [node, new Set([node])]));
   const leastLinked = (candidates: readonly NodeId[]) =>
     random
       .shuffle(candidates)
-      .map((node) => ({ node, links: heard.get(node) ?? new Set<NodeId>() }))
+      .map((node) => ({ node, links: visible.get(node) ?? new Set<NodeId>() }))
       .reduce((least, other) => (other.links.size < least.links.size ? other : least));
   for (;;) {
-    const poorest = leastLinked(nodes);
-    if (poorest.links.size >= majorityOf(nodes.length)) return heard;
-    const partner = leastLinked(nodes.filter((node) => !poorest.links.has(node)));
-    poorest.links.add(partner.node);
-    partner.links.add(poorest.node);
+    const fewestLinks = leastLinked(nodes);
+    if (fewestLinks.links.size >= majorityOf(nodes.length)) return visible;
+    const partner = leastLinked(nodes.filter((node) => !fewestLinks.links.has(node)));
+    fewestLinks.links.add(partner.node);
+    partner.links.add(fewestLinks.node);
   }
 }
 
-/** Two halves that do not hear each other, and one node that hears and is heard by all. */
+/** Two halves that cannot reach each other, plus one node that is connected to both. */
 function bridge(nodes: readonly NodeId[], random: Random): Partition | null {
   const [middle, ...others] = random.shuffle(nodes);
   if (middle === undefined || others.length < 2) return null;
@@ -151,7 +151,7 @@ function bridge(nodes: readonly NodeId[], random: Random): Partition | null {
   const onLeft = nodes.filter((node) => left.has(node));
   const onRight = nodes.filter((node) => node !== middle && !left.has(node));
   return {
-    grudge: hearing(
+    grudge: grudgeWhere(
       nodes,
       (to, from) => to === middle || from === middle || left.has(to) === left.has(from),
     ),
@@ -160,26 +160,29 @@ function bridge(nodes: readonly NodeId[], random: Random): Partition | null {
   };
 }
 
-/** A random half that is heard by the rest, but does not hear it. */
+/** A random half of the nodes can send to the other half, but cannot receive from it. */
 function oneWay(nodes: readonly NodeId[], random: Random): Partition | null {
   if (nodes.length < 2) return null;
   const half = random.chance(1, 2) ? Math.floor(nodes.length / 2) : Math.ceil(nodes.length / 2);
-  const deaf = new Set(random.shuffle(nodes).slice(0, half));
-  const deafNodes = nodes.filter((node) => deaf.has(node));
-  const others = nodes.filter((node) => !deaf.has(node));
+  const dropping = new Set(random.shuffle(nodes).slice(0, half));
+  const droppingNodes = nodes.filter((node) => dropping.has(node));
+  const others = nodes.filter((node) => !dropping.has(node));
   return {
-    grudge: hearing(nodes, (to, from) => !deaf.has(to) || deaf.has(from)),
-    nodes: deafNodes,
-    description: `${braced(deafNodes)} does not hear ${braced(others)}, but is heard`,
+    grudge: grudgeWhere(nodes, (to, from) => !dropping.has(to) || dropping.has(from)),
+    nodes: droppingNodes,
+    description: `${braced(droppingNodes)} drops messages from ${braced(others)}, but can send`,
   };
 }
 
-/** The grudge that leaves open exactly the links for which `mayHear` holds. A node always hears itself. */
-function hearing(nodes: readonly NodeId[], mayHear: (to: NodeId, from: NodeId) => boolean): Grudge {
+/** The grudge that leaves open exactly the links for which `isOpen` is true. A node can always reach itself. */
+function grudgeWhere(
+  nodes: readonly NodeId[],
+  isOpen: (to: NodeId, from: NodeId) => boolean,
+): Grudge {
   const grudge = new Map<NodeId, ReadonlySet<NodeId>>();
   for (const to of nodes) {
-    const unheard = nodes.filter((from) => from !== to && !mayHear(to, from));
-    if (unheard.length > 0) grudge.set(to, new Set(unheard));
+    const blocked = nodes.filter((from) => from !== to && !isOpen(to, from));
+    if (blocked.length > 0) grudge.set(to, new Set(blocked));
   }
   return grudge;
 }

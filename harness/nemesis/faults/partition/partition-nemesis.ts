@@ -14,9 +14,9 @@ import { describedGrudge } from "./describe-grudge.ts";
 import { type Partition, partitionOf, SHAPES, type Shape, splitBetween } from "./grudges.ts";
 
 /**
- * The shapes of `grudges.ts`; `leader`: the node that says it leads is alone; `leader-minority`: it has as many others with it
- * as leave a majority without it; `leader-deaf`: all hear it, and it hears nobody; `followers`: a minority of nodes that do not say
- * that they lead is cut off.
+ * The shapes in `grudges.ts`, plus targets that depend on the leader. `leader` isolates the leader. `leader-minority`
+ * puts the leader in the largest possible minority. `leader-deaf` lets the leader send but not receive. `followers`
+ * isolates a minority that contains no leader.
  */
 export const PARTITION_TARGETS = [
   ...SHAPES,
@@ -30,96 +30,106 @@ export type PartitionTarget = (typeof PARTITION_TARGETS)[number];
 export const START_PARTITION = "start-partition";
 export const STOP_PARTITION = "stop-partition";
 
-const AIMS: AimFormat<PartitionTarget, ExplicitCut> = {
+const SELECTION_FORMAT: AimFormat<PartitionTarget, ExplicitCut> = {
   targets: PARTITION_TARGETS,
   explicit: explicitCutSchema,
-  example: '{"grudge":{"n1":["n2"]}}, where n1 does not hear n2',
+  example: '{"grudge":{"n1":["n2"]}}, where n1 drops messages from n2',
 };
 
 const SKIPPED = { outcome: "skipped", nodes: [], evidence: null } as const;
 
-/** What was cut and not yet seen to be healed, whether or not the cut was proven. */
-interface Cut {
+/** A partition that was injected, verified or not, and is not yet verified as healed. */
+interface ActivePartition {
   readonly target: PartitionTarget | typeof EXPLICIT;
   readonly partition: Partition;
 }
 
 /**
- * Cuts the network between nodes and opens it again. Which nodes is drawn when the cut is made, unless the start
- * operation names every cut link.
+ * Partitions the network and heals it. The nodes are chosen at random on injection, unless the start operation lists
+ * every blocked link.
  */
 export class PartitionNemesis implements Nemesis {
   readonly #cluster: Cluster;
   readonly #seed: Seed;
   readonly #clock: Clock | null;
-  readonly #sleepersFirst: boolean;
+  readonly #pausedFirst: boolean;
   #starts = 0;
-  #cut: Cut | null = null;
+  #active: ActivePartition | null = null;
 
   /**
-   * @param clock by which it waits for a leader where there is none; left out: it does not.
-   * @param sleepersFirst whether paused nodes are cut off before all others; left out: they are as likely as the rest.
+   * @param clock used to wait for a leader when there is none. Default: do not wait.
+   * @param pausedFirst whether to isolate paused nodes in preference to others. Default: no preference.
    */
   constructor(
     cluster: Cluster,
     seed: Seed,
     clock: Clock | null = null,
-    sleepersFirst: boolean = false,
+    pausedFirst: boolean = false,
   ) {
-    this.#sleepersFirst = sleepersFirst;
+    this.#pausedFirst = pausedFirst;
     this.#cluster = cluster;
     this.#seed = seed;
     this.#clock = clock;
   }
 
   async invoke(f: string, value: Json): Promise<FaultRecord> {
-    if (f === START_PARTITION) return this.#start(parseAim(f, value, AIMS));
+    if (f === START_PARTITION) return this.#start(parseAim(f, value, SELECTION_FORMAT));
     if (f === STOP_PARTITION) return this.#stop();
     throw new HarnessError(`The partition nemesis has no operation '${f}'`);
   }
 
-  async #start(aim: Aim<PartitionTarget, ExplicitCut>): Promise<FaultRecord> {
-    const target = aim.kind === "target" ? aim.target : EXPLICIT;
+  async #start(selection: Aim<PartitionTarget, ExplicitCut>): Promise<FaultRecord> {
+    const target = selection.kind === "target" ? selection.target : EXPLICIT;
     const start = this.#starts++;
-    const plan = await this.#plan(aim, start);
+    const plan = await this.#plan(selection, start);
     const facts = { fault: "partition", phase: "start", target } as const;
     if (typeof plan === "string") return { ...facts, ...SKIPPED, description: plan };
     if (target === "leader" || target === "leader-minority") {
       await awaitPendingWrites(this.#cluster, plan.nodes, random(this.#seed, "moment", start));
-      if (!this.#parts(plan))
-        return { ...facts, ...SKIPPED, description: `${plan.nodes.join(" ")} went down meanwhile` };
+      if (!this.#separatesLiveNodes(plan))
+        return {
+          ...facts,
+          ...SKIPPED,
+          description: `${plan.nodes.join(" ")} went down in the meantime`,
+        };
     }
-    this.#cut = { target, partition: plan };
-    const proof = await attempt(() => this.#cluster.network.cut(plan.grudge));
-    // The links that could be cut have been.
-    if (proof.leftOut !== undefined && (await this.#stop()).outcome === "healed")
-      return { ...facts, ...SKIPPED, description: `not possible here: ${proof.leftOut}` };
+    this.#active = { target, partition: plan };
+    const verification = await attempt(() => this.#cluster.network.cut(plan.grudge));
+    // The driver could block only some of the links, so heal those and skip the fault.
+    if (verification.leftOut !== undefined && (await this.#stop()).outcome === "healed")
+      return { ...facts, ...SKIPPED, description: `not supported here: ${verification.leftOut}` };
     return {
       ...facts,
-      outcome: proof.holds ? "installed" : "failed",
+      outcome: verification.holds ? "installed" : "failed",
       nodes: plan.nodes,
-      description: proof.holds ? plan.description : `not proven: ${plan.description}`,
-      evidence: proof.evidence,
+      description: verification.holds ? plan.description : `not verified: ${plan.description}`,
+      evidence: verification.evidence,
       effect: effectOf(plan),
     };
   }
 
-  /** The partition to make, or why there is none to make. */
-  async #plan(aim: Aim<PartitionTarget, ExplicitCut>, start: number): Promise<Partition | string> {
+  /** The partition to inject, or the reason that none is possible. */
+  async #plan(
+    selection: Aim<PartitionTarget, ExplicitCut>,
+    start: number,
+  ): Promise<Partition | string> {
     const { nodes } = this.#cluster;
     if (nodes.filter((node) => this.#isUp(node)).length < 2) return "fewer than two nodes are up";
     const partition =
-      aim.kind === "explicit"
-        ? describedGrudge(nodes, grudgeOf(nodes, aim.explicit))
-        : await this.#draw(aim.target, start);
+      selection.kind === "explicit"
+        ? describedGrudge(nodes, grudgeOf(nodes, selection.explicit))
+        : await this.#randomPartition(selection.target, start);
     if (typeof partition === "string") return partition;
-    if (partition === null) return `${nodes.length} nodes cannot be cut like this`;
-    if (!this.#parts(partition))
-      return `no two nodes that are up would be parted by ${partition.description}`;
+    if (partition === null) return `${nodes.length} nodes cannot be partitioned this way`;
+    if (!this.#separatesLiveNodes(partition))
+      return `${partition.description} would not separate any two nodes that are up`;
     return partition;
   }
 
-  async #draw(target: PartitionTarget, start: number): Promise<Partition | string | null> {
+  async #randomPartition(
+    target: PartitionTarget,
+    start: number,
+  ): Promise<Partition | string | null> {
     const { nodes } = this.#cluster;
     const stream = random(this.#seed, "partition", start);
     if (!isAboutLeaders(target)) return partitionOf(target, nodes, stream);
@@ -127,19 +137,18 @@ export class PartitionNemesis implements Nemesis {
       target === "followers"
         ? await findLeaders(this.#cluster)
         : await awaitLeaders(this.#cluster, random(this.#seed, "election", start), this.#clock);
-    if (target !== "followers" && leaders.length === 0) return "no running node says that it leads";
-    if (target === "leader-deaf") return deafened(nodes, stream.pick(leaders));
+    if (target !== "followers" && leaders.length === 0)
+      return "no running node reports being the leader";
+    if (target === "leader-deaf") return blockIncoming(nodes, stream.pick(leaders));
     const { processes } = this.#cluster;
-    const asleep = nodes.filter(
-      (node) => this.#sleepersFirst && processes.state(node) === "paused",
-    );
+    const asleep = nodes.filter((node) => this.#pausedFirst && processes.state(node) === "paused");
     return splitBetween(nodes, new Set(sideOf(target, { nodes, leaders, asleep }, stream)));
   }
 
-  /** Whether there is a cut link between nodes that are up. Where there is none, no probe could prove the partition. */
-  #parts({ grudge }: Partition): boolean {
+  /** Whether the partition blocks a link between two nodes that are up. If not, no probe could verify it. */
+  #separatesLiveNodes({ grudge }: Partition): boolean {
     return [...grudge].some(
-      ([to, unheard]) => this.#isUp(to) && [...unheard].some((from) => this.#isUp(from)),
+      ([to, blocked]) => this.#isUp(to) && [...blocked].some((from) => this.#isUp(from)),
     );
   }
 
@@ -148,18 +157,18 @@ export class PartitionNemesis implements Nemesis {
   }
 
   async #stop(): Promise<FaultRecord> {
-    const cut = this.#cut;
-    const proof = await attempt(() => this.#cluster.network.heal());
-    if (proof.holds) this.#cut = null;
-    const what = cut?.partition.description ?? "every link (nothing was cut)";
+    const active = this.#active;
+    const verification = await attempt(() => this.#cluster.network.heal());
+    if (verification.holds) this.#active = null;
+    const what = active?.partition.description ?? "all links (no partition was active)";
     return {
       fault: "partition",
       phase: "stop",
-      outcome: proof.holds ? "healed" : "failed",
-      target: cut?.target ?? "none",
-      nodes: cut?.partition.nodes ?? [],
-      description: proof.holds ? `open again: ${what}` : `not proven open again: ${what}`,
-      evidence: proof.evidence,
+      outcome: verification.holds ? "healed" : "failed",
+      target: active?.target ?? "none",
+      nodes: active?.partition.nodes ?? [],
+      description: verification.holds ? `healed: ${what}` : `not verified as healed: ${what}`,
+      evidence: verification.evidence,
     };
   }
 }
@@ -170,44 +179,44 @@ function isAboutLeaders(target: PartitionTarget): target is LeaderTarget {
   return SHAPES.every((shape) => shape !== target);
 }
 
-function deafened(nodes: readonly NodeId[], deaf: NodeId): Partition | null {
-  return describedGrudge(nodes, grudgeOf(nodes, { grudge: { [deaf]: nodes } }));
+function blockIncoming(nodes: readonly NodeId[], node: NodeId): Partition | null {
+  return describedGrudge(nodes, grudgeOf(nodes, { grudge: { [node]: nodes } }));
 }
 
 interface Situation {
   readonly nodes: readonly NodeId[];
   readonly leaders: readonly NodeId[];
-  /** They may have led, and do not know yet what has come of it. */
+  /** Paused nodes. One of them may be a former leader that does not know it has been deposed. */
   readonly asleep: readonly NodeId[];
 }
 
-/** Who is cut off from the others. */
+/** The nodes to isolate from the others. */
 function sideOf(
   target: LeaderTarget,
   { asleep, leaders, nodes }: Situation,
   stream: Random,
 ): readonly NodeId[] {
   const followers = nodes.filter((node) => !leaders.includes(node));
-  const isAsleep = (node: NodeId): number => Number(asleep.includes(node));
+  const isPaused = (node: NodeId): number => Number(asleep.includes(node));
   const minority = stream
     .shuffle(followers)
-    .toSorted((a, b) => isAsleep(b) - isAsleep(a))
+    .toSorted((a, b) => isPaused(b) - isPaused(a))
     .slice(0, targetSize("followers", nodes.length));
   if (target === "followers") return minority;
   const leader = stream.pick(leaders);
   return target === "leader" ? [leader] : [leader, ...minority.slice(1)];
 }
 
-/** Nodes that the cluster does not have are left out. */
+/** Converts an explicit value to a grudge, ignoring nodes that are not in the cluster. */
 function grudgeOf(nodes: readonly NodeId[], { grudge }: ExplicitCut): Grudge {
   return new Map(
     ofNodes(nodes, grudge)
-      .map(([to, unheard]) => [to, nodes.filter((node) => unheard.includes(node))] as const)
-      .map(([to, unheard]) => [to, new Set(unheard.filter((from) => from !== to))] as const)
-      .filter(([, unheard]) => unheard.size > 0),
+      .map(([to, blocked]) => [to, nodes.filter((node) => blocked.includes(node))] as const)
+      .map(([to, blocked]) => [to, new Set(blocked.filter((from) => from !== to))] as const)
+      .filter(([, blocked]) => blocked.size > 0),
   );
 }
 
 function effectOf({ grudge }: Partition): Json {
-  return { grudge: Object.fromEntries([...grudge].map(([to, unheard]) => [to, [...unheard]])) };
+  return { grudge: Object.fromEntries([...grudge].map(([to, blocked]) => [to, [...blocked]])) };
 }

@@ -8,7 +8,7 @@ import {
 
 export const partition: Fault = {
   name: "partition",
-  summary: "Cuts the network between nodes, in one direction or both; some cuts flap.",
+  summary: "Partitions the network between nodes, in one or both directions. Some partitions flap.",
   targets: PARTITION_TARGETS,
   firstTargets: ["followers", "leader"],
   start: START_PARTITION,

@@ -3,7 +3,7 @@ import { processFault, STOPPING } from "../../processes/process-fault.ts";
 export const pause = processFault({
   ...STOPPING,
   name: "pause",
-  summary: "Stops nodes with SIGSTOP and lets them go on with SIGCONT.",
+  summary: "Pauses nodes with SIGSTOP and resumes them with SIGCONT.",
   stop: "resume",
   leaves: "paused",
   hitWord: "paused",

@@ -3,9 +3,9 @@ import { ENDING, processFault } from "../../processes/process-fault.ts";
 export const powerLoss = processFault({
   ...ENDING,
   name: "power-loss",
-  summary: "Ends nodes as a power cut does: what they had not synced to disk is lost.",
+  summary: "Simulates power loss: kills nodes and discards writes that were not synced to disk.",
   stop: "restore-power",
-  hitWord: "cut the power of",
+  hitWord: "powered off",
   awaitsWrites: true,
   isCrash: true,
   hit: (processes, node) => processes.losePower(node),

@@ -1,10 +1,10 @@
 import { ENDING, processFault } from "../../processes/process-fault.ts";
 
-/** A node that is stopped cannot end in good order: it is not asked to. */
+/** Skips paused nodes, which cannot stop gracefully. */
 export const terminate = processFault({
   ...ENDING,
   name: "terminate",
-  summary: "Asks nodes to end with SIGTERM, kills those that do not, and starts them again.",
+  summary: "Stops nodes with SIGTERM, kills any that do not exit, and restarts them.",
   stop: "start-terminated",
   hitWord: "terminated",
   canHit: ["running"],

@@ -11,16 +11,16 @@ import type { NodeHolds } from "../../node-holds.ts";
 import type { Nemesis } from "../../package.ts";
 
 export const START_UPGRADE = "upgrade";
-/** There is nothing to undo: who has the new version keeps it. */
+/** The stop operation has nothing to undo: upgraded nodes keep the new version. */
 export const STOP_UPGRADE = "stop-upgrade";
 
-const AIMS: AimFormat<"next", ExplicitNodes> = {
+const SELECTION_FORMAT: AimFormat<"next", ExplicitNodes> = {
   targets: ["next"],
   explicit: explicitNodesSchema,
   example: '{"nodes":["n1"]}',
 };
 
-/** A rolling upgrade: each start gives the next node another version, in an order that is drawn, until all have it. */
+/** A rolling upgrade. Each start operation upgrades one more node, in random order, until all are upgraded. */
 export class UpgradeNemesis implements Nemesis {
   readonly #cluster: Cluster;
   readonly #holds: NodeHolds;
@@ -35,16 +35,16 @@ export class UpgradeNemesis implements Nemesis {
 
   async invoke(f: string, value: Json): Promise<FaultRecord> {
     if (f === START_UPGRADE) {
-      const aim = parseAim(f, value, AIMS);
-      const [node] = aim.kind === "explicit" ? aim.explicit.nodes : this.#waiting();
-      return this.#upgrade(aim.kind === "explicit" ? EXPLICIT : aim.target, node);
+      const selection = parseAim(f, value, SELECTION_FORMAT);
+      const [node] = selection.kind === "explicit" ? selection.explicit.nodes : this.#waiting();
+      return this.#upgrade(selection.kind === "explicit" ? EXPLICIT : selection.target, node);
     }
     if (f !== STOP_UPGRADE) throw new HarnessError(`The upgrade nemesis has no operation '${f}'`);
     const facts = { fault: "upgrade", phase: "stop", outcome: "healed", target: "none" } as const;
     return { ...facts, nodes: [], description: "nothing to undo", evidence: null };
   }
 
-  /** Those that nobody has taken, and that can end in good order. */
+  /** Nodes that still need the upgrade, are running, and are not held by another fault. */
   #waiting(): readonly NodeId[] {
     return this.#order.filter(
       (node) =>
@@ -59,7 +59,7 @@ export class UpgradeNemesis implements Nemesis {
     const { upgrade } = this.#cluster.processes;
     if (node === undefined || upgrade === undefined) {
       const isDone = this.#upgraded.size === this.#order.length;
-      const description = isDone ? "all nodes have it" : "no node could be upgraded now";
+      const description = isDone ? "all nodes are upgraded" : "no node could be upgraded now";
       return { ...facts, outcome: "skipped", nodes: [], description, evidence: null };
     }
     this.#holds.beginRecovery(node, "upgrade");
@@ -70,7 +70,7 @@ export class UpgradeNemesis implements Nemesis {
       ...facts,
       outcome: holds ? "installed" : "failed",
       nodes: [node],
-      description: holds ? `upgraded ${node}` : `not proven upgraded: ${node}`,
+      description: holds ? `upgraded ${node}` : `not verified as upgraded: ${node}`,
       evidence,
       effect: { nodes: [node] },
     };

@@ -3,11 +3,11 @@ import { START_UPGRADE, STOP_UPGRADE, UpgradeNemesis } from "./upgrade-nemesis.t
 
 export const upgrade: Fault = {
   name: "upgrade",
-  summary: "Ends one node after the other in good order, and starts it in another version.",
+  summary: "Stops nodes gracefully one at a time and restarts each with another version.",
   targets: ["next"],
   firstTargets: [],
   start: START_UPGRADE,
   stop: STOP_UPGRADE,
   isAct: true,
-  create: (means) => new UpgradeNemesis(means),
+  create: (context) => new UpgradeNemesis(context),
 };
