@@ -5,7 +5,7 @@ import { CallTimeout, NodeUnreachable } from "./client.ts";
 const NODES = ["n1", "n2", "n3", "n4"];
 const refusal = { type: "error", code: 11 };
 
-/** What the client gets when the nodes answer so, in this order. */
+/** The client's result when the nodes respond like this, in this order. */
 async function ask(wanted, ...answers) {
   const ids = new Set();
   const session = {
@@ -25,14 +25,14 @@ async function ask(wanted, ...answers) {
   return outcome;
 }
 
-test("tutorial: what enough nodes say alike is the answer, whatever others say", async () => {
+test("tutorial: the response that enough nodes agree on is accepted, regardless of the others", async () => {
   const [right, wrong] = [5, 6].map((value) => ({ type: "read_ok", value }));
   expect(await ask(2, wrong, right, refusal, right)).toEqual(right);
   expect(await ask(1, refusal, refusal, refusal, right)).toEqual(right);
   expect(await ask(2, wrong, right, refusal, refusal)).toBeInstanceOf(CallTimeout);
 });
 
-test("only what every node has refused is refused", async () => {
+test("a request counts as refused only if every node refused it", async () => {
   const down = new NodeUnreachable("n1", "down");
   const silent = new CallTimeout("n1", "read", 100);
   expect(await ask(1, down, refusal, refusal, refusal)).toEqual(refusal);

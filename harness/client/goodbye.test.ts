@@ -3,7 +3,7 @@ import { Sessions } from "../cluster/common/sessions.ts";
 import { createRealClock } from "../runner/real-clock.ts";
 import { sayingGoodbye } from "./goodbye.ts";
 
-test("tutorial: each node that was asked hears once that the client is gone, though another is down", async () => {
+test("tutorial: each contacted node is notified once when the client closes, even if another node is down", async () => {
   const heard = [];
   const sessions = new Sessions(createRealClock(), (node, { body, src }) => {
     if (node !== "n1") heard.push(`${src} to ${node}: ${body.type}`);

@@ -12,7 +12,7 @@ import {
 const errorReply = (code: number, text?: string): Body =>
   text === undefined ? { type: "error", code } : { type: "error", code, text };
 
-test("tutorial: a definite error fails, an indefinite one leaves the outcome open", () => {
+test("tutorial: a definite error completes as fail, an indefinite error as info", () => {
   expect(completionOfErrorReply(errorReply(11, "no leader"), true)).toEqual({
     type: "fail",
     error: ["temporarily-unavailable", "no leader"],
@@ -25,13 +25,13 @@ test.each(ERROR_CODES)("error $code $name: definite $definite", ({ code, definit
   expect(completionOfErrorReply(errorReply(code), false).type).toBe("fail");
 });
 
-test("a code that nobody documented is indefinite", () => {
+test("an unknown error code is indefinite", () => {
   expect(errorMeaning(1234)).toMatchObject({ definite: false });
   expect(errorMeaning("eleven")).toMatchObject({ definite: false });
   expect(errorMeaning(undefined)).toMatchObject({ definite: false });
 });
 
-test("only a request that never left fails; a timeout leaves a write open and a read done with", () => {
+test("an unsent request fails; a timeout is info for a write and fail for a read", () => {
   const timeout = new CallTimeout("n1", "write", 1_000);
   expect(completionOfThrown(timeout, true)).toEqual({ type: "info", error: "timeout" });
   expect(completionOfThrown(timeout, false)).toEqual({ type: "fail", error: "timeout" });
@@ -39,11 +39,11 @@ test("only a request that never left fails; a timeout leaves a write open and a 
   expect(completionOfThrown(unreachable, true)).toEqual({ type: "fail", error: "unreachable" });
 });
 
-test("what nobody foresaw is not swallowed", () => {
+test("an unexpected error is rethrown", () => {
   expect(() => completionOfThrown(new Error("bug"), true)).toThrow("bug");
 });
 
-test("who is refused by a node without a leader, or finds none, was not served; who is told a no was", () => {
+test("an unavailable or unreachable node counts as not served, but a negative response counts as served", () => {
   const refused = completionOfErrorReply(errorReply(11, "no leader"), true);
   const unreachable = completionOfThrown(new NodeUnreachable("n1", "it is down"), true);
   const failedCas = completionOfErrorReply(errorReply(22, "it is 3"), true);

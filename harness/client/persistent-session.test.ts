@@ -6,7 +6,7 @@ import { persistentSession } from "./persistent-session.ts";
 
 type Answer = Body | Error;
 
-/** Time passes at once. */
+/** A clock that advances instantly. */
 const clock: Clock = {
   now: () => 0,
   schedule: (_, run) => {
@@ -17,7 +17,7 @@ const clock: Clock = {
 const silence = new CallTimeout("n1", "write", 200);
 const refused: Body = { type: "error", code: 11 };
 
-/** Calls n1 of n1, n2, n3, whose answers come in this order; tells whom it asked under which id. */
+/** Calls n1 of three nodes that respond in the given order, and records each attempt's node and ID. */
 function call(...answers: readonly Answer[]) {
   return callWith({}, ...answers);
 }
@@ -41,47 +41,47 @@ async function callWith(more: { readonly repeats?: boolean }, ...answers: readon
   return { asked, outcome, persistent };
 }
 
-test("tutorial: a request without an answer goes to the next node, under the same id", async () => {
+test("tutorial: a request that times out is retried on the next node with the same ID", async () => {
   const { asked, outcome } = await call(silence, silence, { type: "write_ok" });
   expect(asked).toEqual(["n1 1", "n2 1", "n3 1"]);
   expect(outcome).toEqual({ type: "write_ok" });
 });
 
-test("ids rise from call to call", async () => {
+test("IDs increase with each call", async () => {
   const { asked, persistent } = await call({ type: "write_ok" }, { type: "write_ok" });
   await persistent.call("n3", { type: "write" }, 1_000);
   expect(asked).toEqual(["n1 1", "n3 2"]);
 });
 
-test("a leader that is named is asked next", async () => {
+test("a retry goes to the leader that a reply named", async () => {
   const { asked } = await call(silence, { ...refused, leader: "n1" }, { type: "write_ok" });
   expect(asked).toEqual(["n1 1", "n2 1", "n1 1"]);
 });
 
-test("a refusal, and that a node is out of reach, are answers as long as no copy was left without one", async () => {
+test("a refusal or an unreachable node is passed through if no attempt timed out", async () => {
   expect((await call(refused)).outcome).toEqual(refused);
   const unreachable = new NodeUnreachable("n1", "it is down");
   expect((await call(unreachable)).outcome).toBe(unreachable);
 });
 
-test("what is said of a later copy tells nothing of the first", async () => {
+test("refusing a retry does not settle the first attempt", async () => {
   const down = new NodeUnreachable("n2", "it is down");
   const { asked, outcome } = await call(silence, down, refused, { type: "error", code: 13 });
   expect(asked).toHaveLength(4);
   expect(outcome).toBe(silence);
 });
 
-test("what is said of the request itself counts for all copies", async () => {
+test("a reply that settles the request applies to all attempts", async () => {
   const observed: Body = { type: "error", code: 22, observed: 5 };
   expect((await call(silence, observed)).outcome).toEqual(observed);
 });
 
-test("other errors are passed on", async () => {
+test("other errors are rethrown", async () => {
   const broken = new Error("a bug of the harness");
   expect((await call(broken)).outcome).toBe(broken);
 });
 
-test("every second request that was answered comes once more, and its client does not wait for it", async () => {
+test("every second completed request is resent in the background", async () => {
   const done: Body = { type: "write_ok" };
   const { asked, persistent } = await callWith({ repeats: true }, done, done, silence, done);
   expect(await persistent.call("n2", { type: "write" }, 1_000)).toEqual(done);
@@ -90,7 +90,7 @@ test("every second request that was answered comes once more, and its client doe
   expect(asked).toEqual(["n1 1", "n2 2", "n2 2", "n3 3"]);
 });
 
-test("after an outage, an earlier write comes again to the node that answers", async () => {
+test("after an outage, an earlier write is resent to the node that responds", async () => {
   const done: Body = { type: "write_ok" };
   const answers = [done, silence, done, done, done, done];
   const { asked, persistent } = await callWith({ repeats: true }, ...answers);

@@ -12,7 +12,7 @@ const ENDPOINT = {
   settings: {},
 };
 
-/** Time jumps to whatever is waited for. */
+/** A clock that jumps to each scheduled time. */
 function jumpingClock(): Clock {
   let time = 0;
   return {
@@ -52,7 +52,7 @@ function adapterBy(open: () => ServerClient) {
   };
 }
 
-test("tutorial: requests of the protocol become calls of the user's client", async () => {
+test("tutorial: protocol requests become calls to the user's client", async () => {
   const { ask } = adapterOf({});
   expect(await ask({ type: "init", node_id: "n1" })).toEqual({ type: "init_ok", in_reply_to: 7 });
   expect(await ask({ type: "read", key: 1 })).toMatchObject({ type: "error", code: 20 });
@@ -64,11 +64,11 @@ test("tutorial: requests of the protocol become calls of the user's client", asy
   expect(await ask({ type: "txn", txn: [] })).toMatchObject({ type: "error", code: 10 });
 });
 
-describe("what the client throws", () => {
+describe("an error thrown by the client", () => {
   const failing = (thrown: unknown) =>
     adapterOf({ write: () => Promise.reject(thrown) }).ask({ type: "write", key: 1, value: 5 });
 
-  test("may have happened", async () => {
+  test("is indefinite by default", async () => {
     const cause = new Error("ECONNRESET");
     const thrown = new TypeError("fetch failed", { cause });
     expect(await failing(thrown)).toMatchObject({
@@ -80,18 +80,18 @@ describe("what the client throws", () => {
     expect(await failing("a word")).toMatchObject({ code: 13, text: "a word" });
   });
 
-  test("has not happened, if the client says so, in whatever copy of the class", async () => {
+  test("is definite if marked so, even by another copy of the class", async () => {
     expect(await failing(new DefiniteFailure("full"))).toMatchObject({ code: 11, text: "full" });
     expect(await failing({ definite: true })).toMatchObject({ code: 11 });
   });
 });
 
-test("what is no answer is told with its value", async () => {
+test("an invalid return value is reported with the value", async () => {
   const reading = (value: Json) =>
     adapterOf({ read: async () => value as number }).ask({ type: "read", key: 1 });
   expect(await reading("5")).toMatchObject({
     code: 13,
-    text: expect.stringContaining('client.read returned the text "5": expected a value'),
+    text: expect.stringContaining('client.read returned the string "5": expected the value'),
   });
   expect(await reading(null)).toMatchObject({ code: 20 });
   const { ask } = adapterOf({ cas: async () => "yes" as unknown as boolean });
@@ -101,7 +101,7 @@ test("what is no answer is told with its value", async () => {
   });
 });
 
-test("a client without cas says which workload does without it", async () => {
+test("a client without cas suggests a workload that does not need it", async () => {
   const { cas: _, ...client } = IN_MEMORY();
   const adapter = new ServerAdapter(
     jumpingClock(),
@@ -113,7 +113,7 @@ test("a client without cas says which workload does without it", async () => {
   expect(reply.body).toMatchObject({ code: 10, text: expect.stringContaining("-w sessions") });
 });
 
-test("each client of a run has a client of its own, closed at the end; one that did not open is opened again", async () => {
+test("each session has its own client, closed at the end; a client that failed to open is retried", async () => {
   let opened = 0;
   let closed = 0;
   const open = async (): Promise<ServerClient> => {
@@ -139,7 +139,7 @@ test("each client of a run has a client of its own, closed at the end; one that 
   expect(closed).toBe(2);
 });
 
-test("a client that is asked before it has answered was given up: it is closed, and another one is asked", async () => {
+test("a client that is still busy when the next request arrives is closed and replaced", async () => {
   const log: string[] = [];
   const releases: (() => void)[] = [];
   const open = (): ServerClient => {
@@ -164,7 +164,7 @@ test("a client that is asked before it has answered was given up: it is closed, 
   expect(log).toEqual([...all, "client 2 writes"]);
 });
 
-test("a client that has said goodbye is closed, once it is done with what it was asked", async () => {
+test("a closed session's client is closed once its pending request finishes", async () => {
   const closed = [];
   let release = () => {};
   const { ask } = adapterOf({
@@ -190,7 +190,7 @@ test("a client that has said goodbye is closed, once it is done with what it was
   expect(closed).toHaveLength(2);
 });
 
-test("a key that does not exist is set by a cas that may create it", async () => {
+test("a cas with create_if_not_exists sets a missing key", async () => {
   const seen: Json[] = [];
   const cas = async (...[, from, to, createIfMissing]: [string, Json, Json, boolean]) =>
     seen.push([from, to, createIfMissing]) > 0;
@@ -203,7 +203,7 @@ test("a key that does not exist is set by a cas that may create it", async () =>
   ]);
 });
 
-test("a class tells by its methods what may be asked, and gets what it needs to know", async () => {
+test("a client class declares its requests through its methods, and receives the endpoint", async () => {
   class Lists {
     constructor({ name, settings }) {
       this.name = name;
@@ -226,7 +226,7 @@ test("a class tells by its methods what may be asked, and gets what it needs to 
   expect(await ask({ type: "faultline.inspect" })).toMatchObject({ view: { leader: true } });
 });
 
-test("locks and watches are told as the protocol has them, and are a user's own where they have no key", async () => {
+test("lock and watch requests follow the protocol, and are user-defined requests if they have no key", async () => {
   const seen = [];
   const locks = {
     acquire: async (lock) => (lock === "7" ? { token: 3, leaseMs: 500 } : null),
@@ -245,7 +245,7 @@ test("locks and watches are told as the protocol has them, and are a user's own 
 });
 
 describe("readiness", () => {
-  test("is asked for until it is true, whatever the probe throws meanwhile", async () => {
+  test("is probed until it is true, even if the probe throws", async () => {
     let probes = 0;
     const { ask } = adapterOf({}, () => {
       probes++;
@@ -256,7 +256,7 @@ describe("readiness", () => {
     expect(probes).toBe(3);
   });
 
-  test("that does not come is told with the last thing that the probe said", async () => {
+  test("that times out is reported with the last probe result", async () => {
     const refused = adapterOf({}, () => Promise.reject(new Error("ECONNREFUSED")));
     expect(await refused.ask({ type: "init" })).toMatchObject({
       code: 11,
@@ -264,11 +264,11 @@ describe("readiness", () => {
     });
     const unready = adapterOf({}, () => false);
     expect(await unready.ask({ type: "init" })).toMatchObject({
-      text: expect.stringContaining("it said false"),
+      text: expect.stringContaining("returned false"),
     });
   });
 
-  test("is asked for again when a probe hangs, by the clock of the run", async () => {
+  test("is probed again when a probe hangs, using the run's clock", async () => {
     const signals = [];
     const { ask } = adapterOf(
       {},
@@ -280,7 +280,7 @@ describe("readiness", () => {
     expect(await reply).toMatchObject({ type: "init_ok" });
   });
 
-  test("is given up when the node goes", async () => {
+  test("is no longer probed after the node is closed", async () => {
     const { adapter, ask } = adapterOf({}, () => new Promise(() => {}));
     const reply = ask({ type: "init" });
     adapter.close();

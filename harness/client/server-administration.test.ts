@@ -10,7 +10,7 @@ const ENDPOINT = {
   settings: {},
 };
 
-/** A server of which only this is known. */
+/** A server definition with only these admin operations. */
 function serverWith(administration) {
   const server = { administration, leads: () => true, ready: () => true, client: class {} };
   const adapter = new ServerAdapter(createRealClock(), server, ENDPOINT);
@@ -19,7 +19,7 @@ function serverWith(administration) {
   return { ask, words: serverAdministration(server) };
 }
 
-test("members and leaders are changed in the server's own words", async () => {
+test("membership changes and leadership transfers call the server's admin functions", async () => {
   const members = new Set(["n1", "n2"]);
   const { ask, words } = serverWith({
     members: async () => [...members],
@@ -42,7 +42,7 @@ test("members and leaders are changed in the server's own words", async () => {
   });
 });
 
-test("a server without them is not asked", () => {
+test("a server without admin functions has no admin requests", () => {
   expect(serverWith(undefined).words).toBeUndefined();
   const { words } = serverWith({ members: async () => [], changeMembers: async () => {} });
   expect(words.transferRequest).toBeUndefined();

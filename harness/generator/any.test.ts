@@ -26,7 +26,7 @@ import { perfect, quick, simulate } from "./testing/simulate.ts";
 const numbers = (f: string) => emitEach((n) => ({ f, value: n }));
 const alone = { threads: [0] };
 
-test("any offers what can begin soonest", () => {
+test("any offers the operation that can start soonest", () => {
   const faults = concat(sleep(3), emit({ f: "start" }), sleep(3), emit({ f: "stop" }));
   const g = any(clients(limit(4, delay(2, numbers("add")))), onLane("kill", faults));
   expect(brief(perfect(g, { threads: [0, "kill"] }))).toEqual([
@@ -39,18 +39,18 @@ test("any offers what can begin soonest", () => {
   ]);
 });
 
-test("any gives equals their turns, so that none starves", () => {
+test("any rotates between tied generators, so that none starves", () => {
   const g = limit(7, any(numbers("a"), numbers("b"), limit(1, numbers("c"))));
   expect(quick(g, alone).map(({ f }) => f)).toEqual(["a", "b", "c", "a", "b", "a", "b"]);
 });
 
-test("any does not wait for one that is pending, and is done when all are", () => {
+test("any skips a pending generator, and is done when all are done", () => {
   const g = any(untilOk(emit({ f: "a" })), nothing, limit(2, numbers("b")));
   expect(brief(perfect(g))).toEqual(["0 w1 a", "0 w0 b 0", "10 w1 b 1"]);
   expect(simulate(any())).toEqual([]);
 });
 
-test("any tells each of its generators of all events", () => {
+test("any passes every event to each of its generators", () => {
   const g = any(untilOk(emit({ f: "a" })), untilOk(emit({ f: "b" })));
   const outcome = (_: unknown, n: number) => ({ type: n === 0 ? "fail" : "ok" }) as const;
   expect(brief(simulate(g, { outcome }))).toEqual([
@@ -65,13 +65,13 @@ test("any tells each of its generators of all events", () => {
   ]);
 });
 
-test("flipFlop alternates, and ends with the one whose turn it is", () => {
+test("flipFlop alternates, and ends when the generator whose turn it is is done", () => {
   const g = flipFlop(cycle(emit({ f: "start" })), limit(2, numbers("stop")));
   expect(quick(g, alone).map(({ f }) => f)).toEqual(["start", "stop", "start", "stop", "start"]);
   expect(quick(flipFlop(nothing, numbers("b")))).toEqual([]);
 });
 
-test("flipFlop hands events to both", () => {
+test("flipFlop passes events to both generators", () => {
   const retried = untilOk(emit({ f: "a" }));
   const g = limit(4, flipFlop(retried, numbers("b")));
   const outcome = (op: { f: string }) => ({ type: op.f === "a" ? "fail" : "ok" }) as const;
@@ -83,7 +83,7 @@ test("flipFlop hands events to both", () => {
   ]);
 });
 
-test("what lanes do does not change what clients do", () => {
+test("nemesis lanes do not affect client operations", () => {
   const work = clients(stagger(1, 3, mix(2, [numbers("a"), numbers("b")])));
   const faults = onLane("kill", cycle(concat(sleep(7), emit({ f: "start" }), sleep(7))));
   const simulation = { threads: [0, 1, 2, 3, "kill"] };
@@ -94,7 +94,7 @@ test("what lanes do does not change what clients do", () => {
   );
 });
 
-test("lanes that wait are not asked again because of what clients do", () => {
+test("idle lanes are not polled again because of client events", () => {
   let asked = 0;
   const waiting = (untilMs: number): Generator => {
     const self: Generator = {

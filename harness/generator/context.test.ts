@@ -4,7 +4,7 @@ import { ThreadTable } from "./context.ts";
 import type { ThreadId } from "./generator.ts";
 
 describe("ThreadTable", () => {
-  test("shows who is free, and moves a worker to a new process when nobody knows how its operation ended", () => {
+  test("tracks free threads, and gives a worker a new process after an unknown outcome", () => {
     const table = new ThreadTable([0, 1, 2, "kill"]);
     table.occupy(1);
     const during = table.context(10);
@@ -33,19 +33,19 @@ describe("ThreadTable", () => {
     expect(table.processOf("kill")).toBe("nemesis");
   });
 
-  test("refuses to occupy a busy thread, to release a free one, and threads that it does not know", () => {
+  test("rejects occupying a busy thread, releasing a free thread, and unknown threads", () => {
     const table = new ThreadTable([0, 1]);
     table.occupy(0);
     expect(() => table.occupy(0)).toThrow("thread 0 is busy already");
     expect(() => table.release(1)).toThrow("thread 1 is free already");
     expect(() => table.occupy("kill")).toThrow("there is no thread kill");
     expect(() => table.context(0).processOf(7)).toThrow("there is no thread 7");
-    expect(() => new ThreadTable([0, 0])).toThrow("threads occur twice");
+    expect(() => new ThreadTable([0, 0])).toThrow("duplicate threads");
   });
 });
 
 describe("pickFree", () => {
-  test("stays the same until an operation begins, and says null when all are busy", () => {
+  test("is stable until an operation starts, and returns null when all threads are busy", () => {
     const table = new ThreadTable([0, 1, 2], 7);
     const first = table.context(0).pickFree();
     expect(table.context(99).pickFree()).toBe(first);
@@ -53,7 +53,7 @@ describe("pickFree", () => {
     expect(table.context(0).pickFree()).toBe(null);
   });
 
-  test("is not changed by what lanes do, so that leaving out a fault leaves the clients as they are", () => {
+  test("is not affected by lanes, so removing a fault does not change the clients", () => {
     const alone = new ThreadTable([0, 1, 2, 3], 7);
     const beside = new ThreadTable([0, 1, 2, 3, "kill"], 7);
     beside.occupy("kill");
@@ -65,7 +65,7 @@ describe("pickFree", () => {
     expect(view(beside)).toBe(view(alone));
   });
 
-  test("prefers client workers: a lane takes an operation only where there is nobody else", () => {
+  test("prefers client workers, and picks a lane only if there are no workers", () => {
     const table = new ThreadTable([0, "kill"]);
     table.occupy(0);
     const context = table.context(0);
@@ -74,7 +74,7 @@ describe("pickFree", () => {
     expect(context.within(context.view.subset(["kill"])).pickFree()).toBe("kill");
   });
 
-  test("among lanes alone takes the first that is free, whatever clients have begun", () => {
+  test("picks the first free lane in a view of lanes, regardless of client operations", () => {
     const table = new ThreadTable([0, "kill", "pause", "clock"]);
     const lanes = table.context(0).view.subset(["kill", "pause", "clock"]);
     const picked = () => table.context(0).within(lanes).pickFree();
@@ -106,7 +106,7 @@ describe("pickFree", () => {
     for (const [index, candidates] of [69, 2, 4].entries()) {
       const shares = [...(counts[index]?.values() ?? [])];
       expect(shares).toHaveLength(candidates);
-      // Six standard deviations of a binomial count: with a fixed seed this either holds or does not.
+      // Six standard deviations of a binomial count. The seed is fixed, so the test is not flaky.
       const expected = rounds / candidates;
       for (const share of shares)
         expect(Math.abs(share - expected)).toBeLessThan(6 * Math.sqrt(expected));
@@ -114,7 +114,7 @@ describe("pickFree", () => {
   });
 });
 
-test("a table and its views agree with plain sets, whatever happens", () => {
+test("a table and its views agree with a model based on plain sets", () => {
   const act = fc.record({
     position: fc.nat({ max: 79 }),
     kind: fc.constantFrom("flip", "retire"),

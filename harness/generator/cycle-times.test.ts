@@ -23,7 +23,7 @@ import { perfect, quick, simulate } from "./testing/simulate.ts";
 const numbers = (f: string) => emitEach((n) => ({ f, value: n }));
 const alone = { threads: [0] };
 
-test("each generator has its window, rests between, and goes on where it was", () => {
+test("each generator runs in its own window and resumes where it left off", () => {
   const g = cycleTimes([
     [5, stagger(1, 2, numbers("a"))],
     [10, stagger(2, 4, numbers("b"))],
@@ -45,7 +45,7 @@ test("an empty window is a quiet period", () => {
   expect(brief(perfect(g))).toEqual(["10ms w1 a 0", "14ms w0 a 1"]);
 });
 
-test("the first window opens when it is asked for the first time, beside other generators too", () => {
+test("the first window opens on the first poll, also alongside other generators", () => {
   const faults = onLane(
     "kill",
     cycleTimes([
@@ -90,7 +90,7 @@ test("is done when all of its generators are, and not before", () => {
   ]);
 });
 
-test("looking ahead opens no barrier before its time", () => {
+test("looking ahead does not release a barrier early", () => {
   const inner = cycleTimes([
     [1, nothing],
     [9, limit(1, numbers("b"))],
@@ -104,7 +104,7 @@ test("looking ahead opens no barrier before its time", () => {
   expect(brief(perfect(g, slow))).toEqual(["0 w1 a 0", "4ms w0 a 1", "9ms w1 b 0"]);
 });
 
-test("operations begin in the window of their generator, however windows and rates are chosen", () => {
+test("operations start in their generator's window, for any windows and rates", () => {
   const window = fc.record({
     lengthMs: fc.integer({ min: 1, max: 9 }),
     meanMs: fc.nat({ max: 20 }),
@@ -127,6 +127,6 @@ test("operations begin in the window of their generator, however windows and rat
   );
 });
 
-test("a window of no length is refused", () => {
-  expect(() => cycleTimes([[0, nothing]])).toThrow("cycleTimes: a window of no length");
+test("a window of zero length is rejected", () => {
+  expect(() => cycleTimes([[0, nothing]])).toThrow("cycleTimes: a window has zero length");
 });

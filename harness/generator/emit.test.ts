@@ -15,7 +15,7 @@ import {
 import { brief } from "./testing/brief.ts";
 import { imperfect, perfect, quick, simulate } from "./testing/simulate.ts";
 
-test("a generator says what to do next, and what it becomes when that is done", () => {
+test("a generator returns its next operation and its next state", () => {
   const table = new ThreadTable([0]);
   const g = emit({ f: "write", value: 5 }, { f: "read" });
 
@@ -23,7 +23,7 @@ test("a generator says what to do next, and what it becomes when that is done", 
   if (first.kind !== "op") throw new Error(`${first.kind} instead of an operation`);
   expect(first.op).toEqual({ kind: "invoke", time: 100, thread: 0, f: "write", value: 5 });
 
-  // An offer binds nobody: asked again later, the same generator offers the same.
+  // An offer can be discarded: polled again later, the same generator offers the same operation.
   expect(g.next(table.context(250))).toMatchObject({ op: { f: "write", time: 250 } });
 
   // Once the offer is taken, its thread is busy and the rest has to wait.
@@ -39,7 +39,7 @@ test("a generator says what to do next, and what it becomes when that is done", 
   if (second.kind === "op") expect(second.rest.next(table.context(400)).kind).toBe("done");
 });
 
-test("a simulation plays a generator on a virtual clock: here two workers share three operations of 10 ns", () => {
+test("a simulation runs a generator on a virtual clock: two workers share three operations of 10 ns", () => {
   const g = emit({ f: "write", key: "x", value: 5 }, { f: "read", key: "x" }, { f: "noop" });
   expect(brief(simulate(g))).toEqual([
     '0 w1 write "x"=5',
@@ -51,7 +51,7 @@ test("a simulation plays a generator on a virtual clock: here two workers share 
   ]);
 });
 
-test("an operation of unknown outcome ends its process, and the thread goes on under the next", () => {
+test("an unknown outcome retires the process, and the thread continues with a new one", () => {
   const lines = imperfect(
     limit(
       4,
@@ -71,17 +71,17 @@ test("an operation of unknown outcome ends its process, and the thread goes on u
   ]);
 });
 
-test("emit of nothing, and nothing, are done at once", () => {
+test("an empty emit and nothing are done immediately", () => {
   expect(simulate(emit())).toEqual([]);
   expect(simulate(nothing)).toEqual([]);
 });
 
-test("emitEach counts for ever, from 0", () => {
+test("emitEach counts up from 0 forever", () => {
   const g = emitEach((n) => ({ f: "add", value: n * n }));
   expect(quick(g, { maxOps: 4 }).map(({ value }) => value)).toEqual([0, 1, 4, 9]);
 });
 
-test("sleep keeps one thread busy: a lane waits, one of several workers rests", () => {
+test("sleep keeps one thread busy, either a lane or one of several workers", () => {
   const lane = onLane("kill", concat(sleep(1), emit({ f: "start" })));
   expect(brief(perfect(lane, { threads: [0, "kill"] }))).toEqual(["1ms kill info start"]);
 
@@ -89,7 +89,7 @@ test("sleep keeps one thread busy: a lane waits, one of several workers rests", 
   expect(brief(simulate(workers))).toEqual(["0 w0 read", "10 w0 ok read", "1ms w1 sleep"]);
 });
 
-test("log takes a turn, no time, and no line among the operations", () => {
+test("log takes a turn but no time, and is not recorded as an operation", () => {
   const g = phases(emit({ f: "read" }), log("half way"), emit({ f: "read" }));
   expect(brief(simulate(g, { threads: [0] }))).toEqual([
     "0 w0 read",

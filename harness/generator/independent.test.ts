@@ -31,7 +31,7 @@ test("independentSequential works on one key after the other", () => {
   ]);
 });
 
-test("independentConcurrent gives each group of threads a key of its own, and the next when that is done", () => {
+test("independentConcurrent gives each thread group its own key, and the next key when it is done", () => {
   const g = independentConcurrent(2, keys(3), (key) => limit(key === "k0" ? 4 : 2, numbers));
   expect(brief(perfect(g, { threads: [0, 1, 2, 3] }))).toEqual([
     '0 w1 add "k0"=0',
@@ -45,7 +45,7 @@ test("independentConcurrent gives each group of threads a key of its own, and th
   ]);
 });
 
-test("a group on its last key does not keep the others from theirs", () => {
+test("a group on its last key does not block the other groups", () => {
   const g = independentConcurrent(1, keys(5), () => limit(1, numbers));
   const latencyNs = ({ thread }: { thread: unknown }) => (thread === 0 ? 1_000 : 10);
   const lines = perfect(g, { threads: [0, 1], latencyNs });
@@ -58,7 +58,7 @@ test("a group on its last key does not keep the others from theirs", () => {
   ]);
 });
 
-test("lanes belong to no group, and their events reach none", () => {
+test("lanes belong to no group, and their events reach no group", () => {
   const work = independentConcurrent(2, keys(1), () => untilOk(emit({ f: "read" })));
   const g = any(work, onLane("kill", emit({ f: "cut" })));
   expect(brief(perfect(g, { threads: [0, 1, "kill"] }))).toEqual([
@@ -67,7 +67,7 @@ test("lanes belong to no group, and their events reach none", () => {
   ]);
 });
 
-test("a late answer for an old key does not pass for one of the new key", () => {
+test("a late completion for an old key is not attributed to the new key", () => {
   const retried = untilOk(emit({ f: "a" }, { f: "b" }));
   const twice = independentConcurrent(2, keys(2), (key) => (key === "k0" ? numberOnce() : retried));
   const latencyNs = ({ key }: { key?: unknown }) => (key === "k0" ? 15 : 10);
@@ -85,7 +85,7 @@ function numberOnce() {
   return limit(1, numbers);
 }
 
-test("the key that stands furthest out wins, and answers still find their way", () => {
+test("the outermost key wins, and completions still reach the right generator", () => {
   const pairs = independentSequential(keys(2), () => untilOk(emit({ f: "read" })));
   const g = mapOps((op) => ({ ...op, key: ["x", op.key ?? null] }), pairs);
   const lines = perfect(g, { threads: [0] });
@@ -95,7 +95,7 @@ test("the key that stands furthest out wins, and answers still find their way", 
   ]);
 });
 
-test("keys without operations are passed over; no keys, no operations", () => {
+test("keys without operations are skipped, and no keys means no operations", () => {
   const g = (key: unknown) => (key === "k1" ? nothing : limit(1, numbers));
   const taken = (lines: readonly { key?: unknown }[]) => lines.map(({ key }) => key);
   expect(taken(perfect(independentSequential(keys(3), g)))).toEqual(["k0", "k2"]);
@@ -104,7 +104,7 @@ test("keys without operations are passed over; no keys, no operations", () => {
   expect(simulate(independentSequential(keys(0), g))).toEqual([]);
 });
 
-test("endless keys without operations are an error, not a loop", () => {
+test("infinite keys without operations raise an error instead of looping", () => {
   const empty = independentSequential(
     (n) => n,
     () => nothing,
@@ -112,15 +112,15 @@ test("endless keys without operations are an error, not a loop", () => {
   expect(() => simulate(empty)).toThrow("10000 keys in a row had no operations");
 });
 
-test("workers that cannot be divided are an error: they would stand idle unseen", () => {
+test("workers that cannot be divided evenly raise an error instead of sitting idle", () => {
   const g = clients(independentConcurrent(2, keys(9), () => numbers));
   expect(() => simulate(g, { threads: [0, 1, 2] })).toThrow(
     "independentConcurrent: 3 client workers cannot be divided into groups of 2",
   );
-  expect(() => independentConcurrent(0, keys(9), () => numbers)).toThrow("0 is not a count");
+  expect(() => independentConcurrent(0, keys(9), () => numbers)).toThrow("0 is not a valid count");
 });
 
-test("a key whose operations begin later is kept while another group goes first", () => {
+test("a key whose operations start later is kept while another group goes first", () => {
   const atFiveMs = mapOps(
     (op) => ({ ...op, time: Math.max(op.time, 5_000_000) }),
     limit(1, numbers),
@@ -137,7 +137,7 @@ test("a key whose operations begin later is kept while another group goes first"
   ]);
 });
 
-test("under a common rate all groups get their share", () => {
+test("all groups get their share of a common rate", () => {
   const g = clients(
     stagger(
       1,

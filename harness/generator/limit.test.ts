@@ -8,7 +8,7 @@ const numbers = emitEach((n) => ({ f: "add", value: n }));
 const values = (g: Parameters<typeof quick>[0]) =>
   quick(g, { threads: [0] }).map(({ f, value }) => `${f}${value ?? ""}`);
 
-test("limit takes the first operations, once the first", () => {
+test("limit takes the first operations, and once takes only the first", () => {
   expect(values(limit(3, numbers))).toEqual(["add0", "add1", "add2"]);
   expect(values(once(numbers))).toEqual(["add0"]);
   expect(values(limit(0, numbers))).toEqual([]);
@@ -19,14 +19,14 @@ test("limit counts logs and sleeps too, so that once(log(...)) logs once", () =>
   expect(values(limit(2, phases(log("go"), emit({ f: "a" }, { f: "b" }))))).toEqual(["a"]);
 });
 
-test("repeat never gets beyond the first operation", () => {
+test("repeat never advances past the first operation", () => {
   expect(values(repeat(numbers, 3))).toEqual(["add0", "add0", "add0"]);
   expect(values(limit(2, repeat(numbers)))).toEqual(["add0", "add0"]);
   expect(values(repeat(nothing, 3))).toEqual([]);
   expect(values(repeat(numbers, 0))).toEqual([]);
 });
 
-test("cycle begins anew", () => {
+test("cycle restarts its generator", () => {
   const pair = emit({ f: "start" }, { f: "stop" });
   expect(values(cycle(pair, 2))).toEqual(["start", "stop", "start", "stop"]);
   expect(values(limit(3, cycle(pair)))).toEqual(["start", "stop", "start"]);
@@ -46,13 +46,13 @@ test("limit is a prefix, cycle a concatenation of lists", () => {
   );
 });
 
-test("counts that are none are refused", () => {
-  expect(() => limit(-1, numbers)).toThrow("limit: -1 is not a count");
-  expect(() => repeat(numbers, 1.5)).toThrow("repeat: 1.5 is not a count");
-  expect(() => cycle(numbers, Number.NaN)).toThrow("cycle: NaN is not a count");
+test("invalid counts are rejected", () => {
+  expect(() => limit(-1, numbers)).toThrow("limit: -1 is not a valid count");
+  expect(() => repeat(numbers, 1.5)).toThrow("repeat: 1.5 is not a valid count");
+  expect(() => cycle(numbers, Number.NaN)).toThrow("cycle: NaN is not a valid count");
 });
 
-test("limit counts over all threads together", () => {
+test("limit counts across all threads", () => {
   expect(brief(quick(limit(3, numbers), { latencyNs: () => 10 }))).toEqual([
     "0 w1 add 0",
     "0 w0 add 1",

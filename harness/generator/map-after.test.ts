@@ -14,14 +14,14 @@ const at = (type: GeneratorEvent["type"], ms: number): GeneratorEvent => ({
   type,
   time: ms * NS_PER_MS,
 });
-/** What is offered at this time after these events. */
+/** The operation that is offered at this time, after these events. */
 const offered = (ms: number, ...events: readonly GeneratorEvent[]) => {
   const g = events.reduce((now, event) => now.update(table.context(event.time), event), writes);
   const next = g.next(table.context(ms * NS_PER_MS));
   return next.kind === "op" && next.op.kind === "invoke" ? next.op.f : next.kind;
 };
 
-test("tutorial: operations are others for a spell after an event, until enough have succeeded or it is too long ago", () => {
+test("tutorial: operations are transformed after an event, until enough succeed or the period expires", () => {
   expect(offered(0)).toBe("write");
   expect(offered(5, at("log", 5))).toBe("read");
   expect(offered(20, at("log", 5), at("ok", 10))).toBe("read");
@@ -29,6 +29,6 @@ test("tutorial: operations are others for a spell after an event, until enough h
   expect(offered(106, at("log", 5))).toBe("write");
 });
 
-test("another such event begins the spell anew", () => {
+test("another matching event restarts the period", () => {
   expect(offered(150, at("log", 5), at("ok", 10), at("log", 90), at("ok", 95))).toBe("read");
 });

@@ -7,7 +7,7 @@ import { perfect, quick } from "./testing/simulate.ts";
 const numbers = (f: string) => emitEach((n) => ({ f, value: n }));
 const alone = { threads: [0] };
 
-test("mix draws one of several for each operation; the seed decides", () => {
+test("mix picks a generator for each operation, determined by the seed", () => {
   const draws = (seed: number) =>
     quick(limit(12, mix(seed, [numbers("a"), numbers("b"), numbers("c")])), alone)
       .map(({ f }) => f)
@@ -17,7 +17,7 @@ test("mix draws one of several for each operation; the seed decides", () => {
   expect(draws(1)).toBe(draws(1));
 });
 
-test("mix leaves out what is done, and is done when all are", () => {
+test("mix drops generators that are done, and is done when all are done", () => {
   const g = mix(5, [limit(1, numbers("a")), nothing, limit(3, numbers("b"))]);
   const drawn = quick(g, alone).map(({ f, value }) => `${f}${value}`);
   expect(drawn.filter((name) => name.startsWith("a"))).toEqual(["a0"]);
@@ -25,7 +25,7 @@ test("mix leaves out what is done, and is done when all are", () => {
   expect(quick(mix(5, []))).toEqual([]);
 });
 
-test("mix passes over what is pending: one that waits for its answer does not hold up the others", () => {
+test("mix skips a pending generator instead of blocking the others", () => {
   const slow = { latencyNs: ({ f }: { f: string }) => (f === "a" ? 1_000 : 10) };
   const g = limit(6, mix(3, [untilOk(emit({ f: "a" })), numbers("b")]));
   expect(brief(perfect(g, slow))).toEqual([
@@ -38,7 +38,7 @@ test("mix passes over what is pending: one that waits for its answer does not ho
   ]);
 });
 
-test("every operation of each generator comes out, once and in order", () => {
+test("every operation of each generator is emitted once, in order", () => {
   const sizes = fc.array(fc.nat({ max: 6 }), { maxLength: 5 });
   fc.assert(
     fc.property(fc.nat(), sizes, (seed, counts) => {
@@ -55,7 +55,7 @@ test("every operation of each generator comes out, once and in order", () => {
   );
 });
 
-test("shares are equal", () => {
+test("each generator gets an equal share", () => {
   const g = mix(11, [numbers("a"), numbers("b"), numbers("c"), numbers("d")]);
   const lines = quick(g, { ...alone, maxOps: 4_000 });
   for (const name of ["a", "b", "c", "d"]) {

@@ -9,7 +9,7 @@ import { type SimulatedLine, type Simulation, simulate } from "./testing/simulat
 
 const sample = fc.oneof(anyGenerator(), outerGenerator());
 
-/** Latencies from nothing to some milliseconds and mixed ends, all following from one number. */
+/** Latencies from zero to a few milliseconds, and mixed outcomes, all derived from one number. */
 const simulation = fc.nat({ max: 1_000 }).map(
   (seed): Simulation => ({
     threads: SAMPLE_THREADS,
@@ -20,7 +20,7 @@ const simulation = fc.nat({ max: 1_000 }).map(
   }),
 );
 
-/** Samples that speak to lanes from among client workers, where there are none, are left out. */
+/** Skips samples that address lanes from a context that has only client workers. */
 function run(sample: Sample, g: Generator, simulation: Simulation): SimulatedLine[] {
   try {
     return simulate(g, simulation);
@@ -30,7 +30,7 @@ function run(sample: Sample, g: Generator, simulation: Simulation): SimulatedLin
   }
 }
 
-test("asking changes nothing: neither the same question again, nor one about later whose answer is thrown away", () => {
+test("polling has no side effects, whether it is repeated or done for a later time and discarded", () => {
   fc.assert(
     fc.property(sample, simulation, (sample, simulation) => {
       const plain = run(sample, sample.g, simulation);
@@ -40,7 +40,7 @@ test("asking changes nothing: neither the same question again, nor one about lat
   );
 });
 
-/** `g`, asked and told everything twice. */
+/** Wraps `g` so that every poll and update is done twice. */
 function doubted(g: Generator): Generator {
   return {
     next(context) {
@@ -64,7 +64,7 @@ function shown(next: Next): unknown {
   return next.kind === "op" ? next.op : next.kind;
 }
 
-test("an answer that says how long it stands is the answer until then", () => {
+test("a result stays valid until its standsUntil time", () => {
   fc.assert(
     fc.property(sample, simulation, (sample, simulation) => {
       run(sample, askedAgain(sample.g), simulation);
@@ -73,7 +73,7 @@ test("an answer that says how long it stands is the answer until then", () => {
   );
 });
 
-/** `g`, asked again at moments for which its answer is said to stand. */
+/** Wraps `g` to poll it again at times when its result should still be valid. */
 function askedAgain(g: Generator): Generator {
   return {
     next(context) {
@@ -90,7 +90,7 @@ function askedAgain(g: Generator): Generator {
   };
 }
 
-test("no thread is ever asked to do two things at a time, and time never goes back", () => {
+test("no thread ever runs two operations at once, and time never goes backward", () => {
   fc.assert(
     fc.property(sample, simulation, (sample, simulation) => {
       const busyUntilEnd = new Map<unknown, string>();
@@ -113,7 +113,7 @@ test("no thread is ever asked to do two things at a time, and time never goes ba
   );
 });
 
-test("limit is the same as stopping after so many operations, whatever it limits", () => {
+test("limit is equivalent to stopping after that many operations, for any generator", () => {
   fc.assert(
     fc.property(sample, simulation, fc.nat({ max: 20 }), (sample, simulation, count) => {
       const limited = run(sample, limit(count, sample.g), simulation);

@@ -24,14 +24,14 @@ import { perfect, quick, type SimulatedLine, simulate } from "./testing/simulate
 const numbers = (f: string) => emitEach((n) => ({ f, value: n }));
 const five = { threads: [0, 1, 2, 3, 4, "kill"] };
 
-/** For each operation name, the threads that ever took it. */
+/** The threads that ran each operation, by operation name. */
 function takers(lines: readonly SimulatedLine[]): Record<string, string> {
   const threads = new Map<string, Set<unknown>>();
   for (const { f, thread } of lines) threads.set(f, (threads.get(f) ?? new Set()).add(thread));
   return Object.fromEntries([...threads].map(([f, set]) => [f, [...set].sort().join(",")]));
 }
 
-test("clients, nemesis, onLane and onThreads confine a generator to its threads", () => {
+test("clients, nemesis, onLane and onThreads restrict a generator to their threads", () => {
   const all = (f: string) => limit(200, numbers(f));
   const threads = { threads: [0, 1, 2, "kill", "pause"] };
   expect(takers(perfect(clients(all("a")), threads))).toEqual({ a: "0,1,2" });
@@ -49,11 +49,11 @@ test("clients, nemesis, onLane and onThreads confine a generator to its threads"
   });
 });
 
-test("operations without a place go to client workers, never to a nemesis", () => {
+test("unrestricted operations go to client workers, never to the nemesis", () => {
   expect(takers(perfect(limit(200, numbers("a")), five))).toEqual({ a: "0,1,2,3,4" });
 });
 
-test("a confined generator does not see the events of other threads", () => {
+test("a restricted generator does not see the events of other threads", () => {
   const heard = new Set<unknown>();
   const listener: Generator = {
     next: () => ({ kind: "pending", rest: listener }),
@@ -71,14 +71,14 @@ test("a confined generator does not see the events of other threads", () => {
   expect(brief(perfect(g, { threads: [0, "kill"] }))).toEqual(["0 kill info cut", "10 w0 read"]);
 });
 
-test("operations for threads that do not exist are an error, not a silence", () => {
+test("operations for nonexistent threads raise an error", () => {
   const g = onLane("klil", emit({ f: "kill" }));
-  expect(() => simulate(g, five)).toThrow("onLane 'klil': there is no such thread");
+  expect(() => simulate(g, five)).toThrow("onLane 'klil': no matching thread");
   expect(() => simulate(clients(emit({ f: "read" })), { threads: ["kill"] })).toThrow("clients:");
   expect(simulate(onLane("klil", nothing), five)).toEqual([]);
 });
 
-test("reserve sets threads aside", () => {
+test("reserve dedicates threads to each generator", () => {
   const g = clients(
     reserve(
       [
@@ -102,7 +102,7 @@ test("reserve shares a limited rate in proportion to threads", () => {
   expect(Math.abs(writes - 1_000)).toBeLessThan(6 * Math.sqrt(1_000));
 });
 
-test("reserve keeps events apart, goes on while one of its generators is done, and ends when all are", () => {
+test("reserve separates events, continues after one generator is done, and ends when all are done", () => {
   const g = reserve([[1, untilOk(emit({ f: "a" }))]], limit(2, numbers("b")));
   const outcome = ({ f }: { f: string }, n: number) =>
     ({ type: f === "a" && n < 2 ? "fail" : "ok" }) as const;
@@ -120,17 +120,17 @@ test("reserve keeps events apart, goes on while one of its generators is done, a
   ]);
 });
 
-test("reserve says when threads do not suffice", () => {
+test("reserve reports when there are too few threads", () => {
   const six = reserve([[6, numbers("a")]], nothing);
-  expect(() => simulate(clients(six), five)).toThrow("6 threads are reserved, but there are 5");
+  expect(() => simulate(clients(six), five)).toThrow("6 threads are reserved, but only 5 exist");
   const none = reserve([[5, limit(1, numbers("a"))]], numbers("b"));
-  expect(() => simulate(clients(none), five)).toThrow("none is left for the rest");
+  expect(() => simulate(clients(none), five)).toThrow("none is left for the default generator");
   const all = reserve([[5, limit(1, numbers("a"))]], nothing);
   expect(quick(clients(all), five)).toHaveLength(1);
-  expect(() => reserve([[0, nothing]], nothing)).toThrow("reserve: 0 is not a count");
+  expect(() => reserve([[0, nothing]], nothing)).toThrow("reserve: 0 is not a valid count");
 });
 
-test("eachThread gives every thread a copy of its own", () => {
+test("eachThread gives every thread its own copy", () => {
   const g = clients(eachThread(limit(2, numbers("read"))));
   const lines = perfect(g, { threads: [0, 1, 2, "kill"] });
   for (const thread of [0, 1, 2])
@@ -140,7 +140,7 @@ test("eachThread gives every thread a copy of its own", () => {
   expect(lines).toHaveLength(6);
 });
 
-test("eachThread: a copy hears of its own thread only", () => {
+test("eachThread: a copy sees only its own thread's events", () => {
   const g = eachThread(untilOk(emit({ f: "read" })));
   const outcome = ({ thread }: { thread: unknown }, n: number) =>
     ({ type: n === 0 && thread === 1 ? "fail" : "ok" }) as const;

@@ -3,7 +3,7 @@ import { delay, emit, repeat } from "./index.ts";
 import { perfect } from "./testing/simulate.ts";
 import { timeLimitOnceOk } from "./time-limit-once-ok.ts";
 
-test("tutorial: there is no limit until something succeeds, and one from then on", () => {
+test("tutorial: the time limit starts only when an operation succeeds", () => {
   const reads = timeLimitOnceOk(20, delay(10, repeat(emit({ f: "read" }))));
   const until = (count: number) => (_: unknown, n: number) =>
     ({ type: n < count ? "fail" : "ok" }) as const;

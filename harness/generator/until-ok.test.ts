@@ -6,7 +6,7 @@ import { imperfect, perfect, simulate } from "./testing/simulate.ts";
 const read = emit({ f: "read" });
 const alone = { threads: [0] };
 
-test("untilOk tries again after a failure and after an unknown end", () => {
+test("untilOk retries after a failure and after an unknown outcome", () => {
   expect(brief(imperfect(untilOk(read), alone))).toEqual([
     "0 w0 read",
     "10 w0 fail read",
@@ -17,7 +17,7 @@ test("untilOk tries again after a failure and after an unknown end", () => {
   ]);
 });
 
-test("untilOk waits for the answers before it begins anew", () => {
+test("untilOk waits for completions before it restarts", () => {
   const fails = {
     outcome: (_: unknown, n: number) => ({ type: n === 0 ? "fail" : "ok" }) as const,
   };
@@ -29,7 +29,7 @@ test("untilOk waits for the answers before it begins anew", () => {
   ]);
 });
 
-test("untilOk of an endless generator uses all free threads, and ends with the first ok", () => {
+test("untilOk of an infinite generator uses all free threads, and ends at the first ok", () => {
   const slow = { latencyNs: ({ thread }: { thread: unknown }) => (thread === 0 ? 30 : 20) };
   expect(brief(simulate(untilOk(repeat(read)), slow))).toEqual([
     "0 w1 read",
@@ -39,7 +39,7 @@ test("untilOk of an endless generator uses all free threads, and ends with the f
   ]);
 });
 
-test("untilOk does not take somebody else's success for its own", () => {
+test("untilOk ignores another generator's success", () => {
   const g = any(untilOk(emit({ f: "a" })), limit(2, repeat(emit({ f: "b" }))));
   const outcome = ({ f }: { f: string }, n: number) =>
     ({ type: f === "a" && n < 2 ? "fail" : "ok" }) as const;
@@ -47,7 +47,7 @@ test("untilOk does not take somebody else's success for its own", () => {
   expect(lines.filter((f) => f === "a").length).toBeGreaterThan(1);
 });
 
-test("limit bounds the attempts, also on a lane, where nothing ever ends as ok", () => {
+test("limit bounds the attempts, also on a lane, where nothing completes as ok", () => {
   const heal = limit(3, untilOk(emit({ f: "stop" })));
   const lines = perfect(onLane("kill", heal), { threads: ["kill"] });
   expect(brief(lines)).toEqual(["0 kill info stop", "10 kill info stop", "20 kill info stop"]);

@@ -32,7 +32,7 @@ import {
 import { brief } from "./testing/brief.ts";
 import { perfect } from "./testing/simulate.ts";
 
-/** Waits until somebody's operation has come out well, then says so. */
+/** Pending until any operation succeeds, then emits an operation. */
 const hearing: Generator = {
   next: () => ({ kind: "pending", rest: hearing }),
   update: (_, { type }) => (type === "ok" ? emit({ f: "heard" }) : hearing),
@@ -67,13 +67,13 @@ const WRAPPERS: Readonly<Record<string, (g: Generator) => Generator>> = {
   untilOk: (g) => untilOk(g),
 };
 
-test.each(Object.entries(WRAPPERS))("%s hands events on to the generator inside", (_, wrap) => {
+test.each(Object.entries(WRAPPERS))("%s passes events to its inner generator", (_, wrap) => {
   const g = any(emit({ f: "a" }), wrap(hearing));
   const lines = perfect(g, { threads: [0] }).map(({ key, ...line }) => line);
   expect(brief(lines)).toEqual(["0 w0 a", "10 w0 heard"]);
 });
 
-test("independentSequential hands events on to the generator of the key at hand", () => {
+test("independentSequential passes events to the current key's generator", () => {
   const g = independentSequential(key, () => any(emit({ f: "a" }), hearing));
   expect(brief(perfect(g, { threads: [0] }))).toEqual(['0 w0 a "k"=', '10 w0 heard "k"=']);
 });

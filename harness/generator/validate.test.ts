@@ -6,7 +6,7 @@ table.occupy(1);
 const context = table.context(1_000);
 const read: InvokeOp = { kind: "invoke", time: 1_000, thread: 0, f: "read", value: null };
 
-test("accepts what can begin now or later", () => {
+test("accepts an offer that starts now or later", () => {
   const offers: readonly GeneratedOp[] = [
     read,
     { ...read, time: 5_000, thread: "kill", key: { a: [1] }, value: [1, null] },
@@ -20,17 +20,17 @@ test.each<[GeneratedOp, string]>([
   [{ ...read, thread: 1 }, "'read' to thread 1 at 1000 ns, but that thread is busy"],
   [{ ...read, thread: "pause" }, "but there is no such thread"],
   [{ ...read, time: 999 }, "which is 1 ns in the past"],
-  [{ ...read, time: 1_000.5 }, "not a whole number of nanoseconds"],
+  [{ ...read, time: 1_000.5 }, "not an integer number of nanoseconds"],
   [{ ...read, f: "" }, "which has no name"],
   [{ ...read, value: undefined as unknown as null }, "cannot be written as JSON"],
   [{ ...read, key: Number.NaN }, "cannot be written as JSON"],
   [{ kind: "sleep", time: 1_000, thread: 0, durationNs: -1 }, "a sleep to thread 0"],
   [{ kind: "log", time: 1_000, thread: 0, message: 1 as unknown as string }, "without a message"],
-])("names the offence of %j", (op, text) => {
+])("describes the problem with %j", (op, text) => {
   expect(() => validateOffer(op, context)).toThrow(text);
 });
 
-test("says what to do about it", () => {
+test("gives a hint", () => {
   try {
     validateOffer({ ...read, thread: 7 }, context);
     expect.unreachable();

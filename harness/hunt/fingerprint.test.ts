@@ -8,12 +8,12 @@ const invalid = (anomaly: string): CheckerResult => ({
   findings: [{ anomaly, message: "seen", ops: [1] }],
 });
 
-test("tutorial: a violation is known by who objects and to what, not by when or where", () => {
+test("tutorial: a fingerprint names the checker and the anomaly, not the time or the node", () => {
   const checkers = { linearizable: invalid("nonlinearizable"), stats: { valid: true } as const };
   expect(fingerprintOf({ checkers })).toBe("linearizable/nonlinearizable");
 });
 
-test("what nodes hold goes before what clients saw of it", () => {
+test("an invariant violation takes precedence over client-visible anomalies", () => {
   const checkers = {
     linearizable: invalid("nonlinearizable"),
     invariants: invalid("one-leader-a-term"),
@@ -21,12 +21,12 @@ test("what nodes hold goes before what clients saw of it", () => {
   expect(fingerprintOf({ checkers })).toBe("invariants/one-leader-a-term");
 });
 
-test("that nobody serves any more comes last: a crash is nearer to the cause", () => {
+test("unavailability comes last, because a crash is closer to the cause", () => {
   const checkers = { availability: invalid("stall"), nodes: invalid("crash") };
   expect(fingerprintOf({ checkers })).toBe("nodes/crash");
 });
 
-test("a run that is valid or unknown has none, a checker without findings one all the same", () => {
+test("a valid or unknown run has no fingerprint, but a failed checker without findings has one", () => {
   const unknown: CheckerResult = { valid: "unknown", reason: "too little" };
   expect(fingerprintOf({ checkers: { stats: unknown, nodes: { valid: true } } })).toBeNull();
   expect(fingerprintOf({ checkers: { stats: unknown, echo: { valid: false } } })).toBe(

@@ -21,7 +21,7 @@ const VALID: RunSummary = {
 };
 const invalid = (fingerprint: string): RunSummary => ({ ...VALID, valid: false, fingerprint });
 
-/** A hunt in which run number `seed` ends as `results` says. */
+/** A hunt in which `results` gives the result for each seed. */
 function huntIn(
   results: (seed: number) => RunSummary | Promise<RunSummary>,
   more: Partial<HuntOptions> = {},
@@ -46,7 +46,7 @@ function huntIn(
   return result.then((found) => ({ ...found, workers }));
 }
 
-test("tutorial: seed after seed, until the first violation", async () => {
+test("tutorial: seeds are simulated in order until the first violation", async () => {
   const { finds, tally } = await huntIn((seed) => (seed === 7 ? invalid("a/b") : VALID), {
     seedCount: 1_000,
   });
@@ -55,7 +55,7 @@ test("tutorial: seed after seed, until the first violation", async () => {
   expect(tally.seeds).toBe(7 + 32);
 });
 
-test("a few seeds more may show the same with fewer faults: that is the one to keep", async () => {
+test("a slightly later seed with the same violation and fewer faults is preferred", async () => {
   const { finds } = await huntIn(
     (seed) => ({ ...invalid(seed === 5 ? "c/d" : "a/b"), faultCount: seed === 9 ? 1 : 4 }),
     { seedCount: 1_000 },
@@ -63,7 +63,7 @@ test("a few seeds more may show the same with fewer faults: that is the one to k
   expect(finds.map(({ fingerprint, plan }) => [fingerprint, plan.seed])).toEqual([["a/b", 9]]);
 });
 
-test("without a violation, as many seeds as asked for; marks and events are summed", async () => {
+test("without a violation, all requested seeds run, and marks and events are summed", async () => {
   const { finds, tally } = await huntIn((seed) =>
     seed === 4 ? { ...VALID, marks: { election: 1, "fault kill": 2 } } : VALID,
   );
@@ -75,13 +75,13 @@ test("without a violation, as many seeds as asked for; marks and events are summ
   ]);
 });
 
-test("of violations found side by side the lowest seed counts", async () => {
+test("the lowest seed wins among violations found concurrently", async () => {
   const late = new Promise<RunSummary>((resolve) => setTimeout(() => resolve(invalid("a/b")), 20));
   const { finds } = await huntIn((seed) => (seed === 1 ? late : invalid("a/b")));
   expect(finds.map(({ plan }) => plan.seed)).toEqual([1]);
 });
 
-test("going on, one of each kind is kept", async () => {
+test("with keepGoing, one run per fingerprint is kept", async () => {
   const { finds, tally } = await huntIn((seed) => invalid(seed % 2 === 0 ? "even" : "odd"), {
     keepGoing: true,
   });
@@ -92,7 +92,7 @@ test("going on, one of each kind is kept", async () => {
   expect(tally).toMatchObject({ seeds: 20, violations: 20, fingerprints: 2 });
 });
 
-test("with a worker that dies two runs are lost; the one that kills the next worker too is told of", async () => {
+test("both runs of a crashed worker are retried, and a run that crashes the next worker too is reported", async () => {
   let workers = 0;
   const { tally } = await huntIn(() => VALID, {
     jobs: 1,
@@ -110,16 +110,16 @@ test("with a worker that dies two runs are lost; the one that kills the next wor
   });
   expect(tally).toMatchObject({ seeds: 20, unknown: 1 });
   expect(tally.unknownRuns).toEqual([{ seed: 5, reason: "it ended (SIGKILL)" }]);
-  // The one that died, one for each of the two runs, and the one that went on.
+  // The worker that crashed, one for each of the two retried runs, and the replacement.
   expect(workers).toBe(4);
 });
 
-test("the first seeds go to workers of their own", async () => {
+test("the first seeds go to separate workers", async () => {
   const { workers } = await huntIn(() => VALID, { seedCount: 2, jobs: 8 });
   expect(workers).toBe(2);
 });
 
-test("an interrupt ends it after the runs that are under way", async () => {
+test("an interrupt ends the hunt after the runs in progress", async () => {
   const controller = new AbortController();
   const { tally } = await huntIn(
     (seed) => {
@@ -145,7 +145,7 @@ test("one seed in 64 is simulated twice, and counted once", async () => {
   expect(tally.seeds).toBe(130);
 });
 
-test("a seed that is another run the second time ends the hunt", async () => {
+test("a nondeterministic seed ends the hunt", async () => {
   const simulated: number[] = [];
   const result = huntIn(
     (seed) => {
@@ -155,9 +155,9 @@ test("a seed that is another run the second time ends the hunt", async () => {
     { firstSeed: 64, seedCount: 20, jobs: 1 },
   );
   await expect(result).rejects.toThrow(
-    "Seed 64 was another run the second time: hash run 1, then run 3",
+    "Seed 64 is not deterministic: the first run had hash run 1, the second run 3",
   );
-  // The run that was under way meanwhile is the last one.
+  // The run that was already in progress is the last one.
   expect(simulated).toEqual([64, 65, 64, 66]);
 });
 

@@ -25,7 +25,7 @@ const kill = (startAtMs: number, stopAtMs: number, ...nodes: string[]): Schedule
   value: { nodes },
 });
 
-test("tutorial: what cannot be done is left out", () => {
+test("tutorial: impossible operations and faults are removed", () => {
   const { schedule, faults } = normalise(
     planOf([kill(5, 9, "n2", "n7"), kill(1, 2, "n8"), kill(4, 4, "n1")]),
   );
@@ -34,12 +34,12 @@ test("tutorial: what cannot be done is left out", () => {
   expect(faults).toEqual(["kill"]);
 });
 
-test("faults of one kind follow each other", () => {
+test("faults of the same type do not overlap", () => {
   const { schedule } = normalise(planOf([kill(1, 5, "n1"), kill(3, 8, "n2"), kill(2, 4, "n3")]));
   expect(schedule?.faults).toEqual([kill(1, 5, "n1"), kill(5, 8, "n2")]);
 });
 
-test("links are cut between nodes that exist", () => {
+test("partitions keep only links between existing nodes", () => {
   const cut = { ...kill(1, 2), fault: "partition" as const };
   const { schedule } = normalise(
     planOf([{ ...cut, value: { grudge: { n1: ["n2", "n5"], n5: ["n1"] } } }]),
@@ -47,7 +47,7 @@ test("links are cut between nodes that exist", () => {
   expect(schedule?.faults[0]?.value).toEqual({ grudge: { n1: ["n2"] } });
 });
 
-test("lasting harm comes to a minority only, all faults together, unless it is wanted without a bound", () => {
+test("permanent damage from all faults is limited to a minority, unless it is unbounded", () => {
   const harm = (at: number, node: string): ScheduledFault => ({
     fault: "corruption",
     startAtMs: at,

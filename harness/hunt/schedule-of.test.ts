@@ -35,7 +35,7 @@ const record = (phase: "start" | "stop", effect?: Op["value"]): Op["value"] => (
   ...(effect === undefined ? {} : { effect }),
 });
 
-test("tutorial: what a run did, as data", () => {
+test("tutorial: a recorded run becomes an explicit schedule", () => {
   const history = historyOf(
     [10, write(0, 5)],
     [12.5, nemesis("kill", { target: "one" })],
@@ -54,7 +54,7 @@ test("tutorial: what a run did, as data", () => {
   });
 });
 
-test("a fault that was never stopped lasts to the end; a skipped start is none", () => {
+test("a fault that was never stopped lasts to the end, and a skipped start is omitted", () => {
   const history = historyOf(
     [1, nemesis("kill", { target: "leaders" })],
     [1, nemesis("kill", record("start"))],
@@ -67,7 +67,7 @@ test("a fault that was never stopped lasts to the end; a skipped start is none",
   ]);
 });
 
-test("a fault whose stop was under way when the run ended is stopped when that was asked for", () => {
+test("a fault whose stop was in progress at the end of the run stops at that invocation", () => {
   const stopAtMs = (...lines: readonly TimedLine[]) =>
     scheduleOf(historyOf(...lines), plan).faults.map((fault) => fault.stopAtMs);
   const started: readonly TimedLine[] = [
@@ -85,7 +85,7 @@ test("a fault whose stop was under way when the run ended is stopped when that w
   expect(stopAtMs(...started, ...again)).toEqual([30, 50]);
 });
 
-test("what began at the moment when another client had ended is due a moment later", () => {
+test("an operation invoked exactly when another client's completed is scheduled one tick later", () => {
   const history = historyOf(
     [1, write(0, 1)],
     [2, { ...write(0, 1), type: "ok" }],
@@ -95,7 +95,7 @@ test("what began at the moment when another client had ended is due a moment lat
   expect(times).toEqual([1, 2.001]);
 });
 
-test("what began when its own client became free, does so again by itself", () => {
+test("an operation invoked when its own client became free keeps its time", () => {
   const history = historyOf(
     [1, write(0, 1)],
     [2, { ...write(0, 1), type: "ok" }],
@@ -105,7 +105,7 @@ test("what began when its own client became free, does so again by itself", () =
   expect(times).toEqual([1, 2]);
 });
 
-test("operations of a liveness phase are left out: it comes again by itself", () => {
+test("operations of the liveness phase are omitted, because the phase runs again", () => {
   const history = historyOf(
     [1, write(0, 1)],
     [5, nemesis("liveness", { note: "liveness", core: ["n1"] })],
@@ -114,7 +114,7 @@ test("operations of a liveness phase are left out: it comes again by itself", ()
   expect(scheduleOf(history, plan).operations.map(({ value }) => value)).toEqual([1]);
 });
 
-test("in the simulator a fault that waited for its moment is due at that moment", () => {
+test("in the simulator, a fault that waited for the right moment is scheduled at that moment", () => {
   const history = historyOf(
     [10, nemesis("kill", { target: "one" })],
     [17.5, nemesis("kill", record("start", { nodes: ["n1"] }))],
@@ -126,7 +126,7 @@ test("in the simulator a fault that waited for its moment is due at that moment"
   expect([startsAt("sim"), startsAt("local")]).toEqual([[17.5], [10]]);
 });
 
-test("what the system itself was asked for is due when it was asked, in the simulator too", () => {
+test("an admin operation is scheduled at its invocation, also in the simulator", () => {
   const changed = { ...(record("start", { add: ["n4"] }) as object), fault: "membership" };
   const history = historyOf(
     [10, nemesis("change-members", { target: "join" })],

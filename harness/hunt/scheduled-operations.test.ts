@@ -12,7 +12,7 @@ const read = (atMs: number, thread: number): ScheduledOperation => ({
   value: null,
 });
 
-/** Each operation keeps its client busy for `latencyMs`; the answer is who began what when. */
+/** Runs operations that each take `latencyMs`, and returns the time, client and name of each invocation. */
 function play(operations: readonly ScheduledOperation[], endMs: number, latencyMs = 1) {
   const table = new ThreadTable([0, 1, 2]);
   const begun: string[] = [];
@@ -37,17 +37,17 @@ function play(operations: readonly ScheduledOperation[], endMs: number, latencyM
   }
 }
 
-test("tutorial: each operation by its client at its time", () => {
+test("tutorial: each operation runs on its client at its scheduled time", () => {
   const { begun } = play([read(30, 1), read(10, 0), read(20, 2)], 0);
   expect(begun).toEqual(["10 0", "20 2", "30 1"]);
 });
 
-test("a client that is busy does it as soon as it is free, and keeps nobody else waiting", () => {
+test("a busy client runs its operation as soon as it is free, without blocking other clients", () => {
   const { begun } = play([read(10, 0), read(12, 0), read(13, 1)], 0, 5);
   expect(begun).toEqual(["10 0", "13 1", "15 0"]);
 });
 
-test("a run without operations lasts as long as it should", () => {
+test("a run without operations lasts its full duration", () => {
   expect(play([], 40).endMs).toBe(40);
   expect(play([read(90, 0)], 40)).toMatchObject({ begun: ["90 0"], endMs: 90 });
 });

@@ -7,7 +7,7 @@ import { BASE_PLAN } from "./testing/base-plan.ts";
 const plan = (seed: number) => swarmPlan(BASE_PLAN, seed, () => BASE_PLAN.settings);
 const seeds = Array.from({ length: 400 }, (_, seed) => seed);
 
-test("tutorial: a seed decides everything that the flags leave open, and nothing else does", () => {
+test("tutorial: the seed alone determines everything that the flags leave open", () => {
   const drawn = plan(7);
   expect(drawn).toEqual(plan(7));
   expect(drawn).toMatchObject({ system: "raft-kv", settings: { "heartbeat-ms": "40" }, seed: 7 });
@@ -15,7 +15,7 @@ test("tutorial: a seed decides everything that the flags leave open, and nothing
   expect(drawn.livenessMs).toBeGreaterThan(0);
 });
 
-test("every plan is one that can be written down and read again", () => {
+test("every plan can be serialized and parsed again", () => {
   fc.assert(
     fc.property(fc.maxSafeNat(), (seed) => {
       const drawn = plan(seed);
@@ -27,7 +27,7 @@ test("every plan is one that can be written down and read again", () => {
   );
 });
 
-test("each kind of fault is left out in about half of the runs, alone in some and with all others in some", () => {
+test("each fault type is omitted in about half of the runs, and sometimes runs alone or with all others", () => {
   const sets = seeds.map((seed) => plan(seed).faults);
   for (const fault of BASE_PLAN.faults) {
     const runs = sets.filter((faults) => faults.includes(fault)).length;
@@ -38,14 +38,14 @@ test("each kind of fault is left out in about half of the runs, alone in some an
   expect(sets.some((faults) => faults.length === BASE_PLAN.faults.length)).toBe(true);
 });
 
-test("clusters of every size come up, and lossless networks among lossy ones", () => {
+test("every cluster size occurs, as do lossless and lossy networks", () => {
   const plans = seeds.map(plan);
   expect([...new Set(plans.map(({ nodes }) => nodes.length))].sort()).toEqual([3, 5, 7]);
   expect(plans.some(({ lossPpm, latency }) => lossPpm === 0 && latency.kind === "none")).toBe(true);
   expect(plans.some(({ lossPpm }) => lossPpm > 0)).toBe(true);
 });
 
-test("transactions are long and short, on keys that last and on keys that do not; every other time as the base has them", () => {
+test("transaction lengths and key lifetimes vary, and half of the runs keep the base shape", () => {
   const shapes = seeds.map((seed) => plan(seed).transactions);
   const isDefault = (shape: (typeof shapes)[number]): boolean =>
     JSON.stringify(shape) === JSON.stringify(DEFAULT_TRANSACTION_SHAPE);
@@ -55,11 +55,11 @@ test("transactions are long and short, on keys that last and on keys that do not
   expect(new Set(shapes.map((shape) => shape?.keyDistribution)).size).toBe(2);
 });
 
-test("a hunt without faults draws none", () => {
+test("a hunt without faults generates none", () => {
   expect(swarmPlan({ ...BASE_PLAN, faults: [] }, 3, () => ({})).faults).toEqual([]);
 });
 
-test("some runs are about leaders alone, and clients send copies only where the base lets them", () => {
+test("some runs target only leaders, and clients retry only if the base plan allows it", () => {
   const plans = seeds.map(plan);
   const atLeaders = plans.flatMap(({ faultTargets }) => faultTargets ?? []);
   expect(atLeaders.length).toBeGreaterThan(80);

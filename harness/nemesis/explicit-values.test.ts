@@ -9,7 +9,7 @@ import { PartitionNemesis } from "./faults/partition/partition-nemesis.ts";
 import { NodeHolds } from "./node-holds.ts";
 import { FakeCluster } from "./testing/fake-cluster.ts";
 
-test("tutorial: the effect in a start's record does the same again, whatever the seed", async () => {
+test("tutorial: the effect in a start record reproduces the fault with any seed", async () => {
   const first = new FakeCluster(5);
   const drawn = await new PartitionNemesis(first, 1).invoke("start-partition", {
     target: "halves",
@@ -26,7 +26,7 @@ test("tutorial: the effect in a start's record does the same again, whatever the
 });
 
 test.each(["one", "majorities-ring", "bridge", "one-way"])(
-  "a partition of shape %s is cut again link by link",
+  "a partition of shape %s is reproduced link by link",
   async (target) => {
     const first = new FakeCluster(5);
     const { effect = null } = await new PartitionNemesis(first, 3).invoke("start-partition", {
@@ -39,7 +39,7 @@ test.each(["one", "majorities-ring", "bridge", "one-way"])(
   },
 );
 
-test("nodes that the cluster does not have are passed over; with none left, the start is skipped", async () => {
+test("unknown nodes are ignored, and the start is skipped if none remain", async () => {
   const cluster = new FakeCluster(3);
   const partition = new PartitionNemesis(cluster, 1);
   const cut = await partition.invoke("start-partition", {
@@ -47,7 +47,7 @@ test("nodes that the cluster does not have are passed over; with none left, the 
   });
   expect(cut).toMatchObject({
     effect: { grudge: { n1: ["n2"] } },
-    description: "n1 does not hear n2",
+    description: "n1 drops messages from n2",
   });
   const killing = kill.create({ cluster, seed: 1, holds: new NodeHolds() });
   expect(await killing.invoke("kill", { nodes: ["n9", "n2"] })).toMatchObject({ nodes: ["n2"] });
@@ -56,7 +56,7 @@ test("nodes that the cluster does not have are passed over; with none left, the 
   expect(skipped).not.toHaveProperty("effect");
 });
 
-test("harm that no cure undoes is drawn from the seeds in the value", async () => {
+test("permanent damage is determined by the seeds in the value", async () => {
   const first = new FakeCluster(5);
   const drawn = await corruption
     .create({ cluster: first, seed: 1, holds: new NodeHolds() })
@@ -69,7 +69,7 @@ test("harm that no cure undoes is drawn from the seeds in the value", async () =
 });
 
 test.each([packet, clock, diskFull])(
-  "a disturbance of kind $name comes back with its strength",
+  "a disturbance of kind $name is reproduced with the same severity",
   async ({ create, start }) => {
     const first = new FakeCluster(5);
     const drawn = await create({ cluster: first, seed: 5, holds: new NodeHolds() }).invoke(start, {
@@ -83,7 +83,7 @@ test.each([packet, clock, diskFull])(
   },
 );
 
-test("a value that is neither a target nor whole is refused with an example", async () => {
+test("a value that is neither a target nor explicit is rejected with an example", async () => {
   const cluster = new FakeCluster(3);
   await expect(
     new PartitionNemesis(cluster, 1).invoke("start-partition", { grudge: "n1" }),

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { NodeHolds } from "./node-holds.ts";
 
-test("a node that one fault has is kept from the others until it is released", () => {
+test("a node held by one fault is unavailable to others until it is released", () => {
   const holds = new NodeHolds();
   expect(holds.mayTake("n1", "kill", [])).toBe(true);
   holds.take("n1", "kill");
@@ -11,7 +11,7 @@ test("a node that one fault has is kept from the others until it is released", (
   expect(holds.mayTake("n1", "power-loss", [])).toBe(true);
 });
 
-test("a fault may take what it has already, and nodes of those that it outdoes", () => {
+test("a fault may take its own nodes, and nodes of the faults that it overrides", () => {
   const holds = new NodeHolds();
   holds.take("n1", "pause");
   expect(holds.mayTake("n1", "pause", [])).toBe(true);
@@ -21,7 +21,7 @@ test("a fault may take what it has already, and nodes of those that it outdoes",
   expect(holds.mayTake("n1", "power-loss", ["pause"])).toBe(false);
 });
 
-test("a node that is coming back is nobody's, whoever brings it back", () => {
+test("no fault may take a recovering node", () => {
   const holds = new NodeHolds();
   holds.beginRecovery("n1", "pause");
   expect(holds.mayTake("n1", "kill", ["pause"])).toBe(false);

@@ -20,7 +20,7 @@ const THREE: readonly FaultName[] = ["partition", "kill", "pause"];
 const INTERVAL_MS = 5_000;
 const LATENCY_MS = 50;
 
-/** What is done to any system, whatever it can be asked, and in how many versions there is one. */
+/** The faults that apply to any system, without admin operations or multiple versions. */
 const DRIVEN = FAULTS.filter(({ isAct }) => !isAct).map(({ name }) => name);
 
 const laneOf = ({ name, nemesis, generator }: NemesisPackage): VirtualLane => ({
@@ -29,7 +29,7 @@ const laneOf = ({ name, nemesis, generator }: NemesisPackage): VirtualLane => ({
   latencyMs: () => LATENCY_MS,
   invoke: (f, value) => nemesis.invoke(f, value),
 });
-/** These faults on a cluster that does what it is told, for `untilMs`, then the cures. */
+/** Runs these faults on a well-behaved fake cluster for `untilMs`, then heals them. */
 async function run(
   seed: number,
   untilMs: number,
@@ -46,7 +46,7 @@ async function run(
   return { cluster, history: new History([...hits, ...later]) };
 }
 
-test("where nobody leads, nothing is aimed at leaders, and every fault has somebody to hit", () => {
+test("in a leaderless system, no fault targets leaders and every fault still has a target", () => {
   const names = FAULTS.map(({ name }) => name).filter((name) => name !== "hand-over");
   const targets = targetsWithoutLeaders(names);
   for (const name of names) {
@@ -56,7 +56,7 @@ test("where nobody leads, nothing is aimed at leaders, and every fault has someb
   expect(targets.kill).toContain("one");
 });
 
-test("a package is a fault with its cure: what it starts it stops", async () => {
+test("a package heals every fault that it injects", async () => {
   const cluster = new FakeCluster(5);
   const [kill] = createNemesisPackages({
     faults: ["kill"],
@@ -75,7 +75,7 @@ test("a package is a fault with its cure: what it starts it stops", async () => 
   ]);
 });
 
-test("in 17 seconds with an interval of 5, each fault is proven at least twice, whatever the seed", async () => {
+test("in 17 seconds with an interval of 5, each fault is verified at least twice, for any seed", async () => {
   let windowCount = 0;
   for (let seed = 0; seed < 100; seed++) {
     const { cluster, history } = await run(seed, 17_000);
@@ -93,7 +93,7 @@ test("in 17 seconds with an interval of 5, each fault is proven at least twice, 
   expect(windowCount / 100).toBeGreaterThan(3 * THREE.length);
 });
 
-test("whatever the seed, each fault is once in place alone, with a majority untouched", async () => {
+test("for any seed, each fault is active alone at least once, with a majority unaffected", async () => {
   for (let seed = 0; seed < 50; seed++) {
     const windows = faultWindows((await run(seed, INTERVAL_MS)).history);
     expect(windows.map(({ fault }) => fault)).toEqual(["partition", "pause", "kill"]);
@@ -105,16 +105,16 @@ test("whatever the seed, each fault is once in place alone, with a majority unto
   }
 });
 
-// Damage and lies never come together: nodes that agree with liars do not count on disks that lie too.
+// Corruption and Byzantine faults are never combined: Byzantine-tolerant nodes do not also expect corrupted disks.
 test.each(["byzantine", "corruption"])(
-  "with all faults but %s, each is proven in 17 seconds, and nothing is left behind",
+  "with all faults but %s, each is verified within 17 seconds and none is left active",
   async (without) => {
     const faults = DRIVEN.filter((name) => name !== without);
     for (let seed = 0; seed < 15; seed++) {
       const { cluster, history } = await run(seed, 17_000, new FakeCluster(5), faults);
       const windows = faultWindows(history);
       expect(windows.every(({ toNs }) => toNs !== null)).toBe(true);
-      // Without a leader, those that aim at one are skipped; each has another target in the same turn.
+      // Without a leader, leader targets are skipped, and each fault tries another target in the same turn.
       const seen = new Set(windows.map(({ fault }) => fault));
       expect(faults.filter((name) => !seen.has(name))).toEqual([]);
       expect(faultRecords(history).filter(({ record }) => record.outcome === "failed")).toEqual([]);
@@ -125,7 +125,7 @@ test.each(["byzantine", "corruption"])(
   },
 );
 
-test("whom a fault hits, and how hard, does not depend on the others", async () => {
+test("a fault's nodes and severity do not depend on the other faults", async () => {
   const startsOf = async (faults: readonly FaultName[]) => {
     const { history } = await run(3, 60_000, new FakeCluster(5), faults);
     return faultRecords(history).flatMap(({ record: { fault, phase, description } }) =>
@@ -144,7 +144,7 @@ test("the same seed gives the same history, another seed another one", async () 
   expect(await ops(6)).not.toEqual(await ops(5));
 });
 
-test("a driver whose pauses never bite is found out", async () => {
+test("a driver whose pauses have no effect is detected", async () => {
   const cluster = new FakeCluster(5);
   cluster.lies = { pause: cluster.nodes };
   const { history } = await run(1, 20_000, cluster);
@@ -166,7 +166,7 @@ describe("names", () => {
     throw new Error("no usage error");
   };
 
-  test("a target that the fault has not is refused", () => {
+  test("an unsupported target is rejected", () => {
     const create = (targets: readonly string[]) =>
       createNemesisPackages({
         faults: ["kill"],
@@ -180,10 +180,12 @@ describe("names", () => {
     expect(error.hint).toBe(
       "Did you mean 'leaders'? Known: one, minority, majority, all, leaders, followers.",
     );
-    expect(usageErrorOf(() => create([])).message).toBe("The fault 'kill' is given no targets");
+    expect(usageErrorOf(() => create([])).message).toBe(
+      "The fault 'kill' has an empty list of targets",
+    );
   });
 
-  test("what is asked of the system needs a system that can be asked", () => {
+  test("admin operations require a system that supports them", () => {
     const create = (fault: FaultName) =>
       createNemesisPackages({
         faults: [fault],
@@ -193,19 +195,19 @@ describe("names", () => {
       });
     for (const fault of ADMINISTRATIVE_FAULTS) {
       expect(usageErrorOf(() => create(fault)).message).toBe(
-        `The fault '${fault}' is not possible here: the system has no requests by which it is administered`,
+        `The fault '${fault}' is not supported here: the system has no admin operations`,
       );
     }
   });
 
-  test("every fault has its place in the list, and in the order of turns unless it is an act", () => {
+  test("every fault is listed, and takes turns unless it is an admin operation", () => {
     expect(FAULTS.map(({ name }) => name)).toEqual(FAULT_NAMES);
     expect([...TURNS].sort()).toEqual([...DRIVEN].sort());
     for (const { targets, firstTargets } of FAULTS)
       expect(targets).toEqual(expect.arrayContaining([...firstTargets]));
   });
 
-  test("the list has no two faults or operations of one name", () => {
+  test("fault and operation names are unique", () => {
     const names = FAULTS.flatMap(({ name, start, stop }) => [...new Set([name, start]), stop]);
     expect(new Set(names).size).toBe(names.length);
   });

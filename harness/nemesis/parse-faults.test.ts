@@ -25,7 +25,7 @@ test("faults are named one by one, or with all or none; order and repetition do 
   expect(parseFaults(DEFAULT_FAULTS.join()).faults).toEqual(DEFAULT_FAULTS);
 });
 
-test("all is what the driver can do and the system tolerates; what is left out is told", () => {
+test("all means the faults that the driver supports and the system tolerates; the rest are reported", () => {
   const parsed = parseFaults("all", {
     abilities: { ...ABLE, cpu: "needs cgroups", corruption: "no files" },
     tolerated: FAULT_NAMES.filter((fault) => fault !== "corruption" && fault !== "clock"),
@@ -33,28 +33,28 @@ test("all is what the driver can do and the system tolerates; what is left out i
   expect(parsed.leftOut).toEqual([
     { fault: "corruption", why: "no files" },
     { fault: "cpu", why: "needs cgroups" },
-    { fault: "clock", why: "the system does not promise anything under it" },
+    { fault: "clock", why: "the system does not claim to tolerate it" },
   ]);
   expect(parsed.faults).toHaveLength(FAULT_NAMES.length - 3);
 });
 
-test("a fault given by name need not be tolerated, but possible", () => {
+test("a fault given by name must be supported, but need not be tolerated", () => {
   const limits = { abilities: { ...ABLE, cpu: "needs cgroups" }, tolerated: [] };
   expect(parseFaults("corruption,kill", limits)).toEqual({
     faults: ["kill", "corruption"],
     leftOut: [],
   });
   const error = usageErrorOf(() => parseFaults("kill,cpu", limits));
-  expect(error.message).toBe("The fault 'cpu' is not possible here: needs cgroups");
+  expect(error.message).toBe("The fault 'cpu' is not supported here: needs cgroups");
   expect(error.hint).toContain("faultline doctor");
 });
 
-test("an unknown fault is refused with the closest one and the list", () => {
+test("an unknown fault is rejected with the closest match and the list", () => {
   const error = usageErrorOf(() => parseFaults("kill,partiton"));
   expect(error.message).toBe("Unknown fault 'partiton'");
   expect(error.hint).toBe(`Did you mean 'partition'? Known: ${FAULT_NAMES.join(", ")}, all, none.`);
   expect(usageErrorOf(() => parseFaults("")).message).toBe("Unknown fault ''");
   expect(usageErrorOf(() => parseFaults("all,kill")).message).toBe(
-    "'all,kill': all and none stand alone",
+    "'all,kill': all and none cannot be combined with other faults",
   );
 });

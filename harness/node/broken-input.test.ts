@@ -7,7 +7,7 @@ import { parseNodeSettings } from "./node-settings.ts";
 import { parseMessage } from "./parse-message.ts";
 import { encodeOverwrite, encodeRecord } from "./record-line.ts";
 
-test("a broken message is a message or garbage with its reason", () => {
+test("a mutated message parses as a message, or as garbage with a reason", () => {
   const samples = [
     '{"src":"c1","dest":"n1","body":{"type":"write","msg_id":1,"key":"k","value":[1,null,"é"]}}',
     '{"id":3,"src":"n1","dest":"n2","body":{"type":"error","code":11,"text":"later","in_reply_to":1}}',
@@ -27,7 +27,7 @@ test("a broken message is a message or garbage with its reason", () => {
   expect(kinds.garbage).toBeGreaterThan(BROKEN_INPUTS / 4);
 });
 
-test("a broken journal gives what it held at some time, or names the damage", () => {
+test("a corrupted record file decodes to an earlier state, or reports the corruption", () => {
   let journal = "";
   for (const value of [{ term: 1 }, ["é", 2], 3])
     journal += encodeRecord({ file: "log", at: Buffer.byteLength(journal) }, JSON.stringify(value));
@@ -49,7 +49,7 @@ test("a broken journal gives what it held at some time, or names the damage", ()
   expect(damaged).toBeGreaterThan(BROKEN_INPUTS / 10);
 });
 
-test("broken settings of a node are read or refused by name", () => {
+test("mutated node settings are parsed, or rejected with the variable's name", () => {
   const samples = [
     '{"bugs":["stale-read"],"settings":{"a":"1"},"dataFolder":"/some/folder","seed":1}',
     '{"clock":{"offsetMs":5,"driftPpm":0},"tcp":{"peerPort":1,"clientPort":2,"hosts":{"n1":"h"}}}',

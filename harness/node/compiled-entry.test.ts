@@ -8,7 +8,7 @@ it("finds a compiled module from its path below the compiled root", () => {
   expect(file).toContain("/dist/");
 });
 
-it("says what to do when it is not there", () => {
+it("gives a hint if the module is missing", () => {
   expect(() => compiledEntry("no/such/main.js")).toThrow(
     expect.objectContaining({ exitCode: 255, hint: "Run `npm run build` first." }),
   );

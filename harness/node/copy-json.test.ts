@@ -6,7 +6,7 @@ import { copyJson } from "./copy-json.ts";
 const throughText = (value: unknown): unknown => JSON.parse(JSON.stringify(value));
 
 describe("copyJson", () => {
-  it("shares nothing with what it copies", () => {
+  it("shares no objects with the original", () => {
     const entries = [{ index: 1 }];
     const copy = copyJson({ type: "append", entries });
     entries.push({ index: 2 });
@@ -14,7 +14,7 @@ describe("copyJson", () => {
     expect(copy).toEqual({ type: "append", entries: [{ index: 1 }] });
   });
 
-  it("does with any JSON value what a way through text does", () => {
+  it("matches a JSON round trip for any JSON value", () => {
     fc.assert(
       fc.property(fc.jsonValue({ maxDepth: 6 }), (value) => {
         const copy = copyJson(value as Json);
@@ -24,12 +24,12 @@ describe("copyJson", () => {
     );
   });
 
-  it.each([[Number.NaN], [-Infinity], [-0]])("and with %s", (value) => {
+  it.each([[Number.NaN], [-Infinity], [-0]])("matches it for %s", (value) => {
     expect(copyJson([value])).toStrictEqual(throughText([value]));
     expect(copyJson({ value })).toStrictEqual(throughText({ value }));
   });
 
-  it("and with members that are undefined or called __proto__", () => {
+  it("matches it for properties that are undefined or named __proto__", () => {
     const odd = JSON.parse('{"__proto__": {"a": 1}}') as Record<string, Json>;
     Object.assign(odd, { left: undefined, list: [undefined] });
     const copy = copyJson(odd);

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { decodeRecords } from "./decode-records.ts";
 import { encodeOverwrite, encodeRecord, rebase, scanLines } from "./record-line.ts";
 
-/** A file of these, one after the other: a number is a record, a list an overwrite. */
+/** Encodes a file from these items: a number is a record, and an array is an overwrite. */
 function fileOf(file: string, ...writes: readonly (number | readonly number[])[]): Buffer {
   let text = "";
   for (const write of writes) {
@@ -15,7 +15,7 @@ function fileOf(file: string, ...writes: readonly (number | readonly number[])[]
   return Buffer.from(text);
 }
 
-/** The file with the line of this number, from 1, as `change` makes it. */
+/** Applies `change` to the line with this one-based number. */
 function withLine(bytes: Buffer, line: number, change: (line: Buffer) => Buffer): Buffer {
   const lines = [...scanLines("log", bytes)].map(({ start, end }) => bytes.subarray(start, end));
   return Buffer.concat(lines.map((each, index) => (index === line - 1 ? change(each) : each)));
@@ -30,7 +30,7 @@ const unwritten = (line: Buffer): Buffer => Buffer.alloc(line.length);
 const gone = (): Buffer => Buffer.alloc(0);
 const cut = (line: Buffer): Buffer => line.subarray(0, -4);
 
-it("tutorial: records as they were written, and since the last overwrite", () => {
+it("tutorial: records are decoded in order, starting from the last overwrite", () => {
   const bytes = fileOf("log", 1, 2, [3, 4], 5);
   expect(decodeRecords("log", bytes)).toEqual({
     records: [3, 4, 5],
@@ -41,7 +41,7 @@ it("tutorial: records as they were written, and since the last overwrite", () =>
   });
 });
 
-describe("what a crash may leave is cut off", () => {
+describe("a tail that a crash can leave is truncated", () => {
   it.each([
     ["a last line that is torn", cut, "the line is torn"],
     ["a last line that does not match", flipped, "the line does not match its checksum"],
@@ -61,14 +61,14 @@ describe("what a crash may leave is cut off", () => {
     expect(decodeRecords("log", bytes)).toMatchObject({ records: [1], damage: null, tail });
   });
 
-  it("an overwrite of which whole lines are missing", () => {
+  it("an overwrite with whole lines missing", () => {
     const bytes = withLine(fileOf("log", [1], [2, 3]), 5, gone);
     const tail = "the last overwrite is torn";
     expect(decodeRecords("log", bytes)).toMatchObject({ records: [1], damage: null, tail });
   });
 });
 
-describe("what no crash leaves is damage", () => {
+describe("anything that a crash cannot leave is corruption", () => {
   it.each([
     ["a flipped bit", flipped, "the line does not match its checksum"],
     ["a hole", unwritten, "nothing was written here"],
@@ -77,7 +77,7 @@ describe("what no crash leaves is damage", () => {
     expect(damage).toEqual({ line: 2, atByte: 50, problem });
   });
 
-  it("a line that has moved up, because one before it is gone", () => {
+  it("a line that has moved because an earlier line is missing", () => {
     const { damage } = decodeRecords("log", withLine(fileOf("log", 1, 2), 1, gone));
     expect(damage?.problem).toBe("the line belongs to byte 50 of 'log'");
   });
@@ -94,7 +94,7 @@ describe("what no crash leaves is damage", () => {
     expect(decodeRecords("log", withLine(bytes, line, flipped)).damage).toMatchObject({ line });
   });
 
-  it("any of it that a later overwrite has made useless matters to nobody", () => {
+  it("corruption that a later overwrite has made obsolete is ignored", () => {
     for (const change of [flipped, unwritten])
       expect(decodeRecords("log", withLine(fileOf("log", 1, 2, [3]), 1, change))).toMatchObject({
         records: [3],
@@ -105,14 +105,14 @@ describe("what no crash leaves is damage", () => {
 });
 
 describe("rebase", () => {
-  it("gives the same records their new places", () => {
+  it("re-encodes the same records at their new offsets", () => {
     const text = rebase("log", fileOf("log", 1, 2, [3, 4], 5), 101);
     expect(text).toBe(fileOf("log", [3, 4], 5).toString());
   });
 
-  it("does not take over what is not as it was written", () => {
+  it("rejects corrupted lines", () => {
     expect(() => rebase("log", withLine(fileOf("log", 1, 2), 2, flipped), 0)).toThrow(
-      "byte 50 of 'log' is not as it was written",
+      "'log' is corrupted at byte 50",
     );
   });
 });

@@ -22,7 +22,7 @@ const root = mkdtempSync(path.join(tmpdir(), "faultline-disk-"));
 afterAll(() => rmSync(root, { recursive: true }));
 
 describe("file disk", () => {
-  it("keeps what was written when the process ends, and what was synced when the power fails", async () => {
+  it("keeps written data after a process crash, and synced data after a power loss", async () => {
     const folder = path.join(root, "tutorial");
     const { store, recovered } = open(folder);
     expect(recovered.size).toBe(0);
@@ -53,7 +53,7 @@ describe("file disk", () => {
     expect(open(folder).damage).toEqual([]);
   });
 
-  it("makes durable what it recovers, for nobody would sync it again", () => {
+  it("syncs the data that it recovers, because the program would not sync it again", () => {
     const folder = path.join(root, "recovered");
     open(folder).store.append("log", '"unsynced"');
     expect(open(folder).recovered.get("log")).toEqual(["unsynced"]);
@@ -61,7 +61,7 @@ describe("file disk", () => {
     expect(open(folder).recovered.get("log")).toEqual(["unsynced"]);
   });
 
-  it("writes a line of JSON with its place and a checksum for each record and each overwrite", () => {
+  it("writes a JSON line with its location and a checksum for each record and each overwrite", () => {
     const folder = path.join(root, "format");
     const { store } = open(folder);
     store.append("log", '{"a":1}');
@@ -75,7 +75,7 @@ describe("file disk", () => {
     expect(readFileSync(path.join(folder, "log.jsonl"), "utf8")).toBe(lines.join(""));
   });
 
-  it("appends to the new content after an overwrite, and forgets the old content when it gets big", async () => {
+  it("appends to the new content after an overwrite, and discards the old content once it is large", async () => {
     const folder = path.join(root, "overwrite");
     const { store } = open(folder);
     const big = JSON.stringify("x".repeat(400_000));
@@ -91,7 +91,7 @@ describe("file disk", () => {
     expect(open(folder).recovered.get("log")?.slice(1)).toEqual([9, 11]);
   });
 
-  it("cuts a torn tail off, so that appending goes on after the last good record", async () => {
+  it("truncates a torn tail, so that appends continue after the last good record", async () => {
     const folder = path.join(root, "torn");
     const first = open(folder);
     first.store.append("log", "1");
@@ -109,7 +109,7 @@ describe("file disk", () => {
     expect([third.recovered.get("log"), third.damage]).toEqual([[1, 3], []]);
   });
 
-  it("does not start on a file that has lost something in its middle, and leaves it all as it is", () => {
+  it("refuses to open a file that is corrupted in the middle, and changes nothing", () => {
     const folder = path.join(root, "damaged");
     const { store } = open(folder);
     for (const record of ["1", "2", "3"]) store.append("log", record);
@@ -120,7 +120,7 @@ describe("file disk", () => {
     writeFileSync(log as string, bytes);
     writeFileSync(vote as string, "torn");
     expect(() => open(folder)).toThrow(
-      `The disk of this node is damaged: ${log}, line 2, byte 50: the line does not match its checksum. No crash leaves that`,
+      `This node's disk is corrupted: ${log}, line 2, byte 50: the line does not match its checksum. A crash cannot cause this`,
     );
     expect(readFileSync(vote as string, "utf8")).toBe("torn");
   });
@@ -142,7 +142,7 @@ describe("file disk", () => {
     expect(io.syncCount).toBe(2);
   });
 
-  it("throws when a write is refused, and says which", () => {
+  it("throws when a write fails, naming the file", () => {
     const space = new DiskSpace(true);
     const io = folderIo({ folder: path.join(root, "full"), space, marked: false });
     const { store } = openFileDisk(io, fail);
@@ -192,7 +192,7 @@ const command: fc.Arbitrary<Command> = fc.oneof(
 const script = fc.array(command, { maxLength: 25 });
 
 describe("a crash at any byte", () => {
-  it("leaves what was written before it when only the process ends", async () => {
+  it("keeps everything written before it, if only the process crashes", async () => {
     await fc.assert(
       fc.asyncProperty(script, fc.nat(600), async (commands, bytes) => {
         const { io, twin } = await play(commands, bytes);
@@ -206,7 +206,7 @@ describe("a crash at any byte", () => {
     );
   });
 
-  it("leaves for each file a state that the program made, no older than the last sync, when the power fails", async () => {
+  it("leaves each file in a state that the program wrote, no older than the last sync, on power loss", async () => {
     await fc.assert(
       fc.asyncProperty(script, fc.nat(600), fc.nat(), async (commands, bytes, dice) => {
         const { io, twin } = await play(commands, bytes);
@@ -220,7 +220,7 @@ describe("a crash at any byte", () => {
     );
   });
 
-  it("never passes over what happened to one byte: the end is cut off, and anything else refused", async () => {
+  it("never ignores a corrupted byte: a bad tail is truncated, and anything else is rejected", async () => {
     await fc.assert(
       fc.asyncProperty(
         fc.array(record, { minLength: 1, maxLength: 6 }),
@@ -249,7 +249,7 @@ describe("a crash at any byte", () => {
   });
 });
 
-/** What may be found after a crash: the contents that each file had since the last sync that called back. */
+/** The states allowed after a crash: every content that each file has had since the last completed sync. */
 class Twin {
   readonly #states = new Map<string, (readonly Json[] | null)[]>();
 
@@ -264,12 +264,12 @@ class Twin {
     return this.#states.get(name) ?? [null];
   }
 
-  /** A mark of this moment, for {@link Twin.synced}. */
+  /** A marker for the current state, to pass to {@link Twin.synced}. */
   mark(): ReadonlyMap<string, number> {
     return new Map([...this.#states].map(([name, states]) => [name, states.length - 1]));
   }
 
-  /** States before the mark cannot be found any more. */
+  /** States before the marker are no longer allowed. */
   synced(mark: ReadonlyMap<string, number>): void {
     for (const [name, newest] of mark) {
       const states = this.#states.get(name) ?? [];
@@ -278,7 +278,7 @@ class Twin {
   }
 }
 
-/** Runs a program until its machine crashes, if it does. */
+/** Runs a program to the end, or until its machine crashes. */
 async function play(commands: readonly Command[], bytes: number) {
   const io = new CrashingIo(bytes);
   const { store } = openFileDisk(io, fail);
@@ -322,7 +322,7 @@ interface CachedFile {
   durable: number;
 }
 
-/** Files in a page cache, of a machine that crashes in the middle of a write when it has taken so many bytes. */
+/** Files in the page cache of a machine that crashes mid-write after a given number of bytes. */
 class CrashingIo implements DiskIo {
   readonly #files = new Map<string, CachedFile>();
   #bytesLeft: number;
@@ -361,7 +361,7 @@ class CrashingIo implements DiskIo {
     const file = this.#file(name);
     const { length } = file.bytes;
     await Promise.resolve();
-    // After the crash nothing ever comes back.
+    // After the crash, no sync ever completes.
     if (this.crashed) await new Promise(() => {});
     file.durable = length;
   }
@@ -374,19 +374,19 @@ class CrashingIo implements DiskIo {
     throw new Error("these files are too small for that");
   }
 
-  /** Resolves when nothing is going on any more, be it because of the crash. */
+  /** Resolves when the disk is idle or has crashed. */
   async idle(): Promise<void> {
     await new Promise((resolve) => setImmediate(resolve));
   }
 
-  /** The same files, on a machine that works. */
+  /** The same files on a working machine. */
   afterCrash(): DiskIo {
     this.#bytesLeft = Number.POSITIVE_INFINITY;
     this.crashed = false;
     return this;
   }
 
-  /** The same, but only an arbitrary part of what was not synced got to the disk. */
+  /** The same files after a power loss: only an arbitrary part of the unsynced data reached the disk. */
   afterLossOfPower(dice: number): DiskIo {
     for (const file of this.#files.values()) {
       const kept = dice % (file.bytes.length - file.durable + 1);
@@ -402,7 +402,7 @@ class CrashingIo implements DiskIo {
   }
 }
 
-/** A file whose first write was lost may be there or not. */
+/** A file whose first write was lost may or may not exist. */
 function orEmpty(state: readonly Json[] | null): readonly Json[] {
   return state ?? [];
 }

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, it } from "vitest";
 import { LINE_LIMIT_CHARS, LineSplitter } from "./line-splitter.ts";
 
-it("cuts a stream into lines, wherever its pieces end", () => {
+it("splits a stream into lines regardless of chunk boundaries", () => {
   const { lines, splitter } = collect();
   for (const chunk of ['{"a"', ':1}\n\n  \n{"b":2}\r\n{"c', '":3}']) splitter.push(chunk);
   expect(lines).toEqual(['{"a":1}', '{"b":2}']);
@@ -11,7 +11,7 @@ it("cuts a stream into lines, wherever its pieces end", () => {
   expect(lines.at(-1)).toBe('{"c":3} in line 5');
 });
 
-it("says the same as splitting the whole text", () => {
+it("gives the same result as splitting the whole text", () => {
   fc.assert(
     fc.property(fc.array(fc.string({ unit: fc.constantFrom("a", " ", "\n") })), (chunks) => {
       const { lines, splitter } = collect();
@@ -23,7 +23,7 @@ it("says the same as splitting the whole text", () => {
   );
 });
 
-it("keeps only the head of a line without end, and reads on after it", () => {
+it("keeps only the start of an overlong line, and continues after it", () => {
   const { lines, splitter } = collect();
   const chunk = "x".repeat(1024 * 1024);
   for (let sent = 0; sent <= 2 * LINE_LIMIT_CHARS; sent += chunk.length) splitter.push(chunk);

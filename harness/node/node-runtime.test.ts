@@ -4,7 +4,7 @@ import type { Body } from "./message.ts";
 import { NodeRuntime } from "./node-runtime.ts";
 import type { Env, NodeProgram, Request } from "./program.ts";
 
-/** A program of one handler, for requests, and a host that writes down what it is asked for. */
+/** A program with a single request handler, on a host that records every call. */
 let log: string[];
 let timers: (() => void)[];
 let syncs: (() => void)[];
@@ -16,7 +16,7 @@ beforeEach(() => {
 });
 
 describe("node runtime", () => {
-  it("lets writes and messages out when the handler returns, writes first, messages in one go", () => {
+  it("applies writes and then sends messages in one batch when the handler returns", () => {
     const runtime = start((env, request) => {
       env.send("n2", { type: "hello" });
       env.disk.append("log", { entry: 1 });
@@ -31,7 +31,7 @@ describe("node runtime", () => {
     ]);
   });
 
-  it("lets nothing out of a handler that throws, and runs no other after it", () => {
+  it("discards the output of a handler that throws, and runs no more handlers", () => {
     const runtime = start((env) => {
       env.send("n2", { type: "hello" });
       env.disk.overwrite("term", [1]);
@@ -46,7 +46,7 @@ describe("node runtime", () => {
     expect(log).toHaveLength(3);
   });
 
-  it("lets no message out when the disk refuses a write", () => {
+  it("sends no message if a disk write fails", () => {
     const runtime = start((env) => {
       env.send("n2", { type: "hello" });
       env.disk.append("refused", 1);
@@ -56,7 +56,7 @@ describe("node runtime", () => {
     expect(log).toEqual(["crash no space left"]);
   });
 
-  it("has the host answer what is asked of it", () => {
+  it("passes control requests to the host", () => {
     const runtime = start((_, { body }) => log.push(`request ${body.type}`));
     request(runtime, { type: "host's business", msg_id: 4 });
     expect(log.splice(0)).toEqual([expect.stringContaining('"type":"answered"')]);
@@ -64,7 +64,7 @@ describe("node runtime", () => {
     expect(log).toEqual(["request other business"]);
   });
 
-  it("sends and writes what an object was when it was handed over", () => {
+  it("sends and writes a snapshot of each object", () => {
     const entries = [1];
     const runtime = start((env) => {
       env.send("n2", { type: "entries", entries });
@@ -78,7 +78,7 @@ describe("node runtime", () => {
     ]);
   });
 
-  it("runs the callback of a sync as a handler of its own", () => {
+  it("runs a sync callback as its own handler", () => {
     const runtime = start((env, request) => {
       env.disk.sync(() => env.reply(request, { type: "durable" }));
     });
@@ -90,7 +90,7 @@ describe("node runtime", () => {
     ]);
   });
 
-  it("rings a timer once, and not one that was replaced or cleared", () => {
+  it("fires a timer once, and never one that was replaced or cleared", () => {
     const runtime = start((env) => {
       env.setTimer("a", 1);
       env.setTimer("a", 2);
@@ -103,7 +103,7 @@ describe("node runtime", () => {
     expect(log).toEqual(["on timer a"]);
   });
 
-  it("refuses everything that is asked of it between handlers, naming node and call", () => {
+  it("rejects every call between handlers, naming the node and the call", () => {
     let kept: Env | undefined;
     const runtime = start((env) => {
       kept = env;
@@ -127,13 +127,15 @@ describe("node runtime", () => {
     expect(log).toEqual([]);
   });
 
-  it("refuses a delay that no timer can have", () => {
+  it("rejects an invalid timer delay", () => {
     const runtime = start((env) => env.setTimer("a", Number.NaN));
     request(runtime, { type: "work", msg_id: 4 });
-    expect(log).toEqual(["crash Timer 'a' cannot go off in NaN ms."]);
+    expect(log).toEqual([
+      "crash Timer 'a' has an invalid delay of NaN ms. Use 0 to 2147483647 ms.",
+    ]);
   });
 
-  it("tells peers, services and clients apart by their ids", () => {
+  it("distinguishes peers, services and clients by their IDs", () => {
     const runtime = start((_, { client, id }) => log.push(`request ${client} ${id}`));
     request(runtime, { type: "work", msg_id: 4 });
     for (const src of ["n2", "n1", "cat", "lin-kv"])

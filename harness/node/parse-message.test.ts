@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { z } from "zod";
 import { parseMessage } from "./parse-message.ts";
 
-it("takes a line with source, destination and body, and lets other keys be", () => {
+it("accepts a line with src, dest and body, and ignores other keys", () => {
   const message = { id: 3, src: "c1", dest: "n1", body: { type: "echo", deep: [{}] } };
   expect(parseMessage(JSON.stringify(message))).toEqual({ kind: "message", message });
 });
@@ -11,9 +11,9 @@ it("takes a line with source, destination and body, and lets other keys be", () 
 it.each([
   ["hello", "not JSON"],
   ['{"src":"n1","dest":"n2","body":', "not JSON"],
-  ["null", 'its "src" is missing'],
-  ['{"src":"n1","dest":"n2","body":[]}', 'its "body" is [], where an object belongs'],
-  ['{"src":1,"dest":"n2","body":{}}', 'its "src" is 1'],
+  ["null", '"src" is missing'],
+  ['{"src":"n1","dest":"n2","body":[]}', '"body" is [], expected an object'],
+  ['{"src":1,"dest":"n2","body":{}}', '"src" is 1'],
 ])("says what is wrong with %s", (line, problem) => {
   expect(parseMessage(line)).toEqual({
     kind: "garbage",

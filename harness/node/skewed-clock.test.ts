@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, it } from "vitest";
 import { SkewedClock, skewAfter } from "./skewed-clock.ts";
 
-it("is wrong as it was told, and drifts from then on; its monotonic time stays right", () => {
+it("applies the offset and then drifts, while monotonic time is unaffected", () => {
   const { clock, base } = at(1_000_000);
   expect(clock.realtime()).toBe(1_000_000);
   clock.skew({ offsetMs: -500, driftPpm: 100_000 });
@@ -20,7 +20,7 @@ const skew = fc.record({
 });
 const elapsed = fc.array(fc.nat(1e6), { maxLength: 10 });
 
-it("never goes back between two skews unless it drifts by more than its own speed", () => {
+it("never goes backward between skew changes, unless the drift exceeds 100%", () => {
   fc.assert(
     fc.property(skew, elapsed, (how, steps) => {
       const { clock, base } = at(5e9);
@@ -36,7 +36,7 @@ it("never goes back between two skews unless it drifts by more than its own spee
   );
 });
 
-it("goes on in another clock where one was left, to the millisecond", () => {
+it("continues in a new clock where the old one left off, to the millisecond", () => {
   fc.assert(
     fc.property(skew, fc.nat(1e7), fc.nat(1e7), (how, before, after) => {
       const whole = at(0);

@@ -3,7 +3,7 @@ import { MessageChannel } from "node:worker_threads";
 import { expect, test } from "vitest";
 import { startTimer } from "./start-timer.ts";
 
-test("a message that came during a pause is read before the timer that ran out in it", async () => {
+test("a message that arrived during a pause is read before a timer that expired during it", async () => {
   const { port1, port2 } = new MessageChannel();
   const message = new Promise((resolve) => port2.once("message", resolve));
   await afterInput();

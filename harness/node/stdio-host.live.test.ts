@@ -26,13 +26,13 @@ describe("stdio host as a process", () => {
     body: { type: "init", msg_id: 1, node_id: "n1", node_ids: ["n1"] },
   };
 
-  it("runs under plain Maelstrom, without settings, and ends with its stdin", async () => {
+  it("runs under plain Maelstrom without settings, and exits when stdin closes", async () => {
     const { stdout, exitCode } = await runFixture(`${JSON.stringify(init)}\n`);
     expect(JSON.parse(stdout).body).toEqual({ type: "init_ok", in_reply_to: 1 });
     expect(exitCode).toBe(0);
   });
 
-  it("notes garbage on its stdin and goes on", async () => {
+  it("logs garbage on stdin and continues", async () => {
     const input = `garbage\n{"src":"c0"}\n\n${JSON.stringify(init)}\n`;
     const { stdout, stderr } = await runFixture(input);
     expect(JSON.parse(stdout).body.type).toBe("init_ok");
@@ -40,7 +40,7 @@ describe("stdio host as a process", () => {
     expect(notes.map(({ event }) => event)).toEqual(["bad-input", "bad-input", "started"]);
   });
 
-  it("exits with 1 when its disk is full, and says so last", async () => {
+  it("exits with 1 when its disk is full, and reports that at the end of stderr", async () => {
     const save = { type: "save", msg_id: 2, file: "log", record: 1 };
     const input = [init, { ...init, body: save }].map((line) => JSON.stringify(line)).join("\n");
     const settings = { dataFolder: path.join(root, "full"), diskFull: true };
@@ -52,7 +52,7 @@ describe("stdio host as a process", () => {
     );
   });
 
-  it("exits with 254 when its settings are wrong, and says what is", async () => {
+  it("exits with 254 when its settings are invalid, and reports the problem", async () => {
     const { stderr, exitCode } = await runFixture("", '{"seed":"x"}');
     expect(exitCode).toBe(254);
     expect(stderr).toContain("FAULTLINE_NODE");

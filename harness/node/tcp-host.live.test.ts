@@ -20,7 +20,7 @@ import {
 const root = await mkdtemp(path.join(tmpdir(), "faultline-tcp-host-"));
 afterAll(() => rm(root, { recursive: true }));
 
-/** Elsewhere there is one loopback address only; the nodes of this host run in containers, on Linux. */
+/** Other platforms have only one loopback address. In practice, this host runs in Linux containers. */
 const onLinux = process.platform === "linux";
 
 describe.runIf(onLinux)("on several addresses of this machine", () => {
@@ -49,7 +49,7 @@ describe.runIf(onLinux)("tcp host as a process", () => {
     return node;
   };
 
-  it("ends with exit code 0 on SIGTERM, before init and after it", async () => {
+  it("exits with 0 on SIGTERM, both before and after init", async () => {
     for (const { child } of [await startWaiting(), await start()]) {
       child.kill("SIGTERM");
       expect((await child).exitCode).toBe(0);
@@ -63,13 +63,13 @@ describe.runIf(onLinux)("tcp host as a process", () => {
     const { stderr, exitCode } = await startFixture(ports).child;
     expect(exitCode).toBe(255);
     expect(stderr).toContain(`cannot listen for clients on port ${ports.clientPort}`);
-    expect(stderr).toContain("Another process has it");
+    expect(stderr).toContain("Another process is using the port");
   });
 
   it.each([
-    ["no..host", 255, "'no..host' has no address"],
+    ["no..host", 255, "'no..host' could not be resolved"],
     ["192.0.2.1", 255, "'192.0.2.1' is not an address of this machine"],
-    [undefined, 254, "tcp.hosts has no address of 'n1'"],
+    [undefined, 254, "tcp.hosts has no address for 'n1'"],
   ])("exits when its own address is %s, with %i", async (n1, code, text) => {
     const { child, client } = await startWaiting({ ...HOSTS, n1 });
     client.send(requestOf("c1", INIT));
@@ -78,7 +78,7 @@ describe.runIf(onLinux)("tcp host as a process", () => {
     expect(exitCode).toBe(code);
   });
 
-  it("answers each client on the connection on which it spoke last", async () => {
+  it("replies to each client on the connection that it used last", async () => {
     const { client, clientPort } = await start();
     const other = await connectTo(clientPort);
     const echo = (value: string) => ({ type: "echo", value });
@@ -87,18 +87,18 @@ describe.runIf(onLinux)("tcp host as a process", () => {
     expect(await other.call(echo("c"), "c1")).toMatchObject({ value: "c" });
   });
 
-  it("drops the answer to a client whose connection is gone", async () => {
+  it("drops the reply to a client whose connection is closed", async () => {
     const { client, clientPort } = await start();
     const other = await connectTo(clientPort);
     other.send(requestOf("c2", { type: "timers" }));
-    // Its answer comes later; that of a second request on the same connection shows that the first has arrived.
+    // This reply comes later. The reply to a second request on the same connection shows that the first arrived.
     expect(await other.call({ type: "heard" }, "c2")).toMatchObject({ type: "heard_ok" });
     other.socket.destroy();
     expect(await client.call({ type: "timers" })).toMatchObject({ type: "timers_ok" });
     expect(client.inbox.arrived).toEqual([]);
   });
 
-  it("sends what is for a client that never spoke here over all client connections", async () => {
+  it("sends a message for an unknown client on all client connections", async () => {
     const { client, clientPort } = await start();
     const other = await connectTo(clientPort);
     await other.call({ type: "heard" }, "c2");
@@ -107,7 +107,7 @@ describe.runIf(onLinux)("tcp host as a process", () => {
     expect(await other.inbox.next()).toEqual(told);
   });
 
-  it("tells all client connections once of a destination that is nobody", async () => {
+  it("reports an unknown destination once, on all client connections", async () => {
     const { client } = await start();
     client.send(requestOf("c1", { type: "tell", to: "n9", token: "x" }));
     client.send(requestOf("c1", { type: "tell", to: "n9", token: "y" }));
@@ -123,13 +123,13 @@ describe.runIf(onLinux)("tcp host as a process", () => {
     ]);
   });
 
-  it("carries what a node sends to itself", async () => {
+  it("delivers messages that a node sends to itself", async () => {
     const { client } = await start();
     await client.call({ type: "tell", to: "n1", token: "myself" });
     expect((await client.call({ type: "heard" })).tokens).toEqual(["myself"]);
   });
 
-  it("sends away who talks nonsense on the client port, and goes on with the others", async () => {
+  it("closes a client connection that sends garbage, and keeps serving the others", async () => {
     const { client, clientPort, noted } = await start();
     for (const line of ["GET / HTTP/1.1\r", '{"src":"n2","dest":"n1","body":{"type":"told"}}']) {
       const stranger = await connectTo(clientPort);
@@ -143,7 +143,7 @@ describe.runIf(onLinux)("tcp host as a process", () => {
 
 const INIT = { type: "init", node_id: "n1", node_ids: Object.keys(HOSTS) };
 
-/** n1 as a process; this one plays the client and the peers. */
+/** Runs n1 as a process. The test acts as the client and the peers. */
 async function startHost(dataFolder: string): Promise<RunningHost> {
   const ports = await freePorts();
   const { child } = startFixture(ports, dataFolder);

@@ -31,7 +31,7 @@ describe.runIf(process.platform === "linux")("connections between nodes over tcp
     return { ...ports, noted, notes, client, listenAs, tell, heard };
   };
 
-  it("dials with the first message, says hello, and keeps the order", async () => {
+  it("connects on the first message, sends a hello, and preserves order", async () => {
     const { listenAs, client, heard } = await start();
     const n2 = await listenAs("n2");
     expect(await heard()).toEqual([]);
@@ -42,7 +42,7 @@ describe.runIf(process.platform === "linux")("connections between nodes over tcp
     expect(n2.hellos).toEqual([{ hello: "n1" }]);
   });
 
-  it("keeps messages for a peer that is not there yet, and for one that comes back", async () => {
+  it("queues messages for a peer that is not up yet, and for one that restarts", async () => {
     const { listenAs, tell, noted } = await start();
     await tell("n2", "early");
     expect(await noted("peer-unreachable")).toMatchObject({ peer: "n2", host: HOSTS.n2 });
@@ -55,7 +55,7 @@ describe.runIf(process.platform === "linux")("connections between nodes over tcp
     expect(await take(await listenAs("n2"), 1)).toEqual(["meanwhile"]);
   });
 
-  it("keeps a connection up once it was needed, without a message", async () => {
+  it("reconnects without a new message once the link has been used", async () => {
     const { listenAs, tell } = await start();
     const n2 = await listenAs("n2");
     await tell("n2", "first");
@@ -90,7 +90,7 @@ describe.runIf(process.platform === "linux")("connections between nodes over tcp
     await expect.poll(heard).toHaveLength(1);
   });
 
-  it("dials again when nothing is acknowledged any more", async () => {
+  it("reconnects when data is no longer acknowledged", async () => {
     const { listenAs, tell, noted } = await start();
     const n2 = await listenAs("n2");
     await tell("n2", "first");
@@ -104,7 +104,7 @@ describe.runIf(process.platform === "linux")("connections between nodes over tcp
     await expect.poll(() => n2.messages.arrived.at(-1)?.body.token).toBe("after");
   });
 
-  it("ignores a connection that says nothing", async () => {
+  it("ignores a connection that sends nothing", async () => {
     const { peerPort, notes, heard } = await start();
     for (const end of ["end", "destroy", "resetAndDestroy"] as const) {
       const probe = await connectTo(peerPort);
@@ -117,16 +117,16 @@ describe.runIf(process.platform === "linux")("connections between nodes over tcp
 
   it.each([
     ["garbage", ["garbage"], "no hello", "garbage"],
-    ["a stranger", [{ hello: "n9" }], "a hello of 'n9'", '{"hello":"n9"}'],
+    ["a stranger", [{ hello: "n9" }], "a hello from 'n9'", '{"hello":"n9"}'],
     ["a message without a hello", [toldBy("n2", "x")], "no hello", '{"src":"n2"'],
     ["garbage after the hello", [{ hello: "n2" }, "garbage"], "not JSON", "garbage"],
     [
       "a message under another name",
       [{ hello: "n2" }, toldBy("n3", "x"), toldBy("n2", "y")],
-      "a message of 'n3' on the connection of n2",
+      "a message from 'n3' on the connection from n2",
       '{"src":"n3"',
     ],
-  ])("sends %s away, with a note", async (_what, lines, problem, excerpt) => {
+  ])("rejects %s and logs a note", async (_what, lines, problem, excerpt) => {
     const { peerPort, noted, heard } = await start();
     const link = await connectTo(peerPort);
     const text = lines.map((line) => (typeof line === "string" ? line : JSON.stringify(line)));
@@ -147,7 +147,7 @@ describe.runIf(process.platform === "linux")("connections between nodes over tcp
     expect(String((await noted("bad-input")).line).length).toBeLessThan(300);
   });
 
-  it("takes the newest connection of a peer for the only one", async () => {
+  it("keeps only a peer's newest connection", async () => {
     const { peerPort, heard } = await start();
     const old = await connectTo(peerPort);
     old.send({ hello: "n2" });
@@ -165,7 +165,7 @@ function toldBy(src: string, token: string): Message {
   return { src, dest: "n1", body: { type: "told", token } };
 }
 
-/** The tokens of the next messages of a peer. */
+/** The tokens in a peer's next messages. */
 async function take(peer: Peer, count: number): Promise<readonly unknown[]> {
   const tokens: unknown[] = [];
   while (tokens.length < count) tokens.push((await peer.messages.next()).body.token);

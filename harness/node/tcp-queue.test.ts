@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, it } from "vitest";
 import { LineQueue } from "./tcp-queue.ts";
 
-it("gives back lines in order, each with its line end", () => {
+it("returns lines in order, each with a newline", () => {
   const queue = new LineQueue();
   for (const line of ["one", "two", "three"]) expect(queue.push(line)).toBe(0);
   expect(queue.take(1000)).toBe("one\ntwo\nthree\n");
@@ -24,7 +24,7 @@ it("keeps the newest line, even when it alone is over the limit", () => {
   expect(queue.take(1000)).toBe("cdefgh\n");
 });
 
-it("is a list that loses its oldest lines", () => {
+it("behaves like a list that drops its oldest lines", () => {
   const push = fc.record({ push: fc.string({ maxLength: 6, unit: "grapheme-ascii" }) });
   const take = fc.record({ take: fc.integer({ min: 1, max: 20 }) });
   fc.assert(

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, it } from "vitest";
 import { LEAST_PATIENCE_CHECKS, type SendState, StallDetector } from "./tcp-stall-detector.ts";
 
-it("finds a connection stalled when bytes wait and none is acknowledged in two further checks", () => {
+it("reports a stall when queued bytes are not acknowledged in two further checks", () => {
   const detector = new StallDetector(LEAST_PATIENCE_CHECKS);
   expect(check(detector, 100, 0, 0)).toBe(false);
   expect(check(detector, 180, 0, 80)).toBe(false);
@@ -10,19 +10,19 @@ it("finds a connection stalled when bytes wait and none is acknowledged in two f
   expect(check(detector, 260, 20, 140)).toBe(true);
 });
 
-it("has no doubts about a connection with nothing under way", () => {
+it("never reports an idle connection", () => {
   const detector = new StallDetector(LEAST_PATIENCE_CHECKS);
   for (let times = 0; times < 10; times++) expect(check(detector, 100, 0, 0)).toBe(false);
 });
 
-it("sees that a big write gets on although its end is not taken yet", () => {
+it("sees progress in a large write that the kernel has only partly accepted", () => {
   const detector = new StallDetector(LEAST_PATIENCE_CHECKS);
-  // The kernel takes more of the write in between, so what is acknowledged seems to fall, and rises again.
+  // The kernel accepts more of the write in between, so the acknowledged count seems to fall and then rises.
   const held = [900, 600, 950, 650, 940, 700, 990];
   for (const bytes of held) expect(check(detector, 5000, 3000, bytes)).toBe(false);
 });
 
-it("never blames a connection that acknowledges something between any two checks", () => {
+it("never reports a connection that makes progress between every two checks", () => {
   const steps = fc.array(
     fc.record({ acknowledged: fc.integer({ min: 1, max: 99 }), more: fc.nat(99) }),
   );

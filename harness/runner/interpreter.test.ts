@@ -25,7 +25,7 @@ import type { Worker } from "./workers.ts";
 
 type Work = (op: Invocation, clock: VirtualClock) => Promise<Completion>;
 
-/** Answers `ok` after `ms`. */
+/** Completes as `ok` after `ms`. */
 const after =
   (ms: number, completion: Completion = { type: "ok" }): Work =>
   async (_op, clock) => {
@@ -90,7 +90,7 @@ test("all clients work at the same time", async () => {
   expect(new Set(lines().slice(0, 3)).size).toBe(3);
 });
 
-test("a slow lane of the nemesis keeps neither clients nor other lanes waiting", async () => {
+test("a slow nemesis lane blocks neither clients nor other lanes", async () => {
   const { run, lines } = setUp(
     { partition: after(1_000, { type: "info" }), kill: after(1, { type: "info" }) },
     [after(10)],
@@ -119,7 +119,7 @@ test("a slow lane of the nemesis keeps neither clients nor other lanes waiting",
   expect(lines().indexOf("1000 nemesis info cut")).toBe(lines().length - 1);
 });
 
-test("after an info the worker goes on under a new process", async () => {
+test("after an info, the worker continues with a new process", async () => {
   const { run, lines } = setUp({}, [after(10, { type: "info", error: "timeout" }), after(10)]);
   await run(
     eachThread(
@@ -135,7 +135,7 @@ test("after an info the worker goes on under a new process", async () => {
   expect(processes.sort()).toEqual([0, 1, 1, 2]);
 });
 
-test("completions are recorded before anything new is begun", async () => {
+test("completions are recorded before new invocations", async () => {
   const { run, lines } = setUp({}, [after(10), after(10)]);
   await run(
     limit(
@@ -152,7 +152,7 @@ test("completions are recorded before anything new is begun", async () => {
   expect(lines().at(-1)?.split(" ")[0]).toBe("100");
 });
 
-test("times of the generator are kept", async () => {
+test("operations start at the times that the generator gives", async () => {
   const { run, lines } = setUp({}, [after(1)]);
   await run(
     timeLimit(
@@ -172,7 +172,7 @@ test("times of the generator are kept", async () => {
   ]);
 });
 
-test("sleeps and logs take place and are not recorded", async () => {
+test("sleeps and logs are executed but not recorded", async () => {
   const { run, lines, said } = setUp({}, [after(1)]);
   await run(phases(emit({ f: "a" }), log("half time"), pause(50), emit({ f: "b" })));
   expect(said).toEqual(["half time"]);
@@ -185,7 +185,7 @@ test("sleeps and logs take place and are not recorded", async () => {
   expect(Number(lines()[2]?.split(" ")[0])).toBeGreaterThanOrEqual(51);
 });
 
-test("an abort begins nothing new and waits for what is open; another run goes on with the same processes", async () => {
+test("an abort starts nothing new and waits for open operations; the next run keeps the same processes", async () => {
   const { run, lines, clock } = setUp({}, [after(10, { type: "info" })]);
   const abort = new AbortController();
   clock.schedule(25 * NS_PER_MS, () => abort.abort());
@@ -198,7 +198,7 @@ test("an abort begins nothing new and waits for what is open; another run goes o
   expect(lines().at(-1)).toBe("40 3 info final");
 });
 
-test("what a generator throws ends the run, not the process", async () => {
+test("an error from a generator ends the run, not the process", async () => {
   const { run } = setUp({}, [after(1)]);
   const broken: Generator = {
     next() {
@@ -211,7 +211,7 @@ test("what a generator throws ends the run, not the process", async () => {
   await expect(run(broken)).rejects.toThrow("no such key");
 });
 
-test("what is to be asked again sooner than the next offer is due, is asked in time", async () => {
+test("a generator that must be polled before the next offer is due is polled in time", async () => {
   const late: Generator = emit({ f: "stop" });
   const waiting: Generator = {
     next: (context) =>
@@ -234,7 +234,7 @@ test("what is to be asked again sooner than the next offer is due, is asked in t
   expect(lines()).toContain("3 nemesis info stop");
 });
 
-test("time goes on beside a generator that does not know when to be asked again", async () => {
+test("time advances alongside a generator that gives no wake-up time", async () => {
   const unsure: Generator = {
     next: ({ time }) =>
       time < 60 * NS_PER_MS ? { kind: "pending", rest: unsure } : { kind: "done" },
@@ -246,7 +246,7 @@ test("time goes on beside a generator that does not know when to be asked again"
   expect(lines()).toContain("51 0 ok read");
 });
 
-test("an offer for a moment between two ticks of the clock is taken at the later one, and not asked for again", async () => {
+test("an offer between two clock ticks is taken at the later tick, without polling again", async () => {
   let asked = 0;
   const once: Generator = {
     next(context) {

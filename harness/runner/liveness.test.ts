@@ -21,14 +21,14 @@ interface Setting {
   readonly homes?: readonly string[];
   readonly answer?: Answer;
   readonly liveness?: Partial<LivenessOptions>;
-  /** What clients do before the phase begins. */
+  /** The client operations before the phase starts. */
   readonly before?: Generator;
   readonly onBegin?: () => void;
   /** False: something else ends the run. */
   readonly isWhole?: boolean;
 }
 
-/** The phase on five nodes, with clients whose operations take 10 ms. */
+/** Runs the phase on five nodes, with client operations that take 10 ms. */
 async function demand(setting: Setting = {}) {
   const { cluster = new FakeCluster(5), answer = OK } = setting;
   const { homes = cluster.nodes } = setting;
@@ -81,7 +81,7 @@ function noteOf<K extends HarnessNote["note"]>(history: History, kind: K) {
 
 const coreOf = (history: History): readonly string[] => noteOf(history, "liveness")?.core ?? [];
 
-/** Cores of the first seeds. */
+/** The cores chosen by the first few seeds. */
 async function coresOf(setting: Setting): Promise<readonly (readonly string[])[]> {
   const cores: (readonly string[])[] = [];
   for (let seed = 0; seed < 30; seed++) {
@@ -91,7 +91,7 @@ async function coresOf(setting: Setting): Promise<readonly (readonly string[])[]
   return cores;
 }
 
-test("tutorial: a majority is made whole, cut off from the rest, and its clients get their work done", async () => {
+test("tutorial: a majority is healed and partitioned from the rest, and its clients complete their operations", async () => {
   const { cluster, history } = await demand();
   const core = coreOf(history);
   expect(core.length).toBeGreaterThanOrEqual(3);
@@ -105,7 +105,7 @@ test("tutorial: a majority is made whole, cut off from the rest, and its clients
   expect(noteOf(history, "stall")).toBe(undefined);
 });
 
-test("a client that tries again is told so: each try has a number of its own", async () => {
+test("each retry gets its own attempt number", async () => {
   let refusals = 5;
   const { history } = await demand({
     answer: () => ({ type: refusals-- > 0 ? "info" : "ok" }),
@@ -117,13 +117,13 @@ test("a client that tries again is told so: each try has a number of its own", a
   expect(new Set(written).size).toBe(6);
 });
 
-test("the core is a majority of the voters, of every size, and each node has its turn", async () => {
+test("the core is a majority of the voters, and every size and node occurs", async () => {
   const cores = await coresOf({});
   expect(new Set(cores.map(({ length }) => length))).toEqual(new Set([3, 4, 5]));
   expect(new Set(cores.flat())).toEqual(new Set(["n1", "n2", "n3", "n4", "n5"]));
 });
 
-test("nodes that do not vote are not in the core, and hear nobody", async () => {
+test("non-voting nodes are not in the core, and are isolated", async () => {
   const { cluster, history } = await demand({ liveness: { voters: ["n1", "n2", "n3"] } });
   expect(coreOf(history).filter((node) => !["n1", "n2", "n3"].includes(node))).toEqual([]);
   expect(cluster.grudge.get("n5")?.size).toBe(4);
@@ -133,7 +133,7 @@ test("at least one node of the core has a client", async () => {
   for (const core of await coresOf({ homes: ["n4"] })) expect(core).toContain("n4");
 });
 
-test("nodes of the core come back from whatever they were in, and are rid of disturbances", async () => {
+test("core nodes are restored from any state, and their disturbances are healed", async () => {
   const cluster = new FakeCluster(3);
   cluster.states.set("n1", "down").set("n2", "paused").set("n3", "frozen");
   for (const node of cluster.nodes)
@@ -145,7 +145,7 @@ test("nodes of the core come back from whatever they were in, and are rid of dis
   expect(left).toEqual(cluster.nodes.filter((node) => !core.includes(node)));
 });
 
-test("what the others were in stays as it is", async () => {
+test("faults on the other nodes stay active", async () => {
   const cluster = new FakeCluster(5);
   for (const node of cluster.nodes) cluster.states.set(node, "down");
   const { history } = await demand({ cluster, liveness: { seed: 2 } });
@@ -154,8 +154,8 @@ test("what the others were in stays as it is", async () => {
   expect(running).toEqual(core);
 });
 
-describe("nodes that do not start any more", () => {
-  test("are left out of every core, and the others owe progress without them", async () => {
+describe("nodes that can no longer start", () => {
+  test("are never in the core, and the others must make progress without them", async () => {
     const damaged = (): FakeCluster => {
       const cluster = new FakeCluster(5);
       cluster.lies = { refuse: ["n1", "n4"] };
@@ -169,7 +169,7 @@ describe("nodes that do not start any more", () => {
     expect(noteOf(stalled.history, "stall")).not.toBe(undefined);
   });
 
-  test("excuse everybody when no majority is left, and the history says so", async () => {
+  test("waive progress if no majority is left, which the history records", async () => {
     const cluster = new FakeCluster(5);
     cluster.lies = { refuse: ["n1", "n2"] };
     const { history } = await demand({
@@ -180,7 +180,7 @@ describe("nodes that do not start any more", () => {
     expect(harnessNotes(history)).toEqual([{ note: "liveness-not-owed", damaged: ["n1", "n2"] }]);
   });
 
-  test("excuse everybody when those that start need some of them, by their own account", async () => {
+  test("waive progress if the other nodes report needing them for a quorum", async () => {
     const cluster = new FakeCluster(5);
     cluster.lies = { refuse: ["n4", "n5"] };
     for (const node of cluster.nodes) cluster.views.set(node, { role: "voter", leader: false });
@@ -190,7 +190,7 @@ describe("nodes that do not start any more", () => {
   });
 });
 
-test("a refused operation is tried again, until the time is up", async () => {
+test("a refused operation is retried until the time runs out", async () => {
   let refusals = 0;
   const { history } = await demand({
     answer: ({ f }) => (f === "write" && refusals++ < 9 ? { type: "fail" } : { type: "ok" }),
@@ -199,7 +199,7 @@ test("a refused operation is tried again, until the time is up", async () => {
   expect(noteOf(history, "stall")).toBe(undefined);
 });
 
-test("clients that do not get on are a stall, which says what they wait for and what the nodes say", async () => {
+test("clients without progress are a stall, reported with their pending operations and the node states", async () => {
   const cluster = new FakeCluster(3);
   const voters = ["n1", "n2"];
   cluster.elect("n1", 4);
@@ -210,20 +210,20 @@ test("clients that do not get on are a stall, which says what they wait for and 
     answer: ({ f }, node) => ({ type: f === "write" && node === "n2" ? "info" : "ok" }),
   });
   expect(noteOf(history, "stall")?.waitingFor).toBe(
-    "of the core n1 n2, n1 leads: n1 leader (term 4), n2 candidate (term 9); " +
-      "its client on n2 waits for 'write' of key 0 (1)",
+    "the core n1 n2 is led by n1: n1 leader (term 4), n2 candidate (term 9); " +
+      "the client on n2 is waiting for 'write' of key 0 (1)",
   );
 });
 
-test("a stall without any leader says so, and in which state silent nodes are", async () => {
+test("a stall without a leader reports that, along with the state of unresponsive nodes", async () => {
   const cluster = new FakeCluster(1);
   const { history } = await demand({ cluster, answer: () => ({ type: "fail" }) });
   expect(noteOf(history, "stall")?.waitingFor).toBe(
-    "no node of the core n1 leads: n1 is running; its client on n1 waits for 'write' of key 0 (0)",
+    "the core n1 has no leader: n1 is running; the client on n1 is waiting for 'write' of key 0 (0)",
   );
 });
 
-test("what clients got done before does not count", async () => {
+test("operations completed before the phase do not count", async () => {
   let isBefore = true;
   const { history } = await demand({
     before: clients(
@@ -240,19 +240,21 @@ test("what clients got done before does not count", async () => {
   expect(noteOf(history, "stall")?.waitingFor).toContain("waits for 'write' of key 0");
 });
 
-test("a phase that something else has ended says nothing of a stall", async () => {
+test("a phase that was ended by something else reports no stall", async () => {
   const { history } = await demand({ answer: () => ({ type: "fail" }), isWhole: false });
   expect(harnessNotes(history).map(({ note }) => note)).toEqual(["liveness"]);
 });
 
-describe("where no node belongs to the core by all accounts", () => {
+describe("when no core node is in every node's configuration", () => {
   const others: Readonly<Record<string, readonly string[]>> = {
     n1: ["n2", "n3"],
     n2: ["n1", "n3"],
     n3: ["n1", "n2"],
   };
 
-  /** Three nodes that each go by a majority of the two others, until `agrees` says that they have agreed on all three. */
+  /**
+   * Three nodes whose configurations each contain only the other two, until `agrees` is true and all have all three.
+   */
   function settling(agrees: () => boolean) {
     const cluster = new FakeCluster(3);
     for (const node of cluster.nodes)
@@ -263,7 +265,7 @@ describe("where no node belongs to the core by all accounts", () => {
     return { cluster, liveness: { quorumsIn } };
   }
 
-  test("all clients try first, and whoever belongs to it then must be served", async () => {
+  test("all clients try first, and the nodes that are members afterward must make progress", async () => {
     let tries = 0;
     const { history } = await demand({
       ...settling(() => tries > 20),
@@ -275,7 +277,7 @@ describe("where no node belongs to the core by all accounts", () => {
     expect(noteOf(history, "stall")).toBe(undefined);
   });
 
-  test("whoever belongs to it in the end and is not served is a stall", async () => {
+  test("a node that ends up as a member and makes no progress is a stall", async () => {
     let tries = 0;
     const { history } = await demand({
       ...settling(() => tries > 20),
@@ -284,10 +286,12 @@ describe("where no node belongs to the core by all accounts", () => {
         return { type: "fail" };
       },
     });
-    expect(noteOf(history, "stall")?.waitingFor).toContain("its client on n1 waits for 'write'");
+    expect(noteOf(history, "stall")?.waitingFor).toContain(
+      "the client on n1 is waiting for 'write'",
+    );
   });
 
-  test("nobody is demanded to serve where they never agree", async () => {
+  test("no progress is required if the nodes never agree", async () => {
     const { history } = await demand({
       ...settling(() => false),
       answer: () => ({ type: "fail" }),

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { RunClock } from "./run-clock.ts";
 import { VirtualClock } from "./testing/virtual-clock.ts";
 
-test("time stands still until the run begins; what is due then comes by the new count", async () => {
+test("time stays at zero until the run starts, and timers then use run time", async () => {
   const world = new VirtualClock();
   const clock = new RunClock(world);
   const times: number[] = [];

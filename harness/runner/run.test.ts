@@ -28,13 +28,13 @@ interface Trouble {
   readonly incidentKind?: Incident["kind"];
   readonly interruptAtMs?: number;
   readonly nodeNotes?: readonly NodeNote[];
-  /** Nodes that do not start any more. */
+  /** Nodes that can no longer start. */
   readonly damaged?: readonly string[];
-  /** Nodes that have ended by themselves. */
+  /** Nodes that have exited on their own. */
   readonly ended?: readonly string[];
-  /** How long each act takes. */
+  /** How long each nemesis operation takes. */
   readonly nemesisMs?: number;
-  /** So many final operations fail before one succeeds. */
+  /** The number of final operations that fail before one succeeds. */
   readonly refusedFinals?: number;
 }
 
@@ -140,7 +140,7 @@ const timesOf = (history: History, f: string): readonly number[] =>
 const problems = (history: History): readonly string[] =>
   harnessNotes(history).flatMap((note) => (note.note === "problem" ? [note.message] : []));
 
-test("tutorial: faults, then a cure while clients go on, then final operations", async () => {
+test("tutorial: faults, then healing while clients continue, then final operations", async () => {
   const { history, events } = await run();
   expect(events).toEqual([
     "starting",
@@ -180,13 +180,13 @@ test("clients of nodes that never come back have no final operations", async () 
   expect(await processes(["n1"], ["n2"])).toEqual([]);
 });
 
-test("a cure may take as long as a node to start", async () => {
+test("healing may take as long as a node takes to start", async () => {
   const slow = { nemesisMs: 40_000 };
-  expect(problems((await run(slow)).history)[0]).toBe("nemesis 'start': no answer within 30000 ms");
+  expect(problems((await run(slow)).history)[0]).toBe("nemesis 'start': timed out after 30000 ms");
   expect(problems((await run(slow, { startMs: 20_000 })).history)).toEqual([]);
 });
 
-test("final operations wait until somebody is served, as long as a node may take to start", async () => {
+test("final operations wait for the first success for as long as a node may take to start", async () => {
   const finalGenerator = clients(eachThread(untilOk(emit({ f: "final" }))));
   const endsOf = async (startMs: number) => {
     const { history } = await run({ refusedFinals: 300 }, { finalGenerator, startMs });
@@ -197,7 +197,7 @@ test("final operations wait until somebody is served, as long as a node may take
   expect(await endsOf(20_000)).toEqual(new Set(["fail", "ok"]));
 });
 
-test("an interrupt ends workload and faults, heals, and keeps the record", async () => {
+test("an interrupt ends the workload and faults, heals, and keeps the history", async () => {
   const { history, events } = await run({ interruptAtMs: 2_050 });
   expect(events).toContain("healing");
   expect(events).not.toContain("final");
@@ -206,7 +206,7 @@ test("an interrupt ends workload and faults, heals, and keeps the record", async
   expect(harnessNotes(history).map((note) => note.note)).toEqual(["interrupted", "finished"]);
 });
 
-test("a nemesis that fails costs neither the run nor the cure", async () => {
+test("a failing nemesis prevents neither the run nor healing", async () => {
   const { history } = await run({ nemesis: new Error("iptables: Permission denied") });
   expect(problems(history)[0]).toBe("nemesis 'start': iptables: Permission denied");
   expect(timesOf(history, "final-stop")).toHaveLength(2);
@@ -216,13 +216,13 @@ test("a nemesis that fails costs neither the run nor the cure", async () => {
 test.each([
   ["fails", new Error("EBUSY"), "stopping the cluster failed: EBUSY"],
   ["hangs", "hangs" as const, "the cluster did not stop within 15000 ms"],
-])("a teardown that %s costs a note, not the history", async (_, stop, message) => {
+])("a teardown that %s adds a note and keeps the history", async (_, stop, message) => {
   const { history } = await run({ stop });
   expect(problems(history)).toEqual([message]);
   expect(timesOf(history, "final")).toHaveLength(2);
 });
 
-test("a generator that breaks ends the run early, with its record", async () => {
+test("a generator that throws ends the run early, and the history is kept", async () => {
   const broken = {
     next() {
       throw new Error("no key left");
@@ -234,18 +234,18 @@ test("a generator that breaks ends the run early, with its record", async () => 
   expect(events).toContain("cluster stopped");
 });
 
-test("a node that dies by itself is noted at that moment", async () => {
+test("a node that crashes on its own is noted at that time", async () => {
   const { history } = await run({ incidentAtMs: 1_234 });
   expect(timesOf(history, "incident")).toEqual([1_234]);
   expect(problems(history)).toEqual([]);
 });
 
-test("what carries a node being gone is trouble of the harness", async () => {
+test("an infrastructure failure is reported as a harness problem", async () => {
   const { history } = await run({ incidentAtMs: 1_234, incidentKind: "infrastructure" });
   expect(problems(history)).toEqual(["exit code 1"]);
 });
 
-test("a cluster that does not start is an error, and is stopped all the same", async () => {
+test("a cluster that does not start is an error, and is still stopped", async () => {
   const trouble = { start: new HarnessError("n1 exited with code 1") };
   const clock = new VirtualClock();
   const events: string[] = [];
@@ -256,7 +256,7 @@ test("a cluster that does not start is an error, and is stopped all the same", a
   expect(events).toEqual(["cluster stopped"]);
 });
 
-test("what a nemesis has begun when a breach ends the run is recorded", async () => {
+test("a nemesis operation in progress is recorded when an invariant violation ends the run", async () => {
   const clock = new VirtualClock();
   const record: FaultRecord = {
     fault: "cut",

@@ -22,7 +22,7 @@ function clientWorker(invoke: () => Promise<Completion>, openClient?: () => Prom
   return { events, run: (process: number) => clock.runUntil(worker.run(read(process))) };
 }
 
-test("tutorial: one client for each process, closed when the next one comes", async () => {
+test("tutorial: each process gets one client, which is closed when the next process starts", async () => {
   const { events, run } = clientWorker(async () => ({ type: "ok", value: 1 }));
   expect(await run(0)).toEqual({ type: "ok", value: 1 });
   await run(0);
@@ -30,7 +30,7 @@ test("tutorial: one client for each process, closed when the next one comes", as
   expect(events).toEqual(["open 0 n1", "close 0", "open 10 n1"]);
 });
 
-test("a client that cannot be opened never sent anything: fail", async () => {
+test("an operation fails if its client cannot be opened, because nothing was sent", async () => {
   const { run } = clientWorker(
     async () => ({ type: "ok" }),
     async () => {
@@ -40,7 +40,7 @@ test("a client that cannot be opened never sent anything: fail", async () => {
   expect(await run(0)).toMatchObject({ type: "fail", error: ["no-client", "connection refused"] });
 });
 
-test("a client that throws, or never answers, leaves the outcome open", async () => {
+test("a client that throws or never responds leaves the outcome unknown", async () => {
   const crashing = clientWorker(async () => {
     throw new Error("undefined is not a function");
   });
@@ -55,7 +55,7 @@ test("a client that throws, or never answers, leaves the outcome open", async ()
   });
 });
 
-test("a nemesis that throws or hangs is a problem of the run, not its end", async () => {
+test("a nemesis that throws or hangs is reported as a problem, and the run continues", async () => {
   const clock = new VirtualClock();
   const problems: string[] = [];
   const run = (invoke: () => Promise<FaultRecord>) => {
@@ -72,5 +72,5 @@ test("a nemesis that throws or hangs is a problem of the run, not its end", asyn
     error: ["nemesis-failed", "EPERM"],
   });
   expect(await run(() => new Promise(() => {}))).toMatchObject({ type: "info" });
-  expect(problems).toEqual(["nemesis 'kill': EPERM", "nemesis 'kill': no answer within 50 ms"]);
+  expect(problems).toEqual(["nemesis 'kill': EPERM", "nemesis 'kill': timed out after 50 ms"]);
 });

@@ -7,7 +7,7 @@ const needs =
   async (kept: readonly number[]): Promise<boolean> =>
     needed.every((each) => kept.includes(each));
 
-test("tutorial: only what is needed is left, in its order", async () => {
+test("tutorial: only the needed items remain, in order", async () => {
   const items = Array.from({ length: 100 }, (_, i) => i);
   expect(await ddmin(items, needs(97, 3, 40))).toEqual([3, 40, 97]);
   expect(await ddmin(items, needs())).toEqual([]);
@@ -23,7 +23,7 @@ test("two needed items of a thousand take far fewer tries than a thousand", asyn
   expect(tries).toBeLessThan(60);
 });
 
-test("no single item can be left out of the result, whatever the condition", async () => {
+test("no single item can be removed from the result, for any predicate", async () => {
   const items = Array.from({ length: 12 }, (_, i) => i);
   const condition = fc.func(fc.boolean()).map((draw) => (kept: readonly number[]) => {
     return kept.length === items.length || draw(kept.join());

@@ -38,7 +38,7 @@ const PLAN: Plan = {
   },
 };
 
-/** Goes wrong when `isWrong` says so. Equal plans have equal hashes. */
+/** A fake simulator that reports a violation when `isWrong` is true. Equal plans have equal hashes. */
 const planted =
   (isWrong: (schedule: Schedule, plan: Plan) => boolean, name = "linearizable/stale"): Simulate =>
   async (plan) => {
@@ -61,7 +61,7 @@ const hits = ({ faults }: Schedule, node: string, fromMs: number, toMs: number):
 const budget = (runs = 20_000) => ({ runs, events: 1_000_000 });
 const stale = "linearizable/stale";
 
-test("tutorial: two faults, one operation and the right noise are what it takes", async () => {
+test("tutorial: a plan shrinks to the two faults, one operation and noise that it needs", async () => {
   const simulate = planted(
     (schedule, { noiseSeed }) =>
       hits(schedule, "n2", 200, 800) &&
@@ -81,7 +81,7 @@ test("tutorial: two faults, one operation and the right noise are what it takes"
   expect(plan.noiseSeed % 2).toBe(1);
 });
 
-test("bad luck is not taken for need: other noise seeds are tried", async () => {
+test("other noise seeds are tried, so that a part is not kept by chance", async () => {
   const simulate = planted(
     ({ faults, operations }, { noiseSeed }) =>
       faults.length > 0 && (noiseSeed + faults.length + operations.length) % 3 === 0,
@@ -92,7 +92,7 @@ test("bad luck is not taken for need: other noise seeds are tried", async () => 
   expect(await shrink(plan, stale, simulate, budget())).toMatchObject({ faults: 1, operations: 0 });
 });
 
-test("where each of two faults undoes the other, both go at once", async () => {
+test("two faults that undo each other are removed together", async () => {
   const simulate = planted(({ faults }) => {
     const upTo = (ms: number) => faults.filter(({ startAtMs }) => startAtMs < ms).length;
     return (
@@ -127,7 +127,7 @@ describe("liveness", () => {
   ]);
   const asked = { ...PLAN, livenessMs: 15_000 };
 
-  test("is not asked for where the violation shows without", async () => {
+  test("is removed if the violation appears without it", async () => {
     const { plan } = await shrink(
       asked,
       stale,
@@ -137,7 +137,7 @@ describe("liveness", () => {
     expect(plan.livenessMs).toBe(0);
   });
 
-  test("is written down where what it did is needed: a partition, and what clients asked", async () => {
+  test("becomes an explicit partition and operations if the violation needs it", async () => {
     const simulate: Simulate = async (plan) => {
       const isWrong = ({ operations, faults }: Schedule): boolean =>
         plan.livenessMs > 0 ||
@@ -155,7 +155,7 @@ describe("liveness", () => {
   });
 });
 
-test("another mistake on the way is not followed", async () => {
+test("a candidate with a different violation is rejected", async () => {
   const simulate: Simulate = async (plan) => {
     const few = (plan.schedule?.faults.length ?? 0) < 5;
     return planted(() => true, few ? "invariants/other" : stale)(plan);
@@ -163,7 +163,7 @@ test("another mistake on the way is not followed", async () => {
   expect(await shrink(PLAN, stale, simulate, budget())).toMatchObject({ faults: 5 });
 });
 
-test("no fault of the result can be left out", async () => {
+test("no fault can be removed from the result", async () => {
   const someFaults = fc.uniqueArray(fc.nat({ max: 19 }), { minLength: 0, maxLength: 6 });
   await fc.assert(
     fc.asyncProperty(someFaults, fc.constantFrom("write", "cas"), async (needed, neededF) => {
@@ -186,8 +186,8 @@ test("no fault of the result can be left out", async () => {
   );
 });
 
-describe("budget and trouble", () => {
-  test("when runs are used up, the smallest so far is the answer, and says so", async () => {
+describe("budget and errors", () => {
+  test("when the budget runs out, the smallest plan so far is returned as not minimal", async () => {
     const progress: ShrinkProgress[] = [];
     const simulate = planted((schedule) => hits(schedule, "n2", 200, 800));
     const shrunk = await shrink(PLAN, stale, simulate, budget(6), (each) => progress.push(each));
@@ -196,7 +196,7 @@ describe("budget and trouble", () => {
     expect(progress[0]).toMatchObject({ pass: "liveness", runs: 1, faults: 20, operations: 200 });
   });
 
-  test("a plan that the system refuses is no smaller plan", async () => {
+  test("a plan that the system rejects is not accepted as smaller", async () => {
     const simulate: Simulate = async (plan) => {
       if (plan.nodes.length < 5) throw new UsageError("initial-members=5, but 3 nodes");
       return planted(() => true)(plan);
@@ -204,10 +204,10 @@ describe("budget and trouble", () => {
     expect(await shrink(PLAN, stale, simulate, budget())).toMatchObject({ nodes: 5, faults: 0 });
   });
 
-  test("a plan that does not show it is an error", async () => {
+  test("a plan that does not reproduce the fingerprint is an error", async () => {
     const never = planted(() => false);
     await expect(shrink(PLAN, stale, never, budget())).rejects.toThrow(
-      "was to show linearizable/stale, and showed nothing wrong",
+      "to reproduce linearizable/stale, but found no violation",
     );
   });
 
@@ -218,7 +218,7 @@ describe("budget and trouble", () => {
       hash: String(runs++),
     });
     await expect(shrink(PLAN, stale, simulate, budget())).rejects.toThrow(
-      "Two runs of one plan differ",
+      "Two runs of the same plan differ",
     );
   });
 });

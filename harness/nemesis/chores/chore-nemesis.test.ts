@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { compaction } from "../faults/compaction/compaction.ts";
 import { FakeCluster } from "../testing/fake-cluster.ts";
 
-/** A cluster whose nodes answer what `answer` says. */
+/** A cluster whose nodes respond with the result of `answer`. */
 function start(answer = () => ({ type: "compact_ok" })) {
   const cluster = new FakeCluster(3);
   const asked = [];
@@ -19,7 +19,7 @@ function start(answer = () => ({ type: "compact_ok" })) {
   return { asked, cluster, invoke: nemesis.invoke.bind(nemesis) };
 }
 
-test("tutorial: nodes are asked in their own words, and say that it is done", async () => {
+test("tutorial: nodes receive the system's maintenance request and acknowledge it", async () => {
   const { asked, cluster, invoke } = start();
   cluster.states.set("n2", "down");
   expect(await invoke("compaction", { target: "all" })).toMatchObject({
@@ -32,16 +32,16 @@ test("tutorial: nodes are asked in their own words, and say that it is done", as
   expect(await invoke("stop-compaction", null)).toMatchObject({ outcome: "healed" });
 });
 
-test("what was refused by all has not happened", async () => {
+test("an operation that all nodes refuse is skipped", async () => {
   const { invoke } = start(() => ({ type: "error", code: 11, text: "not now" }));
   const record = await invoke("compaction", { nodes: ["n1"] });
   expect(record).toMatchObject({ outcome: "skipped", target: "explicit", nodes: [] });
   expect(record.description).toContain("n1: not now");
 });
 
-test("a system without the words cannot have it", () => {
+test("a system without the request does not support the fault", () => {
   const administered = { administration: {} };
   expect(() => compaction.create({ cluster: new FakeCluster(3), seed: 1, administered })).toThrow(
-    /'compaction' is not possible here/,
+    /'compaction' is not supported here/,
   );
 });

@@ -11,7 +11,7 @@ const drawDisturbance = (kind, isMinority, stream) => faultNamed(kind).draw(isMi
 const drawMany = (kind, isMinority: boolean): readonly Disturbance[] =>
   Array.from({ length: 300 }, (_, n) => drawDisturbance(kind, isMinority, random(1, kind, n)));
 
-test("a disturbance is told in a few words", () => {
+test("each disturbance has a short description", () => {
   const packet = (conditions: Partial<typeof PERFECT_LINKS>) =>
     describeDisturbance({ kind: "packet", conditions: { ...PERFECT_LINKS, ...conditions } });
   expect(packet({ lossPpm: 300_000 })).toBe("30 % loss");
@@ -37,14 +37,14 @@ test("a disturbance is told in a few words", () => {
     "clock back 1.5 s, 5 % too fast",
     "clock ahead 0.2 s",
     "disk full",
-    "lying",
+    "Byzantine",
   ]);
 });
 
 const inRange = (value: number, low: number, high: number): boolean =>
   low <= value && value <= high;
 
-/** Whether it hurts at all, and no more than it may. */
+/** Whether the disturbance has an effect and stays within its bounds. */
 function isFitting(disturbance: Disturbance, isMinority: boolean): boolean {
   switch (disturbance.kind) {
     case "packet": {
@@ -75,7 +75,7 @@ function isFitting(disturbance: Disturbance, isMinority: boolean): boolean {
   }
 }
 
-test("every draw hurts, in bounds, and depends on the seed alone", () => {
+test("every generated disturbance has an effect, is within bounds, and depends only on the seed", () => {
   fc.assert(
     fc.property(fc.constantFrom(...KINDS), fc.boolean(), fc.nat(), (kind, isMinority, seed) => {
       const drawn = drawDisturbance(kind, isMinority, random(seed, kind));
@@ -86,7 +86,7 @@ test("every draw hurts, in bounds, and depends on the seed alone", () => {
   );
 });
 
-test("packets get every trouble there is, alone and together", () => {
+test("packet faults cover every impairment, alone and combined", () => {
   const troubles = drawMany("packet", true).map((drawn) => {
     if (drawn.kind !== "packet") throw new Error("not a packet disturbance");
     const { latency, lossPpm, duplicatePpm, reorderPpm } = drawn.conditions;
@@ -105,7 +105,7 @@ test("packets get every trouble there is, alone and together", () => {
   ]);
 });
 
-test("clocks go back and ahead, a little and a lot, and drift both ways or not at all", () => {
+test("clocks jump backward and forward by small and large amounts, and drift either way or not at all", () => {
   const skews = drawMany("clock", true).flatMap((drawn) => (drawn.kind === "clock" ? [drawn] : []));
   const offsets = skews.map(({ offsetMs }) => offsetMs);
   for (const has of [

@@ -20,7 +20,7 @@ function lanes(nodeCount: number, seed = 1) {
 const NAMES = DISTURBANCES;
 const faultNamed = (name) => FAULTS.find((fault) => fault.name === name);
 
-test("a disturbance is drawn when it is imposed, proven on each node, and lifted", async () => {
+test("a disturbance is generated on injection, verified on each node, and healed", async () => {
   const { cluster, of } = lanes(5);
   const packet = of("packet");
 
@@ -41,7 +41,7 @@ test("a disturbance is drawn when it is imposed, proven on each node, and lifted
     outcome: "healed",
     target: "minority",
     nodes: started.nodes,
-    description: `lifted from ${first} ${second}`,
+    description: `healed on ${first} ${second}`,
   });
   expect(cluster.imposed.size).toBe(0);
 });
@@ -58,7 +58,7 @@ test.each(NAMES)(
       };
       const first = await record(4);
       expect(first).toMatchObject({ fault: name, outcome: "installed", target });
-      // Of five nodes, no more than one may lie.
+      // At most one of five nodes may be Byzantine.
       expect(first.nodes).toHaveLength(name === "byzantine" ? 1 : sizes[target]);
       expect(await record(4)).toEqual(first);
       if (target === "leaders") expect(first.nodes).toEqual(["n3"]);
@@ -67,7 +67,7 @@ test.each(NAMES)(
   },
 );
 
-test("what may end nodes hits no more than a minority, though all say that they lead", async () => {
+test("a fault that can crash nodes affects at most a minority, even if all report being the leader", async () => {
   const { cluster, of } = lanes(5);
   for (const node of cluster.nodes) cluster.elect(node);
   const memory = of("memory");
@@ -75,7 +75,7 @@ test("what may end nodes hits no more than a minority, though all say that they 
   await expect(memory.invoke("start-memory", { target: "majority" })).rejects.toThrow("majority");
 });
 
-test("wrong clocks are wrong each in its own way; other strengths are the same on all nodes", async () => {
+test("each clock gets its own skew, while other severities are the same on all nodes", async () => {
   const { cluster, of } = lanes(5);
   const started = await of("clock").invoke("start-clock", { target: "all" });
   expect(started.description.split("; n")).toHaveLength(5);
@@ -91,8 +91,8 @@ test("wrong clocks are wrong each in its own way; other strengths are the same o
   expect(new Set(shares).size).toBe(1);
 });
 
-describe("lying drivers", () => {
-  test("a disturbance that one node does not show has failed, and is lifted everywhere", async () => {
+describe("drivers whose actions have no effect", () => {
+  test("a disturbance that is unverified on one node fails, and is healed on all nodes", async () => {
     const { cluster, of } = lanes(3);
     cluster.lies = { impose: ["n2"] };
     const cpu = of("cpu");
@@ -100,14 +100,14 @@ describe("lying drivers", () => {
       outcome: "failed",
       nodes: ["n1", "n3"],
       description: expect.stringMatching(
-        /^n1 n3: \d+ % of a core; not proven \(n1 n2 n3: \d+ % of a core\): n2$/,
+        /^n1 n3: \d+ % of a core; not verified \(n1 n2 n3: \d+ % of a core\): n2$/,
       ),
       evidence: { n2: { isImposed: false } },
     });
     expect((await cpu.invoke("stop-cpu", null)).nodes).toEqual(["n1", "n2", "n3"]);
   });
 
-  test("one that throws has failed, with its error as evidence", async () => {
+  test("an injection that throws fails, with the error as evidence", async () => {
     const { cluster, of } = lanes(1);
     cluster.lies = { throws: ["n1"] };
     expect(await of("reset").invoke("start-reset", { target: "one" })).toMatchObject({
@@ -117,14 +117,14 @@ describe("lying drivers", () => {
     });
   });
 
-  test("what is not proven lifted is lifted again", async () => {
+  test("a heal that is not verified is repeated", async () => {
     const { cluster, of } = lanes(2);
     const disk = of("disk-full");
     const [node = ""] = (await disk.invoke("start-disk-full", { target: "one" })).nodes;
     cluster.lies = { lift: [node] };
     expect(await disk.invoke("stop-disk-full", null)).toMatchObject({
       outcome: "failed",
-      description: `not proven lifted: ${node}`,
+      description: `not verified as healed: ${node}`,
     });
     cluster.lies = {};
     expect(await disk.invoke("stop-disk-full", null)).toMatchObject({
@@ -135,13 +135,13 @@ describe("lying drivers", () => {
     expect(await disk.invoke("stop-disk-full", null)).toMatchObject({
       outcome: "healed",
       target: "none",
-      description: "nothing to be lifted",
+      description: "nothing to heal",
     });
   });
 });
 
-describe("beside other faults", () => {
-  test("nodes that are down, or stopped by another fault, are not chosen", async () => {
+describe("alongside other faults", () => {
+  test("nodes that are down or paused by another fault are not chosen", async () => {
     const { cluster, of, pause } = lanes(3);
     cluster.states.set("n1", "down");
     const [paused] = (await pause.invoke("pause", { target: "one" })).nodes;
@@ -149,10 +149,10 @@ describe("beside other faults", () => {
     expect(started.outcome).toBe("installed");
     expect(started.nodes).toHaveLength(1);
     expect(started.nodes).not.toContain(paused);
-    expect(started.description).toMatch(/; only 1 of 3 could be hit$/);
+    expect(started.description).toMatch(/; only 1 of 3 nodes were eligible$/);
   });
 
-  test("nor is one that is coming up, and with nobody left, nothing is done", async () => {
+  test("a restarting node is not chosen, and with no eligible node the fault is skipped", async () => {
     const { cluster, of, kill } = lanes(1);
     await kill.invoke("kill", { target: "all" });
     const whileRestarting: Promise<unknown>[] = [];
@@ -163,11 +163,11 @@ describe("beside other faults", () => {
     };
     await kill.invoke("restart", null);
     expect(await Promise.all(whileRestarting)).toMatchObject([
-      { outcome: "skipped", description: "no node could be hit" },
+      { outcome: "skipped", description: "no eligible node" },
     ]);
   });
 
-  test("a node killed while it is being disturbed is no failure, and nothing stays on it", async () => {
+  test("a node killed during injection is not a failure, and its disturbance is removed", async () => {
     const { cluster, of } = lanes(2);
     cluster.lies = { impose: ["n2"] };
     cluster.meanwhile = () => cluster.states.set("n2", "down");
@@ -175,13 +175,13 @@ describe("beside other faults", () => {
     expect(await reset.invoke("start-reset", { target: "majority" })).toMatchObject({
       outcome: "installed",
       nodes: ["n1"],
-      description: "n1: connections reset; taken by another fault meanwhile: n2",
+      description: "n1: connections reset; affected by another fault in the meantime: n2",
     });
     expect(cluster.acts.at(-1)).toBe("lift n2 reset");
     expect((await reset.invoke("stop-reset", null)).nodes).toEqual(["n1"]);
   });
 
-  test("a node that no probe could reach is not said to be disturbed", async () => {
+  test("a node that no probe could reach is not reported as disturbed", async () => {
     const { cluster, of } = lanes(2);
     const { disturbances } = cluster;
     const impose = disturbances.impose.bind(disturbances);
@@ -191,11 +191,11 @@ describe("beside other faults", () => {
     };
     const started = await of("packet").invoke("start-packet", { target: "all" });
     expect(started).toMatchObject({ outcome: "installed", nodes: ["n1"] });
-    expect(started.description).toContain("taken by another fault meanwhile: n2");
+    expect(started.description).toContain("affected by another fault in the meantime: n2");
     expect([...cluster.imposed.keys()]).toEqual(["n1 packet"]);
   });
 
-  test("a slowed node may be killed; its disturbance is lifted all the same", async () => {
+  test("a slowed node can be killed, and its disturbance is still healed", async () => {
     const { cluster, of, kill } = lanes(2);
     const bandwidth = of("bandwidth");
     await bandwidth.invoke("start-bandwidth", { target: "all" });
@@ -227,12 +227,12 @@ describe("beside other faults", () => {
   );
 });
 
-test("what it does not know is refused", async () => {
+test("unknown operations and values are rejected", async () => {
   const { of } = lanes(3);
   await expect(of("cpu").invoke("start-memory", { target: "one" })).rejects.toThrow(
     "no operation 'start-memory'",
   );
   await expect(of("reset").invoke("start-reset", { target: "all" })).rejects.toThrow(
-    `with the value {"target":"all"}`,
+    `has an invalid value: {"target":"all"}`,
   );
 });

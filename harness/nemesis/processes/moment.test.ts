@@ -4,7 +4,7 @@ import { random } from "../../core/random.ts";
 import { FakeCluster } from "../testing/fake-cluster.ts";
 import { awaitLeaders, awaitPendingWrites } from "./moment.ts";
 
-/** A cluster that sees writes: `onWait` is what happens while somebody waits for one. */
+/** A cluster that can observe writes. `onWait` runs during each wait for a write. */
 function watched(onWait: (cluster: FakeCluster) => void = () => {}) {
   const cluster = new FakeCluster(3);
   const waits: { nodes: readonly string[]; patience: Patience }[] = [];
@@ -16,7 +16,7 @@ function watched(onWait: (cluster: FakeCluster) => void = () => {}) {
   return { cluster: Object.assign(cluster, { processes }), waits };
 }
 
-test("tutorial: two faults out of three wait for a write of those whom they hit", async () => {
+test("tutorial: two faults out of three wait for a write on the target nodes", async () => {
   const { cluster, waits } = watched();
   for (let seed = 0; seed < 300; seed++)
     await awaitPendingWrites(cluster, ["n2"], random(seed, "test"));
@@ -27,7 +27,7 @@ test("tutorial: two faults out of three wait for a write of those whom they hit"
   expect(waits.some(({ patience }) => patience.lagMs > 0.1)).toBe(true);
 });
 
-test("nobody waits for nobody, nor where writes are not seen", async () => {
+test("there is no wait without target nodes, or if writes cannot be observed", async () => {
   const { cluster, waits } = watched();
   for (let seed = 0; seed < 20; seed++) {
     await awaitPendingWrites(cluster, [], random(seed, "test"));
@@ -37,7 +37,7 @@ test("nobody waits for nobody, nor where writes are not seen", async () => {
   expect(await awaitLeaders(new FakeCluster(3), random(1, "test"))).toEqual([]);
 });
 
-test("where nobody leads, the next leader is waited for, but not for ever", async () => {
+test("without a leader, the fault waits a limited time for the next one", async () => {
   const { cluster, waits } = watched((one) => one.elect("n3"));
   expect(await awaitLeaders(cluster, random(1, "test"))).toEqual(["n3"]);
   expect(await awaitLeaders(cluster, random(1, "test"))).toEqual(["n3"]);

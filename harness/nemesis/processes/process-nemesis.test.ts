@@ -26,7 +26,7 @@ function lanes(nodeCount: number, seed = 1) {
 const downIn = ({ states }: FakeCluster) =>
   [...states].filter(([, state]) => state === "down").map(([node]) => node);
 
-test("nodes are killed, proven gone, and restarted", async () => {
+test("nodes are killed, verified as down, and restarted", async () => {
   const { cluster, kill } = lanes(5);
 
   const killed = await kill.invoke("kill", { target: "minority" });
@@ -60,11 +60,11 @@ test.each([
   expect((await pause.invoke("pause", { target })).nodes).toHaveLength(count);
 });
 
-test("leaders are those that say so in the highest term, or all of them where there are no terms", async () => {
+test("leaders are the self-reported leaders of the highest term, or all of them if there are no terms", async () => {
   const { cluster, kill, pause } = lanes(5);
   expect(await pause.invoke("pause", { target: "leaders" })).toMatchObject({
     outcome: "skipped",
-    description: "no running node says that it leads",
+    description: "no running node reports being the leader",
   });
   cluster.elect("n1");
   cluster.elect("n5");
@@ -74,7 +74,7 @@ test("leaders are those that say so in the highest term, or all of them where th
   expect((await kill.invoke("kill", { target: "leaders" })).nodes).toEqual(["n2"]);
 });
 
-test("followers are a minority of those that do not say that they lead", async () => {
+test("followers are a minority of the nodes that do not report being the leader", async () => {
   for (let seed = 0; seed < 20; seed++) {
     const { cluster, kill } = lanes(5, seed);
     cluster.elect("n3", 7);
@@ -87,11 +87,11 @@ test("followers are a minority of those that do not say that they lead", async (
   cluster.elect("n1");
   expect(await pause.invoke("pause", { target: "followers" })).toMatchObject({
     outcome: "skipped",
-    description: "no node could be hit",
+    description: "no eligible node",
   });
 });
 
-test("the n-th draw depends on seed and fault alone, not on what the other lane does", async () => {
+test("the n-th choice of nodes depends only on the seed and the fault, not on other lanes", async () => {
   const alone = lanes(9, 4);
   const together = lanes(9, 4);
   for (let n = 0; n < 3; n++) {
@@ -106,7 +106,7 @@ test("the n-th draw depends on seed and fault alone, not on what the other lane 
 
 test.each([
   [terminate, "terminated", "restarted", "down", "terminate"],
-  [powerLoss, "cut the power of", "restarted", "down", "lose-power"],
+  [powerLoss, "powered off", "restarted", "down", "lose-power"],
   [corruption, "corrupted", "restarted", "down", "corrupt"],
   [freeze, "frozen", "thawed", "frozen", "freeze"],
 ] as const)("$name is proven and undone like a kill", async (fault, hit, cured, state, act) => {
@@ -129,13 +129,13 @@ test.each([
   expect(cluster.acts[0]).toBe(`${act} ${node}`);
 });
 
-/** The nodes that the first corruption hits in a cluster of seven. */
+/** The nodes that the first corruption affects in a cluster of seven. */
 async function hitBy(target: "one" | "minority", seed: number): Promise<readonly string[]> {
   return (await lanes(7, seed).corruption.invoke("corruption", { target })).nodes;
 }
 
 describe("corruption", () => {
-  test("both kinds of damage come, each with a seed of its own, the same for the same seed", async () => {
+  test("both kinds of corruption occur, each with its own deterministic seed", async () => {
     const damagesOf = async (seed: number) => {
       const { cluster, corruption } = lanes(5, seed);
       for (let n = 0; n < 20; n++) {
@@ -151,7 +151,7 @@ describe("corruption", () => {
     expect(new Set(damages.map(({ seed }) => seed)).size).toBe(20);
   });
 
-  test("never does more than the same minority lose data, and which one depends on the seed", async () => {
+  test("only one fixed minority ever loses data, chosen by the seed", async () => {
     const minorities = new Set<string>();
     for (let seed = 0; seed < 30; seed++) {
       const { corruption } = lanes(5, seed);
@@ -172,11 +172,11 @@ describe("corruption", () => {
     );
     expect(await lanes(2).corruption.invoke("corruption", { target: "one" })).toMatchObject({
       outcome: "skipped",
-      description: "no node could be hit",
+      description: "no eligible node",
     });
   });
 
-  test("without the bound cuts ends off too, on any nodes, and damages what it likes", async () => {
+  test("when unbounded, also truncates files, and may corrupt any data on any node", async () => {
     const cluster = new FakeCluster(3);
     const unbounded = corruption.unbounded.create({ cluster, seed: 1, holds: new NodeHolds() });
     const hit = new Set<string>();
@@ -193,7 +193,7 @@ describe("corruption", () => {
     expect(new Set(cluster.damages.map(({ bound }) => bound))).toEqual(new Set(["none"]));
   });
 
-  test("where a node holds nothing to damage, another of the minority is hit instead", async () => {
+  test("a node with nothing to corrupt is replaced by another from the minority", async () => {
     const counts = { instead: 0, skipped: 0 };
     for (let seed = 0; seed < 20; seed++) {
       const victims = await hitBy("minority", seed);
@@ -201,7 +201,7 @@ describe("corruption", () => {
       const { cluster, corruption } = lanes(7, seed);
       cluster.lies = { empty: [spared] };
       const record = await corruption.invoke("corruption", { target: "one" });
-      expect(record.description).toContain(`nothing to be hit on: ${spared}`);
+      expect(record.description).toContain(`nothing to act on: ${spared}`);
       expect(downIn(cluster)).toEqual(record.nodes);
       const others = victims.filter((node) => node !== spared);
       if (others.length === 0) {
@@ -218,7 +218,7 @@ describe("corruption", () => {
     expect(Math.min(counts.instead, counts.skipped)).toBeGreaterThan(2);
   });
 
-  test("a node that does not start on what is left is no failure of the cure, but stands in the record", async () => {
+  test("a node that refuses to start on corrupted data is recorded, but is not a failure to heal", async () => {
     const { cluster, corruption } = lanes(3);
     const [node = ""] = (await corruption.invoke("corruption", { target: "one" })).nodes;
     cluster.lies = { refuse: [node] };
@@ -226,7 +226,7 @@ describe("corruption", () => {
       expect(await corruption.invoke("start-corrupted", null)).toMatchObject({
         outcome: "healed",
         nodes: [],
-        description: `does not start on damaged data: ${node}`,
+        description: `refuses to start on corrupted data: ${node}`,
         evidence: { [node]: { state: "down" } },
       });
     }
@@ -235,14 +235,14 @@ describe("corruption", () => {
   });
 });
 
-describe("lying drivers", () => {
-  test("a kill without proof has failed, on whichever node, and says where it bit", async () => {
+describe("drivers whose actions have no effect", () => {
+  test("a kill that is unverified on any node fails, and lists the nodes where it took effect", async () => {
     const { cluster, kill } = lanes(3);
     cluster.lies = { kill: ["n2"] };
     expect(await kill.invoke("kill", { target: "all" })).toMatchObject({
       outcome: "failed",
       nodes: ["n1", "n3"],
-      description: "killed n1 n3; not proven killed: n2",
+      description: "killed n1 n3; not verified as killed: n2",
       evidence: { n2: { state: "running" } },
     });
     expect(await kill.invoke("restart", null)).toMatchObject({
@@ -251,7 +251,7 @@ describe("lying drivers", () => {
     });
   });
 
-  test("one that throws has failed, with its error as evidence", async () => {
+  test("a kill that throws fails, with the error as evidence", async () => {
     const { cluster, pause } = lanes(1);
     cluster.lies = { throws: ["n1"] };
     expect(await pause.invoke("pause", { target: "one" })).toMatchObject({
@@ -261,7 +261,7 @@ describe("lying drivers", () => {
     });
   });
 
-  test("a pause that bites after its proof was taken is resumed all the same", async () => {
+  test("a pause that takes effect after verification is still resumed", async () => {
     const { cluster, pause } = lanes(1);
     cluster.lies = { pause: ["n1"] };
     await pause.invoke("pause", { target: "one" });
@@ -270,13 +270,13 @@ describe("lying drivers", () => {
     expect(cluster.processes.state("n1")).toBe("running");
   });
 
-  test("a resume without proof has failed and is tried again", async () => {
+  test("an unverified resume fails and is retried", async () => {
     const { cluster, pause } = lanes(2);
     await pause.invoke("pause", { target: "all" });
     cluster.lies = { resume: ["n1"] };
     expect(await pause.invoke("resume", null)).toMatchObject({
       outcome: "failed",
-      description: "resumed n2; not proven resumed: n1",
+      description: "resumed n2; not verified as resumed: n1",
     });
     cluster.lies = {};
     expect(await pause.invoke("resume", null)).toMatchObject({
@@ -285,7 +285,7 @@ describe("lying drivers", () => {
     });
   });
 
-  test("a node that came up, but never answered, is killed before it is started again", async () => {
+  test("a node that restarted but never responded is killed before it is started again", async () => {
     const { cluster, kill } = lanes(1);
     await kill.invoke("kill", { target: "one" });
     cluster.lies = { restart: ["n1"] };
@@ -303,10 +303,10 @@ describe("two lanes on the same nodes", () => {
     const paused = await pause.invoke("pause", { target: "all" });
     expect(paused).toMatchObject({ outcome: "installed" });
     expect(paused.nodes).not.toContain(down);
-    expect(paused.description).toBe(`paused ${paused.nodes[0]}; only 1 of 2 could be hit`);
+    expect(paused.description).toBe(`paused ${paused.nodes[0]}; only 1 of 2 nodes were eligible`);
   });
 
-  test("with nobody left to hit, nothing is done, in the open", async () => {
+  test("with no eligible node, the fault is skipped with a reason", async () => {
     const { kill, pause } = lanes(2);
     await kill.invoke("kill", { target: "all" });
     for (const skipped of [
@@ -315,7 +315,7 @@ describe("two lanes on the same nodes", () => {
     ])
       expect(skipped).toMatchObject({
         outcome: "skipped",
-        description: "no node could be hit",
+        description: "no eligible node",
       });
   });
 
@@ -332,18 +332,18 @@ describe("two lanes on the same nodes", () => {
     expect(downIn(cluster)).toEqual(["n1", "n2"]);
   });
 
-  test("a node killed in the middle of its pause is no failure of the pause", async () => {
+  test("a node killed while being paused does not make the pause fail", async () => {
     const { cluster, pause } = lanes(2);
     cluster.meanwhile = () => cluster.states.set("n2", "down");
     expect(await pause.invoke("pause", { target: "all" })).toMatchObject({
       outcome: "installed",
       nodes: ["n1"],
-      description: "paused n1; went down meanwhile: n2",
+      description: "paused n1; went down in the meantime: n2",
     });
     expect(await pause.invoke("resume", null)).toMatchObject({ outcome: "healed" });
   });
 
-  test("a node killed in the middle of its resume is no failure of the resume", async () => {
+  test("a node killed while being resumed does not make the resume fail", async () => {
     const { cluster, pause } = lanes(1);
     await pause.invoke("pause", { target: "all" });
     cluster.meanwhile = () => cluster.states.set("n1", "down");
@@ -353,7 +353,7 @@ describe("two lanes on the same nodes", () => {
     });
   });
 
-  test("a node that is coming up is not paused", async () => {
+  test("a restarting node is not paused", async () => {
     const { cluster, kill, pause } = lanes(1);
     await kill.invoke("kill", { target: "all" });
     const whileRestarting: Promise<unknown>[] = [];
@@ -369,7 +369,7 @@ describe("two lanes on the same nodes", () => {
 });
 
 describe("faults that would undo each other's work", () => {
-  test("two that end a node at the same moment take different ones", async () => {
+  test("two faults that kill at the same time choose different nodes", async () => {
     for (let seed = 0; seed < 20; seed++) {
       const { kill, terminate, powerLoss, corruption } = lanes(5, seed);
       const records = await Promise.all([
@@ -385,7 +385,7 @@ describe("faults that would undo each other's work", () => {
     }
   });
 
-  test("two that stop a node take different ones, too", async () => {
+  test("two faults that pause also choose different nodes", async () => {
     const { pause, freeze } = lanes(3);
     const [paused, frozen] = await Promise.all([
       pause.invoke("pause", { target: "minority" }),
@@ -395,7 +395,7 @@ describe("faults that would undo each other's work", () => {
     expect(frozen?.nodes).not.toContain(paused?.nodes[0]);
   });
 
-  test("a paused node is killed or loses its power, but is not asked to end, and a frozen one is left alone", async () => {
+  test("a paused node can be killed or lose power but not be terminated, and a frozen node is left alone", async () => {
     const { pause, terminate, powerLoss } = lanes(2);
     await pause.invoke("pause", { target: "all" });
     expect((await terminate.invoke("terminate", { target: "all" })).outcome).toBe("skipped");
@@ -406,7 +406,7 @@ describe("faults that would undo each other's work", () => {
     expect((await kill.invoke("kill", { target: "all" })).outcome).toBe("skipped");
   });
 
-  test("a node is started again by the lane that ended it alone", async () => {
+  test("a node is restarted only by the lane that killed it", async () => {
     const { cluster, kill, terminate } = lanes(2);
     await kill.invoke("kill", { target: "one" });
     await terminate.invoke("terminate", { target: "one" });
@@ -418,7 +418,7 @@ describe("faults that would undo each other's work", () => {
   });
 });
 
-test("a cure with nothing to cure does nothing and says so", async () => {
+test("a heal with nothing to heal does nothing and reports that", async () => {
   const { cluster, kill } = lanes(3);
   cluster.states.set("n2", "down");
   expect(await kill.invoke("restart", null)).toEqual({
@@ -433,13 +433,13 @@ test("a cure with nothing to cure does nothing and says so", async () => {
   expect(downIn(cluster)).toEqual(["n2"]);
 });
 
-test("what it does not know is refused", async () => {
+test("unknown operations and values are rejected", async () => {
   const { kill } = lanes(3);
   await expect(kill.invoke("pause", { target: "one" })).rejects.toThrow("no operation 'pause'");
-  await expect(kill.invoke("kill", null)).rejects.toThrow("with the value null");
+  await expect(kill.invoke("kill", null)).rejects.toThrow("has an invalid value: null");
 });
 
-test("one node of three is the one that no majority needs, where that is known", async () => {
+test("with three nodes, the target one prefers a node that no majority needs", async () => {
   for (let seed = 1; seed <= 10; seed++) {
     const means = { cluster: new FakeCluster(3), seed, holds: new NodeHolds(), endangered: ["n2"] };
     expect((await kill.create(means).invoke("kill", { target: "one" })).nodes).toEqual(["n2"]);

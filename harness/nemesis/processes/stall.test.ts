@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { createRealClock } from "../../runner/real-clock.ts";
 import { stallDisks } from "./stall.ts";
 
-/** How many syncs each disk still makes; n3 is down. */
+/** The number of syncs that each disk completes before it stalls. n3 is down. */
 async function syncsLeft(durationMs) {
   const left = {};
   const processes = {
@@ -16,7 +16,7 @@ async function syncsLeft(durationMs) {
   return left;
 }
 
-test("disks of running nodes hang in different syncs, and over some crashes in each of the next four", async () => {
+test("disks of running nodes stall at different syncs, covering each of the next four over several crashes", async () => {
   const crashes = await Promise.all([1, 2, 3, 4].map(syncsLeft));
   expect(crashes.map(({ n1 }) => n1).sort()).toEqual([0, 1, 2, 3]);
   for (const { n1, n2, n3 } of crashes) {

@@ -6,7 +6,7 @@ import { drawVictims } from "./victims.ts";
 const draw = (nodes: readonly string[], voters: readonly string[], seed: number) =>
   drawVictims(nodes, voters, random(seed, "victims"));
 
-test("tutorial: a minority, of all nodes and of those that vote", () => {
+test("tutorial: victims are a minority of all nodes and of the voters", () => {
   const nodes = ["n1", "n2", "n3", "n4", "n5"];
   const drawn = Array.from({ length: 100 }, (_, seed) => draw(nodes, nodes.slice(0, 3), seed));
   expect(new Set(drawn.map(({ length }) => length))).toEqual(new Set([1, 2]));
@@ -14,7 +14,7 @@ test("tutorial: a minority, of all nodes and of those that vote", () => {
   for (const victims of drawn) expect(victims.filter((node) => node < "n4").length).toBeLessThan(2);
 });
 
-test("a majority is spared, and somebody is hit where anybody can be", () => {
+test("a majority is spared, and at least one victim is picked if possible", () => {
   const count = fc.integer({ min: 1, max: 9 });
   fc.assert(
     fc.property(count, count, fc.nat(), (nodeCount, voterCount, seed) => {

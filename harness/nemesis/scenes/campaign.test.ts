@@ -32,11 +32,11 @@ interface Story {
   readonly intervalMs?: number;
   readonly failoverMs?: number;
   readonly rejoinMs?: number;
-  /** Whether an operation that a client begins at this time succeeds. */
+  /** Whether a client operation that starts at this time succeeds. */
   readonly serves?: (inPlace: readonly FaultName[], timeMs: number) => boolean;
-  /** So long nodes take to come back; left out: no time. */
+  /** How long nodes take to restart. Default: 0. */
   readonly cureMs?: number;
-  /** What comes of a start; left out: it is installed. */
+  /** The outcome of a start operation. Default: installed. */
   readonly start?: (fault: FaultName, timeMs: number) => FaultOutcome;
 }
 
@@ -46,7 +46,7 @@ interface Deed {
   readonly target: string | null;
 }
 
-/** Plays a campaign of 20 s in virtual time; a client reads and writes by turns every 10 ms. */
+/** Runs the scheduler for 20 s of virtual time, with a client that alternates reads and writes every 10 ms. */
 function play({
   cureMs = 0,
   endMs = 20_000,
@@ -98,14 +98,14 @@ function play({
 
 const starts = (deeds: readonly Deed[], f: string) => deeds.filter((deed) => deed.f === f);
 
-test("tutorial: the first scene cuts the leader off, for longer than an election takes", () => {
+test("tutorial: the first scenario isolates the leader for longer than an election takes", () => {
   const [cut, heal] = play();
   expect(cut).toMatchObject({ f: "start-partition", target: "leader-minority" });
   expect(heal?.f).toBe("stop-partition");
   expect((heal?.atMs ?? 0) - (cut?.atMs ?? 0)).toBeGreaterThanOrEqual(1_000);
 });
 
-test("each kind comes about once an interval, and nothing is begun when the time is over", () => {
+test("each fault type occurs about once per interval, and nothing starts after the end", () => {
   const deeds = play();
   for (const f of ["start-partition", "kill"]) {
     const count = starts(deeds, f).length;
@@ -115,22 +115,22 @@ test("each kind comes about once an interval, and nothing is begun when the time
   expect(deeds.at(-1)?.atMs).toBeLessThan(20_000);
 });
 
-test("a scene waits for clients to be served again", () => {
-  // The first one is a cut, and then a crash.
+test("a scenario waits until operations succeed again", () => {
+  // The first scenario is a partition followed by a crash.
   const healedMs = play()[3]?.atMs ?? 0;
   const outageMs = 600;
   const [, , , , next] = play({ serves: (_, ms) => ms < healedMs || ms > healedMs + outageMs });
   expect(next?.atMs).toBeGreaterThan(healedMs + outageMs);
 });
 
-test("before the time is over, faults under which nobody was served come again and hit few", () => {
+test("before the end, faults during which no operation succeeded are repeated on fewer nodes", () => {
   const deeds = play({ serves: (inPlace) => inPlace.length === 0 });
   const last = deeds.filter(({ atMs, target }) => atMs > 16_000 && target !== null);
   expect(last.length).toBeGreaterThan(0);
   for (const { target } of last) expect(target).toBe("followers");
 });
 
-test("however short the interval, a fault waits for an election, so that somebody is served under it", () => {
+test("even with a short interval, a fault outlasts an election so that operations can succeed", () => {
   const story = { faults: [KILL], intervalMs: 1_000, endMs: 4_500 };
   const killedMs = play(story)[0]?.atMs ?? 0;
   const serves = (inPlace: readonly FaultName[], ms: number) =>
@@ -139,7 +139,7 @@ test("however short the interval, a fault waits for an election, so that somebod
   expect(restartedMs).toBeGreaterThan(killedMs + 900);
 });
 
-test("where the next leader takes long to be found, a cut waits for it, and no longer", () => {
+test("with a slow failover, a partition lasts until the new leader is found, and no longer", () => {
   const cutMs = play({ faults: [PARTITION] })[0]?.atMs ?? 0;
   const serves = (inPlace: readonly FaultName[], ms: number) =>
     inPlace.length === 0 || ms > cutMs + 6_000;
@@ -150,20 +150,20 @@ test("where the next leader takes long to be found, a cut waits for it, and no l
   expect(healedMs() - cutMs).toBeLessThan(6_000);
 });
 
-test("a short run never takes all nodes before it has seen the fault survived", () => {
+test("a short run targets all nodes only after the fault has been survived", () => {
   const [first] = play({ faults: [KILL], endMs: 4_500 });
   expect(first).toMatchObject({ f: "kill", target: "followers" });
   expect(play({ faults: [KILL] })[0]).toMatchObject({ f: "kill", target: "all" });
 });
 
-test("a fault that took all nodes twice hits few, until it has been survived", () => {
+test("a fault that took all nodes twice targets few nodes until it has been survived", () => {
   const deeds = play({ faults: [KILL], serves: (inPlace) => inPlace.length === 0 });
   const targets = starts(deeds, "kill").map(({ target }) => target);
   expect(targets.length).toBeGreaterThan(3);
   expect(new Set(targets.slice(2))).toEqual(new Set(["followers"]));
 });
 
-test("what nodes may not come back from waits until all else was survived, or to the end", () => {
+test("corruption waits until all other faults have been survived, or until the end", () => {
   const faults = [CORRUPTION, PARTITION, KILL];
   const survivedMs = play({ faults }).find(({ f }) => f === "corrupt")?.atMs ?? 0;
   expect(survivedMs).toBeGreaterThan(2_000);
@@ -172,7 +172,7 @@ test("what nodes may not come back from waits until all else was survived, or to
   expect(starts(never, "corrupt").at(0)?.atMs).toBeGreaterThan(15_000);
 });
 
-test("a start that found nobody to hit is tried again soon", () => {
+test("a start that found no eligible node is retried soon", () => {
   let refusals = 0;
   const [first, second, third] = play({
     start: () => (refusals++ < 2 ? "skipped" : "installed"),
@@ -183,7 +183,7 @@ test("a start that found nobody to hit is tried again soon", () => {
   expect((third?.atMs ?? 0) - (first?.atMs ?? 0)).toBeLessThan(500);
 });
 
-describe("with writes under way", () => {
+describe("with writes in flight", () => {
   test("nodes are killed a moment after a write was acknowledged", () => {
     const kills = Array.from({ length: 10 }, (_, seed) => starts(play({ seed }), "kill")).flat();
     expect(kills.length).toBeGreaterThan(20);
@@ -192,7 +192,7 @@ describe("with writes under way", () => {
   });
 });
 
-test("where nobody leads, nodes are lost again and again, each time when the last ones are back", () => {
+test("in a leaderless system, nodes crash repeatedly, each time after the previous ones are back", () => {
   const equals = { ...KILL, targets: ["one", "minority", "majority", "all"] };
   const [first, back, second, backAgain] = play({ faults: [equals] });
   expect([first, back, second, backAgain].map((deed) => deed?.f)).toEqual([
@@ -204,7 +204,7 @@ test("where nobody leads, nodes are lost again and again, each time when the las
   expect((second?.atMs ?? 0) - (first?.atMs ?? 0)).toBeLessThan(1_000);
 });
 
-test("where nodes are slow, a scene does not repeat itself before all kinds have come", () => {
+test("with slow nodes, a scenario does not repeat a fault before all types have occurred", () => {
   const targets = ["one", "minority", "majority", "all"];
   const pause: CampaignFault = { name: "pause", start: "pause", stop: "resume", targets };
   const faults = [PARTITION, KILL, pause].map((fault) => ({ ...fault, targets }));
@@ -214,12 +214,12 @@ test("where nodes are slow, a scene does not repeat itself before all kinds have
   expect(kinds.toSorted()).toEqual(["kill", "pause", "start-partition"]);
 });
 
-test("the same seed gives the same campaign, and another one another", () => {
+test("the same seed gives the same schedule, and a different seed a different one", () => {
   expect(play({ seed: 3 })).toEqual(play({ seed: 3 }));
   expect(play({ seed: 3 })).not.toEqual(play({ seed: 4 }));
 });
 
-test("where nodes rejoin slowly, each kind is survived first, and the next fault waits for them", () => {
+test("when nodes rejoin slowly, each fault type is survived first, and the next fault waits for them", () => {
   const [first, healed, second] = play({ rejoinMs: 3_000, endMs: 40_000 });
   expect([first.f, second.f]).toEqual(["start-partition", "kill"]);
   expect([first.target, second.target]).toEqual(["followers", "followers"]);

@@ -25,7 +25,7 @@ function firstScene(faults, more = {}) {
   return sceneOf({ ...casting, ...more }, 0).map(({ fault, target }) => `${fault} ${target}`);
 }
 
-test("tutorial: where nodes say who leads, the leader sleeps first, and wakes up cut off", () => {
+test("tutorial: in a system with leaders, the leader is paused first, and resumes partitioned", () => {
   const led = [
     { name: "partition", targets: ["followers", "halves"] },
     { name: "pause", targets: ["leaders", ...NODES] },
@@ -33,18 +33,18 @@ test("tutorial: where nodes say who leads, the leader sleeps first, and wakes up
   expect(firstScene(led)).toEqual(["pause leaders", "partition followers"]);
 });
 
-test("replicas lose their power while one of them sleeps", () => {
+test("replicas lose power while one of them is paused", () => {
   expect(firstScene([...EQUALS, POWER_LOSS])).toEqual(["power-loss minority", "pause one"]);
 });
 
-test("shards lose it again and again", () => {
+test("shards lose power repeatedly", () => {
   expect(firstScene([...EQUALS, POWER_LOSS], { isSharded: true })).toEqual([
     "power-loss minority",
     "power-loss minority",
   ]);
 });
 
-test("where no power can be cut, kills stand in for it", () => {
+test("kills replace power loss if it is not enabled", () => {
   const faults = firstScene(EQUALS).map((stroke) => stroke.split(" ")[0]);
   expect(faults).toEqual(["kill", "kill", "kill", "kill"]);
 });

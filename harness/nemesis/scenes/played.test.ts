@@ -3,26 +3,26 @@ import { isHeldUp } from "./played.ts";
 
 const played = (fault, afterMs, kind) => ({ stroke: { fault, afterMs }, status: { kind } });
 
-test("a cut that is to follow a pause waits until the pause is in place", () => {
+test("a partition that follows a pause waits until the pause is active", () => {
   const cut = played("partition", 50, "due");
   expect(isHeldUp([played("pause", 0, "starting"), cut], 1)).toBe(true);
   expect(isHeldUp([played("pause", 0, "in-place"), cut], 1)).toBe(false);
   expect(isHeldUp([played("pause", 50, "starting"), cut], 1)).toBe(false);
 });
 
-test("the second of a kind waits until the first is over", () => {
+test("a second step of the same fault type waits for the first to finish", () => {
   const second = played("kill", 300, "due");
   expect(isHeldUp([played("kill", 0, "stopping"), second], 1)).toBe(true);
   expect(isHeldUp([played("kill", 0, "over"), second], 1)).toBe(false);
 });
 
-test("a crash waits while slow links are mended, as it would find no node free", () => {
+test("a crash waits while a packet fault is healing, because no node would be eligible", () => {
   const crash = played("power-loss", 500, "due");
   expect(isHeldUp([crash, played("packet", 0, "stopping")], 0)).toBe(true);
   expect(isHeldUp([crash, played("packet", 0, "in-place")], 0)).toBe(false);
 });
 
-test("links that are to be slow after a crash wait until the nodes are back", () => {
+test("a packet fault that follows a crash waits until the nodes are back", () => {
   const slow = played("packet", 450, "due");
   expect(isHeldUp([played("kill", 200, "stopping"), slow], 1)).toBe(true);
   expect(isHeldUp([played("kill", 200, "over"), slow], 1)).toBe(false);

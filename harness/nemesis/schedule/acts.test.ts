@@ -20,7 +20,7 @@ async function timesOf(generator: Generator, untilMs: number, latencyMs = 1) {
     .map(({ f, time, value }) => ({ f, atMs: time / NS_PER_MS, value }));
 }
 
-test("tutorial: one act after the other, some soon after the last, and never a stop", async () => {
+test("tutorial: admin operations follow each other, sometimes closely, with no stop in between", async () => {
   const acts = await timesOf(drawnActs(PLAN), 60_000);
   expect(new Set(acts.map(({ f }) => f))).toEqual(new Set(["change-members"]));
   expect(new Set(acts.map(({ value }) => JSON.stringify(value))).size).toBe(2);
@@ -31,7 +31,7 @@ test("tutorial: one act after the other, some soon after the last, and never a s
   expect(await timesOf(drawnActs(PLAN), 60_000)).toEqual(acts);
 });
 
-test("acts that are written down come at their times, and what is late comes at once", async () => {
+test("scheduled admin operations run at their times, and late ones run immediately", async () => {
   const act = (startAtMs: number) => ({
     ...({
       fault: "membership",

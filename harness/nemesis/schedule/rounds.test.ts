@@ -65,7 +65,7 @@ test("in the first tenth of every round, and in the last twentieth, there is no 
   });
 });
 
-test("who takes turns is alone, and long enough for the system to react", () => {
+test("a fault is alone during its turn, and lasts long enough for the system to react", () => {
   forRounds((rounds, n, intervalMs) => {
     if (n % 2 === 1) return;
     for (const [i, { startNs, stopNs, latestNs }] of rounds.entries()) {
@@ -76,7 +76,7 @@ test("who takes turns is alone, and long enough for the system to react", () => 
 });
 
 describe("with many faults", () => {
-  /** For each round, the lanes that have a fault in it, by the time of their start. */
+  /** For each round, the lanes that have a fault in it, ordered by start time. */
   const roundsOf = (laneCount: number, seed: number, count: number) => {
     const plans = Array.from({ length: laneCount }, (_, turn) => {
       return { ...PLAN, lane: `lane${turn}`, seed, turn, turnCount: laneCount, intervalMs: 5_000 };
@@ -93,7 +93,7 @@ describe("with many faults", () => {
   const turnsOf = (rounds: ReturnType<typeof roundsOf>) =>
     rounds.map((round) => round.map(({ turn }) => turn));
 
-  test("five take turns in one round; more need several, and neighbours are in different ones", () => {
+  test("five faults take turns in one round; more need several rounds, with neighbors in different ones", () => {
     expect(turnsOf(roundsOf(5, 1, 3))).toEqual([
       [0, 1, 2, 3, 4],
       expect.anything(),
@@ -106,7 +106,7 @@ describe("with many faults", () => {
     ]);
   });
 
-  test("no more than three overlap; they are drawn for each round", () => {
+  test("at most three faults overlap, chosen at random for each round", () => {
     const drawn = new Set<number>();
     for (let seed = 0; seed < 40; seed++) {
       const together = turnsOf(roundsOf(14, seed, 8)).filter((_, n) => n % 4 === 3);
@@ -149,7 +149,7 @@ test("in the other rounds some overlap and some do not", () => {
   expect(overlaps).toBeLessThan(100);
 });
 
-test("every target comes up before one comes up again; the first ones are given, then the seed decides", () => {
+test("every target is used before any repeats; the first are fixed, then the seed decides", () => {
   const orders = new Set<string>();
   const secondCycles = new Set<string>();
   for (let seed = 0; seed < 50; seed++) {
@@ -164,7 +164,7 @@ test("every target comes up before one comes up again; the first ones are given,
   expect([...secondCycles].sort()).toEqual([...PLAN.targets].sort());
 });
 
-test("where faults are brief, every second one is over within milliseconds", () => {
+test("with brief faults, about half are healed within milliseconds", () => {
   const lasting = Array.from({ length: 200 }, (_, round) =>
     roundOf({ ...PLAN, isBrief: true }, round),
   )
@@ -175,7 +175,7 @@ test("where faults are brief, every second one is over within milliseconds", () 
   expect(brief).toBeLessThan(0.65);
 });
 
-test("every fourth fault flaps, two to ten times, where faults may; nothing else about it changes", () => {
+test("if flapping is allowed, a quarter of the faults flap two to ten times and are otherwise unchanged", () => {
   const flapping = { ...PLAN, flaps: true };
   const rounds = Array.from({ length: 400 }, (_, n) => taken(roundOf(flapping, 2 * n + 2)));
   const flaps = rounds.flatMap(({ startNs, stopNs, flapNs }) =>

@@ -19,7 +19,7 @@ const PLAN: FaultPlan = {
   turn: 0,
   turnCount: 1,
 };
-/** The times of an untroubled round, in milliseconds. */
+/** The times of a round without errors or delays, in milliseconds. */
 const round = (n: number) => {
   const times = roundOf(PLAN, n);
   if (times === null) throw new Error("a single lane sits no round out");
@@ -37,7 +37,7 @@ const record = (phase: "start" | "stop", outcome: FaultOutcome): FaultRecord => 
   description: "",
   evidence: null,
 });
-/** A lane on which everything works, but for what `outcomes` says of the n-th operation. */
+/** A lane on which every operation succeeds, unless `outcomes` overrides the n-th one. */
 const lane = (
   plan: FaultPlan,
   outcomes: readonly (FaultOutcome | "no-record")[] = [],
@@ -72,7 +72,7 @@ test("a fault starts and stops once a round", async () => {
   expect([...targets(ops)].sort()).toEqual(["all", "majority", "one"]);
 });
 
-test("a fault that flaps comes and goes while another one would last, with one target after the other", async () => {
+test("a flapping fault starts and stops repeatedly within its duration, with a new target each time", async () => {
   const flapping: FaultPlan = { ...PLAN, flaps: true };
   const rounds = Array.from({ length: 20 }, (_, n) => roundOf(flapping, n));
   const n = rounds.findIndex((times) => times !== null && times.flapNs !== null);
@@ -84,7 +84,7 @@ test("a fault that flaps comes and goes while another one would last, with one t
   expect(ops.map(({ f }) => f)).toEqual(
     Array.from({ length: ops.length }, (_, i) => (i % 2 === 0 ? "kill" : "restart")),
   );
-  // What a lane does takes a millisecond.
+  // Each lane operation takes a millisecond.
   for (const [i, { time }] of ops.entries()) {
     const passed = time - (ops[i - 1]?.time ?? time);
     if (i > 0) expect(passed).toBe(Number(flapNs) + NS_PER_MS);
@@ -94,7 +94,7 @@ test("a fault that flaps comes and goes while another one would last, with one t
   expect(new Set(targets(ops)).size).toBeGreaterThan(1);
 });
 
-test("one that flaps on a slow driver keeps to its round", async () => {
+test("a flapping fault stays within its round on a slow driver", async () => {
   const flapping: FaultPlan = { ...PLAN, flaps: true };
   const ops = await driveLanes([{ ...lane(flapping), latencyMs: () => 90 }], 20_000);
   const starts = begun(ops).filter(({ f }) => f === "kill");
@@ -104,7 +104,7 @@ test("one that flaps on a slow driver keeps to its round", async () => {
     expect(starts[i]?.time).toBeLessThan(roundOf(flapping, n)?.latestNs ?? 0);
 });
 
-test("rounds are counted from the moment when the generator is first asked", async () => {
+test("rounds are counted from the generator's first poll", async () => {
   const later = concat(limit(1, sleep(700)), faultRounds(PLAN));
   const ops = await driveLanes([{ ...lane(PLAN), generator: later }], 1_700);
   expect(begun(ops).map(atMs)).toEqual([
@@ -113,7 +113,7 @@ test("rounds are counted from the moment when the generator is first asked", asy
   ]);
 });
 
-test("lanes beside it change nothing", async () => {
+test("other lanes do not affect the schedule", async () => {
   const pause: FaultPlan = { ...PLAN, lane: "pause", start: "pause", stop: "resume" };
   const alone = begun(await driveLanes([lane(PLAN)], 10_000)).map(atMs);
   const both = begun(
@@ -125,7 +125,7 @@ test("lanes beside it change nothing", async () => {
   expect(pauses).not.toEqual(kills);
 });
 
-test("a round that the lane sits out is left out", async () => {
+test("a round in which the lane has no fault is skipped", async () => {
   const crowded = { ...PLAN, turn: 1, turnCount: 6 };
   const startsMs = [0, 1, 2, 3, 4, 5].flatMap((n) => {
     const times = roundOf(crowded, n);
@@ -151,7 +151,7 @@ describe("when things go wrong", () => {
     expect(new Set(targets(ops)).size).toBe(2);
   });
 
-  test("a belated fault still ends in time, and when there is no time left, it waits for the next round", async () => {
+  test("a late fault still stops in time, or waits for the next round if no time is left", async () => {
     for (let skips = 1; skips < 12; skips++) {
       const ops = await times(2_000, PLAN, Array(skips).fill("skipped"));
       const starts = ops.filter((op) => op.endsWith("kill")).map((op) => Number.parseFloat(op));
@@ -163,7 +163,7 @@ describe("when things go wrong", () => {
     }
   });
 
-  test("a start that failed, or never answered, is undone as well", async () => {
+  test("a start that failed or timed out is also healed", async () => {
     for (const outcome of ["failed", "no-record"] as const)
       expect(await times(1_000, PLAN, [outcome])).toEqual([
         `${round(0).startMs} kill`,
@@ -171,7 +171,7 @@ describe("when things go wrong", () => {
       ]);
   });
 
-  test("a stop that failed is tried three times, then the schedule goes on", async () => {
+  test("a failed stop is tried three times, then the schedule continues", async () => {
     const failures = ["installed", "failed", "no-record", "failed"] as const;
     const ops = await times(2_500, PLAN, failures);
     expect(ops.slice(0, 4)).toEqual([
@@ -197,25 +197,25 @@ describe("when things go wrong", () => {
   });
 });
 
-test("under a time limit, a fault that would outlast it stays in place until the limit", async () => {
+test("a fault that would outlast the time limit stays active until the limit", async () => {
   const limitMs = round(2).startMs + 50;
   const limited = concat(timeLimit(limitMs, faultRounds(PLAN)), cureUntilHealed("kill", "restart"));
   const ops = await driveLanes([{ ...lane(PLAN), generator: limited }], 10_000);
   expect(begun(ops).slice(4).map(atMs)).toEqual([`${round(2).startMs} kill`, `${limitMs} restart`]);
 });
 
-describe("the cure at the end", () => {
+describe("the final heal", () => {
   const cure = (outcomes: readonly (FaultOutcome | "no-record")[]): VirtualLane => ({
     ...lane(PLAN, outcomes),
     generator: cureUntilHealed("kill", "restart"),
   });
 
-  test("is asked for once when it works", async () => {
+  test("runs once if it succeeds", async () => {
     const ops = await driveLanes([cure(["healed"])], 60_000);
     expect(begun(ops).map(atMs)).toEqual(["0 restart"]);
   });
 
-  test("and at most three times", async () => {
+  test("runs at most three times", async () => {
     const ops = await driveLanes([cure(["failed", "no-record", "failed"])], 60_000);
     expect(begun(ops).map(atMs)).toEqual(["0 restart", "501 restart", "1002 restart"]);
   });

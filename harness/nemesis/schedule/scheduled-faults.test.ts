@@ -21,7 +21,7 @@ interface Given {
   readonly latencyMs?: number;
 }
 
-/** What the lane asked for, and when. */
+/** The operations that the lane invoked, with their times. */
 async function run({ faults, endMs, outcomes = [], latencyMs = 1 }: Given) {
   const asked: string[] = [];
   const end = endMs ?? Number.POSITIVE_INFINITY;
@@ -48,12 +48,12 @@ async function run({ faults, endMs, outcomes = [], latencyMs = 1 }: Given) {
   return asked;
 }
 
-test("tutorial: faults start and stop at the times that are written down", async () => {
+test("tutorial: faults start and stop at their scheduled times", async () => {
   const asked = await run({ faults: [kill(500.5, 800), kill(100, 200)] });
   expect(asked).toEqual(["100 kill", "200 restart", "500.5 kill", "800 restart"]);
 });
 
-test("a slow driver comes late, and a fault whose time is over by then is left out", async () => {
+test("a slow driver runs late, and a fault whose stop time has passed is skipped", async () => {
   const faults = [kill(100, 200), kill(300, 400), kill(900, 1_000)];
   const asked = await run({ faults, latencyMs: 250 });
   expect(asked).toEqual(["100 kill", "350 restart", "900 kill", "1150 restart"]);
@@ -65,13 +65,13 @@ test("a start that was skipped needs no stop; a stop that failed is tried again"
   expect(asked).toEqual(["100 kill", "300 kill", "400 restart", "901 restart"]);
 });
 
-test("what lasts up to the end stays", async () => {
+test("a fault that lasts until the end is left active", async () => {
   expect(await run({ faults: [kill(100, 1_000), kill(1_200, 1_300)], endMs: 900 })).toEqual([
     "100 kill",
   ]);
 });
 
-test("each kind has a lane of its own with its cure", async () => {
+test("each fault type has its own lane and final heal", async () => {
   const cluster = new FakeCluster(3);
   const pause: ScheduledFault = { ...kill(0, 5), fault: "pause" };
   const packages = createScheduledPackages({ faults: [kill(0, 9), pause], cluster, seed: 1 });

@@ -5,7 +5,7 @@ import { FakeCluster } from "../../testing/fake-cluster.ts";
 import { CLOG_TARGETS, drawClogs } from "./clog-draws.ts";
 import { ClogNemesis } from "./clog-nemesis.ts";
 
-test("tutorial: a link is clogged, and opened again", async () => {
+test("tutorial: a link is clogged and reopened", async () => {
   const cluster = new FakeCluster(3);
   const nemesis = new ClogNemesis(cluster, 1);
   const clogs = [{ from: "n1", to: "n2", forMs: 200 }];
@@ -20,12 +20,12 @@ test("tutorial: a link is clogged, and opened again", async () => {
   expect(await nemesis.invoke("stop-clog", null)).toMatchObject({
     outcome: "healed",
     target: "explicit",
-    description: "every link carries again",
+    description: "all links reopened",
   });
   expect(cluster.clogs).toEqual([]);
 });
 
-test("what it drew, done again by its effect, is the same", async () => {
+test("replaying the recorded effect clogs the same links", async () => {
   const cluster = new FakeCluster(5);
   for (const target of CLOG_TARGETS) {
     cluster.elect("n3");
@@ -37,12 +37,12 @@ test("what it drew, done again by its effect, is the same", async () => {
   }
 });
 
-test("what is not possible, or not proven, is told as such", async () => {
+test("impossible and unverified clogs are reported as such", async () => {
   const cluster = new FakeCluster(3);
   const nemesis = new ClogNemesis(cluster, 1);
   expect(await nemesis.invoke("start-clog", { target: "leader" })).toMatchObject({
     outcome: "skipped",
-    description: "no running node says that it leads",
+    description: "no running node reports being the leader",
   });
   const elsewhere = { clogs: [{ from: "n1", to: "n9" }] };
   expect(await nemesis.invoke("start-clog", elsewhere)).toMatchObject({ outcome: "skipped" });
@@ -70,7 +70,7 @@ test("swizzle clogs one link after the other, and opens them in another order", 
   expect(isOther).toBe(true);
 });
 
-test("no link comes twice, lengths vary, and those of leaders go out from one", () => {
+test("no link is chosen twice, durations vary, and leader clogs use outgoing links", () => {
   for (const target of CLOG_TARGETS)
     for (const clogs of draws(target))
       expect(new Set(clogs.map(({ from, to }) => `${from}>${to}`)).size).toBe(clogs.length);
@@ -80,7 +80,7 @@ test("no link comes twice, lengths vary, and those of leaders go out from one", 
   );
 });
 
-test("shrinking leaves links out, and makes the rest last as long as the fault", () => {
+test("shrinking removes links, and makes the rest last as long as the fault", () => {
   const clogs = [
     { from: "n1", to: "n2", forMs: 20 },
     { from: "n2", to: "n3" },

@@ -18,7 +18,7 @@ function start() {
   return { cluster, nemesis, invoke: nemesis.invoke.bind(nemesis) };
 }
 
-test("tutorial: another member leads afterwards, and there is nothing to undo", async () => {
+test("tutorial: another member becomes the leader, and there is nothing to undo", async () => {
   const { invoke } = start();
   const record = await invoke(HAND_OVER, { target: "member" });
   expect(record).toMatchObject({ fault: "hand-over", outcome: "installed", target: "member" });
@@ -27,12 +27,12 @@ test("tutorial: another member leads afterwards, and there is nothing to undo", 
   expect(record).toMatchObject({
     effect: { handOver: { ask: "n1", to } },
     evidence: { leaders: [to] },
-    description: `n1 asked to make way for ${to}: ${to} leads`,
+    description: `leadership transfer from n1 to ${to}: ${to} is the leader`,
   });
   expect(await invoke(STOP_HAND_OVER, null)).toMatchObject({ phase: "stop", outcome: "healed" });
 });
 
-test("a leader that keeps its office was not made to go, whatever it answered", async () => {
+test("the transfer is skipped if the leader stays the same, regardless of its response", async () => {
   const { cluster, invoke } = start();
   const value = { handOver: { ask: "n1", to: "n3" } };
   cluster.answers.set("n1", 11);
@@ -40,25 +40,25 @@ test("a leader that keeps its office was not made to go, whatever it answered", 
     outcome: "skipped",
     target: "explicit",
     effect: value,
-    description: "n1 asked to make way for n3: refused (n1: not now)",
+    description: "leadership transfer from n1 to n3: refused (n1: not now)",
   });
   cluster.answers.set("n1", "never");
   expect((await invoke(HAND_OVER, value)).description).toContain("open (n1 did not answer");
 });
 
-test("without a leader, or without anybody to follow it, there is nothing to ask", async () => {
+test("the transfer is skipped if there is no leader or no successor", async () => {
   const { cluster, invoke } = start();
   cluster.states.set("n2", "down").set("n3", "paused");
   const alone = await invoke(HAND_OVER, { target: "member" });
   expect(alone).toMatchObject({ outcome: "skipped", description: "no member but n1 is running" });
   cluster.states.set("n1", "down");
   const headless = await invoke(HAND_OVER, { target: "member" });
-  expect(headless.description).toBe("no running node says that it leads");
+  expect(headless.description).toBe("no running node reports being the leader");
   const stranger = await invoke(HAND_OVER, { handOver: { ask: "n9", to: "n1" } });
-  expect(stranger.description).toBe("n9 cannot be asked to hand over to n1");
+  expect(stranger.description).toBe("cannot request a leadership transfer from n9 to n1");
 });
 
-test("what was asked for is told while nobody knows what comes of it", async () => {
+test("a transfer in progress is reported", async () => {
   const { nemesis, invoke } = start();
   const done = invoke(HAND_OVER, { target: "member" });
   while (nemesis.underWay() === null) await Promise.resolve();

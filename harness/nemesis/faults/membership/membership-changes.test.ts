@@ -12,7 +12,7 @@ import { changed, changeText, drawChange, MEMBERSHIP_TARGETS } from "./membershi
 
 const NODES = ["n1", "n2", "n3", "n4", "n5"];
 
-test("tutorial: one in and one out", () => {
+test("tutorial: replace adds one node and removes another", () => {
   const situation = {
     nodes: NODES,
     running: new Set(NODES),
@@ -25,7 +25,7 @@ test("tutorial: one in and one out", () => {
   expect(changed(situation.members, change)).toHaveLength(3);
 });
 
-test("a dead node is replaced before one that is alive", () => {
+test("a node that is down is replaced before a running one", () => {
   const situation = {
     nodes: NODES,
     running: new Set(["n1", "n2", "n4", "n5"]),
@@ -36,7 +36,7 @@ test("a dead node is replaced before one that is alive", () => {
     expect(drawChange("replace", situation, random(seed))).toMatchObject({ remove: ["n3"] });
 });
 
-test("whatever is drawn leaves three members, a majority of them running, and changes something", () => {
+test("every generated change is nonempty and leaves three members with a majority running", () => {
   const someOf = (min: number) => fc.subarray(NODES, { minLength: min });
   fc.assert(
     fc.property(
@@ -59,7 +59,7 @@ test("whatever is drawn leaves three members, a majority of them running, and ch
   );
 });
 
-test("two of three may stay where there are no more nodes", () => {
+test("a three-node cluster may shrink to two members", () => {
   const nodes = NODES.slice(0, 3);
   const situation = { nodes, running: new Set(nodes), members: nodes, asked: "n2" };
   expect(drawChange("leader-leaves", situation, random(1))).toEqual({
@@ -69,7 +69,7 @@ test("two of three may stay where there are no more nodes", () => {
   });
 });
 
-test("changes and hand-overs can be made smaller, and lose what the cluster has not", () => {
+test("changes and leadership transfers can be shrunk, and drop unknown nodes", () => {
   const value = {
     changes: [
       { ask: "n1", add: ["n4", "n5"], remove: [] },

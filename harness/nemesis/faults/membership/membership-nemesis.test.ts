@@ -30,7 +30,7 @@ function start(...leaders: readonly string[]) {
 
 const ADD_N4 = { ask: "n1", add: ["n4"], remove: [] };
 
-test("tutorial: a node joins, a majority of the new members says so, and the cure sends it away", async () => {
+test("tutorial: a node joins, a majority of the new members confirms it, and healing removes it", async () => {
   const { change, cluster, restore } = start("n1");
   const record = await change("join");
   expect(record).toMatchObject({ fault: "membership", outcome: "installed", target: "join" });
@@ -42,12 +42,12 @@ test("tutorial: a node joins, a majority of the new members says so, and the cur
     phase: "stop",
     outcome: "healed",
     nodes: ["n1", "n2", "n3"],
-    description: "members are n1 n2 n3 again",
+    description: "members restored to n1 n2 n3",
   });
   expect(cluster.membersBy("n2")).toEqual(["n1", "n2", "n3"]);
 });
 
-test("the effect of a start makes another one do the same", async () => {
+test("replaying the recorded effect makes the same change", async () => {
   const first = start("n1");
   const { effect } = await first.change("replace");
   const second = start("n1");
@@ -56,16 +56,18 @@ test("the effect of a start makes another one do the same", async () => {
   expect(second.cluster.membersBy("n1")).toEqual(first.cluster.membersBy("n1"));
 });
 
-test("each of two nodes that say they lead is asked for a change of its own", async () => {
+test("each of two nodes that report being the leader gets its own change", async () => {
   const { change, cluster } = start("n1", "n2");
   cluster.answers.set("n1", "never");
   const { description, outcome } = await change("reshape");
   expect(cluster.asked).toEqual(["n1", "n2"]);
   expect(outcome).toBe("installed");
-  expect(description).toContain("not done yet, and may still come (n1 did not answer 'change'");
+  expect(description).toContain(
+    "not complete but may still take effect (n1 did not answer 'change'",
+  );
 });
 
-test("rivals: the leader makes way and changes something, and so does whoever leads next", async () => {
+test("rivals: both the outgoing leader and its successor get a change", async () => {
   const { ask, change, cluster, meanwhile } = start("n1");
   await ask(ADD_N4);
   cluster.answers.set("n1", "never").set("n2", 11);
@@ -82,7 +84,7 @@ test("rivals: the leader makes way and changes something, and so does whoever le
   expect(cluster.asked.toSorted()).toEqual(["n1", "n1", "n1", "n2"]);
 });
 
-test("what is refused, unanswered or done without anybody seeing it was not possible now", async () => {
+test("a change that is refused, times out or is not verified is skipped", async () => {
   const { ask, cluster } = start("n1");
   cluster.answers.set("n1", 11);
   expect(await ask(ADD_N4)).toMatchObject({
@@ -91,34 +93,38 @@ test("what is refused, unanswered or done without anybody seeing it was not poss
     effect: { changes: [ADD_N4] },
   });
   cluster.answers.set("n1", 0);
-  expect((await ask(ADD_N4)).description).toMatch(/^n1: \+n4, not done yet, and may still come/);
+  expect((await ask(ADD_N4)).description).toMatch(
+    /^n1: \+n4, not complete but may still take effect/,
+  );
   cluster.answers.clear();
   cluster.deaf = ["n1", "n2", "n3"];
   const unseen = await ask(ADD_N4);
   expect(unseen.outcome).toBe("skipped");
-  expect(unseen.description).toBe("n1: +n4, done, but not seen on a majority of the members");
+  expect(unseen.description).toBe(
+    "n1: +n4, acknowledged but not verified on a majority of the members",
+  );
 });
 
-test("enough members stay, a majority of them running", async () => {
+test("enough members remain, with a majority running", async () => {
   const { change, cluster } = start("n1");
   expect((await change("leave")).description).toBe("fewer than 3 members would be left");
   cluster.states.set("n2", "down").set("n4", "down").set("n5", "paused");
   expect((await change("join")).description).toMatch(
-    /^of the members .* no majority would be running$/,
+    /^the members .* would not have a running majority$/,
   );
   cluster.states.set("n1", "down");
-  expect((await change("join")).description).toBe("no running node says that it leads");
+  expect((await change("join")).description).toBe("no running node reports being the leader");
   expect(cluster.asked).toEqual([]);
 });
 
-test("where nodes may be lost, another change is found, and of three members who leaves comes back", async () => {
+test("if nodes may be lost, an unsafe change is replaced, and a removal from three members is reverted", async () => {
   const cluster = new AdministeredCluster(3);
   cluster.elect("n1");
   const clock = impatientClock();
   const membersAtStart = cluster.nodes;
   const administered = { administration: FAKE_ADMINISTRATION, membersAtStart, clock };
   const nemesis = new MembershipNemesis(cluster, 7, administered, ["n3"]);
-  // Every node is a member, so that none can join; without n1 or n2, nothing could be decided once n3 is lost.
+  // Every node is a member, so none can join. Without n1 or n2, losing n3 would leave no majority.
   const record = await nemesis.invoke(CHANGE_MEMBERS, { target: "join" });
   expect(record).toMatchObject({
     outcome: "installed",
@@ -134,7 +140,7 @@ test("where nodes may be lost, another change is found, and of three members who
   expect(cluster.membersBy("n2")).toEqual(["n1", "n2", "n3"]);
 });
 
-test("nodes that the cluster does not have are left out of what is written down", async () => {
+test("unknown nodes are dropped from explicit changes", async () => {
   const { ask, cluster } = start("n1");
   const record = await ask({ ask: "n1", add: ["n4", "n9"], remove: [] }, { ...ADD_N4, ask: "n8" });
   expect(record.effect).toEqual({ changes: [ADD_N4] });
@@ -142,7 +148,7 @@ test("nodes that the cluster does not have are left out of what is written down"
   expect(cluster.asked).toEqual(["n1"]);
 });
 
-test("a cure that is refused has failed, and can be tried again", async () => {
+test("a heal that is refused fails, and can be retried", async () => {
   const { ask, cluster, restore } = start("n1");
   await ask(ADD_N4);
   cluster.answers.set("n1", 11);
@@ -154,22 +160,22 @@ test("a cure that is refused has failed, and can be tried again", async () => {
   expect(await restore()).toMatchObject({ outcome: "healed" });
 });
 
-test("a node that is out and does not start any more is not asked back in", async () => {
+test("a removed node that can no longer start is not added back", async () => {
   const { ask, cluster, restore } = start("n1");
   await ask({ ask: "n1", add: ["n4"], remove: ["n3"] });
   cluster.lies = { refuse: ["n2", "n3"] };
   expect(await restore()).toMatchObject({
     outcome: "healed",
     nodes: ["n1", "n2"],
-    description: "members are n1 n2 again",
+    description: "members restored to n1 n2",
   });
 });
 
-test("an operation or a value that it does not know is the harness' own mistake", async () => {
+test("an unknown operation or value is a harness error", async () => {
   await expect(start("n1").change("everybody")).rejects.toThrow(HarnessError);
 });
 
-test("what was asked for is told while nobody knows what comes of it", async () => {
+test("a change in progress is reported", async () => {
   const { change, nemesis } = start("n1");
   expect(nemesis.underWay()).toBeNull();
   const done = change("join");

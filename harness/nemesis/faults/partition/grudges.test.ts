@@ -15,7 +15,7 @@ const names = (count: number): readonly NodeId[] =>
   Array.from({ length: count }, (_, i) => `n${i + 1}`);
 const FIVE = names(5);
 
-/** Simple twin of every check below: does `to` get what `from` sends? */
+/** The reference model for the checks below: whether `to` receives messages from `from`. */
 const hears = ({ grudge }: Partition, to: NodeId, from: NodeId): boolean =>
   grudge.get(to)?.has(from) !== true;
 const view = (partition: Partition, nodes: readonly NodeId[], to: NodeId): readonly NodeId[] =>
@@ -25,7 +25,7 @@ const cutOf = (shape: Shape, nodes: readonly NodeId[], seed: number): Partition 
   if (partition === null) throw new Error(`${shape} of ${nodes.length} nodes`);
   return partition;
 };
-/** Holds for any seed and every cluster of `from` to 9 nodes. */
+/** Checks a property for arbitrary seeds and every cluster size from `from` to 9. */
 const forClusters = (from: number, holds: (nodes: readonly NodeId[], seed: number) => void): void =>
   fc.assert(
     fc.property(fc.integer({ min: from, max: 9 }), fc.nat(), (count, seed) =>
@@ -34,7 +34,7 @@ const forClusters = (from: number, holds: (nodes: readonly NodeId[], seed: numbe
     { numRuns: 300 },
   );
 
-test("a grudge names for each node those that it does not hear", () => {
+test("a grudge lists, for each node, the nodes whose messages it drops", () => {
   const partition = splitBetween(FIVE, new Set(["n4", "n2"]));
   expect(partition).toEqual({
     grudge: new Map([
@@ -49,7 +49,7 @@ test("a grudge names for each node those that it does not hear", () => {
   });
 });
 
-test("every shape of every cluster is cut or declined, names known nodes and the same ones for the same seed", () => {
+test("every shape yields a partition or null, uses only known nodes, and is deterministic per seed", () => {
   forClusters(1, (nodes, seed) => {
     for (const shape of SHAPES) {
       const partition = partitionOf(shape, nodes, random(seed, "test"));
@@ -67,7 +67,7 @@ test("every shape of every cluster is cut or declined, names known nodes and the
   });
 });
 
-test("too small clusters are declined", () => {
+test("clusters that are too small yield null", () => {
   const declined = (count: number) =>
     SHAPES.filter((shape) => partitionOf(shape, names(count), random(1)) === null);
   expect(declined(1)).toEqual(SHAPES);
@@ -75,7 +75,7 @@ test("too small clusters are declined", () => {
   expect(declined(3)).toEqual([]);
 });
 
-describe("two sides that hear only themselves", () => {
+describe("two sides that cannot reach each other", () => {
   const sides: readonly [Shape, (count: number) => number][] = [
     ["one", () => 1],
     ["majority", (count) => count - majorityOf(count)],
@@ -95,7 +95,7 @@ describe("two sides that hear only themselves", () => {
 });
 
 describe("majorities-ring", () => {
-  test("every node hears a majority with itself in it, and no two hear the same one", () => {
+  test("every node sees a majority that includes itself, and no two see the same one", () => {
     forClusters(3, (nodes, seed) => {
       const partition = cutOf("majorities-ring", nodes, seed);
       const views = nodes.map((node) => view(partition, nodes, node));
@@ -108,7 +108,7 @@ describe("majorities-ring", () => {
     });
   });
 
-  test("of five is a ring: each hears exactly its two neighbours, who hear it", () => {
+  test("of five is a ring: each node is connected to exactly its two neighbors", () => {
     const nodes = names(5);
     for (let seed = 0; seed < 50; seed++) {
       const partition = cutOf("majorities-ring", nodes, seed);
@@ -135,15 +135,15 @@ describe("majorities-ring", () => {
     expect(shapes.size).toBeGreaterThan(20);
   });
 
-  test("says who hears whom", () => {
+  test("describes which nodes each node sees", () => {
     const nodes = names(3);
     const partition = cutOf("majorities-ring", nodes, 1);
-    const views = nodes.map((to) => `${to} hears {${view(partition, nodes, to).join(" ")}}`);
+    const views = nodes.map((to) => `${to} sees {${view(partition, nodes, to).join(" ")}}`);
     expect(partition.description).toBe(views.join(", "));
   });
 });
 
-test("bridge: exactly one node hears and is heard by all, the halves hear only themselves and it", () => {
+test("bridge: exactly one node is connected to all, and the halves cannot reach each other", () => {
   forClusters(3, (nodes, seed) => {
     const partition = cutOf("bridge", nodes, seed);
     const bridges = nodes.filter((node) => view(partition, nodes, node).length === nodes.length);
@@ -168,7 +168,7 @@ test("bridge: exactly one node hears and is heard by all, the halves hear only t
   });
 });
 
-test("one-way: half of the nodes do not hear the others, who hear everybody", () => {
+test("one-way: half of the nodes drop messages from the others, which receive everything", () => {
   forClusters(2, (nodes, seed) => {
     const partition = cutOf("one-way", nodes, seed);
     const deaf = new Set(partition.nodes);

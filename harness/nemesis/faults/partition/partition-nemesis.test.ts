@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { FakeCluster } from "../../testing/fake-cluster.ts";
 import { PartitionNemesis } from "./partition-nemesis.ts";
 
-test("a partition is drawn when it is made, proven, and healed", async () => {
+test("a partition is generated on injection, verified, and healed", async () => {
   const cluster = new FakeCluster(5);
   const nemesis = new PartitionNemesis(cluster, 1);
 
@@ -23,13 +23,13 @@ test("a partition is drawn when it is made, proven, and healed", async () => {
     outcome: "healed",
     target: "one",
     nodes: started.nodes,
-    description: `open again: ${started.description}`,
+    description: `healed: ${started.description}`,
     evidence: { lost: 0 },
   });
   expect(cluster.grudge.size).toBe(0);
 });
 
-test("the n-th partition of a seed is always the same, and another than the one before", async () => {
+test("the n-th partition of a seed is always the same, and differs from the previous one", async () => {
   const record = async (seed: number): Promise<readonly string[]> => {
     const nemesis = new PartitionNemesis(new FakeCluster(9), seed);
     const descriptions: string[] = [];
@@ -45,32 +45,32 @@ test("the n-th partition of a seed is always the same, and another than the one 
   expect(new Set(first).size).toBe(4);
 });
 
-test("a driver that says it cut, but whose probes get through, did not install a partition", async () => {
+test("a partition fails if probes still get through", async () => {
   const cluster = new FakeCluster(3);
   cluster.lies = { cut: true };
   const nemesis = new PartitionNemesis(cluster, 1);
   const record = await nemesis.invoke("start-partition", { target: "halves" });
   expect(record).toMatchObject({ outcome: "failed", evidence: { lost: 0 } });
-  expect(record.description).toMatch(/^not proven: \{n\d\} \| /);
+  expect(record.description).toMatch(/^not verified: \{n\d\} \| /);
 });
 
-test("a heal is failed until it is proven, then it tells what was healed", async () => {
+test("a heal fails until it is verified, and then describes what was healed", async () => {
   const cluster = new FakeCluster(3);
   const nemesis = new PartitionNemesis(cluster, 1);
   const { description } = await nemesis.invoke("start-partition", { target: "one" });
   cluster.lies = { heal: true };
   expect(await nemesis.invoke("stop-partition", null)).toMatchObject({
     outcome: "failed",
-    description: `not proven open again: ${description}`,
+    description: `not verified as healed: ${description}`,
   });
   cluster.lies = {};
   expect(await nemesis.invoke("stop-partition", null)).toMatchObject({
     outcome: "healed",
-    description: `open again: ${description}`,
+    description: `healed: ${description}`,
   });
 });
 
-test("healing what was never cut is done all the same, and says so", async () => {
+test("healing without an active partition still runs, and reports that", async () => {
   const cluster = new FakeCluster(3);
   cluster.grudge = new Map([["n1", new Set(["n2"])]]);
   expect(await new PartitionNemesis(cluster, 1).invoke("stop-partition", null)).toEqual({
@@ -79,12 +79,12 @@ test("healing what was never cut is done all the same, and says so", async () =>
     outcome: "healed",
     target: "none",
     nodes: [],
-    description: "open again: every link (nothing was cut)",
+    description: "healed: all links (no partition was active)",
     evidence: { lost: 0 },
   });
 });
 
-test("leader: the one of the highest term is cut off; deposed, paused and dead ones are not asked", async () => {
+test("leader: isolates the leader with the highest term, ignoring deposed, paused and dead nodes", async () => {
   const cluster = new FakeCluster(5);
   cluster.elect("n2", 3);
   cluster.elect("n4", 4);
@@ -100,14 +100,14 @@ test("leader: the one of the highest term is cut off; deposed, paused and dead o
   });
 });
 
-test("leader-deaf: the leader hears nobody, and all hear it", async () => {
+test("leader-deaf: the leader can send but not receive", async () => {
   const cluster = new FakeCluster(3);
   cluster.elect("n2", 3);
   await new PartitionNemesis(cluster, 1).invoke("start-partition", { target: "leader-deaf" });
   expect(cluster.grudge).toEqual(new Map([["n2", new Set(["n1", "n3"])]]));
 });
 
-test("a cut that the kernel cannot make is taken back and left out, and is no failure", async () => {
+test("a partition that the kernel does not support is rolled back and skipped, not failed", async () => {
   const cluster = new FakeCluster(5);
   const { cut } = cluster.network;
   cluster.network.cut = async (grudge) => ({
@@ -118,12 +118,12 @@ test("a cut that the kernel cannot make is taken back and left out, and is no fa
   const nemesis = new PartitionNemesis(cluster, 1);
   expect(await nemesis.invoke("start-partition", { target: "one-way" })).toMatchObject({
     outcome: "skipped",
-    description: "not possible here: cuts of one direction: no match bpf",
+    description: "not supported here: cuts of one direction: no match bpf",
   });
   expect(cluster.grudge.size).toBe(0);
 });
 
-test("in scenes, who is paused is among the followers that are cut off, and wakes up alone", async () => {
+test("in scenarios, a paused node is among the isolated followers, so it resumes partitioned", async () => {
   for (let seed = 0; seed < 10; seed++) {
     const cluster = new FakeCluster(5);
     cluster.states.set("n4", "paused");
@@ -134,7 +134,7 @@ test("in scenes, who is paused is among the followers that are cut off, and wake
   }
 });
 
-test("followers: a minority without the leader is cut off", async () => {
+test("followers: isolates a minority without the leader", async () => {
   const sides = new Set<string>();
   for (let seed = 0; seed < 30; seed++) {
     const cluster = new FakeCluster(5);
@@ -149,22 +149,22 @@ test("followers: a minority without the leader is cut off", async () => {
   expect(sides.size).toBeGreaterThan(3);
 });
 
-test("without a leader, and in a cluster too small for the shape, nothing is done, in the open", async () => {
+test("the fault is skipped with a reason if there is no leader or the cluster is too small", async () => {
   const cluster = new FakeCluster(2);
   const nemesis = new PartitionNemesis(cluster, 1);
   expect(await nemesis.invoke("start-partition", { target: "leader" })).toMatchObject({
     outcome: "skipped",
     nodes: [],
-    description: "no running node says that it leads",
+    description: "no running node reports being the leader",
   });
   expect(await nemesis.invoke("start-partition", { target: "bridge" })).toMatchObject({
     outcome: "skipped",
-    description: "2 nodes cannot be cut like this",
+    description: "2 nodes cannot be partitioned this way",
   });
   expect(cluster.acts).toEqual([]);
 });
 
-test("a partition that parts no two nodes that are up could not be proven and is not made", async () => {
+test("a partition that separates no two live nodes is skipped, because it cannot be verified", async () => {
   const cluster = new FakeCluster(3);
   cluster.elect("n1");
   const nemesis = new PartitionNemesis(cluster, 1);
@@ -192,10 +192,10 @@ test("a partition that parts no two nodes that are up could not be proven and is
   expect([...bridges].sort()).toEqual(["installed n2", "skipped n1", "skipped n3"]);
 });
 
-test("what it does not know is refused", async () => {
+test("unknown operations and values are rejected", async () => {
   const nemesis = new PartitionNemesis(new FakeCluster(3), 1);
   await expect(nemesis.invoke("kill", null)).rejects.toThrow("no operation 'kill'");
   await expect(nemesis.invoke("start-partition", { target: "ring" })).rejects.toThrow(
-    `Nemesis operation 'start-partition' with the value {"target":"ring"}`,
+    `Nemesis operation 'start-partition' has an invalid value: {"target":"ring"}`,
   );
 });

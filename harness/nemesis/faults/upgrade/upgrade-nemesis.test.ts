@@ -24,12 +24,12 @@ test("tutorial: each node gets the new version once, one after the other", async
   expect([...upgraded].sort()).toEqual(["n1", "n2", "n3"]);
   expect(await invoke("upgrade", NEXT)).toMatchObject({
     outcome: "skipped",
-    description: "all nodes have it",
+    description: "all nodes are upgraded",
   });
   expect(await invoke("stop-upgrade", null)).toMatchObject({ outcome: "healed" });
 });
 
-test("a node that is down, or that another fault has, waits for its turn", async () => {
+test("a node that is down or held by another fault is upgraded later", async () => {
   const { cluster, holds, invoke, upgraded } = start();
   cluster.states.set("n1", "down");
   holds.take("n2", "pause");
@@ -38,7 +38,7 @@ test("a node that is down, or that another fault has, waits for its turn", async
   expect(upgraded).toEqual(["n3"]);
 });
 
-test("one that does not come up is told, and tried again", async () => {
+test("a node that does not restart is reported and retried", async () => {
   const { invoke, upgraded } = start(async () => ({ holds: false, evidence: "it is down" }));
   const [first, second] = [await invoke("upgrade", NEXT), await invoke("upgrade", NEXT)];
   expect([first.outcome, second.outcome]).toEqual(["failed", "failed"]);
