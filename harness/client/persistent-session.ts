@@ -33,9 +33,9 @@ export function persistentSession(session: Session, options: Persistence): Sessi
   return {
     id: session.id,
     call(node, body, timeoutMs) {
-      const call = { node, body, id: nextId++, patienceMs: Math.ceil(fraction * timeoutMs) };
+      const call = { node, body, id: nextId++, attemptTimeoutMs: Math.ceil(fraction * timeoutMs) };
       // Most calls get a reply on the first attempt and skip the retry logic.
-      return session.call(node, body, call.patienceMs, call.id).then(
+      return session.call(node, body, call.attemptTimeoutMs, call.id).then(
         (answer) => {
           if (isAboutRequest(answer)) repeater?.onAnswered(call);
           return answer;
@@ -53,7 +53,7 @@ export function persistentSession(session: Session, options: Persistence): Sessi
 /** Retries a request whose first attempt got no reply. */
 async function retryOnOtherNodes(
   session: Session,
-  { node: first, body, id, patienceMs }: Call,
+  { node: first, body, id, attemptTimeoutMs }: Call,
   failure: CallTimeout | NodeUnreachable,
   { clock, copies, nodes }: Persistence,
 ): Promise<Body> {
@@ -65,7 +65,7 @@ async function retryOnOtherNodes(
     await sleep(clock, PAUSE_MS);
     node = leaderIn(answer, nodes) ?? next(node, nodes);
     try {
-      answer = await session.call(node, body, patienceMs, id);
+      answer = await session.call(node, body, attemptTimeoutMs, id);
     } catch (thrown) {
       answer = failureOf(thrown);
     }

@@ -8,7 +8,7 @@ export interface Call {
   readonly node: NodeId;
   readonly body: Body;
   readonly id: number;
-  readonly patienceMs: number;
+  readonly attemptTimeoutMs: number;
 }
 
 const REPEATED_EACH = 2;
@@ -37,7 +37,7 @@ export class Repeater {
       for (const old of this.#kept.splice(0)) this.#send({ ...old, node: call.node });
     this.#isAfterOutage = false;
     if (++this.#answers % REPEATED_EACH === 0)
-      void sleep(this.#clock, call.patienceMs).then(() => this.#send(call));
+      void sleep(this.#clock, call.attemptTimeoutMs).then(() => this.#send(call));
     else if (call.body.type !== "read") this.#kept = [...this.#kept, call].slice(-KEPT);
   }
 
@@ -45,7 +45,7 @@ export class Repeater {
     this.#isAfterOutage = true;
   }
 
-  #send({ body, id, node, patienceMs }: Call): void {
-    this.#session.call(node, body, patienceMs, id).catch(() => {});
+  #send({ body, id, node, attemptTimeoutMs }: Call): void {
+    this.#session.call(node, body, attemptTimeoutMs, id).catch(() => {});
   }
 }

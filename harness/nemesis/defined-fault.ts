@@ -96,12 +96,12 @@ class DefinedNemesis implements Nemesis {
     this.#target = selection.kind === "explicit" ? EXPLICIT : selection.target;
     for (const node of chosen.nodes) this.#affected.add(node);
     const effects = await Promise.all(chosen.nodes.map((node) => this.#do("act", node)));
-    const hit = nodesWith(effects, "proven");
+    const hit = nodesWith(effects, "verified");
     return {
       ...recordOfStart(effects, {
         fault: name,
         target: this.#target,
-        words: LABELS.start,
+        labels: LABELS.start,
         remark: chosen.remark,
       }),
       ...(hit.length > 0 && { effect: { nodes: hit } }),
@@ -110,9 +110,9 @@ class DefinedNemesis implements Nemesis {
 
   async #stop(): Promise<FaultRecord> {
     const effects = await Promise.all([...this.#affected].map((node) => this.#do("cure", node)));
-    for (const node of nodesWith(effects, "proven")) this.#affected.delete(node);
+    for (const node of nodesWith(effects, "verified")) this.#affected.delete(node);
     const target = effects.length === 0 ? "none" : this.#target;
-    return recordOfStop(effects, { fault: this.#fault.name, target, words: LABELS.stop });
+    return recordOfStop(effects, { fault: this.#fault.name, target, labels: LABELS.stop });
   }
 
   /** If another fault takes the node down during injection, the result is `superseded` rather than a failure. */
@@ -120,9 +120,9 @@ class DefinedNemesis implements Nemesis {
     const { holds, evidence } = await attempt(() =>
       this.#runAndVerify(step, this.#endpointOf(node)),
     );
-    if (holds) return { node, result: "proven", evidence };
+    if (holds) return { node, result: "verified", evidence };
     const isGone = step === "act" && this.#cluster.processes.state(node) !== "running";
-    return { node, result: isGone ? "superseded" : "unproven", evidence };
+    return { node, result: isGone ? "superseded" : "unverified", evidence };
   }
 
   async #runAndVerify(step: "act" | "cure", node: ServerEndpoint): Promise<Proof> {
@@ -137,14 +137,14 @@ class DefinedNemesis implements Nemesis {
 
 const LABELS: Readonly<Record<FaultRecord["phase"], EffectWords>> = {
   start: {
-    proven: (nodes) => `on ${nodes.join(" ")}`,
-    unproven: "not verified as active",
+    verified: (nodes) => `on ${nodes.join(" ")}`,
+    unverified: "not verified as active",
     superseded: "went down in the meantime",
     none: "no eligible node",
   },
   stop: {
-    proven: (nodes) => `healed on ${nodes.join(" ")}`,
-    unproven: "not verified as healed",
+    verified: (nodes) => `healed on ${nodes.join(" ")}`,
+    unverified: "not verified as healed",
     superseded: "went down in the meantime",
     none: "nothing to heal",
   },

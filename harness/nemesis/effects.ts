@@ -9,14 +9,14 @@ import type { Json } from "../core/json.ts";
  */
 export interface Effect {
   readonly node: NodeId;
-  readonly result: "proven" | "superseded" | "refused" | "spared" | "unproven";
+  readonly result: "verified" | "superseded" | "refused" | "spared" | "unverified";
   readonly evidence: Json;
 }
 
 /** Labels for each result in a record's description. Each label is followed by the node names. */
 export interface EffectWords {
-  readonly proven: (nodes: readonly NodeId[]) => string;
-  readonly unproven: string;
+  readonly verified: (nodes: readonly NodeId[]) => string;
+  readonly unverified: string;
   readonly superseded: string;
   /** The description to use when there are no results. */
   readonly none: string;
@@ -26,13 +26,13 @@ export interface EffectWords {
 export interface Act {
   readonly fault: string;
   readonly target: string;
-  readonly words: EffectWords;
+  readonly labels: EffectWords;
   readonly remark?: string | null;
 }
 
 /** The outcome is `failed` if any node is unverified, `installed` if at least one is verified, else `skipped`. */
 export function recordOfStart(effects: readonly Effect[], details: Act): FaultRecord {
-  const isHit = nodesWith(effects, "proven").length > 0;
+  const isHit = nodesWith(effects, "verified").length > 0;
   return recordOf("start", isHit ? "installed" : "skipped", effects, details);
 }
 
@@ -44,15 +44,15 @@ function recordOf(
   phase: FaultRecord["phase"],
   outcome: FaultOutcome,
   effects: readonly Effect[],
-  { fault, target, words, remark = null }: Act,
+  { fault, target, labels, remark = null }: Act,
 ): FaultRecord {
   return {
     fault,
     phase,
-    outcome: nodesWith(effects, "unproven").length > 0 ? "failed" : outcome,
+    outcome: nodesWith(effects, "unverified").length > 0 ? "failed" : outcome,
     target,
-    nodes: nodesWith(effects, "proven"),
-    description: describeEffects(effects, words, remark),
+    nodes: nodesWith(effects, "verified"),
+    description: describeEffects(effects, labels, remark),
     evidence: Object.fromEntries(effects.map(({ node, evidence }) => [node, evidence])),
   };
 }
@@ -64,20 +64,20 @@ export function nodesWith(effects: readonly Effect[], result: Effect["result"]):
 /** For example: `paused n1 n2; not verified as paused: n4; went down in the meantime: n5`. */
 function describeEffects(
   effects: readonly Effect[],
-  words: EffectWords,
+  labels: EffectWords,
   remark: string | null,
 ): string {
-  const proven = nodesWith(effects, "proven");
-  const unproven = nodesWith(effects, "unproven");
+  const verified = nodesWith(effects, "verified");
+  const unverified = nodesWith(effects, "unverified");
   const superseded = nodesWith(effects, "superseded");
   const refused = nodesWith(effects, "refused");
   const spared = nodesWith(effects, "spared");
   const parts: string[] = [];
-  if (proven.length > 0) parts.push(words.proven(proven));
-  if (unproven.length > 0) parts.push(`${words.unproven}: ${unproven.join(" ")}`);
-  if (superseded.length > 0) parts.push(`${words.superseded}: ${superseded.join(" ")}`);
+  if (verified.length > 0) parts.push(labels.verified(verified));
+  if (unverified.length > 0) parts.push(`${labels.unverified}: ${unverified.join(" ")}`);
+  if (superseded.length > 0) parts.push(`${labels.superseded}: ${superseded.join(" ")}`);
   if (refused.length > 0) parts.push(`refuses to start on corrupted data: ${refused.join(" ")}`);
   if (spared.length > 0) parts.push(`nothing to act on: ${spared.join(" ")}`);
   if (remark !== null) parts.push(remark);
-  return parts.length > 0 ? parts.join("; ") : words.none;
+  return parts.length > 0 ? parts.join("; ") : labels.none;
 }

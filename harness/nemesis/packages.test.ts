@@ -146,7 +146,7 @@ test("the same seed gives the same history, another seed another one", async () 
 
 test("a driver whose pauses have no effect is detected", async () => {
   const cluster = new FakeCluster(5);
-  cluster.lies = { pause: cluster.nodes };
+  cluster.failures = { pause: cluster.nodes };
   const { history } = await run(1, 20_000, cluster);
   const pauses = faultRecords(history).filter(({ record }) => record.fault === "pause");
   const outcomes = new Set(

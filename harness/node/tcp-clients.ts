@@ -46,7 +46,7 @@ export class ClientConnections {
   }
 
   /** Writes a line to every connection. Returns false if there are no connections. */
-  tellAll(line: string): boolean {
+  broadcast(line: string): boolean {
     for (const socket of this.#open) write(socket, `${line}\n`);
     return this.#open.size > 0;
   }

@@ -100,7 +100,9 @@ class TcpHost {
     if (this.#unknownDestinations.has(destination)) return;
     const kind = "unknown-destination";
     const body = { type: "faultline.incident", kind, destination };
-    const reported = this.#clients.tellAll(JSON.stringify({ src: self, dest: "faultline", body }));
+    const reported = this.#clients.broadcast(
+      JSON.stringify({ src: self, dest: "faultline", body }),
+    );
     if (!reported) return;
     this.#unknownDestinations.add(destination);
     note(kind, { destination });

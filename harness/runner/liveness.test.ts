@@ -158,7 +158,7 @@ describe("nodes that can no longer start", () => {
   test("are never in the core, and the others must make progress without them", async () => {
     const damaged = (): FakeCluster => {
       const cluster = new FakeCluster(5);
-      cluster.lies = { refuse: ["n1", "n4"] };
+      cluster.failures = { refuse: ["n1", "n4"] };
       return cluster;
     };
     for (let seed = 0; seed < 10; seed++) {
@@ -171,7 +171,7 @@ describe("nodes that can no longer start", () => {
 
   test("waive progress if no majority is left, which the history records", async () => {
     const cluster = new FakeCluster(5);
-    cluster.lies = { refuse: ["n1", "n2"] };
+    cluster.failures = { refuse: ["n1", "n2"] };
     const { history } = await demand({
       cluster,
       liveness: { voters: ["n1", "n2", "n3"] },
@@ -182,7 +182,7 @@ describe("nodes that can no longer start", () => {
 
   test("waive progress if the other nodes report needing them for a quorum", async () => {
     const cluster = new FakeCluster(5);
-    cluster.lies = { refuse: ["n4", "n5"] };
+    cluster.failures = { refuse: ["n4", "n5"] };
     for (const node of cluster.nodes) cluster.views.set(node, { role: "voter", leader: false });
     const quorumsIn = () => [["n3", "n4", "n5"]];
     const { history } = await demand({ cluster, liveness: { quorumsIn } });
@@ -237,7 +237,7 @@ test("operations completed before the phase do not count", async () => {
     },
     answer: () => ({ type: isBefore ? "ok" : "fail" }),
   });
-  expect(noteOf(history, "stall")?.waitingFor).toContain("waits for 'write' of key 0");
+  expect(noteOf(history, "stall")?.waitingFor).toContain("is waiting for 'write' of key 0");
 });
 
 test("a phase that was ended by something else reports no stall", async () => {

@@ -32,8 +32,8 @@ export class ChoreNemesis implements Nemesis {
   readonly #requests: Requests;
   #starts = 0;
 
-  constructor(chore: Chore, cluster: Cluster, seed: Seed, administered: Administered) {
-    this.#operation = chore;
+  constructor(operation: Chore, cluster: Cluster, seed: Seed, administered: Administered) {
+    this.#operation = operation;
     this.#cluster = cluster;
     this.#seed = seed;
     this.#administered = administered;
@@ -93,6 +93,6 @@ export class ChoreNemesis implements Nemesis {
 }
 
 /** The name of the stop operation. It has nothing to undo, but every start operation needs one. */
-export function stopOf(chore: Chore): string {
-  return `stop-${chore}`;
+export function stopOf(operation: Chore): string {
+  return `stop-${operation}`;
 }

@@ -94,7 +94,7 @@ test("each clock gets its own skew, while other severities are the same on all n
 describe("drivers whose actions have no effect", () => {
   test("a disturbance that is unverified on one node fails, and is healed on all nodes", async () => {
     const { cluster, of } = lanes(3);
-    cluster.lies = { impose: ["n2"] };
+    cluster.failures = { impose: ["n2"] };
     const cpu = of("cpu");
     expect(await cpu.invoke("start-cpu", { target: "all" })).toMatchObject({
       outcome: "failed",
@@ -109,7 +109,7 @@ describe("drivers whose actions have no effect", () => {
 
   test("an injection that throws fails, with the error as evidence", async () => {
     const { cluster, of } = lanes(1);
-    cluster.lies = { throws: ["n1"] };
+    cluster.failures = { throws: ["n1"] };
     expect(await of("reset").invoke("start-reset", { target: "one" })).toMatchObject({
       outcome: "failed",
       nodes: [],
@@ -121,12 +121,12 @@ describe("drivers whose actions have no effect", () => {
     const { cluster, of } = lanes(2);
     const disk = of("disk-full");
     const [node = ""] = (await disk.invoke("start-disk-full", { target: "one" })).nodes;
-    cluster.lies = { lift: [node] };
+    cluster.failures = { lift: [node] };
     expect(await disk.invoke("stop-disk-full", null)).toMatchObject({
       outcome: "failed",
       description: `not verified as healed: ${node}`,
     });
-    cluster.lies = {};
+    cluster.failures = {};
     expect(await disk.invoke("stop-disk-full", null)).toMatchObject({
       outcome: "healed",
       target: "one",
@@ -169,7 +169,7 @@ describe("alongside other faults", () => {
 
   test("a node killed during injection is not a failure, and its disturbance is removed", async () => {
     const { cluster, of } = lanes(2);
-    cluster.lies = { impose: ["n2"] };
+    cluster.failures = { impose: ["n2"] };
     cluster.meanwhile = () => cluster.states.set("n2", "down");
     const reset = of("reset");
     expect(await reset.invoke("start-reset", { target: "majority" })).toMatchObject({

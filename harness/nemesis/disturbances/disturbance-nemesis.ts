@@ -31,18 +31,18 @@ export interface DisturbanceFault<Name extends DisturbanceName = DisturbanceName
    * Whether the disturbance can crash a node. If so, it affects at most a minority, and other faults do not kill or
    * pause those nodes while it is active, because they could not restart.
    */
-  readonly isDeadly?: true;
+  readonly canCrashNodes?: true;
   /** The maximum number of distinct nodes affected over the whole run. Default: no limit. */
-  readonly mostEver?: (nodeCount: number) => number;
+  readonly maxNodesPerRun?: (nodeCount: number) => number;
   /** Whether each node gets its own random severity. Clocks that are all skewed equally would still agree. */
-  readonly isDrawnByNode?: true;
+  readonly variesByNode?: true;
   /**
    * Generates a severity that is noticeable but lets a correct system complete most operations. A minority can be
    * degraded more than a majority, which the system needs to make progress.
    */
   draw(isMinority: boolean, random: Random): Of<Name>;
   /** Replaces `draw` in scenarios, which are too short to try one impairment at a time. Default: `draw`. */
-  drawForScene?(isMinority: boolean, random: Random): Of<Name>;
+  drawForScenario?(isMinority: boolean, random: Random): Of<Name>;
   /** A short description of the disturbance, such as `30 % loss`. */
   describe(disturbance: Of<Name>): string;
 }
@@ -77,7 +77,7 @@ export class DisturbanceNemesis implements Nemesis {
     { cluster, endangered, holds, scenes = false, seed }: Means,
   ) {
     this.#fault = fault;
-    this.#generator = (scenes && fault.drawForScene) || fault.draw;
+    this.#generator = (scenes && fault.drawForScenario) || fault.draw;
     this.#cluster = cluster;
     this.#seed = seed;
     this.#holds = holds;
@@ -119,26 +119,26 @@ export class DisturbanceNemesis implements Nemesis {
     const chosen = [...drawn.keys()];
     if (chosen.length > 0) this.#target = target;
     const effects = await Promise.all([...drawn].map((each) => this.#inject(...each)));
-    const words = {
-      proven: (hit: readonly NodeId[]) => this.#describe(hit, drawn),
-      unproven: `not verified (${this.#describe(chosen, drawn)})`,
+    const labels = {
+      verified: (hit: readonly NodeId[]) => this.#describe(hit, drawn),
+      unverified: `not verified (${this.#describe(chosen, drawn)})`,
       superseded: "affected by another fault in the meantime",
       none: "no eligible node",
     };
     return {
-      ...recordOfStart(effects, { fault: this.#fault.name, target, words, remark }),
+      ...recordOfStart(effects, { fault: this.#fault.name, target, labels, remark }),
       ...(chosen.length > 0 ? { effect: disturbancesAsJson([...drawn]) } : {}),
     };
   }
 
   #choose(target: NodeTarget, leaders: readonly NodeId[], start: number): Chosen {
     const { nodes } = this.#cluster;
-    const { isDeadly, mostEver } = this.#fault;
+    const { canCrashNodes, maxNodesPerRun } = this.#fault;
     const minority = targetSize("minority", nodes.length);
-    const atMost = mostEver?.(nodes.length) ?? (isDeadly ? minority : nodes.length);
-    const order = random(this.#seed, this.#fault.name, mostEver ? "victims" : start)
+    const atMost = maxNodesPerRun?.(nodes.length) ?? (canCrashNodes ? minority : nodes.length);
+    const order = random(this.#seed, this.#fault.name, maxNodesPerRun ? "victims" : start)
       .shuffle(nodes)
-      .slice(0, mostEver ? atMost : nodes.length);
+      .slice(0, maxNodesPerRun ? atMost : nodes.length);
     const chosen = chooseNodes({
       target,
       nodes,
@@ -163,10 +163,10 @@ export class DisturbanceNemesis implements Nemesis {
   }
 
   #generate(nodes: readonly NodeId[], start: number, isMinority: boolean): DisturbancesByNode {
-    const { isDrawnByNode } = this.#fault;
+    const { variesByNode } = this.#fault;
     return new Map(
       nodes.map((node) => {
-        const purpose = ["strength", start, ...(isDrawnByNode ? [node] : [])];
+        const purpose = ["strength", start, ...(variesByNode ? [node] : [])];
         const stream = random(this.#seed, this.#fault.name, ...purpose);
         return [node, this.#generator(isMinority, stream)];
       }),
@@ -175,14 +175,14 @@ export class DisturbanceNemesis implements Nemesis {
 
   async #inject(node: NodeId, disturbance: Disturbance): Promise<Effect> {
     const { processes, disturbances } = this.#cluster;
-    const { isDeadly } = this.#fault;
+    const { canCrashNodes } = this.#fault;
     this.#affected.add(node);
-    if (isDeadly) this.#holds.take(node, this.#fault.name);
+    if (canCrashNodes) this.#holds.take(node, this.#fault.name);
     const { holds, evidence } = await attempt(() => disturbances.impose(node, disturbance));
     const isUnverifiable = hadNoProbe(evidence);
-    if (holds && !isUnverifiable) return { node, result: "proven", evidence };
-    if (!isUnverifiable && (isDeadly || processes.state(node) === "running"))
-      return { node, result: "unproven", evidence };
+    if (holds && !isUnverifiable) return { node, result: "verified", evidence };
+    if (!isUnverifiable && (canCrashNodes || processes.state(node) === "running"))
+      return { node, result: "unverified", evidence };
     // No stop operation may follow in this round, so heal now rather than leave an unrecorded fault active.
     await this.#heal(node);
     return { node, result: "superseded", evidence };
@@ -191,14 +191,14 @@ export class DisturbanceNemesis implements Nemesis {
   async #stop(): Promise<FaultRecord> {
     const affected = this.#cluster.nodes.filter((node) => this.#affected.has(node));
     const effects = await Promise.all(affected.map((node) => this.#heal(node)));
-    const words = {
-      proven: (healed: readonly NodeId[]) => `healed on ${healed.join(" ")}`,
-      unproven: "not verified as healed",
+    const labels = {
+      verified: (healed: readonly NodeId[]) => `healed on ${healed.join(" ")}`,
+      unverified: "not verified as healed",
       superseded: "affected by another fault in the meantime",
       none: "nothing to heal",
     };
     const target = affected.length > 0 ? this.#target : "none";
-    return recordOfStop(effects, { fault: this.#fault.name, target, words });
+    return recordOfStop(effects, { fault: this.#fault.name, target, labels });
   }
 
   /** Heals a node even if another fault has it down. Otherwise the disturbance would return when it restarts. */
@@ -206,11 +206,11 @@ export class DisturbanceNemesis implements Nemesis {
     this.#holds.beginRecovery(node, this.#fault.name);
     const { disturbances } = this.#cluster;
     const { holds, evidence } = await attempt(() => disturbances.lift(node, this.#fault.name));
-    const isStillDeadly = !holds && this.#fault.isDeadly;
+    const isStillDeadly = !holds && this.#fault.canCrashNodes;
     if (isStillDeadly) this.#holds.take(node, this.#fault.name);
     else this.#holds.release(node, this.#fault.name);
     if (holds) this.#affected.delete(node);
-    return { node, result: holds ? "proven" : "unproven", evidence };
+    return { node, result: holds ? "verified" : "unverified", evidence };
   }
 
   /** Describes the disturbances, grouping nodes with the same severity: `n2 n3: 30 % loss`. */
@@ -219,10 +219,10 @@ export class DisturbanceNemesis implements Nemesis {
     for (const node of nodes) {
       const disturbance = drawn.get(node);
       if (!disturbance) continue;
-      const words = this.#fault.describe(disturbance);
-      groups.set(words, [...(groups.get(words) ?? []), node]);
+      const labels = this.#fault.describe(disturbance);
+      groups.set(labels, [...(groups.get(labels) ?? []), node]);
     }
-    return [...groups].map(([words, group]) => `${group.join(" ")}: ${words}`).join("; ");
+    return [...groups].map(([labels, group]) => `${group.join(" ")}: ${labels}`).join("; ");
   }
 }
 

@@ -18,14 +18,14 @@ export function processFault(fault: ProcessFault): ProcessFault & Fault {
 export const ENDING = {
   targets: NODE_TARGETS,
   leaves: "down",
-  curedWord: "restarted",
+  healedLabel: "restarted",
   canHit: ["running", "paused"],
   over: ["pause"],
   isLasting: false,
   keepsToMinority: false,
   awaitsWrites: false,
   /** If the node is up, an earlier attempt restarted it but it never became ready, so kill it first. */
-  async cure(processes, node) {
+  async heal(processes, node) {
     if (processes.state(node) !== "down") await processes.kill(node);
     return processes.restart(node);
   },

@@ -199,7 +199,7 @@ describe("corruption", () => {
       const victims = await hitBy("minority", seed);
       const [spared = ""] = await hitBy("one", seed);
       const { cluster, corruption } = lanes(7, seed);
-      cluster.lies = { empty: [spared] };
+      cluster.failures = { empty: [spared] };
       const record = await corruption.invoke("corruption", { target: "one" });
       expect(record.description).toContain(`nothing to act on: ${spared}`);
       expect(downIn(cluster)).toEqual(record.nodes);
@@ -221,7 +221,7 @@ describe("corruption", () => {
   test("a node that refuses to start on corrupted data is recorded, but is not a failure to heal", async () => {
     const { cluster, corruption } = lanes(3);
     const [node = ""] = (await corruption.invoke("corruption", { target: "one" })).nodes;
-    cluster.lies = { refuse: [node] };
+    cluster.failures = { refuse: [node] };
     for (let n = 0; n < 2; n++) {
       expect(await corruption.invoke("start-corrupted", null)).toMatchObject({
         outcome: "healed",
@@ -230,7 +230,7 @@ describe("corruption", () => {
         evidence: { [node]: { state: "down" } },
       });
     }
-    cluster.lies = { restart: [node] };
+    cluster.failures = { restart: [node] };
     expect(await corruption.invoke("start-corrupted", null)).toMatchObject({ outcome: "failed" });
   });
 });
@@ -238,7 +238,7 @@ describe("corruption", () => {
 describe("drivers whose actions have no effect", () => {
   test("a kill that is unverified on any node fails, and lists the nodes where it took effect", async () => {
     const { cluster, kill } = lanes(3);
-    cluster.lies = { kill: ["n2"] };
+    cluster.failures = { kill: ["n2"] };
     expect(await kill.invoke("kill", { target: "all" })).toMatchObject({
       outcome: "failed",
       nodes: ["n1", "n3"],
@@ -253,7 +253,7 @@ describe("drivers whose actions have no effect", () => {
 
   test("a kill that throws fails, with the error as evidence", async () => {
     const { cluster, pause } = lanes(1);
-    cluster.lies = { throws: ["n1"] };
+    cluster.failures = { throws: ["n1"] };
     expect(await pause.invoke("pause", { target: "one" })).toMatchObject({
       outcome: "failed",
       nodes: [],
@@ -263,7 +263,7 @@ describe("drivers whose actions have no effect", () => {
 
   test("a pause that takes effect after verification is still resumed", async () => {
     const { cluster, pause } = lanes(1);
-    cluster.lies = { pause: ["n1"] };
+    cluster.failures = { pause: ["n1"] };
     await pause.invoke("pause", { target: "one" });
     cluster.states.set("n1", "paused");
     expect(await pause.invoke("resume", null)).toMatchObject({ outcome: "healed", nodes: ["n1"] });
@@ -273,12 +273,12 @@ describe("drivers whose actions have no effect", () => {
   test("an unverified resume fails and is retried", async () => {
     const { cluster, pause } = lanes(2);
     await pause.invoke("pause", { target: "all" });
-    cluster.lies = { resume: ["n1"] };
+    cluster.failures = { resume: ["n1"] };
     expect(await pause.invoke("resume", null)).toMatchObject({
       outcome: "failed",
       description: "resumed n2; not verified as resumed: n1",
     });
-    cluster.lies = {};
+    cluster.failures = {};
     expect(await pause.invoke("resume", null)).toMatchObject({
       outcome: "healed",
       description: "resumed n1",
@@ -288,9 +288,9 @@ describe("drivers whose actions have no effect", () => {
   test("a node that restarted but never responded is killed before it is started again", async () => {
     const { cluster, kill } = lanes(1);
     await kill.invoke("kill", { target: "one" });
-    cluster.lies = { restart: ["n1"] };
+    cluster.failures = { restart: ["n1"] };
     expect(await kill.invoke("restart", null)).toMatchObject({ outcome: "failed" });
-    cluster.lies = {};
+    cluster.failures = {};
     expect(await kill.invoke("restart", null)).toMatchObject({ outcome: "healed", nodes: ["n1"] });
     expect(cluster.acts).toEqual(["kill n1", "restart n1", "kill n1", "restart n1"]);
   });

@@ -26,8 +26,8 @@ export interface ProcessFault {
   /** The node's state after injection. */
   readonly leaves: Exclude<ProcessState, "running">;
   /** Past participles for descriptions, such as `killed` and `restarted`. */
-  readonly hitWord: string;
-  readonly curedWord: string;
+  readonly injectedLabel: string;
+  readonly healedLabel: string;
   readonly canHit: readonly ProcessState[];
   /** Faults whose nodes this fault may take over. For example, kill may take a paused node. */
   readonly over: readonly FaultName[];
@@ -39,8 +39,8 @@ export interface ProcessFault {
   readonly awaitsWrites: boolean;
   readonly isCrash?: true;
   /** `seed` is specific to this injection and node. Returns null, changing nothing, if there is nothing to act on. */
-  hit(processes: Processes, node: NodeId, seed: Seed): Promise<Proof | null>;
-  cure(processes: Processes, node: NodeId): Promise<Proof>;
+  inject(processes: Processes, node: NodeId, seed: Seed): Promise<Proof | null>;
+  heal(processes: Processes, node: NodeId): Promise<Proof>;
 }
 
 /**
@@ -57,7 +57,7 @@ export class ProcessNemesis implements Nemesis {
   readonly #clock: Clock | null;
   readonly #usesScenarios: boolean;
   /** Affected nodes that are not yet verified as healed, and whether an attempt to heal them has failed. */
-  readonly #affected = new Map<NodeId, "hit" | "cure-failed">();
+  readonly #affected = new Map<NodeId, "hit" | "heal-failed">();
   #target: NodeTarget | typeof EXPLICIT | "none" = "none";
   #starts = 0;
 
@@ -85,7 +85,7 @@ export class ProcessNemesis implements Nemesis {
   }
 
   async #start(selection: Aim<NodeTarget, ExplicitNodes>): Promise<FaultRecord> {
-    const { awaitsWrites, name, hitWord } = this.#fault;
+    const { awaitsWrites, name, injectedLabel } = this.#fault;
     const start = this.#starts++;
     const target = selection.kind === "target" ? selection.target : EXPLICIT;
     const leaders =
@@ -106,14 +106,14 @@ export class ProcessNemesis implements Nemesis {
       this.#clock !== null &&
       (await stallDisks(this.#cluster, this.#clock, chosen.nodes, stalledMs));
     const { effects, seeds } = await this.#injectAll(chosen.nodes, start, selection);
-    const words = {
-      proven: (hit: readonly NodeId[]) => `${hitWord} ${hit.join(" ")}`,
-      unproven: `not verified as ${hitWord}`,
+    const labels = {
+      verified: (hit: readonly NodeId[]) => `${injectedLabel} ${hit.join(" ")}`,
+      unverified: `not verified as ${injectedLabel}`,
       superseded: "went down in the meantime",
-      none: `no node to be ${hitWord}`,
+      none: `no node to be ${injectedLabel}`,
     };
     return {
-      ...recordOfStart(effects, { fault: name, target, words, remark: chosen.remark }),
+      ...recordOfStart(effects, { fault: name, target, labels, remark: chosen.remark }),
       ...(seeds.size > 0
         ? { effect: { ...this.#effectOf(seeds), ...(isStalled ? { stalledMs } : {}) } }
         : {}),
@@ -214,29 +214,29 @@ export class ProcessNemesis implements Nemesis {
     const { name, leaves } = this.#fault;
     this.#affected.set(node, "hit");
     this.#holds.take(node, name);
-    const verification = await attempt(() => this.#fault.hit(processes, node, seed));
+    const verification = await attempt(() => this.#fault.inject(processes, node, seed));
     if (verification === null) {
       this.#forget(node);
       return { node, result: "spared", evidence: { state: processes.state(node) } };
     }
     const { holds, evidence } = verification;
-    if (holds) return { node, result: "proven", evidence };
+    if (holds) return { node, result: "verified", evidence };
     const isGone = leaves !== "down" && processes.state(node) === "down";
-    return { node, result: isGone ? "superseded" : "unproven", evidence };
+    return { node, result: isGone ? "superseded" : "unverified", evidence };
   }
 
   async #stop(): Promise<FaultRecord> {
-    const { name, leaves, curedWord } = this.#fault;
+    const { name, leaves, healedLabel } = this.#fault;
     const affected = this.#cluster.nodes.filter((node) => this.#affected.has(node));
     const effects = await Promise.all(affected.map((node) => this.#heal(node)));
-    const words = {
-      proven: (healed: readonly NodeId[]) => `${curedWord} ${healed.join(" ")}`,
-      unproven: `not verified as ${curedWord}`,
+    const labels = {
+      verified: (healed: readonly NodeId[]) => `${healedLabel} ${healed.join(" ")}`,
+      unverified: `not verified as ${healedLabel}`,
       superseded: `no longer ${leaves}`,
-      none: `no node to be ${curedWord}`,
+      none: `no node to be ${healedLabel}`,
     };
     const target = affected.length > 0 ? this.#target : "none";
-    return recordOfStop(effects, { fault: name, target, words });
+    return recordOfStop(effects, { fault: name, target, labels });
   }
 
   /** Skips a node whose state has since been changed by another fault. */
@@ -244,22 +244,22 @@ export class ProcessNemesis implements Nemesis {
     const { processes } = this.#cluster;
     const { name, leaves, isLasting } = this.#fault;
     const state = processes.state(node);
-    const isRetry = this.#affected.get(node) === "cure-failed" && state !== "down";
+    const isRetry = this.#affected.get(node) === "heal-failed" && state !== "down";
     if (state !== leaves && !isRetry) {
       this.#forget(node);
       return { node, result: "superseded", evidence: { state } };
     }
     this.#holds.beginRecovery(node, name);
-    const { holds, evidence } = await attempt(() => this.#fault.cure(processes, node));
+    const { holds, evidence } = await attempt(() => this.#fault.heal(processes, node));
     const isDown = processes.state(node) === "down";
     const isSuperseded = !holds && isDown && leaves !== "down";
     if (holds || isSuperseded) {
       this.#forget(node);
-      return { node, result: holds ? "proven" : "superseded", evidence };
+      return { node, result: holds ? "verified" : "superseded", evidence };
     }
-    this.#affected.set(node, "cure-failed");
+    this.#affected.set(node, "heal-failed");
     this.#holds.take(node, name);
-    return { node, result: isLasting && isDown ? "refused" : "unproven", evidence };
+    return { node, result: isLasting && isDown ? "refused" : "unverified", evidence };
   }
 
   #forget(node: NodeId): void {

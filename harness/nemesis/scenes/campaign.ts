@@ -15,13 +15,13 @@ import { Service } from "./service.ts";
  */
 export function campaign(options: CampaignOptions): Generator {
   return new ScenarioScheduler(options, {
-    scenes: 0,
-    beganNs: 0,
+    scenarios: 0,
+    startedNs: 0,
     longestNs: 0,
-    strokes: [],
+    steps: [],
     quietNs: 0,
     seen: new Map(),
-    service: new Service(),
+    availability: new Service(),
   });
 }
 
@@ -37,12 +37,12 @@ class ScenarioScheduler implements Generator {
   next(context: Context): Next {
     const endNs = this.#options.endMs * NS_PER_MS;
     if (context.time >= endNs || this.#options.faults.length === 0) return { kind: "done" };
-    const { service, strokes } = this.#state;
-    if (isOver(strokes)) return this.#betweenScenarios(context, endNs);
+    const { availability, steps } = this.#state;
+    if (isOver(steps)) return this.#betweenScenarios(context, endNs);
     let wakeNs = endNs;
-    for (const [at, played] of strokes.entries()) {
-      const dueNs = dueOf(played, service);
-      if (dueNs === null || !context.isFree(played.stroke.fault) || isHeldUp(strokes, at)) continue;
+    for (const [at, entry] of steps.entries()) {
+      const dueNs = dueOf(entry, availability);
+      if (dueNs === null || !context.isFree(entry.step.fault) || isHeldUp(steps, at)) continue;
       if (dueNs <= context.time) return this.#offerStep(context, at);
       wakeNs = Math.min(wakeNs, dueNs);
     }
@@ -51,20 +51,25 @@ class ScenarioScheduler implements Generator {
 
   update(context: Context, event: GeneratorEvent): Generator {
     if (typeof event.thread === "number") return this.#afterClient(event);
-    const { service, strokes } = this.#state;
-    const at = strokes.findIndex(
-      ({ stroke, status }) =>
-        stroke.fault === event.thread && (status.kind === "starting" || status.kind === "stopping"),
+    const { availability, steps } = this.#state;
+    const at = steps.findIndex(
+      ({ step, status }) =>
+        step.fault === event.thread && (status.kind === "starting" || status.kind === "stopping"),
     );
-    const played = strokes[at];
-    if (played === undefined || !isEndOfOperation(context, event, played.stroke.fault)) return this;
-    const { stroke } = played;
-    const status = afterAnswer(played, event, this.#options);
+    const entry = steps[at];
+    if (entry === undefined || !isEndOfOperation(context, event, entry.step.fault)) return this;
+    const { step } = entry;
+    const status = afterAnswer(entry, event, this.#options);
     const seen = new Map(this.#state.seen);
-    if (status.kind === "in-place") seen.set(stroke.fault, (seen.get(stroke.fault) ?? 0) + 1);
-    const next = this.#skipRepeatsIfLate(strokes.with(at, { stroke, status }), seen, event.time);
-    if (!isOver(next)) return this.#with({ strokes: next, seen });
-    return this.#with({ strokes: next, seen, quietNs: event.time, service: service.afterScene() });
+    if (status.kind === "active") seen.set(step.fault, (seen.get(step.fault) ?? 0) + 1);
+    const next = this.#skipRepeatsIfLate(steps.with(at, { step, status }), seen, event.time);
+    if (!isOver(next)) return this.#with({ steps: next, seen });
+    return this.#with({
+      steps: next,
+      seen,
+      quietNs: event.time,
+      availability: availability.afterScenario(),
+    });
   }
 
   #betweenScenarios(context: Context, endNs: TimeNs): Next {
@@ -75,11 +80,11 @@ class ScenarioScheduler implements Generator {
   }
 
   #offerStep(context: Context, at: number): Next {
-    const { strokes } = this.#state;
-    const { stroke, status } = strokes[at] as Played;
-    const { fault, target } = stroke;
+    const { steps } = this.#state;
+    const { step, status } = steps[at] as Played;
+    const { fault, target } = step;
     const { start, stop } = this.#options.faults.find((it) => it.name === fault) as CampaignFault;
-    const rest = this.#with({ strokes: strokes.with(at, { stroke, status: afterAsking(status) }) });
+    const rest = this.#with({ steps: steps.with(at, { step, status: afterAsking(status) }) });
     return status.kind === "due"
       ? offer(context, fault, context.time, start, { target }, rest)
       : offer(context, fault, context.time, stop, null, rest);
@@ -87,44 +92,46 @@ class ScenarioScheduler implements Generator {
 
   #afterClient({ f, time, type }: GeneratorEvent): Generator {
     if (f === undefined) return this;
-    const { service, strokes } = this.#state;
+    const { availability, steps } = this.#state;
     if (type === "invoke") {
       const isTried = this.#options.mayStop?.(f) === true;
-      const tried = isTried ? service.afterServing(f, false, faultsInPlace(strokes)) : service;
+      const tried = isTried
+        ? availability.afterServing(f, false, faultsInPlace(steps))
+        : availability;
       return this.#withService(tried.afterUse(f));
     }
     if (type !== "ok") return this;
-    const served = this.#withService(service.afterServing(f, true, faultsInPlace(strokes)));
+    const served = this.#withService(availability.afterServing(f, true, faultsInPlace(steps)));
     return f === "read" ? served : served.#afterWrite(time);
   }
 
   #afterWrite(nowNs: TimeNs): ScenarioScheduler {
-    const { scenes, strokes } = this.#state;
-    if (!strokes.some((played) => awaitsClient(played, nowNs))) return this;
-    const released = strokes.map((played, at) => {
-      if (!awaitsClient(played, nowNs)) return played;
-      const stream = random(this.#options.seed, "lag", scenes, at);
-      return { stroke: played.stroke, status: afterAcknowledgement(nowNs, stream) };
+    const { scenarios, steps } = this.#state;
+    if (!steps.some((entry) => awaitsClient(entry, nowNs))) return this;
+    const released = steps.map((entry, at) => {
+      if (!awaitsClient(entry, nowNs)) return entry;
+      const stream = random(this.#options.seed, "lag", scenarios, at);
+      return { step: entry.step, status: afterAcknowledgement(nowNs, stream) };
     });
-    return this.#with({ strokes: released });
+    return this.#with({ steps: released });
   }
 
   /** If the scenario is running long, skips steps that repeat a fault type, to leave time for unused types. */
   #skipRepeatsIfLate(
-    strokes: readonly Played[],
+    steps: readonly Played[],
     seen: CampaignState["seen"],
     nowNs: TimeNs,
   ): readonly Played[] {
-    const wanted = wantedAfter(nowNs - this.#state.beganNs, seen, this.#options);
-    return strokes.map((played) =>
-      played.status.kind === "due" && !wanted.some(({ name }) => name === played.stroke.fault)
-        ? { stroke: played.stroke, status: { kind: "over" } }
-        : played,
+    const wanted = wantedAfter(nowNs - this.#state.startedNs, seen, this.#options);
+    return steps.map((entry) =>
+      entry.status.kind === "due" && !wanted.some(({ name }) => name === entry.step.fault)
+        ? { step: entry.step, status: { kind: "over" } }
+        : entry,
     );
   }
 
-  #withService(service: Service): ScenarioScheduler {
-    return service === this.#state.service ? this : this.#with({ service });
+  #withService(availability: Service): ScenarioScheduler {
+    return availability === this.#state.availability ? this : this.#with({ availability });
   }
 
   #with(change: Partial<CampaignState>): ScenarioScheduler {

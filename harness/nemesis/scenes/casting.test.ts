@@ -10,19 +10,19 @@ const EQUALS = [
 const POWER_LOSS = { name: "power-loss", targets: NODES };
 
 function firstScene(faults, more = {}) {
-  const casting = {
+  const selection = {
     seed: 1,
     intervalMs: 5_000,
     faults,
     seen: new Map(),
     unserved: new Set(),
     leftMs: 20_000,
-    sceneMs: 0,
+    scenarioMs: 0,
     membersChange: false,
     isSlow: false,
     isSharded: false,
   };
-  return sceneOf({ ...casting, ...more }, 0).map(({ fault, target }) => `${fault} ${target}`);
+  return sceneOf({ ...selection, ...more }, 0).map(({ fault, target }) => `${fault} ${target}`);
 }
 
 test("tutorial: in a system with leaders, the leader is paused first, and resumes partitioned", () => {
@@ -45,6 +45,6 @@ test("shards lose power repeatedly", () => {
 });
 
 test("kills replace power loss if it is not enabled", () => {
-  const faults = firstScene(EQUALS).map((stroke) => stroke.split(" ")[0]);
+  const faults = firstScene(EQUALS).map((step) => step.split(" ")[0]);
   expect(faults).toEqual(["kill", "kill", "kill", "kill"]);
 });

@@ -31,7 +31,7 @@ export interface Casting {
   /** The time left until all faults must be healed. */
   readonly leftMs: number;
   /** The duration of the longest scenario so far. If nodes start slowly, fewer scenarios fit in the run. */
-  readonly sceneMs: number;
+  readonly scenarioMs: number;
   /** True if some nodes are not always members. A minority of the nodes may then be a majority of the members. */
   readonly membersChange: boolean;
   /** True if nodes rejoin slowly. Few scenarios fit in the run, so the survivable ones come first. */
@@ -46,34 +46,34 @@ const LEADER_TARGETS: readonly string[] = ["leaders", "leader", "leader-minority
 /** Selects the steps of a run's n-th scenario. */
 export function sceneOf(given: Casting, n: number): readonly Stroke[] {
   const stream = random(given.seed, "scene", n);
-  const sceneMs = Math.max(GENTLE_SCENARIO_MS * scaleOf(given), given.sceneMs);
-  const casting = {
+  const scenarioMs = Math.max(GENTLE_SCENARIO_MS * scaleOf(given), given.scenarioMs);
+  const selection = {
     ...given,
-    faults: given.faults.filter((fault) => isAllowedNow(fault, given, sceneMs)),
+    faults: given.faults.filter((fault) => isAllowedNow(fault, given, scenarioMs)),
   };
-  const unserved = casting.faults.filter(({ name }) => casting.unserved.has(name));
+  const unserved = selection.faults.filter(({ name }) => selection.unserved.has(name));
   const gentle = gentleScenariosFor(given.unserved);
-  if (gentle > 0 && (casting.isSlow || (gentle + 1) * sceneMs > casting.leftMs))
-    return gentleScenario(casting, unserved, stream);
-  const scenes = scenariosFor(given);
+  if (gentle > 0 && (selection.isSlow || (gentle + 1) * scenarioMs > selection.leftMs))
+    return gentleScenario(selection, unserved, stream);
+  const scenarios = scenariosFor(given);
   const hasOthers = given.faults.some(
-    ({ name }) => !scenes.flat().some(({ faults }) => faults.includes(name)),
+    ({ name }) => !scenarios.flat().some(({ faults }) => faults.includes(name)),
   );
   // If some faults appear in no predefined scenario, every second scenario is random so that they are used too.
-  if (hasOthers && n % 2 === 1) return randomScenario(casting, stream);
-  const possible = scenes.filter(([lead]) => lead && faultFor(lead, casting));
-  const scene =
+  if (hasOthers && n % 2 === 1) return randomScenario(selection, stream);
+  const possible = scenarios.filter(([lead]) => lead && faultFor(lead, selection));
+  const scenario =
     possible[hasOthers ? n / 2 : n] ??
     (possible.length > 0 && stream.chance(3, 4) && stream.pick(possible));
-  if (scene) return stepsOf(scene, casting, stream);
-  return randomScenario(casting, stream);
+  if (scenario) return stepsOf(scenario, selection, stream);
+  return randomScenario(selection, stream);
 }
 
-function scenariosFor(casting: Casting): readonly Scene[] {
-  if (hasLeaders(casting)) return AROUND_LEADERS;
-  const losesPower = casting.faults.some(({ name }) => name === "power-loss");
+function scenariosFor(selection: Casting): readonly Scene[] {
+  if (hasLeaders(selection)) return AROUND_LEADERS;
+  const losesPower = selection.faults.some(({ name }) => name === "power-loss");
   if (!losesPower) return AMONG_EQUALS;
-  return casting.isSharded ? AMONG_SHARDS : AMONG_REPLICAS;
+  return selection.isSharded ? AMONG_SHARDS : AMONG_REPLICAS;
 }
 
 function hasLeaders({ faults }: Casting): boolean {
@@ -84,9 +84,9 @@ function hasLeaders({ faults }: Casting): boolean {
 function isAllowedNow(
   { name }: SceneFault,
   { leftMs, unserved }: Casting,
-  sceneMs: number,
+  scenarioMs: number,
 ): boolean {
-  return name !== "corruption" || unserved.size <= 1 || leftMs <= 1.2 * sceneMs;
+  return name !== "corruption" || unserved.size <= 1 || leftMs <= 1.2 * scenarioMs;
 }
 
 /** The minimum length of a gentle scenario, which lets operations succeed during a fault, including recovery. */
@@ -106,22 +106,22 @@ function gentleScenariosFor(unserved: ReadonlySet<FaultName>): number {
 }
 
 function gentleScenario(
-  casting: Casting,
+  selection: Casting,
   unserved: readonly SceneFault[],
   stream: Random,
 ): readonly Stroke[] {
-  const inOrder = leastSeenFirst(casting, unserved, stream);
+  const inOrder = leastSeenFirst(selection, unserved, stream);
   const degrading = inOrder.find(({ name }) => DEGRADING.includes(name));
   const others = inOrder.filter(({ name }) => !DEGRADING.includes(name));
   // A slow restart may take the rest of the run.
-  const taking = others.find(({ name }) => !(casting.isSlow && name === "kill")) ?? others[0];
+  const taking = others.find(({ name }) => !(selection.isSlow && name === "kill")) ?? others[0];
   return [taking, degrading].flatMap((fault) => {
     if (fault === undefined) return [];
     return {
       fault: fault.name,
-      target: gentleTarget(fault, casting, stream),
+      target: gentleTarget(fault, selection, stream),
       afterMs: 0,
-      lastsMs: msOf([500, 800], casting, stream),
+      lastsMs: msOf([500, 800], selection, stream),
     };
   });
 }
@@ -131,21 +131,22 @@ function needsGentleTarget({ name }: SceneFault, { leftMs, seen, unserved }: Cas
   return unserved.has(name) && (leftMs < LONG_RESTART_MS || (seen.get(name) ?? 0) >= 2);
 }
 
-function gentleTarget({ targets }: SceneFault, casting: Casting, stream: Random): string {
-  const gentle = casting.membersChange || !hasLeaders(casting) ? GENTLEST_TARGETS : GENTLE_TARGETS;
+function gentleTarget({ targets }: SceneFault, selection: Casting, stream: Random): string {
+  const gentle =
+    selection.membersChange || !hasLeaders(selection) ? GENTLEST_TARGETS : GENTLE_TARGETS;
   return gentle.find((it) => targets.includes(it)) ?? stream.pick(targets);
 }
 
 /** A random scenario: one fault, and half of the time a second fault that overlaps with it. */
-function randomScenario(casting: Casting, stream: Random): readonly Stroke[] {
-  const [first, second] = leastSeenFirst(casting, casting.faults, stream);
+function randomScenario(selection: Casting, stream: Random): readonly Stroke[] {
+  const [first, second] = leastSeenFirst(selection, selection.faults, stream);
   const randomStep = (fault: SceneFault, after: Span, lasts: Span): Stroke => ({
     fault: fault.name,
-    target: needsGentleTarget(fault, casting)
-      ? gentleTarget(fault, casting, stream)
+    target: needsGentleTarget(fault, selection)
+      ? gentleTarget(fault, selection, stream)
       : stream.pick(fault.targets),
-    afterMs: msOf(after, casting, stream),
-    lastsMs: msOf(lasts, casting, stream),
+    afterMs: msOf(after, selection, stream),
+    lastsMs: msOf(lasts, selection, stream),
   });
   if (first === undefined) return [];
   const lead = randomStep(first, [0, 0], [600, 1_400]);
@@ -162,43 +163,43 @@ function leastSeenFirst(
   return stream.shuffle(faults).toSorted((a, b) => countOf(a) - countOf(b));
 }
 
-function msOf([low, high]: Span, casting: Casting, stream: Random): number {
-  return Math.round(stream.between(low, high) * scaleOf(casting));
+function msOf([low, high]: Span, selection: Casting, stream: Random): number {
+  return Math.round(stream.between(low, high) * scaleOf(selection));
 }
 
 function scaleOf({ intervalMs }: Casting): number {
   return intervalMs / USUAL_INTERVAL_MS;
 }
 
-function faultFor({ faults, targets }: Part, casting: Casting): SceneFault | undefined {
+function faultFor({ faults, targets }: Part, selection: Casting): SceneFault | undefined {
   return faults
-    .map((name) => casting.faults.find((fault) => fault.name === name))
+    .map((name) => selection.faults.find((fault) => fault.name === name))
     .find((fault) => fault && targets.flat().some((target) => fault.targets.includes(target)));
 }
 
 /** Turns a scenario into steps. Each step counts as an injection when later steps are chosen. */
-function stepsOf(scene: Scene, casting: Casting, stream: Random): readonly Stroke[] {
-  const seen = new Map(casting.seen);
-  return scene.flatMap((part) => {
-    const strokes = stepFor(part, { ...casting, seen }, stream);
-    for (const { fault } of strokes) seen.set(fault, (seen.get(fault) ?? 0) + 1);
-    return strokes;
+function stepsOf(scenario: Scene, selection: Casting, stream: Random): readonly Stroke[] {
+  const seen = new Map(selection.seen);
+  return scenario.flatMap((part) => {
+    const steps = stepFor(part, { ...selection, seen }, stream);
+    for (const { fault } of steps) seen.set(fault, (seen.get(fault) ?? 0) + 1);
+    return steps;
   });
 }
 
-function stepFor(part: Part, casting: Casting, stream: Random): readonly Stroke[] {
-  const fault = faultFor(part, casting);
+function stepFor(part: Part, selection: Casting, stream: Random): readonly Stroke[] {
+  const fault = faultFor(part, selection);
   if (fault === undefined) return [];
   const groups = part.targets.map((group) => group.filter((it) => fault.targets.includes(it)));
   const group = groups.find((own) => own.length > 0) ?? [];
   return [
     {
       fault: fault.name,
-      target: needsGentleTarget(fault, casting)
-        ? gentleTarget(fault, casting, stream)
+      target: needsGentleTarget(fault, selection)
+        ? gentleTarget(fault, selection, stream)
         : stream.pick(group),
-      afterMs: msOf(part.after, casting, stream),
-      lastsMs: msOf(part.lasts, casting, stream),
+      afterMs: msOf(part.after, selection, stream),
+      lastsMs: msOf(part.lasts, selection, stream),
     },
   ];
 }

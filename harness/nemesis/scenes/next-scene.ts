@@ -12,15 +12,15 @@ import type { Service } from "./service.ts";
 
 export interface CampaignState {
   /** The number of scenarios started so far. */
-  readonly scenes: number;
-  readonly beganNs: TimeNs;
+  readonly scenarios: number;
+  readonly startedNs: TimeNs;
   /** The duration of the longest scenario so far, including the time until operations succeeded again. */
   readonly longestNs: TimeNs;
-  readonly strokes: readonly Played[];
+  readonly steps: readonly Played[];
   /** When the last step of the latest scenario finished. */
   readonly quietNs: TimeNs;
   readonly seen: ReadonlyMap<FaultName, number>;
-  readonly service: Service;
+  readonly availability: Service;
 }
 
 /** Fractions of an interval. */
@@ -33,14 +33,14 @@ const STARTUP_NS = 3_000 * NS_PER_MS;
 
 /** When the next scenario starts: once operations succeed again, or after the failover timeout if they do not. */
 export function dueOfNextScene(state: CampaignState, options: CampaignOptions): TimeNs {
-  const { beganNs, quietNs, scenes, service, strokes } = state;
+  const { startedNs, quietNs, scenarios, availability, steps } = state;
   const { faults, rejoinMs = 0 } = options;
-  const timeoutNs = Math.max(scenes === 0 ? STARTUP_NS : 0, failoverNs(options));
-  const restNs = service.isBack() ? partOfIntervalNs(options, SHORTEST_QUIET) : timeoutNs;
-  const kinds = new Set(strokes.map(({ stroke }) => stroke.fault));
+  const timeoutNs = Math.max(scenarios === 0 ? STARTUP_NS : 0, failoverNs(options));
+  const restNs = availability.isBack() ? partOfIntervalNs(options, SHORTEST_QUIET) : timeoutNs;
+  const kinds = new Set(steps.map(({ step }) => step.fault));
   const paceNs = partOfIntervalNs(options, (PACE * kinds.size) / faults.length);
-  const soonestNs = Math.max(beganNs + paceNs, quietNs + rejoinMs * NS_PER_MS);
-  return Math.max(quietNs + restNs, scenes === 0 ? 0 : soonestNs);
+  const soonestNs = Math.max(startedNs + paceNs, quietNs + rejoinMs * NS_PER_MS);
+  return Math.max(quietNs + restNs, scenarios === 0 ? 0 : soonestNs);
 }
 
 /** Starts the next scenario now, chosen to fit the faults covered so far and the remaining time. */
@@ -49,35 +49,35 @@ export function withNextScene(
   options: CampaignOptions,
   nowNs: TimeNs,
 ): CampaignState {
-  const { beganNs, scenes, seen, service } = state;
+  const { startedNs, scenarios, seen, availability } = state;
   const { endMs, intervalMs, isSharded = false, membersChange = false, rejoinMs = 0 } = options;
-  const longestNs = Math.max(state.longestNs, scenes === 0 ? 0 : nowNs - beganNs);
+  const longestNs = Math.max(state.longestNs, scenarios === 0 ? 0 : nowNs - startedNs);
   const faults = wantedAfter(longestNs, seen, options);
-  const unserved = faults.flatMap(({ name }) => (service.isServedUnder(name) ? [] : [name]));
-  const casting = {
+  const unserved = faults.flatMap(({ name }) => (availability.isServedUnder(name) ? [] : [name]));
+  const selection = {
     seed: options.seed,
     intervalMs,
     faults,
     seen,
     unserved: new Set(unserved),
     leftMs: (endMs * NS_PER_MS - nowNs) / NS_PER_MS,
-    sceneMs: longestNs / NS_PER_MS,
+    scenarioMs: longestNs / NS_PER_MS,
     membersChange,
     isSlow: rejoinMs > 0,
     isSharded,
   };
-  const strokes = toBePlayed(sceneOf(casting, scenes), nowNs);
-  return { ...state, scenes: scenes + 1, beganNs: nowNs, longestNs, strokes };
+  const steps = toBePlayed(sceneOf(selection, scenarios), nowNs);
+  return { ...state, scenarios: scenarios + 1, startedNs: nowNs, longestNs, steps };
 }
 
 /** The faults to choose from: all of them, or only unused ones (if any) after a scenario longer than an interval. */
 export function wantedAfter(
-  sceneNs: TimeNs,
+  scenarioNs: TimeNs,
   seen: CampaignState["seen"],
   options: CampaignOptions,
 ): readonly CampaignFault[] {
   const { faults } = options;
   // Corruption is postponed until the end anyway, because corrupted nodes may not return.
   const unseen = faults.filter(({ name }) => !seen.has(name) && name !== "corruption");
-  return unseen.length > 0 && sceneNs > partOfIntervalNs(options, 1) ? unseen : faults;
+  return unseen.length > 0 && scenarioNs > partOfIntervalNs(options, 1) ? unseen : faults;
 }

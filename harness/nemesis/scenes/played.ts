@@ -12,13 +12,13 @@ export type Status =
       readonly awaitsClient: boolean;
     }
   | { readonly kind: "starting"; readonly tries: number }
-  | { readonly kind: "in-place"; readonly untilNs: TimeNs; readonly latestNs: TimeNs }
+  | { readonly kind: "active"; readonly untilNs: TimeNs; readonly latestNs: TimeNs }
   | { readonly kind: "stop-due"; readonly atNs: TimeNs; readonly attempt: number }
   | { readonly kind: "stopping"; readonly attempt: number }
   | { readonly kind: "over" };
 
 export interface Played {
-  readonly stroke: Stroke;
+  readonly step: Stroke;
   readonly status: Status;
 }
 
@@ -26,26 +26,24 @@ export interface Played {
 const CRASHES: readonly FaultName[] = ["kill", "power-loss"];
 
 /** The initial state of the steps of a scenario that starts now. */
-export function toBePlayed(scene: readonly Stroke[], nowNs: TimeNs): readonly Played[] {
-  return scene.map((stroke) => ({
-    stroke,
+export function toBePlayed(scenario: readonly Stroke[], nowNs: TimeNs): readonly Played[] {
+  return scenario.map((step) => ({
+    step,
     status: {
       kind: "due",
-      atNs: nowNs + stroke.afterMs * NS_PER_MS,
+      atNs: nowNs + step.afterMs * NS_PER_MS,
       tries: 0,
-      awaitsClient: CRASHES.includes(stroke.fault),
+      awaitsClient: CRASHES.includes(step.fault),
     },
   }));
 }
 
-export function isOver(strokes: readonly Played[]): boolean {
-  return strokes.every(({ status }) => status.kind === "over");
+export function isOver(steps: readonly Played[]): boolean {
+  return steps.every(({ status }) => status.kind === "over");
 }
 
-export function faultsInPlace(strokes: readonly Played[]): readonly FaultName[] {
-  return strokes.flatMap(({ status, stroke }) =>
-    status.kind === "in-place" ? [stroke.fault] : [],
-  );
+export function faultsInPlace(steps: readonly Played[]): readonly FaultName[] {
+  return steps.flatMap(({ status, step }) => (status.kind === "active" ? [step.fault] : []));
 }
 
 /**
@@ -53,20 +51,20 @@ export function faultsInPlace(strokes: readonly Played[]): readonly FaultName[] 
  * scheduled after the scenario's first step, it also waits for that fault to be active, because its targets may depend
  * on that fault and injection on real nodes takes time.
  */
-export function isHeldUp(strokes: readonly Played[], at: number): boolean {
-  const own = strokes[at] as Played;
-  const first = strokes[0] as Played;
-  if (first.status.kind === "starting" && first.stroke.afterMs < own.stroke.afterMs) return true;
-  return strokes.some(
+export function isHeldUp(steps: readonly Played[], at: number): boolean {
+  const own = steps[at] as Played;
+  const first = steps[0] as Played;
+  if (first.status.kind === "starting" && first.step.afterMs < own.step.afterMs) return true;
+  return steps.some(
     (other, place) =>
-      (place < at && other.stroke.fault === own.stroke.fault && other.status.kind !== "over") ||
-      (own.status.kind === "due" && conflictsWith(other, own.stroke)),
+      (place < at && other.step.fault === own.step.fault && other.status.kind !== "over") ||
+      (own.status.kind === "due" && conflictsWith(other, own.step)),
   );
 }
 
 /** A packet fault must wait for crashed nodes to restart, and a crash must wait while a packet fault is healing. */
-function conflictsWith({ status, stroke }: Played, { afterMs, fault }: Stroke): boolean {
+function conflictsWith({ status, step }: Played, { afterMs, fault }: Stroke): boolean {
   if (fault === "packet")
-    return CRASHES.includes(stroke.fault) && stroke.afterMs < afterMs && status.kind !== "over";
-  return CRASHES.includes(fault) && stroke.fault === "packet" && status.kind === "stopping";
+    return CRASHES.includes(step.fault) && step.afterMs < afterMs && status.kind !== "over";
+  return CRASHES.includes(fault) && step.fault === "packet" && status.kind === "stopping";
 }

@@ -20,14 +20,14 @@ const WRITE_WAIT_NS = 100 * NS_PER_MS;
 const MAX_LAG_US = 4_000;
 
 /** When the step's next operation is due. Null if the step is finished or its lane is still busy. */
-export function dueOf({ status, stroke }: Played, service: Service): TimeNs | null {
+export function dueOf({ status, step }: Played, availability: Service): TimeNs | null {
   switch (status.kind) {
     case "due":
       return status.awaitsClient ? status.atNs + WRITE_WAIT_NS : status.atNs;
     case "stop-due":
       return status.atNs;
-    case "in-place":
-      return service.isServedUnder(stroke.fault) ? status.untilNs : status.latestNs;
+    case "active":
+      return availability.isServedUnder(step.fault) ? status.untilNs : status.latestNs;
     case "starting":
     case "stopping":
     case "over":
@@ -45,14 +45,14 @@ export function afterAsking(status: Status): Status {
 
 /** The status after the operation completes. A skipped injection or a failed heal is retried soon. */
 export function afterAnswer(
-  { stroke, status }: Played,
+  { step, status }: Played,
   completion: GeneratorEvent,
   options: CampaignOptions,
 ): Status {
   const outcome = outcomeOf(completion);
   const soonNs = completion.time + partOfIntervalNs(options, RETRY);
   if (status.kind === "starting") {
-    if (outcome !== "skipped") return activeSince(completion.time, stroke, options);
+    if (outcome !== "skipped") return activeSince(completion.time, step, options);
     const tries = status.tries + 1;
     return tries < MAX_TRIES
       ? { kind: "due", atNs: soonNs, tries, awaitsClient: false }
@@ -63,10 +63,10 @@ export function afterAnswer(
   return { kind: "stop-due", atNs: soonNs, attempt: attempt + 1 };
 }
 
-function activeSince(nowNs: TimeNs, stroke: Stroke, options: CampaignOptions): Status {
-  const untilNs = nowNs + stroke.lastsMs * NS_PER_MS;
+function activeSince(nowNs: TimeNs, step: Stroke, options: CampaignOptions): Status {
+  const untilNs = nowNs + step.lastsMs * NS_PER_MS;
   const longerNs = Math.max(partOfIntervalNs(options, LONGER), failoverNs(options));
-  return { kind: "in-place", untilNs, latestNs: untilNs + (isSurvivable(stroke) ? longerNs : 0) };
+  return { kind: "active", untilNs, latestNs: untilNs + (isSurvivable(step) ? longerNs : 0) };
 }
 
 /** Whether operations can succeed during the step. They cannot if a node fault affects a majority. */

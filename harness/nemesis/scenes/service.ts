@@ -34,7 +34,7 @@ export class Service {
     return [...this.#used].every((f) => this.#under.get(fault)?.has(f) === true);
   }
 
-  afterScene(): Service {
+  afterScenario(): Service {
     return new Service(this.#used, this.#under);
   }
 

@@ -14,7 +14,7 @@ const POWER_LOSS_ON_ALL: Scene = [powerLoss("all", 300)];
 const POWER_LOSS_TWICE: Scene = [powerLoss("minority", 250), powerLoss("minority", 1_100)];
 
 /** Nodes that await a decision keep appending to their logs, crash, and serve clients again before it arrives. */
-const LEFT_IN_DOUBT: Scene = [
+const UNDECIDED_PARTICIPANTS: Scene = [
   {
     faults: ["kill", "power-loss"],
     targets: [["minority"]],
@@ -47,11 +47,11 @@ export const AMONG_REPLICAS: readonly Scene[] = [
 /** For shards with power loss enabled. Each loss interrupts one step of a few requests, so it takes many losses. */
 export const AMONG_SHARDS: readonly Scene[] = [
   POWER_LOSS_TWICE,
-  LEFT_IN_DOUBT,
+  UNDECIDED_PARTICIPANTS,
   [...CUT_WHILE_SLOW, SHORT_PAUSE],
   SENDERS_DOWN,
   POWER_LOSS_TWICE,
-  LEFT_IN_DOUBT,
+  UNDECIDED_PARTICIPANTS,
   SENDERS_DOWN,
   POWER_LOSS_TWICE,
   ...AMONG_EQUALS,

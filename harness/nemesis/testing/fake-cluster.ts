@@ -44,7 +44,7 @@ export class FakeCluster implements Cluster {
   readonly acts: string[] = [];
   /** Runs in the middle of each action, to simulate another lane. */
   meanwhile: () => void = () => {};
-  lies: Lies = {};
+  failures: Lies = {};
   grudge: Grudge = new Map();
   clogs: readonly Clog[] = [];
   readonly damages: FileDamage[] = [];
@@ -61,17 +61,17 @@ export class FakeCluster implements Cluster {
   readonly network = {
     cut: async (grudge: Grudge): Promise<Proof> => {
       this.acts.push("cut");
-      if (!this.lies.cut) this.grudge = grudge;
+      if (!this.failures.cut) this.grudge = grudge;
       return { holds: this.grudge === grudge, evidence: { lost: this.grudge.size } };
     },
     clog: async (clogs: readonly Clog[]): Promise<Proof> => {
       this.acts.push("clog");
-      if (!this.lies.clog) this.clogs = clogs;
+      if (!this.failures.clog) this.clogs = clogs;
       return { holds: this.clogs === clogs, evidence: { clogged: this.clogs.length } };
     },
     heal: async (): Promise<Proof> => {
       this.acts.push("heal");
-      if (!this.lies.heal) this.grudge = new Map();
+      if (!this.failures.heal) this.grudge = new Map();
       return { holds: this.grudge.size === 0, evidence: { lost: this.grudge.size } };
     },
   };
@@ -81,15 +81,15 @@ export class FakeCluster implements Cluster {
     terminate: (node: NodeId) => this.#perform("terminate", node, "down"),
     losePower: (node: NodeId) => this.#perform("lose-power", node, "down"),
     corrupt: async (node: NodeId, damage: FileDamage): Promise<Proof | null> => {
-      if (this.lies.empty?.includes(node)) return null;
+      if (this.failures.empty?.includes(node)) return null;
       this.damages.push(damage);
       return this.#perform("corrupt", node, "down");
     },
-    isDamaged: (node: NodeId): boolean => this.lies.refuse?.includes(node) === true,
+    isDamaged: (node: NodeId): boolean => this.failures.refuse?.includes(node) === true,
     restart: async (node: NodeId): Promise<Proof> => {
-      const refuses = this.lies.refuse?.includes(node) === true;
+      const refuses = this.failures.refuse?.includes(node) === true;
       const { evidence } = await this.#perform("restart", node, refuses ? "down" : "running");
-      return { holds: !refuses && !this.lies.restart?.includes(node), evidence };
+      return { holds: !refuses && !this.failures.restart?.includes(node), evidence };
     },
     pause: (node: NodeId) => this.#perform("pause", node, "paused"),
     resume: (node: NodeId) => this.#perform("resume", node, "running"),
@@ -102,13 +102,13 @@ export class FakeCluster implements Cluster {
     impose: async (node: NodeId, disturbance: Disturbance): Promise<Proof> => {
       const key = `${node} ${disturbance.kind}`;
       await this.#begin("impose", key, node);
-      if (!this.lies.impose?.includes(node)) this.imposed.set(key, disturbance);
+      if (!this.failures.impose?.includes(node)) this.imposed.set(key, disturbance);
       return this.#isImposed(key, true);
     },
     lift: async (node: NodeId, kind: Disturbance["kind"]): Promise<Proof> => {
       const key = `${node} ${kind}`;
       await this.#begin("lift", key, node);
-      if (!this.lies.lift?.includes(node)) this.imposed.delete(key);
+      if (!this.failures.lift?.includes(node)) this.imposed.delete(key);
       if (this.endedBy.get(node) === kind) this.states.set(node, "running");
       return this.#isImposed(key, false);
     },
@@ -154,14 +154,18 @@ export class FakeCluster implements Cluster {
   }
 
   #isIneffective(action: string, node: NodeId): boolean {
-    const { kill, pause, resume } = this.lies;
-    const lies: Readonly<Record<string, readonly NodeId[] | undefined>> = { kill, pause, resume };
-    return lies[action]?.includes(node) === true;
+    const { kill, pause, resume } = this.failures;
+    const failures: Readonly<Record<string, readonly NodeId[] | undefined>> = {
+      kill,
+      pause,
+      resume,
+    };
+    return failures[action]?.includes(node) === true;
   }
 
   async #begin(action: string, what: string, node: NodeId): Promise<void> {
     this.acts.push(`${action} ${what}`);
-    if (this.lies.throws?.includes(node)) throw new Error(`${action} of ${node} was refused`);
+    if (this.failures.throws?.includes(node)) throw new Error(`${action} of ${node} was refused`);
     await Promise.resolve();
     this.meanwhile();
   }

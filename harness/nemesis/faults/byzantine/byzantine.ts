@@ -5,8 +5,8 @@ const BOUNDED: DisturbanceFault<"byzantine"> = {
   name: "byzantine",
   summary: "Replaces up to f of 3f + 1 nodes with a Byzantine implementation.",
   targets: ["one", "minority"],
-  isDeadly: true,
-  mostEver: (nodeCount) => Math.floor((nodeCount - 1) / 3),
+  canCrashNodes: true,
+  maxNodesPerRun: (nodeCount) => Math.floor((nodeCount - 1) / 3),
   draw: () => ({ kind: "byzantine" }),
   describe: () => "Byzantine",
 };
@@ -17,6 +17,6 @@ export const byzantine: Fault<"byzantine"> = {
   unbounded: disturbanceFault({
     ...BOUNDED,
     targets: ["majority"],
-    mostEver: (nodeCount) => Math.floor((nodeCount - 1) / 3) + 1,
+    maxNodesPerRun: (nodeCount) => Math.floor((nodeCount - 1) / 3) + 1,
   }),
 };

@@ -46,7 +46,7 @@ test("impossible and unverified clogs are reported as such", async () => {
   });
   const elsewhere = { clogs: [{ from: "n1", to: "n9" }] };
   expect(await nemesis.invoke("start-clog", elsewhere)).toMatchObject({ outcome: "skipped" });
-  cluster.lies = { clog: true };
+  cluster.failures = { clog: true };
   expect(await nemesis.invoke("start-clog", { target: "link" })).toMatchObject({
     outcome: "failed",
   });

@@ -25,11 +25,11 @@ const BOUNDED: ProcessFault = {
   summary:
     "Kills nodes in a fixed minority, flips a bit or misplaces a record on their disks, and restarts them.",
   stop: "start-corrupted",
-  hitWord: "corrupted",
+  injectedLabel: "corrupted",
   targets: ["one", "minority"],
   isLasting: true,
   keepsToMinority: true,
-  hit: (processes, node, seed) => corrupt(processes, node, seed, "found-out"),
+  inject: (processes, node, seed) => corrupt(processes, node, seed, "found-out"),
 };
 
 export const corruption: ProcessFault & Fault = {
@@ -38,7 +38,7 @@ export const corruption: ProcessFault & Fault = {
     ...BOUNDED,
     targets: ["one", "minority", "majority", "all"],
     keepsToMinority: false,
-    hit: (processes, node, seed) => corrupt(processes, node, seed, "none"),
+    inject: (processes, node, seed) => corrupt(processes, node, seed, "none"),
   }),
 };
 

@@ -4,7 +4,7 @@ export const diskFull = disturbanceFault({
   name: "disk-full",
   summary: "Fills the disks of nodes.",
   targets: AT_MOST_A_MINORITY,
-  isDeadly: true,
+  canCrashNodes: true,
   draw: () => ({ kind: "disk-full" }),
   describe: () => "disk full",
 });

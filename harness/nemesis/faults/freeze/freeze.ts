@@ -6,8 +6,8 @@ export const freeze = processFault({
   summary: "Suspends nodes and all their child processes from outside, then resumes them.",
   stop: "thaw",
   leaves: "frozen",
-  hitWord: "frozen",
-  curedWord: "thawed",
-  hit: (processes, node) => processes.freeze(node),
-  cure: (processes, node) => processes.thaw(node),
+  injectedLabel: "frozen",
+  healedLabel: "thawed",
+  inject: (processes, node) => processes.freeze(node),
+  heal: (processes, node) => processes.thaw(node),
 });

@@ -50,7 +50,7 @@ test("the transfer is skipped if there is no leader or no successor", async () =
   const { cluster, invoke } = start();
   cluster.states.set("n2", "down").set("n3", "paused");
   const alone = await invoke(HAND_OVER, { target: "member" });
-  expect(alone).toMatchObject({ outcome: "skipped", description: "no member but n1 is running" });
+  expect(alone).toMatchObject({ outcome: "skipped", description: "n1 is the only running member" });
   cluster.states.set("n1", "down");
   const headless = await invoke(HAND_OVER, { target: "member" });
   expect(headless.description).toBe("no running node reports being the leader");

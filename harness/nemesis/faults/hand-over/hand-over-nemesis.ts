@@ -108,8 +108,8 @@ export class HandOverNemesis implements Nemesis {
     this.#pending = null;
     const isVerified = leaders.length > 0 && !leaders.includes(ask);
     const outcome = isVerified
-      ? `${leaders.join(" ")} leads`
-      : `${leaders.join(" ")} is the leader`;
+      ? `${leaders.join(" ")} is the leader`
+      : `${answer.kind} (${answer.text})`;
     return {
       ...facts,
       outcome: isVerified ? "installed" : "skipped",

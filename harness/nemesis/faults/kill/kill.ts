@@ -5,8 +5,8 @@ export const kill = processFault({
   name: "kill",
   summary: "Kills nodes with SIGKILL and restarts them with their data.",
   stop: "restart",
-  hitWord: "killed",
+  injectedLabel: "killed",
   awaitsWrites: true,
   isCrash: true,
-  hit: (processes, node) => processes.kill(node),
+  inject: (processes, node) => processes.kill(node),
 });

@@ -70,7 +70,7 @@ export class MembershipAsking {
    * Restores the initial membership with a single change, if one is needed. `wanted` is the initial membership, minus
    * removed nodes that can no longer start because their disks are corrupted.
    */
-  async askToRestore(asked: NodeId | undefined): Promise<Restoring> {
+  async requestRestore(asked: NodeId | undefined): Promise<Restoring> {
     const { administration, membersAtStart } = this.#administered;
     const view = asked === undefined ? null : await this.#cluster.inspect(asked);
     const members = this.membersBy(view);
@@ -95,7 +95,7 @@ export class MembershipAsking {
     return { wanted, answer };
   }
 
-  async shownMembers(): Promise<ShownMembers> {
+  async reportedMembers(): Promise<ShownMembers> {
     const views = [...(await viewsOf(this.#cluster))];
     return new Map(
       views.flatMap(([node, view]) => {

@@ -163,7 +163,7 @@ test("a heal that is refused fails, and can be retried", async () => {
 test("a removed node that can no longer start is not added back", async () => {
   const { ask, cluster, restore } = start("n1");
   await ask({ ask: "n1", add: ["n4"], remove: ["n3"] });
-  cluster.lies = { refuse: ["n2", "n3"] };
+  cluster.failures = { refuse: ["n2", "n3"] };
   expect(await restore()).toMatchObject({
     outcome: "healed",
     nodes: ["n1", "n2"],

@@ -205,15 +205,15 @@ export class MembershipNemesis implements Nemesis {
   }
 
   async #recorded(target: string, results: readonly (Asked | string)[]): Promise<FaultRecord> {
-    return membershipRecord(target, results, await this.#requests.shownMembers());
+    return membershipRecord(target, results, await this.#requests.reportedMembers());
   }
 
   async #restore(): Promise<FaultRecord> {
     const { administration } = this.#administered;
     const [leader] = await findLeaders(this.#cluster);
     const [anyNode] = administration.transferRequest ? [] : (await viewsOf(this.#cluster)).keys();
-    const { answer, wanted } = await this.#requests.askToRestore(leader ?? anyNode);
-    const reported = await this.#requests.shownMembers();
+    const { answer, wanted } = await this.#requests.requestRestore(leader ?? anyNode);
+    const reported = await this.#requests.reportedMembers();
     const holds = answer.kind === "done" && isShown(reported, wanted);
     const members = wanted.join(" ");
     return {

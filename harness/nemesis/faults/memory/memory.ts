@@ -4,7 +4,7 @@ export const memory = disturbanceFault({
   name: "memory",
   summary: "Limits the memory of nodes until the kernel kills them, then restarts them.",
   targets: AT_MOST_A_MINORITY,
-  isDeadly: true,
+  canCrashNodes: true,
   // An idle Node.js process has about 18 MB that cannot be reclaimed, and needs more under load.
   draw: (_, random) => ({ kind: "memory", megabytes: random.between(16, 40) }),
   describe: ({ megabytes }) => `${megabytes} MB of memory`,

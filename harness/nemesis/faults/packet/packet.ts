@@ -11,7 +11,7 @@ export const packet = disturbanceFault({
     kind: "packet",
     conditions: randomConditions(isMinority, random),
   }),
-  drawForScene: (_isMinority, random) => ({
+  drawForScenario: (_isMinority, random) => ({
     kind: "packet",
     conditions: {
       latency: randomDelay(30, 70, random),

@@ -47,7 +47,7 @@ test("the n-th partition of a seed is always the same, and differs from the prev
 
 test("a partition fails if probes still get through", async () => {
   const cluster = new FakeCluster(3);
-  cluster.lies = { cut: true };
+  cluster.failures = { cut: true };
   const nemesis = new PartitionNemesis(cluster, 1);
   const record = await nemesis.invoke("start-partition", { target: "halves" });
   expect(record).toMatchObject({ outcome: "failed", evidence: { lost: 0 } });
@@ -58,12 +58,12 @@ test("a heal fails until it is verified, and then describes what was healed", as
   const cluster = new FakeCluster(3);
   const nemesis = new PartitionNemesis(cluster, 1);
   const { description } = await nemesis.invoke("start-partition", { target: "one" });
-  cluster.lies = { heal: true };
+  cluster.failures = { heal: true };
   expect(await nemesis.invoke("stop-partition", null)).toMatchObject({
     outcome: "failed",
     description: `not verified as healed: ${description}`,
   });
-  cluster.lies = {};
+  cluster.failures = {};
   expect(await nemesis.invoke("stop-partition", null)).toMatchObject({
     outcome: "healed",
     description: `healed: ${description}`,

@@ -6,8 +6,8 @@ export const pause = processFault({
   summary: "Pauses nodes with SIGSTOP and resumes them with SIGCONT.",
   stop: "resume",
   leaves: "paused",
-  hitWord: "paused",
-  curedWord: "resumed",
-  hit: (processes, node) => processes.pause(node),
-  cure: (processes, node) => processes.resume(node),
+  injectedLabel: "paused",
+  healedLabel: "resumed",
+  inject: (processes, node) => processes.pause(node),
+  heal: (processes, node) => processes.resume(node),
 });

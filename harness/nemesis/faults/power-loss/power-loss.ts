@@ -5,8 +5,8 @@ export const powerLoss = processFault({
   name: "power-loss",
   summary: "Simulates power loss: kills nodes and discards writes that were not synced to disk.",
   stop: "restore-power",
-  hitWord: "powered off",
+  injectedLabel: "powered off",
   awaitsWrites: true,
   isCrash: true,
-  hit: (processes, node) => processes.losePower(node),
+  inject: (processes, node) => processes.losePower(node),
 });

@@ -6,8 +6,8 @@ export const terminate = processFault({
   name: "terminate",
   summary: "Stops nodes with SIGTERM, kills any that do not exit, and restarts them.",
   stop: "start-terminated",
-  hitWord: "terminated",
+  injectedLabel: "terminated",
   canHit: ["running"],
   over: [],
-  hit: (processes, node) => processes.terminate(node),
+  inject: (processes, node) => processes.terminate(node),
 });
