@@ -15,7 +15,6 @@ export interface Session {
   readonly id: string;
   /**
    * Sends `body` to `node` and resolves with the body of the reply, which may be an error reply.
-   *
    * @param id the `msg_id`. Reuse an earlier ID to retry that request. Default: the next unused ID.
    * @param own accept a reply only from `node` itself. Default: other nodes may reply on its behalf.
    * @throws CallTimeout if no reply arrives within `timeoutMs`. The request may still be executed.

@@ -7,7 +7,6 @@ let isWatching = false;
 /**
  * Adds a W3C Trace Context header to every `fetch` request that `work` makes, so that traces from the user's services
  * are linked to the operation that caused them.
- *
  * @param traceparent the header value, or undefined if the run has no telemetry.
  */
 export function correlated<T>(traceparent: unknown, work: () => T): T {

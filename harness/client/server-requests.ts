@@ -75,8 +75,7 @@ export async function callClient(client: ServerClient, body: Body): Promise<Body
       if (typeof isSet !== "boolean")
         throw new TypeError(`client.cas returned ${String(isSet)}: expected true or false`);
       if (isSet) return { type: "cas_ok" };
-      // Some clients cannot create a key with cas. Report the missing key, so the caller does not assume it lost a
-      // race.
+      // Some clients cannot create a key with cas. Report a missing key as such, not as a lost race.
       const isMissing = body.create_if_not_exists && ((await client.read?.(key)) ?? null) === null;
       return isMissing
         ? errorReply(KEY_DOES_NOT_EXIST, "the key does not exist")
@@ -84,8 +83,7 @@ export async function callClient(client: ServerClient, body: Body): Promise<Body
     }
     case "txn": {
       const txn = await client.txn?.(body.txn as unknown as readonly MicroOperation[]);
-      if (!Array.isArray(txn))
-        throw new TypeError("client.txn did not return an array of operations");
+      if (!Array.isArray(txn)) throw new TypeError("client.txn must return an array");
       return { type: "txn_ok", txn };
     }
     case "enqueue":
@@ -113,11 +111,7 @@ export async function callClient(client: ServerClient, body: Body): Promise<Body
       return { type: "release_ok" };
     case "watch": {
       const changes = await client.watch?.(key, (body.after ?? null) as number | null);
-      if (!changes)
-        return errorReply(
-          PRECONDITION_FAILED,
-          "the changes after this revision are no longer retained",
-        );
+      if (!changes) return errorReply(PRECONDITION_FAILED, "those changes are no longer retained");
       return { type: "watch_ok", value: changes as unknown as Json };
     }
   }

@@ -54,7 +54,6 @@ export interface ServerClient {
   write?(key: string, value: Json): Promise<unknown>;
   /**
    * Sets the value to `to` if it is currently `from`. Otherwise changes nothing and returns false.
-   *
    * @param createIfMissing also set the key if it does not exist.
    */
   cas?(key: string, from: Json, to: Json, createIfMissing: boolean): Promise<boolean>;
@@ -126,9 +125,7 @@ export interface Server {
   readonly kind: "server";
   /** Use nodes that are already running. Default: start nodes from `command`, `packages` or `image`. */
   readonly existing?: ExistingServer | undefined;
-  /**
-   * The server's Debian packages. `faultline doctor --fix` installs them, and `--on docker` builds images from them.
-   */
+  /** The server's Debian packages. `faultline doctor --fix` installs them, and Docker images are built from them. */
   readonly packages?: readonly string[] | undefined;
   /**
    * The conda-forge package that provides other versions of the server. The `version` setting then selects the version
@@ -150,9 +147,7 @@ export interface Server {
    * possible, so that nodes can be partitioned.
    */
   readonly sharesNetwork?: boolean | undefined;
-  /**
-   * Ports by name, client port first. Partitions block all of them. Nodes that share a network get free ports instead.
-   */
+  /** Ports by name, client port first. Partitions block all of them. Nodes on a shared network get free ports. */
   readonly ports: Readonly<Record<string, number>>;
   /** The container path of data that must survive a restart. Default: no data is kept. */
   readonly dataFolder?: string | undefined;

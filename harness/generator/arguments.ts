@@ -11,7 +11,6 @@ export function checkCount(combinator: string, count: number, least = 0): void {
 
 /**
  * Converts a duration to nanoseconds.
- *
  * @throws UsageError unless `durationMs` is finite and not negative.
  */
 export function durationNs(combinator: string, durationMs: number): TimeNs {

@@ -22,9 +22,7 @@ export class ThreadTable {
   readonly #workerCount: number;
   #state: ThreadState;
 
-  /**
-   * In `threads`, numbers are client workers and strings are lanes. `seed` decides which worker gets each operation.
-   */
+  /** In `threads`, numbers are client workers and strings are lanes. `seed` assigns operations to workers. */
   constructor(threads: readonly ThreadId[], seed: Seed = 0) {
     assert(new Set(threads).size === threads.length, `duplicate threads in ${threads.join(", ")}`);
     this.#view = ThreadView.ofAll(threads);

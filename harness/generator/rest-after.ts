@@ -3,9 +3,7 @@ import { durationNs } from "./arguments.ts";
 import { followedBy } from "./followed-by.ts";
 import type { Context, Generator, GeneratorEvent, Next, ThreadId } from "./generator.ts";
 
-/**
- * After an event that matches `tires`, hides its thread from `g` for `durationMs`. Other generators can still use it.
- */
+/** After an event that matches `tires`, hides its thread from `g` for `durationMs`. Other generators can use it. */
 export function restAfter(
   tires: (event: GeneratorEvent) => boolean,
   durationMs: number,

@@ -4,7 +4,6 @@ import type { Context, GeneratedOp } from "./generator.ts";
 
 /**
  * Checks that an offer can be taken in `context`.
- *
  * @throws HarnessError describing the offer and its problem, which is a bug in the generator.
  */
 export function validateOffer(op: GeneratedOp, context: Context): void {

@@ -5,7 +5,6 @@ import type { VerdictDocument } from "../core/verdict-document.ts";
  * `linearizable/nonlinearizable` or `availability/stall`. Runs with the same fingerprint most likely hit the same bug.
  * If several checkers fail, the one closest to the cause is used: invariants fail when the bug occurs, client-visible
  * anomalies follow, and unavailability comes last.
- *
  * @returns null unless the run is invalid.
  */
 export function fingerprintOf(verdict: Pick<VerdictDocument, "checkers">): string | null {

@@ -61,7 +61,6 @@ const DETERMINISM_CHECK_EVERY = 64;
  * the time run out, or on an interrupt. Seeds in progress are finished, so the first finding does not depend on which
  * worker was faster, as long as they roughly keep pace. A run that crashes two workers counts as unknown, and the hunt
  * continues with a new worker.
- *
  * @throws HarnessError if a seed that was simulated twice gave two different runs. The hunt stops in that case.
  */
 export async function hunt(options: HuntOptions): Promise<HuntResult> {

@@ -44,7 +44,6 @@ const LIVENESS_MS = 15_000;
  * Generates the plan for one run of a hunt. The seed determines everything that `base` leaves open, most importantly
  * which fault types are omitted entirely. Runs that have a little of everything are all alike (Groce et al., "Swarm
  * Testing", 2012).
- *
  * @param base its `faults` are the candidates, and its `timeLimitMs` is the maximum run time. Its workload, bugs and
  * timeouts are used unchanged.
  */

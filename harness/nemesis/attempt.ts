@@ -4,11 +4,9 @@ import { HarnessError, messageOf } from "../core/errors.ts";
 import type { Json } from "../core/json.ts";
 
 /** Runs a driver action and returns its verification. An exception counts as unverified, with the error as evidence. */
-export async function attempt<P extends Proof | null>(
-  action: () => Promise<P>,
-): Promise<P | Proof> {
+export async function attempt<P extends Proof | null>(run: () => Promise<P>): Promise<P | Proof> {
   try {
-    return await action();
+    return await run();
   } catch (thrown) {
     return { holds: false, evidence: { error: messageOf(thrown) } };
   }
@@ -29,7 +27,6 @@ export interface AimFormat<T extends string, E> {
 
 /**
  * Parses the value of a start operation: `{"target":"one"}`, or an explicit value that needs no random choices.
- *
  * @throws HarnessError if the value has neither form.
  */
 export function parseAim<T extends string, E>(

@@ -75,25 +75,25 @@ class DefinedNemesis implements Nemesis {
   async #start(f: string, value: Json): Promise<FaultRecord> {
     const { name, targets = ["one"] } = this.#fault;
     const example = '{"nodes":["n1"]}';
-    const selection = parseAim(f, value, { targets, explicit: explicitNodesSchema, example });
+    const spec = parseAim(f, value, { targets, explicit: explicitNodesSchema, example });
     const { nodes } = this.#cluster;
     const isUp = (node: NodeId): boolean => this.#cluster.processes.state(node) === "running";
     const order = random(this.#context.seed, name, this.#starts++).shuffle(nodes);
     const chosen =
-      selection.kind === "explicit"
+      spec.kind === "explicit"
         ? {
-            nodes: nodes.filter((it) => selection.explicit.nodes.includes(it) && isUp(it)),
+            nodes: nodes.filter((it) => spec.explicit.nodes.includes(it) && isUp(it)),
             remark: null,
           }
         : chooseNodes({
-            target: selection.target,
+            target: spec.target,
             nodes,
-            leaders: await leadersFor(selection.target, this.#cluster),
+            leaders: await leadersFor(spec.target, this.#cluster),
             order,
             canHit: isUp,
             atMost: nodes.length,
           });
-    this.#target = selection.kind === "explicit" ? EXPLICIT : selection.target;
+    this.#target = spec.kind === "explicit" ? EXPLICIT : spec.target;
     for (const node of chosen.nodes) this.#affected.add(node);
     const effects = await Promise.all(chosen.nodes.map((node) => this.#do("act", node)));
     const hit = nodesWith(effects, "verified");
@@ -117,15 +117,13 @@ class DefinedNemesis implements Nemesis {
 
   /** If another fault takes the node down during injection, the result is `superseded` rather than a failure. */
   async #do(step: "act" | "cure", node: NodeId): Promise<Effect> {
-    const { holds, evidence } = await attempt(() =>
-      this.#runAndVerify(step, this.#endpointOf(node)),
-    );
+    const { holds, evidence } = await attempt(() => this.#verified(step, this.#endpointOf(node)));
     if (holds) return { node, result: "verified", evidence };
     const isGone = step === "act" && this.#cluster.processes.state(node) !== "running";
     return { node, result: isGone ? "superseded" : "unverified", evidence };
   }
 
-  async #runAndVerify(step: "act" | "cure", node: ServerEndpoint): Promise<Proof> {
+  async #verified(step: "act" | "cure", node: ServerEndpoint): Promise<Proof> {
     await this.#fault[step](node);
     const proof = await this.#fault.proof(node);
     return {

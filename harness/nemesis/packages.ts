@@ -25,7 +25,6 @@ import { scheduledFaults } from "./schedule/scheduled-faults.ts";
 export { FAULTS } from "./faults/registry.ts";
 export { DEFAULT_FAULTS, parseFaults, withAdministration } from "./parse-faults.ts";
 export type { Administered } from "./requests.ts";
-export { targetsWithoutLeaders } from "./targets-without-leaders.ts";
 
 const LOSING_MEMBERS: readonly FaultName[] = ["corruption", "membership"];
 /** These targets were added later. Rounds exclude them so that existing plans still produce the same runs. */
@@ -54,9 +53,7 @@ export interface NemesisOptions {
   readonly administered?: Administered | undefined;
   /** The clock used to wait for a leader when there is none. Default: faults do not wait. */
   readonly clock?: Clock | undefined;
-  /**
-   * Operation types that may be unavailable during any fault. Scenarios wait for all others to succeed. Default: none.
-   */
+  /** Operation types that may be unavailable during any fault. Scenarios wait for all others. Default: none. */
   readonly mayStop?: (f: string) => boolean;
   /** See {@link CampaignOptions}. */
   readonly failoverMs?: CampaignOptions["failoverMs"];
@@ -71,7 +68,6 @@ export interface NemesisOptions {
 /**
  * Creates the packages for these faults. The nodes and severity of a fault's n-th injection depend only on the seed and
  * the fault's name, not on the other faults. Its timing depends on how many faults take turns.
- *
  * @throws UsageError for an unknown fault or target, or an admin operation that the system does not support.
  */
 export function createNemesisPackages(options: NemesisOptions): readonly NemesisPackage[] {
@@ -199,4 +195,26 @@ function targetsNamed(
     if (!known.includes(target)) throw unknownName(`target of '${name}'`, target, known);
   }
   return targets;
+}
+
+const NEED_LEADER: readonly string[] = [
+  "leader",
+  "leader-minority",
+  "leader-deaf",
+  "leaders",
+  "leader-leaves",
+  "rivals",
+];
+
+/** The targets of each fault that remain usable in a system that does not report leaders. */
+export function targetsWithoutLeaders(
+  faults: readonly FaultName[],
+): Readonly<Partial<Record<FaultName, readonly string[]>>> {
+  const kinds = FAULTS.filter(({ name }) => faults.includes(name));
+  return Object.fromEntries(
+    kinds.map(({ name, targets }) => [
+      name,
+      targets.filter((target) => !NEED_LEADER.includes(target)),
+    ]),
+  );
 }

@@ -36,7 +36,6 @@ export interface LeftOutFault {
 /**
  * Parses the value of `--faults`: a list such as `partition,kill`, `none`, or `all` (all that the limits allow). A
  * fault named explicitly is used even if the system does not claim to tolerate it.
- *
  * @throws UsageError for an unknown fault, or one that the driver does not support.
  */
 export function parseFaults(text: string, limits: FaultLimits = {}): ParsedFaults {
@@ -62,7 +61,6 @@ export function parseFaults(text: string, limits: FaultLimits = {}): ParsedFault
 
 /**
  * The named faults in the order of `FAULT_NAMES`, without duplicates.
- *
  * @throws UsageError for an unknown name.
  */
 export function faultsNamed(names: readonly string[]): readonly FaultName[] {

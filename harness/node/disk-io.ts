@@ -32,7 +32,6 @@ export interface DiskIo {
   /**
    * Appends text. The data survives a process crash once this returns, and a power loss once a later {@link
    * DiskIo.sync} resolves. A failure before that may leave any prefix of the data.
-   *
    * @returns the size of the file, in bytes.
    */
   append(file: string, text: string): number;
@@ -40,7 +39,6 @@ export interface DiskIo {
   sync(file: string): Promise<void>;
   /**
    * Atomically replaces the file's content with shorter content, which is durable when this returns.
-   *
    * @returns the size of the file, in bytes.
    */
   replace(file: string, text: string): number;

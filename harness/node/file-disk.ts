@@ -24,7 +24,6 @@ export class DiskFailure extends Error {
  *
  * Recovered data is synced on opening, even if the previous process had not synced it, because the program acts on that
  * data and would never sync it again.
- *
  * @param onFailure called with a {@link DiskFailure} if an fsync fails. The node must then crash: the state on disk is
  * unknown, and a retried fsync may falsely succeed (Rebello et al., "Can Applications Recover from fsync Failures?",
  * USENIX ATC 2020). A failed write throws a DiskFailure instead.

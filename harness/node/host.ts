@@ -5,7 +5,6 @@ import { hostOnTcp } from "./tcp-host.ts";
 
 /**
  * Runs a node program in this process, over stdio or TCP depending on its settings.
- *
  * @param createByzantine the program to run instead while the node is Byzantine. Default: none.
  */
 export function host(createHonest: ProgramFactory, createByzantine?: ProgramFactory): void {

@@ -70,7 +70,7 @@ export class NodeRuntime {
   readonly #timers = new Map<TimerName, Cancel>();
   #program: NodeProgram | undefined;
   /**
-   * The current handler's messages and writes. Usually there is one, and `[x]` needs a tenth of a grown array's memory.
+   * The current handler's messages and writes. Created lazily: `[x]` takes a tenth of the memory of `[]` plus a push.
    */
   #outputs: Output[] | null = null;
   #writes: (() => void)[] | null = null;

@@ -29,7 +29,6 @@ export class ClientConnections {
   /**
    * Sends each message on the connection that its client used last, or drops it if that connection is closed. A message
    * for an unknown client goes to all connections, because a peer may have forwarded the request.
-   *
    * @returns the destinations that are not client IDs.
    */
   send(outputs: readonly Output[]): readonly string[] {

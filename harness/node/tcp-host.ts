@@ -10,7 +10,7 @@ import { ClientConnections } from "./tcp-clients.ts";
 import { IncomingConnections } from "./tcp-incoming.ts";
 import { PeerLink } from "./tcp-link.ts";
 import { listen } from "./tcp-listen.ts";
-import { watchForStalls } from "./tcp-stalls.ts";
+import { unacknowledgedBytes } from "./tcp-unacknowledged.ts";
 
 type TcpSettings = NonNullable<NodeSettings["tcp"]>;
 
@@ -121,4 +121,22 @@ function push<K>(lists: Map<K, string[]>, key: K, line: string): void {
   const list = lists.get(key);
   if (list) list.push(line);
   else lists.set(key, [line]);
+}
+
+const STALL_CHECK_MS = 1_000;
+
+/**
+ * Reconnects links whose data has gone unacknowledged for two to three seconds, or for longer if the link's last stall
+ * turned out to be only slowness. The kernel doubles its retransmission timeout after each loss, up to two minutes, so
+ * after an 8 s partition an established connection stays silent for another 5 s while a new one works immediately. This
+ * checks TCP acknowledgments rather than replies from the peer, because a paused or slow peer is no reason to
+ * reconnect, and its kernel keeps acknowledging.
+ */
+function watchForStalls(links: ReadonlyMap<NodeId, PeerLink>): void {
+  setInterval(() => {
+    const busy = [...links.values()].filter((link) => link.mayBeWaiting());
+    if (busy.length === 0) return;
+    const unacknowledged = unacknowledgedBytes();
+    for (const link of busy) link.check(unacknowledged);
+  }, STALL_CHECK_MS);
 }

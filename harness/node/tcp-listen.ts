@@ -11,7 +11,6 @@ export interface ListenSpec {
 
 /**
  * Resolves once connections are accepted.
- *
  * @throws HarnessError when the port is taken, or the host is not an address of this machine.
  */
 export function listen(spec: ListenSpec, onConnection: (socket: Socket) => void): Promise<void> {

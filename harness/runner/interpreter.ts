@@ -73,7 +73,6 @@ export class Interpreter {
   /**
    * Runs `generator` until it is done and every operation has completed. After `signal` aborts, no new operation
    * starts. Threads keep their processes between calls.
-   *
    * @throws whatever the generator throws.
    */
   async run(generator: Generator, signal?: AbortSignal): Promise<void> {

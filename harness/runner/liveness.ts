@@ -88,7 +88,6 @@ async function requireOf(phase: LivenessPhase, initialCore: readonly NodeId[]): 
 /**
  * If all nodes crashed during a membership change, they may restart with configurations that have no core node in
  * common. Gives them time to agree before progress is required, while all their clients keep trying.
- *
  * @returns false if something else ended the run.
  */
 function settle(phase: LivenessPhase, core: readonly NodeId[]): Promise<boolean> {
@@ -123,9 +122,7 @@ function requiredOperations(budgetMs: number, demands: readonly Requirement[]): 
   return timeLimit(budgetMs, any(...clients));
 }
 
-/**
- * For example: `the core n1 n2 has no leader: n1 candidate (term 9), n2 is down; the client on n1 is waiting for ...`.
- */
+/** For example: `the core n1 n2 has no leader: n1 candidate (term 9), n2 is down; the client on n1 ...`. */
 async function describeStall(
   cluster: Cluster,
   core: readonly NodeId[],

@@ -46,9 +46,7 @@ export interface RunOptions {
   readonly finalGenerator: Generator | null;
   /** Default: {@link FINAL_TIMEOUT_MS}. */
   readonly finalTimeoutMs?: number | undefined;
-  /**
-   * How long a started node may take to be ready. Extends the timeouts for healing and final operations. Default: 0.
-   */
+  /** How long a started node may take to be ready. Extends the heal and final timeouts. Default: 0. */
   readonly startMs?: number | undefined;
   readonly nemeses: readonly NemesisPackage[];
   /** The scenario scheduler, which drives all packages that have no generator. It also sees client events. */
@@ -84,7 +82,6 @@ const STOP_TIMEOUT_MS = 15_000;
 /**
  * Executes one run: starts the cluster, runs clients and faults until the time limit, heals, runs the final operations,
  * and stops the cluster. An error after startup becomes a note in the history, so the history is never lost.
- *
  * @throws HarnessError or UsageError if the cluster did not start. The cluster is stopped in that case.
  */
 export async function runPlan(given: RunOptions): Promise<History> {

@@ -41,7 +41,6 @@ export interface Simulation {
  * Runs a generator on a virtual clock, without real threads or delays, and returns the exact history. Every offer is
  * checked by {@link validateOffer}. Like the runner, it polls again when a future offer is due rather than taking it
  * early. Completions precede invocations at the same time.
- *
  * @throws Error if the generator stays pending when nothing more can happen, or is infinite without `maxOps`.
  */
 export function simulate(generator: Generator, simulation: Simulation = {}): SimulatedLine[] {

@@ -2,7 +2,6 @@
  * Removes items while `holds` stays true: first all of them, then halves, quarters and so on, until no single item can
  * be removed. This is delta debugging (Zeller and Hildebrandt, "Simplifying and isolating failure-inducing input",
  * 2002), with complements only.
- *
  * @param holds whether a subset of the items still reproduces the failure.
  */
 export async function ddmin<T>(

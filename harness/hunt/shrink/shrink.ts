@@ -87,7 +87,6 @@ const MAX_RETRIES = Math.max(...STAGES.map(({ retries }) => retries));
  *
  * A candidate that does not fail is retried with other noise seeds. Removing one message changes all later timing, so
  * the violation usually disappears by chance rather than because the removed part was needed.
- *
  * @param simulate must return the same run for the same plan.
  * @throws HarnessError if the plan does not reproduce the fingerprint, or its runs differ.
  */

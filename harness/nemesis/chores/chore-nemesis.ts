@@ -17,7 +17,7 @@ type MaintenanceTarget = (typeof CHORE_TARGETS)[number];
 /** Generous, because a maintenance operation can block the node while it runs. */
 const TIMEOUT_MS = 5_000;
 
-const SELECTION_FORMAT: AimFormat<MaintenanceTarget, { readonly nodes: readonly NodeId[] }> = {
+const SPEC_FORMAT: AimFormat<MaintenanceTarget, { readonly nodes: readonly NodeId[] }> = {
   targets: CHORE_TARGETS,
   explicit: explicitNodesSchema,
   example: '{"nodes":["n1"]}',
@@ -25,7 +25,7 @@ const SELECTION_FORMAT: AimFormat<MaintenanceTarget, { readonly nodes: readonly 
 
 /** Runs a maintenance operation on the selected nodes concurrently. */
 export class ChoreNemesis implements Nemesis {
-  readonly #operation: Chore;
+  readonly #name: Chore;
   readonly #cluster: Cluster;
   readonly #seed: Seed;
   readonly #administered: Administered;
@@ -33,7 +33,7 @@ export class ChoreNemesis implements Nemesis {
   #starts = 0;
 
   constructor(operation: Chore, cluster: Cluster, seed: Seed, administered: Administered) {
-    this.#operation = operation;
+    this.#name = operation;
     this.#cluster = cluster;
     this.#seed = seed;
     this.#administered = administered;
@@ -41,20 +41,15 @@ export class ChoreNemesis implements Nemesis {
   }
 
   async invoke(f: string, value: Json): Promise<FaultRecord> {
-    if (f === this.#operation) {
-      const selection = parseAim(f, value, SELECTION_FORMAT);
+    if (f === this.#name) {
+      const spec = parseAim(f, value, SPEC_FORMAT);
       const start = this.#starts++;
-      if (selection.kind === "explicit") return this.#request(EXPLICIT, selection.explicit.nodes);
-      return this.#request(selection.target, await this.#pickNodes(selection.target, start));
+      if (spec.kind === "explicit") return this.#request(EXPLICIT, spec.explicit.nodes);
+      return this.#request(spec.target, await this.#pickNodes(spec.target, start));
     }
-    if (f !== stopOf(this.#operation))
-      throw new HarnessError(`The ${this.#operation} nemesis has no operation '${f}'`);
-    const facts = {
-      fault: this.#operation,
-      phase: "stop",
-      outcome: "healed",
-      target: "none",
-    } as const;
+    if (f !== stopOf(this.#name))
+      throw new HarnessError(`The ${this.#name} nemesis has no operation '${f}'`);
+    const facts = { fault: this.#name, phase: "stop", outcome: "healed", target: "none" } as const;
     return { ...facts, nodes: [], description: "nothing to undo", evidence: null };
   }
 
@@ -63,11 +58,11 @@ export class ChoreNemesis implements Nemesis {
     const running = nodes.filter((node) => processes.state(node) === "running");
     if (target === "all") return running;
     if (target === "leaders") return leadersFor(target, this.#cluster);
-    return running.length === 0 ? [] : [random(this.#seed, this.#operation, start).pick(running)];
+    return running.length === 0 ? [] : [random(this.#seed, this.#name, start).pick(running)];
   }
 
   async #request(target: string, nodes: readonly NodeId[]): Promise<FaultRecord> {
-    const request = this.#administered.administration.chores?.[this.#operation];
+    const request = this.#administered.administration.chores?.[this.#name];
     const answers = await Promise.all(
       request === undefined
         ? []
@@ -78,9 +73,9 @@ export class ChoreNemesis implements Nemesis {
     );
     const done = answers.flatMap(({ kind, node }) => (kind === "done" ? [node] : []));
     const others = answers.filter(({ kind }) => kind !== "done").map(({ text }) => text);
-    const summary = done.length > 0 ? [`${this.#operation} of ${done.join(" ")}`] : [];
+    const summary = done.length > 0 ? [`${this.#name} of ${done.join(" ")}`] : [];
     return {
-      fault: this.#operation,
+      fault: this.#name,
       phase: "start",
       outcome: done.length > 0 ? "installed" : "skipped",
       target,

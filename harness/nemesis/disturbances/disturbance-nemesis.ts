@@ -85,37 +85,35 @@ export class DisturbanceNemesis implements Nemesis {
   }
 
   async invoke(f: string, value: Json): Promise<FaultRecord> {
-    if (f === `start-${this.#fault.name}`) return this.#start(this.#parseSelection(f, value));
+    if (f === `start-${this.#fault.name}`) return this.#start(this.#parseSpec(f, value));
     if (f === `stop-${this.#fault.name}`) return this.#stop();
     throw new HarnessError(`The ${this.#fault.name} nemesis has no operation '${f}'`);
   }
 
-  #parseSelection(f: string, value: Json): Aim<NodeTarget, ExplicitDisturbances> {
-    const selection = parseAim(f, value, {
+  #parseSpec(f: string, value: Json): Aim<NodeTarget, ExplicitDisturbances> {
+    const spec = parseAim(f, value, {
       targets: this.#fault.targets ?? NODE_TARGETS,
       explicit: explicitDisturbancesSchema,
       example: '{"disturbances":{"n1":{"kind":"cpu","percent":20}}}',
     });
-    const named =
-      selection.kind === "explicit" ? Object.values(selection.explicit.disturbances) : [];
+    const named = spec.kind === "explicit" ? Object.values(spec.explicit.disturbances) : [];
     for (const { kind } of named) {
       if (kind === this.#fault.name) continue;
       throw new HarnessError(`Nemesis operation '${f}' names a disturbance of kind '${kind}'`, {
         hint: `This operation can only inject '${this.#fault.name}'.`,
       });
     }
-    return selection;
+    return spec;
   }
 
-  async #start(selection: Aim<NodeTarget, ExplicitDisturbances>): Promise<FaultRecord> {
+  async #start(spec: Aim<NodeTarget, ExplicitDisturbances>): Promise<FaultRecord> {
     const start = this.#starts++;
-    const target = selection.kind === "target" ? selection.target : EXPLICIT;
-    const leaders =
-      selection.kind === "target" ? await leadersFor(selection.target, this.#cluster) : [];
+    const target = spec.kind === "target" ? spec.target : EXPLICIT;
+    const leaders = spec.kind === "target" ? await leadersFor(spec.target, this.#cluster) : [];
     const { drawn, remark } =
-      selection.kind === "target"
-        ? this.#choose(selection.target, leaders, start)
-        : this.#named(selection.explicit);
+      spec.kind === "target"
+        ? this.#choose(spec.target, leaders, start)
+        : this.#named(spec.explicit);
     const chosen = [...drawn.keys()];
     if (chosen.length > 0) this.#target = target;
     const effects = await Promise.all([...drawn].map((each) => this.#inject(...each)));

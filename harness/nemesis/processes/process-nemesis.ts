@@ -74,38 +74,37 @@ export class ProcessNemesis implements Nemesis {
   }
 
   async invoke(f: string, value: Json): Promise<FaultRecord> {
-    if (f === this.#fault.name) return this.#start(parseAim(f, value, this.#selectionFormat()));
+    if (f === this.#fault.name) return this.#start(parseAim(f, value, this.#specFormat()));
     if (f === this.#fault.stop) return this.#stop();
     throw new HarnessError(`The ${this.#fault.name} nemesis has no operation '${f}'`);
   }
 
-  #selectionFormat(): AimFormat<NodeTarget, ExplicitNodes> {
+  #specFormat(): AimFormat<NodeTarget, ExplicitNodes> {
     const { targets } = this.#fault;
     return { targets, explicit: explicitNodesSchema, example: '{"nodes":["n1"]}' };
   }
 
-  async #start(selection: Aim<NodeTarget, ExplicitNodes>): Promise<FaultRecord> {
+  async #start(spec: Aim<NodeTarget, ExplicitNodes>): Promise<FaultRecord> {
     const { awaitsWrites, name, injectedLabel } = this.#fault;
     const start = this.#starts++;
-    const target = selection.kind === "target" ? selection.target : EXPLICIT;
-    const leaders =
-      selection.kind === "target" ? await this.#leadersFor(selection.target, start) : [];
+    const target = spec.kind === "target" ? spec.target : EXPLICIT;
+    const leaders = spec.kind === "target" ? await this.#leadersFor(spec.target, start) : [];
     const chosen =
-      selection.kind === "target"
-        ? this.#pickNodes(selection.target, leaders, start)
-        : this.#named(selection.explicit);
+      spec.kind === "target"
+        ? this.#pickNodes(spec.target, leaders, start)
+        : this.#named(spec.explicit);
     if (chosen.nodes.length > 0) this.#target = target;
     // Take the nodes before any await, so that no other lane chooses them in the meantime.
     for (const node of chosen.nodes) this.#holds.take(node, name);
     const moment = random(this.#seed, name, "moment", start);
-    if (selection.kind === "target" && awaitsWrites && !this.#usesScenarios)
+    if (spec.kind === "target" && awaitsWrites && !this.#usesScenarios)
       await awaitPendingWrites(this.#cluster, chosen.nodes, moment);
-    const stalledMs = this.#stallMsOf(selection, moment);
+    const stalledMs = this.#stallMsOf(spec, moment);
     const isStalled =
       stalledMs > 0 &&
       this.#clock !== null &&
       (await stallDisks(this.#cluster, this.#clock, chosen.nodes, stalledMs));
-    const { effects, seeds } = await this.#injectAll(chosen.nodes, start, selection);
+    const { effects, seeds } = await this.#injectAll(chosen.nodes, start, spec);
     const labels = {
       verified: (hit: readonly NodeId[]) => `${injectedLabel} ${hit.join(" ")}`,
       unverified: `not verified as ${injectedLabel}`,
@@ -148,9 +147,9 @@ export class ProcessNemesis implements Nemesis {
   }
 
   /** Scenarios have no time to wait for unsynced writes, so they stall the disks to create some. */
-  #stallMsOf(selection: Aim<NodeTarget, ExplicitNodes>, moment: Random): number {
+  #stallMsOf(spec: Aim<NodeTarget, ExplicitNodes>, moment: Random): number {
     if (!this.#fault.awaitsWrites) return 0;
-    if (selection.kind === "explicit") return selection.explicit.stalledMs ?? 0;
+    if (spec.kind === "explicit") return spec.explicit.stalledMs ?? 0;
     return this.#usesScenarios ? drawStallMs(moment) : 0;
   }
 
@@ -161,13 +160,13 @@ export class ProcessNemesis implements Nemesis {
   async #injectAll(
     chosen: readonly NodeId[],
     start: number,
-    selection: Aim<NodeTarget, ExplicitNodes>,
+    spec: Aim<NodeTarget, ExplicitNodes>,
   ): Promise<{ readonly effects: readonly Effect[]; readonly seeds: ReadonlyMap<NodeId, Seed> }> {
-    const order = selection.kind === "target" ? this.#order(start) : [];
+    const order = spec.kind === "target" ? this.#order(start) : [];
     const effects: Effect[] = [];
     const seeds = new Map<NodeId, Seed>();
     for (let next = chosen; next.length > 0; ) {
-      const own = this.#seedsOf(next, start, selection);
+      const own = this.#seedsOf(next, start, spec);
       const hits = await Promise.all([...own].map(([node, seed]) => this.#inject(node, seed)));
       effects.push(...hits);
       const spared = nodesWith(hits, "spared");
@@ -181,9 +180,9 @@ export class ProcessNemesis implements Nemesis {
   #seedsOf(
     nodes: readonly NodeId[],
     start: number,
-    selection: Aim<NodeTarget, ExplicitNodes>,
+    spec: Aim<NodeTarget, ExplicitNodes>,
   ): ReadonlyMap<NodeId, Seed> {
-    const given = selection.kind === "explicit" ? selection.explicit.seeds : undefined;
+    const given = spec.kind === "explicit" ? spec.explicit.seeds : undefined;
     const derived = (node: NodeId): Seed => deriveSeed(this.#seed, this.#fault.name, start, node);
     return new Map(nodes.map((node) => [node, given?.[node] ?? derived(node)]));
   }

@@ -21,7 +21,6 @@ export function drawStallMs(stream: Random): number {
 /**
  * Stalls the disks of nodes that are about to crash, then waits for `durationMs`. A sync takes about a millisecond, so
  * a kill rarely lands inside one. Behind a stalled disk, unsynced writes pile up.
- *
  * @returns whether any disk stalled. If none did, the function returns without waiting.
  */
 export async function stallDisks(

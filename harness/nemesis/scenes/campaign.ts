@@ -21,7 +21,7 @@ export function campaign(options: CampaignOptions): Generator {
     steps: [],
     quietNs: 0,
     seen: new Map(),
-    availability: new Service(),
+    tracker: new Service(),
   });
 }
 
@@ -37,11 +37,11 @@ class ScenarioScheduler implements Generator {
   next(context: Context): Next {
     const endNs = this.#options.endMs * NS_PER_MS;
     if (context.time >= endNs || this.#options.faults.length === 0) return { kind: "done" };
-    const { availability, steps } = this.#state;
+    const { tracker, steps } = this.#state;
     if (isOver(steps)) return this.#betweenScenarios(context, endNs);
     let wakeNs = endNs;
     for (const [at, entry] of steps.entries()) {
-      const dueNs = dueOf(entry, availability);
+      const dueNs = dueOf(entry, tracker);
       if (dueNs === null || !context.isFree(entry.step.fault) || isHeldUp(steps, at)) continue;
       if (dueNs <= context.time) return this.#offerStep(context, at);
       wakeNs = Math.min(wakeNs, dueNs);
@@ -51,7 +51,7 @@ class ScenarioScheduler implements Generator {
 
   update(context: Context, event: GeneratorEvent): Generator {
     if (typeof event.thread === "number") return this.#afterClient(event);
-    const { availability, steps } = this.#state;
+    const { tracker, steps } = this.#state;
     const at = steps.findIndex(
       ({ step, status }) =>
         step.fault === event.thread && (status.kind === "starting" || status.kind === "stopping"),
@@ -64,12 +64,7 @@ class ScenarioScheduler implements Generator {
     if (status.kind === "active") seen.set(step.fault, (seen.get(step.fault) ?? 0) + 1);
     const next = this.#skipRepeatsIfLate(steps.with(at, { step, status }), seen, event.time);
     if (!isOver(next)) return this.#with({ steps: next, seen });
-    return this.#with({
-      steps: next,
-      seen,
-      quietNs: event.time,
-      availability: availability.afterScenario(),
-    });
+    return this.#with({ steps: next, seen, quietNs: event.time, tracker: tracker.afterScenario() });
   }
 
   #betweenScenarios(context: Context, endNs: TimeNs): Next {
@@ -92,16 +87,14 @@ class ScenarioScheduler implements Generator {
 
   #afterClient({ f, time, type }: GeneratorEvent): Generator {
     if (f === undefined) return this;
-    const { availability, steps } = this.#state;
+    const { tracker, steps } = this.#state;
     if (type === "invoke") {
       const isTried = this.#options.mayStop?.(f) === true;
-      const tried = isTried
-        ? availability.afterServing(f, false, faultsInPlace(steps))
-        : availability;
+      const tried = isTried ? tracker.afterServing(f, false, faultsInPlace(steps)) : tracker;
       return this.#withService(tried.afterUse(f));
     }
     if (type !== "ok") return this;
-    const served = this.#withService(availability.afterServing(f, true, faultsInPlace(steps)));
+    const served = this.#withService(tracker.afterServing(f, true, faultsInPlace(steps)));
     return f === "read" ? served : served.#afterWrite(time);
   }
 
@@ -130,8 +123,8 @@ class ScenarioScheduler implements Generator {
     );
   }
 
-  #withService(availability: Service): ScenarioScheduler {
-    return availability === this.#state.availability ? this : this.#with({ availability });
+  #withService(tracker: Service): ScenarioScheduler {
+    return tracker === this.#state.tracker ? this : this.#with({ tracker });
   }
 
   #with(change: Partial<CampaignState>): ScenarioScheduler {

@@ -20,7 +20,7 @@ export interface CampaignState {
   /** When the last step of the latest scenario finished. */
   readonly quietNs: TimeNs;
   readonly seen: ReadonlyMap<FaultName, number>;
-  readonly availability: Service;
+  readonly tracker: Service;
 }
 
 /** Fractions of an interval. */
@@ -33,10 +33,10 @@ const STARTUP_NS = 3_000 * NS_PER_MS;
 
 /** When the next scenario starts: once operations succeed again, or after the failover timeout if they do not. */
 export function dueOfNextScene(state: CampaignState, options: CampaignOptions): TimeNs {
-  const { startedNs, quietNs, scenarios, availability, steps } = state;
+  const { startedNs, quietNs, scenarios, tracker, steps } = state;
   const { faults, rejoinMs = 0 } = options;
   const timeoutNs = Math.max(scenarios === 0 ? STARTUP_NS : 0, failoverNs(options));
-  const restNs = availability.isBack() ? partOfIntervalNs(options, SHORTEST_QUIET) : timeoutNs;
+  const restNs = tracker.isBack() ? partOfIntervalNs(options, SHORTEST_QUIET) : timeoutNs;
   const kinds = new Set(steps.map(({ step }) => step.fault));
   const paceNs = partOfIntervalNs(options, (PACE * kinds.size) / faults.length);
   const soonestNs = Math.max(startedNs + paceNs, quietNs + rejoinMs * NS_PER_MS);
@@ -49,11 +49,11 @@ export function withNextScene(
   options: CampaignOptions,
   nowNs: TimeNs,
 ): CampaignState {
-  const { startedNs, scenarios, seen, availability } = state;
+  const { startedNs, scenarios, seen, tracker } = state;
   const { endMs, intervalMs, isSharded = false, membersChange = false, rejoinMs = 0 } = options;
   const longestNs = Math.max(state.longestNs, scenarios === 0 ? 0 : nowNs - startedNs);
   const faults = wantedAfter(longestNs, seen, options);
-  const unserved = faults.flatMap(({ name }) => (availability.isServedUnder(name) ? [] : [name]));
+  const unserved = faults.flatMap(({ name }) => (tracker.isServedUnder(name) ? [] : [name]));
   const selection = {
     seed: options.seed,
     intervalMs,

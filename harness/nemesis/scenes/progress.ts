@@ -20,14 +20,14 @@ const WRITE_WAIT_NS = 100 * NS_PER_MS;
 const MAX_LAG_US = 4_000;
 
 /** When the step's next operation is due. Null if the step is finished or its lane is still busy. */
-export function dueOf({ status, step }: Played, availability: Service): TimeNs | null {
+export function dueOf({ status, step }: Played, tracker: Service): TimeNs | null {
   switch (status.kind) {
     case "due":
       return status.awaitsClient ? status.atNs + WRITE_WAIT_NS : status.atNs;
     case "stop-due":
       return status.atNs;
     case "active":
-      return availability.isServedUnder(step.fault) ? status.untilNs : status.latestNs;
+      return tracker.isServedUnder(step.fault) ? status.untilNs : status.latestNs;
     case "starting":
     case "stopping":
     case "over":

@@ -50,10 +50,8 @@ export interface ActSchedule {
 export function scheduledActs({ lane, start, acts }: ActSchedule): Generator {
   const inOrder = acts.toSorted((a, b) => a.startAtMs - b.startAtMs);
   return new AdminOperations(lane, start, 0, 0, (position) => {
-    const operation = inOrder[position];
-    return operation
-      ? { atNs: Math.round(operation.startAtMs * NS_PER_MS), value: operation.value }
-      : null;
+    const op = inOrder[position];
+    return op ? { atNs: Math.round(op.startAtMs * NS_PER_MS), value: op.value } : null;
   });
 }
 
@@ -63,35 +61,29 @@ interface AdminOperation {
 }
 
 /** The operation at `position`, given that the previous one completed at `sinceNs`. Null if there are no more. */
-type OperationAt = (position: number, sinceNs: TimeNs) => AdminOperation | null;
+type OpAt = (position: number, sinceNs: TimeNs) => AdminOperation | null;
 
 class AdminOperations implements Generator {
   readonly #lane: NemesisLane;
   readonly #start: string;
   readonly #position: number;
   readonly #sinceNs: TimeNs;
-  readonly #operationAt: OperationAt;
+  readonly #opAt: OpAt;
 
-  constructor(
-    lane: NemesisLane,
-    start: string,
-    position: number,
-    sinceNs: TimeNs,
-    operationAt: OperationAt,
-  ) {
+  constructor(lane: NemesisLane, start: string, position: number, sinceNs: TimeNs, opAt: OpAt) {
     this.#lane = lane;
     this.#start = start;
     this.#position = position;
     this.#sinceNs = sinceNs;
-    this.#operationAt = operationAt;
+    this.#opAt = opAt;
   }
 
   next(context: Context): Next {
     if (!context.isFree(this.#lane)) return pendingUntilEvent(this);
-    const operation = this.#operationAt(this.#position, this.#sinceNs);
-    if (operation === null) return { kind: "done" };
-    const rest = this.#from(this.#position + 1, operation.atNs);
-    return offer(context, this.#lane, operation.atNs, this.#start, operation.value, rest);
+    const op = this.#opAt(this.#position, this.#sinceNs);
+    if (op === null) return { kind: "done" };
+    const rest = this.#from(this.#position + 1, op.atNs);
+    return offer(context, this.#lane, op.atNs, this.#start, op.value, rest);
   }
 
   update(context: Context, event: GeneratorEvent): Generator {
@@ -100,6 +92,6 @@ class AdminOperations implements Generator {
   }
 
   #from(position: number, sinceNs: TimeNs): AdminOperations {
-    return new AdminOperations(this.#lane, this.#start, position, sinceNs, this.#operationAt);
+    return new AdminOperations(this.#lane, this.#start, position, sinceNs, this.#opAt);
   }
 }

@@ -67,7 +67,6 @@ const MAX_TOGETHER = 3;
  *
  * With up to five lanes, faults take turns in even rounds, and at most three overlap in odd rounds. With more lanes,
  * the turns are spread over as many rounds as needed before each overlapping round.
- *
  * @returns null if this lane has no fault in the round.
  */
 export function roundOf(plan: FaultPlan, round: number): Round | null {

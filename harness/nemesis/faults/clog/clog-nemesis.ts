@@ -13,7 +13,7 @@ import { CLOG_TARGETS, type ClogTarget, drawClogs } from "./clog-draws.ts";
 export const START_CLOG = "start-clog";
 export const STOP_CLOG = "stop-clog";
 
-const SELECTION_FORMAT: AimFormat<ClogTarget, ExplicitClogs> = {
+const SPEC_FORMAT: AimFormat<ClogTarget, ExplicitClogs> = {
   targets: CLOG_TARGETS,
   explicit: explicitClogsSchema,
   example: '{"clogs":[{"from":"n1","to":"n2","forMs":200}]}',
@@ -37,21 +37,16 @@ export class ClogNemesis implements Nemesis {
   async invoke(f: string, value: Json): Promise<FaultRecord> {
     if (f === STOP_CLOG) return this.#stop();
     if (f !== START_CLOG) throw new HarnessError(`The clog nemesis has no operation '${f}'`);
-    const selection = parseAim(f, value, SELECTION_FORMAT);
+    const spec = parseAim(f, value, SPEC_FORMAT);
     const start = this.#starts++;
-    if (selection.kind === "explicit") {
+    if (spec.kind === "explicit") {
       const exists = (node: NodeId): boolean => this.#cluster.nodes.includes(node);
-      const possible = selection.explicit.clogs.filter(
-        ({ from, to }) => exists(from) && exists(to),
-      );
+      const possible = spec.explicit.clogs.filter(({ from, to }) => exists(from) && exists(to));
       return this.#start(EXPLICIT, possible);
     }
-    const leaders = selection.target === "leader" ? await findLeaders(this.#cluster) : [];
+    const leaders = spec.target === "leader" ? await findLeaders(this.#cluster) : [];
     const stream = random(this.#seed, "clog", start);
-    return this.#start(
-      selection.target,
-      drawClogs(selection.target, this.#cluster.nodes, leaders, stream),
-    );
+    return this.#start(spec.target, drawClogs(spec.target, this.#cluster.nodes, leaders, stream));
   }
 
   async #start(target: ClogTarget | typeof EXPLICIT, clogs: readonly Clog[]): Promise<FaultRecord> {

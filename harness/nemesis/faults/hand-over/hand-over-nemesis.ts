@@ -28,7 +28,7 @@ export const explicitHandOverSchema = z
 export type ExplicitHandOver = z.infer<typeof explicitHandOverSchema>;
 type Transfer = ExplicitHandOver["handOver"];
 
-const SELECTION_FORMAT: AimFormat<HandOverTarget, ExplicitHandOver> = {
+const SPEC_FORMAT: AimFormat<HandOverTarget, ExplicitHandOver> = {
   targets: HAND_OVER_TARGETS,
   explicit: explicitHandOverSchema,
   example: '{"handOver":{"ask":"n1","to":"n2"}}',
@@ -52,11 +52,10 @@ export class HandOverNemesis implements Nemesis {
 
   async invoke(f: string, value: Json): Promise<FaultRecord> {
     if (f === HAND_OVER) {
-      const selection = parseAim(f, value, SELECTION_FORMAT);
+      const spec = parseAim(f, value, SPEC_FORMAT);
       const start = this.#starts++;
-      if (selection.kind === "explicit")
-        return this.#transfer(EXPLICIT, selection.explicit.handOver);
-      return this.#transfer(selection.target, await this.#pickTransfer(start));
+      if (spec.kind === "explicit") return this.#transfer(EXPLICIT, spec.explicit.handOver);
+      return this.#transfer(spec.target, await this.#pickTransfer(start));
     }
     if (f === STOP_HAND_OVER) return this.#stop();
     throw new HarnessError(`The leader-transfer nemesis has no operation '${f}'`);

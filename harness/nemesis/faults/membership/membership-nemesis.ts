@@ -29,12 +29,11 @@ import { askRivals, leadersIn } from "./membership-rivals.ts";
 export const CHANGE_MEMBERS = "change-members";
 export const RESTORE_MEMBERS = "restore-members";
 
-const SELECTION_FORMAT: AimFormat<MembershipTarget, { readonly changes: readonly AskedChange[] }> =
-  {
-    targets: MEMBERSHIP_TARGETS,
-    explicit: explicitChangesSchema,
-    example: '{"changes":[{"ask":"n1","add":["n4"],"remove":[]}]}',
-  };
+const SPEC_FORMAT: AimFormat<MembershipTarget, { readonly changes: readonly AskedChange[] }> = {
+  targets: MEMBERSHIP_TARGETS,
+  explicit: explicitChangesSchema,
+  example: '{"changes":[{"ask":"n1","add":["n4"],"remove":[]}]}',
+};
 
 type Views = ReadonlyMap<NodeId, NodeView>;
 
@@ -79,15 +78,15 @@ export class MembershipNemesis implements Nemesis {
     if (f === RESTORE_MEMBERS) return this.#restore();
     if (f !== CHANGE_MEMBERS)
       throw new HarnessError(`The membership nemesis has no operation '${f}'`);
-    const selection = parseAim(f, value, SELECTION_FORMAT);
+    const spec = parseAim(f, value, SPEC_FORMAT);
     const start = this.#starts++;
     this.#startedNs = this.#administered.clock.now();
-    this.#target = selection.kind === "explicit" ? EXPLICIT : selection.target;
+    this.#target = spec.kind === "explicit" ? EXPLICIT : spec.target;
     try {
-      if (selection.kind === "explicit") return await this.#explicit(selection.explicit.changes);
-      return await (selection.target === "rivals"
+      if (spec.kind === "explicit") return await this.#explicit(spec.explicit.changes);
+      return await (spec.target === "rivals"
         ? this.#rivals(start)
-        : this.#randomChanges(selection.target, start));
+        : this.#randomChanges(spec.target, start));
     } finally {
       this.#requests.forget();
     }

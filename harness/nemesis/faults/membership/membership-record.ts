@@ -4,7 +4,6 @@ import { changesAsJson } from "./membership-changes.ts";
 
 /**
  * Builds the record of a membership start operation.
- *
  * @param results each attempted change, or the reason that it was not attempted.
  */
 export function membershipRecord(

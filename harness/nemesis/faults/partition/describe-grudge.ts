@@ -5,7 +5,6 @@ import { type Partition, splitBetween } from "./grudges.ts";
 /**
  * Adds the affected nodes and a description to a grudge. A split into two groups is described as `{n1 n2} | {n3 n4
  * n5}`. Any other grudge is described by the messages that each node drops.
- *
  * @returns null if the grudge blocks no links.
  */
 export function describedGrudge(nodes: readonly NodeId[], grudge: Grudge): Partition | null {

@@ -30,7 +30,7 @@ export type PartitionTarget = (typeof PARTITION_TARGETS)[number];
 export const START_PARTITION = "start-partition";
 export const STOP_PARTITION = "stop-partition";
 
-const SELECTION_FORMAT: AimFormat<PartitionTarget, ExplicitCut> = {
+const SPEC_FORMAT: AimFormat<PartitionTarget, ExplicitCut> = {
   targets: PARTITION_TARGETS,
   explicit: explicitCutSchema,
   example: '{"grudge":{"n1":["n2"]}}, where n1 drops messages from n2',
@@ -73,15 +73,15 @@ export class PartitionNemesis implements Nemesis {
   }
 
   async invoke(f: string, value: Json): Promise<FaultRecord> {
-    if (f === START_PARTITION) return this.#start(parseAim(f, value, SELECTION_FORMAT));
+    if (f === START_PARTITION) return this.#start(parseAim(f, value, SPEC_FORMAT));
     if (f === STOP_PARTITION) return this.#stop();
     throw new HarnessError(`The partition nemesis has no operation '${f}'`);
   }
 
-  async #start(selection: Aim<PartitionTarget, ExplicitCut>): Promise<FaultRecord> {
-    const target = selection.kind === "target" ? selection.target : EXPLICIT;
+  async #start(spec: Aim<PartitionTarget, ExplicitCut>): Promise<FaultRecord> {
+    const target = spec.kind === "target" ? spec.target : EXPLICIT;
     const start = this.#starts++;
-    const plan = await this.#plan(selection, start);
+    const plan = await this.#plan(spec, start);
     const facts = { fault: "partition", phase: "start", target } as const;
     if (typeof plan === "string") return { ...facts, ...SKIPPED, description: plan };
     if (target === "leader" || target === "leader-minority") {
@@ -109,16 +109,13 @@ export class PartitionNemesis implements Nemesis {
   }
 
   /** The partition to inject, or the reason that none is possible. */
-  async #plan(
-    selection: Aim<PartitionTarget, ExplicitCut>,
-    start: number,
-  ): Promise<Partition | string> {
+  async #plan(spec: Aim<PartitionTarget, ExplicitCut>, start: number): Promise<Partition | string> {
     const { nodes } = this.#cluster;
     if (nodes.filter((node) => this.#isUp(node)).length < 2) return "fewer than two nodes are up";
     const partition =
-      selection.kind === "explicit"
-        ? describedGrudge(nodes, grudgeOf(nodes, selection.explicit))
-        : await this.#randomPartition(selection.target, start);
+      spec.kind === "explicit"
+        ? describedGrudge(nodes, grudgeOf(nodes, spec.explicit))
+        : await this.#generate(spec.target, start);
     if (typeof partition === "string") return partition;
     if (partition === null) return `${nodes.length} nodes cannot be partitioned this way`;
     if (!this.#separatesLiveNodes(partition))
@@ -126,10 +123,7 @@ export class PartitionNemesis implements Nemesis {
     return partition;
   }
 
-  async #randomPartition(
-    target: PartitionTarget,
-    start: number,
-  ): Promise<Partition | string | null> {
+  async #generate(target: PartitionTarget, start: number): Promise<Partition | string | null> {
     const { nodes } = this.#cluster;
     const stream = random(this.#seed, "partition", start);
     if (!isAboutLeaders(target)) return partitionOf(target, nodes, stream);

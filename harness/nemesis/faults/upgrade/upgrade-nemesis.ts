@@ -14,7 +14,7 @@ export const START_UPGRADE = "upgrade";
 /** The stop operation has nothing to undo: upgraded nodes keep the new version. */
 export const STOP_UPGRADE = "stop-upgrade";
 
-const SELECTION_FORMAT: AimFormat<"next", ExplicitNodes> = {
+const SPEC_FORMAT: AimFormat<"next", ExplicitNodes> = {
   targets: ["next"],
   explicit: explicitNodesSchema,
   example: '{"nodes":["n1"]}',
@@ -35,9 +35,9 @@ export class UpgradeNemesis implements Nemesis {
 
   async invoke(f: string, value: Json): Promise<FaultRecord> {
     if (f === START_UPGRADE) {
-      const selection = parseAim(f, value, SELECTION_FORMAT);
-      const [node] = selection.kind === "explicit" ? selection.explicit.nodes : this.#waiting();
-      return this.#upgrade(selection.kind === "explicit" ? EXPLICIT : selection.target, node);
+      const spec = parseAim(f, value, SPEC_FORMAT);
+      const [node] = spec.kind === "explicit" ? spec.explicit.nodes : this.#waiting();
+      return this.#upgrade(spec.kind === "explicit" ? EXPLICIT : spec.target, node);
     }
     if (f !== STOP_UPGRADE) throw new HarnessError(`The upgrade nemesis has no operation '${f}'`);
     const facts = { fault: "upgrade", phase: "stop", outcome: "healed", target: "none" } as const;
