@@ -8,9 +8,8 @@ interface PooledClient {
 }
 
 /**
- * Keeps one server client per Faultline client. If a request arrives while the previous one is still pending, the
- * previous one has timed out. Its client is then closed and replaced, because two requests on one connection could end
- * up in the same transaction.
+ * Keeps one server client per Faultline client. A client that is still busy when the next request arrives has timed
+ * out. It is replaced, because two requests on one connection could end up in the same transaction.
  */
 export class ClientsOfServer {
   readonly #clients: Server["client"];

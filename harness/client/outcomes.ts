@@ -42,10 +42,7 @@ export function isAboutRequest({ type, code }: Body): boolean {
   return code !== TEMPORARILY_UNAVAILABLE && errorMeaning(code).definite;
 }
 
-/**
- * The completion of an operation that got an error reply. A read-only operation can always complete as `fail`, because
- * it does not matter whether it was executed.
- */
+/** The completion for an error reply. A read-only operation has no effect, so it can always complete as `fail`. */
 export function completionOfErrorReply(reply: Body, changesState: boolean): Completion {
   const { name, definite } = errorMeaning(reply.code);
   const text = reply.text;

@@ -15,9 +15,8 @@ const REPEATED_EACH = 2;
 const KEPT = 6;
 
 /**
- * Resends completed requests, like a proxy that lost the response. Every second request is resent shortly afterwards.
- * The most recent other updates are resent when a node responds again after an outage. The client has moved on by then,
- * so the replies are ignored.
+ * Resends completed requests, like a proxy that lost the response, and ignores the replies. Every second request is
+ * resent shortly afterward. Other recent updates are resent when a node responds again after an outage.
  */
 export class Repeater {
   readonly #session: Session;

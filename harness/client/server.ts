@@ -142,10 +142,7 @@ export interface Server {
   readonly command?: ((node: ServerNode) => readonly string[]) | undefined;
   /** True if the image has its own command, so that `command` applies only to `--on local`. */
   readonly isImageWhole?: boolean | undefined;
-  /**
-   * True if the node processes need the host's network. Default: each node gets its own network namespace where
-   * possible, so that nodes can be partitioned.
-   */
+  /** Use the host's network. Default: each node gets a network namespace if possible, to allow partitions. */
   readonly sharesNetwork?: boolean | undefined;
   /** Ports by name, client port first. Partitions block all of them. Nodes on a shared network get free ports. */
   readonly ports: Readonly<Record<string, number>>;

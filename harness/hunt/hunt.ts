@@ -9,10 +9,7 @@ import { Tally } from "./tally.ts";
 
 /** A worker that simulates plans one at a time, outside the calling thread. */
 export interface HuntWorker {
-  /**
-   * Simulates a plan. Concurrent calls are queued. Rejects if the worker exits or on a protocol error, after which the
-   * worker is not used again.
-   */
+  /** Queues a plan for simulation. Rejects on a worker exit or protocol error, and the worker is then discarded. */
   run(plan: Plan): Promise<RunSummary>;
   stop(): void;
 }

@@ -23,10 +23,7 @@ export interface FaultDefinition {
   /** The targets to rotate through. Default: one node. */
   readonly targets?: readonly NodeTarget[];
   readonly act: (node: ServerEndpoint) => unknown;
-  /**
-   * Returns true while the fault is active. Called after injecting and after healing, so that a run can report a fault
-   * that had no effect or was not healed.
-   */
+  /** Returns true while the fault is active. Called to verify both the injection and the heal. */
   readonly proof: (node: ServerEndpoint) => unknown;
   readonly cure: (node: ServerEndpoint) => unknown;
 }

@@ -3,9 +3,8 @@ import type { NodeId } from "../core/ids.ts";
 import type { Json } from "../core/json.ts";
 
 /**
- * The result of injecting or healing a fault on one node. `superseded`: another fault affected the node at the same
- * time. `refused`: the system refuses to start on deliberately corrupted data. `spared`: the fault had nothing to act
- * on.
+ * The result of injecting or healing a fault on one node. `superseded`: another fault affected the node concurrently.
+ * `refused`: the node refuses to start on corrupted data. `spared`: the fault had nothing to act on.
  */
 export interface Effect {
   readonly node: NodeId;

@@ -38,11 +38,11 @@ async function run(
 ) {
   const packages = createNemesisPackages({ faults, cluster, seed, intervalMs: INTERVAL_MS });
   const hits = await driveLanes(packages.map(laneOf), untilMs);
-  const cures = await driveLanes(
+  const heals = await driveLanes(
     packages.map((each) => laneOf({ ...each, generator: each.finalGenerator })),
     10_000,
   );
-  const later = cures.map((op) => ({ ...op, time: op.time + (untilMs + 1_000) * NS_PER_MS }));
+  const later = heals.map((op) => ({ ...op, time: op.time + (untilMs + 1_000) * NS_PER_MS }));
   return { cluster, history: new History([...hits, ...later]) };
 }
 

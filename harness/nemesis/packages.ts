@@ -144,8 +144,7 @@ export interface ScheduledOptions {
 }
 
 /**
- * Creates packages that inject exactly these faults at the given times. As usual, each fault type has its own lane and
- * is healed at the end.
+ * Creates packages that inject exactly these faults at the given times, with a lane and a final heal per type.
  */
 export function createScheduledPackages(options: ScheduledOptions): readonly NemesisPackage[] {
   const { faults, endMs = Number.POSITIVE_INFINITY } = options;

@@ -210,7 +210,7 @@ describe("a crash at any byte", () => {
     await fc.assert(
       fc.asyncProperty(script, fc.nat(600), fc.nat(), async (commands, bytes, dice) => {
         const { io, twin } = await play(commands, bytes);
-        const { recovered } = openFileDisk(io.afterLossOfPower(dice), fail);
+        const { recovered } = openFileDisk(io.afterPowerLoss(dice), fail);
         for (const name of ["log", "term"])
           expect(twin.possibleStates(name).map(orEmpty)).toContainEqual(recovered.get(name) ?? []);
         const again = openFileDisk(io.afterCrash(), fail);
@@ -387,7 +387,7 @@ class CrashingIo implements DiskIo {
   }
 
   /** The same files after a power loss: only an arbitrary part of the unsynced data reached the disk. */
-  afterLossOfPower(dice: number): DiskIo {
+  afterPowerLoss(dice: number): DiskIo {
     for (const file of this.#files.values()) {
       const kept = dice % (file.bytes.length - file.durable + 1);
       file.bytes = file.bytes.subarray(0, file.durable + kept);

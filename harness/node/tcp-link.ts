@@ -26,9 +26,8 @@ interface LinkOptions {
 }
 
 /**
- * The outgoing link to one peer: a TCP connection that is opened on the first message and reopened whenever it closes.
- * While it is down, messages wait in a bounded queue. Messages in flight when it breaks may be lost, but those that
- * arrive are in order.
+ * The outgoing TCP connection to one peer, opened on the first message and reopened whenever it closes. While it is
+ * down, messages wait in a bounded queue. Messages in flight may be lost when it breaks, but are never reordered.
  */
 export class PeerLink {
   readonly #options: LinkOptions;

@@ -43,10 +43,7 @@ export function drawCore(
   return voters.filter((node) => chosen.slice(0, size).includes(node));
 }
 
-/**
- * Heals the core and isolates all other nodes. Returns the core, extended by any nodes that it needs for a majority, or
- * null if too few of those nodes can start.
- */
+/** Heals the core, extended as needed for a majority, and isolates the rest. Null if too few nodes can start. */
 export async function wholeCore(
   { cluster, liveness }: Subject,
   core: readonly NodeId[],

@@ -20,7 +20,7 @@ import type { NemesisPackage } from "../nemesis/package.ts";
 import { type RunOptions, runPlan } from "./run.ts";
 import { VirtualClock } from "./testing/virtual-clock.ts";
 
-interface Trouble {
+interface Setup {
   readonly start?: Error;
   readonly stop?: Error | "hangs";
   readonly nemesis?: Error;
@@ -39,17 +39,17 @@ interface Trouble {
 }
 
 /** A run of 10 s on a cluster of two nodes that serves each read in 100 ms and has one fault that takes 300 ms. */
-async function run(trouble: Trouble = {}, more: Partial<RunOptions> = {}) {
+async function run(setup: Setup = {}, more: Partial<RunOptions> = {}) {
   const clock = new VirtualClock();
   const events: string[] = [];
-  let refusals = trouble.refusedFinals ?? 0;
+  let refusals = setup.refusedFinals ?? 0;
   const interrupt = new AbortController();
-  if (trouble.interruptAtMs !== undefined)
-    clock.schedule(trouble.interruptAtMs * NS_PER_MS, () => interrupt.abort());
+  if (setup.interruptAtMs !== undefined)
+    clock.schedule(setup.interruptAtMs * NS_PER_MS, () => interrupt.abort());
   const result = runPlan({
     clock,
     seed: 1,
-    cluster: fakeCluster(clock, trouble, events),
+    cluster: fakeCluster(clock, setup, events),
     concurrency: 2,
     generator: clients(
       delay(
@@ -65,7 +65,7 @@ async function run(trouble: Trouble = {}, more: Partial<RunOptions> = {}) {
         return { type: f === "final" && refusals-- > 0 ? "fail" : "ok" };
       },
     }),
-    nemeses: [cut(clock, trouble)],
+    nemeses: [cut(clock, setup)],
     timeLimitMs: 10_000,
     recoveryMs: 3_000,
     opTimeoutMs: 1_000,
@@ -78,34 +78,34 @@ async function run(trouble: Trouble = {}, more: Partial<RunOptions> = {}) {
   return { history: await clock.runUntil(result), events };
 }
 
-function fakeCluster(clock: VirtualClock, trouble: Trouble, events: string[]): Cluster {
+function fakeCluster(clock: VirtualClock, setup: Setup, events: string[]): Cluster {
   return {
     nodes: ["n1", "n2"],
     processes: {
-      isDamaged: (node: string) => trouble.damaged?.includes(node) === true,
-      state: (node: string) => (trouble.ended?.includes(node) === true ? "down" : "running"),
+      isDamaged: (node: string) => setup.damaged?.includes(node) === true,
+      state: (node: string) => (setup.ended?.includes(node) === true ? "down" : "running"),
     },
     async start() {
-      if (trouble.start) throw trouble.start;
+      if (setup.start) throw setup.start;
       events.push("cluster started");
     },
     async stop() {
       events.push("cluster stopped");
-      if (trouble.stop instanceof Error) throw trouble.stop;
-      if (trouble.stop === "hangs") await new Promise(() => {});
+      if (setup.stop instanceof Error) throw setup.stop;
+      if (setup.stop === "hangs") await new Promise(() => {});
     },
     onIncident(listener: (incident: Incident) => void) {
-      if (trouble.incidentAtMs === undefined) return;
-      const { incidentKind: kind = "exited" } = trouble;
+      if (setup.incidentAtMs === undefined) return;
+      const { incidentKind: kind = "exited" } = setup;
       const incident: Incident = { node: "n2", kind, message: "exit code 1" };
-      clock.schedule(trouble.incidentAtMs * NS_PER_MS, () => listener(incident));
+      clock.schedule(setup.incidentAtMs * NS_PER_MS, () => listener(incident));
     },
-    nodeNotes: () => trouble.nodeNotes ?? [],
+    nodeNotes: () => setup.nodeNotes ?? [],
     messageCounts: () => ({ sent: 3, delivered: 2, dropped: 1 }),
   } as unknown as Cluster;
 }
 
-function cut(clock: VirtualClock, trouble: Trouble): NemesisPackage {
+function cut(clock: VirtualClock, setup: Setup): NemesisPackage {
   const record = (phase: "start" | "stop"): FaultRecord => ({
     fault: "cut",
     phase,
@@ -119,8 +119,8 @@ function cut(clock: VirtualClock, trouble: Trouble): NemesisPackage {
     name: "cut",
     nemesis: {
       async invoke(f) {
-        await sleep(clock, trouble.nemesisMs ?? 300);
-        if (trouble.nemesis) throw trouble.nemesis;
+        await sleep(clock, setup.nemesisMs ?? 300);
+        if (setup.nemesis) throw setup.nemesis;
         return record(f === "start" ? "start" : "stop");
       },
     },
@@ -246,10 +246,10 @@ test("an infrastructure failure is reported as a harness problem", async () => {
 });
 
 test("a cluster that does not start is an error, and is still stopped", async () => {
-  const trouble = { start: new HarnessError("n1 exited with code 1") };
+  const setup = { start: new HarnessError("n1 exited with code 1") };
   const clock = new VirtualClock();
   const events: string[] = [];
-  const options = { clock, cluster: fakeCluster(clock, trouble, events), onPhase() {}, sink() {} };
+  const options = { clock, cluster: fakeCluster(clock, setup, events), onPhase() {}, sink() {} };
   await expect(clock.runUntil(runPlan(options as unknown as RunOptions))).rejects.toThrow(
     "n1 exited",
   );

@@ -3,9 +3,8 @@ import type { Schedule } from "../../core/schedule.ts";
 import { effectSize } from "../../nemesis/effect-values.ts";
 
 /**
- * Measures how hard a scheduled plan is to read, most significant component first: the liveness phase, nodes, clients,
- * faults, operations, fault sizes, fault durations, kinds of noise, run length, thread numbers, values, and times that
- * are not round numbers.
+ * Measures a scheduled plan, most significant component first: the liveness phase, nodes, clients, faults, operations,
+ * fault sizes, fault durations, kinds of noise, run length, thread numbers, values, and unrounded times.
  */
 export function sizeOf(plan: Plan, { operations, faults }: Schedule): readonly number[] {
   const threads = new Set(operations.map(({ thread }) => thread));

@@ -47,7 +47,7 @@ test("a disturbance is generated on injection, verified on each node, and healed
 });
 
 test.each(NAMES)(
-  "%s hits whom its target means, and comes back the same for a seed",
+  "%s affects the nodes that its target selects, deterministically for a seed",
   async (name) => {
     const sizes = { one: 1, minority: 2, followers: 2, majority: 3, all: 5, leaders: 1 };
     for (const target of faultNamed(name).targets) {
@@ -206,7 +206,7 @@ describe("alongside other faults", () => {
   });
 
   test.each(["memory", "disk-full"] as const)(
-    "%s keeps its nodes from kills, and brings those back that it ended",
+    "%s protects its nodes from kills, and restarts those that it crashed",
     async (name) => {
       const { cluster, of, kill } = lanes(3);
       const nemesis = of(name);

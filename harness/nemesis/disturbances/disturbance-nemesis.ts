@@ -56,9 +56,8 @@ interface Chosen {
 }
 
 /**
- * Injects one kind of disturbance on running nodes and heals it. The nodes and the severity are chosen at random on
- * injection, unless the start operation specifies both. Nodes that crash because of the disturbance are restarted when
- * it is healed.
+ * Injects one kind of disturbance on running nodes and heals it. The nodes and the severity are random, unless the
+ * start operation specifies both. Healing also restarts nodes that the disturbance crashed.
  */
 export class DisturbanceNemesis implements Nemesis {
   readonly #fault: DisturbanceFault;

@@ -55,7 +55,7 @@ test.each([
   ["minority", 2],
   ["majority", 3],
   ["all", 5],
-])("%s of five nodes are %i", async (target, count) => {
+])("the target %s selects %i of five nodes", async (target, count) => {
   const { pause } = lanes(5);
   expect((await pause.invoke("pause", { target })).nodes).toHaveLength(count);
 });
@@ -109,7 +109,7 @@ test.each([
   [powerLoss, "powered off", "restarted", "down", "lose-power"],
   [corruption, "corrupted", "restarted", "down", "corrupt"],
   [freeze, "frozen", "thawed", "frozen", "freeze"],
-] as const)("$name is proven and undone like a kill", async (fault, hit, cured, state, act) => {
+] as const)("$name is verified and healed like a kill", async (fault, hit, healed, state, act) => {
   const cluster = new FakeCluster(3);
   const nemesis = fault.create({ cluster, seed: 1, holds: new NodeHolds() });
   const started = await nemesis.invoke(fault.name, { target: "one" });
@@ -123,7 +123,7 @@ test.each([
   expect(await nemesis.invoke(fault.stop, null)).toMatchObject({
     fault: fault.name,
     outcome: "healed",
-    description: `${cured} ${node}`,
+    description: `${healed} ${node}`,
     evidence: { [node]: { state: "running" } },
   });
   expect(cluster.acts[0]).toBe(`${act} ${node}`);

@@ -2,10 +2,7 @@ import type { NodeId } from "../../core/ids.ts";
 import type { Random } from "../../core/random.ts";
 import { majorityOf } from "../faults/partition/grudges.ts";
 
-/**
- * Picks the nodes that may be damaged permanently, sparing a majority of all nodes and a majority of the voters. Picks
- * at least one node if possible.
- */
+/** Picks nodes to damage permanently (at least one if possible), sparing a majority of all nodes and of the voters. */
 export function drawVictims(
   nodes: readonly NodeId[],
   voters: readonly NodeId[],

@@ -35,7 +35,7 @@ interface Story {
   /** Whether a client operation that starts at this time succeeds. */
   readonly serves?: (inPlace: readonly FaultName[], timeMs: number) => boolean;
   /** How long nodes take to restart. Default: 0. */
-  readonly cureMs?: number;
+  readonly healMs?: number;
   /** The outcome of a start operation. Default: installed. */
   readonly start?: (fault: FaultName, timeMs: number) => FaultOutcome;
 }
@@ -48,7 +48,7 @@ interface Deed {
 
 /** Runs the scheduler for 20 s of virtual time, with a client that alternates reads and writes every 10 ms. */
 function play({
-  cureMs = 0,
+  healMs = 0,
   endMs = 20_000,
   failoverMs,
   faults = [PARTITION, KILL],
@@ -59,9 +59,9 @@ function play({
   start = () => "installed",
 }: Story = {}): readonly Deed[] {
   const table = new ThreadTable([0, ...faults.map(({ name }) => name)]);
-  const deeds: Deed[] = [];
+  const events: Deed[] = [];
   const inPlace = new Set<FaultName>();
-  let cures: GeneratorEvent[] = [];
+  let heals: GeneratorEvent[] = [];
   let generator = campaign({ seed, intervalMs, endMs, faults, failoverMs, rejoinMs });
   const tell = (event: GeneratorEvent): void => {
     generator = generator.update(table.context(event.time), event);
@@ -73,11 +73,11 @@ function play({
       tell({ thread: 0, type: "invoke", time, f });
       tell({ thread: 0, type: serves([...inPlace], ms) ? "ok" : "fail", time, f });
     }
-    for (const cure of cures) if (cure.time === time) tell(cure);
-    cures = cures.filter((cure) => cure.time > time);
+    for (const heal of heals) if (heal.time === time) tell(heal);
+    heals = heals.filter((heal) => heal.time > time);
     for (;;) {
       const next = generator.next(table.context(time));
-      if (next.kind === "done") return deeds;
+      if (next.kind === "done") return events;
       generator = next.rest;
       if (next.kind === "pending" || next.op.kind !== "invoke") break;
       const { f, thread, value } = next.op;
@@ -85,18 +85,18 @@ function play({
       const isStart = faults.some((each) => each.start === f);
       const outcome = isStart ? start(fault, ms) : "healed";
       const target = (value as { target?: string } | null)?.target ?? null;
-      deeds.push({ atMs: ms, f, target });
+      events.push({ atMs: ms, f, target });
       if (outcome === "installed") inPlace.add(fault);
       if (outcome === "healed") inPlace.delete(fault);
       const event: GeneratorEvent = { thread, type: "info", time, f, value: { outcome } };
-      if (isStart || cureMs === 0) tell(event);
-      else cures.push({ ...event, time: time + cureMs * NS_PER_MS });
+      if (isStart || healMs === 0) tell(event);
+      else heals.push({ ...event, time: time + healMs * NS_PER_MS });
     }
   }
-  return deeds;
+  return events;
 }
 
-const starts = (deeds: readonly Deed[], f: string) => deeds.filter((deed) => deed.f === f);
+const starts = (events: readonly Deed[], f: string) => events.filter((deed) => deed.f === f);
 
 test("tutorial: the first scenario isolates the leader for longer than an election takes", () => {
   const [cut, heal] = play();
@@ -106,13 +106,13 @@ test("tutorial: the first scenario isolates the leader for longer than an electi
 });
 
 test("each fault type occurs about once per interval, and nothing starts after the end", () => {
-  const deeds = play();
+  const events = play();
   for (const f of ["start-partition", "kill"]) {
-    const count = starts(deeds, f).length;
+    const count = starts(events, f).length;
     expect(count).toBeGreaterThanOrEqual(3);
     expect(count).toBeLessThanOrEqual(7);
   }
-  expect(deeds.at(-1)?.atMs).toBeLessThan(20_000);
+  expect(events.at(-1)?.atMs).toBeLessThan(20_000);
 });
 
 test("a scenario waits until operations succeed again", () => {
@@ -124,8 +124,8 @@ test("a scenario waits until operations succeed again", () => {
 });
 
 test("before the end, faults during which no operation succeeded are repeated on fewer nodes", () => {
-  const deeds = play({ serves: (inPlace) => inPlace.length === 0 });
-  const last = deeds.filter(({ atMs, target }) => atMs > 16_000 && target !== null);
+  const events = play({ serves: (inPlace) => inPlace.length === 0 });
+  const last = events.filter(({ atMs, target }) => atMs > 16_000 && target !== null);
   expect(last.length).toBeGreaterThan(0);
   for (const { target } of last) expect(target).toBe("followers");
 });
@@ -157,8 +157,8 @@ test("a short run targets all nodes only after the fault has been survived", () 
 });
 
 test("a fault that took all nodes twice targets few nodes until it has been survived", () => {
-  const deeds = play({ faults: [KILL], serves: (inPlace) => inPlace.length === 0 });
-  const targets = starts(deeds, "kill").map(({ target }) => target);
+  const events = play({ faults: [KILL], serves: (inPlace) => inPlace.length === 0 });
+  const targets = starts(events, "kill").map(({ target }) => target);
   expect(targets.length).toBeGreaterThan(3);
   expect(new Set(targets.slice(2))).toEqual(new Set(["followers"]));
 });
@@ -208,8 +208,8 @@ test("with slow nodes, a scenario does not repeat a fault before all types have 
   const targets = ["one", "minority", "majority", "all"];
   const pause: CampaignFault = { name: "pause", start: "pause", stop: "resume", targets };
   const faults = [PARTITION, KILL, pause].map((fault) => ({ ...fault, targets }));
-  const deeds = play({ faults, cureMs: 6_000, endMs: 30_000 });
-  const begun = deeds.filter(({ f }) => faults.some(({ start }) => start === f));
+  const events = play({ faults, healMs: 6_000, endMs: 30_000 });
+  const begun = events.filter(({ f }) => faults.some(({ start }) => start === f));
   const kinds = begun.slice(0, 3).map(({ f }) => f);
   expect(kinds.toSorted()).toEqual(["kill", "pause", "start-partition"]);
 });

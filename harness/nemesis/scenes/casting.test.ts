@@ -9,7 +9,7 @@ const EQUALS = [
 ];
 const POWER_LOSS = { name: "power-loss", targets: NODES };
 
-function firstScene(faults, more = {}) {
+function firstScenario(faults, more = {}) {
   const selection = {
     seed: 1,
     intervalMs: 5_000,
@@ -30,21 +30,21 @@ test("tutorial: in a system with leaders, the leader is paused first, and resume
     { name: "partition", targets: ["followers", "halves"] },
     { name: "pause", targets: ["leaders", ...NODES] },
   ];
-  expect(firstScene(led)).toEqual(["pause leaders", "partition followers"]);
+  expect(firstScenario(led)).toEqual(["pause leaders", "partition followers"]);
 });
 
 test("replicas lose power while one of them is paused", () => {
-  expect(firstScene([...EQUALS, POWER_LOSS])).toEqual(["power-loss minority", "pause one"]);
+  expect(firstScenario([...EQUALS, POWER_LOSS])).toEqual(["power-loss minority", "pause one"]);
 });
 
 test("shards lose power repeatedly", () => {
-  expect(firstScene([...EQUALS, POWER_LOSS], { isSharded: true })).toEqual([
+  expect(firstScenario([...EQUALS, POWER_LOSS], { isSharded: true })).toEqual([
     "power-loss minority",
     "power-loss minority",
   ]);
 });
 
 test("kills replace power loss if it is not enabled", () => {
-  const faults = firstScene(EQUALS).map((step) => step.split(" ")[0]);
+  const faults = firstScenario(EQUALS).map((step) => step.split(" ")[0]);
   expect(faults).toEqual(["kill", "kill", "kill", "kill"]);
 });

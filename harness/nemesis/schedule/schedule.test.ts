@@ -205,18 +205,18 @@ test("a fault that would outlast the time limit stays active until the limit", a
 });
 
 describe("the final heal", () => {
-  const cure = (outcomes: readonly (FaultOutcome | "no-record")[]): VirtualLane => ({
+  const heal = (outcomes: readonly (FaultOutcome | "no-record")[]): VirtualLane => ({
     ...lane(PLAN, outcomes),
     generator: cureUntilHealed("kill", "restart"),
   });
 
   test("runs once if it succeeds", async () => {
-    const ops = await driveLanes([cure(["healed"])], 60_000);
+    const ops = await driveLanes([heal(["healed"])], 60_000);
     expect(begun(ops).map(atMs)).toEqual(["0 restart"]);
   });
 
   test("runs at most three times", async () => {
-    const ops = await driveLanes([cure(["failed", "no-record", "failed"])], 60_000);
+    const ops = await driveLanes([heal(["failed", "no-record", "failed"])], 60_000);
     expect(begun(ops).map(atMs)).toEqual(["0 restart", "501 restart", "1002 restart"]);
   });
 });

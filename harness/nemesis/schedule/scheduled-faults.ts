@@ -24,9 +24,8 @@ export interface LaneSchedule {
 }
 
 /**
- * Starts and stops one fault type at the given times from the start of the run. If the driver is slow, an overdue
- * operation runs as soon as the lane is free, and a fault whose stop time has already passed is skipped. A skipped
- * start has no stop.
+ * Starts and stops one fault type at the given times from the start of the run. An overdue operation runs as soon as
+ * the lane is free, but a fault whose stop time has passed is skipped. A skipped start has no stop.
  */
 export function scheduledFaults(schedule: LaneSchedule): Generator {
   const faults = [...schedule.faults].sort((a, b) => a.startAtMs - b.startAtMs);

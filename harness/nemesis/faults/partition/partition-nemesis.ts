@@ -44,10 +44,7 @@ interface ActivePartition {
   readonly partition: Partition;
 }
 
-/**
- * Partitions the network and heals it. The nodes are chosen at random on injection, unless the start operation lists
- * every blocked link.
- */
+/** Partitions the network and heals it. The nodes are random, unless the start operation lists the blocked links. */
 export class PartitionNemesis implements Nemesis {
   readonly #cluster: Cluster;
   readonly #seed: Seed;
