@@ -2,12 +2,7 @@ import { AMONG_EQUALS, AWAY, CUT_WHILE_SLOW, LAGGING, SUDDEN } from "./among-equ
 import type { Part, Scene } from "./scene.ts";
 
 /** Added to other scenarios, because a scenario of its own would take a second away from more effective ones. */
-const SHORT_PAUSE: Part = {
-  faults: ["pause"],
-  targets: [["one"]],
-  after: [0, 0],
-  lasts: [200, 300],
-};
+const PAUSE: Part = { faults: ["pause"], targets: [["one"]], after: [0, 0], lasts: [200, 300] };
 
 const POWER_LOSS_ON_ALL: Scene = [powerLoss("all", 300)];
 
@@ -32,7 +27,7 @@ const SENDERS_DOWN: Scene = [
 
 /** For leaderless replicas with power loss enabled. Their bugs appear when the replicas have diverged. */
 export const AMONG_REPLICAS: readonly Scene[] = [
-  [powerLoss("minority", 400), SHORT_PAUSE],
+  [powerLoss("minority", 400), PAUSE],
   CUT_WHILE_SLOW,
   POWER_LOSS_ON_ALL,
   LAGGING,
@@ -48,7 +43,7 @@ export const AMONG_REPLICAS: readonly Scene[] = [
 export const AMONG_SHARDS: readonly Scene[] = [
   POWER_LOSS_TWICE,
   UNDECIDED_PARTICIPANTS,
-  [...CUT_WHILE_SLOW, SHORT_PAUSE],
+  [...CUT_WHILE_SLOW, PAUSE],
   SENDERS_DOWN,
   POWER_LOSS_TWICE,
   UNDECIDED_PARTICIPANTS,
