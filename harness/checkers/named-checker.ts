@@ -4,27 +4,40 @@ import type { Checker } from "./checker.ts";
 import type { LinearizableModelName } from "./linearizable/models.ts";
 import type { RegisterAssumptions } from "./transactions/versions/register-order.ts";
 
-/** What a user may say of a history that is to be judged. */
+/** The options that a user gives for checking a recorded history. */
 export interface CheckerChoice {
   readonly model: LinearizableModelName;
+  /** The state before the first operation. Null if unspecified. */
   readonly initial: Json;
-  /** What must hold; null: nobody said. */
+  /** Consistency models that must hold. Null if unspecified. */
   readonly claimed: readonly ConsistencyModel[] | null;
-  /** Models of transactions that must hold; null: nobody said. */
+  /** Transaction models that must hold. Null if unspecified. */
   readonly consistencyModels: readonly TransactionModel[] | null;
-  /** What is taken for granted of each register by itself. */
+  /** What the checker may assume about each register. */
   readonly assumptions: RegisterAssumptions;
+  /** Bank: accounts may be overdrawn (Jepsen's `:negative-balances?`). Default: false. */
+  readonly allowNegativeBalances?: boolean | undefined;
+  /** Bank: the sum of all balances (Jepsen's `:total-amount`). */
+  readonly totalAmount?: number | undefined;
 }
 
-/** A checker that can be asked for by name: `faultline check --checker NAME`. */
+/** An option that only some checkers use. */
+export type CheckerOption =
+  | "model"
+  | "initial"
+  | "claims"
+  | "consistencyModels"
+  | "assumptions"
+  | "allowNegativeBalances"
+  | "totalAmount";
+
+/** A checker that can be selected by name: `faultline check --checker NAME`. */
 export interface NamedChecker {
   readonly name: string;
   readonly summary: string;
-  /** Which flag tells it what must hold. Left out: it knows that by itself. */
-  readonly asksFor?: "claims" | "consistencyModels";
-  /** Whether it can take something for granted of each key. Left out: it cannot. */
-  readonly takesAssumptions?: boolean;
-  /** Whether it finds something out without judging it, so that no history is valid by it. Left out: it judges. */
+  /** The options that `create` reads. Giving any other option is an error or a warning. Default: none. */
+  readonly uses?: readonly CheckerOption[];
+  /** Whether the checker only reports measurements, so that it never calls a history valid. Default: false. */
   onlyMeasures?(choice: CheckerChoice): boolean;
   create(choice: CheckerChoice): Checker;
 }

@@ -35,5 +35,6 @@ const JUDGES: readonly (readonly [ConsistencyModel, WholeModelChecker])[] = [
 export const MODEL_CHECKERS: readonly NamedChecker[] = JUDGES.map(([name, judge]) => ({
   name,
   summary: MODEL_PROMISES[name],
+  uses: ["initial"],
   create: ({ initial }) => modelChecker(name, judge, initial),
 }));

@@ -14,7 +14,7 @@ import { proofOfTotal } from "./proof.ts";
 export const BANK: NamedChecker = {
   name: "bank",
   summary: "transfers between accounts: every read finds the same total, and none is overdrawn",
-  asksFor: "consistencyModels",
+  uses: ["consistencyModels", "initial"],
   create: ({ consistencyModels, initial }) => bankChecker(consistencyModels, totalFrom(initial)),
 };
 

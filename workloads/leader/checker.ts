@@ -21,7 +21,7 @@ import { vacanciesIn } from "./vacancies.ts";
 export const LEADER: NamedChecker = {
   name: "leader",
   summary: "no two nodes lead at once, terms go up, and in the end all name one leader",
-  asksFor: "claims",
+  uses: ["claims"],
   create: ({ claimed }) => leaderChecker({ claimed }),
 };
 

@@ -13,7 +13,7 @@ import { lateWrites, type Overlap, overlapsIn, tokensGoingBack } from "./overlap
 export const LOCK: NamedChecker = {
   name: "lock",
   summary: "no two clients hold a lock at once, and tokens go up",
-  asksFor: "claims",
+  uses: ["claims"],
   create: ({ claimed }) => lockChecker({ claimed }),
 };
 

@@ -13,7 +13,7 @@ import { wrongChanges } from "./wrong-changes.ts";
 export const WATCH: NamedChecker = {
   name: "watch",
   summary: "who watches a key sees every change, once, in order",
-  asksFor: "claims",
+  uses: ["claims"],
   create: ({ claimed }) => watchChecker({ claimed }),
 };
 

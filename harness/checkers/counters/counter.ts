@@ -20,7 +20,7 @@ import { counterHistories } from "./counter-history.ts";
 export const COUNTER: NamedChecker = {
   name: "counter",
   summary: "values of counters lie between what their adds allow",
-  asksFor: "claims",
+  uses: ["claims"],
   create: ({ claimed }) => counterBounds({ claimed }),
 };
 

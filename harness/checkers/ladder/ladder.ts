@@ -16,7 +16,7 @@ import { allUnknown, judgeAll, judgeLinearizable } from "./judge.ts";
 export const LADDER: NamedChecker = {
   name: "ladder",
   summary: "every consistency model of registers: holds, violated or unknown, and the strongest",
-  asksFor: "claims",
+  uses: ["claims", "initial"],
   onlyMeasures: ({ claimed }) => claimed === null || claimed.length === 0,
   create: ({ claimed, initial }) => ladder({ claimed: claimed ?? [], initial }),
 };

@@ -32,6 +32,7 @@ import { versionedRegisterSubject } from "./versioned-registers.ts";
 export const LINEARIZABLE: NamedChecker = {
   name: "linearizable",
   summary: MODEL_PROMISES.linearizable,
+  uses: ["model", "initial"],
   create: ({ model, initial }) => linearizable({ model, initial }),
 };
 

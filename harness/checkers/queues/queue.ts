@@ -14,7 +14,7 @@ import { type QueueSurvey, surveysOf } from "./queue-survey.ts";
 export const QUEUE: NamedChecker = {
   name: "queue",
   summary: "what became of each element put into queues: out once, lost, twice, out of order",
-  asksFor: "claims",
+  uses: ["claims"],
   create: ({ claimed }) => queue({ claimed }),
 };
 

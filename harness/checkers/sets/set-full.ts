@@ -22,7 +22,7 @@ import { type SetHistory, type SetRead, setHistories } from "./set-history.ts";
 export const SET_FULL: NamedChecker = {
   name: "set-full",
   summary: "what became of each element added to sets: stable, lost, stale, divergent",
-  asksFor: "claims",
+  uses: ["claims"],
   create: ({ claimed }) => setFull({ claimed }),
 };
 

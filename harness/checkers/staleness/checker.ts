@@ -8,6 +8,7 @@ import { measureStaleness, msText, type Staleness } from "./staleness.ts";
 export const STALENESS: NamedChecker = {
   name: "staleness",
   summary: "by how many versions and milliseconds reads of registers were behind, at the least",
+  uses: ["initial"],
   onlyMeasures: () => true,
   create: ({ initial }) => staleness({ initial }),
 };

@@ -13,7 +13,7 @@ import { strongestJudged, withoutRealTime } from "./without-real-time.ts";
 export const LIST_APPEND: NamedChecker = {
   name: "list-append",
   summary: "transactions on lists: anomalies with proofs, and which isolation levels they rule out",
-  asksFor: "consistencyModels",
+  uses: ["consistencyModels"],
   create: ({ consistencyModels }) => listAppend({ consistencyModels }),
 };
 

@@ -15,8 +15,7 @@ export const RW_REGISTER: NamedChecker = {
   name: "rw-register",
   summary:
     "transactions on registers: anomalies with proofs, and which isolation levels they rule out",
-  asksFor: "consistencyModels",
-  takesAssumptions: true,
+  uses: ["consistencyModels", "initial", "assumptions"],
   create: ({ assumptions, consistencyModels, initial }) =>
     rwRegister({ ...assumptions, consistencyModels, initial }),
 };

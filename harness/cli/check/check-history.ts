@@ -34,7 +34,7 @@ export async function checkHistory(flags: CheckFlags, file: string | null): Prom
   const initial = parseInitial(flags.initial ?? "null");
   const consistencyModels =
     flags.consistencyModels === undefined ? null : transactionModelsNamed(flags.consistencyModels);
-  const claims = checker.asksFor === "claims" ? claimsOn(file, flags.claims) : null;
+  const claims = checker.uses?.includes("claims") ? claimsOn(file, flags.claims) : null;
   const assumptions = assumptionsFor(checker, flags);
   const choose = (model: LinearizableModelName): CheckerChoice => ({
     model,
@@ -94,8 +94,8 @@ function checkerOf({ checker, claims, consistencyModels }: CheckFlags): NamedChe
     ["claims", "--claims", claims],
     ["consistencyModels", "--consistency-models", consistencyModels],
   ] as const) {
-    if (value === undefined || found.asksFor === asked) continue;
-    const those = CHECKERS.filter(({ asksFor }) => asksFor === asked).map(({ name }) => name);
+    if (value === undefined || found.uses?.includes(asked)) continue;
+    const those = CHECKERS.filter(({ uses }) => uses?.includes(asked)).map(({ name }) => name);
     throw new UsageError(`${flag} ${value}: the checker ${found.name} does not ask for that`, {
       hint: `Leave it out, or take one of these: ${those.join(", ")}.`,
     });
@@ -104,11 +104,12 @@ function checkerOf({ checker, claims, consistencyModels }: CheckFlags): NamedChe
 }
 
 function assumptionsFor(
-  { name, takesAssumptions }: NamedChecker,
+  { name, uses }: NamedChecker,
   { linearizableKeys, sequentialKeys, wfrKeys }: CheckFlags,
 ): RegisterAssumptions {
   const assumptions = { wfrKeys, sequentialKeys, linearizableKeys };
-  if (takesAssumptions === true || !Object.values(assumptions).includes(true)) return assumptions;
+  if (uses?.includes("assumptions") || !Object.values(assumptions).includes(true))
+    return assumptions;
   throw new UsageError(`--wfr-keys and its like: the checker ${name} takes nothing for granted`, {
     hint: "Leave them out, or take --checker rw-register.",
   });

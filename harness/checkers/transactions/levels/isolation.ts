@@ -18,7 +18,7 @@ export const ISOLATION: NamedChecker = {
   name: "isolation",
   summary:
     "transactions on registers: none, read-committed, read-atomic or causal, the strongest; decides serializable and snapshot-isolation too",
-  asksFor: "consistencyModels",
+  uses: ["consistencyModels", "initial"],
   create: ({ consistencyModels, initial }) => isolation({ consistencyModels, initial }),
 };
 
