@@ -12,6 +12,13 @@ import { relativeTimes } from "./times.ts";
 export interface BuildOptions {
   /** Where the keys are. Default: found out from the values. */
   readonly keyIn?: KeyIn | undefined;
+  /**
+   * `--field key=register` is `{ key: "register" }`: Faultline's name for a field, then the name in the file.
+   * `{ ignore: "a,b" }` ignores the fields `a` and `b`.
+   */
+  readonly fields?: Readonly<Record<string, string>> | undefined;
+  /** `--op increment=add` is `{ increment: "add" }`: the name of an operation in the file, then Faultline's name. */
+  readonly ops?: Readonly<Record<string, string>> | undefined;
 }
 
 /** Makes one history of what a format finds in a text: whatever is the same for all formats happens here. */
