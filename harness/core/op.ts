@@ -28,6 +28,8 @@ export interface Op {
   readonly error?: Json;
   /** What a failed cas found instead: that is a read. Of a dequeue that may yet happen: the element that it then takes. */
   readonly observed?: Json;
+  /** Marks a read that the test made after the system had recovered (Jepsen's `:final? true`). */
+  readonly final?: true;
   /** Where it stands in its file, from 1. Left out: on line `index + 1`, as in the files that runs write. */
   readonly line?: number;
 }

@@ -67,6 +67,8 @@ export interface Entry {
   readonly error?: Json | undefined;
   /** What a failed cas found instead. */
   readonly observed?: Json | undefined;
+  /** Jepsen's `:final? true`. */
+  readonly final?: true;
 }
 
 /**

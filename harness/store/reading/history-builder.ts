@@ -84,6 +84,7 @@ function opOf(entry: NamedEntry, index: number, time: TimeNs, asked: Op | undefi
     ...(node !== undefined && { node }),
     ...(error !== undefined && { error }),
     ...(observed !== undefined && { observed }),
+    ...(entry.final && { final: true }),
     ...(line !== index + 1 && { line }),
   };
 }

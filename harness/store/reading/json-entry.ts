@@ -46,7 +46,9 @@ export function entryOfJson(value: Json, line: number, file: string): Entry {
   if (time === null) throw wrong("time: it must be a whole number of nanoseconds");
   const answeredBy = typeof node === "string" ? node : undefined;
   const found = value.value ?? null;
-  return { line, process, type, f, key, value: found, time, node: answeredBy, error, observed };
+  const entry = { line, process, type, f, key, value: found, time, node: answeredBy, error };
+  const isFinal = (value["final?"] ?? value.final) === true;
+  return { ...entry, observed, ...(isFinal && { final: true }) };
 }
 
 /** Checkers go down into values by calls within calls, and a value nested without end would exhaust their stack. */

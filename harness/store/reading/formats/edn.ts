@@ -51,6 +51,7 @@ export function entryOf(value: Json, line: number, file: string): Entry {
     ...(typeof node === "string" && { node: wordOf(node) }),
     ...(error !== undefined && { error: plainWords(error) }),
     ...(observed !== undefined && { observed }),
+    ...((fields[":final?"] ?? fields[":final"]) === true && { final: true }),
   };
 }
 
