@@ -6,13 +6,13 @@ import { writeWhole } from "../../store/files.ts";
 import type { Command } from "../command.ts";
 import { configurationFor } from "../init/configuration.ts";
 import { lookAround, type Surroundings } from "../init/look-around.ts";
-import { print } from "../output.ts";
+import { print, say } from "../output.ts";
 
 export const initCommand: Command = {
   builder: (yargs) =>
     yargs.example("$0 init", "in the folder of a Compose project, a package or a program"),
   handler: () => {
-    const found = lookAround(".");
+    const found = lookAround(".", { env: process.env, warn: (text) => say(`Warning: ${text}`) });
     if (found.kind === "maelstrom") {
       print(
         `${found.file} speaks Maelstrom's protocol, and needs no configuration:\n    npx faultline run --bin ./${shellWord(found.file)} -w broadcast\n`,

@@ -1,15 +1,26 @@
-import { mkdtempSync, writeFileSync } from "node:fs";
+// biome-ignore-all lint/suspicious/noTemplateCurlyInString: Compose variables look like placeholders.
+import { chmodSync, mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
 import { configurationFor } from "./configuration.ts";
-import { lookAround } from "./look-around.ts";
+import { lookAround as lookAroundIn } from "./look-around.ts";
 
 const folderWith = (files) => {
   const folder = mkdtempSync(join(tmpdir(), "faultline-init-"));
-  for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(folder, name)), { recursive: true });
+    writeFileSync(join(folder, name), text);
+  }
   return folder;
 };
+
+/** PATH holds only the folder's `bin`, so the Docker of this machine is never run. */
+const lookAround = (folder, env = {}, warnings = []) =>
+  lookAroundIn(folder, {
+    env: { PATH: join(folder, "bin"), ...env },
+    warn: (text) => warnings.push(text),
+  });
 
 test("services that are alike are the nodes of a Compose project", () => {
   const compose = `
@@ -42,6 +53,9 @@ test.each([
   [{ ports: ["127.0.0.1:8080:80/tcp"] }, 80],
   [{ ports: [{ target: 5000, published: 1 }] }, 5000],
   [{ ports: [9000] }, 9000],
+  [{ ports: ["9090-9091:7080-7081"] }, 7080],
+  [{ ports: ["53:53/udp", { target: 54, protocol: "udp" }, "[::1]:6001:6002"] }, 6002],
+  [{ ports: null, expose: ["7000-7005/tcp"] }, 7000],
 ])("ports are those inside the container: %j", (service, port) => {
   const compose = JSON.stringify({ services: { web: { image: "web", ...service } } });
   expect(lookAround(folderWith({ "compose.yml": compose }))).toMatchObject({ port });
@@ -71,4 +85,138 @@ test("a file that cannot be read is named", () => {
   expect(() => lookAround(folderWith({ "compose.yaml": "a: [" }))).toThrow(
     /compose.yaml cannot be read/,
   );
+});
+
+const ONE = "services: { a: { image: kv, ports: ['1:7000'] } }";
+
+test.each([
+  ["${UNSET:-depot}", "depot"],
+  ["${EMPTY:-depot}", "depot"],
+  ["a${EMPTY-depot}", "a"],
+  ["${UNSET-depot}", "depot"],
+  ["$SET-${SET}", "x-x"],
+  ["${UNSET:-${EMPTY:-${SET}y}z}", "xyz"],
+  ["${SET:+a}${EMPTY:+b}${EMPTY+c}${UNSET+d}", "ac"],
+  ["${SET:?no}${EMPTY?no}${SET:-${UNSET:?no}}", "xx"],
+  ["$$SET$1", "set1"],
+  ["_My.Shop", "myshop"],
+])("the project name %s is %s", (name, project) => {
+  const folder = folderWith({ "compose.yaml": `name: "${name}"\n${ONE}` });
+  expect(lookAround(folder, { SET: "x", EMPTY: "" })).toMatchObject({ project });
+});
+
+test.each([
+  ["N=a # comment", {}, "a"],
+  ["\uFEFF# comment\r\n\r\nexport N = 'a' # comment\r\n", {}, "a"],
+  ['M=b\nKEY="two\nlines"\nN="a${M}"\nUNSET\n', {}, "ab"],
+  ["M=b\nN='a$M'", {}, "am"],
+  ["N=a", { N: "shell" }, "shell"],
+  ["N=a\nCOMPOSE_PROJECT_NAME=b", {}, "b"],
+])(".env %j with the environment %j names the project %s", (text, env, project) => {
+  const folder = folderWith({ "compose.yaml": `name: $N\n${ONE}`, ".env": text });
+  expect(lookAround(folder, env)).toMatchObject({ project });
+});
+
+test.each([
+  [
+    "extends, across files and in a chain",
+    {
+      "compose.yaml": `services:
+        web: { image: nginx, ports: [80] }
+        a: { extends: { file: common/base.yaml, service: node } }
+        b: { extends: a }
+        c: { build: ./common, expose: [1] }`,
+      "common/base.yaml":
+        "services: { node: { extends: root, expose: [7000] }, root: { build: . } }",
+    },
+    { services: ["a", "b", "c"], others: ["web"], port: 7000 },
+  ],
+  [
+    "an override file",
+    {
+      "compose.yaml": `name: one\n${ONE}`,
+      "compose.override.yml": "name: two\nservices: { a: { ports: [9] }, b: { image: kv } }",
+    },
+    { project: "two", services: ["a", "b"], port: 7000 },
+  ],
+  [
+    "!override and !reset",
+    {
+      "compose.yaml": "services: { a: { image: kv, ports: [1], expose: [2] }, b: { image: kv } }",
+      "compose.override.yaml":
+        "services:\n  a: { ports: !reset [], expose: !override [3] }\n  b: !reset null",
+    },
+    { services: ["a"], others: [], port: 3 },
+  ],
+  [
+    "COMPOSE_FILE and include",
+    {
+      ".env": "COMPOSE_FILE=stack.yaml",
+      "stack.yaml": "include: [db/compose.yaml]",
+      "db/compose.yaml": "services: { db: { image: kv, expose: [$PORT] } }",
+      "db/.env": "PORT=5432",
+    },
+    { file: "stack.yaml", services: ["db"], port: 5432 },
+  ],
+  [
+    "profiles and replicas",
+    {
+      ".env": "COMPOSE_PROFILES=on",
+      "compose.yaml": `services:
+        web: { image: nginx, ports: [80] }
+        a: { image: kv, profiles: [on], deploy: { replicas: 3 }, expose: [7000] }
+        b: { image: kv, profiles: [off] }
+        c: { image: kv, scale: 0 }`,
+    },
+    { services: ["a"], others: ["web"], port: 7000 },
+  ],
+])("without Docker Compose: %s", (_, files, expected) => {
+  expect(lookAround(folderWith(files))).toMatchObject(expected);
+});
+
+test.each([
+  ["name: ${N:?set it}", /compose.yaml: name.* N .*set it/],
+  ["name: ${N/a/b}", /compose.yaml: name.*N\/a\/b/],
+  ["name: ${N", /compose.yaml: name/],
+  ["services: [a]", /services must be a mapping/],
+  ["services: { a: 5 }", /services.a must be a mapping/],
+  ["services: { a: { extends: b } }", /services.a extends b/],
+  ["services: { a: { extends: b }, b: { extends: a } }", /extends itself/],
+  ["services: { a: { extends: { file: no.yaml, service: b } } }", /no.yaml cannot be read/],
+  ["include: [compose.yaml]", /includes itself/],
+])("%s is refused", (compose, message) => {
+  expect(() => lookAround(folderWith({ "compose.yaml": compose }))).toThrow(
+    expect.objectContaining({ exitCode: 254, message: expect.stringMatching(message) }),
+  );
+});
+
+test("a broken .env is an error only in a Compose project", () => {
+  const env = { ".env": 'A=1\nB="open' };
+  expect(lookAround(folderWith(env))).toEqual({ kind: "nothing" });
+  expect(() => lookAround(folderWith({ ...env, "compose.yaml": ONE }))).toThrow(/\.env, line 2/);
+});
+
+test.each([
+  ["services:", /no service/],
+  ["services: { a: }", /no TCP port/],
+  ["services: { a: { image: $IMAGE, expose: [1] } }", /services.a.image.*IMAGE/],
+])("%s gets a warning", (compose, warning) => {
+  const warnings = [];
+  lookAround(folderWith({ "compose.yaml": compose }), {}, warnings);
+  expect(warnings).toEqual([expect.stringMatching(warning)]);
+});
+
+const RESOLVED = '{"name":"resolved","services":{"b":{"ports":[{"target":9000}]}}}';
+
+test.each([
+  [`test "$1 $2" = "compose config" && test -f compose.yaml && echo '${RESOLVED}'`, 9000, []],
+  ["echo 'docker: unknown command: docker compose' >&2; exit 1", 7000, []],
+  ["echo 'env file not found' >&2; exit 1", 7000, [expect.stringContaining("env file not found")]],
+  ["echo nonsense", 7000, [expect.stringContaining("not a Compose project")]],
+])("with a docker that does %s, the port is %d", (script, port, expected) => {
+  const folder = folderWith({ "compose.yaml": ONE, "bin/docker": `#!/bin/sh\n${script}\n` });
+  chmodSync(join(folder, "bin/docker"), 0o755);
+  const warnings = [];
+  expect(lookAround(folder, {}, warnings)).toMatchObject({ port });
+  expect(warnings).toEqual(expected);
 });

@@ -1,7 +1,8 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
-import { basename, join, resolve } from "node:path";
-import { parse } from "yaml";
+import { join } from "node:path";
 import { messageOf, UsageError } from "../../core/errors.ts";
+import { isMapping, type Mapping } from "./compose-files.ts";
+import { composeProjectIn, type Shell } from "./compose-project.ts";
 
 /** What a folder has that can be tested. */
 export type Surroundings =
@@ -19,12 +20,6 @@ export type Surroundings =
   | { readonly kind: "maelstrom"; readonly file: string }
   | { readonly kind: "nothing" };
 
-const COMPOSE_FILES = [
-  "compose.yaml",
-  "compose.yml",
-  "docker-compose.yaml",
-  "docker-compose.yml",
-] as const;
 const INTERPRETERS: Readonly<Record<string, string>> = {
   js: "node",
   mjs: "node",
@@ -35,64 +30,67 @@ const PROGRAM = /^(?:server|main|app|index|node)\.(js|mjs|py|rb)$/;
 const USUAL_PORT = 8_080;
 
 /** A Compose project first: it runs already. Then what package.json starts, then a program with a usual name. */
-export function lookAround(folder: string): Surroundings {
-  const compose = COMPOSE_FILES.find((file) => existsSync(join(folder, file)));
-  const project = compose === undefined ? null : projectIn(folder, compose);
-  return project ?? startOf(folder) ?? programIn(folder) ?? { kind: "nothing" };
+export function lookAround(folder: string, shell: Shell): Surroundings {
+  return projectIn(folder, shell) ?? startOf(folder) ?? programIn(folder) ?? { kind: "nothing" };
 }
 
-interface Service {
-  readonly image?: unknown;
-  readonly build?: unknown;
-  readonly ports?: unknown;
-  readonly expose?: unknown;
-}
-
-function projectIn(folder: string, file: string): Surroundings | null {
-  const { name, services = {} } = documentIn(join(folder, file));
-  const all = Object.entries(services);
-  const kindOf = ({ build, image }: Service): string => JSON.stringify([build, image]);
+function projectIn(folder: string, shell: Shell): Surroundings | null {
+  const project = composeProjectIn(folder, shell);
+  if (project === null) return null;
+  const all = Object.entries(project.services).filter(([, service]) => replicasOf(service) !== 0);
+  if (all.length === 0) {
+    shell.warn(`${project.file} has no service that starts by default, so it is skipped.`);
+    return null;
+  }
+  const kindOf = ({ build, image }: Mapping): string => JSON.stringify([build, image]);
+  const sizeOf = (group: typeof all) => group.reduce((sum, [, it]) => sum + replicasOf(it), 0);
   const groups = all.map(([, one]) => all.filter(([, other]) => kindOf(other) === kindOf(one)));
-  const largest = groups.sort((a, b) => b.length - a.length)[0] ?? [];
+  const largest = groups.sort((a, b) => sizeOf(b) - sizeOf(a))[0] ?? [];
   const reachable = all.filter(([, service]) => portOf(service) !== null);
-  const nodes = largest.length > 1 || reachable.length === 0 ? largest : reachable;
-  if (nodes.length === 0) return null;
+  const nodes = sizeOf(largest) > 1 || reachable.length === 0 ? largest : reachable;
   const names = nodes.map(([service]) => service);
+  const port = nodes.map(([, service]) => portOf(service)).find((it) => it !== null);
+  if (port === undefined)
+    shell.warn(
+      `${project.file} gives no TCP port for ${names.join(", ")}. Replace port ${USUAL_PORT} in the configuration with the right one.`,
+    );
   return {
     kind: "project",
-    file,
-    project: String(name ?? basename(resolve(folder)).toLowerCase()).replace(/[^a-z0-9_-]/g, ""),
+    file: project.file,
+    project: project.name,
     services: names,
     others: all.map(([service]) => service).filter((service) => !names.includes(service)),
-    port: nodes.map(([, service]) => portOf(service)).find((port) => port !== null) ?? USUAL_PORT,
+    port: port ?? USUAL_PORT,
   };
 }
 
-function documentIn(path: string): {
-  readonly name?: unknown;
-  readonly services?: Readonly<Record<string, Service>>;
-} {
-  try {
-    return parse(readFileSync(path, "utf8"), { merge: true }) ?? {};
-  } catch (cause) {
-    throw new UsageError(`${path} cannot be read: ${messageOf(cause)}`, { cause });
-  }
+function replicasOf({ deploy, scale }: Mapping): number {
+  const count = Number(scale ?? (isMapping(deploy) ? deploy.replicas : undefined) ?? 1);
+  return Number.isInteger(count) ? count : 1;
 }
 
-/** The port inside the container: the last number of `8080:80`, or `target`. */
-function portOf({ expose = [], ports = [] }: Service): number | null {
-  const [first] = [ports, expose].flat();
-  const target =
-    typeof first === "object" && first !== null && "target" in first ? first.target : first;
-  const port = Number(/(\d+)(?:\/\w+)?$/.exec(String(target ?? ""))?.[1]);
-  return Number.isInteger(port) && port > 0 ? port : null;
+/** The first TCP port inside the container: 80 for `8080:80`, `8080-8081:80-81` and `target: 80`. */
+function portOf({ expose, ports }: Mapping): number | null {
+  for (const entry of [ports, expose].flat()) {
+    const text = isMapping(entry) ? `${entry.target}/${entry.protocol ?? "tcp"}` : String(entry);
+    const port = Number(/(?:^|:)(\d+)(?:-\d+)?(?:\/tcp)?$/i.exec(text)?.[1]);
+    if (port > 0) return port;
+  }
+  return null;
+}
+
+function startScriptIn(file: string): unknown {
+  try {
+    return JSON.parse(readFileSync(file, "utf8").replace(/^\uFEFF/, ""))?.scripts?.start;
+  } catch (cause) {
+    throw new UsageError(`${file} cannot be read: ${messageOf(cause)}`, { cause });
+  }
 }
 
 function startOf(folder: string): Surroundings | null {
   const file = join(folder, "package.json");
   if (!existsSync(file)) return null;
-  const { scripts } = JSON.parse(readFileSync(file, "utf8"));
-  const start: unknown = scripts?.start;
+  const start = startScriptIn(file);
   if (typeof start !== "string") return null;
   // What needs no shell is started without npm, and ends at once when it is killed.
   const isPlain = /^(?:node|bun|deno|tsx) [\w./ =-]+$/.test(start);
