@@ -1,6 +1,7 @@
 import { assert } from "../core/assert.ts";
 import { messageOf } from "../core/errors.ts";
 import type { History } from "../core/history.ts";
+import { withLines } from "../core/render.ts";
 import { type CheckerResult, type Validity, worst } from "../core/verdict.ts";
 import type { CheckBudget, Checker } from "./checker.ts";
 import { explained } from "./explained.ts";
@@ -30,7 +31,7 @@ async function checkSafely(
   budget: CheckBudget,
 ): Promise<CheckerResult> {
   try {
-    return explained(checker, await checker.check(history, budget));
+    return withLines(explained(checker, await checker.check(history, budget)), history);
   } catch (thrown) {
     return {
       valid: "unknown",

@@ -1,5 +1,6 @@
 import type { History, Operation } from "../core/history.ts";
-import type { Finding } from "../core/verdict.ts";
+import { type DraftFinding, renderFinding } from "../core/render.ts";
+import type { Text } from "../core/text.ts";
 import type { Anomalies, Checker } from "./checker.ts";
 import { verdictOn } from "./findings.ts";
 import { whyNothingIsProven } from "./nothing-succeeded.ts";
@@ -8,8 +9,8 @@ import { whyNothingIsProven } from "./nothing-succeeded.ts";
 export interface Violation {
   /** A short name for what kind of thing it is: `over-limit`. */
   readonly anomaly: string;
-  /** What happened, in a sentence. */
-  readonly message: string;
+  /** What happened, in a sentence. To name the line of an operation, use the `text` tag and `opRef`. */
+  readonly message: Text;
   readonly operations: readonly Operation[];
 }
 
@@ -30,13 +31,15 @@ export function defineChecker(definition: Checker | CheckerOfViolations): Checke
     name,
     anomalies,
     async check(history) {
-      const findings = [...(await definition.violations(history))].map(findingOf);
+      const findings = [...(await definition.violations(history))].map((violation) =>
+        renderFinding(findingOf(violation), history),
+      );
       return verdictOn(findings, whyNothingIsProven(history), {});
     },
   };
 }
 
-function findingOf({ anomaly, message, operations }: Violation): Finding {
+function findingOf({ anomaly, message, operations }: Violation): DraftFinding {
   const ops = operations.flatMap(({ completion, invoke }) =>
     completion === null ? [invoke.index] : [invoke.index, completion.index],
   );

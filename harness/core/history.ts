@@ -1,7 +1,7 @@
 import { UsageError } from "./errors.ts";
 import { NEMESIS, type Process } from "./ids.ts";
 import { canonicalJson, type Json } from "./json.ts";
-import { lineOf, type Op } from "./op.ts";
+import { lineOf, type Op, type Position, positionText } from "./op.ts";
 import type { SetAside } from "./set-aside.ts";
 
 /** An invocation with what became of it. */
@@ -69,6 +69,12 @@ export class History {
     return this.view(groupByKey);
   }
 
+  /** Where the operation with this `Op.index` is in its file. */
+  positionOf(index: number): Position {
+    const op = this.ops[index];
+    return op?.index === index ? op : (this.view(opsByIndex).get(index) ?? { index });
+  }
+
   /** What `make` makes of this history; it is called the first time only. */
   view<T>(make: (history: History) => T): T {
     if (!this.#views.has(make)) this.#views.set(make, make(this));
@@ -85,7 +91,7 @@ function pairClientOps({ facts: { file }, ops }: History): readonly Operation[] 
     const pending = last?.completion === null ? last : undefined;
     if (op.type === "invoke") {
       if (pending)
-        throw pairingError(file, op, `has one open since line ${lineOf(pending.invoke)}`);
+        throw pairingError(file, op, `has one open since ${positionText(pending.invoke)}`);
       const operation = { invoke: op, completion: null };
       operations.push(operation);
       latest.set(op.process, operation);
@@ -97,6 +103,10 @@ function pairClientOps({ facts: { file }, ops }: History): readonly Operation[] 
     }
   }
   return operations;
+}
+
+function opsByIndex({ ops }: History): ReadonlyMap<number, Op> {
+  return new Map(ops.map((op) => [op.index, op]));
 }
 
 function linesOfNemesis({ ops }: History): readonly Op[] {
@@ -115,8 +125,10 @@ function groupByKey({ operations }: History): ReadonlyMap<Json | undefined, read
 }
 
 function pairingError(file: string | null, op: Op, problem: string): UsageError {
+  const isOnOwnLine = file !== null && op.arrayIndex === undefined;
+  const where = isOnOwnLine ? `${file}:${lineOf(op)}` : `${file ?? "History"} ${positionText(op)}`;
   return new UsageError(
-    `${file === null ? "History line " : `${file}:`}${lineOf(op)}: '${op.type}' of '${op.f}', but process ${op.process} ${problem}`,
+    `${where}: '${op.type}' of '${op.f}', but process ${op.process} ${problem}`,
     {
       hint: "A process does one thing at a time: each invoke is followed by one ok, fail or info.",
     },

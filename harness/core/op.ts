@@ -32,10 +32,27 @@ export interface Op {
   readonly final?: true;
   /** Where it stands in its file, from 1. Left out: on line `index + 1`, as in the files that runs write. */
   readonly line?: number;
+  /**
+   * The index of its record in the file's array of records, from 0. Readers set it only for files in which several records share
+   * a line, such as a JSON array on one line. Messages then name this index instead of the line.
+   */
+  readonly arrayIndex?: number;
+}
+
+/** Where an operation is in its file. Every `Op` is one. */
+export interface Position {
+  readonly index: number;
+  readonly line?: number | undefined;
+  readonly arrayIndex?: number | undefined;
+}
+
+/** `line 7`, or `array index 6` where several operations share a line. Findings use `opRef` (text.ts) instead. */
+export function positionText(op: Position): string {
+  return op.arrayIndex === undefined ? `line ${lineOf(op)}` : `array index ${op.arrayIndex}`;
 }
 
 /** The line of its file that an operation stands on, from 1: what people look up. */
-export function lineOf(op: { readonly index: number; readonly line?: number | undefined }): number {
+export function lineOf(op: Position): number {
   return op.line ?? op.index + 1;
 }
 

@@ -24,6 +24,8 @@ export interface Finding {
   readonly meaning?: string;
   /** Why it is wrong, in words, one step a line. */
   readonly message: string;
+  /** `message` in pieces, so that a report can link the operations that it names. Absent for a message written as a plain string. */
+  readonly messageParts?: readonly MessagePart[];
   /** Indexes of the history lines involved, ascending. */
   readonly ops: readonly number[];
   /** The same as lines of the file that was checked, from 1. */
@@ -32,6 +34,9 @@ export interface Finding {
   /** How far an order of these operations comes: what no order allows is shown best beside what one does. */
   readonly placement?: Placement;
 }
+
+/** Literal text, or the position of some operations (`line 7`) together with their `Op.index`. */
+export type MessagePart = string | { readonly text: string; readonly ops: readonly number[] };
 
 /** Invocation indexes of operations. */
 export interface Placement {

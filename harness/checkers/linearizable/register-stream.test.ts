@@ -9,7 +9,7 @@ import { carryOut, steps } from "./testing/drawn-registers.ts";
 const BUDGET = { timeoutMs: 10_000, memoryMb: 100 };
 
 test("tutorial: null until something is wrong", () => {
-  const stream = new RegisterHistoriesStream(null);
+  const stream = new RegisterHistoriesStream(null, { positionOf: (index) => ({ index }) });
   const line = { time: 0, process: 0, f: "read", key: "x" } as const;
   expect(stream.take({ ...line, index: 0, type: "invoke", value: null })).toBeNull();
   expect(stream.take({ ...line, index: 1, type: "ok", value: 7 })).toEqual({
@@ -32,7 +32,7 @@ test("says what the checker of whole histories says", async () => {
   await fc.assert(
     fc.asyncProperty(steps, async (all) => {
       const ops = carryOut(all);
-      const stream = new RegisterHistoriesStream(0);
+      const stream = new RegisterHistoriesStream(0, { positionOf: (index) => ({ index }) });
       let result: ReturnType<RegisterHistoriesStream["take"]> = null;
       for (const op of ops) result ??= stream.take(op);
       const valid = result?.valid ?? true;
@@ -49,7 +49,7 @@ test("says what the checker of whole histories says", async () => {
 });
 
 test("an operation that registers do not know is refused", () => {
-  const stream = new RegisterHistoriesStream(0);
+  const stream = new RegisterHistoriesStream(0, { positionOf: (index) => ({ index }) });
   const op: Op = { index: 3, time: 0, process: 0, type: "invoke", f: "append", value: 1 };
   expect(() => stream.take(op)).toThrow(/line 4: model cas-register does not know 'append'/);
 });

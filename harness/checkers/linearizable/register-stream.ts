@@ -1,16 +1,10 @@
 import { casRegister, type RegisterOutput, RegisterStream, type StreamVerdict } from "porcupine-ts";
 import { NEMESIS, type Process } from "../../core/ids.ts";
 import { canonicalJson, type Json } from "../../core/json.ts";
-import type { Op } from "../../core/op.ts";
+import { type Op, positionText } from "../../core/op.ts";
+import type { Positions } from "../../core/render.ts";
 import type { CheckerResult } from "../../core/verdict.ts";
-import {
-  casValues,
-  hasOtherValue,
-  keyText,
-  lineText,
-  nameOfKey,
-  unknownOperation,
-} from "./translate.ts";
+import { casValues, hasOtherValue, keyText, nameOfKey, unknownOperation } from "./translate.ts";
 
 type Stream = RegisterStream<unknown, RegisterInput, RegisterOutput>;
 type RegisterInput = Parameters<ReturnType<typeof casRegister>["step"]>[1];
@@ -26,11 +20,13 @@ const KNOWN = ["read", "write", "cas"];
  */
 export class RegisterHistoriesStream {
   readonly #initial: Json;
+  readonly #positions: Positions;
   readonly #streams = new Map<string | undefined, Stream>();
   readonly #open = new Map<Process, Op>();
   operationCount = 0;
 
-  constructor(initial: Json) {
+  constructor(initial: Json, positions: Positions) {
+    this.#positions = positions;
     this.#initial = initial;
   }
 
@@ -63,7 +59,10 @@ export class RegisterHistoriesStream {
     const known = this.#streams.get(key);
     if (known) return known;
     const model = casRegister(textOf(this.#initial), { describeValue: String });
-    const stream: Stream = new RegisterStream({ ...model, describeId: lineText });
+    const stream: Stream = new RegisterStream({
+      ...model,
+      describeId: (id) => `(${positionText(this.#positions.positionOf(id))})`,
+    });
     this.#streams.set(key, stream);
     return stream;
   }

@@ -7,11 +7,11 @@ import { UsageError } from "../../core/errors.ts";
 import type { History } from "../../core/history.ts";
 import type { Json } from "../../core/json.ts";
 import { LADDER_CHECKER } from "../../core/ladder.ts";
+import { withLines } from "../../core/render.ts";
 import { withSetAside } from "../../core/verdict.ts";
 import { CHECKER_MEMORY_MB } from "../../lab/analyse.ts";
 import { checkStream } from "../../lab/check/check-stream.ts";
 import type { CheckedHistory } from "../../lab/check/checked-history.ts";
-import { linesOf, nameLines } from "../../lab/check/name-lines.ts";
 import { surveyFile, surveyFor } from "../../lab/check/survey-file.ts";
 import { CHECKERS } from "../../lab/checkers.ts";
 import { claimsOn } from "../../lab/claims.ts";
@@ -58,10 +58,7 @@ export async function checkHistory(flags: CheckFlags, file: string | null): Prom
     if (surveyed !== null) return surveyed;
     const read = await readHistory(path, { format: flags.format, keyIn: flags.keyIn, name });
     const history = flags.nilReads === "value" ? read : withoutNilReads(read, initial);
-    const result = nameLines(
-      withSetAside(await judge(history), history.facts.setAside),
-      linesOf(history),
-    );
+    const result = withLines(withSetAside(await judge(history), history.facts.setAside), history);
     return { result, operationCount: history.operations.length };
   };
   const checked = await (file === null

@@ -2,10 +2,10 @@ import { RegisterHistoriesStream } from "../../checkers/linearizable/register-st
 import type { RegisterSurvey } from "../../checkers/linearizable/register-survey.ts";
 import type { Json } from "../../core/json.ts";
 import type { Op } from "../../core/op.ts";
+import { withLines } from "../../core/render.ts";
 import type { CheckerResult } from "../../core/verdict.ts";
 import type { StraightLine, StraightVisitor } from "../../store/reading/straight-pass.ts";
 import { LinePlaces } from "./line-places.ts";
-import { nameLines } from "./name-lines.ts";
 
 /** Looks for the first violation in lines of registers as they come. Without one, the survey tells in the end. */
 export class LineJudge implements StraightVisitor {
@@ -16,7 +16,7 @@ export class LineJudge implements StraightVisitor {
 
   constructor(survey: RegisterSurvey, initial: Json) {
     this.survey = survey;
-    this.#stream = new RegisterHistoriesStream(initial);
+    this.#stream = new RegisterHistoriesStream(initial, this.#places);
   }
 
   visit(line: StraightLine): void {
@@ -32,7 +32,7 @@ export class LineJudge implements StraightVisitor {
 
   get violation(): CheckerResult | null {
     if (this.#found?.valid !== false) return null;
-    return nameLines(this.#found, (index) => this.#places.lineOf(index));
+    return withLines(this.#found, this.#places);
   }
 
   /** Why the lines do not tell one by one whether all is well. */

@@ -1,3 +1,5 @@
+import type { Position } from "../../core/op.ts";
+
 /** Remembers which line each operation stands on, at the cost of the gaps alone: blank lines, mostly. */
 export class LinePlaces {
   #count = 0;
@@ -12,7 +14,7 @@ export class LinePlaces {
     return index;
   }
 
-  lineOf(index: number): number {
-    return index + (this.#gaps.findLast((gap) => gap.index <= index)?.more ?? 1);
+  positionOf(index: number): Position {
+    return { index, line: index + (this.#gaps.findLast((gap) => gap.index <= index)?.more ?? 1) };
   }
 }

@@ -1,7 +1,7 @@
 import { History } from "../../core/history.ts";
 import { NEMESIS, type Process } from "../../core/ids.ts";
 import type { Json } from "../../core/json.ts";
-import type { Op } from "../../core/op.ts";
+import type { Op, Position } from "../../core/op.ts";
 import type { StraightLine, StraightVisitor } from "../../store/reading/straight-pass.ts";
 
 /** Keeps the operations on some keys of a history, each with the index that it has in the whole. */
@@ -16,7 +16,8 @@ export class SomeKeys implements StraightVisitor {
     this.#isAsked = isAsked;
   }
 
-  visit({ error, f, key, line, observed, process, type, value }: StraightLine): void {
+  visit(entry: StraightLine & Omit<Position, "index">): void {
+    const { arrayIndex, error, f, key, line, observed, process, type, value } = entry;
     const index = this.#count++;
     const invoke = this.#open.get(process);
     const isKept = type === "invoke" ? this.#isAsked(key) : invoke !== undefined;
@@ -32,6 +33,7 @@ export class SomeKeys implements StraightVisitor {
       ...(error !== undefined && { error }),
       ...(observed !== undefined && { observed }),
       ...(line !== index + 1 && { line }),
+      ...(arrayIndex !== undefined && { arrayIndex }),
     };
     this.#ops.push(op);
     if (type === "invoke") this.#open.set(process, op);

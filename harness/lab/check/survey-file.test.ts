@@ -6,9 +6,9 @@ import { afterAll, expect, test } from "vitest";
 import { linearizable } from "../../checkers/linearizable/linearizable.ts";
 import { carryOut, steps } from "../../checkers/linearizable/testing/drawn-registers.ts";
 import { withoutNilReads } from "../../checkers/register-history/nil-reads.ts";
+import { withLines } from "../../core/render.ts";
 import { withSetAside } from "../../core/verdict.ts";
 import { historyIn } from "../../store/reading/read-history.ts";
-import { linesOf, nameLines } from "./name-lines.ts";
 import { surveyFile } from "./survey-file.ts";
 
 const BUDGET = { timeoutMs: 10_000, memoryMb: 100 };
@@ -81,7 +81,7 @@ test("what passes over a file say is what the checker of whole histories says, o
       verdicts[found.result.valid]++;
       const history = withoutNilReads(historyIn(text, NAME), how.initial);
       const judged = withSetAside(await judge(history), history.facts.setAside);
-      const whole = found.result.valid ? judged : nameLines(judged, linesOf(history));
+      const whole = found.result.valid ? judged : withLines(judged, history);
       const anyTime = { elapsedMs: expect.any(Number) };
       expect(found).toEqual({
         result: { ...whole, details: { ...whole.details, ...anyTime } },

@@ -2,13 +2,13 @@ import { detailsOf } from "../../checkers/linearizable/details.ts";
 import { RegisterSurvey } from "../../checkers/linearizable/register-survey.ts";
 import type { History } from "../../core/history.ts";
 import type { Json } from "../../core/json.ts";
+import { withLines } from "../../core/render.ts";
 import type { SetAside } from "../../core/set-aside.ts";
 import { type CheckerResult, withSetAside } from "../../core/verdict.ts";
 import { fileBytes } from "../../store/reading/file-bytes.ts";
 import type { KeyIn } from "../../store/reading/keys.ts";
 import { passThrough } from "../../store/reading/read-history.ts";
 import type { CheckedHistory } from "./checked-history.ts";
-import { linesOf, nameLines } from "./name-lines.ts";
 import { SomeKeys } from "./some-keys.ts";
 
 /** What the user says of a file that is to be judged. */
@@ -87,6 +87,6 @@ async function judgeSuspects(
     bySearch: work.search + Number(found.details?.bySearch),
     configurations: work.configurations + Number(found.details?.configurations),
   };
-  const result = nameLines(withSetAside({ ...found, details }, setAside), linesOf(history));
+  const result = withLines(withSetAside({ ...found, details }, setAside), history);
   return { result, operationCount };
 }
