@@ -20,12 +20,13 @@ import { LIST_APPEND } from "../checkers/transactions/list-append.ts";
 import { RW_REGISTER } from "../checkers/transactions/rw-register.ts";
 import { MODEL_CHECKERS } from "./model-checkers.ts";
 
+/** The checkers that only understand registers. */
+export const REGISTER_CHECKERS: readonly NamedChecker[] = [LADDER, ...MODEL_CHECKERS, STALENESS];
+
 /** The checkers that `faultline check --checker` can be asked for. */
 export const CHECKERS: readonly NamedChecker[] = [
   LINEARIZABLE,
-  LADDER,
-  ...MODEL_CHECKERS,
-  STALENESS,
+  ...REGISTER_CHECKERS,
   SET_FULL,
   COUNTER,
   QUEUE,

@@ -40,7 +40,8 @@ export function claimedBy({ plan, system }: Case): readonly PromisedModel[] | nu
   return plan.consistencyModels ?? system.claimOf(plan.settings, plan.workload).models;
 }
 
-function parseClaims(text: string): readonly ConsistencyModel[] {
+/** @throws UsageError for an unknown model. */
+export function parseClaims(text: string): readonly ConsistencyModel[] {
   return text.split(",").map((part) => {
     const name = part.trim();
     const model = CONSISTENCY_MODELS.find((each) => each === name);

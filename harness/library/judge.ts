@@ -1,38 +1,36 @@
 import { defineWorkload } from "../../workloads/define-workload.ts";
 import type { Workload } from "../../workloads/workload.ts";
 import type { Checker } from "../checkers/checker.ts";
-import { type LinearizableModelName, MODELS } from "../checkers/linearizable/models.ts";
+import type { LinearizableModelName } from "../checkers/linearizable/models.ts";
 import type { Json } from "../core/json.ts";
+import { choiceOf, modelNamed, unusedOptions } from "../lab/check/given-options.ts";
 import { CHECKERS } from "../lab/checkers.ts";
 import { findNamed } from "../lab/names.ts";
 
-/** What a recorded history is judged by. */
+/** How a recorded history is checked. */
 export interface Judgement {
-  /** What `defineChecker` gives, or names as `faultline list checkers` has them. Left out: `linearizable`. */
+  /** Results of `defineChecker`, or names from `faultline list checkers`. Default: `linearizable`; `check` chooses from the data. */
   readonly checkers?: readonly (Checker | string)[];
-  /** For `linearizable`: what the keys are, as `faultline list models` has it. Left out: `cas-register`. */
+  /** For `linearizable`: a name from `faultline list models`. Default: `cas-register`; `check` chooses from the data. */
   readonly model?: LinearizableModelName;
-  /** For `linearizable`: the value before the first write. Left out: null. */
+  /** The value before the first write, or the first balances for `bank`. Default: null. */
   readonly initial?: Json;
 }
 
-/** Nobody generates its operations: it only says what they must be. */
+/** A workload that generates no operations and only checks them. */
 export function judgingWorkload(
   name: string,
-  { checkers = ["linearizable"], initial = null, model = "cas-register" }: Judgement,
+  { checkers = ["linearizable"], initial, model }: Judgement,
 ): Workload {
-  const choice = {
-    model: findNamed("model", model, MODELS).name,
-    initial,
-    claimed: null,
-    consistencyModels: null,
-    assumptions: { wfrKeys: false, sequentialKeys: false, linearizableKeys: false },
-  };
+  const given = { model: modelNamed(model), initial };
+  const find = (checker: string) => findNamed("checker", checker, CHECKERS);
+  const named = checkers.filter((it) => typeof it === "string").map(find);
+  for (const warning of unusedOptions(named, given)) process.emitWarning(warning);
   return defineWorkload({
     name,
     requests: {},
     checkers: checkers.map((it) =>
-      typeof it === "string" ? findNamed("checker", it, CHECKERS).create(choice) : it,
+      typeof it === "string" ? find(it).create(choiceOf(given)) : it,
     ),
   });
 }

@@ -6,6 +6,23 @@ import { KEY_PLACES } from "../../store/reading/keys.ts";
 
 export const FORMAT_NAMES: readonly string[] = FORMATS.map(({ name }) => name);
 
+/** A repeatable flag of the form `NAME=VALUE`. Only the name `listed` may occur twice: its values are joined with commas. */
+function mapping(example: string, listed?: string) {
+  return z.unknown().transform((given, context) => {
+    const found = new Map<string, string>();
+    for (const text of [given].flat()) {
+      const [, name, value] = /^([^=]+)=(.+)$/.exec(String(text)) ?? [];
+      const earlier = found.get(name ?? "") ?? value;
+      if (name === undefined || value === undefined)
+        context.addIssue(`expected two names joined by =, such as ${example}`);
+      else if (earlier === value) found.set(name, value);
+      else if (name === listed) found.set(name, `${earlier},${value}`);
+      else context.addIssue(`${name} is mapped to both ${earlier} and ${value}`);
+    }
+    return Object.fromEntries(found);
+  });
+}
+
 const checkFlagsSchema = z.object({
   history: z.string(),
   checker: z.string().optional(),
@@ -14,6 +31,10 @@ const checkFlagsSchema = z.object({
   wfrKeys: z.boolean(),
   sequentialKeys: z.boolean(),
   linearizableKeys: z.boolean(),
+  allowNegativeBalances: z.boolean().optional(),
+  totalAmount: z.coerce.number().optional(),
+  field: mapping("key=register", "ignore").optional(),
+  op: mapping("increment=add").optional(),
   model: z.string().optional(),
   initial: z.coerce.string().optional(),
   format: z.enum(FORMAT_NAMES).optional(),
@@ -28,9 +49,9 @@ export type CheckFlags = z.infer<typeof checkFlagsSchema>;
 export function parseCheckFlags(argv: Readonly<Record<string, unknown>>): CheckFlags {
   const parsed = checkFlagsSchema.safeParse(argv);
   if (parsed.success) return parsed.data;
-  const problems = parsed.error.issues.map(
-    ({ path, message }) =>
-      `--${path.join(".")} ${JSON.stringify(argv[String(path[0])])}: ${message}`,
-  );
+  const problems = parsed.error.issues.map(({ path: [name], message }) => {
+    const flag = String(name).replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
+    return `--${flag} ${JSON.stringify(argv[String(name)])}: ${message}`;
+  });
   throw new UsageError(problems.join("\n"), { hint: "faultline check --help lists all flags." });
 }

@@ -1,20 +1,32 @@
 import { explained } from "../../checkers/explained.ts";
-import { type LinearizableModelName, MODELS } from "../../checkers/linearizable/models.ts";
-import type { CheckerChoice, NamedChecker } from "../../checkers/named-checker.ts";
+import { LINEARIZABLE } from "../../checkers/linearizable/linearizable.ts";
+import type { NamedChecker } from "../../checkers/named-checker.ts";
 import { withoutNilReads } from "../../checkers/register-history/nil-reads.ts";
-import type { RegisterAssumptions } from "../../checkers/transactions/versions/register-order.ts";
 import { UsageError } from "../../core/errors.ts";
 import type { History } from "../../core/history.ts";
 import type { Json } from "../../core/json.ts";
-import { LADDER_CHECKER } from "../../core/ladder.ts";
 import { withLines } from "../../core/render.ts";
 import { withSetAside } from "../../core/verdict.ts";
 import { CHECKER_MEMORY_MB } from "../../lab/analyse.ts";
 import { checkStream } from "../../lab/check/check-stream.ts";
 import type { CheckedHistory } from "../../lab/check/checked-history.ts";
+import {
+  chooseChecker,
+  isOfRegisters,
+  type Selection,
+  selectionFor,
+} from "../../lab/check/choose-checker.ts";
+import { REGISTERS } from "../../lab/check/data-type.ts";
+import {
+  choiceOf,
+  type GivenOptions,
+  modelNamed,
+  namesOf,
+  unusedOptions,
+} from "../../lab/check/given-options.ts";
 import { surveyFile, surveyFor } from "../../lab/check/survey-file.ts";
 import { CHECKERS } from "../../lab/checkers.ts";
-import { claimsOn } from "../../lab/claims.ts";
+import { claimsOn, parseClaims } from "../../lab/claims.ts";
 import { findNamed } from "../../lab/names.ts";
 import { transactionModelsNamed } from "../../lab/transaction-models.ts";
 import { jsonl } from "../../store/reading/formats/jsonl.ts";
@@ -23,105 +35,112 @@ import { readHistory } from "../../store/reading/read-history.ts";
 import type { ExitCode } from "../exit-code.ts";
 import { say } from "../output.ts";
 import type { CheckFlags } from "./check-flags.ts";
-import { printReport } from "./check-report.ts";
+import { printReport, type Report } from "./check-report.ts";
 
 const DEFAULT_TIMEOUT_S = 60;
 
 /** One checker on one history, from a file or as it comes in on stdin. */
 export async function checkHistory(flags: CheckFlags, file: string | null): Promise<ExitCode> {
-  const checker = checkerOf(flags);
-  if (flags.model !== undefined) findNamed("model", flags.model, MODELS);
-  const initial = parseInitial(flags.initial ?? "null");
-  const consistencyModels =
-    flags.consistencyModels === undefined ? null : transactionModelsNamed(flags.consistencyModels);
-  const claims = checker.uses?.includes("claims") ? claimsOn(file, flags.claims) : null;
-  const assumptions = assumptionsFor(checker, flags);
-  const choose = (model: LinearizableModelName): CheckerChoice => ({
-    model,
-    initial,
-    claimed: claims?.models ?? null,
-    consistencyModels,
-    assumptions,
-  });
-  const budget = {
-    timeoutMs: (flags.checkerTimeout ?? DEFAULT_TIMEOUT_S) * 1_000,
-    memoryMb: CHECKER_MEMORY_MB,
-  };
-  const isOfObjects = checker.name === "linearizable";
-  const judge = async (history: History) => {
-    const model = findNamed("model", flags.model ?? modelOf(history), MODELS).name;
-    const judging = checker.create(choose(model));
-    return explained(judging, await judging.check(history, budget));
-  };
-  const checkFile = async (path: string, name = path): Promise<CheckedHistory> => {
-    const surveyed = isOfObjects ? await surveyFile({ path, name, flags, initial, judge }) : null;
+  const named =
+    flags.checker === undefined ? undefined : findNamed("checker", flags.checker, CHECKERS);
+  const given = givenIn(flags);
+  // An option that is an error should not wait for a long file to be read.
+  if (named !== undefined) unusedOptions([named], given);
+  const initial = given.initial ?? null;
+  const reading = { format: flags.format, keyIn: flags.keyIn, fields: flags.field, ops: flags.op };
+  const how = { ...reading, model: given.model, nilReads: flags.nilReads };
+  const prepared = (selection: Selection) => prepare(selection, flags, given, file);
+  const asRegisters = () => prepared(selectionFor(() => REGISTERS, "", named, given));
+  const streams = mayStream(named, given);
+  const checkFile = async (path: string, name = path): Promise<Report | CheckedHistory> => {
+    const judge = (history: History) => asRegisters().judge(history);
+    const surveyed = streams ? await surveyFile({ path, name, flags: how, initial, judge }) : null;
     if (surveyed !== null) return surveyed;
-    const read = await readHistory(path, { format: flags.format, keyIn: flags.keyIn, name });
-    const history = flags.nilReads === "value" ? read : withoutNilReads(read, initial);
-    const result = withLines(withSetAside(await judge(history), history.facts.setAside), history);
-    return { result, operationCount: history.operations.length };
+    const read = await readHistory(path, { ...reading, name });
+    const selection = chooseChecker(read, named, given);
+    const check = prepared(selection);
+    const dropsNilReads = flags.nilReads !== "value" && isOfRegisters(selection);
+    const history = dropsNilReads ? withoutNilReads(read, initial) : read;
+    const result = withSetAside(await check.judge(history), history.facts.setAside);
+    const operationCount = history.operations.length;
+    return { ...check.about, result: withLines(result, history), operationCount };
   };
+  const isOfLines = (flags.format ?? jsonl.name) === jsonl.name;
   const checked = await (file === null
     ? checkStream({
         input: process.stdin,
         initial,
         checkFile,
-        keyIn: flags.keyIn,
+        reading,
         say,
-        survey: isOfObjects && isOfLines(flags) ? surveyFor(flags, initial) : null,
+        survey: streams && isOfLines ? surveyFor(how, initial) : null,
       })
     : checkFile(file));
-  const onlyMeasures = checker.onlyMeasures?.(choose("cas-register")) ?? false;
-  return printReport(flags, file ?? "stdin", {
-    checker: checker.name,
-    claims,
-    onlyMeasures,
-    ...checked,
-  });
+  const report = "checker" in checked ? checked : { ...asRegisters().about, ...checked };
+  return printReport(flags, file ?? "stdin", report);
 }
 
-const LIST_APPEND_CHECKER = "list-append";
-
-/** What must hold alone says which checker is meant: the one that knows all models. */
-function checkerOf({ checker, claims, consistencyModels }: CheckFlags): NamedChecker {
-  const meant = consistencyModels === undefined ? "linearizable" : LIST_APPEND_CHECKER;
-  const fallback = claims === undefined ? meant : LADDER_CHECKER;
-  const found = findNamed("checker", checker ?? fallback, CHECKERS);
-  for (const [asked, flag, value] of [
-    ["claims", "--claims", claims],
-    ["consistencyModels", "--consistency-models", consistencyModels],
-  ] as const) {
-    if (value === undefined || found.uses?.includes(asked)) continue;
-    const those = CHECKERS.filter(({ uses }) => uses?.includes(asked)).map(({ name }) => name);
-    throw new UsageError(`${flag} ${value}: the checker ${found.name} does not ask for that`, {
-      hint: `Leave it out, or take one of these: ${those.join(", ")}.`,
-    });
-  }
-  return found;
+/** Whether a history of registers would go to `linearizable`, which can check it without holding it in memory. */
+function mayStream(named: NamedChecker | undefined, given: GivenOptions): boolean {
+  if (named !== undefined) return named === LINEARIZABLE;
+  return namesOf(given).every((option) => LINEARIZABLE.uses?.includes(option));
 }
 
-function assumptionsFor(
-  { name, uses }: NamedChecker,
-  { linearizableKeys, sequentialKeys, wfrKeys }: CheckFlags,
-): RegisterAssumptions {
-  const assumptions = { wfrKeys, sequentialKeys, linearizableKeys };
-  if (uses?.includes("assumptions") || !Object.values(assumptions).includes(true))
-    return assumptions;
-  throw new UsageError(`--wfr-keys and its like: the checker ${name} takes nothing for granted`, {
-    hint: "Leave them out, or take --checker rw-register.",
-  });
+/** The selected checker with its options, and what the report says about it. */
+function prepare(
+  selection: Selection,
+  flags: CheckFlags,
+  given: GivenOptions,
+  file: string | null,
+) {
+  const { checker, chosen, model } = selection;
+  const warnings = [
+    ...unusedOptions([checker], given, model),
+    ...unusedNilReads(selection, flags, given),
+  ];
+  const claims = checker.uses?.includes("claims") ? claimsOn(file, flags.claims) : null;
+  const choice = choiceOf({ ...given, claims: claims?.models ?? undefined }, model);
+  const onlyMeasures = checker.onlyMeasures?.(choice) ?? false;
+  const budget = {
+    timeoutMs: (flags.checkerTimeout ?? DEFAULT_TIMEOUT_S) * 1_000,
+    memoryMb: CHECKER_MEMORY_MB,
+  };
+  return {
+    about: { checker: checker.name, chosen, claims, onlyMeasures, warnings },
+    async judge(history: History) {
+      const judging = checker.create(choice);
+      return explained(judging, await judging.check(history, budget));
+    },
+  };
 }
 
-/** Strings that grow are told by their operations. */
-function modelOf(history: History): string {
-  const isKv = history.operations.some(({ invoke }) => KV_OPERATIONS.includes(invoke.f));
-  return isKv ? "kv" : "cas-register";
+function unusedNilReads(
+  selection: Selection,
+  { nilReads }: CheckFlags,
+  { initial = null }: GivenOptions,
+): readonly string[] {
+  if (nilReads === undefined) return [];
+  if (!isOfRegisters(selection))
+    return [`--nil-reads ${nilReads} is ignored: it applies only to registers.`];
+  if (nilReads === "value" || initial !== null) return [];
+  return [
+    "--nil-reads unknown is ignored: registers start as nil, so a read of nil is checked. Give another first value with --initial.",
+  ];
 }
 
-const KV_OPERATIONS: readonly string[] = ["get", "put", "append"];
-
-function isOfLines({ format = jsonl.name }: CheckFlags): boolean {
-  return format === jsonl.name;
+function givenIn(flags: CheckFlags): GivenOptions {
+  const { claims, consistencyModels, initial, linearizableKeys, sequentialKeys, wfrKeys } = flags;
+  const assumes = wfrKeys || sequentialKeys || linearizableKeys;
+  return {
+    model: modelNamed(flags.model),
+    initial: initial === undefined ? undefined : parseInitial(initial),
+    claims: claims === undefined ? undefined : parseClaims(claims),
+    consistencyModels:
+      consistencyModels === undefined ? undefined : transactionModelsNamed(consistencyModels),
+    assumptions: assumes ? { wfrKeys, sequentialKeys, linearizableKeys } : undefined,
+    allowNegativeBalances: flags.allowNegativeBalances || undefined,
+    totalAmount: flags.totalAmount,
+  };
 }
 
 function parseInitial(text: string): Json {

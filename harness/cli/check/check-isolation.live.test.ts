@@ -44,6 +44,6 @@ test("the same file for rw-register: what to take for granted are flags of Elle'
 
 test("a checker that takes nothing for granted refuses to be told what to", async () => {
   const { exitCode, stderr } = await check("w 0 1\n", "--wfr-keys");
-  expect(stderr).toContain("the checker isolation takes nothing for granted");
+  expect(stderr).toContain("--wfr-keys: the checker isolation cannot use this option");
   expect(exitCode).toBe(254);
 });

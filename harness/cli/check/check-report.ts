@@ -2,12 +2,13 @@ import { type Ladder, ladderIn } from "../../core/ladder.ts";
 import { setAsideText } from "../../core/set-aside.ts";
 import type { CheckerResult, Finding } from "../../core/verdict.ts";
 import type { CheckedHistory } from "../../lab/check/checked-history.ts";
+import { type Chosen, chosenText } from "../../lab/check/choose-checker.ts";
 import type { Claims } from "../../lab/claims.ts";
 import { asJson } from "../../report/text/as-json.ts";
 import { ladderText, strongestText } from "../../report/text/ladder.ts";
 import { countOf } from "../../report/text/numbers.ts";
 import type { ExitCode } from "../exit-code.ts";
-import { print } from "../output.ts";
+import { print, say } from "../output.ts";
 import type { CheckFlags } from "./check-flags.ts";
 
 /** What one checker found in one history. */
@@ -16,11 +17,16 @@ export interface Report extends CheckedHistory {
   /** Null: what is claimed makes no difference. */
   readonly claims: Claims | null;
   readonly onlyMeasures: boolean;
+  /** Null if the user named the checker and its model. */
+  readonly chosen: Chosen | null;
+  readonly warnings: readonly string[];
 }
 
 /** Prints it, as text or as JSON. */
 export function printReport(flags: CheckFlags, history: string, found: Report): ExitCode {
-  const { checker, claims, operationCount } = found;
+  const { checker, claims, operationCount, warnings } = found;
+  const chosen = operationCount === 0 ? null : found.chosen;
+  for (const warning of warnings) say(`Warning: ${warning}`);
   const result = operationCount === 0 ? NOTHING : found.result;
   const { valid } = result;
   const document = { schema: 1, valid, history, operations: operationCount };
@@ -29,9 +35,11 @@ export function printReport(flags: CheckFlags, history: string, found: Report): 
       ? asJson({
           ...document,
           ...(claims !== null && { claims: claims.models }),
+          ...(chosen !== null && { chosen }),
+          ...(warnings.length > 0 && { warnings }),
           checkers: { [checker]: result },
         })
-      : asText({ ...found, result }),
+      : asText({ ...found, chosen, result }),
   );
   return valid === true ? 0 : valid === false ? 1 : 2;
 }
@@ -48,7 +56,7 @@ const WORDS: Readonly<Record<string, string>> = {
 };
 
 function asText(found: Report): string {
-  const { checker, claims, operationCount, result } = found;
+  const { checker, chosen, claims, operationCount, result } = found;
   const { reason = "holds", findings = [] } = result;
   const ladder = ladderIn(result.details);
   const isMeasured = found.onlyMeasures && result.valid === true;
@@ -57,6 +65,7 @@ function asText(found: Report): string {
   const lines = [
     `${isMeasured ? "MEASURED" : WORDS[String(result.valid)]}  ${operationCount} operations${strongest}`,
     `${checker}: ${reason}`,
+    ...(chosen === null ? [] : [chosenText(chosen)]),
     ...(result.setAside ?? []).map((aside) => `set aside: ${setAsideText(aside)}`),
     ...(claims === null ? [] : [`claimed: ${claimsText(claims)}`]),
     ...(ladder === null

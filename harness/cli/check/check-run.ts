@@ -44,6 +44,10 @@ function refuseFlagsOfOneChecker(flags: CheckFlags): void {
     "--format": flags.format,
     "--key-in": flags.keyIn,
     "--nil-reads": flags.nilReads,
+    "--field": flags.field && true,
+    "--op": flags.op && true,
+    "--total-amount": flags.totalAmount,
+    "--allow-negative-balances": flags.allowNegativeBalances || undefined,
     "--wfr-keys": flags.wfrKeys || undefined,
     "--sequential-keys": flags.sequentialKeys || undefined,
     "--linearizable-keys": flags.linearizableKeys || undefined,
@@ -51,7 +55,9 @@ function refuseFlagsOfOneChecker(flags: CheckFlags): void {
   if (given === undefined) return;
   const [flag, value] = given;
   throw new UsageError(
-    `${value === true ? flag : `${flag} ${value}`}: ${flags.history} is a run, and its plan says how to judge it`,
-    { hint: "Leave it out, or name the one checker that it is for: --checker linearizable." },
+    `${value === true ? flag : `${flag} ${value}`}: ${flags.history} is a run, and its plan says how to check it`,
+    {
+      hint: "Remove the option, or name the checker that it is for, such as --checker linearizable.",
+    },
   );
 }

@@ -79,10 +79,10 @@ describe("check --checker ladder", () => {
     expect(unknown.stderr).toMatch(/Unknown consistency model 'causl'[\s\S]*Did you mean 'causal'/);
     const idle = await check(path, "--checker", "pram", "--claims", "pram");
     expect(idle.stderr).toMatch(
-      /the checker pram does not ask for that[\s\S]*ladder, set-full, counter/,
+      /the checker pram cannot use this option[\s\S]*ladder, set-full, counter/,
     );
     const lost = await check(path, "--checker", "pram", "--consistency-models", "serializable");
-    expect(lost.stderr).toMatch(/the checker pram does not ask for that[\s\S]*list-append/);
+    expect(lost.stderr).toMatch(/the checker pram cannot use this option[\s\S]*list-append/);
     expect([unknown.exitCode, idle.exitCode, lost.exitCode]).toEqual([254, 254, 254]);
   });
 });

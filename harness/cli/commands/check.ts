@@ -14,7 +14,10 @@ export const checkCommand: Command = {
         describe: "a run folder (results/latest), a test of Jepsen's store, a file, or - for stdin",
         type: "string",
       })
-      .option("checker", { describe: "one checker instead of all of the run's", requiresArg: true })
+      .option("checker", {
+        describe: "the checker to use [default: chosen from the data; all of a run's]",
+        requiresArg: true,
+      })
       .option("claims", {
         describe:
           "consistency models that must hold, for ladder, set-full, counter [default: the run's]",
@@ -25,12 +28,14 @@ export const checkCommand: Command = {
         requiresArg: true,
       })
       .options(ASSUMPTIONS)
+      .options(BANK)
+      .options(MAPPINGS)
       .option("model", {
-        describe: "what the keys are [default: cas-register; kv for get, put, append]",
+        describe: "the data type for the linearizable checker [default: chosen from the data]",
         requiresArg: true,
       })
       .option("initial", {
-        describe: "value before the first write, JSON [default: null]",
+        describe: "value before the first write, or the first balances, as JSON [default: null]",
         requiresArg: true,
       })
       .option("format", {
@@ -79,6 +84,18 @@ const ASSUMPTIONS = {
   ),
   "sequential-keys": assumption("rw-register: take it that each key is sequentially consistent"),
   "linearizable-keys": assumption("rw-register: take it that each key is linearizable"),
+} as const;
+
+const BANK = {
+  "allow-negative-balances": { type: "boolean", describe: "bank: accounts may be overdrawn" },
+  "total-amount": { describe: "bank: the sum of all balances", requiresArg: true },
+} as const;
+
+const mapping = (describe: string) => ({ type: "string", requiresArg: true, describe }) as const;
+
+const MAPPINGS = {
+  field: mapping("NAME=FIELD: read NAME from a field of the file, as in key=register; repeatable"),
+  op: mapping("THEIRS=OURS: rename an operation of the file, as in increment=add; repeatable"),
 } as const;
 
 async function check(flags: CheckFlags): Promise<ExitCode> {

@@ -113,11 +113,8 @@ function extended(name: string, source: Source, chain: readonly string[]): Mappi
   const id = `${resolve(file)}: ${name}`;
   if (chain.includes(id))
     throw new UsageError(`${place} extends itself`, { hint: "Remove the cycle from extends." });
-  const { extends: base, ...own } = mappingOf(untagged(services[name]), place);
-  // `build: .` is short for a mapping, and its path is relative to the file that contains it.
-  const build = typeof own.build === "string" ? { context: own.build } : own.build;
-  if (isMapping(build) && typeof build.context === "string")
-    own.build = { ...build, context: resolve(folder, build.context) };
+  const { extends: base, ...rest } = mappingOf(untagged(services[name]), place);
+  const own = withAbsoluteBuild(rest, folder);
   if (base === undefined || base === null) return own;
   const target: Mapping = isMapping(base) ? base : { service: base };
   const path = target.file === undefined ? null : pathIn(folder, String(target.file));
@@ -129,6 +126,13 @@ function extended(name: string, source: Source, chain: readonly string[]): Mappi
     });
   const inherited = extended(service, other, [...chain, id]);
   return merged(withoutTagged(inherited, services[name]), own) as Mapping;
+}
+
+/** `build: .` is short for a mapping, and its path is relative to the file that contains it. */
+function withAbsoluteBuild(service: Mapping, folder: string): Mapping {
+  const build = typeof service.build === "string" ? { context: service.build } : service.build;
+  if (!isMapping(build) || typeof build.context !== "string") return service;
+  return { ...service, build: { ...build, context: resolve(folder, build.context) } };
 }
 
 /** Mappings are merged and sequences appended. Compose's exceptions (`command`, `volumes`) do not affect what `init` reads. */

@@ -2,29 +2,27 @@ import { closeSync, mkdtempSync, openSync, rmSync, writeFileSync } from "node:fs
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Readable } from "node:stream";
-import type { RegisterSurvey } from "../../checkers/linearizable/register-survey.ts";
 import { UsageError } from "../../core/errors.ts";
 import type { Json } from "../../core/json.ts";
 import { withSetAside } from "../../core/verdict.ts";
 import { jsonl } from "../../store/reading/formats/jsonl.ts";
-import type { KeyIn } from "../../store/reading/keys.ts";
-import { passThrough } from "../../store/reading/read-history.ts";
+import { passThrough, type ReadOptions } from "../../store/reading/read-history.ts";
 import type { CheckedHistory } from "./checked-history.ts";
 import { LineJudge } from "./line-judge.ts";
-import { surveyed } from "./survey-file.ts";
+import { type ShapedSurvey, surveyed } from "./survey-file.ts";
 
 const SAY_EVERY_MS = 5_000;
 const NAME = "stdin";
 
-export interface StreamCheckOptions {
+export interface StreamCheckOptions<Whole> {
   readonly input: Readable;
   /** Null: the input is read to its end before it is judged. */
-  readonly survey: RegisterSurvey | null;
+  readonly survey: ShapedSurvey | null;
   readonly initial: Json;
-  readonly keyIn: KeyIn | undefined;
+  readonly reading: ReadOptions;
   readonly say: (message: string) => void;
   /** Judges a whole history from a file, where a stream cannot. */
-  readonly checkFile: (path: string, name: string) => Promise<CheckedHistory>;
+  readonly checkFile: (path: string, name: string) => Promise<Whole>;
 }
 
 /**
@@ -33,7 +31,9 @@ export interface StreamCheckOptions {
  *
  * @throws UsageError as the readers of history files do.
  */
-export async function checkStream(options: StreamCheckOptions): Promise<CheckedHistory> {
+export async function checkStream<Whole>(
+  options: StreamCheckOptions<Whole>,
+): Promise<CheckedHistory | Whole> {
   const { checkFile, input, survey } = options;
   const folder = mkdtempSync(join(tmpdir(), "faultline-stdin-"));
   const path = join(folder, NAME);
@@ -64,8 +64,8 @@ async function* keptIn(path: string, input: Readable): AsyncGenerator<Uint8Array
 /** Null: the whole history must tell. */
 async function follow(
   chunks: AsyncIterator<Uint8Array>,
-  survey: RegisterSurvey,
-  { initial, keyIn, say }: StreamCheckOptions,
+  survey: ShapedSurvey,
+  { initial, reading, say }: StreamCheckOptions<unknown>,
 ): Promise<CheckedHistory | null> {
   const beginning = await firstLineIn(chunks);
   if (!IS_OPERATION.test(beginning.toString("latin1"))) return null;
@@ -74,11 +74,13 @@ async function follow(
   const timer = setInterval(() => say(judge.progress), SAY_EVERY_MS);
   try {
     const bytes = behind(beginning, chunks);
-    const setAside = await passThrough(bytes, NAME, { format: jsonl.name, keyIn }, judge);
+    const setAside = await passThrough(bytes, NAME, { ...reading, format: jsonl.name }, judge);
     const { operationCount, violation } = judge;
-    if (setAside !== null && violation !== null)
+    const isSure = setAside !== null && survey.shape.disguised === null;
+    // Before the first write, a read of 0 may be the start of a counter's history.
+    if (isSure && violation !== null && survey.shape.hasWrites)
       return { result: withSetAside(violation, setAside), operationCount };
-    const whole = setAside === null ? null : surveyed(survey, setAside);
+    const whole = isSure && violation === null ? surveyed(survey, setAside) : null;
     if (whole === null)
       say(`A stream cannot decide this: ${judge.doubt}. All of it is judged at its end.`);
     return whole;

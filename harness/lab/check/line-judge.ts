@@ -37,7 +37,8 @@ export class LineJudge implements StraightVisitor {
 
   /** Why the lines do not tell one by one whether all is well. */
   get doubt(): string {
-    return this.#found?.reason ?? "it takes all lines to know what they mean";
+    const reason = this.#found?.valid === "unknown" ? this.#found.reason : undefined;
+    return reason ?? "it takes all lines to know what they mean";
   }
 
   get operationCount(): number {

@@ -1,22 +1,39 @@
 import { detailsOf } from "../../checkers/linearizable/details.ts";
-import { RegisterSurvey } from "../../checkers/linearizable/register-survey.ts";
+import {
+  type RegisterHabits,
+  RegisterSurvey,
+  type SurveyedLine,
+} from "../../checkers/linearizable/register-survey.ts";
 import type { History } from "../../core/history.ts";
 import type { Json } from "../../core/json.ts";
 import { withLines } from "../../core/render.ts";
 import type { SetAside } from "../../core/set-aside.ts";
 import { type CheckerResult, withSetAside } from "../../core/verdict.ts";
 import { fileBytes } from "../../store/reading/file-bytes.ts";
-import type { KeyIn } from "../../store/reading/keys.ts";
-import { passThrough } from "../../store/reading/read-history.ts";
+import { passThrough, type ReadOptions } from "../../store/reading/read-history.ts";
 import type { CheckedHistory } from "./checked-history.ts";
+import { RegisterShape } from "./register-shape.ts";
 import { SomeKeys } from "./some-keys.ts";
 
 /** What the user says of a file that is to be judged. */
-export interface HowToRead {
-  readonly format?: string | undefined;
-  readonly keyIn?: KeyIn | undefined;
+export interface HowToRead extends ReadOptions {
   readonly model?: string | undefined;
   readonly nilReads?: "unknown" | "value" | undefined;
+}
+
+/** A survey that also notices when reads and writes work on another data type than registers. */
+export class ShapedSurvey extends RegisterSurvey {
+  readonly shape: RegisterShape;
+
+  constructor(initial: Json, may: RegisterHabits) {
+    super(initial, may);
+    this.shape = new RegisterShape(initial);
+  }
+
+  override visit(line: SurveyedLine): void {
+    super.visit(line);
+    this.shape.visit(line);
+  }
 }
 
 export interface FileSurvey {
@@ -37,17 +54,16 @@ export async function surveyFile(file: FileSurvey): Promise<CheckedHistory | nul
   const { flags, initial, name, path } = file;
   const survey = surveyFor(flags, initial);
   if (survey === null) return null;
-  const { format, keyIn } = flags;
-  const setAside = await passThrough(fileBytes(path), name, { format, keyIn }, survey);
-  if (setAside === null) return null;
+  const setAside = await passThrough(fileBytes(path), name, flags, survey);
+  if (setAside === null || survey.shape.disguised !== null) return null;
   return surveyed(survey, setAside) ?? judgeSuspects(survey, setAside, file);
 }
 
 /** Null where the history is not of registers. */
-export function surveyFor({ model, nilReads }: HowToRead, initial: Json): RegisterSurvey | null {
+export function surveyFor({ model, nilReads }: HowToRead, initial: Json): ShapedSurvey | null {
   if (model !== undefined && model !== "cas-register" && model !== "register") return null;
   const mayHoldNil = initial === null || nilReads === "value";
-  return new RegisterSurvey(initial, { mayCas: model !== "register", mayHoldNil });
+  return new ShapedSurvey(initial, { mayCas: model !== "register", mayHoldNil });
 }
 
 /** What the checker of whole histories would say; null where only that one can tell. */
@@ -69,12 +85,12 @@ export function surveyed(
 async function judgeSuspects(
   survey: RegisterSurvey,
   setAside: readonly SetAside[],
-  { flags: { format, keyIn }, judge, name, path }: FileSurvey,
+  { flags, judge, name, path }: FileSurvey,
 ): Promise<CheckedHistory | null> {
   const { judgedCount, keyCount, operationCount, suspectCount, work } = survey.finish();
   if (suspectCount === null || 2 * suspectCount > keyCount) return null;
   const suspects = new SomeKeys((key) => survey.isSuspect(key));
-  await passThrough(fileBytes(path), name, { format, keyIn }, suspects);
+  await passThrough(fileBytes(path), name, flags, suspects);
   const history = suspects.historyOf(name);
   const found = await judge(history);
   // Nothing may have succeeded on these keys alone.
