@@ -53,6 +53,24 @@ export function openBounds(adds: readonly CounterAdd[]): Bounds {
   return finalBounds(adds.filter(({ endLine }) => endLine === Number.POSITIVE_INFINITY));
 }
 
+/** The search in `reachableTotals` uses one bit for each value between the bounds. */
+const MAX_SEARCHED_RANGE = 1n << 16n;
+
+/**
+ * Tells whether a value within `finalBounds` is the sum of all acknowledged adds and a subset of the indeterminate ones. If the
+ * bounds are too far apart to search, every value passes.
+ */
+export function reachableTotals(adds: readonly CounterAdd[]): (value: bigint) => boolean {
+  const { high, low } = finalBounds(adds);
+  if (high - low > MAX_SEARCHED_RANGE) return () => true;
+  // The low bound includes every indeterminate decrement, so omitting one raises the total.
+  let reachable = 1n;
+  for (const { delta, endLine } of adds)
+    if (endLine === Number.POSITIVE_INFINITY)
+      reachable |= reachable << (delta < 0n ? -delta : delta);
+  return (value) => ((reachable >> (value - low)) & 1n) === 1n;
+}
+
 export function isWithin({ value }: CounterRead, { low, high }: Bounds): boolean {
   return low <= value && value <= high;
 }

@@ -4,6 +4,7 @@ import type { TimeNs } from "../../core/ids.ts";
 import { canonicalJson, type Json } from "../../core/json.ts";
 import type { Op } from "../../core/op.ts";
 import { unknownHere, wrongLine } from "../../core/wrong-line.ts";
+import { isFinalRead, isRead } from "../final-reads.ts";
 
 /** An add that did not certainly fail. */
 export interface CounterAdd {
@@ -19,6 +20,8 @@ export interface CounterRead {
   readonly callLine: number;
   readonly endLine: number;
   readonly callNs: TimeNs;
+  /** Whether the history marks it as final. */
+  readonly isFinal: boolean;
   readonly process: Op["process"];
   readonly node: string | undefined;
 }
@@ -32,6 +35,12 @@ export interface CounterHistory {
   readonly lastChangeNs: TimeNs;
 }
 
+/** The sign of each operation that changes a counter by its value, or by 1 if it has none. */
+const STEPS: ReadonlyMap<string, bigint> = new Map([
+  ...["inc", "incr", "increment"].map((f) => [f, 1n] as const),
+  ...["dec", "decr", "decrement"].map((f) => [f, -1n] as const),
+]);
+
 /** @throws UsageError for an operation that is no `add` and no `read`, and for values that are no whole numbers. */
 export function counterHistories(history: History): readonly CounterHistory[] {
   return [...history.byKey()].map(([key, operations]) => counterHistory(key, operations));
@@ -43,13 +52,16 @@ function counterHistory(key: Json | undefined, operations: readonly Operation[])
   let lastChangeNs = 0;
   for (const operation of operations) {
     const { invoke, completion } = operation;
-    if (invoke.f === "add") {
+    if (invoke.f === "add" || STEPS.has(invoke.f)) {
       lastChangeNs = Math.max(lastChangeNs, (completion ?? invoke).time);
       if (outcomeOf(operation) !== "fail") adds.push(addOf(operation));
-    } else if (invoke.f !== "read") {
-      throw unknownHere(invoke, "Counters have the operations add and read.");
+    } else if (!isRead(invoke.f)) {
+      throw unknownHere(
+        invoke,
+        "Counters have the operations add, incr, decr, read and final-read.",
+      );
     } else if (completion?.type === "ok") {
-      reads.push(readOf(invoke, completion));
+      reads.push(readOf(invoke, completion, isFinalRead(operation)));
     }
   }
   return { key, adds, reads, lastChangeNs };
@@ -59,15 +71,26 @@ function addOf(operation: Operation): CounterAdd {
   const { invoke, completion } = operation;
   const isOver = outcomeOf(operation) === "ok" && completion !== null;
   return {
-    delta: wholeNumber(invoke),
+    delta: deltaOf(invoke),
     callLine: invoke.index,
     endLine: isOver ? completion.index : Number.POSITIVE_INFINITY,
   };
 }
 
-function readOf(invoke: Op, completion: Op): CounterRead {
+function deltaOf(invoke: Op): bigint {
+  const sign = STEPS.get(invoke.f);
+  if (sign === undefined) return wholeNumber(invoke);
+  const amount = invoke.value === null ? 1n : wholeNumber(invoke);
+  if (sign > 0n || amount >= 0n) return sign * amount;
+  const hint = "Give a decrement a positive amount, or record it as an add of a negative amount.";
+  throw wrongLine(invoke, `the direction of '${invoke.f}' by ${amount} is ambiguous`, hint);
+}
+
+function readOf(invoke: Op, completion: Op, isFinal: boolean): CounterRead {
   return {
-    value: wholeNumber(completion),
+    // Many stores have no value for a counter until its first add.
+    value: completion.value === null ? 0n : wholeNumber(completion),
+    isFinal,
     callLine: invoke.index,
     endLine: completion.index,
     callNs: invoke.time,

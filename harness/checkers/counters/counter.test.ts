@@ -54,7 +54,7 @@ test("tutorial: in the end a counter shows all that was acknowledged, once", asy
         anomaly: "lost-write",
         key: "k",
         message: [
-          "after everything had settled, the read at line 4 (process 0) shows 3",
+          "after everything had settled, the read at line 5 (process 0) shows 3",
           "all acknowledged adds, and any of those without an answer, make 5",
           "none of the 2 reads of that time is within these bounds",
         ].join("\n"),

@@ -1,9 +1,10 @@
 import type { ConsistencyModel } from "../../core/consistency.ts";
 import type { History } from "../../core/history.ts";
 import type { JsonObject } from "../../core/json.ts";
-import type { Finding } from "../../core/verdict.ts";
+import { type DraftFinding, renderFinding } from "../../core/render.ts";
 import type { Checker } from "../checker.ts";
 import { healedAtNs, restOf, SETTLE_MS, whyNotSettled } from "../convergence/settling.ts";
+import { finalReadHint } from "../final-reads.ts";
 import { namedReason, verdictOn } from "../findings.ts";
 import type { NamedChecker } from "../named-checker.ts";
 import { quantiles } from "../staleness/quantiles.ts";
@@ -13,6 +14,7 @@ import {
   impossibleValue,
   settledFindings,
   staleValue,
+  wrongFinalValue,
 } from "./counter-findings.ts";
 import type { CounterHistory, CounterRead } from "./counter-history.ts";
 import { counterHistories } from "./counter-history.ts";
@@ -55,10 +57,11 @@ export function counterBounds(options: CounterOptions): Checker {
       const surveys = surveysOf(history, settleMs);
       const findings = surveys.flatMap(findingsOf);
       const details = detailsOf(surveys, findings);
-      const wrong = findings.filter(({ anomaly }) =>
-        demands.forbidden.has(anomaly as CounterAnomaly),
-      );
-      const doubt = doubtAbout(surveys, demands, whyNotSettled(healedAtNs(history), settleMs));
+      const wrong = findings
+        .filter(({ anomaly }) => demands.forbidden.has(anomaly as CounterAnomaly))
+        .map((draft) => renderFinding(draft, history));
+      const why = `${whyNotSettled(healedAtNs(history), settleMs)}.${finalReadHint(history)}`;
+      const doubt = doubtAbout(surveys, demands, why);
       return verdictOn(wrong, doubt, { details }, namedReason(wrong));
     },
   };
@@ -95,7 +98,14 @@ function surveysOf(history: History, settleMs: number): readonly Survey[] {
   const healedNs = healedAtNs(history);
   return counterHistories(history).map((counter) => {
     const { settledNs } = restOf(healedNs, counter.lastChangeNs, settleMs);
-    const settled = counter.reads.filter(({ callNs }) => callNs >= settledNs);
+    const lastAdd = counter.adds.reduce(
+      (last, { callLine, endLine }) =>
+        Math.max(last, Number.isFinite(endLine) ? endLine : callLine),
+      -1,
+    );
+    const settled = counter.reads.filter(
+      ({ callLine, callNs, isFinal }) => callNs >= settledNs || (isFinal && callLine > lastAdd),
+    );
     const isAnswered = settled.length > 0 || isAllThere(counter);
     return { counter, bounds: readBounds(counter), settled, isAnswered };
   });
@@ -108,12 +118,13 @@ function isAllThere({ adds, lastChangeNs, reads }: CounterHistory): boolean {
   return last.length > 0 && last.every((read) => isWithin(read, total));
 }
 
-function findingsOf({ counter, bounds, settled }: Survey): readonly Finding[] {
+function findingsOf({ counter, bounds, settled }: Survey): readonly DraftFinding[] {
+  const settledReads = new Set(settled);
   const perRead = counter.reads.flatMap((read, at) => {
-    const own = bounds[at] as ReadBounds;
-    return (
-      impossibleValue(counter, read, own.possible) ?? staleValue(counter, read, own.recent) ?? []
-    );
+    const { possible, recent } = bounds[at] as ReadBounds;
+    const isEarlyFinal = read.isFinal && !settledReads.has(read);
+    const wrongValue = isEarlyFinal ? wrongFinalValue : staleValue;
+    return impossibleValue(counter, read, possible) ?? wrongValue(counter, read, recent) ?? [];
   });
   return [...settledFindings(counter, settled), ...perRead];
 }
@@ -125,16 +136,23 @@ function doubtAbout(
 ): string | null {
   const acknowledged = surveys.filter(({ counter }) => acknowledgedCount(counter) > 0);
   if (acknowledged.length === 0) return "No add was acknowledged.";
+  if (!acknowledged.some(({ counter }) => isReadAfterAnAdd(counter)))
+    return "No read succeeded after an acknowledged add, so nothing was tested.";
   const open = acknowledged.filter(({ isAnswered }) => !isAnswered);
   if (!needsSettledReads || open.length === 0) return null;
-  return `Whether anything was lost is not known of ${open.length} of ${acknowledged.length} counters: ${why}.`;
+  return `Whether anything was lost is not known of ${open.length} of ${acknowledged.length} counters: ${why}`;
+}
+
+function isReadAfterAnAdd({ adds, reads }: CounterHistory): boolean {
+  const first = adds.find(({ endLine }) => Number.isFinite(endLine));
+  return first !== undefined && reads.some(({ endLine }) => endLine > first.callLine);
 }
 
 function acknowledgedCount({ adds }: CounterHistory): number {
   return adds.filter(({ endLine }) => endLine !== Number.POSITIVE_INFINITY).length;
 }
 
-function detailsOf(surveys: readonly Survey[], findings: readonly Finding[]): JsonObject {
+function detailsOf(surveys: readonly Survey[], findings: readonly DraftFinding[]): JsonObject {
   const count = (anomaly: CounterAnomaly) =>
     findings.filter((one) => one.anomaly === anomaly).length;
   const shortfalls = surveys.flatMap(({ counter, bounds }) =>

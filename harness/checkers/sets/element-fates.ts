@@ -33,7 +33,7 @@ export function elementFates(set: SetHistory, rest: Rest): readonly ElementFate[
   findPresence(set, fates);
   findLastAbsent(set, fates);
   for (const read of set.reads)
-    if (read.call.ns >= rest.settledNs) noteSettled(read, fates, rest.quietNs);
+    if (read.isFinal || read.call.ns >= rest.settledNs) noteSettled(read, fates, rest.quietNs);
   return fates;
 }
 

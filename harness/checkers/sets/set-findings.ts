@@ -1,5 +1,6 @@
 import { canonicalJson, type Json } from "../../core/json.ts";
-import type { Finding } from "../../core/verdict.ts";
+import type { DraftFinding } from "../../core/render.ts";
+import { joinText, opRef, type Text, text } from "../../core/text.ts";
 import type { ElementFate } from "./element-fates.ts";
 import type { Adding, Moment, SetHistory, SetRead } from "./set-history.ts";
 
@@ -13,7 +14,7 @@ export type SetAnomaly =
   | "stale-read";
 
 type Acknowledged = NonNullable<Adding["acknowledged"]>;
-type SetFinding = Finding & { readonly anomaly: SetAnomaly };
+type SetFinding = DraftFinding & { readonly anomaly: SetAnomaly };
 
 /** A read that has an element which nobody was adding when it ended. */
 export function unexpectedElement(set: SetHistory, fate: ElementFate): SetFinding | null {
@@ -23,20 +24,20 @@ export function unexpectedElement(set: SetHistory, fate: ElementFate): SetFindin
   const read = set.reads.find(({ end }) => end.line === firstSeen.line);
   if (!read) return null;
   const element = canonicalJson(adding.element);
-  const seen = `${named(read)} has element ${element}`;
+  const seen = text`${named(read)} has element ${element}`;
   const { failed } = adding;
   if (failed !== null && failed[0] < firstSeen.line)
     return finding(
       set,
       "aborted-read",
       [...failed, ...linesOf(read)],
-      [`${seen},`, `but its add (line ${failed[0]}) failed: it certainly did not happen`],
+      [text`${seen},`, text`but its add (${opRef(failed[0])}) failed: it certainly did not happen`],
     );
   return finding(set, "thin-air-read", linesOf(read), [
-    `${seen},`,
+    text`${seen},`,
     adding.called === null
       ? "which nobody added"
-      : `which was added only later (line ${adding.called.line})`,
+      : text`which was added only later (${opRef(adding.called.line)})`,
   ]);
 }
 
@@ -54,7 +55,7 @@ export function duplicatedElements(set: SetHistory): readonly SetFinding[] {
       canonicalJson(set.addings[element]?.element ?? null),
     );
     return finding(set, "duplicated-element", linesOf(read), [
-      `${named(read)} has more than once: ${texts.slice(0, 10).join(", ")}`,
+      text`${named(read)} has more than once: ${texts.slice(0, 10).join(", ")}`,
     ]);
   });
 }
@@ -78,8 +79,8 @@ export function lostElement(set: SetHistory, fate: ElementFate): SetFinding | nu
       acknowledgement(element, acknowledged),
       lastPresent === null
         ? "no read ever had it"
-        : `the last read that had it is ${named(lastPresent)}`,
-      `all ${fate.missedBy.length} reads after everything had settled miss it, first ${named(first)}`,
+        : text`the last read that had it is ${named(lastPresent)}`,
+      text`all ${fate.missedBy.length} reads after everything had settled miss it, first ${named(first)}`,
     ],
   );
 }
@@ -100,8 +101,8 @@ export function divergentElement(set: SetHistory, fate: ElementFate): SetFinding
     ],
     [
       ...(acknowledged === null ? [] : [acknowledgement(element, acknowledged)]),
-      `of reads after everything had settled, ${named(foundBy)} has element ${canonicalJson(element)},`,
-      `and ${named(first)} misses it`,
+      text`of reads after everything had settled, ${named(foundBy)} has element ${canonicalJson(element)},`,
+      text`and ${named(first)} misses it`,
     ],
   );
 }
@@ -120,8 +121,8 @@ export function staleRead(
     "stale-read",
     [known.line, ...linesOf(lastAbsent)],
     [
-      `element ${canonicalJson(adding.element)} was ${isAcknowledged ? "acknowledged" : "read"} at line ${known.line}`,
-      `${named(lastAbsent)} began later, and misses it`,
+      text`element ${canonicalJson(adding.element)} was ${isAcknowledged ? "acknowledged" : "read"} at ${opRef(known.line)}`,
+      text`${named(lastAbsent)} began later, and misses it`,
     ],
   );
 }
@@ -130,18 +131,18 @@ function finding(
   { key }: SetHistory,
   anomaly: SetAnomaly,
   lines: readonly number[],
-  steps: readonly string[],
+  steps: readonly Text[],
 ): SetFinding {
   const ops = [...new Set(lines)].sort((a, b) => a - b);
-  return { anomaly, message: steps.join("\n"), ops, ...(key !== undefined && { key }) };
+  return { anomaly, message: joinText(steps, "\n"), ops, ...(key !== undefined && { key }) };
 }
 
-function acknowledgement(element: Json, { callLine, line }: Acknowledged): string {
-  return `the add of element ${canonicalJson(element)} (line ${callLine}) was acknowledged (line ${line})`;
+function acknowledgement(element: Json, { callLine, line }: Acknowledged): Text {
+  return text`the add of element ${canonicalJson(element)} (${opRef(callLine)}) was acknowledged (${opRef(line)})`;
 }
 
-function named({ call, process, node }: SetRead): string {
-  return `the read at line ${call.line} (process ${process}${node === undefined ? "" : ` at ${node}`})`;
+function named({ call, process, node }: SetRead): Text {
+  return text`the read at ${opRef(call.line)} (process ${process}${node === undefined ? "" : ` at ${node}`})`;
 }
 
 function linesOf({ call, end }: SetRead): readonly number[] {

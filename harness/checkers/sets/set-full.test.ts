@@ -52,14 +52,14 @@ test("tutorial: elements that were acknowledged must be there when all has settl
   });
   const lost = await check(oneByOne(add(1), add(2), read(2), [1, read(2)]));
   expect(lost).toMatchObject({ valid: false, details: { stable: 1, lost: 1 } });
-  expect(lost.findings).toEqual([
+  expect(lost.findings).toMatchObject([
     {
       anomaly: "lost-write",
       key: "k",
       message: [
-        "the add of element 1 (line 0) was acknowledged (line 1)",
+        "the add of element 1 (line 1) was acknowledged (line 2)",
         "no read ever had it",
-        "all 2 reads after everything had settled miss it, first the read at line 4 (process 0)",
+        "all 2 reads after everything had settled miss it, first the read at line 5 (process 0)",
       ].join("\n"),
       ops: [0, 1, 4, 5],
     },

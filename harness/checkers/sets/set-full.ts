@@ -2,9 +2,10 @@ import type { ConsistencyModel } from "../../core/consistency.ts";
 import type { History } from "../../core/history.ts";
 import { NS_PER_MS, type TimeNs } from "../../core/ids.ts";
 import type { JsonObject } from "../../core/json.ts";
-import type { Finding } from "../../core/verdict.ts";
+import { type DraftFinding, renderFinding } from "../../core/render.ts";
 import type { Checker } from "../checker.ts";
 import { healedAtNs, restOf, SETTLE_MS, whyNotSettled } from "../convergence/settling.ts";
+import { finalReadHint } from "../final-reads.ts";
 import { namedReason, verdictOn } from "../findings.ts";
 import type { NamedChecker } from "../named-checker.ts";
 import { quantiles } from "../staleness/quantiles.ts";
@@ -53,8 +54,11 @@ export function setFull({ claimed, settleMs = SETTLE_MS }: SetFullOptions): Chec
       const surveys = surveysOf(history, settleMs);
       const findings = surveys.flatMap((survey) => findingsOf(survey, demands));
       const details = detailsOf(surveys, findings);
-      const wrong = findings.filter(({ anomaly }) => demands.forbidden.has(anomaly as SetAnomaly));
-      const doubt = doubtAbout(surveys, demands, whyNotSettled(healedAtNs(history), settleMs));
+      const wrong = findings
+        .filter(({ anomaly }) => demands.forbidden.has(anomaly as SetAnomaly))
+        .map((draft) => renderFinding(draft, history));
+      const why = `${whyNotSettled(healedAtNs(history), settleMs)}.${finalReadHint(history)}`;
+      const doubt = doubtAbout(surveys, demands, why);
       return verdictOn(wrong, doubt, { details }, namedReason(wrong));
     },
   };
@@ -98,7 +102,13 @@ function surveysOf(history: History, settleMs: number): readonly Survey[] {
   return setHistories(history).map((set) => {
     const rest = restOf(healedNs, set.lastChangeNs, settleMs);
     const fates = elementFates(set, rest);
-    const hasSettledReads = set.reads.some(({ call }) => call.ns >= rest.settledNs);
+    const lastAdd = set.addings.reduce(
+      (last, each) => Math.max(last, each.acknowledged?.line ?? -1),
+      -1,
+    );
+    const hasSettledReads = set.reads.some(
+      ({ call, isFinal }) => call.ns >= rest.settledNs || (isFinal && call.line > lastAdd),
+    );
     return { set, fates, isAnswered: hasSettledReads || isAllThere(set, fates) };
   });
 }
@@ -112,7 +122,7 @@ function isAllThere({ lastChangeNs, reads }: SetHistory, fates: readonly Element
   );
 }
 
-function findingsOf({ set, fates }: Survey, { knownBy }: Demands): readonly Finding[] {
+function findingsOf({ set, fates }: Survey, { knownBy }: Demands): readonly DraftFinding[] {
   const perElement = fates.flatMap((fate) => {
     const worst =
       unexpectedElement(set, fate) ?? lostElement(set, fate) ?? divergentElement(set, fate);
@@ -135,16 +145,25 @@ function doubtAbout(
 ): string | null {
   const acknowledged = surveys.filter(({ fates }) => fates.some(isAcknowledged));
   if (acknowledged.length === 0) return "No add was acknowledged.";
+  if (!acknowledged.some(({ set }) => isReadAfterAnAdd(set)))
+    return "No read succeeded after an acknowledged add, so nothing was tested.";
   const open = acknowledged.filter(({ isAnswered }) => !isAnswered);
   if (!needsSettledReads || open.length === 0) return null;
-  return `Whether anything was lost is not known of ${open.length} of ${acknowledged.length} sets: ${why}.`;
+  return `Whether anything was lost is not known of ${open.length} of ${acknowledged.length} sets: ${why}`;
+}
+
+function isReadAfterAnAdd({ addings, reads }: SetHistory): boolean {
+  const lastEnd = reads.reduce((last, { end }) => Math.max(last, end.line), -1);
+  return addings.some(
+    ({ acknowledged }) => acknowledged !== null && acknowledged.callLine < lastEnd,
+  );
 }
 
 function isAcknowledged({ adding }: ElementFate): boolean {
   return adding.acknowledged !== null;
 }
 
-function detailsOf(surveys: readonly Survey[], findings: readonly Finding[]): JsonObject {
+function detailsOf(surveys: readonly Survey[], findings: readonly DraftFinding[]): JsonObject {
   const fates = surveys.flatMap((survey) => survey.fates);
   const count = (anomaly: SetAnomaly) => findings.filter((one) => one.anomaly === anomaly).length;
   const stable = fates.filter(isStable);

@@ -4,6 +4,7 @@ import type { TimeNs } from "../../core/ids.ts";
 import { canonicalJson, type Json } from "../../core/json.ts";
 import type { Op } from "../../core/op.ts";
 import { unknownHere, wrongLine } from "../../core/wrong-line.ts";
+import { isFinalRead, isRead } from "../final-reads.ts";
 import { JsonNumbers } from "../json-numbers.ts";
 
 /** One line of the history, as far as order and time go. */
@@ -29,6 +30,8 @@ export interface SetRead {
   readonly end: Moment;
   readonly process: Op["process"];
   readonly node: string | undefined;
+  /** Whether the history marks it as final. */
+  readonly isFinal: boolean;
   /** Numbers of elements, as the read gave them. */
   readonly elements: Int32Array;
 }
@@ -62,10 +65,13 @@ function setHistory(key: Json | undefined, operations: readonly Operation[]): Se
     if (ADDS.includes(invoke.f)) {
       noteAdd(elements.adding(invoke.value), operation);
       lastChangeNs = Math.max(lastChangeNs, (completion ?? invoke).time);
-    } else if (invoke.f !== "read") {
-      throw unknownHere(invoke, "It judges sets that are only added to: operations add and read.");
+    } else if (!isRead(invoke.f)) {
+      throw unknownHere(
+        invoke,
+        "It checks grow-only sets, which have the operations add, read and final-read.",
+      );
     } else if (completion?.type === "ok") {
-      reads.push(readOf(invoke, completion, elements));
+      reads.push({ ...readOf(invoke, completion, elements), isFinal: isFinalRead(operation) });
     }
   }
   return { key, addings: elements.addings, reads, lastChangeNs };
@@ -73,7 +79,9 @@ function setHistory(key: Json | undefined, operations: readonly Operation[]): Se
 
 /** How many elements a read gave. */
 function sizeOf(completion: Op | null): number {
-  return completion?.f === "read" ? (elementsOf(completion.value)?.length ?? 0) : 0;
+  return completion !== null && isRead(completion.f)
+    ? (elementsOf(completion.value)?.length ?? 0)
+    : 0;
 }
 
 function noteAdd(adding: Adding, operation: Operation): void {
@@ -90,9 +98,10 @@ function noteAdd(adding: Adding, operation: Operation): void {
   adding.acknowledged = { line: completion.index, ns: completion.time, callLine: invoke.index };
 }
 
-function readOf(invoke: Op, completion: Op, elements: Elements): SetRead {
+function readOf(invoke: Op, completion: Op, elements: Elements): Omit<SetRead, "isFinal"> {
   const { value } = completion;
-  const found = elementsOf(value);
+  // Many stores have no value for a set until its first add.
+  const found = value === null ? [] : elementsOf(value);
   if (found === null) {
     const what = `a read of a set gave ${canonicalJson(value)}`;
     throw wrongLine(completion, what, "It must be the list of all elements.");
