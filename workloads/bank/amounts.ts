@@ -24,6 +24,8 @@ const DECIMAL = /^(-?)(\d+)(?:\.(\d+))?M?$/;
 
 function textOf(value: Json): string {
   if (typeof value === "number") return value.toFixed(DECIMALS);
+  // SQL drivers return decimal columns as strings.
+  if (typeof value === "string") return value;
   return typeof value === "object" && value !== null && "#exact" in value
     ? String(value["#exact"])
     : "";

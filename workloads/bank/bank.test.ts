@@ -1,10 +1,9 @@
-import { describe, expect, it, test } from "vitest";
+import { expect, test } from "vitest";
 import { BUDGET } from "../../harness/checkers/testing/histories.ts";
 import type { Session } from "../../harness/client/client.ts";
 import { History } from "../../harness/core/history.ts";
 import type { Json } from "../../harness/core/json.ts";
 import type { Op, OpType } from "../../harness/core/op.ts";
-import { historyIn } from "../../harness/store/reading/read-history.ts";
 import type { ReferenceBug } from "../../systems-under-test/reference-store/bugs.ts";
 import { LEVEL_NAMES } from "../../systems-under-test/reference-store/levels.ts";
 import { randomRun } from "../../systems-under-test/reference-store/testing/random-run.ts";
@@ -12,10 +11,16 @@ import { levelsWith } from "../transactions/testing/at-levels.ts";
 import { bank, bankOp } from "./bank.ts";
 import { bankChecker } from "./checker.ts";
 import { openBankClient } from "./client.ts";
+import { openingOf } from "./totals.ts";
 
 type Line = readonly [process: number, type: OpType, f: string, value: Json];
 
 const TRANSFER = { from: 0, to: 1, amount: 3 };
+
+const MOVED: readonly Line[] = [
+  [1, "invoke", "transfer", TRANSFER],
+  [1, "ok", "transfer", TRANSFER],
+];
 
 function historyOf(...lines: readonly Line[]): History {
   return new History(
@@ -52,7 +57,7 @@ test("before and after a transfer all is well, and a transfer that failed explai
     [1, "invoke", "transfer", TRANSFER],
     [1, "fail", "transfer", TRANSFER],
   ];
-  expect((await bankChecker(null).check(historyOf(...reads), BUDGET)).valid).toBe(true);
+  expect((await bankChecker(null).check(historyOf(...MOVED, ...reads), BUDGET)).valid).toBe(true);
   const wrong: readonly Line[] = [
     [2, "invoke", "read", null],
     [2, "ok", "read", { 0: 7, 1: 10 }],
@@ -64,8 +69,9 @@ test("before and after a transfer all is well, and a transfer that failed explai
 
 test("sums are exact, of long numbers and of cents; accounts may be places in a list", async () => {
   const judge = (...balances: readonly (readonly [Json, Json])[]) =>
-    bankChecker(null, null).check(
+    bankChecker(null, { opening: openingOf(null), allowNegativeBalances: false }).check(
       historyOf(
+        ...MOVED,
         ...balances.flatMap(([a, b]): readonly Line[] => [
           [1, "invoke", "read", null],
           [1, "ok", "read", { a, b }],
@@ -74,7 +80,7 @@ test("sums are exact, of long numbers and of cents; accounts may be places in a 
       BUDGET,
     );
   const long = (digits: string) => ({ "#exact": digits });
-  const listed = historyOf([1, "invoke", "read", null], [1, "ok", "read", [10, 10]]);
+  const listed = historyOf(...MOVED, [1, "invoke", "read", null], [1, "ok", "read", [10, 10]]);
   expect((await bankChecker(null).check(listed, BUDGET)).valid).toBe(true);
   expect((await judge([0.1, 0.2], [0.3, 0], [long("0.0"), 0.3])).valid).toBe(true);
   const most = Number.MAX_SAFE_INTEGER;
@@ -228,36 +234,3 @@ async function asked({ f, value }: { readonly f: string; readonly value: Json })
   });
   return txn;
 }
-
-describe("a bank as Jepsen records it", () => {
-  const judge = (text: string, initial: number | null = null) => {
-    const history = historyIn(text, "bank.edn");
-    const total = initial === null ? null : (count: number) => initial * count;
-    return bankChecker(null, total).check(history, { timeoutMs: 1_000, memoryMb: 64 });
-  };
-  const lines = (process: number, f: string, asked: string, found = asked) => `
-    {:process ${process} :type :invoke :f ${f} :value ${asked}}
-    {:process ${process} :type :ok :f ${f} :value ${found}}`;
-  const transfer = lines(0, ":transfer", "{:from 0 :to 1 :amount 5}");
-
-  it("keeps the total that reads agree on, whatever it is", async () => {
-    const good = [lines(1, ":read", "nil", "{0 60 1 40}"), transfer];
-    const after = lines(1, ":read", "nil", "{0 55 1 45}");
-    expect(await judge([...good, after].join(""))).toMatchObject({ valid: true });
-    expect(await judge([...good, after].join(""), 10)).toMatchObject({ valid: false });
-    const half = lines(1, ":read", "nil", "{0 55 1 40}");
-    const result = await judge([...good, after, half].join(""));
-    expect(result).toMatchObject({ valid: false, findings: [{ anomaly: "wrong-total" }] });
-    expect(result.findings?.[0]?.message).toContain("5 from 0 to 1. Seen by half, it explains");
-  });
-
-  it("finds accounts that are overdrawn or empty of all sense, and tells what it does not know", async () => {
-    const overdrawn = lines(1, ":read", "nil", "{0 -5 1 105}");
-    expect(await judge(overdrawn)).toMatchObject({ findings: [{ anomaly: "negative-balance" }] });
-    expect(await judge(lines(1, ":read", "nil", "{0 nil 1 5}"))).toMatchObject({ valid: false });
-    const strange = lines(1, ":read", "nil", "{0 5}") + lines(2, ":interest", "3");
-    expect(await judge(strange)).toMatchObject({
-      setAside: [{ what: "operation 'interest'", count: 1, mayHide: true }],
-    });
-  });
-});

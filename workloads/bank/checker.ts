@@ -4,36 +4,65 @@ import { TRANSACTION_ANOMALIES } from "../../harness/checkers/transactions/anoma
 import { modelsBrokenBy } from "../../harness/checkers/transactions/models.ts";
 import { START_BALANCE } from "../../harness/core/accounts.ts";
 import { type PromisedModel, transactionModelsIn } from "../../harness/core/consistency.ts";
-import type { History } from "../../harness/core/history.ts";
-import { canonicalJson, type Json } from "../../harness/core/json.ts";
-import type { Finding } from "../../harness/core/verdict.ts";
-import { amountOf, amountText } from "./amounts.ts";
-import { balancesOf, othersIn, type Read, readsOf, type Transfer, transfersOf } from "./deeds.ts";
+import type { History, Operation } from "../../harness/core/history.ts";
+import { canonicalJson } from "../../harness/core/json.ts";
+import { type DraftFinding, renderFinding } from "../../harness/core/render.ts";
+import { opRef, text } from "../../harness/core/text.ts";
+import { wrongLine } from "../../harness/core/wrong-line.ts";
+import { amountText } from "./amounts.ts";
+import {
+  entriesOf,
+  othersIn,
+  type Read,
+  readsOf,
+  sumOf,
+  type Transfer,
+  transfersOf,
+} from "./deeds.ts";
 import { proofOfTotal } from "./proof.ts";
+import { type ExpectedTotal, expectedTotal, type Opening, openingOf } from "./totals.ts";
 
 export const BANK: NamedChecker = {
   name: "bank",
   summary: "transfers between accounts: every read finds the same total, and none is overdrawn",
-  uses: ["consistencyModels", "initial"],
-  create: ({ consistencyModels, initial }) => bankChecker(consistencyModels, totalFrom(initial)),
+  uses: ["consistencyModels", "initial", "allowNegativeBalances", "totalAmount"],
+  create({ allowNegativeBalances = false, consistencyModels, initial, totalAmount }) {
+    const opening = openingOf(initial, totalAmount);
+    const checker = bankChecker(consistencyModels, { opening, allowNegativeBalances });
+    return {
+      ...checker,
+      async check(history, budget) {
+        refuseUnknownReads(history);
+        return checker.check(history, budget);
+      },
+    };
+  },
 };
 
-/** So many findings are told; all are counted. */
+export interface BankRules {
+  readonly opening: Opening;
+  readonly allowNegativeBalances: boolean;
+}
+
+const WORKLOAD_RULES: BankRules = {
+  opening: openingOf(START_BALANCE),
+  allowNegativeBalances: false,
+};
+
+/** The number of findings that are explained. All are counted. */
 const MAX_TOLD = 8;
 
 /** No money comes or goes only where reads see no transfer by halves, and no two transfers overwrite each other. */
 const KEEPS_TOTALS_ONLY_WITHOUT = ["G-single", "lost-update"] as const;
 
 /**
- * Every read of all accounts must find the total that they began with, and no balance below zero (Jepsen's `bank`). Invalid when
- * one did not and a promised model keeps totals; by default that is strict-serializable. Unknown when nothing was read.
- *
- * @param total what the accounts hold together, given how many there are. Null: nobody knows; as no transfer changes it, it is what
- *   most reads found.
+ * Every read of all accounts must find the initial total, and no balance below zero (Jepsen's `bank`). The history is invalid
+ * when a read does not and a promised model keeps totals; the default model is strict-serializable. It is unknown when no read
+ * tested a successful transfer. Each key is a bank of its own.
  */
 export function bankChecker(
   promised: readonly PromisedModel[] | null,
-  total: ((accountCount: number) => number) | null = (count) => START_BALANCE * count,
+  rules: BankRules = WORKLOAD_RULES,
 ): Checker {
   const models = transactionModelsIn(promised) ?? ["strict-serializable"];
   const keepers = models.filter(keepsTotals);
@@ -42,30 +71,80 @@ export function bankChecker(
     anomalies: {
       ...TRANSACTION_ANOMALIES,
       "negative-balance": "An account was overdrawn.",
+      "unexpected-account": "A read found money in an account that cannot have received any.",
     },
     async check(history: History) {
-      const reads = readsOf(history);
-      if (reads.length === 0)
-        return { valid: "unknown", reason: "No read of the accounts is known to have succeeded." };
-      const transfers = transfersOf(history);
+      const banks = [...history.byKey().values()].map((each) => bankOf(each, rules.opening));
       const setAside = othersIn(history);
-      const totalOf: TotalOf =
-        total === null ? mostFrequentTotal(reads) : (count) => amountOf(total(count));
-      const findings = reads.flatMap((read) => wrongIn(read, transfers, totalOf));
-      const valid = findings.length === 0 || keepers.length === 0;
+      const wrong = banks.flatMap((bank) =>
+        bank.reads.flatMap((read) => wrongIn(read, bank, rules)),
+      );
       const anomalies: Record<string, number> = {};
-      for (const { anomaly } of findings) anomalies[anomaly] = (anomalies[anomaly] ?? 0) + 1;
-      return {
-        valid,
-        ...(!valid && {
-          reason: `${keepers.join(", ")} cannot hold. Found: ${Object.keys(anomalies).join(", ")}.`,
-        }),
-        ...(findings.length > 0 && { findings: findings.slice(0, MAX_TOLD) }),
+      for (const { anomaly } of wrong) anomalies[anomaly] = (anomalies[anomaly] ?? 0) + 1;
+      const findings = wrong
+        .slice(0, MAX_TOLD)
+        .map(({ anomaly, explain }) => renderFinding({ anomaly, ...explain() }, history));
+      const rest = {
+        ...(findings.length > 0 && { findings }),
         ...(setAside.length > 0 && { setAside }),
-        details: { anomalies, ...figuresOf(reads, transfers) },
+        details: { anomalies, ...figuresOf(banks) },
       };
+      if (wrong.length > 0 && keepers.length > 0) {
+        const reason = `${keepers.join(", ")} cannot hold. Found: ${Object.keys(anomalies).join(", ")}.`;
+        return { valid: false, reason, ...rest };
+      }
+      const doubts = banks.map(whyUntested);
+      if (doubts.includes(null)) return { valid: true, ...rest };
+      return { valid: "unknown", reason: doubts[0] ?? NO_READ, ...rest };
     },
   };
+}
+
+const NO_READ = "No read of the accounts is known to have succeeded.";
+
+interface Bank {
+  readonly reads: readonly Read[];
+  readonly transfers: readonly Transfer[];
+  readonly expected: ExpectedTotal | null;
+  /** Every account that can hold money. Null if the initial balances do not list the accounts. */
+  readonly accounts: ReadonlySet<string> | null;
+}
+
+function bankOf(operations: readonly Operation[], opening: Opening): Bank {
+  const reads = readsOf(operations);
+  const transfers = transfersOf(operations);
+  const { balances } = opening;
+  const accounts =
+    balances === null || typeof balances === "bigint"
+      ? null
+      : new Set([...balances.keys(), ...transfers.flatMap(({ from, to }) => [from, to])]);
+  const expected = reads.length === 0 ? null : expectedTotal(opening, reads, transfers);
+  return { reads, transfers, expected, accounts };
+}
+
+function whyUntested({ expected, reads, transfers }: Bank): string | null {
+  if (reads.length === 0) return NO_READ;
+  const first = transfers.find(({ outcome }) => outcome === "ok");
+  if (first === undefined) return "No transfer is known to have succeeded, so nothing was tested.";
+  if (reads.every(({ completedAt }) => completedAt < first.invokedAt))
+    return "Every read ended before the first successful transfer, so nothing was tested.";
+  if (expected === null || reads.every((read) => read === expected.read))
+    return "There is no total to compare the reads with. Give --initial or --total-amount.";
+  return null;
+}
+
+/** In a file from another tool, reads that all have an unknown shape are a problem of the format, not of the system. */
+function refuseUnknownReads(history: History): void {
+  const reads = readsOf(history.operations);
+  const [first] = reads;
+  const isUsable = ({ balances, value }: Read) =>
+    balances !== null || entriesOf(value)?.some(([, balance]) => balance === null);
+  if (first === undefined || reads.some(isUsable)) return;
+  throw wrongLine(
+    history.positionOf(first.completedAt),
+    `cannot read account balances from ${canonicalJson(first.value).slice(0, 100)}`,
+    'A read returns a map ({"0":7,"1":13}), an array ([7,13]) or pairs ([[0,7],[1,13]]).',
+  );
 }
 
 function keepsTotals(model: PromisedModel): boolean {
@@ -74,65 +153,57 @@ function keepsTotals(model: PromisedModel): boolean {
   );
 }
 
-/** In millionths. */
-type TotalOf = (accountCount: number) => bigint | null;
-
-/** Of several that were found equally often, the one that was found first. */
-function mostFrequentTotal(reads: readonly Read[]): TotalOf {
-  const counts = new Map<bigint, number>();
-  for (const read of reads) {
-    const balances = balancesOf(read);
-    if (balances !== null) counts.set(sum(balances), (counts.get(sum(balances)) ?? 0) + 1);
-  }
-  const [most] = [...counts].sort(([, a], [, b]) => b - a);
-  return () => most?.[0] ?? 0n;
+/** Explaining a wrong total scans all transfers, so only the findings that are shown get an explanation. */
+interface Violation {
+  readonly anomaly: string;
+  explain(): Omit<DraftFinding, "anomaly">;
 }
 
-function wrongIn(read: Read, transfers: readonly Transfer[], totalOf: TotalOf): readonly Finding[] {
-  const balances = balancesOf(read);
-  if (balances === null)
-    return [
-      {
-        anomaly: "garbage-read",
-        message: `The read of line ${read.invokedAt} gave ${canonicalJson(read.value)}, which is no list of balances.`,
-        ops: read.ops,
-      },
-    ];
-  const findings: Finding[] = [];
-  const total = sum(balances);
-  const expected = totalOf(balances.size);
-  if (expected !== null && total !== expected)
-    findings.push(proofOfTotal(read, { total, expected }, transfers));
-  for (const [account, balance] of balances)
-    if (balance < 0n)
-      findings.push({
-        anomaly: "negative-balance",
-        message: `The read of line ${read.invokedAt} found ${amountText(balance)} on account ${account}: a transfer took what was not there.`,
-        ops: read.ops,
-        key: account,
-      });
-  return findings;
-}
-
-function figuresOf(reads: readonly Read[], transfers: readonly Transfer[]) {
-  const totals = reads.flatMap((read) => {
-    const balances = balancesOf(read);
-    return balances === null ? [] : [Number(amountText(sum(balances)))];
+function wrongIn(read: Read, bank: Bank, rules: BankRules): readonly Violation[] {
+  const { balances, invokedAt, ops } = read;
+  const violation = (anomaly: string, what: string, key?: string): Violation => ({
+    anomaly,
+    explain: () => ({
+      message: text`The read at ${opRef(invokedAt)} ${what}.`,
+      ops,
+      ...(key !== undefined && { key }),
+    }),
   });
+  if (balances === null) {
+    const what = `returned ${canonicalJson(read.value)}, which is not a list of balances`;
+    return [violation("garbage-read", what)];
+  }
+  const { accounts, expected, transfers } = bank;
+  const found: Violation[] = [];
+  const total = sumOf(balances);
+  if (expected !== null && total !== expected.amount)
+    found.push({
+      anomaly: "wrong-total",
+      explain: () => proofOfTotal(read, { total, expected }, transfers),
+    });
+  for (const [account, balance] of balances) {
+    const what = (why: string) => `found ${amountText(balance)} in account ${account}${why}`;
+    if (balance < 0n && !rules.allowNegativeBalances)
+      found.push(violation("negative-balance", what(": a transfer overdrew it"), account));
+    if (balance !== 0n && accounts?.has(account) === false) {
+      const why = ", which has no initial balance and is part of no transfer";
+      found.push(violation("unexpected-account", what(why), account));
+    }
+  }
+  return found;
+}
+
+function figuresOf(banks: readonly Bank[]) {
+  const reads = banks.flatMap((bank) => bank.reads);
+  const totals = reads.flatMap(({ balances }) =>
+    balances === null ? [] : [Number(amountText(sumOf(balances)))],
+  );
   const low = totals.reduce((least, each) => Math.min(least, each), Number.POSITIVE_INFINITY);
   const high = totals.reduce((most, each) => Math.max(most, each), Number.NEGATIVE_INFINITY);
+  const transfers = banks.flatMap((bank) => bank.transfers);
   return {
     reads: reads.length,
     transfers: transfers.filter(({ outcome }) => outcome === "ok").length,
     ...(totals.length > 0 && { lowestTotal: low, highestTotal: high }),
   };
-}
-
-function sum(balances: ReadonlyMap<string, bigint>): bigint {
-  return [...balances.values()].reduce((total, each) => total + each, 0n);
-}
-
-/** What all accounts hold together, where it is known what each one held at first. */
-function totalFrom(initial: Json): ((accountCount: number) => number) | null {
-  return typeof initial === "number" ? (accountCount) => initial * accountCount : null;
 }

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { isRead } from "../../harness/checkers/final-reads.ts";
 import { pairsOf, wordOf } from "../../harness/core/exact.ts";
 import { type History, type Operation, outcomeOf } from "../../harness/core/history.ts";
 import { canonicalJson, type Json } from "../../harness/core/json.ts";
@@ -6,12 +7,17 @@ import { lineOf } from "../../harness/core/op.ts";
 import { type SetAside, SetAsideTally } from "../../harness/core/set-aside.ts";
 import { amountOf } from "./amounts.ts";
 
+/** Millionths by account. */
+export type Balances = ReadonlyMap<string, bigint>;
+
 /** A read that succeeded. */
 export interface Read {
   /** The index of the line on which it began. */
   readonly invokedAt: number;
   readonly completedAt: number;
   readonly value: Json;
+  /** Null if the value is not a list of balances. */
+  readonly balances: Balances | null;
   readonly ops: readonly number[];
 }
 
@@ -26,19 +32,21 @@ export interface Transfer {
   readonly completedAt: number;
 }
 
-export function readsOf(history: History): readonly Read[] {
-  return history.operations.flatMap(({ completion, invoke }): readonly Read[] => {
-    if (invoke.f !== "read" || completion?.type !== "ok") return [];
+export function readsOf(operations: readonly Operation[]): readonly Read[] {
+  return operations.flatMap(({ completion, invoke }): readonly Read[] => {
+    if (!isRead(invoke.f) || completion?.type !== "ok") return [];
     const [invokedAt, completedAt] = [invoke.index, completion.index];
     const value = completion.value ?? null;
-    return [{ invokedAt, completedAt, value, ops: [invokedAt, completedAt] }];
+    return [
+      { invokedAt, completedAt, value, balances: balancesIn(value), ops: [invokedAt, completedAt] },
+    ];
   });
 }
 
 const transferSchema = z.object({ from: z.json(), to: z.json(), amount: z.json() });
 
-export function transfersOf(history: History): readonly Transfer[] {
-  return history.operations.flatMap((operation) => {
+export function transfersOf(operations: readonly Operation[]): readonly Transfer[] {
+  return operations.flatMap((operation) => {
     const transfer = transferIn(operation);
     return transfer === null ? [] : [transfer];
   });
@@ -70,8 +78,9 @@ export function othersIn(history: History): readonly SetAside[] {
   const others = new SetAsideTally();
   for (const operation of history.operations) {
     const { invoke } = operation;
-    if (invoke.f === "read" || transferIn(operation) !== null) continue;
-    const why = "a bank has reads of all balances, and transfers of an amount from one to another";
+    if (isRead(invoke.f) || transferIn(operation) !== null) continue;
+    const why =
+      'the bank checker knows read, and transfer with a value such as {"from":0,"to":1,"amount":3}';
     others.add(
       { what: `operation '${invoke.f}'`, why, mayHide: outcomeOf(operation) !== "fail" },
       lineOf(invoke),
@@ -80,15 +89,28 @@ export function othersIn(history: History): readonly SetAside[] {
   return others.all;
 }
 
-/** Millionths by account, or by place in a list of balances; null where the read has another shape. */
-export function balancesOf({ value }: Read): ReadonlyMap<string, bigint> | null {
-  const pairs = Array.isArray(value) ? [...value.entries()] : pairsOf(value);
-  if (pairs === null) return null;
+/** Null if the value is not a list of balances. */
+export function balancesIn(value: Json): Balances | null {
+  const entries = entriesOf(value);
+  if (entries === null) return null;
   const balances = new Map<string, bigint>();
-  for (const [account, balance] of pairs) {
+  for (const [account, balance] of entries) {
     const amount = amountOf(balance);
-    if (amount === null) return null;
+    if (amount === null || balances.has(accountName(account))) return null;
     balances.set(accountName(account), amount);
   }
   return balances;
+}
+
+/** Accounts and their balances from a map, from a list of `[account, balance]`, or from an array indexed by account. */
+export function entriesOf(value: Json): readonly (readonly [Json, Json])[] | null {
+  if (!Array.isArray(value)) return pairsOf(value);
+  const isPair = (each: Json) => Array.isArray(each) && each.length === 2;
+  return value.every(isPair) ? value : [...value.entries()];
+}
+
+export function sumOf(balances: Balances): bigint {
+  let total = 0n;
+  for (const balance of balances.values()) total += balance;
+  return total;
 }

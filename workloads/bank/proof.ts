@@ -1,7 +1,9 @@
 import { canonicalJson } from "../../harness/core/json.ts";
-import type { Finding } from "../../harness/core/verdict.ts";
+import type { DraftFinding } from "../../harness/core/render.ts";
+import { joinText, opRef, type Text, text } from "../../harness/core/text.ts";
 import { amountText } from "./amounts.ts";
 import type { Read, Transfer } from "./deeds.ts";
+import type { ExpectedTotal } from "./totals.ts";
 
 /** So many transfers are named. */
 const MAX_NAMED = 6;
@@ -9,10 +11,10 @@ const MAX_NAMED = 6;
 /** Why a total is wrong: the read, by how much, and the transfers that it can have seen in part. */
 export function proofOfTotal(
   read: Read,
-  { expected, total }: { readonly expected: bigint; readonly total: bigint },
+  { expected, total }: { readonly expected: ExpectedTotal; readonly total: bigint },
   transfers: readonly Transfer[],
-): Finding {
-  const difference = total - expected;
+): Omit<DraftFinding, "anomaly"> {
+  const difference = total - expected.amount;
   const size = difference < 0n ? -difference : difference;
   const possible = transfers.filter(
     ({ invokedAt, outcome }) => outcome !== "fail" && invokedAt < read.completedAt,
@@ -22,15 +24,14 @@ export function proofOfTotal(
   // Nearest first: the longer ago, the less likely.
   const named = [...new Set([...both(beside, fits), ...beside, ...[...fits].reverse()])];
   const sentences = [
-    `The read of line ${read.invokedAt} found ${amountText(total)} in all, ${amountText(size)} ${difference < 0n ? "less" : "more"} than the ${amountText(expected)} that no transfer changes: ${canonicalJson(read.value)}.`,
+    text`The read at ${opRef(read.invokedAt)} found ${amountText(total)} in all, ${amountText(size)} ${difference < 0n ? "less" : "more"} than the ${amountText(expected.amount)} that ${expected.origin}: ${canonicalJson(read.value)}.`,
     `It can have seen any of the ${possible.length} transfers that were asked for before it ended and did not fail; ${beside.length} of them ran beside it.`,
     ...named
       .slice(0, MAX_NAMED)
       .map((transfer) => describe(transfer, difference, beside.includes(transfer))),
   ];
   return {
-    anomaly: "wrong-total",
-    message: sentences.join("\n"),
+    message: joinText(sentences, "\n"),
     ops: [...read.ops, ...named.slice(0, MAX_NAMED).map(({ invokedAt }) => invokedAt)].sort(
       (left, right) => left - right,
     ),
@@ -45,7 +46,7 @@ function describe(
   { amount, from, invokedAt, outcome, to }: Transfer,
   difference: bigint,
   isBeside: boolean,
-): string {
+): Text {
   const when = isBeside ? "beside it" : "before it";
   const known = outcome === "ok" ? "" : ", of unknown outcome";
   const half =
@@ -56,5 +57,5 @@ function describe(
     amount === difference || amount === -difference
       ? ` Seen by half, it explains the total: ${half}.`
       : "";
-  return `Line ${invokedAt}, ${when}: ${amountText(amount)} from ${from} to ${to}${known}.${what}`;
+  return text`The transfer at ${opRef(invokedAt)}, ${when}: ${amountText(amount)} from ${from} to ${to}${known}.${what}`;
 }
