@@ -4,9 +4,12 @@ import type { NamedChecker } from "../../harness/checkers/named-checker.ts";
 import { whyNothingIsProven } from "../../harness/checkers/nothing-succeeded.ts";
 import { outcomesOf } from "../../harness/checkers/outcomes-of.ts";
 import type { ConsistencyModel } from "../../harness/core/consistency.ts";
-import { canonicalJson } from "../../harness/core/json.ts";
-import { lineOf } from "../../harness/core/op.ts";
-import type { Finding } from "../../harness/core/verdict.ts";
+import { canonicalJson, jsonEqual } from "../../harness/core/json.ts";
+import { type DraftFinding, renderFinding } from "../../harness/core/render.ts";
+import { SetAsideTally } from "../../harness/core/set-aside.ts";
+import { opRef, type Text, text } from "../../harness/core/text.ts";
+import { withSetAside } from "../../harness/core/verdict.ts";
+import { bareValueOf } from "./grants.ts";
 import { type Holding, holdingsOf } from "./holdings.ts";
 import { lateWrites, type Overlap, overlapsIn, tokensGoingBack } from "./overlaps.ts";
 
@@ -17,20 +20,25 @@ export const LOCK: NamedChecker = {
   create: ({ claimed }) => lockChecker({ claimed }),
 };
 
-/**
- * Whether locks exclude.
- *
- * - linearizable, or nobody said: no client is given a lock that another one takes itself to hold, and tokens go up.
- * - regular: the same, but a holder counts no longer than its lease, from when it asked for it.
- * - sequential: tokens go up, so that a resource which looks at them takes nothing of an earlier holder after a later one's.
- *
- * Of a system that promises none of these, it only tells.
- */
-export function lockChecker({
-  claimed,
-}: {
+export interface LockOptions {
   readonly claimed: readonly ConsistencyModel[] | null;
-}): Checker {
+  /**
+   * Whether a client counts as the holder only until it last uses the lock. This suits Faultline's own clients, which write
+   * under every lock and stop relying on it when a release fails. Default: a client holds a lock until it is freed.
+   */
+  readonly endsAtLastUse?: boolean;
+}
+
+/**
+ * Checks mutual exclusion.
+ *
+ * - linearizable, or unspecified: no client is granted a lock that another client holds, and tokens increase.
+ * - regular: no client is granted a lock during the lease of its holder, counted from the holder's request.
+ * - sequential: tokens increase, so a resource that checks them rejects an earlier holder's write after a later holder's.
+ *
+ * For a system that claims none of these, it only reports what happened.
+ */
+export function lockChecker({ claimed, endsAtLastUse = false }: LockOptions): Checker {
   const isStrict = claimed === null || claimed.includes("linearizable");
   const needsTokens = !isStrict && claimed.includes("sequential");
   const keepsLeases = !isStrict && claimed.includes("regular");
@@ -43,68 +51,127 @@ export function lockChecker({
         "A lock came with a token that does not go beyond an earlier one: who guards by tokens takes writes of both holders.",
     },
     async check(history) {
-      const locks = holdingsOf(history);
+      const ignored = new SetAsideTally();
+      const locks = holdingsOf(history, ignored).map((holdings) =>
+        endsAtLastUse ? holdings.map((each) => ({ ...each, freedBy: each.last })) : holdings,
+      );
       const held = locks.flatMap(atOnce);
-      const leased = locks.flatMap(withinLeases);
-      const tokens = locks.flatMap((holdings) => tokensGoingBack(holdings).map(goingBack));
+      const leased = locks.flatMap((holdings) => withinLeases(holdings, Number.NEGATIVE_INFINITY));
+      const tokens = locks.flatMap(tokensGoingBack).filter((each) => !isRepeatedName(each));
+      const explain = (overlaps: readonly Overlap[], describe: Describe) =>
+        overlaps.filter(isOfOneLock).map((each) => renderFinding(describe(each), history));
+      const reported = new Set(held.map(({ later }) => later));
+      const onlyLeased = leased.filter(({ later }) => !reported.has(later));
+      const broken = {
+        linearizable: [...explain(held, twoHolders), ...explain(onlyLeased, overlappingLeases)],
+        regular: explain(leased, overlappingLeases),
+        sequential: explain(tokens, goingBack),
+      };
       const findings = [
-        ...(isStrict ? held : []),
-        ...(keepsLeases ? leased : []),
-        ...(isStrict || needsTokens ? tokens : []),
+        ...(isStrict ? broken.linearizable : []),
+        ...(keepsLeases ? broken.regular : []),
+        ...(isStrict || needsTokens ? broken.sequential : []),
       ];
       const late = locks.map(lateWrites);
       const details = {
         acquired: locks.reduce((sum, { length }) => sum + length, 0),
         writes: locks.flat().reduce((sum, { writes }) => sum + writes.length, 0),
-        twoHolders: held.length,
+        twoHolders: held.filter(isOfOneLock).length,
         lateWrites: late.reduce((sum, each) => sum + each.late, 0),
         stoppedByTokens: late.reduce((sum, each) => sum + each.stoppedByTokens, 0),
-        ...outcomesOf({ linearizable: held, regular: leased, sequential: tokens }),
+        ...outcomesOf(broken),
       };
-      const hasTokens = locks.flat().some(({ token }) => token !== null);
-      const doubt =
-        details.acquired === 0
-          ? (whyNothingIsProven(history) ?? "Nobody got a lock: that proves nothing.")
-          : needsTokens && !hasTokens
-            ? "No lock came with a token, and nothing else was promised."
-            : null;
-      return verdictOn(findings, doubt, { details });
+      const whyUnknown = (): string | null => {
+        if (details.acquired === 0)
+          return whyNothingIsProven(history) ?? "No acquire succeeded, so nothing was tested.";
+        if (needsTokens && locks.flat().every(({ token }) => token === null))
+          return "No lock came with a token, and nothing else was promised.";
+        if ([...held, ...leased, ...tokens].some(hasDifferentValues))
+          return 'Acquires with different values conflict, but those values may name different locks. Invoke them with {"lock":...} or {"client":...}, and return tokens as {"token":...}.';
+        const possible = locks.flatMap((each) => withinLeases(each, Number.POSITIVE_INFINITY));
+        if ((isStrict || keepsLeases) && possible.length > 0)
+          return "A lock was granted while it may still have been leased. To decide this, record times, and the length of each lease as leaseMs.";
+        return null;
+      };
+      return withSetAside(verdictOn(findings, whyUnknown(), { details }), ignored.all);
     },
   };
 }
 
-function atOnce(holdings: readonly Holding[]): readonly Finding[] {
-  const overlaps = overlapsIn(
+/** Locks that were granted while another client acted as the holder, or held the lock without a lease. */
+function atOnce(holdings: readonly Holding[]): readonly Overlap[] {
+  return overlapsIn(
     holdings,
     ({ granted }) => granted.index,
-    ({ last }) => last.index,
-  );
-  return overlaps.map(({ earlier, later }) =>
-    finding("two-holders", earlier, later, [
-      `and still ${earlier.last.f === "release" ? "held it when it gave it back" : "wrote under it"} at line ${lineOf(earlier.last)}`,
-      `${who(later)} got it meanwhile, at line ${lineOf(later.granted)}`,
-    ]),
+    ({ freedBy, last, leaseEndNs }) =>
+      leaseEndNs === Number.POSITIVE_INFINITY
+        ? Math.max(last.index, freedBy?.index ?? Number.POSITIVE_INFINITY)
+        : last.index,
   );
 }
 
-function withinLeases(holdings: readonly Holding[]): readonly Finding[] {
+/** @param unknownEndNs the end to assume for a lease of unknown length. */
+function withinLeases(holdings: readonly Holding[], unknownEndNs: number): readonly Overlap[] {
   const overlaps = overlapsIn(
     holdings,
     ({ granted }) => granted.time,
-    ({ last, leaseEndNs }) => Math.min(last.time, leaseEndNs),
+    ({ freedBy, last, leaseEndNs }) =>
+      Math.min(
+        Math.max(last.time, freedBy?.time ?? Number.POSITIVE_INFINITY),
+        leaseEndNs ?? unknownEndNs,
+      ),
   );
-  return overlaps.map(({ earlier, later }) =>
-    finding("overlapping-leases", earlier, later, [
-      `and acted under its lease up to line ${lineOf(earlier.last)}`,
-      `${who(later)} got it before that lease had ended, at line ${lineOf(later.granted)}`,
-    ]),
+  // A grant that arrives after the end of its own lease may have come before the other one.
+  return overlaps.filter(
+    ({ later }) => (later.leaseEndNs ?? Number.POSITIVE_INFINITY) > later.granted.time,
   );
 }
 
-function goingBack({ earlier, later }: Overlap): Finding {
+function hasDifferentValues({ earlier, later }: Overlap): boolean {
+  const [a = null, b = null] = [earlier, later].map((each) =>
+    bareValueOf(each.acquire, each.granted),
+  );
+  return a !== null && b !== null && !jsonEqual(a, b);
+}
+
+/** The same integer in both invocations and both completions is the name of the lock, not a token. */
+function isRepeatedName({ earlier, later }: Overlap): boolean {
+  const values = [earlier.acquire, earlier.granted, later.acquire, later.granted];
+  return values.every(({ value }) => typeof value === "number" && value === later.granted.value);
+}
+
+function isOfOneLock(overlap: Overlap): boolean {
+  return !hasDifferentValues(overlap);
+}
+
+type Describe = (overlap: Overlap) => DraftFinding;
+
+function twoHolders({ earlier, later }: Overlap): DraftFinding {
+  const { last } = earlier;
+  const how =
+    last.index < later.granted.index
+      ? "without a lease, and had not released it"
+      : text`and still ${last.f === "write" ? "wrote under it" : "held it until its release"} at ${opRef(last.index)}`;
+  return finding("two-holders", earlier, later, [
+    how,
+    text`${who(later)} got it meanwhile, at ${opRef(later.granted.index)}`,
+  ]);
+}
+
+function overlappingLeases({ earlier, later }: Overlap): DraftFinding {
+  const { last } = earlier;
+  return finding("overlapping-leases", earlier, later, [
+    last.index < later.granted.index
+      ? "and had not released it"
+      : text`and acted under its lease up to ${opRef(last.index)}`,
+    text`${who(later)} got it before that lease had ended, at ${opRef(later.granted.index)}`,
+  ]);
+}
+
+function goingBack({ earlier, later }: Overlap): DraftFinding {
   return finding("token-went-back", earlier, later, [
     `with token ${earlier.token}`,
-    `${who(later)} got it at line ${lineOf(later.granted)}, with token ${later.token}`,
+    text`${who(later)} got it at ${opRef(later.granted.index)}, with token ${String(later.token)}`,
   ]);
 }
 
@@ -112,13 +179,14 @@ function finding(
   anomaly: string,
   earlier: Holding,
   later: Holding,
-  [how, then]: readonly [string, string],
-): Finding {
+  [how, then]: readonly [Text, Text],
+): DraftFinding {
   const { key } = later;
+  const lock = key === undefined ? "the lock" : `lock ${canonicalJson(key)}`;
   const ops = [earlier.acquire, earlier.granted, earlier.last, later.acquire, later.granted];
   return {
     anomaly,
-    message: `${who(earlier)} got lock ${canonicalJson(key ?? null)} at line ${lineOf(earlier.granted)}, ${how}; ${then}`,
+    message: text`${who(earlier)} got ${lock} at ${opRef(earlier.granted.index)}, ${how}; ${then}`,
     ops: [...new Set(ops.map(({ index }) => index))].sort((a, b) => a - b),
     ...(key !== undefined && { key }),
   };

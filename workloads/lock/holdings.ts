@@ -1,68 +1,150 @@
-import { z } from "zod";
-import type { History, Operation } from "../../harness/core/history.ts";
+import { groupBy, type History, type Operation, outcomeOf } from "../../harness/core/history.ts";
 import { NS_PER_MS, type TimeNs } from "../../harness/core/ids.ts";
-import type { Json } from "../../harness/core/json.ts";
-import type { Op } from "../../harness/core/op.ts";
+import { canonicalJson, type Json } from "../../harness/core/json.ts";
+import { lineOf, type Op } from "../../harness/core/op.ts";
+import { SetAsideTally } from "../../harness/core/set-aside.ts";
+import { fieldsOf, grantOf, lockOf } from "./grants.ts";
 
-/** From when a client was given a lock to when it last acted as its holder. */
+/** The period in which one client held a lock. */
 export interface Holding {
   readonly key: Json | undefined;
   readonly acquire: Op;
   readonly granted: Op;
-  readonly token: number | null;
-  /** When its lease ended, counted from when it asked; Infinity: nobody said that it does. */
-  readonly leaseEndNs: TimeNs;
-  /** The call of its last write, or of its release: until then it took itself for the holder. */
+  readonly token: bigint | null;
+  /** When its lease ended, counted from the invocation. Infinity: it has no lease. Null: the length of the lease is unknown. */
+  readonly leaseEndNs: TimeNs | null;
+  /** The invocation of its last write or of its release. Until then, the client acted as the holder. */
   readonly last: Op;
+  /** The first operation that may have freed the lock. Null: there is none. */
+  readonly freedBy: Op | null;
   readonly writes: readonly Write[];
 }
 
-/** One that the resource took. */
+/** A write that the guarded resource accepted and numbered. */
 export interface Write {
   readonly op: Op;
-  /** Which one it was of all at this resource. */
+  /** Its position among all writes to this resource. */
   readonly count: number;
 }
 
-/** What a client was given. */
-const grantSchema = z
-  .object({ token: z.number().nullable().default(null), leaseMs: z.number().optional() })
-  .catch({ token: null });
-const writeSchema = z.object({ count: z.number() });
+type Open = { -readonly [K in keyof Holding]: Holding[K] } & {
+  writes: Write[];
+  /** The number of acquires that the client has not released. More than one for a reentrant lock. */
+  depth: number;
+  /** The token of this acquire or of an outer one. */
+  heldToken: bigint | null;
+  /** Whether its last release failed. The client may have given up on the lock. */
+  hasTriedRelease?: boolean;
+};
 
-type Open = { -readonly [K in keyof Holding]: Holding[K] } & { writes: Write[] };
+const ACQUIRES = /^(?:try[-_]?)?(?:acquire|lock)$/i;
+const RELEASES = /^(?:release|unlock)$/i;
 
-/** All holdings of each lock, in the order in which they began. */
-export function holdingsOf(history: History): readonly (readonly Holding[])[] {
-  return [...history.byKey().values()].map((operations) =>
-    holdingsOfOne(operations).sort((a, b) => a.granted.index - b.granted.index),
+/** Errors of a release that tell the client that it has lost the lock. */
+const NOT_HELD = /not.?(?:held|found|(?:lock.?)?owner|holder|locked)|expired|lost|precondition/i;
+
+/**
+ * All holdings of each lock, in the order in which they were granted.
+ *
+ * @param ignored receives what the history contains and the holdings do not.
+ * @throws UsageError if a token or a lease has an unusable value.
+ */
+export function holdingsOf(
+  history: History,
+  ignored: SetAsideTally = new SetAsideTally(),
+): readonly (readonly Holding[])[] {
+  const lastLocks = new Map<Op["process"], Json | undefined>();
+  const locks = groupBy(history.operations, ({ invoke }) => {
+    // Where only acquires name the lock, other operations refer to the last lock of their process.
+    const lock = lockOf(invoke) ?? lastLocks.get(invoke.process);
+    lastLocks.set(invoke.process, lock);
+    return canonicalJson(lock ?? null);
+  });
+  return [...locks.values()].map((operations) =>
+    holdingsOfOne(operations, history, ignored).sort((a, b) => a.granted.index - b.granted.index),
   );
 }
 
-function holdingsOfOne(operations: readonly Operation[]): Holding[] {
+function holdingsOfOne(
+  operations: readonly Operation[],
+  { facts: { hasTimes } }: History,
+  ignored: SetAsideTally,
+): Holding[] {
   const open = new Map<Op["process"], Open>();
-  const all: Holding[] = [];
-  for (const { completion, invoke } of operations) {
-    const { f, key, process } = invoke;
+  const all: Open[] = [];
+  const strayReleases: Operation[] = [];
+  for (const operation of operations) {
+    const { completion, invoke } = operation;
+    const { f, process } = invoke;
+    const outcome = outcomeOf(operation);
     const holding = open.get(process);
-    if (f === "acquire" && completion?.type === "ok") {
-      const begun = begin(key, invoke, completion);
-      open.set(process, begun);
-      all.push(begun);
-    } else if (holding !== undefined && f === "release") {
-      holding.last = invoke;
-      open.delete(process);
-    } else if (holding !== undefined && f === "write" && completion?.type === "ok") {
-      const { count } = writeSchema.parse(completion.value);
-      holding.last = invoke;
-      holding.writes.push({ op: completion, count });
+    if (ACQUIRES.test(f)) {
+      if (completion?.type === "ok" && completion.value !== false) {
+        const { leaseMs, token } = grantOf(invoke, completion, ignored);
+        const isTimed = leaseMs !== null && (hasTimes || leaseMs === Number.POSITIVE_INFINITY);
+        const leaseEndNs = isTimed ? invoke.time + leaseMs * NS_PER_MS : null;
+        const begun = begin(invoke, completion, { token, leaseEndNs }, holding);
+        open.set(process, begun);
+        all.push(begun);
+      }
+    } else if (RELEASES.test(f)) {
+      if (holding !== undefined) release(holding, operation);
+      else if (outcome !== "fail") strayReleases.push(operation);
+      if (holding?.depth === 0) open.delete(process);
+    } else if (f === "write" || f === "read") {
+      if (holding !== undefined && f === "write" && completion?.type === "ok")
+        write(holding, invoke, completion);
+    } else if (outcome !== "fail") {
+      const why = "the lock checker knows acquire, release, write and read";
+      ignored.add({ what: `operation '${f}'`, why, mayHide: true }, lineOf(invoke));
+      if (holding !== undefined) holding.freedBy ??= invoke;
     }
+    // A client that crashes may lose its session, and its locks with it.
+    if (holding !== undefined && completion?.type === "info") holding.freedBy ??= invoke;
   }
+  for (const holding of all) freeByOthers(holding, strayReleases);
   return all;
 }
 
-function begin(key: Json | undefined, acquire: Op, granted: Op): Open {
-  const { leaseMs = Number.POSITIVE_INFINITY, token } = grantSchema.parse(granted.value);
-  const leaseEndNs = acquire.time + leaseMs * NS_PER_MS;
-  return { key, acquire, granted, token, leaseEndNs, last: granted, writes: [] };
+/** @param held the holding that the same client has not released. */
+function begin(
+  acquire: Op,
+  granted: Op,
+  { leaseEndNs, token }: Pick<Holding, "token" | "leaseEndNs">,
+  held: Open | undefined,
+): Open {
+  const begun = { key: lockOf(acquire), acquire, granted, leaseEndNs, last: granted, writes: [] };
+  if (held !== undefined) held.freedBy ??= acquire;
+  if (held === undefined || held.hasTriedRelease)
+    return { ...begun, token, freedBy: null, depth: 1, heldToken: token };
+  // A reentrant lock returns the token of the outer acquire again.
+  const own = token === held.heldToken ? null : token;
+  const heldToken = token ?? held.heldToken;
+  return { ...begun, token: own, freedBy: null, depth: held.depth + 1, heldToken };
+}
+
+function release(holding: Open, { completion, invoke }: Operation): void {
+  const isFailed = completion?.type === "fail";
+  // Once the lock may be free, only a successful release shows that the client still held it.
+  if (holding.freedBy === null || completion?.type === "ok") holding.last = invoke;
+  holding.hasTriedRelease = isFailed;
+  const isLeased = holding.leaseEndNs !== Number.POSITIVE_INFINITY;
+  if (isFailed && !isLeased && !NOT_HELD.test(canonicalJson(completion.error ?? null))) return;
+  holding.freedBy ??= invoke;
+  holding.depth = isFailed ? 0 : holding.depth - 1;
+}
+
+function write(holding: Open, invoke: Op, completion: Op): void {
+  holding.last = invoke;
+  const count = fieldsOf(completion.value).get("count");
+  if (typeof count === "number") holding.writes.push({ op: completion, count });
+}
+
+/** Some locks let any client release them, and a client that crashed continues under a new process number. */
+function freeByOthers(holding: Open, releases: readonly Operation[]): void {
+  const first = releases.find(
+    ({ completion }) => completion?.type !== "ok" || completion.index > holding.acquire.index,
+  )?.invoke;
+  if (first !== undefined && first.index < (holding.freedBy?.index ?? Number.POSITIVE_INFINITY))
+    holding.freedBy = first;
 }

@@ -22,7 +22,7 @@ export const lock: Workload = {
     const { callTimeoutMs, nodes } = options;
     return openLockClient({ session, home, nodes, callTimeoutMs }, resourceOf(options));
   },
-  checkers: (promised) => [lockChecker({ claimed: objectModelsIn(promised) })],
+  checkers: (promised) => [lockChecker({ claimed: objectModelsIn(promised), endsAtLastUse: true })],
 };
 
 /** By the options of a run, which all its clients have in common. */

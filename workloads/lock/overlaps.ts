@@ -32,7 +32,7 @@ export function tokensGoingBack(holdings: readonly Holding[]): readonly Overlap[
   const withTokens = holdings.filter(({ token }) => token !== null);
   const asked = withTokens.toSorted((a, b) => a.acquire.index - b.acquire.index);
   const found: Overlap[] = [];
-  const owners = new Map<number, Holding>();
+  const owners = new Map<bigint | number, Holding>();
   let highest: Holding | null = null;
   let given = 0;
   for (const later of asked) {
@@ -53,7 +53,7 @@ function isBefore(one: Holding | undefined, later: Holding): boolean {
   return one !== undefined && one.granted.index < later.acquire.index;
 }
 
-function tokenOf({ token }: Holding): number {
+function tokenOf({ token }: Holding): bigint | number {
   return token ?? Number.NEGATIVE_INFINITY;
 }
 
@@ -66,7 +66,7 @@ export function lateWrites(holdings: readonly Holding[]): {
     .flatMap((holding, place) => holding.writes.map(({ count }) => ({ count, place, holding })))
     .sort((a, b) => a.count - b.count);
   let latest = 0;
-  let highest = Number.NEGATIVE_INFINITY;
+  let highest: bigint | number = Number.NEGATIVE_INFINITY;
   const counts = { late: 0, stoppedByTokens: 0 };
   for (const { holding, place } of writes) {
     if (place < latest) {
@@ -74,7 +74,7 @@ export function lateWrites(holdings: readonly Holding[]): {
       if (tokenOf(holding) < highest) counts.stoppedByTokens++;
     }
     latest = Math.max(latest, place);
-    highest = Math.max(highest, tokenOf(holding));
+    if (tokenOf(holding) > highest) highest = tokenOf(holding);
   }
   return counts;
 }
