@@ -1,9 +1,13 @@
 import type { Checker } from "../../harness/checkers/checker.ts";
 import { namedReason, verdictOn } from "../../harness/checkers/findings.ts";
 import type { NamedChecker } from "../../harness/checkers/named-checker.ts";
+import { renderFinding } from "../../harness/core/render.ts";
 import type { Finding } from "../../harness/core/verdict.ts";
 import { findingsIn, LOG_ANOMALIES } from "./findings.ts";
+import { jepsenLogHistories } from "./jepsen-history.ts";
+import { hasJepsenShape } from "./jepsen-operations.ts";
 import { type LogHistory, logHistories } from "./log-history.ts";
+import { readCycles, TRANSACTION_LOG_ANOMALIES } from "./read-cycles.ts";
 
 export const KAFKA: NamedChecker = {
   name: "kafka",
@@ -18,17 +22,17 @@ export const KAFKA: NamedChecker = {
 export function logChecker(): Checker {
   return {
     name: "kafka",
-    anomalies: LOG_ANOMALIES,
+    anomalies: { ...LOG_ANOMALIES, ...TRANSACTION_LOG_ANOMALIES },
     async check(history) {
-      const logs = logHistories(history);
-      const findings = ofEachKindFirst(logs.flatMap(findingsIn));
+      const logs = hasJepsenShape(history) ? jepsenLogHistories(history) : logHistories(history);
+      const drafts = [...logs.flatMap(findingsIn), ...readCycles(logs)];
+      const findings = ofEachKindFirst(drafts.map((draft) => renderFinding(draft, history)));
       const unseen = logs.reduce((sum, log) => sum + unseenCount(log), 0);
       const acknowledged = logs.reduce((sum, log) => sum + acknowledgedIn(log).length, 0);
       const counts = Object.fromEntries(
-        Object.keys(LOG_ANOMALIES).map((name) => [
-          name,
-          findings.filter(({ anomaly }) => anomaly === name).length,
-        ]),
+        [
+          ...new Set([...Object.keys(LOG_ANOMALIES), ...findings.map(({ anomaly }) => anomaly)]),
+        ].map((name) => [name, findings.filter(({ anomaly }) => anomaly === name).length]),
       );
       const details = { logs: logs.length, acknowledged, unseen, ...counts };
       return verdictOn(

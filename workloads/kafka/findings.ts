@@ -1,5 +1,6 @@
-import { lineOf, type Op } from "../../harness/core/op.ts";
-import type { Finding } from "../../harness/core/verdict.ts";
+import type { Op } from "../../harness/core/op.ts";
+import type { DraftFinding } from "../../harness/core/render.ts";
+import { opRef, type Text, text } from "../../harness/core/text.ts";
 import type { LogHistory, Poll, Send } from "./log-history.ts";
 
 /** What each kind of finding means. */
@@ -24,13 +25,13 @@ interface Placed {
 }
 
 /** All that is wrong with one log. */
-export function findingsIn(log: LogHistory): readonly Finding[] {
+export function findingsIn(log: LogHistory): readonly DraftFinding[] {
   const placed = new Map<number, Placed>();
   const places = new Map<string, readonly [number, Op]>();
-  const findings: Finding[] = [];
-  const report = (anomaly: LogAnomaly, message: string, ops: readonly Op[]): void => {
+  const findings: DraftFinding[] = [];
+  const report = (anomaly: LogAnomaly, message: Text, ops: readonly Op[]): void => {
     const lines = [...new Set(ops.map(({ index }) => index))].sort((a, b) => a - b);
-    findings.push({ anomaly, message: `log ${log.key}: ${message}`, ops: lines, key: log.key });
+    findings.push({ anomaly, message: text`log ${log.key}: ${message}`, ops: lines, key: log.key });
   };
   const place = (offset: number, message: string, shownBy: Op): void => {
     const there = placed.get(offset);
@@ -38,7 +39,7 @@ export function findingsIn(log: LogHistory): readonly Finding[] {
     else if (there.message !== message)
       report(
         "inconsistent-offsets",
-        `offset ${offset} has ${there.message} (line ${lineOf(there.shownBy)}) and ${message} (line ${lineOf(shownBy)})`,
+        text`offset ${offset} has ${there.message} (${opRef(there.shownBy.index)}) and ${message} (${opRef(shownBy.index)})`,
         [there.shownBy, shownBy],
       );
     const before = places.get(message);
@@ -46,23 +47,24 @@ export function findingsIn(log: LogHistory): readonly Finding[] {
     else if (before[0] !== offset)
       report(
         "duplicate",
-        `${message} is at offset ${before[0]} (line ${lineOf(before[1])}) and at ${offset} (line ${lineOf(shownBy)})`,
+        text`${message} is at offset ${before[0]} (${opRef(before[1].index)}) and at ${offset} (${opRef(shownBy.index)})`,
         [before[1], shownBy],
       );
   };
   for (const { end, message, offset } of log.sends)
     if (end !== null && offset !== null) place(offset, message, end);
-  for (const { end, pairs } of log.polls)
+  const allPolls = [...log.polls, ...(log.abortedPolls ?? [])];
+  for (const { end, pairs } of allPolls)
     for (const [offset, message] of pairs) place(offset, message, end);
   judgeMessages(log, report);
-  judgeSends(log, report);
+  judgeSends(log, (message) => places.get(message)?.[0] ?? null, report);
   const offsets = [...placed.keys()].sort((a, b) => a - b);
-  for (const poll of log.polls) judgeOrder(poll, report);
+  for (const poll of allPolls) judgeOrder(poll, report);
   judgeGaps(log, { offsets, placed }, report);
   return findings;
 }
 
-type Report = (anomaly: LogAnomaly, message: string, ops: readonly Op[]) => void;
+type Report = (anomaly: LogAnomaly, message: Text, ops: readonly Op[]) => void;
 
 function judgeMessages({ polls, sends }: LogHistory, report: Report): void {
   const sentAs = new Map(sends.map((send) => [send.message, send]));
@@ -73,7 +75,7 @@ function judgeMessages({ polls, sends }: LogHistory, report: Report): void {
       if (told.has(message)) continue;
       if (send === undefined || send.invoke.index > end.index) {
         told.add(message);
-        report("thin-air-read", `line ${lineOf(end)} has ${message}, which nobody had sent`, [
+        report("thin-air-read", text`${opRef(end.index)} has ${message}, which nobody had sent`, [
           invoke,
           end,
         ]);
@@ -81,16 +83,23 @@ function judgeMessages({ polls, sends }: LogHistory, report: Report): void {
         told.add(message);
         report(
           "aborted-read",
-          `line ${lineOf(end)} has ${message}, whose send (line ${lineOf(send.invoke)}) failed`,
+          text`${opRef(end.index)} has ${message}, whose send (${opRef(send.invoke.index)}) failed`,
           [send.invoke, send.end ?? send.invoke, end],
         );
       }
     }
 }
 
-function judgeSends({ sends }: LogHistory, report: Report): void {
+/** @param offsetOf gives the offset at which a poll returned a message, for sends that were acknowledged without one. */
+function judgeSends(
+  { sends }: LogHistory,
+  offsetOf: (message: string) => number | null,
+  report: Report,
+): void {
   const last = new Map<Op["process"], Send>();
-  for (const send of sends) {
+  for (const each of sends) {
+    const isUnplaced = each.outcome === "ok" && each.offset === null;
+    const send = isUnplaced ? { ...each, offset: offsetOf(each.message) } : each;
     const { end, invoke, offset } = send;
     if (offset === null || end === null) continue;
     const before = last.get(invoke.process);
@@ -98,7 +107,7 @@ function judgeSends({ sends }: LogHistory, report: Report): void {
     if (before?.end && before.offset !== null && before.offset > offset)
       report(
         "nonmonotonic-send",
-        `process ${invoke.process} sent ${before.message} and got offset ${before.offset} (line ${lineOf(before.end)}), then ${send.message} and got ${offset} (line ${lineOf(end)})`,
+        text`process ${invoke.process} sent ${before.message} and got offset ${before.offset} (${opRef(before.end.index)}), then ${send.message} and got ${offset} (${opRef(end.index)})`,
         [before.end, invoke, end],
       );
   }
@@ -108,8 +117,9 @@ function judgeOrder({ end, from, invoke, pairs }: Poll, report: Report): void {
   let previous = from - 1;
   for (const [offset] of pairs) {
     if (offset <= previous) {
-      const instead = previous === from - 1 ? `it asked from ${from}` : `after ${previous}`;
-      report("nonmonotonic-poll", `line ${lineOf(end)} has offset ${offset}, ${instead}`, [
+      const instead =
+        previous === from - 1 ? `but should start at ${from} or later` : `after ${previous}`;
+      report("nonmonotonic-poll", text`${opRef(end.index)} has offset ${offset}, ${instead}`, [
         invoke,
         end,
       ]);
@@ -126,7 +136,7 @@ interface Places {
 }
 
 /** What polls went past. One that a settled poll did not get, though it got nothing later either, is gone too. */
-function judgeGaps({ polls, sends }: LogHistory, known: Places, report: Report): void {
+function judgeGaps({ polls, readThrough, sends }: LogHistory, known: Places, report: Report): void {
   const seen = new Set(polls.flatMap(({ pairs }) => pairs.map(([, message]) => message)));
   const sent = new Map(sends.map((send) => [send.message, send]));
   const told = new Set<number>();
@@ -147,10 +157,22 @@ function judgeGaps({ polls, sends }: LogHistory, known: Places, report: Report):
       const found = isOver ? "found nothing more" : `went on to ${until}`;
       report(
         isLost ? "lost-write" : "poll-skip",
-        `${message} is at offset ${offset} (line ${lineOf(shownBy)}), and line ${lineOf(end)} asked from ${from} and ${found}${isLost ? "; no poll ever had it" : ""}`,
+        text`${message} is at offset ${offset} (${opRef(shownBy.index)}), and ${opRef(end.index)} polled from offset ${from} and ${found}${isLost ? "; no poll ever had it" : ""}`,
         [shownBy, invoke, end],
       );
     }
+  }
+  if (!readThrough) return;
+  const { end, invoke, offset: reached } = readThrough;
+  const found = Number.isFinite(reached) ? `returned offset ${reached}` : "found no more messages";
+  for (const { end: sentAt, message, offset } of sends) {
+    if (sentAt === null || offset === null || offset >= reached) continue;
+    if (seen.has(message) || told.has(offset)) continue;
+    report(
+      "lost-write",
+      text`${message} is at offset ${offset} (${opRef(sentAt.index)}), and the poll at ${opRef(end.index)} ${found}, but no poll returned ${message}`,
+      [sentAt, invoke, end],
+    );
   }
 }
 

@@ -1,4 +1,5 @@
 import { healedAtNs } from "../../harness/checkers/convergence/settling.ts";
+import { pairsOf } from "../../harness/core/exact.ts";
 import { type History, type Operation, outcomeOf } from "../../harness/core/history.ts";
 import { NS_PER_MS } from "../../harness/core/ids.ts";
 import { canonicalJson, type Json } from "../../harness/core/json.ts";
@@ -24,19 +25,34 @@ export interface Poll {
   readonly end: Op;
   /** The least offset that it asked for. */
   readonly from: number;
-  readonly pairs: readonly (readonly [number, string])[];
+  readonly pairs: readonly OffsetAndMessage[];
   readonly isSettled: boolean;
+}
+
+export type OffsetAndMessage = readonly [offset: number, message: string];
+
+/** A poll that reached this offset. Infinity: it reached the end of the log. */
+export interface ReadThrough {
+  readonly invoke: Op;
+  readonly end: Op;
+  readonly offset: number;
 }
 
 export interface LogHistory {
   readonly key: string;
   readonly sends: readonly Send[];
   readonly polls: readonly Poll[];
+  /** Polls of transactions that failed or are indeterminate. They show offsets, but do not count as delivery. */
+  readonly abortedPolls?: readonly Poll[];
+  /** Where polls do not record their start: some poll must have returned each committed message below this offset. */
+  readonly readThrough?: ReadThrough | null;
 }
 
-type Pair = readonly [number, Json];
-
-/** @throws UsageError for operations that are none of this workload. */
+/**
+ * The logs of a history that Faultline's own workload recorded.
+ *
+ * @throws UsageError for unknown operations and malformed values.
+ */
 export function logHistories(history: History): readonly LogHistory[] {
   const logs = new Map<string, { sends: Send[]; polls: Poll[] }>();
   const log = (key: string) => {
@@ -49,15 +65,8 @@ export function logHistories(history: History): readonly LogHistory[] {
     const { invoke, completion: end } = operation;
     if (invoke.f === "send") log(String(invoke.key)).sends.push(sendOf(operation));
     else if (invoke.f === "poll" && end?.type === "ok") {
-      const { from, msgs } = polledIn(end);
-      for (const [key, least] of Object.entries(from))
-        log(key).polls.push({
-          invoke,
-          end,
-          from: least,
-          pairs: (msgs[key] ?? []).map(([at, message]) => [at, canonicalJson(message)]),
-          isSettled: invoke.time >= settledNs,
-        });
+      for (const { key, ...polled } of polledIn(end))
+        log(key).polls.push({ invoke, end, ...polled, isSettled: invoke.time >= settledNs });
     } else if (invoke.f !== "poll" && invoke.f !== "assign") {
       throw unknownHere(invoke, "Logs have the operations send, poll and assign.");
     }
@@ -65,10 +74,13 @@ export function logHistories(history: History): readonly LogHistory[] {
   return [...logs].map(([key, { polls, sends }]) => ({ key, polls, sends }));
 }
 
-function settledAtNs(history: History): number {
+/** From this time on, a poll that returns nothing has reached the end of its logs. */
+export function settledAtNs(history: History): number {
   const lastSendNs = history.operations.reduce(
     (last, { invoke, completion }) =>
-      invoke.f === "send" ? Math.max(last, (completion ?? invoke).time) : last,
+      invoke.f === "send" || invoke.f === "txn"
+        ? Math.max(last, (completion ?? invoke).time)
+        : last,
     0,
   );
   return Math.max(healedAtNs(history), lastSendNs) + SETTLE_MS * NS_PER_MS;
@@ -77,18 +89,40 @@ function settledAtNs(history: History): number {
 function sendOf(operation: Operation): Send {
   const { invoke, completion: end } = operation;
   const outcome = outcomeOf(operation);
-  const offset = outcome === "ok" && end !== null ? (end.value as unknown as Pair)[0] : null;
-  return { message: canonicalJson(invoke.value), invoke, end, outcome, offset };
+  const send = { message: canonicalJson(invoke.value), invoke, end, outcome };
+  if (end?.type !== "ok") return { ...send, offset: null };
+  const offset = Array.isArray(end.value) ? end.value[0] : null;
+  if (isOffset(offset)) return { ...send, offset };
+  const hint =
+    "A send has a key and returns [offset, message], or its value is a list such as [[:send key message]].";
+  throw wrongLine(end, `a send returned ${canonicalJson(end.value).slice(0, 100)}`, hint);
 }
 
-interface Polled {
-  readonly from: Readonly<Record<string, number>>;
-  readonly msgs: Readonly<Record<string, readonly Pair[]>>;
+function polledIn(end: Op): readonly (Pick<Poll, "from" | "pairs"> & { readonly key: string })[] {
+  const malformed = () =>
+    wrongLine(
+      end,
+      `a poll returned ${canonicalJson(end.value).slice(0, 100)}`,
+      'A poll returns its start offsets and its messages, {"from":{"k":3},"msgs":{"k":[[3,"a"]]}}, or it is invoked with the value [[:poll]].',
+    );
+  const fields = new Map(pairsOf(end.value));
+  const [starts, messages] = ["from", "msgs"].map((name) => pairsOf(fields.get(name) ?? null));
+  if (!starts || !messages) throw malformed();
+  const byKey = new Map(messages);
+  return starts.map(([key, from]) => {
+    const pairs = messagesIn(byKey.get(key) ?? []);
+    if (pairs === null || !isOffset(from)) throw malformed();
+    return { key: String(key), from, pairs };
+  });
 }
 
-function polledIn(end: Op): Polled {
-  const value = end.value as unknown as Partial<Polled> | null;
-  if (value?.from && value.msgs) return { from: value.from, msgs: value.msgs };
-  const hint = 'It must say what was asked and what came: {"from":{"k":3},"msgs":{"k":[[3,"a"]]}}';
-  throw wrongLine(end, `a poll gave ${canonicalJson(end.value).slice(0, 100)}`, hint);
+/** Null if the value is not a list of `[offset, message]`. */
+export function messagesIn(value: Json): readonly OffsetAndMessage[] | null {
+  const isPair = (pair: Json) => Array.isArray(pair) && pair.length === 2 && isOffset(pair[0]);
+  if (!Array.isArray(value) || !value.every(isPair)) return null;
+  return value.map(([offset, message]) => [offset, canonicalJson(message)]);
+}
+
+export function isOffset(value: unknown): value is number {
+  return Number.isInteger(value);
 }
