@@ -50,14 +50,14 @@ describe("listAppend", () => {
     expect(messages(result)).toEqual([
       [
         "lost-update: T1 and T2 all read x as [] and then appended to it: none of them saw another's append.",
-        "  T1 = [r x []] [append x 1] (process 0, lines 0 to 2)",
-        "  T2 = [r x []] [append x 2] (process 1, lines 1 to 3)",
+        "  T1 = [r x []] [append x 1] (process 0, lines 1 to 3)",
+        "  T2 = [r x []] [append x 2] (process 1, lines 2 to 4)",
       ].join("\n"),
       [
         "G-single:",
-        "  T1 = [r x []] [append x 2] (process 1, lines 1 to 3)",
-        "  T2 = [r x []] [append x 1] (process 0, lines 0 to 2)",
-        "  T3 = [r x [1 2]] (process 0, lines 4 to 5)",
+        "  T1 = [r x []] [append x 2] (process 1, lines 2 to 4)",
+        "  T2 = [r x []] [append x 1] (process 0, lines 1 to 3)",
+        "  T3 = [r x [1 2]] (process 0, lines 5 to 6)",
         "Then:",
         "  T1 comes before T2: T1 read x as [], which does not show T2's append of 1, which comes later in T3's read of [1 2].",
         "  However, T2 comes before T1: T1 appended 2 to x after T2's 1, as T3's read of [1 2] shows: a contradiction.",
@@ -89,7 +89,7 @@ describe("listAppend", () => {
       ],
       contradiction: "T1 would have to come before itself.",
     });
-    expect(proof?.edges[1]?.reason).toBe("T2 had ended (line 1) before T1 began (line 2)");
+    expect(proof?.edges[1]?.reason).toBe("T2 completed (line 2) before T1 started (line 3)");
     expect(proof?.dot).toContain('"T1" -> "T2" [label="rw x"');
     expect(proof?.dot).toContain("T2 (process 8)\\nappend x 1");
   });
@@ -150,7 +150,7 @@ describe("listAppend", () => {
     ];
     expect((await checkFor(["serializable"], ...stale)).valid).toBe(true);
     const result = await check(...stale);
-    expect(messages(result).join()).toContain("T2 had ended (line 1) before T1 began (line 2)");
+    expect(messages(result).join()).toContain("T2 completed (line 2) before T1 started (line 3)");
     expect(anomalies(result)).toEqual(["G-single-realtime"]);
   });
 
@@ -294,7 +294,7 @@ describe("listAppend", () => {
   it("cannot tell who was read when a value was appended twice, or when nothing committed", async () => {
     expect(await check(...append("x", 1), ...append("x", 1))).toMatchObject({
       valid: "unknown",
-      reason: expect.stringContaining("1 was appended to x twice, on lines 0 and 2"),
+      reason: expect.stringContaining("1 was appended to x twice (lines 1, 3)"),
     });
     expect(await check([0, "invoke", [["append", "x", 1]]])).toMatchObject({ valid: "unknown" });
   });
@@ -364,6 +364,12 @@ describe("listAppend", () => {
       valid: "unknown",
       reason: expect.stringContaining("Too many reads of x missed too many writes to try each"),
     });
+  });
+
+  it("keeps a key that looks like a line number, and refers to operations by identity", async () => {
+    const { findings } = await check(...append("line 1", 1), ...read("line 1", []));
+    expect(findings?.[0]?.message).toContain("T2 = [append line 1 1] (process 8, lines 1 to 2)");
+    expect(findings?.[0]?.messageParts).toContainEqual({ text: "lines 1 to 2", ops: [0, 1] });
   });
 
   it("knows Jepsen's other names of models", () => {

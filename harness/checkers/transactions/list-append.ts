@@ -1,4 +1,6 @@
 import type { TransactionModel } from "../../core/consistency.ts";
+import { renderText } from "../../core/render.ts";
+import { opRefs, text } from "../../core/text.ts";
 import type { Checker } from "../checker.ts";
 import type { NamedChecker } from "../named-checker.ts";
 import { analyseListAppend } from "./analyse-list-append.ts";
@@ -50,8 +52,11 @@ function doubtOf(history: TransactionHistory): string | null {
     return "No transaction is known to have committed: that proves nothing.";
   const [twice] = duplicateWrites;
   if (twice === undefined) return null;
-  const [line, other] = twice.map((op) => invokedAt[opTransactions[op] as number]);
+  const places = opRefs(twice.map((op) => invokedAt[opTransactions[op] as number] as number));
   const value = showJson(history.versionValues[opVersions[twice[0]] as number] ?? null);
   const key = showJson(keys[opKeys[twice[0]] as number] ?? null);
-  return `${value} was appended to ${key} twice, on lines ${line} and ${other}: which of them a read saw cannot be told.`;
+  return renderText(
+    text`${value} was appended to ${key} twice (${places}), so a read does not show which append it saw. Append each value to a key only once.`,
+    history.source,
+  );
 }

@@ -12,8 +12,8 @@ describe("rwRegister", () => {
     expect(messages(result)).toEqual([
       [
         "G2-item:",
-        "  T1 = [r y nil] [w x 1] (process 0, lines 0 to 2)",
-        "  T2 = [r x nil] [w y 2] (process 1, lines 1 to 3)",
+        "  T1 = [r y nil] [w x 1] (process 0, lines 1 to 3)",
+        "  T2 = [r x nil] [w y 2] (process 1, lines 2 to 4)",
         "Then:",
         "  T1 comes before T2: T1 read y as nothing, and T2 wrote 2 after that, as y holds nothing before T2 or anybody writes.",
         "  However, T2 comes before T1: T2 read x as nothing, and T1 wrote 1 after that, as x holds nothing before T1 or anybody writes: a contradiction.",
@@ -71,11 +71,11 @@ describe("rwRegister", () => {
     );
     expect(messages(result)).toEqual([
       [
-        "cyclic-versions: the versions of x would have to come before themselves: their process ran T1, which wrote 1, before T2, which wrote 2; their process ran T3, which read 2, before T4, which read 1.",
-        "  T1 = [w x 1] (process 0, lines 0 to 1)",
-        "  T2 = [w x 2] (process 0, lines 2 to 3)",
-        "  T3 = [r x 2] (process 1, lines 4 to 5)",
-        "  T4 = [r x 1] (process 1, lines 6 to 7)",
+        "cyclic-versions: the versions of x form a cycle: their process ran T1, which wrote 1, before T2, which wrote 2; their process ran T3, which read 2, before T4, which read 1.",
+        "  T1 = [w x 1] (process 0, lines 1 to 2)",
+        "  T2 = [w x 2] (process 0, lines 3 to 4)",
+        "  T3 = [r x 2] (process 1, lines 5 to 6)",
+        "  T4 = [r x 1] (process 1, lines 7 to 8)",
       ].join("\n"),
     ]);
     const linear = await check(
@@ -85,7 +85,7 @@ describe("rwRegister", () => {
       txn(2, "r x 1"),
     );
     expect(messages(linear)[0]).toContain(
-      "T1, which wrote 1, had ended (line 1) before T2, which wrote 2, began (line 2)",
+      "T1, which wrote 1, completed (line 2) before T2, which wrote 2, started (line 3)",
     );
   });
 

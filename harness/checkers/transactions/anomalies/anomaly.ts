@@ -1,4 +1,5 @@
 import type { Json } from "../../../core/json.ts";
+import type { Text } from "../../../core/text.ts";
 import type { CycleName } from "../cycles/classify.ts";
 
 /** Anomalies that are no cycles, as Elle names them; `garbage-read`, `missing-null`, `fractured-read` and `wrong-shape` are our own. */
@@ -27,5 +28,5 @@ export interface PlainAnomaly {
   readonly transactions: readonly number[];
   readonly key?: Json;
   /** What is wrong, in words; `name(t)` is what a transaction is called in them. */
-  explain(name: (transaction: number) => string): string;
+  explain(name: (transaction: number) => string): Text;
 }

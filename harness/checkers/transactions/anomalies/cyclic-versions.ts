@@ -1,4 +1,5 @@
 import type { Json } from "../../../core/json.ts";
+import { joinText, text } from "../../../core/text.ts";
 import { shortestPath } from "../../graphs/cycles.ts";
 import type { Graph } from "../graph/graph.ts";
 import { successorsOf } from "../graph/successors.ts";
@@ -22,7 +23,7 @@ export function findCyclicVersions(
       explain: (name) => {
         const evidence = { ...order, graph: cyclic.graph };
         const steps = edgesOfCycle(cyclic).map((at) => versionReason(history, evidence, at, name));
-        return `the versions of ${showJson(key)} would have to come before themselves: ${steps.join("; ")}.`;
+        return text`the versions of ${showJson(key)} form a cycle: ${joinText(steps, "; ")}.`;
       },
     };
   });

@@ -1,4 +1,6 @@
 import { assertNever } from "../../../core/assert.ts";
+import { renderFinding } from "../../../core/render.ts";
+import { joinText } from "../../../core/text.ts";
 import type { Finding } from "../../../core/verdict.ts";
 import { MOST_FINDINGS } from "../../findings.ts";
 import { missingKeyText } from "../../never-written.ts";
@@ -17,12 +19,13 @@ export function tellBadReads(
     const involved = new Set(ops.map((op) => source.opTransactions[op] as number));
     const transactions = [...involved].sort((a, b) => a - b);
     const lines = transactions.map((transaction) => transactionText(source, transaction));
-    return {
+    const finding = {
       anomaly: bad.anomaly,
-      message: [...lines, contradictionIn(source, bad)].join("\n"),
+      message: joinText([...lines, contradictionIn(source, bad)], "\n"),
       ops: linesOf(source, transactions),
       key: source.keys[source.opKeys[bad.read] as number] ?? null,
     };
+    return renderFinding(finding, source.source);
   });
 }
 

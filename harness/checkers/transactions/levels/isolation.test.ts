@@ -96,9 +96,9 @@ test("an order of blind writes is searched for, and why there is none is told st
 });
 
 const PROOF = `no-order-of-writes:
-  T1 = [w x 2] [w y 2] (process 1, lines 1 to 4)
-  T2 = [w x 1] [w y 1] (process 0, lines 0 to 3)
-  T3 = [r x 1] [r y 2] (process 2, lines 2 to 5)
+  T1 = [w x 2] [w y 2] (process 1, lines 2 to 5)
+  T2 = [w x 1] [w y 1] (process 0, lines 1 to 4)
+  T3 = [r x 1] [r y 2] (process 2, lines 3 to 6)
 Then:
   T2 comes before T3: T3 read x as 1, which T2 wrote.
   T2 comes before T1: T1 cannot have written y before T2, as T3, which comes after T2, read it from T1.

@@ -25,10 +25,10 @@ test("tutorial: half of a transaction is seen, so reads are not atomic", () => {
   expect(anomalies).toMatchObject([{ anomaly: "fractured-read", ops: [0, 1, 2, 3, 4, 5, 6, 7] }]);
   expect(anomalies[0]?.message).toBe(
     [
-      "T0: process 0, line 0: w x 1, w y 1",
-      "T1: process 1, line 1: w x 2",
-      "T2: process 1, line 4: r y 1, r x 2",
-      "T3: process 1, line 6: r x 1",
+      "T0: process 0, line 1: w x 1, w y 1",
+      "T1: process 1, line 2: w x 2",
+      "T2: process 1, line 5: r y 1, r x 2",
+      "T3: process 1, line 7: r x 1",
       "T0 comes before T1: T2 read 1 from y, which T0 wrote; T2 read 2 from x, which T1 wrote, so T0's write of x came before that [FracturedWr]",
       "T1 comes before T0: T3 follows T1 in its process; T3 read 1 from x, which T0 wrote, so T1's write of x came before that [FracturedSo]",
       "so T0 would come before itself",
@@ -44,8 +44,8 @@ describe("what each level forbids", () => {
     expect(found("r x 1, w x 1")).toEqual(["none", "future-read"]);
     expect(found("w x 1, r x 0")).toEqual(["none", "internal"]);
     expect(proof("fail w x 1", "r x 1")).toEqual([
-      "T0: process 0, line 0: w x 1",
-      "T1: process 1, line 1: r x 1",
+      "T0: process 0, line 1: w x 1",
+      "T1: process 1, line 2: r x 1",
       "T1 read 1 from x, but T0, which would have written it, certainly failed",
     ]);
   });

@@ -1,4 +1,6 @@
 import { assertNever } from "../../../core/assert.ts";
+import { renderFinding } from "../../../core/render.ts";
+import { joinText } from "../../../core/text.ts";
 import type { ProofEdge, ProofNode } from "../../../core/transaction-proof.ts";
 import type { TransactionHistory } from "../input/transaction-history.ts";
 import { dotOf } from "../proof/dot.ts";
@@ -69,17 +71,20 @@ class CycleProof {
     const nodes = this.#nodes(transactions, edges);
     const finding = {
       anomaly,
-      message: [
-        ...transactions
-          .slice(0, MOST_STEPS)
-          .map((transaction) => transactionText(this.#source, transaction)),
-        ...steps,
-        contradiction,
-      ].join("\n"),
+      message: joinText(
+        [
+          ...transactions
+            .slice(0, MOST_STEPS)
+            .map((transaction) => transactionText(this.#source, transaction)),
+          ...steps,
+          contradiction,
+        ],
+        "\n",
+      ),
       ops: linesOf(this.#source, transactions),
     };
     const proof = { anomaly, nodes, edges, contradiction, dot: dotOf({ anomaly, nodes, edges }) };
-    return { finding, proof };
+    return { finding: renderFinding(finding, this.#source.source), proof };
   }
 
   #nodes(transactions: readonly number[], edges: readonly ProofEdge[]): readonly ProofNode[] {

@@ -1,4 +1,5 @@
 import { canonicalJson } from "../../../core/json.ts";
+import { opRef, type Text, text } from "../../../core/text.ts";
 import { READ, type TransactionHistory, UNKNOWN } from "../input/transaction-history.ts";
 
 const LONGEST_VALUE = 60;
@@ -6,9 +7,9 @@ const LONGEST_VALUE = 60;
 const MOST_OPERATIONS = 12;
 
 /** `T3: process 1, line 7: r x 2, w y 5`. Lines are those of the invocation. */
-export function transactionText(source: TransactionHistory, transaction: number): string {
+export function transactionText(source: TransactionHistory, transaction: number): Text {
   const { firstOps, invokedAt, processes, processNames } = source;
-  const process = processNames[processes[transaction] as number];
+  const process = String(processNames[processes[transaction] as number]);
   const first = firstOps[transaction] as number;
   const end = firstOps[transaction + 1] as number;
   const shown = Array.from({ length: Math.min(end - first, MOST_OPERATIONS) }, (_, i) =>
@@ -16,7 +17,7 @@ export function transactionText(source: TransactionHistory, transaction: number)
   );
   const rest = end - first - shown.length;
   const operations = [...shown, ...(rest > 0 ? [`and ${rest} more`] : [])].join(", ");
-  return `T${transaction}: process ${process}, line ${invokedAt[transaction]}: ${operations}`;
+  return text`T${transaction}: process ${process}, ${opRef(invokedAt[transaction] as number)}: ${operations}`;
 }
 
 function operationText(source: TransactionHistory, op: number): string {
@@ -36,6 +37,6 @@ export function valueText({ opVersions, versionValues }: TransactionHistory, op:
   if (version === UNKNOWN) return "?";
   const value = versionValues[version];
   if (value === undefined) return "nothing";
-  const text = canonicalJson(value);
-  return text.length > LONGEST_VALUE ? `${text.slice(0, LONGEST_VALUE)}…` : text;
+  const json = canonicalJson(value);
+  return json.length > LONGEST_VALUE ? `${json.slice(0, LONGEST_VALUE)}…` : json;
 }

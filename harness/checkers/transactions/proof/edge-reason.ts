@@ -1,4 +1,5 @@
 import type { Json } from "../../../core/json.ts";
+import { opRef, type Text, text } from "../../../core/text.ts";
 import { PROCESS, type REALTIME } from "../graph/graph.ts";
 import type { TransactionHistory } from "../input/transaction-history.ts";
 import type { Names } from "./names.ts";
@@ -6,7 +7,7 @@ import type { Names } from "./names.ts";
 /** Why one transaction comes before another; key and value are null where only time says so. */
 export interface EdgeReason {
   /** One clause, without a full stop. */
-  readonly reason: string;
+  readonly reason: Text;
   readonly key: Json;
   readonly value: Json;
 }
@@ -38,6 +39,6 @@ export function timeReason(
   const reason =
     kind === PROCESS
       ? `process ${process} ran ${first} before ${second}`
-      : `${first} had ended (line ${completedAt[from]}) before ${second} began (line ${invokedAt[to]})`;
+      : text`${first} completed (${opRef(completedAt[from] as number)}) before ${second} started (${opRef(invokedAt[to] as number)})`;
   return { reason, key: null, value: null };
 }

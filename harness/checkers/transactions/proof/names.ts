@@ -1,4 +1,5 @@
 import type { ProcessId } from "../../../core/ids.ts";
+import { opRange, opRef, type Text, text } from "../../../core/text.ts";
 import type { ProofNode } from "../../../core/transaction-proof.ts";
 import { microOperationsOf } from "../input/micro-operations-of.ts";
 import { showTransaction } from "../input/show.ts";
@@ -18,17 +19,15 @@ export class Names {
     return `T${known < 0 ? this.#transactions.push(transaction) : known + 1}`;
   };
 
-  /** All that were spoken of, one a line: `T1 = [append x 1] (process 0, lines 4 to 7)`. */
-  lines(): readonly string[] {
+  /** Every named transaction, one per line: `T1 = [append x 1] (process 0, lines 4 to 7)`. */
+  lines(): readonly Text[] {
     const { completedAt, invokedAt, processes, processNames } = this.#history;
     return this.#transactions.map((transaction, at) => {
       const end = completedAt[transaction] as number;
-      const lines =
-        end === Infinity
-          ? `line ${invokedAt[transaction]}, never ended`
-          : `lines ${invokedAt[transaction]} to ${end}`;
-      const process = processNames[processes[transaction] as number];
-      return `T${at + 1} = ${showTransaction(this.#history, transaction)} (process ${process}, ${lines})`;
+      const start = invokedAt[transaction] as number;
+      const lines = end === Infinity ? text`${opRef(start)}, outcome unknown` : opRange(start, end);
+      const process = String(processNames[processes[transaction] as number]);
+      return text`T${at + 1} = ${showTransaction(this.#history, transaction)} (process ${process}, ${lines})`;
     });
   }
 

@@ -1,3 +1,5 @@
+import { renderFinding, renderText } from "../../../core/render.ts";
+import { joinText, type Text, text } from "../../../core/text.ts";
 import type {
   ProofEdge,
   TransactionEdgeKind,
@@ -19,6 +21,9 @@ export interface Proven {
   readonly proof: TransactionProof;
 }
 
+/** An edge whose reason still refers to operations by identity. */
+export type DraftEdge = Omit<ProofEdge, "reason"> & EdgeReason;
+
 /** What the edges of a graph rest on. */
 export interface Reasons {
   readonly history: TransactionHistory;
@@ -30,18 +35,18 @@ export interface Reasons {
 export function proveCycle(reasons: Reasons, { edges, name }: Cycle): Proven {
   const names = new Names(reasons.history);
   const path = edges.map(({ from }) => names.nameOf(from));
-  const steps = edges.map((edge, at): ProofEdge => {
+  const steps = edges.map((edge, at): DraftEdge => {
     const kind = kindName(reasons.graph.kinds[edge.at] as number);
     const [from = "", to = ""] = [path[at], path[(at + 1) % path.length]];
     return { from, to, kind, ...reasons.reasonOf(edge, names) };
   });
   const told = steps.map(({ from, reason, to }, at) => {
     const isLast = at === steps.length - 1;
-    return `${isLast ? "However, " : ""}${from} comes before ${to}: ${reason}${isLast ? ": a contradiction" : ""}.`;
+    return text`${isLast ? "However, " : ""}${from} comes before ${to}: ${reason}${isLast ? ": a contradiction" : ""}.`;
   });
   const lines = ["Then:", ...indented(told)];
   const contradiction = `${path[0]} would have to come before itself.`;
-  return provenBy(names, {
+  return provenBy(reasons.history, names, {
     anomaly: name,
     edges: steps,
     contradiction,
@@ -54,11 +59,11 @@ export function provePlain(history: TransactionHistory, anomaly: PlainAnomaly): 
   const names = new Names(history);
   anomaly.transactions.forEach(names.nameOf);
   const told = anomaly.explain(names.nameOf);
-  const { finding, proof } = provenBy(names, {
+  const { finding, proof } = provenBy(history, names, {
     anomaly: anomaly.name,
     edges: [],
     contradiction: told,
-    message: (transactions) => [`${anomaly.name}: ${told}`, ...transactions],
+    message: (transactions) => [text`${anomaly.name}: ${told}`, ...transactions],
   });
   return {
     finding: { ...finding, ...(anomaly.key !== undefined && { key: anomaly.key }) },
@@ -69,17 +74,20 @@ export function provePlain(history: TransactionHistory, anomaly: PlainAnomaly): 
 /** What a proof says besides its transactions. */
 interface Told {
   readonly anomaly: string;
-  readonly edges: readonly ProofEdge[];
-  readonly contradiction: string;
-  message(transactions: readonly string[]): readonly string[];
+  readonly edges: readonly DraftEdge[];
+  readonly contradiction: Text;
+  message(transactions: readonly Text[]): readonly Text[];
 }
 
 /** A proof of the transactions that were named in it. */
-export function provenBy(names: Names, { anomaly, contradiction, edges, message }: Told): Proven {
+export function provenBy({ source }: TransactionHistory, names: Names, told: Told): Proven {
+  const { anomaly } = told;
   const nodes = names.nodes();
-  const text = message(indented(names.lines())).join("\n");
+  const message = joinText(told.message(indented(names.lines())), "\n");
+  const edges = told.edges.map((edge) => ({ ...edge, reason: renderText(edge.reason, source) }));
+  const contradiction = renderText(told.contradiction, source);
   return {
-    finding: { anomaly, ...closerName(edges), message: text, ops: names.ops() },
+    finding: renderFinding({ anomaly, ...closerName(edges), message, ops: names.ops() }, source),
     proof: { anomaly, nodes, edges, contradiction, dot: dotOf({ anomaly, nodes, edges }) },
   };
 }
@@ -97,6 +105,6 @@ const KINDS: Readonly<Record<number, TransactionEdgeKind>> = {
   [REALTIME]: "realtime",
 };
 
-function indented(lines: readonly string[]): readonly string[] {
-  return lines.map((line) => `  ${line}`);
+function indented(lines: readonly Text[]): readonly Text[] {
+  return lines.map((line) => text`  ${line}`);
 }

@@ -1,3 +1,4 @@
+import { opRef, type Text, text } from "../../../core/text.ts";
 import { type Edge, type Graph, PROCESS, REALTIME, RW, WR } from "../graph/graph.ts";
 import { showJson, showReturned, showVersion } from "../input/show.ts";
 import { READ, type TransactionHistory } from "../input/transaction-history.ts";
@@ -42,7 +43,7 @@ export function registerReason(
     kind === RW
       ? `${first} read ${key} as ${earlier}, and ${second} wrote ${showVersion(history, version)} after that`
       : `${second} wrote ${showVersion(history, version)} to ${key} after ${first}'s ${earlier}`;
-  const reason = `${deed}, as ${versionReason(history, order, detail, names.nameOf)}`;
+  const reason = text`${deed}, as ${versionReason(history, order, detail, names.nameOf)}`;
   return { reason, ...subjectOf(history, version) };
 }
 
@@ -57,7 +58,7 @@ export function versionReason(
   }: Pick<RegisterOrder, "accesses" | "graph" | "shownAfter" | "shownBy">,
   at: number,
   name: NameOf,
-): string {
+): Text {
   const place = graph.details[at] as number;
   const [from, to] = [sourceOf(graph, at), graph.targets[at] as number];
   const [earlier, later] = [vertexText(history, from), vertexText(history, to)];
@@ -72,7 +73,7 @@ export function versionReason(
     `${name(by)}, which ${deedOf(history, by, to)} ${later}`,
   ];
   if (graph.kinds[at] === SEQUENTIAL_KEYS) return `their process ran ${first}, before ${second}`;
-  return `${first}, had ended (line ${history.completedAt[after]}) before ${second}, began (line ${history.invokedAt[by]})`;
+  return text`${first}, completed (${opRef(history.completedAt[after] as number)}) before ${second}, started (${opRef(history.invokedAt[by] as number)})`;
 }
 
 /** The value of a version, or what the key holds in the beginning. */

@@ -146,8 +146,14 @@ function shorter(
   if (verdict.holds !== false) return whole;
   const proven = proveImpossible(analysis.reasons, graph, verdict.impossible, own);
   if (isSmallest) return proven;
-  const message = `${proven.finding.message}\n  Fewer transactions may do: looking for them was given up.`;
-  return { ...proven, finding: { ...proven.finding, message } };
+  const note = "\n  A smaller counterexample may exist: the search for one reached its limit.";
+  const { message, messageParts = [message] } = proven.finding;
+  const finding = {
+    ...proven.finding,
+    message: message + note,
+    messageParts: [...messageParts, note],
+  };
+  return { ...proven, finding };
 }
 
 /** All that is certain between transactions that took effect. */

@@ -1,9 +1,10 @@
 import { assertNever } from "../../../core/assert.ts";
 import type { Json } from "../../../core/json.ts";
-import type { ProofEdge, TransactionEdgeKind } from "../../../core/transaction-proof.ts";
+import { text } from "../../../core/text.ts";
+import type { TransactionEdgeKind } from "../../../core/transaction-proof.ts";
 import { showJson } from "../input/show.ts";
 import { Names } from "../proof/names.ts";
-import { kindName, type Proven, provenBy, type Reasons } from "../proof/prove.ts";
+import { type DraftEdge, kindName, type Proven, provenBy, type Reasons } from "../proof/prove.ts";
 import type { Choices } from "./choices.ts";
 import type { Impossible } from "./find-order.ts";
 import type { OrderEdge, OrderGraph } from "./order-graph.ts";
@@ -32,7 +33,7 @@ class Explanation {
   readonly #choices: Choices;
   readonly #names: Names;
   readonly #told = new Set<OrderEdge>();
-  readonly #steps: ProofEdge[] = [];
+  readonly #steps: DraftEdge[] = [];
 
   constructor(reasons: Reasons, graph: OrderGraph, choices: Choices) {
     this.#reasons = reasons;
@@ -44,9 +45,11 @@ class Explanation {
   tell({ choice, tried }: Impossible): Proven {
     const contradiction = this.#contradiction(choice, tried);
     const edges = this.#steps.slice(0, MOST_STEPS);
-    const told = edges.map(({ from, reason, to }) => `  ${from} comes before ${to}: ${reason}.`);
+    const told = edges.map(
+      ({ from, reason, to }) => text`  ${from} comes before ${to}: ${reason}.`,
+    );
     if (edges.length < this.#steps.length) told.push("  (steps left out)");
-    return provenBy(this.#names, {
+    return provenBy(this.#reasons.history, this.#names, {
       anomaly: "no-order-of-writes",
       edges,
       contradiction,
@@ -75,7 +78,7 @@ class Explanation {
     this.#tellAll(circle);
     const [first] = circle;
     return first === undefined
-      ? "What is certain goes round in a circle."
+      ? "The known dependencies form a cycle."
       : `${this.#names.nameOf(first.from)} would have to come before itself.`;
   }
 
@@ -114,7 +117,7 @@ class Explanation {
     });
   }
 
-  #reasonOf({ from, reason, to }: OrderEdge): Pick<ProofEdge, "key" | "kind" | "reason" | "value"> {
+  #reasonOf({ from, reason, to }: OrderEdge): Pick<DraftEdge, "key" | "kind" | "reason" | "value"> {
     const name = this.#names.nameOf;
     switch (reason.kind) {
       case "known":
