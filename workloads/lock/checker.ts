@@ -24,7 +24,8 @@ export interface LockOptions {
   readonly claimed: readonly ConsistencyModel[] | null;
   /**
    * Whether a client counts as the holder only until it last uses the lock. This suits Faultline's own clients, which write
-   * under every lock and stop relying on it when a release fails. Default: a client holds a lock until it is freed.
+   * under every lock and stop relying on it when a release fails. Otherwise, a client holds a lock until it is
+   * freed. Default: true if those clients recorded the history.
    */
   readonly endsAtLastUse?: boolean;
 }
@@ -38,7 +39,7 @@ export interface LockOptions {
  *
  * For a system that claims none of these, it only reports what happened.
  */
-export function lockChecker({ claimed, endsAtLastUse = false }: LockOptions): Checker {
+export function lockChecker({ claimed, endsAtLastUse }: LockOptions): Checker {
   const isStrict = claimed === null || claimed.includes("linearizable");
   const needsTokens = !isStrict && claimed.includes("sequential");
   const keepsLeases = !isStrict && claimed.includes("regular");
@@ -52,8 +53,10 @@ export function lockChecker({ claimed, endsAtLastUse = false }: LockOptions): Ch
     },
     async check(history) {
       const ignored = new SetAsideTally();
-      const locks = holdingsOf(history, ignored).map((holdings) =>
-        endsAtLastUse ? holdings.map((each) => ({ ...each, freedBy: each.last })) : holdings,
+      const recorded = holdingsOf(history, ignored);
+      const isUntilLastUse = endsAtLastUse ?? isOfOwnClients(recorded.flat());
+      const locks = recorded.map((holdings) =>
+        isUntilLastUse ? holdings.map((each) => ({ ...each, freedBy: each.last })) : holdings,
       );
       const held = locks.flatMap(atOnce);
       const leased = locks.flatMap((holdings) => withinLeases(holdings, Number.NEGATIVE_INFINITY));
@@ -96,6 +99,14 @@ export function lockChecker({ claimed, endsAtLastUse = false }: LockOptions): Ch
       return withSetAside(verdictOn(findings, whyUnknown(), { details }), ignored.all);
     },
   };
+}
+
+/** Faultline's clients record the node that granted each lock, and the number that the resource gave each write. */
+function isOfOwnClients(holdings: readonly Holding[]): boolean {
+  return (
+    holdings.every(({ granted }) => granted.node !== undefined) &&
+    holdings.some(({ writes }) => writes.length > 0)
+  );
 }
 
 /** Locks that were granted while another client acted as the holder, or held the lock without a lease. */

@@ -40,9 +40,6 @@ type Open = { -readonly [K in keyof Holding]: Holding[K] } & {
 const ACQUIRES = /^(?:try[-_]?)?(?:acquire|lock)$/i;
 const RELEASES = /^(?:release|unlock)$/i;
 
-/** Errors of a release that tell the client that it has lost the lock. */
-const NOT_HELD = /not.?(?:held|found|(?:lock.?)?owner|holder|locked)|expired|lost|precondition/i;
-
 /**
  * All holdings of each lock, in the order in which they were granted.
  *
@@ -129,7 +126,8 @@ function release(holding: Open, { completion, invoke }: Operation): void {
   if (holding.freedBy === null || completion?.type === "ok") holding.last = invoke;
   holding.hasTriedRelease = isFailed;
   const isLeased = holding.leaseEndNs !== Number.POSITIVE_INFINITY;
-  if (isFailed && !isLeased && !NOT_HELD.test(canonicalJson(completion.error ?? null))) return;
+  // Only a release frees a lock without a lease, whatever the error says.
+  if (isFailed && !isLeased) return;
   holding.freedBy ??= invoke;
   holding.depth = isFailed ? 0 : holding.depth - 1;
 }

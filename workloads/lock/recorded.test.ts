@@ -5,8 +5,8 @@ import { lockChecker } from "./checker.ts";
 
 const acquire = (process, result = "nil", type = "ok") =>
   ednOp(process, "acquire", "nil", { result, type });
-const release = (process, type = "ok", more = "") =>
-  ednOp(process, "release", "nil", { type, more });
+const release = (process, type = "ok") =>
+  ednOp(process, "release", "nil", { type });
 const inTurn = (first, second) => [acquire(0, first), release(0), acquire(1, second), release(1)];
 const check = (operations) => lockChecker({ claimed: null }).check(ednHistory(operations), BUDGET);
 
@@ -30,7 +30,16 @@ test.each([
   ["a release that never completed", [acquire(0), release(0).split("\n")[0], acquire(1)]],
   ["a holder that crashed", [acquire(0), ednOp(0, "write", "1", { type: "info" }), acquire(1)]],
   ["a release by another process", [acquire(0), release(5), acquire(1)]],
-  ["a lock that was lost", [acquire(0), release(0, "fail", ":error :not-held"), acquire(1)]],
+  ["a failed release of a lease", [acquire(0, "{:lease-ms 500}"), release(0, "fail"), acquire(1)]],
+  [
+    "Faultline's own clients, which give up after a failed release",
+    [
+      ednOp(0, "acquire", "nil", { more: ':node "n1"' }),
+      ednOp(0, "write", "nil", { result: "{:count 1}" }),
+      release(0, "fail"),
+      ednOp(1, "acquire", "nil", { more: ':node "n1"' }),
+    ],
+  ],
   ["a lease that ended", [acquire(0, "{:lease-ms 2}"), acquire(1)]],
   ["a try-lock that returned false", [acquire(0, "true"), acquire(1, "false")]],
   ["Hazelcast's missing fence", inTurn("{:fence 5}", "{:fence 0}")],
