@@ -169,8 +169,7 @@ describe("a system that never came back", () => {
     const result = await check(dead);
     expect(result).toMatchObject({
       valid: "unknown",
-      reason:
-        "No operation succeeded after the last heal (history index 3, at 200 ms): {n1} | {n2 n3}.",
+      reason: "No operation succeeded after the last heal (line 4, at 200 ms): {n1} | {n2 n3}.",
     });
     expect(result.findings).toBeUndefined();
   });

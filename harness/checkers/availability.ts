@@ -4,7 +4,8 @@ import { NS_PER_MS, NS_PER_S, type TimeNs } from "../core/ids.ts";
 import type { JsonObject } from "../core/json.ts";
 import { harnessNotes } from "../core/notes.ts";
 import type { Op } from "../core/op.ts";
-import type { CheckerResult } from "../core/verdict.ts";
+import { type DraftResult, renderResult } from "../core/render.ts";
+import { opRef, text } from "../core/text.ts";
 import { longestOutage } from "./availability-outage.ts";
 import { type Heal, type Recovery, recoveries } from "./availability-recovery.ts";
 import { stallOf } from "./availability-stall.ts";
@@ -52,7 +53,10 @@ export function availability(options: AvailabilityOptions = {}): Checker {
       if (excuse) return { valid: true, details: { ...details, progressNotOwed: excuse } };
       const last = afterHeals.at(-1);
       if (last?.state !== "none") return { valid: true, details };
-      return { ...deadAfter(last.heal, options.requireRecovery === true), details };
+      return {
+        ...renderResult(deadAfter(last.heal, options.requireRecovery === true), history),
+        details,
+      };
     },
   };
 }
@@ -116,11 +120,8 @@ function servedOverTime(history: History): JsonObject {
   return { served: { fromMs: toMs(beginNs), intervalSeconds: seconds, ok, ended } };
 }
 
-function deadAfter(
-  { index, timeNs, description }: Heal,
-  isViolation: boolean,
-): Omit<CheckerResult, "details"> {
-  const reason = `No operation succeeded after the last heal (history index ${index}, at ${toMs(timeNs)} ms): ${description}.`;
+function deadAfter({ index, timeNs, description }: Heal, isViolation: boolean): DraftResult {
+  const reason = text`No operation succeeded after the last heal (${opRef(index)}, at ${toMs(timeNs)} ms): ${description}.`;
   if (!isViolation) return { valid: "unknown", reason };
   const finding = { anomaly: "no-recovery", message: reason, ops: [index] };
   return { valid: false, reason, findings: [finding] };

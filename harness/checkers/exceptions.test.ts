@@ -45,7 +45,7 @@ test("a client that crashed makes the run unknown, in whichever shape it was rec
     ]);
     expect(await exceptions().check(history, BUDGET)).toMatchObject({
       valid: "unknown",
-      reason: `The client crashed in 2 operations, first in 'cas' (history index 3): ${JSON.stringify(error)}.`,
+      reason: `The client crashed in 2 operations, first in 'cas' (line 4): ${JSON.stringify(error)}.`,
       details: { groups: [{ error: "client-crashed", count: 2, firstIndex: 3 }] },
     });
   }

@@ -1,6 +1,8 @@
 import type { History } from "../core/history.ts";
 import { canonicalJson, type Json, type JsonObject } from "../core/json.ts";
 import { errorName } from "../core/op.ts";
+import { renderText } from "../core/render.ts";
+import { opRef, text } from "../core/text.ts";
 import type { Checker } from "./checker.ts";
 import type { NamedChecker } from "./named-checker.ts";
 
@@ -38,7 +40,10 @@ export function exceptions(): Checker {
       const count = crashes.reduce((sum, group) => sum + group.count, 0);
       return {
         valid: "unknown",
-        reason: `The client crashed in ${count} operations, first in '${first.f}' (history index ${first.firstIndex}): ${canonicalJson(first.example)}.`,
+        reason: renderText(
+          text`The client crashed in ${count} operations, first in '${first.f}' (${opRef(first.firstIndex)}): ${canonicalJson(first.example)}.`,
+          history,
+        ),
         details,
       };
     },

@@ -117,18 +117,18 @@ describe("unknown is a run", () => {
   test("with a start that failed, though others worked", async () => {
     const failed = { fault: "partition", outcome: "failed", description: "not proven" } as const;
     expect(await reasonOf([...GOOD, { atMs: 400, nemesis: failed }])).toBe(
-      "A start of 'partition' failed (history index 14): not proven.",
+      "A start of 'partition' failed (line 15): not proven.",
     );
   });
 
   test("with a start that ended in an error instead of a record", async () => {
     const late = { atMs: 400, f: "start-partition", nemesisError: "no answer" };
     expect(await reasonOf([...GOOD, late])).toBe(
-      "A start of 'partition' failed (history index 14): no answer.",
+      "A start of 'partition' failed (line 15): no answer.",
     );
     const unheardOf = { atMs: 400, f: "skew", nemesisError: "no answer" };
     expect(await reasonOf([...GOOD, unheardOf])).toBe(
-      "A start of 'skew' failed (history index 14): no answer.",
+      "A start of 'skew' failed (line 15): no answer.",
     );
   });
 

@@ -2,6 +2,8 @@ import { faultCover } from "../core/fault-cover.ts";
 import { ADMINISTRATIVE_FAULTS, type FaultWindow, faultWindows } from "../core/faults.ts";
 import type { History } from "../core/history.ts";
 import type { JsonObject } from "../core/json.ts";
+import { renderText } from "../core/render.ts";
+import { opRef, type Text, text } from "../core/text.ts";
 import type { FaultCounts } from "../core/verdict-document.ts";
 import type { Checker } from "./checker.ts";
 import { type FaultEvent, faultEvents } from "./nemesis-coverage-events.ts";
@@ -39,7 +41,7 @@ export function nemesisCoverage(options: CoverageOptions): Checker {
       const windows = faultWindows(history);
       const gaps = [
         ...options.requested.flatMap((fault) => missingFault(fault, events)),
-        ...events.flatMap(failedStart),
+        ...events.flatMap(failedStart).map((gap) => renderText(gap, history)),
         ...(options.mayStay === true ? [] : windows.flatMap(leftInPlace)),
         ...options.requested.flatMap((fault) => idleFault(fault, history, windows, options)),
       ];
@@ -90,9 +92,9 @@ function missingFault(fault: string, events: readonly FaultEvent[]): readonly st
   ];
 }
 
-function failedStart({ fault, phase, outcome, description, index }: FaultEvent): readonly string[] {
+function failedStart({ fault, phase, outcome, description, index }: FaultEvent): readonly Text[] {
   if (phase !== "start" || outcome !== "failed") return [];
-  return [`A start of '${fault}' failed (history index ${index}): ${description}.`];
+  return [text`A start of '${fault}' failed (${opRef(index)}): ${description}.`];
 }
 
 function leftInPlace({ fault, toNs, description }: FaultWindow): readonly string[] {

@@ -69,7 +69,8 @@ function renderParts({ parts }: StructuredText, positions: Positions): readonly 
   );
 }
 
-function plainText(parts: readonly MessagePart[]): string {
+/** The message that these parts make up. */
+export function plainText(parts: readonly MessagePart[]): string {
   return parts.map((part) => (typeof part === "string" ? part : part.text)).join("");
 }
 

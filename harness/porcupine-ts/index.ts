@@ -86,6 +86,7 @@ export {
 export type { Operation } from "./operation.ts";
 export type { CheckOptions, CheckResult, PartitionResult, Result, Stats } from "./result.ts";
 export { type MembershipAction, membership } from "./sets/membership.ts";
+export type { Step } from "./step.ts";
 export { RegisterStream, type StreamVerdict } from "./stream/register-stream.ts";
 export { NEVER } from "./timeline.ts";
 export { whyNotLinearization } from "./verify.ts";

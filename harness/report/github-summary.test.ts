@@ -12,10 +12,10 @@ describe("renderGithubSummary", () => {
       \`Key k9 is not linearizable: 4 operations cannot be ordered.\`
 
       - \`nonlinearizable\`: \`Nothing wrote 70 after 71: no order of these operations allows it.\`
-        - \`line 1809: p10@n2 write k9 70 → ok\`
-        - \`line 2115: p11@n3 write k9 71 → ok\`
-        - \`line 2217: p12@n5 read k9 → 71\`
-        - \`line 2280: p13@n2 read k9 → 70\`
+        - \`line 1810: p10@n2 write k9 70 → ok\`
+        - \`line 2116: p11@n3 write k9 71 → ok\`
+        - \`line 2218: p12@n5 read k9 → 71\`
+        - \`line 2281: p13@n2 read k9 → 70\`
         - \`The last of them began 1.91 s into partition ({n2} | {n1 n3 n4 n5}).\`
       - 2,004 operations, 81.3% ok, 4.9% indeterminate; \`partition\` 3 of 3 verified, \`pause\` 2 of 2 verified, \`kill\` 2 of 2 verified
       - again: \`npx faultline run raft-kv --bug stale-read --seed 42\`

@@ -1,3 +1,4 @@
+import { positionText } from "../core/op.ts";
 import { commandsOf } from "./facts/commands.ts";
 import { happeningIn, happeningOf, happeningText } from "./facts/happening.ts";
 import { headlineOf, objections } from "./facts/headline.ts";
@@ -54,7 +55,7 @@ function proofLines(proofs: readonly Proof[]): readonly string[] {
   const proof = proofs.find(({ valid }) => valid === false);
   if (!proof) return [];
   const operations = proof.operations.slice(0, MAX_OPERATIONS).map((operation) => {
-    const text = `line ${operation.invoke.index}: ${whereText(operation)} ${callText(operation.invoke, 60)} → ${resultText(operation, 60)}`;
+    const text = `${positionText(operation.invoke)}: ${whereText(operation)} ${callText(operation.invoke, 60)} → ${resultText(operation, 60)}`;
     return `  - ${code(text)}`;
   });
   const conclusion = proof.steps.at(-1) ?? "";

@@ -44,8 +44,8 @@ describe("the report of a failed run", () => {
     expect(proof).toContain("nonlinearizable on key k9 found by linearizable");
     expect(proof).toContain("Nothing wrote 70 after 71: no order of these operations allows it.");
     expect(proof).toContain("began 1.91 s into partition ({n2} | {n1 n3 n4 n5})");
-    expect(proof).toMatch(/B 2115 p11 n3 write k9 71 ok 10\.402 s 10\.481 s 79 ms/);
-    expect(proof).toMatch(/D 2280 p13 n2 read k9 70 11\.212 s 11\.215 s 3 ms/);
+    expect(proof).toMatch(/B 2116 p11 n3 write k9 71 ok 10\.402 s 10\.481 s 79 ms/);
+    expect(proof).toMatch(/D 2281 p13 n2 read k9 70 11\.212 s 11\.215 s 3 ms/);
   });
 
   it("shows by cut what each side served", () => {
@@ -153,7 +153,7 @@ describe("the report of other runs", () => {
       checkers: { sets: { valid: false, findings: [finding] } },
     });
     expect(wordsOf(renderHtmlReport(odd))).toContain(
-      "The finding also names 1 line that this history does not have: 7.",
+      "The finding also names 1 line that this history does not have: 8.",
     );
   });
 

@@ -1,4 +1,5 @@
 import { assertNever } from "../core/assert.ts";
+import { lineOf } from "../core/op.ts";
 import type { CheckerResult } from "../core/verdict.ts";
 import { commandsOf } from "./facts/commands.ts";
 import { type Happening, happeningIn, happeningText } from "./facts/happening.ts";
@@ -105,7 +106,7 @@ function outcome(
         .slice(0, MAX_FINDINGS)
         .map(
           (finding) =>
-            `${finding.anomaly}${finding.key === undefined ? "" : ` on key ${nameText(finding.key)}`}\n${finding.message}\nhistory lines: ${finding.ops.slice(0, 100).join(", ")}`,
+            `${finding.anomaly}${finding.key === undefined ? "" : ` on key ${nameText(finding.key)}`}\n${finding.message}\nhistory lines: ${(finding.lines ?? finding.ops.map((index) => lineOf({ index }))).slice(0, 100).join(", ")}`,
         );
       return [outcomeElement("failure", first?.anomaly ?? "invalid", message, text.join("\n\n"))];
     }

@@ -1,7 +1,8 @@
 import type { Checker } from "../../harness/checkers/checker.ts";
 import { assertNever } from "../../harness/core/assert.ts";
 import type { ConsistencyModel } from "../../harness/core/consistency.ts";
-import type { Finding } from "../../harness/core/verdict.ts";
+import type { DraftFinding } from "../../harness/core/render.ts";
+import { renderFinding } from "../../harness/core/render.ts";
 import { mustConverge } from "../final-reads/demands.ts";
 import { finalStateOf, NOTHING_READ } from "../final-reads/final-state.ts";
 import { judgeCounter } from "./counters.ts";
@@ -28,7 +29,7 @@ export function crdtChecker(type: CrdtType, claimed: readonly ConsistencyModel[]
       const findings = [
         ...end.findings,
         ...keys.flatMap((keyHistory) => judge(type, keyHistory, claimed ?? [])),
-      ];
+      ].map((draft) => renderFinding(draft, history));
       const details = {
         type,
         keys: keys.length,
@@ -48,7 +49,7 @@ function judge(
   type: CrdtType,
   keyHistory: KeyHistory,
   claimed: readonly ConsistencyModel[],
-): readonly Finding[] {
+): readonly DraftFinding[] {
   switch (type) {
     case "g-counter":
     case "pn-counter":

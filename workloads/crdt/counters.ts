@@ -1,5 +1,6 @@
 import { canonicalJson } from "../../harness/core/json.ts";
-import type { Finding } from "../../harness/core/verdict.ts";
+import type { DraftFinding } from "../../harness/core/render.ts";
+import { opRef, text } from "../../harness/core/text.ts";
 import type { Read } from "../final-reads/final-state.ts";
 import type { KeyHistory, Update } from "./key-history.ts";
 
@@ -10,13 +11,11 @@ const MOST_SUMS = 100_000;
  * A read may miss adds, but not count what was not asked for by then; at the end, all acknowledged adds are in it once, and of
  * those whose end nobody knows, some.
  */
-export function judgeCounter({ key, updates, reads, finals }: KeyHistory): readonly Finding[] {
+export function judgeCounter({ key, updates, reads, finals }: KeyHistory): readonly DraftFinding[] {
   const applied = updates.filter(({ outcome }) => outcome !== "fail");
   const early = impossibleReads(applied, reads).map(({ read, low, high }) => ({
     anomaly: "impossible-total",
-    message:
-      `Process ${read.completion.process} read ${read.completion.value} in key ${canonicalJson(key)},\n` +
-      `but all that was added until then gives ${low} at least and ${high} at most.`,
+    message: `Process ${read.completion.process} read ${read.completion.value} in key ${canonicalJson(key)},\nbut all that was added until then gives ${low} at least and ${high} at most.`,
     ops: [read.invoke.index, read.completion.index],
     key,
   }));
@@ -44,7 +43,7 @@ function wrongTotals(
   applied: readonly Update[],
   finals: readonly Read[],
   key: KeyHistory["key"],
-): readonly Finding[] {
+): readonly DraftFinding[] {
   const certain = applied.filter(({ outcome }) => outcome === "ok");
   const open = applied.filter(({ outcome }) => outcome !== "ok").map(deltaOf);
   const acknowledged = certain.reduce((sum, update) => sum + deltaOf(update), 0);
@@ -57,10 +56,7 @@ function wrongTotals(
   return [
     {
       anomaly: "wrong-total",
-      message:
-        `At the end key ${canonicalJson(key)} reads ${completion.value}\n` +
-        `(process ${completion.process} at ${completion.node ?? "the cluster"}, line ${completion.index}),\n` +
-        `but ${certain.length} acknowledged adds give ${acknowledged}, ${doubt}.`,
+      message: text`At the end key ${canonicalJson(key)} reads ${canonicalJson(completion.value)}\n(process ${completion.process} at ${completion.node ?? "the cluster"}, ${opRef(completion.index)}),\nbut ${certain.length} acknowledged adds give ${acknowledged}, ${doubt}.`,
       ops: [invoke.index, completion.index],
       key,
     },

@@ -1,6 +1,7 @@
 import type { ConsistencyModel } from "../../harness/core/consistency.ts";
 import { canonicalJson } from "../../harness/core/json.ts";
-import type { Finding } from "../../harness/core/verdict.ts";
+import type { DraftFinding } from "../../harness/core/render.ts";
+import { joinText, opRef, text } from "../../harness/core/text.ts";
 import type { Read } from "../final-reads/final-state.ts";
 import type { KeyHistory, Update } from "./key-history.ts";
 
@@ -23,7 +24,7 @@ const KEEP_CLIENT_ORDER: readonly ConsistencyModel[] = [
 export function judgeRegister(
   { key, updates, reads, finals }: KeyHistory,
   claimed: readonly ConsistencyModel[],
-): readonly Finding[] {
+): readonly DraftFinding[] {
   const byValue = new Map(updates.map((update) => [canonicalJson(update.invoke.value), update]));
   const writeOf = ({ completion }: Read): Update | undefined =>
     byValue.get(canonicalJson(completion.value));
@@ -69,18 +70,18 @@ function findingOf(facts: {
   readonly read: Read;
   readonly involved: readonly Update[];
   readonly key: KeyHistory["key"];
-}): Finding {
+}): DraftFinding {
   const { anomaly, what, involved, key } = facts;
   const { invoke, completion } = facts.read;
   const ops = [invoke.index, completion.index, ...involved.map((update) => update.invoke.index)];
   const steps = involved.map(
     ({ invoke, outcome }) =>
-      `process ${invoke.process} wrote ${canonicalJson(invoke.value)}: ${outcome} (line ${invoke.index})`,
+      text`process ${invoke.process} wrote ${canonicalJson(invoke.value)}: ${outcome} (${opRef(invoke.index)})`,
   );
-  const read = `Process ${completion.process} read ${canonicalJson(completion.value)} in key ${canonicalJson(key)} (line ${completion.index})`;
+  const read = text`Process ${completion.process} read ${canonicalJson(completion.value)} in key ${canonicalJson(key)} (${opRef(completion.index)})`;
   return {
     anomaly,
-    message: [`${read}: ${what}.`, ...steps].join("\n"),
+    message: joinText([text`${read}: ${what}.`, ...steps], "\n"),
     ops: [...new Set(ops)].sort((a, b) => a - b),
     key,
   };

@@ -1,5 +1,6 @@
 import { canonicalJson, type Json } from "../../harness/core/json.ts";
-import type { Finding } from "../../harness/core/verdict.ts";
+import type { DraftFinding } from "../../harness/core/render.ts";
+import { joinText, opRef, text } from "../../harness/core/text.ts";
 import type { Read } from "../final-reads/final-state.ts";
 import type { KeyHistory, Update } from "./key-history.ts";
 
@@ -15,7 +16,7 @@ interface Element {
  * can have been seen by no remove; and it is gone if every add of it was certainly seen by an acknowledged one. Between the
  * two, both are right: adds and removes ran side by side.
  */
-export function judgeSet(keyHistory: KeyHistory): readonly Finding[] {
+export function judgeSet(keyHistory: KeyHistory): readonly DraftFinding[] {
   const elements = elementsOf(keyHistory);
   const strange = first(keyHistory.reads, (read) => strangeElement(read, elements, keyHistory));
   const wrong = first(keyHistory.finals, (read) => wrongEnd(read, elements, keyHistory.key));
@@ -36,7 +37,10 @@ function elementsOf({ updates }: KeyHistory): ReadonlyMap<string, Element> {
   return elements;
 }
 
-function first(reads: readonly Read[], judge: (read: Read) => Finding | null): readonly Finding[] {
+function first(
+  reads: readonly Read[],
+  judge: (read: Read) => DraftFinding | null,
+): readonly DraftFinding[] {
   for (const read of reads) {
     const finding = judge(read);
     if (finding !== null) return [finding];
@@ -49,7 +53,7 @@ function strangeElement(
   read: Read,
   elements: ReadonlyMap<string, Element>,
   { key, updates }: KeyHistory,
-): Finding | null {
+): DraftFinding | null {
   const seen = new Set<string>();
   for (const text of textsIn(read)) {
     if (seen.has(text)) return findingOf("duplicate-element", `${text} twice`, read, key);
@@ -67,7 +71,11 @@ function strangeElement(
   return null;
 }
 
-function wrongEnd(read: Read, elements: ReadonlyMap<string, Element>, key: Json): Finding | null {
+function wrongEnd(
+  read: Read,
+  elements: ReadonlyMap<string, Element>,
+  key: Json,
+): DraftFinding | null {
   const present = new Set(textsIn(read));
   for (const [text, { adds, removes }] of elements) {
     if (present.has(text)) {
@@ -130,16 +138,16 @@ function findingOf(
   { invoke, completion }: Read,
   key: Json,
   ...updates: readonly Update[]
-): Finding {
-  const where = `process ${completion.process} at ${completion.node ?? "the cluster"}, line ${completion.index}`;
+): DraftFinding {
+  const where = text`process ${completion.process} at ${completion.node ?? "the cluster"}, ${opRef(completion.index)}`;
   const steps = updates.map(
     ({ invoke, outcome }) =>
-      `process ${invoke.process} ${invoke.f} ${canonicalJson(invoke.value)}: ${outcome} (line ${invoke.index})`,
+      text`process ${invoke.process} ${invoke.f} ${canonicalJson(invoke.value)}: ${outcome} (${opRef(invoke.index)})`,
   );
   const ops = [invoke.index, completion.index, ...updates.map((update) => update.invoke.index)];
   return {
     anomaly,
-    message: [`Key ${canonicalJson(key)} reads ${what} (${where}).`, ...steps].join("\n"),
+    message: joinText([text`Key ${canonicalJson(key)} reads ${what} (${where}).`, ...steps], "\n"),
     ops: [...new Set(ops)].sort((a, b) => a - b),
     key,
   };

@@ -1,5 +1,6 @@
 import { canonicalJson } from "../../harness/core/json.ts";
 import { random, type Seed } from "../../harness/core/random.ts";
+import { text } from "../../harness/core/text.ts";
 import type { OpTemplate } from "../../harness/generator/index.ts";
 import type { FoundAnomaly } from "../transactions/anomaly-checker.ts";
 import { everybodyReads } from "../transactions/read-all.ts";
@@ -51,19 +52,19 @@ function badReads(
     if (writer === undefined)
       found.push({
         anomaly: "garbage-read",
-        message: `${reader.name} read ${value}, which nobody wrote.`,
+        message: text`${reader.name} read ${value}, which nobody wrote.`,
         ops: reader.ops,
       });
     else if (writer.outcome === "fail")
       found.push({
         anomaly: "G1a",
-        message: `${reader.name} read ${value}, but ${writer.name}, which wrote it, failed.`,
+        message: text`${reader.name} read ${value}, but ${writer.name}, which wrote it, failed.`,
         ops: [...writer.ops, ...reader.ops],
       });
   }
   if (values.length > 1) {
     const shown = [...reader.reads].map(([key, value]) => `${key}: ${canonicalJson(value)}`);
-    const message = `${reader.name} read ${shown.join(", ")}, although every writer gives all keys one value.`;
+    const message = text`${reader.name} read ${shown.join(", ")}, although every writer gives all keys one value.`;
     found.push({ anomaly: "fractured-read", message, ops: reader.ops });
   }
   return found;

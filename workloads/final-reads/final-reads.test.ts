@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { renderText } from "../../harness/core/render.ts";
 import { perfect } from "../../harness/generator/testing/simulate.ts";
 import { finalStateOf } from "./final-state.ts";
 import { FINAL_READ, finalRounds } from "./rounds.ts";
@@ -23,9 +24,12 @@ test("clients that read the same agree", () => {
 });
 
 test("clients that read differently show a divergence, with both reads", () => {
-  const { findings } = finalStateOf(new Story().op(0, "add", 1).finalReads([1], []).history());
+  const history = new Story().op(0, "add", 1).finalReads([1], []).history();
+  const { findings } = finalStateOf(history);
   expect(findings).toMatchObject([{ anomaly: "divergence", key: 0, ops: [2, 3, 4, 5] }]);
-  expect(findings[0]?.message).toContain("process 100 read [1] from n2 (line 3)");
+  expect(renderText(findings[0].message, history)).toContain(
+    "process 100 read [1] from n2 (line 4)",
+  );
 });
 
 test("what is read too soon after a change, by one client alone, or never, decides nothing", () => {

@@ -4,7 +4,8 @@ import { NEMESIS, NS_PER_MS, type TimeNs } from "../../harness/core/ids.ts";
 import { canonicalJson, type Json } from "../../harness/core/json.ts";
 import { harnessNote } from "../../harness/core/notes.ts";
 import type { Op } from "../../harness/core/op.ts";
-import type { Finding } from "../../harness/core/verdict.ts";
+import type { DraftFinding } from "../../harness/core/render.ts";
+import { joinText, opRef, text } from "../../harness/core/text.ts";
 import { FINAL_READ } from "./rounds.ts";
 
 /** A read that came back. */
@@ -24,7 +25,7 @@ export interface FinalState {
   /** By the text of the key. Only what came late enough to be judged. */
   readonly byKey: ReadonlyMap<string, FinalKey>;
   /** Keys that clients read differently, with two reads that show it. */
-  readonly findings: readonly Finding[];
+  readonly findings: readonly DraftFinding[];
   /** Why nothing, or not everything, can be said about the end; null: all can. */
   readonly undecided: string | null;
   /** From the last change or fault up to the first round in which all clients read the same; null: there was none. */
@@ -91,20 +92,18 @@ function lastRound(reads: readonly Read[]): readonly Read[] {
   return rounds.get(last) ?? [];
 }
 
-function disagreementOf({ key, reads }: FinalKey): readonly Finding[] {
+function disagreementOf({ key, reads }: FinalKey): readonly DraftFinding[] {
   const [first, ...others] = reads as readonly [Read, ...Read[]];
   const other = others.find((read) => textOf(read) !== textOf(first));
   if (other === undefined) return [];
-  const message = [first, other]
-    .map(
-      ({ completion }) =>
-        `process ${completion.process} read ${textOf({ completion })} from ${completion.node ?? "the cluster"} (line ${completion.index})`,
-    )
-    .join(",\n");
+  const reports = [first, other].map(
+    ({ completion }) =>
+      text`process ${completion.process} read ${textOf({ completion })} from ${completion.node ?? "the cluster"} (${opRef(completion.index)})`,
+  );
   return [
     {
       anomaly: "divergence",
-      message: `Replicas of key ${canonicalJson(key)} did not come to the same value:\n${message}.`,
+      message: text`Replicas of key ${canonicalJson(key)} did not come to the same value:\n${joinText(reports, ",\n")}.`,
       ops: [first, other].flatMap(({ invoke, completion }) => [invoke.index, completion.index]),
       key,
     },

@@ -11,8 +11,9 @@ import { whyNothingIsProven } from "../../harness/checkers/nothing-succeeded.ts"
 import { outcomesOf } from "../../harness/checkers/outcomes-of.ts";
 import type { ConsistencyModel } from "../../harness/core/consistency.ts";
 import type { History } from "../../harness/core/history.ts";
-import { lineOf } from "../../harness/core/op.ts";
-import type { Finding } from "../../harness/core/verdict.ts";
+import type { DraftFinding } from "../../harness/core/render.ts";
+import { renderFinding } from "../../harness/core/render.ts";
+import { joinText, opRef, type Text, text } from "../../harness/core/text.ts";
 import { mustConverge } from "../final-reads/demands.ts";
 import { overlapsIn } from "../lock/overlaps.ts";
 import { type Answer, answersIn, type Office, officesIn } from "./offices.ts";
@@ -58,10 +59,11 @@ export function leaderChecker({
       );
       const end = endOf(history, answers);
       const isStrict = claimed === null || isClaimed("linearizable");
+      const render = (draft: DraftFinding) => renderFinding(draft, history);
       const findings = {
-        linearizable: atOnce.map(twoLeaders),
-        sequential: termsGoingBack(offices),
-        convergence: end.findings,
+        linearizable: atOnce.map(twoLeaders).map(render),
+        sequential: termsGoingBack(offices).map(render),
+        convergence: end.findings.map(render),
       };
       const wrong = [
         ...(isStrict ? findings.linearizable : []),
@@ -82,16 +84,16 @@ export function leaderChecker({
   };
 }
 
-function twoLeaders({ earlier, later }: { earlier: Office; later: Office }): Finding {
+function twoLeaders({ earlier, later }: { earlier: Office; later: Office }): DraftFinding {
   return {
     anomaly: "two-leaders",
-    message: `${earlier.node} led from line ${lineOf(earlier.first)} to line ${lineOf(earlier.last)}, and ${later.node} led as well from line ${lineOf(later.first)} on`,
+    message: text`${earlier.node} led from ${opRef(earlier.first.index)} to ${opRef(earlier.last.index)}, and ${later.node} led as well from ${opRef(later.first.index)} on`,
     ops: [earlier.first, earlier.last, later.first, later.last].map(({ index }) => index),
   };
 }
 
 /** By offices of which it is known that they began after another one was seen whose term is no lower. */
-function termsGoingBack(offices: readonly Office[]): readonly Finding[] {
+function termsGoingBack(offices: readonly Office[]): readonly DraftFinding[] {
   const withTerms = offices.filter(({ term }) => term !== null);
   const highest: Office[] = [];
   const holders = new Map<number, Office>();
@@ -106,7 +108,7 @@ function termsGoingBack(offices: readonly Office[]): readonly Finding[] {
     return [
       {
         anomaly: "term-went-back",
-        message: `${other.node} led in term ${other.term} at line ${lineOf(other.first)}, and ${later.node} took office after it in term ${term}, at line ${lineOf(later.first)}`,
+        message: text`${other.node} led in term ${String(other.term)} at ${opRef(other.first.index)}, and ${later.node} took office after it in term ${term}, at ${opRef(later.first.index)}`,
         ops: [other.first, ...(later.after ? [later.after] : []), later.first].map(
           ({ index }) => index,
         ),
@@ -116,7 +118,7 @@ function termsGoingBack(offices: readonly Office[]): readonly Finding[] {
 }
 
 interface End {
-  readonly findings: readonly Finding[];
+  readonly findings: readonly DraftFinding[];
   /** Why nothing can be said about it; null: something can. */
   readonly undecided: string | null;
 }
@@ -133,9 +135,9 @@ function endOf(history: History, answers: readonly Answer[]): End {
   const other =
     first.leader === null ? first : others.find(({ leader }) => leader !== first.leader);
   if (other === undefined) return { findings: [], undecided: null };
-  const says = ({ completion, leader, node }: Answer): string =>
-    `${node} says that ${leader === null ? "nobody leads" : `${leader} leads`} (line ${lineOf(completion)})`;
-  const message = `${SETTLE_MS} ms after the last fault, ${[...new Set([first, other])].map(says).join(", and ")}`;
+  const says = ({ completion, leader, node }: Answer): Text =>
+    text`${node} says that ${leader === null ? "nobody leads" : `${leader} leads`} (${opRef(completion.index)})`;
+  const message = text`${SETTLE_MS} ms after the last fault, ${joinText([...new Set([first, other])].map(says), ", and ")}`;
   const ops = [...new Set([first, other])].flatMap(({ completion, invoke }) => [
     invoke.index,
     completion.index,

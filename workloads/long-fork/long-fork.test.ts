@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { txnHistory } from "../../harness/checkers/transactions/testing/txn-lines.ts";
+import { renderText } from "../../harness/core/render.ts";
 import { anomaliesAtLevels, levelsWith } from "../transactions/testing/at-levels.ts";
 import { transactionsOf } from "../transactions/transactions-of.ts";
 import { findLongForks, longFork, longForkOp } from "./long-fork.ts";
@@ -18,7 +19,7 @@ test("tutorial: two readers who saw two writes come in two orders", () => {
   ]);
   const [fork] = findLongForks(transactionsOf(history));
   expect(fork).toMatchObject({ anomaly: "G-nonadjacent", ops: [0, 2, 1, 3], key: ["0", "1"] });
-  expect(fork?.message).toContain("line 0 saw key 0 written and key 1 not");
+  expect(renderText(fork.message, history)).toContain("line 1 saw key 0 written and key 1 not");
 });
 
 test("readers who agree on which came first show nothing", () => {

@@ -1,4 +1,5 @@
 import { random, type Seed } from "../../harness/core/random.ts";
+import { text } from "../../harness/core/text.ts";
 import type { OpTemplate } from "../../harness/generator/index.ts";
 import type { FoundAnomaly } from "../transactions/anomaly-checker.ts";
 import { transactionWorkload } from "../transactions/transaction-workload.ts";
@@ -49,7 +50,7 @@ function longForkOf(
   const [one, other] = halves;
   if (one === undefined || other === undefined) return [];
   const [[key, reader], [otherKey, otherReader]] = [one, other];
-  const message = `${reader.name} saw key ${key} written and key ${otherKey} not; ${otherReader.name} saw key ${otherKey} written and key ${key} not: of two writes, one came first.`;
+  const message = text`${reader.name} saw key ${key} written and key ${otherKey} not; ${otherReader.name} saw key ${otherKey} written and key ${key} not: of two writes, one came first.`;
   return [
     {
       anomaly: "G-nonadjacent",

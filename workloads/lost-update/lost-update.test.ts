@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { txnHistory } from "../../harness/checkers/transactions/testing/txn-lines.ts";
+import { renderText } from "../../harness/core/render.ts";
 import { anomaliesAtLevels, levelsWith } from "../transactions/testing/at-levels.ts";
 import { transactionsOf } from "../transactions/transactions-of.ts";
 import { findLostUpdates, lostUpdate, lostUpdateOp } from "./lost-update.ts";
@@ -20,7 +21,7 @@ test("tutorial: a value that was replaced twice", () => {
   ]);
   const [found] = findLostUpdates(transactionsOf(history));
   expect(found).toMatchObject({ anomaly: "lost-update", key: "0", ops: [2, 4, 3, 5] });
-  expect(found?.message).toContain("1 in key 0 was replaced 2 times");
+  expect(renderText(found.message, history)).toContain("1 in key 0 was replaced 2 times");
 });
 
 test("updates that follow each other are well", () => {

@@ -1,5 +1,6 @@
 import { canonicalJson, type Json } from "../../harness/core/json.ts";
 import type { Seed } from "../../harness/core/random.ts";
+import { joinText, text } from "../../harness/core/text.ts";
 import type { OpTemplate } from "../../harness/generator/index.ts";
 import type { FoundAnomaly } from "../transactions/anomaly-checker.ts";
 import { transactionWorkload } from "../transactions/transaction-workload.ts";
@@ -47,8 +48,11 @@ export function findLostUpdates(transactions: readonly Transaction[]): readonly 
   return [...replaced].flatMap(([version, by]): readonly FoundAnomaly[] => {
     if (by.length < 2) return [];
     const [key = ""] = version.split(" ");
-    const writes = by.map(({ name, writes }) => `${name} by ${shown(writes.get(key))}`).join(", ");
-    const message = `${shown(by[0]?.reads.get(key))} in key ${key} was replaced ${by.length} times: ${writes}.`;
+    const writes = joinText(
+      by.map(({ name, writes }) => text`${name} by ${shown(writes.get(key))}`),
+      ", ",
+    );
+    const message = text`${shown(by[0]?.reads.get(key))} in key ${key} was replaced ${by.length} times: ${writes}.`;
     return [{ anomaly: "lost-update", message, ops: by.flatMap(({ ops }) => ops), key }];
   });
 }

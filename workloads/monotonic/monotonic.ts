@@ -1,5 +1,6 @@
 import { canonicalJson, type Json } from "../../harness/core/json.ts";
 import { random, type Seed } from "../../harness/core/random.ts";
+import { type Text, text } from "../../harness/core/text.ts";
 import type { OpTemplate } from "../../harness/generator/index.ts";
 import type { FoundAnomaly } from "../transactions/anomaly-checker.ts";
 import { everybodyReads } from "../transactions/read-all.ts";
@@ -66,29 +67,29 @@ function goingsBack(
   { list: before, own, reader }: Known,
 ): readonly FoundAnomaly[] {
   const found: FoundAnomaly[] = [];
-  const tell = (anomaly: FoundAnomaly["anomaly"], other: Transaction, message: string) =>
+  const tell = (anomaly: FoundAnomaly["anomaly"], other: Transaction, message: Text) =>
     found.push({ anomaly, message, key, ops: [...other.ops, ...read.ops] });
-  const text = canonicalJson(list);
+  const shown = canonicalJson(list);
   const common = Math.min(list.length, before.length);
   const parts = list.slice(0, common).findIndex((value, at) => value !== before[at]);
   if (reader !== null && parts >= 0)
     tell(
       "incompatible-order",
       reader,
-      `${read.name} read key ${key} as ${text}, and ${reader.name} of the same client as ${canonicalJson(before)}: neither goes on where the other ends.`,
+      text`${read.name} read key ${key} as ${shown}, and ${reader.name} of the same client as ${canonicalJson(before)}: neither goes on where the other ends.`,
     );
   else if (reader !== null && list.length < before.length)
     tell(
       "G-single-process",
       reader,
-      `${read.name} read key ${key} as ${text}, after ${reader.name} of the same client had read ${canonicalJson(before)}.`,
+      text`${read.name} read key ${key} as ${shown}, after ${reader.name} of the same client had read ${canonicalJson(before)}.`,
     );
   const [missed] = own.filter(([value]) => !list.includes(value));
   if (missed !== undefined)
     tell(
       "G-single-process",
       missed[1],
-      `${read.name} read key ${key} as ${text}, without ${canonicalJson(missed[0])}, which its own client had appended in ${missed[1].name}.`,
+      text`${read.name} read key ${key} as ${shown}, without ${canonicalJson(missed[0])}, which its own client had appended in ${missed[1].name}.`,
     );
   const places = own.map(([value]) => list.indexOf(value)).filter((place) => place >= 0);
   const turned = places.findIndex((place, at) => at > 0 && place < (places[at - 1] as number));
@@ -96,7 +97,7 @@ function goingsBack(
     tell(
       "G0-process",
       own[turned]?.[1] ?? read,
-      `${read.name} read key ${key} as ${text}, in which its own client's appends stand in another order than it made them.`,
+      text`${read.name} read key ${key} as ${shown}, in which its own client's appends stand in another order than it made them.`,
     );
   return found;
 }

@@ -5,7 +5,7 @@ import { defineChecker, type Violation } from "../../harness/checkers/define-che
 import type { History, Operation } from "../../harness/core/history.ts";
 import type { Process } from "../../harness/core/ids.ts";
 import { canonicalJson } from "../../harness/core/json.ts";
-import { lineOf } from "../../harness/core/op.ts";
+import { opRef, type Text, text } from "../../harness/core/text.ts";
 
 const seenSchema = z.object({ version: z.number(), parts: z.array(z.json()) });
 
@@ -42,7 +42,7 @@ function looksIn({ operations }: History): readonly Look[] {
 
 function torn({ operation, parts, version }: Look): readonly Violation[] {
   if (new Set(parts.map((part) => JSON.stringify(part))).size === 1) return [];
-  const message = `Version ${version} was seen as ${JSON.stringify(parts)}, at line ${placeOf(operation)}`;
+  const message = text`Version ${version} was seen as ${JSON.stringify(parts)}, at ${placeOf(operation)}`;
   return [{ anomaly: "torn-configuration", message, operations: [operation] }];
 }
 
@@ -53,7 +53,7 @@ function goingBack(looks: readonly Look[]): readonly Violation[] {
     const before = last.get(process);
     last.set(process, look);
     if (before === undefined || before.version <= look.version) return [];
-    const message = `Process ${process} saw version ${before.version} at line ${placeOf(before.operation)}, and then version ${look.version} at line ${placeOf(look.operation)}`;
+    const message = text`Process ${process} saw version ${before.version} at ${placeOf(before.operation)}, and then version ${look.version} at ${placeOf(look.operation)}`;
     return [
       { anomaly: "older-configuration", message, operations: [before.operation, look.operation] },
     ];
@@ -68,13 +68,13 @@ function different(looks: readonly Look[], history: History): readonly Violation
   const [first, ...others] = looks.filter(({ operation }) => operation.invoke.time >= settledNs);
   const other = others.find((look) => textOf(look) !== textOf(first as Look));
   if (first === undefined || other === undefined) return [];
-  const message = `In the end one client saw version ${first.version} at line ${placeOf(first.operation)}, another one version ${other.version} at line ${placeOf(other.operation)}`;
+  const message = text`In the end one client saw version ${first.version} at ${placeOf(first.operation)}, another one version ${other.version} at ${placeOf(other.operation)}`;
   const operations = [first.operation, other.operation];
   return [{ anomaly: "different-configurations", message, operations }];
 }
 
-function placeOf({ completion, invoke }: Operation): number {
-  return lineOf(completion ?? invoke);
+function placeOf({ completion, invoke }: Operation): Text {
+  return opRef((completion ?? invoke).index);
 }
 
 function textOf({ parts, version }: Look): string {

@@ -3,7 +3,7 @@ import { healedAtNs, SETTLE_MS } from "../../harness/checkers/convergence/settli
 import { defineChecker, type Violation } from "../../harness/checkers/define-checker.ts";
 import type { History, Operation } from "../../harness/core/history.ts";
 import { NS_PER_MS, type TimeNs } from "../../harness/core/ids.ts";
-import { lineOf } from "../../harness/core/op.ts";
+import { opRef, text } from "../../harness/core/text.ts";
 
 /**
  * Whoever looks at a group may see how it was, but never goes back behind what it did itself; and who has left or fallen silent is
@@ -68,7 +68,7 @@ function wrongMember(name: string, look: Operation, group: Group): Violation | n
   const { completion, invoke } = look;
   const tell = (anomaly: string, why: string, other: Operation | undefined): Violation => ({
     anomaly,
-    message: `${name} was a member at line ${lineOf(completion ?? invoke)}, ${why}`,
+    message: text`${name} was a member at ${opRef((completion ?? invoke).index)}, ${why}`,
     operations: other === undefined ? [look] : [other, look],
   });
   const { healedNs, joined, lastNs, left, open } = group;

@@ -1,7 +1,7 @@
 import type { CheckBudget, Checker } from "../../harness/checkers/checker.ts";
 import type { ConsistencyModel } from "../../harness/core/consistency.ts";
 import { canonicalJson } from "../../harness/core/json.ts";
-import type { Finding } from "../../harness/core/verdict.ts";
+import { renderFinding } from "../../harness/core/render.ts";
 import { mustConverge } from "../final-reads/demands.ts";
 import { finalStateOf, NOTHING_READ } from "../final-reads/final-state.ts";
 import { judgeKey } from "./judge.ts";
@@ -32,14 +32,14 @@ export function siblingsChecker(claimed: readonly ConsistencyModel[] | null): Ch
         const reason = `Key ${canonicalJson(tooLong.key)} has ${tooLong.writes.length} writes, too many for ${budget.memoryMb} MB.`;
         return { valid: "unknown", reason, details };
       }
-      const findings: readonly Finding[] = [
+      const findings = [
         ...end.findings,
         ...keys.flatMap((key) => {
           const finals = end.byKey.get(canonicalJson(key.key))?.reads ?? [];
           const isFinal = new Set(finals.map(({ invoke }) => invoke.index));
           return judgeKey(key, isFinal, claimed ?? []);
         }),
-      ];
+      ].map((draft) => renderFinding(draft, history));
       const [first] = findings;
       if (first !== undefined)
         return { valid: false, reason: `${first.anomaly}: ${first.message}`, findings, details };

@@ -1,6 +1,7 @@
 import type { ConsistencyModel } from "../../harness/core/consistency.ts";
 import { canonicalJson, type Json } from "../../harness/core/json.ts";
-import type { Finding } from "../../harness/core/verdict.ts";
+import type { DraftFinding } from "../../harness/core/render.ts";
+import { joinText, opRef, text } from "../../harness/core/text.ts";
 import type { SiblingKey, SiblingRead, SiblingWrite } from "./key-history.ts";
 import { hasPlace, overwrittenBy, type Places, withOverwritten } from "./overwritten.ts";
 
@@ -32,7 +33,7 @@ export function judgeKey(
   key: SiblingKey,
   isFinal: ReadonlySet<number>,
   claimed: readonly ConsistencyModel[],
-): readonly Finding[] {
+): readonly DraftFinding[] {
   const judging: Judging = { ...key, overwritten: overwrittenBy(key.writes), claimed };
   for (const read of key.reads) {
     const finding =
@@ -46,7 +47,7 @@ export function judgeKey(
 }
 
 /** A value that nobody had written, that certainly was not written, or that stands there twice. */
-function strangeValue(read: SiblingRead, { key, writes }: Judging): Finding | null {
+function strangeValue(read: SiblingRead, { key, writes }: Judging): DraftFinding | null {
   const [unknown] = read.unknown;
   if (unknown !== undefined)
     return findingOf("thin-air-read", `${unknown}, which nobody had written`, read, key);
@@ -62,7 +63,7 @@ function strangeValue(read: SiblingRead, { key, writes }: Judging): Finding | nu
 function siblingOfItsSuccessor(
   read: SiblingRead,
   { key, overwritten, writes }: Judging,
-): Finding | null {
+): DraftFinding | null {
   for (const later of read.shown)
     for (const place of read.shown)
       if (hasPlace(overwritten[later], place)) {
@@ -74,7 +75,7 @@ function siblingOfItsSuccessor(
 }
 
 /** A value at the end that an acknowledged write had seen and taken the place of. */
-function comeBack(read: SiblingRead, { key, overwritten, writes }: Judging): Finding | null {
+function comeBack(read: SiblingRead, { key, overwritten, writes }: Judging): DraftFinding | null {
   for (const place of read.shown) {
     const later = writes.findIndex(
       ({ outcome }, other) => outcome === "ok" && hasPlace(overwritten[other], place),
@@ -88,7 +89,7 @@ function comeBack(read: SiblingRead, { key, overwritten, writes }: Judging): Fin
 }
 
 /** An acknowledged write that must be there, is not, and was seen by nothing that is. */
-function lostWrite(read: SiblingRead, judging: Judging, isFinal: boolean): Finding | null {
+function lostWrite(read: SiblingRead, judging: Judging, isFinal: boolean): DraftFinding | null {
   const { key, overwritten, writes } = judging;
   const known = withOverwritten(read.shown, overwritten, writes.length);
   const lost = writes.find(
@@ -116,16 +117,16 @@ function findingOf(
   { invoke, completion }: SiblingRead,
   key: Json,
   ...writes: readonly SiblingWrite[]
-): Finding {
-  const where = `process ${completion.process} at ${completion.node ?? "the cluster"}, line ${completion.index}`;
+): DraftFinding {
+  const where = text`process ${completion.process} at ${completion.node ?? "the cluster"}, ${opRef(completion.index)}`;
   const steps = writes.map(
     ({ invoke, outcome }) =>
-      `process ${invoke.process} wrote ${canonicalJson(invoke.value)}: ${outcome} (line ${invoke.index})`,
+      text`process ${invoke.process} wrote ${canonicalJson(invoke.value)}: ${outcome} (${opRef(invoke.index)})`,
   );
   const lines = [invoke.index, completion.index, ...writes.map((write) => write.invoke.index)];
   return {
     anomaly,
-    message: [`Key ${canonicalJson(key)} reads ${what} (${where}).`, ...steps].join("\n"),
+    message: joinText([text`Key ${canonicalJson(key)} reads ${what} (${where}).`, ...steps], "\n"),
     ops: [...new Set(lines)].sort((a, b) => a - b),
     key,
   };

@@ -4,11 +4,12 @@ import { TRANSACTION_ANOMALIES } from "../../harness/checkers/transactions/anoma
 import { forbiddenFirst, judgeModels } from "../../harness/checkers/transactions/models.ts";
 import { type PromisedModel, transactionModelsIn } from "../../harness/core/consistency.ts";
 import { type History, outcomeOf } from "../../harness/core/history.ts";
-import type { Finding } from "../../harness/core/verdict.ts";
+import type { DraftFinding } from "../../harness/core/render.ts";
+import { renderFinding } from "../../harness/core/render.ts";
 import { type Transaction, transactionsOf } from "./transactions-of.ts";
 
 /** Something in a history that no serial run would show, by the name that transaction checkers give it. */
-export interface FoundAnomaly extends Finding {
+export interface FoundAnomaly extends DraftFinding {
   readonly anomaly: AnomalyName;
 }
 
@@ -47,7 +48,9 @@ export function anomalyChecker(
         ...(violated.length > 0 && {
           reason: `${violated.join(", ")} cannot hold. Found: ${found}.`,
         }),
-        ...(findings.length > 0 && { findings: findings.slice(0, MAX_TOLD) }),
+        ...(findings.length > 0 && {
+          findings: findings.slice(0, MAX_TOLD).map((draft) => renderFinding(draft, history)),
+        }),
         details: { anomalies, not, alsoNot, strongest },
       };
     },

@@ -1,6 +1,7 @@
 import { type History, outcomeOf } from "../../harness/core/history.ts";
 import type { ProcessId } from "../../harness/core/ids.ts";
 import { canonicalJson, type Json } from "../../harness/core/json.ts";
+import { opRef, type Text, text } from "../../harness/core/text.ts";
 
 /** A transaction of clients as workloads look at it. */
 export interface Transaction {
@@ -13,7 +14,7 @@ export interface Transaction {
   /** The lines of its invocation and its completion. */
   readonly ops: readonly number[];
   /** What it is called in messages. */
-  readonly name: string;
+  readonly name: Text;
 }
 
 /** The transactions (`f` is `txn`) of a history, by their invocations. Micro-operations of no known shape are passed over. */
@@ -30,7 +31,7 @@ export function transactionsOf(history: History): readonly Transaction[] {
         reads,
         writes: valuesOf(invoke.value, ["w", "append"]),
         ops: completion === null ? [invoke.index] : [invoke.index, completion.index],
-        name: `the transaction of line ${invoke.index}`,
+        name: text`the transaction at ${opRef(invoke.index)}`,
       },
     ];
   });

@@ -3,7 +3,10 @@ import { verdictOn } from "../../harness/checkers/findings.ts";
 import type { NamedChecker } from "../../harness/checkers/named-checker.ts";
 import { whyNothingIsProven } from "../../harness/checkers/nothing-succeeded.ts";
 import { canonicalJson } from "../../harness/core/json.ts";
-import { lineOf, type Op } from "../../harness/core/op.ts";
+import type { Op } from "../../harness/core/op.ts";
+import type { DraftFinding } from "../../harness/core/render.ts";
+import { renderFinding } from "../../harness/core/render.ts";
+import { opRef, text } from "../../harness/core/text.ts";
 import type { Finding } from "../../harness/core/verdict.ts";
 
 export const UNIQUE_IDS: NamedChecker = {
@@ -27,7 +30,7 @@ export function uniqueIds(): Checker {
         const id = canonicalJson(completion.value);
         const earlier = first.get(id);
         if (earlier === undefined) first.set(id, completion);
-        else findings.push(duplicated(id, earlier, completion));
+        else findings.push(renderFinding(duplicated(id, earlier, completion), history));
       }
       const details = {
         attempted: history.operations.filter(({ invoke }) => invoke.f === "generate").length,
@@ -40,11 +43,11 @@ export function uniqueIds(): Checker {
   };
 }
 
-function duplicated(id: string, earlier: Op, later: Op): Finding {
+function duplicated(id: string, earlier: Op, later: Op): DraftFinding {
   const from = ({ node, process }: Op) => node ?? `process ${process}`;
   return {
     anomaly: "duplicated-id",
-    message: `${from(earlier)} gave ${id} (line ${lineOf(earlier)}), and ${from(later)} gave it again (line ${lineOf(later)})`,
+    message: text`${from(earlier)} gave ${id} (${opRef(earlier.index)}), and ${from(later)} gave it again (${opRef(later.index)})`,
     ops: [earlier.index, later.index].sort((a, b) => a - b),
   };
 }

@@ -5,6 +5,7 @@ import type { NamedChecker } from "../../harness/checkers/named-checker.ts";
 import { whyNothingIsProven } from "../../harness/checkers/nothing-succeeded.ts";
 import type { ConsistencyModel } from "../../harness/core/consistency.ts";
 import type { History } from "../../harness/core/history.ts";
+import { renderFinding } from "../../harness/core/render.ts";
 import { laggards, skippedChanges, turnedChanges, untoldWrites } from "./missed-changes.ts";
 import { stretchesOf } from "./stretches.ts";
 import { type WatchedKey, watchedKeysOf } from "./watched-key.ts";
@@ -41,7 +42,7 @@ export function watchChecker({
     },
     async check(history) {
       const keys = watchedKeysOf(history);
-      const findings = keys.flatMap((watched) => {
+      const drafts = keys.flatMap((watched) => {
         const stretches = stretchesOf(watched, settledNs(watched, history));
         return [
           ...wrongChanges(watched),
@@ -50,6 +51,7 @@ export function watchChecker({
           ...(tellsLast ? laggards(watched, stretches) : []),
         ];
       });
+      const findings = drafts.map((draft) => renderFinding(draft, history));
       const details = countsOf(keys);
       const doubt = whyNothingIsProven(history) ?? "No watcher was told of any change.";
       return verdictOn(findings, details.told > 0 ? null : doubt, { details });

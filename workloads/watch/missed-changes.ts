@@ -1,6 +1,6 @@
 import { canonicalJson } from "../../harness/core/json.ts";
-import { lineOf } from "../../harness/core/op.ts";
-import type { Finding } from "../../harness/core/verdict.ts";
+import type { DraftFinding } from "../../harness/core/render.ts";
+import { opRef, opRefs, text } from "../../harness/core/text.ts";
 import type { Stretch } from "./stretches.ts";
 import type { WatchedKey, Write } from "./watched-key.ts";
 import { findingOf, nameOf } from "./wrong-changes.ts";
@@ -9,7 +9,7 @@ import { findingOf, nameOf } from "./wrong-changes.ts";
 export function laggards(
   { changes, key }: WatchedKey,
   stretches: readonly Stretch[],
-): readonly Finding[] {
+): readonly DraftFinding[] {
   const newest = [...changes].at(-1);
   if (newest === undefined) return [];
   const [revision, { value, watch: other }] = newest;
@@ -20,14 +20,14 @@ export function laggards(
     findingOf(
       key,
       "missed-change",
-      `${nameOf(watch)} asked when everything had settled, and knew of nothing after revision ${last}; ${nameOf(other)} was told of ${canonicalJson(value)} at ${revision}`,
+      text`${nameOf(watch)} asked when everything had settled, and knew of nothing after revision ${last}; ${nameOf(other)} was told of ${canonicalJson(value)} at ${revision}`,
       [watch.end, other.end],
     ),
   );
 }
 
 /** Changes that others were told of, and this watcher was not, although it was told of one before and of one after. */
-export function skippedChanges({ changes, key, watches }: WatchedKey): readonly Finding[] {
+export function skippedChanges({ changes, key, watches }: WatchedKey): readonly DraftFinding[] {
   const all = [...changes];
   const placeOf = new Map(all.map(([revision], place) => [revision, place]));
   return watches.flatMap((watch) => {
@@ -39,7 +39,7 @@ export function skippedChanges({ changes, key, watches }: WatchedKey): readonly 
     const skipped = all[(places[at - 1] ?? 0) + 1];
     if (at < 0 || skipped === undefined) return [];
     const [revision, { value, watch: other }] = skipped;
-    const message = `${nameOf(watch)} was told of revision ${all[places[at] ?? 0]?.[0]}, and never of ${canonicalJson(value)} at ${revision}, which ${nameOf(other)} was told of`;
+    const message = text`${nameOf(watch)} was told of revision ${String(all[places[at] ?? 0]?.[0])}, and never of ${canonicalJson(value)} at ${revision}, which ${nameOf(other)} was told of`;
     return [findingOf(key, "missed-change", message, [watch.end, other.end])];
   });
 }
@@ -51,7 +51,7 @@ export function skippedChanges({ changes, key, watches }: WatchedKey): readonly 
 export function untoldWrites(
   { changes, key, writes }: WatchedKey,
   stretches: readonly Stretch[],
-): readonly Finding[] {
+): readonly DraftFinding[] {
   const names = new Set([...changes.values()].map(({ value }) => canonicalJson(value)));
   const told = [...changes].flatMap(([revision, { value }]) => {
     const write = writes.get(canonicalJson(value));
@@ -68,7 +68,7 @@ export function untoldWrites(
     const stretch = stretches.find((one) => from !== undefined && one.from <= from && one.to >= to);
     if (stretch === undefined) return [];
     const next = to === Number.POSITIVE_INFINITY ? "that nothing came after it" : `of ${to}`;
-    const message = `${nameOf(stretch.watch)} was told of revision ${from} and ${next}, and nobody of ${canonicalJson(write.invoke.value)}, which was written and acknowledged between them (line ${lineOf(write.invoke)})`;
+    const message = text`${nameOf(stretch.watch)} was told of revision ${String(from)} and ${next}, and nobody of ${canonicalJson(write.invoke.value)}, which was written and acknowledged between them (${opRef(write.invoke.index)})`;
     return [findingOf(key, "missed-change", message, [write.invoke, stretch.watch.end])];
   });
 }
@@ -109,15 +109,15 @@ function lowestAfter(writes: readonly Write[], told: readonly ToldWrite[]) {
 }
 
 /** Changes in another order than that in which clients wrote, one after the other. */
-export function turnedChanges({ changes, key, writes }: WatchedKey): readonly Finding[] {
-  const found: Finding[] = [];
+export function turnedChanges({ changes, key, writes }: WatchedKey): readonly DraftFinding[] {
+  const found: DraftFinding[] = [];
   let latest: ToldWrite | null = null;
   for (const [revision, { value }] of changes) {
     const write = writes.get(canonicalJson(value));
     if (write === undefined) continue;
     if (latest !== null && endOf(write) < latest.write.invoke.index) {
       const { invoke } = latest.write;
-      const message = `${canonicalJson(invoke.value)} came at revision ${latest.revision}, before ${canonicalJson(value)} at ${revision}, which had been acknowledged when it was written (lines ${lineOf(write.invoke)} and ${lineOf(invoke)})`;
+      const message = text`${canonicalJson(invoke.value)} came at revision ${latest.revision}, before ${canonicalJson(value)} at ${revision}, which had been acknowledged when it was written (${opRefs([write.invoke.index, invoke.index])})`;
       found.push(findingOf(key, "reordered-change", message, [write.invoke, invoke]));
     }
     if (latest === null || write.invoke.index > latest.write.invoke.index)

@@ -1,17 +1,21 @@
 import { canonicalJson } from "../../harness/core/json.ts";
-import { lineOf, type Op } from "../../harness/core/op.ts";
-import type { Finding } from "../../harness/core/verdict.ts";
+import type { Op } from "../../harness/core/op.ts";
+import type { DraftFinding } from "../../harness/core/render.ts";
+import { opRef, type Text, text } from "../../harness/core/text.ts";
 import type { Watch, WatchedKey } from "./watched-key.ts";
 
 /** What no watcher may be told, whatever is promised: changes that never were, the same one twice, older ones after newer. */
-export function wrongChanges(watched: WatchedKey): readonly Finding[] {
+export function wrongChanges(watched: WatchedKey): readonly DraftFinding[] {
   return [...watched.watches.flatMap((watch) => wrongIn(watched, watch)), ...twiceIn(watched)];
 }
 
-function wrongIn({ changes: known, key, writes }: WatchedKey, watch: Watch): readonly Finding[] {
-  const found: Finding[] = [];
-  const tell = (anomaly: string, message: string, others: readonly Op[] = []) =>
-    found.push(findingOf(key, anomaly, `${nameOf(watch)} ${message}`, [watch.end, ...others]));
+function wrongIn(
+  { changes: known, key, writes }: WatchedKey,
+  watch: Watch,
+): readonly DraftFinding[] {
+  const found: DraftFinding[] = [];
+  const tell = (anomaly: string, message: Text, others: readonly Op[] = []) =>
+    found.push(findingOf(key, anomaly, text`${nameOf(watch)} ${message}`, [watch.end, ...others]));
   let last = watch.after;
   for (const [revision, value] of watch.changes) {
     const change = `${canonicalJson(value)} at revision ${revision}`;
@@ -20,7 +24,7 @@ function wrongIn({ changes: known, key, writes }: WatchedKey, watch: Watch): rea
     else if (write.outcome === "fail")
       tell(
         "aborted-read",
-        `was told of ${change}, whose write failed (line ${lineOf(write.invoke)})`,
+        text`was told of ${change}, whose write failed (${opRef(write.invoke.index)})`,
         [write.invoke],
       );
     if (last !== null && revision === last)
@@ -31,7 +35,7 @@ function wrongIn({ changes: known, key, writes }: WatchedKey, watch: Watch): rea
     if (first !== undefined && canonicalJson(first.value) !== canonicalJson(value))
       tell(
         "different-change",
-        `was told of ${change}, where ${nameOf(first.watch)} was told of ${canonicalJson(first.value)}`,
+        text`was told of ${change}, where ${nameOf(first.watch)} was told of ${canonicalJson(first.value)}`,
         [first.watch.end],
       );
     last = revision;
@@ -40,8 +44,8 @@ function wrongIn({ changes: known, key, writes }: WatchedKey, watch: Watch): rea
 }
 
 /** One write that changed the key at two revisions. */
-function twiceIn({ changes, key }: WatchedKey): readonly Finding[] {
-  const found: Finding[] = [];
+function twiceIn({ changes, key }: WatchedKey): readonly DraftFinding[] {
+  const found: DraftFinding[] = [];
   const first = new Map<string, number>();
   for (const [revision, { value, watch }] of changes) {
     const name = canonicalJson(value);
@@ -53,7 +57,7 @@ function twiceIn({ changes, key }: WatchedKey): readonly Finding[] {
         findingOf(
           key,
           "repeated-change",
-          `${name}, written once, came at revision ${earlier} (line ${lineOf(before.end)}) and again at ${revision} (line ${lineOf(watch.end)})`,
+          text`${name}, written once, came at revision ${earlier} (${opRef(before.end.index)}) and again at ${revision} (${opRef(watch.end.index)})`,
           [before.end, watch.end],
         ),
       );
@@ -63,16 +67,16 @@ function twiceIn({ changes, key }: WatchedKey): readonly Finding[] {
 }
 
 /** How proofs speak of a watch. */
-export function nameOf({ end }: Watch): string {
-  return `the watcher of line ${lineOf(end)} (process ${end.process})`;
+export function nameOf({ end }: Watch): Text {
+  return text`the watcher at ${opRef(end.index)} (process ${end.process})`;
 }
 
 export function findingOf(
-  key: Finding["key"],
+  key: DraftFinding["key"],
   anomaly: string,
-  message: string,
+  message: Text,
   ops: readonly Op[],
-): Finding {
+): DraftFinding {
   const lines = [...new Set(ops.map(({ index }) => index))].sort((a, b) => a - b);
   return { anomaly, message, ops: lines, ...(key !== undefined && { key }) };
 }

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { txnHistory } from "../../harness/checkers/transactions/testing/txn-lines.ts";
+import { renderText } from "../../harness/core/render.ts";
 import { anomaliesAtLevels, levelsWith } from "../transactions/testing/at-levels.ts";
 import { transactionsOf } from "../transactions/transactions-of.ts";
 import { findWriteSkews, writeSkew, writeSkewOp } from "./write-skew.ts";
@@ -19,7 +20,7 @@ test("tutorial: two transactions, each blind to what the other wrote", () => {
   ]);
   const [found] = findWriteSkews(transactionsOf(history));
   expect(found).toMatchObject({ anomaly: "G2-item", ops: [0, 2, 1, 3] });
-  expect(found?.message).toContain("each must come before the other");
+  expect(renderText(found.message, history)).toContain("each must come before the other");
 });
 
 test.each([

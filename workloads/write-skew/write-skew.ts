@@ -1,4 +1,5 @@
 import { random, type Seed } from "../../harness/core/random.ts";
+import { text } from "../../harness/core/text.ts";
 import type { OpTemplate } from "../../harness/generator/index.ts";
 import type { FoundAnomaly } from "../transactions/anomaly-checker.ts";
 import { transactionWorkload } from "../transactions/transaction-workload.ts";
@@ -38,7 +39,7 @@ export function findWriteSkews(transactions: readonly Transaction[]): readonly F
     for (const [otherKey] of missed) {
       const other = writers.get(otherKey);
       if (other === undefined || key > otherKey || other.reads.get(key) !== null) continue;
-      const message = `${transaction.name} saw key ${otherKey} empty and wrote key ${key}; ${other.name} saw key ${key} empty and wrote key ${otherKey}: each must come before the other.`;
+      const message = text`${transaction.name} saw key ${otherKey} empty and wrote key ${key}; ${other.name} saw key ${key} empty and wrote key ${otherKey}: each must come before the other.`;
       found.push({
         anomaly: "G2-item",
         message,

@@ -19,16 +19,16 @@ test("tutorial: an effect is not seen without its cause", () => {
   expect(causal?.anomalies[0]?.message).toBe(
     [
       "a read does not see a write that is in its past",
-      "session 0 wrote 1 to x (line 0)",
-      "session 1 read 1 from x (line 2)",
-      "session 1 wrote 2 to y (line 4)",
-      "session 2 read 2 from y (line 6)",
-      "session 2 read nothing from x (line 8)",
-      "line 0 before line 2, which read its value",
-      "line 2 before line 4: session 1 did them in this order",
-      "line 4 before line 6, which read its value",
-      "line 6 before line 8: session 2 did them in this order",
-      "yet line 8 found nothing written",
+      "session 0 wrote 1 to x (line 1)",
+      "session 1 read 1 from x (line 3)",
+      "session 1 wrote 2 to y (line 5)",
+      "session 2 read 2 from y (line 7)",
+      "session 2 read nothing from x (line 9)",
+      "line 1 before line 3, which read its value",
+      "line 3 before line 5: session 1 did them in this order",
+      "line 5 before line 7, which read its value",
+      "line 7 before line 9: session 2 did them in this order",
+      "yet line 9 found nothing written",
     ].join("\n"),
   );
 });
@@ -56,7 +56,7 @@ test("each bad pattern by its name", () => {
 test("thin air is in no past", () => {
   const result = causalModels(registersOf("r x 7"));
   expect(result.map(({ reason }) => reason)).toEqual(
-    Array(3).fill("thin-air-read: session 0 read 7 from x (line 0), which nobody wrote"),
+    Array(3).fill("thin-air-read: session 0 read 7 from x (line 1), which nobody wrote"),
   );
 });
 

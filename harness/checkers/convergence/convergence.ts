@@ -1,3 +1,4 @@
+import { type Text, text } from "../../core/text.ts";
 import type { Finding } from "../../core/verdict.ts";
 import { MOST_FINDINGS } from "../findings.ts";
 import {
@@ -71,9 +72,9 @@ function divergence(history: RegisterHistory, key: SettledKey): Finding | null {
     "divergence",
     [newer, returned],
     [
-      `after everything had settled, ${sighting(history, newer)},`,
+      text`after everything had settled, ${sighting(history, newer)},`,
       "whose write took effect only then;",
-      `but later ${sighting(history, returned)}, which is older`,
+      text`but later ${sighting(history, returned)}, which is older`,
     ],
   );
 }
@@ -111,6 +112,6 @@ function firstReturn(reads: readonly RegisterOp[]): number {
   return reads.reduce((first, { returnLine }) => Math.min(first, returnLine), Infinity);
 }
 
-function sighting(history: RegisterHistory, read: RegisterOp): string {
-  return `${describeOp(history, read)}${read.node === undefined ? "" : ` at ${read.node}`}`;
+function sighting(history: RegisterHistory, read: RegisterOp): Text {
+  return text`${describeOp(history, read)}${read.node === undefined ? "" : ` at ${read.node}`}`;
 }

@@ -36,8 +36,8 @@ test("tutorial: a write that was acknowledged may be overwritten by a later one,
   expect(holds).toBe(false);
   expect(anomalies).toMatchObject([{ anomaly: "lost-write", ops: [0, 1, 2, 3, 4, 5], key: "x" }]);
   expect(anomalies[0]?.message.split("\n")).toEqual([
-    "session 0 wrote 1 to x (line 0), which returned (line 1)",
-    "then session 1 wrote 2 to x (line 2), which was acknowledged (line 3)",
+    "session 0 wrote 1 to x (line 1), which returned (line 2)",
+    "then session 1 wrote 2 to x (line 3), which was acknowledged (line 4)",
     expect.stringContaining("of the 2 reads after everything had settled none returned that"),
   ]);
 });

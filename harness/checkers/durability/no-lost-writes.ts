@@ -1,3 +1,4 @@
+import { opRef, text } from "../../core/text.ts";
 import type { Finding } from "../../core/verdict.ts";
 import { whyUndecided } from "../convergence/convergence.ts";
 import { type SettledKey, type SettledOptions, settledKeys } from "../convergence/settled-reads.ts";
@@ -87,9 +88,9 @@ function loss(
     [
       writer === undefined
         ? "at first nothing was written"
-        : `${describeOp(history, writer)}, which returned (line ${writer.returnLine})`,
-      `then ${describeOp(history, lost)}, which was acknowledged (line ${lost.returnLine})${others}`,
-      `but of the ${reads.length} reads after everything had settled none returned that or anything that can have followed: the newest is that ${describeOp(history, newest)}`,
+        : text`${describeOp(history, writer)}, which returned (${opRef(writer.returnLine)})`,
+      text`then ${describeOp(history, lost)}, which was acknowledged (${opRef(lost.returnLine)})${others}`,
+      text`but of the ${reads.length} reads after everything had settled none returned that or anything that can have followed: the newest is that ${describeOp(history, newest)}`,
     ],
   );
 }

@@ -60,7 +60,7 @@ test("with two writers of a value only linearizability can tell; where it holds,
   const stale = historyOf("w x 1", "w x 1", "-, r x 1, r x 0");
   const { reason, rungs, valid } = await check(stale, "causal");
   expect(valid).toBe("unknown");
-  expect(reason).toContain("cannot be told");
+  expect(reason).toContain("more than one possible source");
   expect(rungs.get("linearizable")?.holds).toBe(false);
   expect(rungs.get("safe")?.holds).toBe("unknown");
   expect((await check(stale)).valid).toBe(true);

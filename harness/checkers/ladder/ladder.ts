@@ -8,6 +8,7 @@ import { healedAtNs, SETTLE_MS } from "../convergence/settling.ts";
 import type { NamedChecker } from "../named-checker.ts";
 import { whyNothingIsProven } from "../nothing-succeeded.ts";
 import { REGISTER_ANOMALIES } from "../register-history/anomalies.ts";
+import { refutesWhole } from "../register-history/model-result.ts";
 import { isAmbiguous } from "../register-history/register-history.ts";
 import { registerHistoryOf } from "../register-history/register-history-of.ts";
 import { concluded, contradictionsIn, ladderOf, type Results } from "./conclude.ts";
@@ -60,10 +61,17 @@ async function ownResults(
   const registers = registerHistoryOf(history, initial);
   const first = await judgeLinearizable(history, initial, budget);
   const begin = new Map([[first.model, first]]);
-  if (isAmbiguous(registers)) return new Map([...allUnknown(registers.ambiguous), ...begin]);
+  const settled = { healedNs: healedAtNs(history), settleMs };
+  if (isAmbiguous(registers)) {
+    const { ambiguous, withoutDeletedReads } = registers;
+    const partial = withoutDeletedReads
+      ? judgeAll(withoutDeletedReads, settled, begin, { skipsKnown: true })
+      : [];
+    const refuted = [...partial].filter(([, result]) => refutesWhole(result));
+    return new Map([...allUnknown(ambiguous), ...refuted, ...begin]);
+  }
   const doubt = whyNothingIsProven(history);
   if (doubt !== null) return new Map([...allUnknown(doubt), ...begin]);
-  const settled = { healedNs: healedAtNs(history), settleMs };
   return judgeAll(registers, settled, begin, { skipsKnown: true });
 }
 

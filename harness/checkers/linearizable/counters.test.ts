@@ -14,6 +14,12 @@ describe("counter", () => {
   it.each<Case>([
     ["without and with what timed out", true, [...counted, read(5), read(15)]],
     ["a read that failed says nothing", true, [...counted, ["read", null, fail("timeout")]]],
+    ["nil or 0 before the first add", true, [read(null), read(0), read(null), ...counted, read(5)]],
+    ["nil after a failed add", true, [["add", 1, fail("unreachable")], read(null)]],
+    ["nil until an add that timed out applies", true, [["add", 1, info], read(null), read(1)]],
+    ["nil after an add was seen", false, [["add", 1, info], read(1), read(null)]],
+    ["nil after an acknowledged add", false, [["add", 1, ok(1)], read(null)]],
+    ["nil after adds that cancel out", false, [["add", 1, ok(1)], ["add", -1, ok(-1)], read(null)]],
     ["an increment is lost", false, [...counted, read(3)]],
     ["an increment that failed is seen", false, [...counted, read(105)]],
     [

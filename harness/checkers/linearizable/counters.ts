@@ -1,22 +1,59 @@
-import { type CounterInput, type CounterOutput, counter } from "porcupine-ts";
+import { type CounterInput, type CounterOutput, counter, type Model } from "porcupine-ts";
 import { longDigitsOf, wholeNumberOf } from "../../core/exact.ts";
 import { type History, type Operation as HistoryOperation, outcomeOf } from "../../core/history.ts";
 import type { Json } from "../../core/json.ts";
+import type { Op } from "../../core/op.ts";
 import { wrongLine } from "../../core/wrong-line.ts";
 import { type Exchange, type Keyed, perKey, wholeNumber, wrongInitial } from "./per-key.ts";
 import type { Subject } from "./subject.ts";
 import { unknownOperation } from "./translate.ts";
 
-/** One number for each key: add and add-and-get carry what they add, read and add-and-get complete with the value. */
+/** The value, or `nil` while no add has taken effect. */
+type CounterState = number | "nil";
+
+/**
+ * One number for each key: add and add-and-get carry what they add, read and add-and-get complete with the value.
+ * A counter that starts at 0 may also read as nil until its first add takes effect.
+ */
 export function counterSubject(
   history: History,
   initial: Json,
-): Subject<number, Keyed<CounterInput>, CounterOutput> {
+): Subject<CounterState, Keyed<CounterInput>, CounterOutput> {
   const start = initial ?? 0;
   if (typeof start !== "number" || !Number.isSafeInteger(start))
     throw wrongInitial("counter", initial, "a whole number");
   refuseLongSums(history, start);
-  return perKey(history, counter(start), translate);
+  const model = start === 0 && history.ops.some(isNilRead) ? counterFromNil() : counter(start);
+  return perKey<CounterState, CounterInput, CounterOutput>(
+    history,
+    model as CounterModel,
+    translate,
+  );
+}
+
+type CounterModel = Model<CounterState, CounterInput, CounterOutput>;
+
+function isNilRead({ f, type, value }: Op): boolean {
+  return type === "ok" && f === "read" && value === null;
+}
+
+/** A counter that does not exist before its first add, and reads as nil or as 0 until then. Even an add of 0 creates it. */
+function counterFromNil(): CounterModel {
+  const numeric = counter(0);
+  return {
+    name: numeric.name,
+    init: "nil",
+    step(state, input, output) {
+      if (state !== "nil") return numeric.step(state, input, output);
+      if (input.f !== "read") return numeric.step(0, input, output);
+      return (output ?? 0) === 0 ? state : null;
+    },
+    stateKey: (state) => state,
+    readOnly: ({ f }) => f === "read",
+    inputKey: (input) => (input.f === "read" ? "read" : input.delta),
+    describeOperation: numeric.describeOperation,
+    describeState: String,
+  };
 }
 
 /** @throws UsageError where a counter may count beyond what numbers keep exactly. */
@@ -47,6 +84,8 @@ function translate(operation: HistoryOperation): Exchange<CounterInput, CounterO
   return {
     input,
     output:
-      f === "add" ? null : wholeNumber(completion, "the value of the counter, a whole number"),
+      f === "add" || isNilRead(completion)
+        ? null
+        : wholeNumber(completion, "the value of the counter, a whole number"),
   };
 }

@@ -24,8 +24,10 @@ function translate(operation: HistoryOperation): Operation<StringKvInput, String
     if (outcome !== "ok" || completion === null) return null;
     return { ...span(operation), input: { f, key }, output: textOf(completion) };
   }
-  if (f !== "put" && f !== "append") throw unknownOperation(invoke, "kv", ["get", "put", "append"]);
+  if (f !== "put" && f !== "append" && f !== "delete")
+    throw unknownOperation(invoke, "kv", ["get", "put", "append", "delete"]);
   if (outcome === "fail") return null;
+  if (f === "delete") return { ...span(operation), input: { f, key }, output: null };
   return { ...span(operation), input: { f, key, value: textOf(invoke) }, output: null };
 }
 

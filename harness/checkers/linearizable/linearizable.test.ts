@@ -50,9 +50,10 @@ describe("linearizable", () => {
     expect(result.findings).toEqual([
       {
         anomaly: "nonlinearizable",
+        messageParts: expect.any(Array),
         message:
-          'read (line 4) returned "old", but write (line 2) of {"new":true} had finished before read (line 4) began, and nothing wrote "old" after it\n' +
-          'write (line 0) of "old" had finished before write (line 2) of {"new":true} began',
+          'read (line 5) returned "old", but write (line 3) of {"new":true} had finished before read (line 5) began, and nothing wrote "old" after it\n' +
+          'write (line 1) of "old" had finished before write (line 3) of {"new":true} began',
         ops: [0, 1, 2, 3, 4, 5],
         placement: { order: [0, 2], stuck: 4 },
       },
@@ -89,8 +90,8 @@ describe("linearizable", () => {
       read(2, "ok", 1),
     ]);
     expect(result.findings?.[0]?.message).toBe(
-      "read (line 2) returned 1, but nobody wrote 1\n" +
-        "write (line 0) would have, but it failed: it certainly did not happen",
+      "read (line 3) returned 1, but nobody wrote 1\n" +
+        "write (line 1) would have, but it failed: it certainly did not happen",
     );
   });
 
@@ -135,7 +136,7 @@ describe("linearizable", () => {
       [0, 1, 2, 4, 5, 6, 7, 8, 9, 10].map((n) => ({ n })),
     );
     expect(result.reason).toBe(
-      '11 keys are not linearizable (1 of them not shown). Key {"n":0}: read (line 0) returned 1, but nobody wrote 1',
+      '11 keys are not linearizable (1 of them not shown). Key {"n":0}: read (line 1) returned 1, but nobody wrote 1',
     );
     expect(result.details).toMatchObject({ partitions: 12, operations: 12, byZones: 12 });
   });
@@ -152,7 +153,7 @@ describe("linearizable", () => {
     };
     expect((await check("x")).valid).toBe(true);
     expect((await check("")).reason).toBe(
-      'Key k is not linearizable: operation (line 2) was get "k" -> "", but in every order of these 2 operations only "x" is possible until it finished',
+      'Key k is not linearizable: operation (line 3) was get "k" -> "", but in every order of these 2 operations only "x" is possible until it finished',
     );
   });
 

@@ -1,9 +1,17 @@
-import { type CheckResult, type Counterexample, check, type PartitionResult } from "porcupine-ts";
+import {
+  type CheckResult,
+  type Counterexample,
+  check,
+  type PartitionResult,
+  type Step,
+} from "porcupine-ts";
 import { assertNever } from "../../core/assert.ts";
 import { MODEL_PROMISES } from "../../core/consistency.ts";
 import type { History } from "../../core/history.ts";
 import type { Json } from "../../core/json.ts";
-import type { CheckerResult, Finding, Placement } from "../../core/verdict.ts";
+import { type DraftFinding, renderResult } from "../../core/render.ts";
+import { joinText, type Text, text } from "../../core/text.ts";
+import type { CheckerResult, Placement } from "../../core/verdict.ts";
 import type { CheckBudget, Checker } from "../checker.ts";
 import { MOST_FINDINGS } from "../findings.ts";
 import type { NamedChecker } from "../named-checker.ts";
@@ -26,7 +34,7 @@ import {
 import { registerSubject } from "./registers.ts";
 import { setSubject } from "./sets.ts";
 import type { Subject } from "./subject.ts";
-import { lineText, nameOfKey } from "./translate.ts";
+import { nameOfKey, textOfStep } from "./translate.ts";
 import { versionedRegisterSubject } from "./versioned-registers.ts";
 
 export const LINEARIZABLE: NamedChecker = {
@@ -91,8 +99,7 @@ function judge<State, Input, Output>(
   subject: Subject<State, Input, Output>,
   { timeoutMs, memoryMb }: CheckBudget,
 ): CheckerResult {
-  const model = { ...subject.model, describeId: lineText };
-  const result = check(model, subject.operations, {
+  const result = check(subject.model, subject.operations, {
     timeoutMs,
     memoryMb,
     maxCounterexamples: MOST_FINDINGS,
@@ -108,7 +115,8 @@ function judge<State, Input, Output>(
       return { valid: "unknown", reason: doubt(result, nameOf), details };
     case "illegal": {
       const findings = findingsOf(history, subject, result);
-      return { valid: false, reason: accusation(result, findings, nameOf), findings, details };
+      const reason = accusation(result, findings.length, nameOf);
+      return renderResult({ valid: false, reason, findings, details }, history);
     }
   }
 }
@@ -117,13 +125,13 @@ function findingsOf<State, Input, Output>(
   history: History,
   subject: Subject<State, Input, Output>,
   { partitions }: CheckResult<State, Input, Output>,
-): readonly Finding[] {
+): readonly DraftFinding[] {
   const byIndex = new Map(
     history.operations.map((operation) => [operation.invoke.index, operation]),
   );
   return partitions.flatMap(({ counterexample }) => {
     if (!counterexample) return [];
-    const { operations, explanation, violation } = counterexample;
+    const { operations, steps, violation } = counterexample;
     const involved = operations.flatMap(({ id }) => byIndex.get(id) ?? []);
     const ops = involved.flatMap(({ invoke, completion }) =>
       completion === null ? [invoke.index] : [invoke.index, completion.index],
@@ -133,7 +141,7 @@ function findingsOf<State, Input, Output>(
     const remarks = alone && !another ? subject.remarks(alone) : [];
     return {
       anomaly: violation === undefined ? "nonlinearizable" : QUEUE_ANOMALIES[violation],
-      message: [...explanation, ...remarks].join("\n"),
+      message: joinText([...steps.map(textOfStep), ...remarks], "\n"),
       ops: ops.sort((a, b) => a - b),
       ...(key !== undefined && { key }),
       ...placementOf(subject, counterexample),
@@ -159,16 +167,22 @@ function placementOf<State, Input, Output>(
 type AnyPartition = Pick<PartitionResult<unknown, unknown, unknown>, "key" | "result" | "doubt">;
 
 function accusation(
-  { partitions }: { readonly partitions: readonly AnyPartition[] },
-  findings: readonly Finding[],
+  {
+    counterexample,
+    partitions,
+  }: {
+    readonly counterexample?: { readonly steps: readonly Step[] };
+    readonly partitions: readonly AnyPartition[];
+  },
+  shownCount: number,
   nameOf: (partition: unknown) => string,
-): string {
+): Text {
   const bad = partitions.filter(({ result }) => result === "illegal");
-  const first = findings[0]?.message.split("\n")[0] ?? "";
-  if (bad.length === 1) return `${nameOf(bad[0]?.key)} is not linearizable: ${first}`;
-  const hidden = bad.length - findings.length;
+  const first = textOfStep(counterexample?.steps[0] ?? []);
+  if (bad.length === 1) return text`${nameOf(bad[0]?.key)} is not linearizable: ${first}`;
+  const hidden = bad.length - shownCount;
   const more = hidden > 0 ? ` (${hidden} of them not shown)` : "";
-  return `${bad.length} keys are not linearizable${more}. ${nameOf(bad[0]?.key)}: ${first}`;
+  return text`${bad.length} keys are not linearizable${more}. ${nameOf(bad[0]?.key)}: ${first}`;
 }
 
 function doubt(

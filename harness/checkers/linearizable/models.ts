@@ -1,8 +1,8 @@
 /** The objects that histories can be checked against, for `faultline list models`. */
 export const MODELS = [
-  { name: "register", summary: "one value per key: read, write" },
-  { name: "cas-register", summary: "one value per key: read, write, cas [from, to]" },
-  { name: "kv", summary: 'one string per key, "" at first: get, put, append' },
+  { name: "register", summary: "one value per key: read, write, delete" },
+  { name: "cas-register", summary: "one value per key: read, write, cas [from, to], delete" },
+  { name: "kv", summary: 'one string per key, "" at first: get, put, append, delete' },
   { name: "versioned-register", summary: "one [version, value] per key: read, write, cas" },
   { name: "multi-register", summary: "one value per key: txn of [r, k, v] and [w, k, v] at once" },
   { name: "counter", summary: "one number per key, 0 at first: add, add-and-get, read" },

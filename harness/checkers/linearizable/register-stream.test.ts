@@ -15,13 +15,14 @@ test("tutorial: null until something is wrong", () => {
   expect(stream.take({ ...line, index: 1, type: "ok", value: 7 })).toEqual({
     valid: false,
     reason:
-      "Key x is not linearizable: read -> 7 (line 0), but nobody had written 7 when it returned",
+      "Key x is not linearizable: read -> 7 (line 1), but nobody had written 7 when it returned",
     findings: [
       {
         anomaly: "nonlinearizable",
         key: "x",
         ops: [0],
-        message: "read -> 7 (line 0), but nobody had written 7 when it returned",
+        messageParts: expect.any(Array),
+        message: "read -> 7 (line 1), but nobody had written 7 when it returned",
       },
     ],
   });

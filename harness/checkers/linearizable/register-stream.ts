@@ -1,10 +1,18 @@
 import { casRegister, type RegisterOutput, RegisterStream, type StreamVerdict } from "porcupine-ts";
 import { NEMESIS, type Process } from "../../core/ids.ts";
 import { canonicalJson, type Json } from "../../core/json.ts";
-import { type Op, positionText } from "../../core/op.ts";
-import type { Positions } from "../../core/render.ts";
+import type { Op } from "../../core/op.ts";
+import { type DraftResult, type Positions, renderResult } from "../../core/render.ts";
+import { joinText, text } from "../../core/text.ts";
 import type { CheckerResult } from "../../core/verdict.ts";
-import { casValues, hasOtherValue, keyText, nameOfKey, unknownOperation } from "./translate.ts";
+import {
+  casValues,
+  hasOtherValue,
+  keyText,
+  nameOfKey,
+  textOfStep,
+  unknownOperation,
+} from "./translate.ts";
 
 type Stream = RegisterStream<unknown, RegisterInput, RegisterOutput>;
 type RegisterInput = Parameters<ReturnType<typeof casRegister>["step"]>[1];
@@ -50,7 +58,8 @@ export class RegisterHistoriesStream {
       this.#open.delete(op.process);
       complete(stream, invoke, op);
     }
-    return resultOf(stream.verdict, invoke);
+    const result = resultOf(stream.verdict, invoke);
+    return result && renderResult(result, this.#positions);
   }
 
   #streamOf(invoke: Op): Stream {
@@ -61,7 +70,8 @@ export class RegisterHistoriesStream {
     const model = casRegister(textOf(this.#initial), { describeValue: String });
     const stream: Stream = new RegisterStream({
       ...model,
-      describeId: (id) => `(${positionText(this.#positions.positionOf(id))})`,
+      // With `describeId`, steps name an operation by its description followed by its id.
+      describeId: String,
     });
     this.#streams.set(key, stream);
     return stream;
@@ -91,7 +101,7 @@ function textOf(value: Json): string {
   return canonicalJson(value);
 }
 
-function resultOf(verdict: StreamVerdict, invoke: Op): CheckerResult | null {
+function resultOf(verdict: StreamVerdict, invoke: Op): DraftResult | null {
   switch (verdict.result) {
     case "ok":
       return null;
@@ -99,8 +109,9 @@ function resultOf(verdict: StreamVerdict, invoke: Op): CheckerResult | null {
       return { valid: "unknown", reason: verdict.reason };
     case "illegal": {
       const { key } = invoke;
-      const reason = `${nameOfKey(keyText(invoke))} is not linearizable: ${verdict.explanation[0]}`;
-      const message = verdict.explanation.join("\n");
+      const steps = verdict.steps.map(textOfStep);
+      const reason = text`${nameOfKey(keyText(invoke))} is not linearizable: ${steps[0] ?? ""}`;
+      const message = joinText(steps, "\n");
       const finding = { anomaly: "nonlinearizable", message, ops: verdict.ids };
       return {
         valid: false,

@@ -10,25 +10,29 @@ import {
 import { type History, type Operation as HistoryOperation, outcomeOf } from "../../core/history.ts";
 import type { Json } from "../../core/json.ts";
 import type { Op } from "../../core/op.ts";
+import { opRef, type Text, text } from "../../core/text.ts";
 import { JsonNumbers } from "../json-numbers.ts";
 import { missingKeyText, STANDING_FOR_NOTHING } from "../never-written.ts";
 import { type Subject, translateAll } from "./subject.ts";
 import {
   casValues,
+  deletedValue,
   foundOtherValue,
   keyText,
-  lineText,
   span,
   unknownOperation,
 } from "./translate.ts";
 
-type Keyed = { readonly key: string | undefined };
+type Keyed = { readonly key: string | undefined; readonly isDelete?: true };
 type RegisterInput = (ReadInput | WriteInput | CasInput) & Keyed;
 type RegisterOperation = Operation<RegisterInput, RegisterOutput>;
 
-const KNOWN = { register: ["read", "write"], "cas-register": ["read", "write", "cas"] } as const;
+const KNOWN = {
+  register: ["read", "write", "delete"],
+  "cas-register": ["read", "write", "cas", "delete"],
+} as const;
 
-/** One register for each key, all with the same initial value. */
+/** One register for each key, all with the same initial value. A delete is a write of `deletedValue`. */
 export function registerSubject(
   history: History,
   name: "register" | "cas-register",
@@ -38,13 +42,20 @@ export function registerSubject(
   const registers = casRegister(values.numberOf(initial), {
     describeValue: (value) => values.textOf(value as number),
   });
+  const deleted = deletedValue(history, initial);
   return {
-    model: { ...registers, name, partition: (input: RegisterInput) => input.key },
+    model: {
+      ...registers,
+      name,
+      partition: (input: RegisterInput) => input.key,
+      describeOperation: (input: RegisterInput, output) =>
+        input.isDelete ? "delete" : registers.describeOperation(input, output),
+    },
     operations: translateAll(history, (operation) => {
       const known: readonly string[] = KNOWN[name];
       if (!known.includes(operation.invoke.f))
         throw unknownOperation(operation.invoke, name, known);
-      return translate(operation, values);
+      return translate(operation, values, deleted);
     }),
     remarks: (operation) => [
       ...failedWrites(history, values, operation),
@@ -53,7 +64,11 @@ export function registerSubject(
   };
 }
 
-function translate(operation: HistoryOperation, values: JsonNumbers): RegisterOperation | null {
+function translate(
+  operation: HistoryOperation,
+  values: JsonNumbers,
+  deleted: Json,
+): RegisterOperation | null {
   const { invoke, completion } = operation;
   const outcome = outcomeOf(operation);
   const key = keyText(invoke);
@@ -65,6 +80,11 @@ function translate(operation: HistoryOperation, values: JsonNumbers): RegisterOp
     if (outcome === "fail") return null;
     const value = values.numberOf(invoke.value);
     return registerOperation(operation, { f: "write", value, key }, null);
+  }
+  if (invoke.f === "delete") {
+    if (outcome === "fail") return null;
+    const value = values.numberOf(deleted);
+    return registerOperation(operation, { f: "write", value, key, isDelete: true }, null);
   }
   if (outcome === "fail" && !foundOtherValue(operation)) return null;
   const [from, to] = casValues(invoke);
@@ -95,7 +115,7 @@ function failedWrites(
   history: History,
   values: JsonNumbers,
   { input, output }: RegisterOperation,
-): readonly string[] {
+): readonly Text[] {
   const read = input.f === "read" ? output : input.f === "cas" ? input.from : undefined;
   return history.operations
     .filter(
@@ -104,7 +124,7 @@ function failedWrites(
     .filter(({ invoke }) => written(invoke, values) === read)
     .map(
       ({ invoke }) =>
-        `${invoke.f} ${lineText(invoke.index)} would have, but it failed: it certainly did not happen`,
+        text`${invoke.f} (${opRef(invoke.index)}) would have, but it failed: it certainly did not happen`,
     );
 }
 

@@ -1,12 +1,13 @@
 import type { Model, Operation } from "porcupine-ts";
 import type { History, Operation as HistoryOperation } from "../../core/history.ts";
+import type { Text } from "../../core/text.ts";
 
 /** A history in the terms of a model. */
 export interface Subject<State, Input, Output> {
   readonly model: Model<State, Input, Output>;
   readonly operations: readonly Operation<Input, Output>[];
   /** What there is to add to an explanation that ends with this operation alone. */
-  readonly remarks: (operation: Operation<Input, Output>) => readonly string[];
+  readonly remarks: (operation: Operation<Input, Output>) => readonly Text[];
   /** What a partition is called where a sentence begins. Default: the history, or a key given as JSON. */
   readonly nameOfPartition?: (partition: unknown) => string;
 }

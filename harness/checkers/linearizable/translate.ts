@@ -1,7 +1,9 @@
+import type { Step } from "porcupine-ts";
 import type { UsageError } from "../../core/errors.ts";
-import type { Operation as HistoryOperation } from "../../core/history.ts";
+import type { History, Operation as HistoryOperation } from "../../core/history.ts";
 import { canonicalJson, type Json } from "../../core/json.ts";
 import { errorName, type Op } from "../../core/op.ts";
+import { joinText, opRef, type Text, text } from "../../core/text.ts";
 import { wrongLine } from "../../core/wrong-line.ts";
 
 /** The register or map entry that an operation is about; operations without a key share one. */
@@ -15,9 +17,12 @@ export function nameOfKey(key: unknown): string {
   return `Key ${key.startsWith('"') ? JSON.parse(key) : key}`;
 }
 
-/** How explanations name an operation: `write (line 7) of 3`, where `write 7 of 3` would leave both numbers open. */
-export function lineText(index: number): string {
-  return `(line ${index})`;
+/** A step of an explanation. It names operations as in `write (line 7) of 3`, because `write 7 of 3` would be ambiguous. */
+export function textOfStep(step: Step): Text {
+  return joinText(
+    step.map((part) => (typeof part === "string" ? part : text`(${opRef(part.id)})`)),
+    "",
+  );
 }
 
 /**
@@ -61,6 +66,18 @@ export function casValues(invoke: Op): readonly [Json, Json] {
     `a cas carries ${canonicalJson(value)}`,
     "The value of a cas is [from, to].",
   );
+}
+
+/**
+ * The value that a `delete` writes: what a missing key reads as. That is null if any operation found null. Otherwise it is the
+ * initial value, because some clients report a missing key as 0 or "".
+ */
+export function deletedValue({ ops }: History, initial: Json): Json {
+  const foundNull = ({ f, observed, type, value }: Op) =>
+    observed === null ||
+    (type === "ok" && f === "read" && value === null) ||
+    (f === "cas" && Array.isArray(value) && value[0] === null);
+  return initial === null || ops.some(foundNull) ? null : initial;
 }
 
 /** What judges histories of this operation. */

@@ -14,14 +14,14 @@ test("tutorial: sessions may disagree about concurrent writes, but not about one
   expect(backwards.anomalies[0]?.message).toBe(
     [
       "no order of all writes explains what session 1 read",
-      "session 0 wrote 1 to x (line 0)",
-      "session 0 wrote 2 to x (line 2)",
-      "session 1 read 2 from x (line 4)",
-      "session 1 read 1 from x (line 6)",
-      "line 0 before line 2: session 0 did them in this order",
-      "line 2 before line 4, which read its value",
-      "line 4 before line 6: session 1 did them in this order",
-      "line 2 before line 0: line 6 comes after the first and read the second",
+      "session 0 wrote 1 to x (line 1)",
+      "session 0 wrote 2 to x (line 3)",
+      "session 1 read 2 from x (line 5)",
+      "session 1 read 1 from x (line 7)",
+      "line 1 before line 3: session 0 did them in this order",
+      "line 3 before line 5, which read its value",
+      "line 5 before line 7: session 1 did them in this order",
+      "line 3 before line 1: line 7 comes after the first and read the second",
       "so each comes before itself",
     ].join("\n"),
   );
@@ -30,7 +30,7 @@ test("tutorial: sessions may disagree about concurrent writes, but not about one
 test("a key that is empty after one of its writes was seen", () => {
   const result = pram(registersOf("w x 1, w y 2", "-, -, r y 2, r x 0"));
   expect(result.anomalies).toMatchObject([{ anomaly: "initial-read-after-write" }]);
-  expect(result.anomalies[0]?.message).toContain("yet line 6 found nothing written");
+  expect(result.anomalies[0]?.message).toContain("yet line 7 found nothing written");
 });
 
 test("what is seen through another session does not count", () => {

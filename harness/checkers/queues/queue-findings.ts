@@ -1,12 +1,13 @@
 import { canonicalJson } from "../../core/json.ts";
-import type { Finding } from "../../core/verdict.ts";
+import type { DraftFinding } from "../../core/render.ts";
+import { joinText, opRef, opRefs, type Text, text } from "../../core/text.ts";
 import type { Missing, Shortage } from "./missing-elements.ts";
 import type { Dequeue, EndedDequeue, QueuedElement, QueueHistory } from "./queue-history.ts";
 
 /** What is wrong with elements of a queue, whatever their order. */
 export type ElementAnomaly = "thin-air-read" | "aborted-read" | "duplicated-element" | "lost-write";
 
-type QueueFinding = Finding & { readonly anomaly: ElementAnomaly };
+type QueueFinding = DraftFinding & { readonly anomaly: ElementAnomaly };
 
 /** At most so many elements are named in one finding. */
 const MOST_NAMED = 10;
@@ -33,13 +34,13 @@ function fromNowhere(
   { element, enqueues, failed }: QueuedElement,
   dequeue: EndedDequeue,
 ): QueueFinding {
-  const took = `${named(dequeue)} took element ${canonicalJson(element)},`;
+  const took = text`${named(dequeue)} took element ${canonicalJson(element)},`;
   if (failed !== null && failed[0] < dequeue.end.line)
     return finding(
       queue,
       "aborted-read",
       [...failed, ...linesOf(dequeue)],
-      [took, `but its enqueue (line ${failed[0]}) failed: it certainly did not happen`],
+      [took, text`but its enqueue (${opRef(failed[0])}) failed: it certainly did not happen`],
     );
   const [later] = enqueues;
   return finding(
@@ -50,7 +51,7 @@ function fromNowhere(
       took,
       later === undefined
         ? "which nobody enqueued"
-        : `which was enqueued only later (line ${later.call.line})`,
+        : text`which was enqueued only later (${opRef(later.call.line)})`,
     ],
   );
 }
@@ -63,15 +64,15 @@ function cameAgain(
 ): QueueFinding {
   const last = dequeues.at(-1) as EndedDequeue;
   const before = enqueues.filter(({ call }) => call.line < last.end.line);
-  const puts = before.map(({ call }) => `line ${call.line}`).join(", ");
+  const puts = opRefs(before.map(({ call }) => call.line));
   const often = before.length === 1 ? "once" : `${before.length} times`;
   return finding(
     queue,
     "duplicated-element",
     [...before.map(({ call }) => call.line), ...dequeues.flatMap(linesOf)],
     [
-      `element ${canonicalJson(element)} was enqueued ${often} (${puts})`,
-      ...dequeues.map((dequeue) => `${named(dequeue)} took it`),
+      text`element ${canonicalJson(element)} was enqueued ${often} (${puts})`,
+      ...dequeues.map((dequeue) => text`${named(dequeue)} took it`),
     ],
   );
 }
@@ -106,35 +107,35 @@ function moreThanTaken(
     [
       ...shown.map(acknowledgedText),
       ...(more > 0 ? [`so were ${more} more`] : []),
-      `no dequeue returned any of these ${missing.length}, and at most ${takers.length} went to dequeues that never returned (line ${lines.slice(0, MOST_NAMED).join(", ")})`,
+      text`no dequeue returned any of these ${missing.length}, and at most ${takers.length} went to dequeues that never returned (${opRefs(lines.slice(0, MOST_NAMED))})`,
       foundNothing(drained),
     ],
   );
 }
 
-function acknowledgedText({ element, enqueue }: Missing): string {
+function acknowledgedText({ element, enqueue }: Missing): Text {
   const { acknowledged, call } = enqueue;
-  return `the enqueue of element ${canonicalJson(element.element)} (line ${call.line}) was acknowledged (line ${acknowledged?.line})`;
+  return text`the enqueue of element ${canonicalJson(element.element)} (${opRef(call.line)}) was acknowledged (${opRef((acknowledged ?? call).line)})`;
 }
 
-function foundNothing(drained: EndedDequeue): string {
+function foundNothing(drained: EndedDequeue): Text {
   return drained.f === "drain"
-    ? `after the last enqueue had ended, ${named(drained)} left nothing in the queue`
-    : `after everything had settled, ${named(drained)} found the queue empty`;
+    ? text`after the last enqueue had ended, ${named(drained)} left nothing in the queue`
+    : text`after everything had settled, ${named(drained)} found the queue empty`;
 }
 
 function finding(
   { key }: QueueHistory,
   anomaly: ElementAnomaly,
   lines: readonly number[],
-  steps: readonly string[],
+  steps: readonly Text[],
 ): QueueFinding {
   const ops = [...new Set(lines)].sort((a, b) => a - b);
-  return { anomaly, message: steps.join("\n"), ops, ...(key !== undefined && { key }) };
+  return { anomaly, message: joinText(steps, "\n"), ops, ...(key !== undefined && { key }) };
 }
 
-function named({ call, f, process, node }: Dequeue): string {
-  return `the ${f} at line ${call.line} (process ${process}${node === undefined ? "" : ` at ${node}`})`;
+function named({ call, f, process, node }: Dequeue): Text {
+  return text`the ${f} at ${opRef(call.line)} (process ${process}${node === undefined ? "" : ` at ${node}`})`;
 }
 
 function linesOf({ call, end }: Dequeue): readonly number[] {

@@ -62,10 +62,11 @@ test("tutorial: what was acknowledged comes out, or is still in the queue", asyn
     {
       anomaly: "lost-write",
       key: "k",
+      messageParts: expect.any(Array),
       message: [
-        "the enqueue of element 1 (line 0) was acknowledged (line 1)",
+        "the enqueue of element 1 (line 1) was acknowledged (line 2)",
         "no dequeue took it, or can have taken it",
-        "after everything had settled, the dequeue at line 6 (process 0) found the queue empty",
+        "after everything had settled, the dequeue at line 7 (process 0) found the queue empty",
       ].join("\n"),
       ops: [0, 1, 6, 7],
     },
@@ -135,7 +136,7 @@ test("a dequeue without an end excuses what it was about to take, or any one ele
   const both = await with_(taking(null));
   expect(both).toMatchObject({ valid: false, details: { lost: 1, missing: 2 } });
   expect(both.findings?.[0]?.message).toContain(
-    "no dequeue returned any of these 2, and at most 1 went to dequeues that never returned (line 4)",
+    "no dequeue returned any of these 2, and at most 1 went to dequeues that never returned (line 5)",
   );
 });
 

@@ -1,6 +1,7 @@
 import type { ConsistencyModel } from "../../core/consistency.ts";
 import type { History } from "../../core/history.ts";
 import { canonicalJson } from "../../core/json.ts";
+import { type DraftFinding, renderFinding } from "../../core/render.ts";
 import type { Finding } from "../../core/verdict.ts";
 import type { CheckBudget, Checker } from "../checker.ts";
 import { healedAtNs, SETTLE_MS, whyNotSettled } from "../convergence/settling.ts";
@@ -51,8 +52,11 @@ export function queue({
     async check(history, budget) {
       const demands = demandsOf(claimed ?? ["no-lost-writes"], mayComeAgain);
       const surveys = surveysOf(history, settleMs);
-      const strange = surveys.flatMap(strangeFindings);
-      const lost = surveys.flatMap(({ queue: own, shortage }) => lostElements(own, shortage));
+      const render = (draft: DraftFinding) => renderFinding(draft, history);
+      const strange = surveys.flatMap(strangeFindings).map(render);
+      const lost = surveys
+        .flatMap(({ queue: own, shortage }) => lostElements(own, shortage))
+        .map(render);
       const wrongUnderAll = strange.filter(
         ({ anomaly }) => !(mayComeAgain && anomaly === "duplicated-element"),
       );
@@ -79,7 +83,7 @@ function demandsOf(models: readonly ConsistencyModel[], mayComeAgain: boolean): 
   };
 }
 
-function strangeFindings({ queue: own }: QueueSurvey): readonly Finding[] {
+function strangeFindings({ queue: own }: QueueSurvey): readonly DraftFinding[] {
   return own.elements.flatMap((element) => unexpectedElement(own, element) ?? []);
 }
 

@@ -1,13 +1,19 @@
 import { type History, type Operation, outcomeOf } from "../../core/history.ts";
 import type { Process } from "../../core/ids.ts";
 import { canonicalJson, type Json } from "../../core/json.ts";
+import type { Positions } from "../../core/render.ts";
 import { JsonNumbers } from "../json-numbers.ts";
-import { casValues, foundOtherValue, unknownOperation } from "../linearizable/translate.ts";
+import {
+  casValues,
+  deletedValue,
+  foundOtherValue,
+  unknownOperation,
+} from "../linearizable/translate.ts";
 
 /** An operation that happened or may have, before anybody knows who wrote what it read. */
 export interface Collected {
   readonly operation: Operation;
-  readonly f: "read" | "write" | "cas";
+  readonly f: "read" | "write" | "cas" | "delete";
   readonly key: number;
   readonly session: number;
   /** The key and the value that it read, as one text; null when it does not read. */
@@ -27,6 +33,7 @@ export interface Collection {
   readonly sessionCount: number;
   /** Lines of writes that certainly did not happen, by the text of key and value. */
   readonly failedWrites: ReadonlyMap<string, number>;
+  readonly positions: Positions;
 }
 
 /** The text under which a value of a key is found. */
@@ -35,7 +42,8 @@ export function keyedText(key: number, value: Json): string {
 }
 
 /** @throws UsageError for an operation that registers do not know. */
-export function collectOperations(history: History): Collection {
+export function collectOperations(history: History, initial: Json): Collection {
+  const deleted = deletedValue(history, initial);
   const keys = new JsonNumbers();
   const sessions = new Sessions();
   const failedWrites = new Map<string, number>();
@@ -43,12 +51,18 @@ export function collectOperations(history: History): Collection {
   for (const operation of history.operations) {
     const { invoke } = operation;
     const key = keys.numberOf(invoke.key ?? null);
-    const draft = draftOf(operation, key);
+    const draft = draftOf(operation, key, deleted);
     const session = sessions.of(invoke.process, outcomeOf(operation) === "info");
     if (draft !== null) operations.push({ operation, key, session, ...draft });
     else noteFailure(failedWrites, operation, key);
   }
-  return { keys: keys.values, operations, sessionCount: sessions.count, failedWrites };
+  return {
+    keys: keys.values,
+    operations,
+    sessionCount: sessions.count,
+    failedWrites,
+    positions: history,
+  };
 }
 
 type Draft = Omit<Collected, "operation" | "key" | "session">;
@@ -57,7 +71,7 @@ const NO_READ = { readText: null, valueRead: null } as const;
 const NO_WRITE = { writtenText: null, valueWritten: null } as const;
 
 /** Null for what did not happen, or tells nothing. */
-function draftOf(operation: Operation, key: number): Draft | null {
+function draftOf(operation: Operation, key: number, deleted: Json): Draft | null {
   const { invoke, completion } = operation;
   const outcome = outcomeOf(operation);
   const isUncertain = outcome === "info";
@@ -69,6 +83,9 @@ function draftOf(operation: Operation, key: number): Draft | null {
     case "write":
       if (outcome === "fail") return null;
       return { f: "write", ...NO_READ, ...writing(key, invoke.value), isUncertain };
+    case "delete":
+      if (outcome === "fail") return null;
+      return { f: "delete", ...NO_READ, ...writing(key, deleted), isUncertain };
     case "cas": {
       const [from, to] = casValues(invoke);
       if (outcome !== "fail")
@@ -78,7 +95,7 @@ function draftOf(operation: Operation, key: number): Draft | null {
       return { f: "read", ...reading(key, observed), ...NO_WRITE, isUncertain };
     }
     default:
-      throw unknownOperation(invoke, "register", ["read", "write", "cas"]);
+      throw unknownOperation(invoke, "register", ["read", "write", "cas", "delete"]);
   }
 }
 
@@ -93,7 +110,7 @@ function writing(key: number, value: Json): Pick<Draft, "writtenText" | "valueWr
 /** A value that was never to be seen: reading it is worse than reading what nobody tried to write. */
 function noteFailure(failedWrites: Map<string, number>, operation: Operation, key: number): void {
   const { invoke } = operation;
-  if (invoke.f === "read" || outcomeOf(operation) !== "fail") return;
+  if (invoke.f === "read" || invoke.f === "delete" || outcomeOf(operation) !== "fail") return;
   const value = invoke.f === "write" ? invoke.value : casValues(invoke)[1];
   failedWrites.set(keyedText(key, value), invoke.index);
 }

@@ -4,9 +4,11 @@ import type { CheckerResult } from "../../core/verdict.ts";
 import type { Checker } from "../checker.ts";
 import type { SettledOptions } from "../convergence/settled-reads.ts";
 import { healedAtNs, SETTLE_MS } from "../convergence/settling.ts";
+import { concluded } from "../ladder/conclude.ts";
+import { judgeLinearizable } from "../ladder/judge.ts";
 import { whyNothingIsProven } from "../nothing-succeeded.ts";
 import { REGISTER_ANOMALIES } from "./anomalies.ts";
-import type { ModelResult } from "./model-result.ts";
+import { type ModelResult, refutesWhole } from "./model-result.ts";
 import { isAmbiguous, type RegisterHistory } from "./register-history.ts";
 import { registerHistoryOf } from "./register-history-of.ts";
 
@@ -22,10 +24,19 @@ export function modelChecker(
   return {
     name: model,
     anomalies: REGISTER_ANOMALIES,
-    async check(history) {
+    async check(history, budget) {
       const registers = registerHistoryOf(history, initial);
-      if (isAmbiguous(registers)) return { valid: "unknown", reason: registers.ambiguous };
-      const found = judge(registers, { healedNs: healedAtNs(history), settleMs: SETTLE_MS });
+      const settled = { healedNs: healedAtNs(history), settleMs: SETTLE_MS };
+      if (isAmbiguous(registers)) {
+        const unknown = { valid: "unknown", reason: registers.ambiguous } as const;
+        if (registers.withoutDeletedReads === undefined) return unknown;
+        const partial = judge(registers.withoutDeletedReads, settled);
+        if (refutesWhole(partial)) return resultOf(partial);
+        const strongest = await judgeLinearizable(history, initial, budget);
+        const implied = concluded(new Map([[strongest.model, strongest]])).get(model);
+        return implied?.holds === true ? resultOf({ ...implied, anomalies: [] }) : unknown;
+      }
+      const found = judge(registers, settled);
       const doubt = found.holds === true ? whyNothingIsProven(history) : null;
       return doubt === null ? resultOf(found) : { valid: "unknown", reason: doubt };
     },

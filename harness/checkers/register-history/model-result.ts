@@ -1,4 +1,6 @@
 import type { ConsistencyModel } from "../../core/consistency.ts";
+import { renderFinding } from "../../core/render.ts";
+import { joinText, opRef, type Text, text } from "../../core/text.ts";
 import type { Finding, Validity } from "../../core/verdict.ts";
 import { MOST_FINDINGS } from "../findings.ts";
 import type { RegisterHistory, RegisterOp } from "./register-history.ts";
@@ -27,6 +29,14 @@ export function undecided(model: ConsistencyModel, reason: string): ModelResult 
   return { model, holds: "unknown", reason, anomalies: [] };
 }
 
+/**
+ * Whether a violation that was found in a history without some of its reads is a violation of the whole history. It is not for
+ * models in which a read can excuse another read.
+ */
+export function refutesWhole({ holds, model }: ModelResult): boolean {
+  return holds === false && model !== "no-lost-writes" && model !== "safe";
+}
+
 /** Holds where nothing was found. The reason is the first step of the first finding. */
 export function judgedBy(model: ConsistencyModel, anomalies: readonly Finding[]): ModelResult {
   const [first] = anomalies;
@@ -37,10 +47,10 @@ export function judgedBy(model: ConsistencyModel, anomalies: readonly Finding[])
 
 /** A finding about these operations, told in these steps. */
 export function findingOf(
-  { keys }: RegisterHistory,
+  { keys, positions }: RegisterHistory,
   anomaly: string,
   ops: readonly RegisterOp[],
-  steps: readonly string[],
+  steps: readonly Text[],
 ): Finding {
   const lines = new Set<number>();
   for (const { callLine, returnLine } of ops) {
@@ -49,12 +59,13 @@ export function findingOf(
   }
   const [first] = ops;
   const isOneKey = first !== undefined && ops.every(({ key }) => key === first.key);
-  return {
+  const draft = {
     anomaly,
-    message: steps.join("\n"),
+    message: joinText(steps, "\n"),
     ops: [...lines].sort((a, b) => a - b),
     ...(isOneKey && { key: keys[first.key] ?? null }),
   };
+  return renderFinding(draft, positions);
 }
 
 /**
@@ -66,8 +77,8 @@ export function thinAirFindings(history: RegisterHistory): readonly Finding[] {
     const op = history.ops[id] as RegisterOp;
     const what = describeOp(history, op);
     if (failedWriteLine === null)
-      return findingOf(history, "thin-air-read", [op], [`${what}, which nobody wrote`]);
-    const step = `${what}, but line ${failedWriteLine}, which would have written it, certainly failed`;
+      return findingOf(history, "thin-air-read", [op], [text`${what}, which nobody wrote`]);
+    const step = text`${what}, but ${opRef(failedWriteLine)}, which would have written it, certainly failed`;
     const { ops, ...finding } = findingOf(history, "aborted-read", [op], [step]);
     return { ...finding, ops: [...ops, failedWriteLine].sort((a, b) => a - b) };
   });

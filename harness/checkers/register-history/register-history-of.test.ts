@@ -117,12 +117,12 @@ test("a value with two possible writers is ambiguous once it is read", () => {
   expect(isAmbiguous(registerHistoryOf(historyOf(...twice)))).toBe(false);
   expect(registerHistoryOf(historyOf(...twice, ...whole(3, "read", "x", 1)))).toEqual({
     ambiguous:
-      'The value 1 of key "x" was written by lines 0 and 2: which one line 4 read cannot be told.',
+      'The value 1 of key "x" was written at lines 1, 3, so the read at line 5 has more than one possible source.',
   });
   const initial = [...whole(1, "write", "x", null), ...whole(3, "read", "x", null)];
   expect(registerHistoryOf(historyOf(...initial))).toEqual({
     ambiguous:
-      'The value null of key "x" is what the key holds at first, and line 0 writes it too: which one line 2 read cannot be told.',
+      'The value null of key "x" is the initial value, and was also written at line 1, so the read at line 3 has more than one possible source.',
   });
 });
 

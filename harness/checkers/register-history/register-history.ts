@@ -1,5 +1,6 @@
 import type { NodeId, TimeNs } from "../../core/ids.ts";
 import type { Json } from "../../core/json.ts";
+import type { Positions } from "../../core/render.ts";
 
 /** The id of the operation that wrote what was read, or one of the two below. */
 export type WriterId = number;
@@ -10,7 +11,7 @@ export const INITIAL = -1;
 /** Nobody, and yet it was read. */
 export const THIN_AIR = -2;
 
-/** A read, a write, or both at once (a compare-and-set that succeeded). */
+/** A read, a write (a delete is one), or both at once (a compare-and-set that succeeded). */
 export interface RegisterOp {
   /** Its place in {@link RegisterHistory.ops}. */
   readonly id: number;
@@ -18,7 +19,7 @@ export interface RegisterOp {
   readonly session: number;
   /** The number of its key. */
   readonly key: number;
-  readonly f: "read" | "write" | "cas";
+  readonly f: "read" | "write" | "cas" | "delete";
   /** Who wrote what it read; null when it does not read. */
   readonly reads: WriterId | null;
   readonly writes: boolean;
@@ -53,6 +54,8 @@ export interface RegisterHistory {
   readonly ops: readonly RegisterOp[];
   /** Reads of values that nobody can have written. */
   readonly thinAir: readonly ThinAirRead[];
+  /** Where the operations are in their file. */
+  readonly positions: Positions;
 }
 
 export interface ThinAirRead {
@@ -62,10 +65,12 @@ export interface ThinAirRead {
   readonly failedWriteLine: number | null;
 }
 
-/** Which write some reads saw cannot be told, so nothing can be said about any model. */
+/** Which write some reads saw cannot be told, so no model can be shown to hold. */
 export interface Ambiguous {
   /** One sentence. */
   readonly ambiguous: string;
+  /** Present when only reads of deleted keys are ambiguous: the history without those reads. It can still refute a model. */
+  readonly withoutDeletedReads?: RegisterHistory;
 }
 
 export function isAmbiguous(outcome: RegisterHistory | Ambiguous): outcome is Ambiguous {

@@ -1,4 +1,6 @@
 import { canonicalJson, type Json } from "../../core/json.ts";
+import { renderText } from "../../core/render.ts";
+import { opRef, opRefs, text } from "../../core/text.ts";
 import { type Collected, type Collection, keyedText } from "./collect.ts";
 import {
   type Ambiguous,
@@ -38,7 +40,8 @@ export function resolveReads(collection: Collection, initial: Json): RegisterHis
     sessions[session]?.push(id);
   }
   const inUse = renumber(sessions, ops);
-  return { keys: collection.keys, sessions: inUse.sessions, ops: inUse.ops, thinAir };
+  const { keys, positions } = collection;
+  return { keys, sessions: inUse.sessions, ops: inUse.ops, thinAir, positions };
 }
 
 /** Places of the operations that wrote one value of one key. */
@@ -92,21 +95,20 @@ function numbersOf(kept: Uint8Array): Int32Array {
 }
 
 function ambiguity(
-  { keys, operations }: Collection,
+  { keys, operations, positions }: Collection,
   place: number,
   writers: Writers | null,
   { first, second }: Writers,
 ): Ambiguous {
   const read = operations[place] as Collected;
   const value = `${canonicalJson(read.valueRead)} of key ${canonicalJson(keys[read.key] ?? null)}`;
-  const line = (at: number | null): number | undefined =>
-    at === null ? undefined : operations[at]?.operation.invoke.index;
-  const who =
-    writers === null
-      ? `is what the key holds at first, and line ${line(first)} writes it too`
-      : `was written by lines ${line(first)} and ${line(second)}`;
-  const why = `which one line ${read.operation.invoke.index} read cannot be told`;
-  return { ambiguous: `The value ${value} ${who}: ${why}.` };
+  const indexAt = (at: number) => (operations[at] as Collected).operation.invoke.index;
+  const sources =
+    writers === null || second === null
+      ? text`is the initial value, and was also written at ${opRef(indexAt(first))}`
+      : text`was written at ${opRefs([indexAt(first), indexAt(second)])}`;
+  const reason = text`The value ${value} ${sources}, so the read at ${opRef(indexAt(place))} has more than one possible source.`;
+  return { ambiguous: renderText(reason, positions) };
 }
 
 function registerOp(collected: Collected, id: number, reads: number | null): RegisterOp {

@@ -14,7 +14,7 @@ export function restrict(history: RegisterHistory, ids: Iterable<number>): Regis
   });
   const sessions: number[][] = history.sessions.map(() => []);
   for (const { id, session } of ops) sessions[session]?.push(id);
-  return { keys: history.keys, sessions, ops, thinAir: [] };
+  return { ...history, sessions, ops, thinAir: [] };
 }
 
 /** Some operations, and all those without which they would read what nobody wrote. */

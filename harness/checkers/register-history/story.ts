@@ -1,3 +1,4 @@
+import { opRef, type Text, text } from "../../core/text.ts";
 import { INITIAL, type RegisterHistory, type RegisterOp } from "./register-history.ts";
 import { describeOp } from "./words.ts";
 
@@ -14,7 +15,7 @@ export interface Telling {
 interface Edge {
   readonly from: number;
   readonly to: number;
-  readonly why: string;
+  readonly why: Text;
   /** The steps without which it would not follow. */
   readonly needs: readonly Edge[];
 }
@@ -23,7 +24,7 @@ interface Edge {
  * The contradiction in a history of a few operations, one step a line: who did what, what must come before what and why,
  * and where that goes round in a circle. Without a contradiction, only who did what.
  */
-export function storyOf(history: RegisterHistory, telling: Telling): readonly string[] {
+export function storyOf(history: RegisterHistory, telling: Telling): readonly Text[] {
   const base = baseEdges(history, telling.order);
   const plain = circleOf(history, base);
   if (plain !== null) return tell(history, plain, "so each comes before itself");
@@ -46,14 +47,14 @@ function baseEdges({ ops, sessions }: RegisterHistory, order: Telling["order"]):
     const inOrder = isWhole ? ids : ids.filter((id) => ops[id]?.writes === true);
     for (let at = 1; at < inOrder.length; at++) {
       const [from, to] = [inOrder[at - 1] as number, inOrder[at] as number];
-      const why = `${lineOf(ops, from)} before ${lineOf(ops, to)}: session ${session} did them in this order`;
+      const why = text`${refTo(ops, from)} before ${refTo(ops, to)}: session ${session} did them in this order`;
       edges.push({ from, to, why, needs: [] });
     }
     if (!isWhole) continue;
     for (const to of ids) {
       const from = ops[to]?.reads ?? null;
       if (from === null || from < 0) continue;
-      const why = `${lineOf(ops, from)} before ${lineOf(ops, to)}, which read its value`;
+      const why = text`${refTo(ops, from)} before ${refTo(ops, to)}, which read its value`;
       edges.push({ from, to, why, needs: [] });
     }
   }
@@ -62,7 +63,7 @@ function baseEdges({ ops, sessions }: RegisterHistory, order: Telling["order"]):
 
 type NextStep =
   | { readonly edge: Edge }
-  | { readonly path: readonly Edge[]; readonly contradiction: string };
+  | { readonly path: readonly Edge[]; readonly contradiction: Text };
 
 function nextStep(
   { ops }: RegisterHistory,
@@ -78,9 +79,10 @@ function nextStep(
       if (edges.some(({ from, to }) => from === id && to === reads)) continue;
       const path = pathBetween(known, id, reader);
       if (path === null) continue;
-      const read = lineOf(ops, reader);
-      if (reads === INITIAL) return { path, contradiction: `yet ${read} found nothing written` };
-      const why = `${lineOf(ops, id)} before ${lineOf(ops, reads)}: ${read} comes after the first and read the second`;
+      const read = refTo(ops, reader);
+      if (reads === INITIAL)
+        return { path, contradiction: text`yet ${read} found nothing written` };
+      const why = text`${refTo(ops, id)} before ${refTo(ops, reads)}: ${read} comes after the first and read the second`;
       return { edge: { from: id, to: reads, why, needs: path } };
     }
   }
@@ -120,8 +122,8 @@ function pathTo(to: number, from: number, cameBy: ReadonlyMap<number, Edge>): re
   }
 }
 
-function tell(history: RegisterHistory, path: readonly Edge[], end: string): readonly string[] {
-  const reasons = new Set<string>();
+function tell(history: RegisterHistory, path: readonly Edge[], end: Text): readonly Text[] {
+  const reasons = new Set<Text>();
   const addWithNeeds = ({ needs, why }: Edge): void => {
     needs.forEach(addWithNeeds);
     reasons.add(why);
@@ -130,6 +132,6 @@ function tell(history: RegisterHistory, path: readonly Edge[], end: string): rea
   return [...history.ops.map((op) => describeOp(history, op)), ...reasons, end];
 }
 
-function lineOf(ops: readonly RegisterOp[], id: number): string {
-  return `line ${ops[id]?.callLine}`;
+function refTo(ops: readonly RegisterOp[], id: number): Text {
+  return opRef((ops[id] as RegisterOp).callLine);
 }

@@ -1,9 +1,10 @@
 import { canonicalJson, type Json } from "../../core/json.ts";
+import { opRef, type Text, text } from "../../core/text.ts";
 import type { RegisterHistory, RegisterOp } from "./register-history.ts";
 
 /** `session 3 wrote 5 to x (line 12)`: an operation as proofs name it. Lines are those of its call. */
-export function describeOp(history: RegisterHistory, op: RegisterOp): string {
-  return `session ${op.session} ${deedOf(history, op)} (line ${op.callLine})`;
+export function describeOp(history: RegisterHistory, op: RegisterOp): Text {
+  return text`session ${op.session} ${deedOf(history, op)} (${opRef(op.callLine)})`;
 }
 
 function deedOf(history: RegisterHistory, { f, key, valueRead, valueWritten }: RegisterOp): string {
@@ -13,6 +14,8 @@ function deedOf(history: RegisterHistory, { f, key, valueRead, valueWritten }: R
       return `read ${valueText(valueRead)} from ${name}`;
     case "write":
       return `wrote ${valueText(valueWritten)} to ${name}`;
+    case "delete":
+      return `deleted ${name}`;
     case "cas":
       return `replaced ${valueText(valueRead)} by ${valueText(valueWritten)} in ${name}`;
   }

@@ -55,9 +55,9 @@ test("what was overwritten for certain is stale", () => {
   });
   expect(regular.anomalies[0]?.message).toBe(
     [
-      "session 0 wrote 1 to x (line 0), which returned (line 1)",
-      "then session 0 wrote 2 to x (line 2), which returned (line 3)",
-      "then session 1 read 1 from x (line 4)",
+      "session 0 wrote 1 to x (line 1), which returned (line 2)",
+      "then session 0 wrote 2 to x (line 3), which returned (line 4)",
+      "then session 1 read 1 from x (line 5)",
     ].join("\n"),
   );
   expect(safe.holds).toBe(false);

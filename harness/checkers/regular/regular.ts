@@ -1,3 +1,4 @@
+import { opRef, text } from "../../core/text.ts";
 import type { Finding } from "../../core/verdict.ts";
 import { MOST_FINDINGS } from "../findings.ts";
 import {
@@ -81,8 +82,8 @@ function readOfTheFuture(history: RegisterHistory, read: RegisterOp): Finding | 
     "future-read",
     [read, writer],
     [
-      `${describeOp(history, read)},`,
-      `and only after it had returned (line ${read.returnLine}) ${describeOp(history, writer)}`,
+      text`${describeOp(history, read)},`,
+      text`and only after it had returned (${opRef(read.returnLine)}) ${describeOp(history, writer)}`,
     ],
   );
 }
@@ -101,9 +102,9 @@ function staleRead(history: RegisterHistory, writes: KeyWrites, read: RegisterOp
     [
       writer === undefined
         ? "at first nothing was written"
-        : `${describeOp(history, writer)}, which returned (line ${writtenLine})`,
-      `then ${describeOp(history, newer)}, which returned (line ${newer.returnLine})`,
-      `then ${describeOp(history, read)}`,
+        : text`${describeOp(history, writer)}, which returned (${opRef(writtenLine)})`,
+      text`then ${describeOp(history, newer)}, which returned (${opRef(newer.returnLine)})`,
+      text`then ${describeOp(history, read)}`,
     ],
   );
 }

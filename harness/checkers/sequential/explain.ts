@@ -1,4 +1,5 @@
 import { assertNever } from "../../core/assert.ts";
+import { opRefs, type Text, text } from "../../core/text.ts";
 import type { Finding } from "../../core/verdict.ts";
 import { findingOf } from "../register-history/model-result.ts";
 import type { RegisterHistory, RegisterOp } from "../register-history/register-history.ts";
@@ -28,13 +29,13 @@ export function explainCycle(
     [...proof.involved],
     [
       ...lines,
-      `so ${describeOp(history, first)} would come before itself, in ${cycle.length} steps through lines ${cycle.map(({ from }) => history.ops[from]?.callLine).join(", ")}`,
+      text`so ${describeOp(history, first)} would come before itself, in ${cycle.length} steps through ${opRefs(cycle.map(({ from }) => (history.ops[from] as RegisterOp).callLine))}`,
     ],
   );
 }
 
 class Proof {
-  readonly lines: string[] = [];
+  readonly lines: Text[] = [];
   readonly involved = new Set<RegisterOp>();
   isCut = false;
   readonly #history: RegisterHistory;
@@ -58,7 +59,7 @@ class Proof {
     if (step.kind === "before-the-overwrite") this.#showPath(step, this.#versionOf(step), step.to);
     for (const op of [step.from, step.to]) this.involved.add(this.#history.ops[op] as RegisterOp);
     this.lines.push(
-      `${this.#name(step.from)} comes before ${this.#name(step.to)}: ${this.#reason(step)}`,
+      text`${this.#name(step.from)} comes before ${this.#name(step.to)}: ${this.#reason(step)}`,
     );
   }
 
@@ -74,24 +75,24 @@ class Proof {
     for (const step of shortestWalk(this.#order, from, to, isKnown) ?? []) this.show(step);
   }
 
-  #reason(step: Step): string {
+  #reason(step: Step): Text {
     switch (step.kind) {
       case "session":
         return "the same session did one after the other";
       case "read-from":
         return "the second read what the first wrote";
       case "before-the-read":
-        return `the first comes before that ${this.#name(step.read)}, which returned what the second wrote, so it cannot stand between these two`;
+        return text`the first comes before that ${this.#name(step.read)}, which returned what the second wrote, so it cannot stand between these two`;
       case "before-the-overwrite":
         return this.#versionOf(step) === -1
           ? "the first found the key unwritten"
-          : `what the first returned, ${this.#name(this.#versionOf(step))}, comes before the second, which cannot stand between these two`;
+          : text`what the first returned, ${this.#name(this.#versionOf(step))}, comes before the second, which cannot stand between these two`;
       default:
         return assertNever(step);
     }
   }
 
-  #name(op: number): string {
+  #name(op: number): Text {
     return describeOp(this.#history, this.#history.ops[op] as RegisterOp);
   }
 }

@@ -42,7 +42,7 @@ test("two sessions that both miss the other's write: no order explains that, and
   const steps = anomalies[0]?.message.split("\n") ?? [];
   expect(steps).toHaveLength(5);
   expect(new Set(steps)).toContain(
-    "session 0 read nothing from y (line 2) comes before session 1 wrote 1 to y (line 4): the first found the key unwritten",
+    "session 0 read nothing from y (line 3) comes before session 1 wrote 1 to y (line 5): the first found the key unwritten",
   );
 });
 

@@ -1,3 +1,4 @@
+import { text } from "../../core/text.ts";
 import type { Finding } from "../../core/verdict.ts";
 import { takeMost } from "../findings.ts";
 import { judgedBy, type ModelResult, thinAirFindings } from "../register-history/model-result.ts";
@@ -57,7 +58,7 @@ function tell(history: RegisterHistory, { latest, versions }: Seen, op: Register
     [
       ...first.map((read) => describeOp(history, read)),
       describeOp(history, latest),
-      `then ${describeOp(history, op)}: back to an older version`,
+      text`then ${describeOp(history, op)}: back to an older version`,
     ],
   );
 }

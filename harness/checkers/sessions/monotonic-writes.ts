@@ -1,3 +1,4 @@
+import { text } from "../../core/text.ts";
 import type { Finding } from "../../core/verdict.ts";
 import { takeMost } from "../findings.ts";
 import { judgedBy, type ModelResult, thinAirFindings } from "../register-history/model-result.ts";
@@ -65,7 +66,7 @@ function tell(
     [
       ...distinct.map((each) => describeOp(history, each)),
       describeOp(history, by),
-      `then ${describeOp(history, op)}: it saw a later write of session ${write.session}, and missed an earlier one`,
+      text`then ${describeOp(history, op)}: it saw a later write of session ${write.session}, and missed an earlier one`,
     ],
   );
 }

@@ -1,3 +1,4 @@
+import { text } from "../../core/text.ts";
 import type { Finding } from "../../core/verdict.ts";
 import { takeMost } from "../findings.ts";
 import { judgedBy, type ModelResult, thinAirFindings } from "../register-history/model-result.ts";
@@ -31,7 +32,7 @@ function* staleReads(history: RegisterHistory): Iterable<Finding> {
       [
         ...seen.map((older) => describeOp(history, older)),
         describeOp(history, lastOwn),
-        `after that, ${describeOp(history, op)}: its own write is not there`,
+        text`after that, ${describeOp(history, op)}: its own write is not there`,
       ],
     );
   }

@@ -16,9 +16,10 @@ test("tutorial: read your writes", () => {
   expect(readYourWrites(registersOf("w x 1, r x 1")).holds).toBe(true);
   expect(proofOf(readYourWrites, "w x 1, r x 0")).toEqual({
     anomaly: "stale-read",
+    messageParts: expect.any(Array),
     message: [
-      "session 0 wrote 1 to x (line 0)",
-      "after that, session 0 read nothing from x (line 2): its own write is not there",
+      "session 0 wrote 1 to x (line 1)",
+      "after that, session 0 read nothing from x (line 3): its own write is not there",
     ].join("\n"),
     ops: [0, 1, 2, 3],
     key: "x",
@@ -35,9 +36,9 @@ test("monotonic reads: no way back to what was replaced", () => {
   expect(monotonicReads(registersOf("w x 1", "w x 2", "-, r x 2, r x 1")).holds).toBe(true);
   expect(proofOf(monotonicReads, "w x 1", "w x 2", "-, r x 1, r x 2, r x 1")?.message).toBe(
     [
-      "session 2 read 1 from x (line 4)",
-      "session 2 read 2 from x (line 6)",
-      "then session 2 read 1 from x (line 8): back to an older version",
+      "session 2 read 1 from x (line 5)",
+      "session 2 read 2 from x (line 7)",
+      "then session 2 read 1 from x (line 9): back to an older version",
     ].join("\n"),
   );
   expect(proofOf(monotonicReads, "w x 1", "-, r x 1, r x 0")?.anomaly).toBe("non-monotonic-read");
@@ -46,10 +47,10 @@ test("monotonic reads: no way back to what was replaced", () => {
 test("monotonic writes: who sees the later write sees the earlier one, also in another key", () => {
   expect(proofOf(monotonicWrites, "w x 1, w y 2", "-, -, r y 2, r x 0")?.message).toBe(
     [
-      "session 0 wrote 1 to x (line 0)",
-      "session 0 wrote 2 to y (line 2)",
-      "session 1 read 2 from y (line 4)",
-      "then session 1 read nothing from x (line 6): it saw a later write of session 0, and missed an earlier one",
+      "session 0 wrote 1 to x (line 1)",
+      "session 0 wrote 2 to y (line 3)",
+      "session 1 read 2 from y (line 5)",
+      "then session 1 read nothing from x (line 7): it saw a later write of session 0, and missed an earlier one",
     ].join("\n"),
   );
   expect(proofOf(monotonicWrites, "w x 1, w x 2", "-, -, r x 2, r x 1")?.key).toBe("x");
@@ -60,11 +61,11 @@ test("writes follow reads: who sees an answer sees the question", () => {
   const asked = ["w x 1", "-, r x 1, w y 2", "-, -, -, r y 2, r x 0"];
   expect(proofOf(writesFollowReads, ...asked)?.message).toBe(
     [
-      "session 0 wrote 1 to x (line 0)",
-      "session 1 read 1 from x (line 2)",
-      "session 1 wrote 2 to y (line 4)",
-      "session 2 read 2 from y (line 6)",
-      "then session 2 read nothing from x (line 8): what it saw first depends on a newer version",
+      "session 0 wrote 1 to x (line 1)",
+      "session 1 read 1 from x (line 3)",
+      "session 1 wrote 2 to y (line 5)",
+      "session 2 read 2 from y (line 7)",
+      "then session 2 read nothing from x (line 9): what it saw first depends on a newer version",
     ].join("\n"),
   );
   expect(writesFollowReads(registersOf("w x 1, w y 2", "-, -, r y 2, r x 0")).holds).toBe(true);

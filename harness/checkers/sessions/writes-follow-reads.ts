@@ -1,3 +1,4 @@
+import { text } from "../../core/text.ts";
 import type { Finding } from "../../core/verdict.ts";
 import { takeMost } from "../findings.ts";
 import { type Columns, columnsOf } from "../register-history/columns.ts";
@@ -141,7 +142,7 @@ function tell(
     [...steps, op],
     [
       ...steps.map((each) => describeOp(history, each)),
-      `then ${describeOp(history, op)}: what it saw first depends on a newer version`,
+      text`then ${describeOp(history, op)}: what it saw first depends on a newer version`,
     ],
   );
 }

@@ -1,5 +1,6 @@
 import { NS_PER_MS } from "../../core/ids.ts";
 import type { Json, JsonObject } from "../../core/json.ts";
+import { text } from "../../core/text.ts";
 import type { Finding } from "../../core/verdict.ts";
 import { findingOf } from "../register-history/model-result.ts";
 import {
@@ -136,8 +137,8 @@ function proofOf(
   const involved = [writer, overwrittenBy, read].filter((op) => op !== undefined && op !== null);
   const steps = [
     ...(writer === undefined ? [] : [describeOp(history, writer)]),
-    ...(overwrittenBy === null ? [] : [`then ${describeOp(history, overwrittenBy)}`]),
-    `then ${describeOp(history, read)}: at least ${versions} versions and ${msText(ms)} ms too late`,
+    ...(overwrittenBy === null ? [] : [text`then ${describeOp(history, overwrittenBy)}`]),
+    text`then ${describeOp(history, read)}: at least ${versions} versions and ${msText(ms)} ms too late`,
   ];
   return findingOf(history, "stale-read", involved, steps);
 }

@@ -3,6 +3,7 @@ import { type Decision, decideBySearch, type Part, type Subject } from "../decid
 import type { Operation } from "../operation.ts";
 import { queueViolation } from "../queues/explain.ts";
 import type { QueueViolation } from "../queues/queue.ts";
+import { type Step, stepText } from "../step.ts";
 import { Effort } from "./effort.ts";
 import { explain } from "./explain.ts";
 import { minimise } from "./minimise.ts";
@@ -19,6 +20,8 @@ export interface Counterexample<State, Input, Output> {
   readonly minimal: boolean;
   /** Why, in words, one step a line. */
   readonly explanation: readonly string[];
+  /** The same steps with the ids of operations kept apart from the text, so that you can name or link the operations yourself. */
+  readonly steps: readonly Step[];
   /** What a queue of distinct values did wrong, where that is all. */
   readonly violation?: QueueViolation["kind"];
   /** The operation, if it is one, that fits nowhere before its return. */
@@ -45,13 +48,15 @@ export function explainIllegal<State, Input, Output>(
   const isWhole = members.length === first.culprits.length && first.stuck >= 0;
   const last =
     minimum.deadEnd ?? (isWhole ? first : deadEnd(subject, part.key, members, loose, budget));
+  const steps = explain(subject, first.relevant ?? part.members, minimum, last);
   const operationOf = (member: number) => subject.operations[member] as Operation<Input, Output>;
   return {
     partition: part.key,
     operations: members.map(operationOf),
     minimal: exhausted,
     ...violationOf(subject, members),
-    explanation: explain(subject, first.relevant ?? part.members, minimum, last),
+    explanation: steps.map((each) => stepText(each, subject.model.describeId)),
+    steps,
     ...(last.stuck >= 0 && { stuck: operationOf(last.stuck) }),
     states: last.states.slice(0, MOST_STATES),
   };

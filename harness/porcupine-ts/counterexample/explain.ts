@@ -1,6 +1,7 @@
 import type { Decision, Subject } from "../decide.ts";
 import { explainQueue } from "../queues/explain.ts";
 import { NONE } from "../register/actions.ts";
+import { type Step, step } from "../step.ts";
 import type { Chain } from "../zones/chains.ts";
 import type { Clusters } from "../zones/clusters.ts";
 import type { Contradiction } from "../zones/contradiction.ts";
@@ -21,7 +22,7 @@ export function explain<State, Input, Output>(
   all: Int32Array,
   { members, loose, deadEnd, exhausted }: Minimum<State>,
   decision: Decision<State>,
-): readonly string[] {
+): readonly Step[] {
   const { model, operations, timeline } = subject;
   const names = new Names(model, operations);
   // What a loose one expected may have been left out, and would be missed.
@@ -43,9 +44,10 @@ export function explain<State, Input, Output>(
     if (explanation) return explanation;
   }
   return [
-    explainDeadEnd(subject, names, members, decision) +
-      (deadEnd === undefined ? "" : ", whatever the others did"),
-    ...(exhausted ? [] : ["fewer operations may do: looking for them was given up"]),
+    step`${explainDeadEnd(subject, names, members, decision)}${deadEnd === undefined ? "" : ", whatever the others did"}`,
+    ...(exhausted
+      ? []
+      : [step`a smaller counterexample may exist: the search for one ran out of budget`]),
   ];
 }
 
@@ -62,13 +64,13 @@ function isUnrivalled(
   return !rivals.between(other.firstReturn, one.lastCall);
 }
 
-function explainOverwritten(names: AnyNames, operation: number, rivals: Rivals): string {
+function explainOverwritten(names: AnyNames, operation: number, rivals: Rivals): Step {
   const claim = names.claim(operation);
   const change = rivals.lastChangeBefore(operation);
   if (change === NONE) {
-    return `${claim}, but no write of ${names.found(operation)} had begun by the time it finished`;
+    return step`${claim}, but no write of ${names.found(operation)} had begun by the time it finished`;
   }
-  return `${claim}, but ${names.noun(change)} had finished before ${names.short(operation)} began, and nothing wrote ${names.found(operation)} after it`;
+  return step`${claim}, but ${names.noun(change)} had finished before ${names.short(operation)} began, and nothing wrote ${names.found(operation)} after it`;
 }
 
 type AnyNames = Pick<
@@ -80,25 +82,25 @@ function explainContradiction(
   names: AnyNames,
   contradiction: Contradiction,
   clusters: Clusters | null,
-): readonly string[] {
+): readonly Step[] {
   const said = (value: number) => names.value(clusters?.values[value] ?? null);
   const writer = (value: number) => clusters?.producer[value] ?? NONE;
   switch (contradiction.kind) {
     case "impossible":
-      return [`${names.short(contradiction.operation)}: ${contradiction.why}`];
+      return [step`${names.short(contradiction.operation)}: ${contradiction.why}`];
     case "thin-air":
       return [
-        `${names.claim(contradiction.operation)}, but nobody wrote ${names.value(contradiction.value)}`,
+        step`${names.claim(contradiction.operation)}, but nobody wrote ${names.value(contradiction.value)}`,
       ];
     case "inversion":
       return explainInversion(names, contradiction.early, contradiction.late, clusters);
     case "taken-twice": {
       const [one, other] = contradiction.by;
       const by = writer(contradiction.value);
-      const origin = by === NONE ? "as the initial value" : `by ${names.short(by)}`;
+      const origin = by === NONE ? "as the initial value" : step`by ${names.short(by)}`;
       return [
-        `${names.claim(one)} and ${names.claim(other)} both succeeded`,
-        `but ${said(contradiction.value)} was there only once, ${origin}`,
+        step`${names.claim(one)} and ${names.claim(other)} both succeeded`,
+        step`but ${said(contradiction.value)} was there only once, ${origin}`,
       ];
     }
     case "circle":
@@ -110,10 +112,10 @@ function explainContradiction(
       const start =
         since === NONE
           ? "it was there from the beginning"
-          : `${names.noun(since)} had finished before ${names.short(operation)} began`;
+          : step`${names.noun(since)} had finished before ${names.short(operation)} began`;
       return [
-        `${names.claim(operation)}, but ${said(value)} was there all the while:`,
-        `${start}, and ${names.noun(until)} began after ${names.short(operation)} had finished`,
+        step`${names.claim(operation)}, but ${said(value)} was there all the while:`,
+        step`${start}, and ${names.noun(until)} began after ${names.short(operation)} had finished`,
       ];
     }
   }
@@ -124,34 +126,30 @@ function explainInversion(
   early: number,
   late: number,
   clusters: Clusters | null,
-): readonly string[] {
+): readonly Step[] {
   if (clusters?.producer.includes(late) && names.found(early) === names.left(late)) {
     return [
-      `${names.noun(early)} had finished before ${names.noun(late)} began, but nothing else wrote ${names.left(late)}`,
+      step`${names.noun(early)} had finished before ${names.noun(late)} began, but nothing else wrote ${names.left(late)}`,
     ];
   }
   return [
-    `${names.claim(late)}, but ${names.noun(early)} had finished before ${names.short(late)} began`,
-    `and ${names.left(late)} was there only before ${names.left(early)}, which came from it by compare-and-set`,
+    step`${names.claim(late)}, but ${names.noun(early)} had finished before ${names.short(late)} began`,
+    step`and ${names.left(late)} was there only before ${names.left(early)}, which came from it by compare-and-set`,
   ];
 }
 
-function explainCircle(
-  names: AnyNames,
-  start: number,
-  clusters: Clusters | null,
-): readonly string[] {
+function explainCircle(names: AnyNames, start: number, clusters: Clusters | null): readonly Step[] {
   if (!clusters) return [];
-  const lines: string[] = [];
+  const lines: Step[] = [];
   let value = start;
   do {
     const producer = clusters.producer[value] as number;
     lines.push(
-      `${names.value(clusters.values[value] ?? null)} was only written by ${names.claim(producer)}`,
+      step`${names.value(clusters.values[value] ?? null)} was only written by ${names.claim(producer)}`,
     );
     value = clusters.source[value] as number;
   } while (value !== start);
-  return [...lines, "so none of these values could come first"];
+  return [...lines, step`so none of these values could come first`];
 }
 
 /** The chain that is named first is the one with an operation after the other: a read, if there is one. */
@@ -160,7 +158,7 @@ function explainCrossing(
   one: Chain,
   other: Chain,
   clusters: Clusters | null,
-): readonly string[] {
+): readonly Step[] {
   const initial = names.value(clusters?.values[0] ?? null);
   const late = one.lastCall;
   const between = other.firstReturn;
@@ -168,10 +166,10 @@ function explainCrossing(
   const first = one.firstReturn;
   const origin =
     first === NONE
-      ? `${initial} was the initial value`
-      : `${names.noun(first)} had finished before ${names.noun(other.lastCall)} began`;
+      ? step`${initial} was the initial value`
+      : step`${names.noun(first)} had finished before ${names.noun(other.lastCall)} began`;
   return [
-    `${names.claim(late)}, but ${names.noun(between)} had finished before ${names.short(late)} began, and nothing wrote ${stale} after it`,
+    step`${names.claim(late)}, but ${names.noun(between)} had finished before ${names.short(late)} began, and nothing wrote ${stale} after it`,
     origin,
   ];
 }
@@ -181,11 +179,11 @@ function explainDeadEnd<State, Input, Output>(
   names: AnyNames,
   members: readonly number[],
   { stuck, states }: Decision<State>,
-): string {
-  if (stuck === NONE) return `These ${members.length} operations fit in no order`;
+): Step {
+  if (stuck === NONE) return step`These ${members.length} operations fit in no order`;
   const shown = states.slice(0, MOST_STATES).map((state) => shorten(model.describeState(state)));
   const hidden = states.length - shown.length;
   const possible = `${shown.join(" or ")}${hidden > 0 ? ` or ${hidden} more` : ""}`;
   const among = members.length === 1 ? "" : `in every order of these ${members.length} operations `;
-  return `${names.claim(stuck)}, but ${among}only ${possible} is possible until it finished`;
+  return step`${names.claim(stuck)}, but ${among}only ${possible} is possible until it finished`;
 }

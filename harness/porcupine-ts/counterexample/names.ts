@@ -1,5 +1,6 @@
 import type { Model, RegisterAction, Value } from "../model.ts";
 import { type Operation, outputOf } from "../operation.ts";
+import { type Step, step } from "../step.ts";
 
 /** How explanations speak of operations. */
 export class Names<State, Input, Output> {
@@ -12,36 +13,39 @@ export class Names<State, Input, Output> {
   }
 
   /** `read 17`: the first word of its description and its id. */
-  short(member: number): string {
-    return `${this.#firstWord(member)} ${this.#id(member)}`;
+  short(member: number): Step {
+    return step`${this.#firstWord(member)} ${this.#id(member)}`;
   }
 
   /** To go on from: `write 4 of 5`, `cas 9 from 1 to 2`, `read 17, which returned 3,`. */
-  noun(member: number): string {
-    const kind = this.#action(member)?.kind;
-    const claim = this.claim(member);
-    if (kind !== "read" && kind !== "differs") return claim;
-    const name = this.short(member);
-    return `${name}, which${claim.slice(name.length)},`;
+  noun(member: number): Step {
+    const action = this.#action(member);
+    if (action?.kind !== "read" && action?.kind !== "differs") return this.claim(member);
+    return step`${this.short(member)}, which${this.#predicate(member, action)},`;
   }
 
   /** `read 17 returned 3`, `write 4 of 5`, `cas 9 from 1 to 2`. */
-  claim(member: number): string {
+  claim(member: number): Step {
     const action = this.#action(member);
-    const name = this.short(member);
-    if (!action) return `operation ${this.#id(member)} was ${shorten(this.#description(member))}`;
-    const say = (value: Value) => this.value(value);
+    return action
+      ? step`${this.short(member)}${this.#predicate(member, action)}`
+      : step`operation ${this.#id(member)} was ${shorten(this.#description(member))}`;
+  }
+
+  /** What follows the name of a register operation, with a space in front. */
+  #predicate(member: number, action: RegisterAction): string {
+    const word = this.#firstWord(member);
     switch (action.kind) {
       case "read":
-        return `${name} ${this.#firstWord(member) === "read" ? "returned" : "found"} ${say(action.value)}`;
+        return ` ${word === "read" ? "returned" : "found"} ${this.value(action.value)}`;
       case "differs":
-        return `${name} found another value than ${say(action.value)}`;
+        return ` found another value than ${this.value(action.value)}`;
       case "write":
-        return `${name} of ${say(action.value)}`;
+        return word === "delete" ? "" : ` of ${this.value(action.value)}`;
       case "cas":
-        return `${name} from ${say(action.from)} to ${say(action.to)}`;
+        return ` from ${this.value(action.from)} to ${this.value(action.to)}`;
       case "impossible":
-        return `${name} contradicts itself`;
+        return " contradicts itself";
     }
   }
 
@@ -63,9 +67,8 @@ export class Names<State, Input, Output> {
     return this.#model.register?.describeValue(value) ?? String(value);
   }
 
-  #id(member: number): string {
-    const { id } = this.#operation(member);
-    return this.#model.describeId?.(id) ?? String(id);
+  #id(member: number): Step {
+    return [{ id: this.#operation(member).id }];
   }
 
   #firstWord(member: number): string {

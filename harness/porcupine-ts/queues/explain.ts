@@ -1,6 +1,7 @@
 import type { QueueView } from "../model.ts";
 import { type Operation, outputOf } from "../operation.ts";
 import { NONE } from "../register/actions.ts";
+import { joinSteps, type Step, step } from "../step.ts";
 import type { Timeline } from "../timeline.ts";
 import type { Stay } from "./lives.ts";
 import { decideQueue, type QueueViolation } from "./queue.ts";
@@ -8,7 +9,7 @@ import { decideQueue, type QueueViolation } from "./queue.ts";
 /** How to speak of operations. */
 interface QueueNames {
   /** `dequeue 17`. */
-  readonly short: (member: number) => string;
+  readonly short: (member: number) => Step;
   /** What it put in or took. */
   readonly value: (member: number) => string;
 }
@@ -23,8 +24,8 @@ export function explainQueue<Input, Output>(
   operations: readonly Operation<Input, Output>[],
   timeline: Timeline,
   members: readonly number[],
-  short: (member: number) => string,
-): readonly string[] | null {
+  short: (member: number) => Step,
+): readonly Step[] | null {
   const violation = queueViolation(queue, operations, timeline, members);
   if (violation === null) return null;
   const value = (member: number) => {
@@ -46,26 +47,26 @@ export function queueViolation<Input, Output>(
   return outcome?.result === "illegal" ? outcome.violation : null;
 }
 
-function explainViolation(names: QueueNames, violation: QueueViolation): readonly string[] {
+function explainViolation(names: QueueNames, violation: QueueViolation): readonly Step[] {
   const { short, value } = names;
   switch (violation.kind) {
     case "thin-air": {
       const { dequeue } = violation;
       return [
-        `${short(dequeue)} returned ${value(dequeue)}, but nobody enqueued ${value(dequeue)}`,
+        step`${short(dequeue)} returned ${value(dequeue)}, but nobody enqueued ${value(dequeue)}`,
       ];
     }
     case "early": {
       const { enqueue, dequeue } = violation;
       return [
-        `${took(names, dequeue)} had finished before ${put(names, enqueue)} began, but nothing else enqueued ${value(enqueue)}`,
+        step`${took(names, dequeue)} had finished before ${put(names, enqueue)} began, but nothing else enqueued ${value(enqueue)}`,
       ];
     }
     case "twice": {
       const [one, other] = violation.dequeues;
       return [
-        `${short(one)} and ${short(other)} both returned ${value(one)}`,
-        `but ${value(one)} was there only once, by ${short(violation.enqueue)}`,
+        step`${short(one)} and ${short(other)} both returned ${value(one)}`,
+        step`but ${value(one)} was there only once, by ${short(violation.enqueue)}`,
       ];
     }
     case "overtaken":
@@ -73,7 +74,7 @@ function explainViolation(names: QueueNames, violation: QueueViolation): readonl
     case "never-empty": {
       const empty = short(violation.empty);
       return [
-        `${empty} found the queue empty, but something was in it all the while:`,
+        step`${empty} found the queue empty, but something was in it all the while:`,
         ...violation.stays.map((stay) => explainStay(names, stay)),
       ];
     }
@@ -87,45 +88,45 @@ function explainViolation(names: QueueNames, violation: QueueViolation): readonl
   }
 }
 
-function explainOvertaking(names: QueueNames, first: Stay, second: Stay): readonly string[] {
+function explainOvertaking(names: QueueNames, first: Stay, second: Stay): readonly Step[] {
   const { short, value } = names;
   const stillThere =
     first.dequeue === NONE
       ? "no dequeue had taken it by then"
-      : `${took(names, first.dequeue)} began after ${short(second.dequeue)} had finished`;
+      : step`${took(names, first.dequeue)} began after ${short(second.dequeue)} had finished`;
   return [
-    `${short(second.dequeue)} returned ${value(second.dequeue)}, but ${value(first.enqueue)} was in front of it: ${put(names, first.enqueue)} had finished before ${put(names, second.enqueue)} began`,
-    `and ${value(first.enqueue)} was still there: ${stillThere}`,
+    step`${short(second.dequeue)} returned ${value(second.dequeue)}, but ${value(first.enqueue)} was in front of it: ${put(names, first.enqueue)} had finished before ${put(names, second.enqueue)} began`,
+    step`and ${value(first.enqueue)} was still there: ${stillThere}`,
   ];
 }
 
-function explainStay(names: QueueNames, { enqueue, dequeue }: Stay): string {
-  const since = `${names.value(enqueue)} since ${names.short(enqueue)} had finished`;
+function explainStay(names: QueueNames, { enqueue, dequeue }: Stay): Step {
+  const since = step`${names.value(enqueue)} since ${names.short(enqueue)} had finished`;
   return dequeue === NONE
-    ? `${since}, and no dequeue took it`
-    : `${since}, until ${names.short(dequeue)} began to take it`;
+    ? step`${since}, and no dequeue took it`
+    : step`${since}, until ${names.short(dequeue)} began to take it`;
 }
 
-function explainLoss(names: QueueNames, lost: Stay, overtaker: Stay): string {
+function explainLoss(names: QueueNames, lost: Stay, overtaker: Stay): Step {
   const { short, value } = names;
-  return `${value(lost.enqueue)} was in front of ${value(overtaker.enqueue)}, which ${short(overtaker.dequeue)} returned, but no dequeue returned ${value(lost.enqueue)}`;
+  return step`${value(lost.enqueue)} was in front of ${value(overtaker.enqueue)}, which ${short(overtaker.dequeue)} returned, but no dequeue returned ${value(lost.enqueue)}`;
 }
 
 function explainTakers(
   { short }: QueueNames,
   lost: readonly Stay[],
   unreturned: readonly number[],
-): string {
+): Step {
   const only = `${unreturned.length} of these ${lost.length}`;
-  return `and at most ${only} went to dequeues that never returned: ${unreturned.map(short).join(", ")}`;
+  return step`and at most ${only} went to dequeues that never returned: ${joinSteps(unreturned.map(short), ", ")}`;
 }
 
 /** To go on from: `enqueue 4 of 5`. */
-function put({ short, value }: QueueNames, enqueue: number): string {
-  return `${short(enqueue)} of ${value(enqueue)}`;
+function put({ short, value }: QueueNames, enqueue: number): Step {
+  return step`${short(enqueue)} of ${value(enqueue)}`;
 }
 
 /** To go on from: `dequeue 17, which returned 3,`. */
-function took({ short, value }: QueueNames, dequeue: number): string {
-  return `${short(dequeue)}, which returned ${value(dequeue)},`;
+function took({ short, value }: QueueNames, dequeue: number): Step {
+  return step`${short(dequeue)}, which returned ${value(dequeue)},`;
 }

@@ -1,11 +1,14 @@
 import type { Model, RegisterView, Value } from "../model.ts";
 import type { Operation } from "../operation.ts";
+import { joinSteps, type Step, step, stepText } from "../step.ts";
 import { type Cluster, firstReturn } from "./chains.ts";
 
 /** Why a stream cannot be linearizable. */
 export interface Accusation {
   /** One step a line. */
   readonly explanation: readonly string[];
+  /** The same steps with the ids of operations kept apart from the text. */
+  readonly steps: readonly Step[];
   /** The operations that it speaks of, in the order of their calls. */
   readonly ids: readonly number[];
 }
@@ -27,7 +30,16 @@ export function accuseValue<I, O>(
   const why = wasWritten
     ? `${text} had been replaced before the operation began, and is written once`
     : `nobody had written ${text} when it returned`;
-  return { explanation: [`${name(model, operation)}, but ${why}`], ids: [operation.id] };
+  return accusation(model, [step`${name(model, operation)}, but ${why}`], [operation]);
+}
+
+/** `operation` contradicts itself. */
+export function accuseItself<I, O>(
+  model: Described<I, O>,
+  operation: Operation<I, O>,
+  why: string,
+): Accusation {
+  return accusation(model, [step`operation ${[{ id: operation.id }]}: ${why}`], [operation]);
 }
 
 /** Two compare-and-sets found the same value. */
@@ -39,8 +51,15 @@ export function accuseSecondCas<I, O>(
 ): Accusation {
   const operations = operationsOf([before.next?.producer, second.producer]);
   const value = view.describeValue(before.value);
-  const names = operations.map((operation) => name(model, operation)).join(" and ");
-  return accusation([`${names} both took effect on ${value}, which was there once`], operations);
+  const names = joinSteps(
+    operations.map((operation) => name(model, operation)),
+    " and ",
+  );
+  return accusation(
+    model,
+    [step`${names} both took effect on ${value}, which was there once`],
+    operations,
+  );
 }
 
 /** Compare-and-sets whose values came from each other. */
@@ -51,8 +70,15 @@ export function accuseCircle<I, O>(
 ): Accusation {
   const operations = operationsOf(circle.map(({ producer }) => producer));
   const values = circle.map(({ value }) => view.describeValue(value)).join(", ");
-  const names = operations.map((operation) => name(model, operation)).join(", ");
-  return accusation([`${names}: ${values} came only from each other, so never`], operations);
+  const names = joinSteps(
+    operations.map((operation) => name(model, operation)),
+    ", ",
+  );
+  return accusation(
+    model,
+    [step`${names}: ${values} came only from each other, so never`],
+    operations,
+  );
 }
 
 /**
@@ -64,27 +90,28 @@ export function accuseOrder<I, O>(
   view: RegisterView<I, O>,
   ...[left, right, rightFirst = right, leftLast = left]: readonly Cluster<I, O>[]
 ): Accusation {
-  const steps = [step(left, right), step(rightFirst, leftLast)];
+  const steps = [ordered(left, right), ordered(rightFirst, leftLast)];
   const operations = operationsOf([left?.first, right?.last, rightFirst?.first, leftLast?.last]);
   return accusation(
-    steps.flatMap((text) => text ?? []),
+    model,
+    steps.filter((each) => each !== null),
     operations,
   );
 
-  function step(before?: Cluster<I, O>, after?: Cluster<I, O>): string | null {
+  function ordered(before?: Cluster<I, O>, after?: Cluster<I, O>): Step | null {
     if (!before || !after?.last || firstReturn(before) >= after.last.call) return null;
     const was = view.describeValue(before.value);
-    if (!before.first) return `${was} was the initial value`;
+    if (!before.first) return step`${was} was the initial value`;
     const end = `so ${was} was there before ${view.describeValue(after.value)} was over`;
-    return `${name(model, before.first)} had returned before ${name(model, after.last)} began, ${end}`;
+    return step`${name(model, before.first)} had returned before ${name(model, after.last)} began, ${end}`;
   }
 }
 
-function name<I, O>(model: Described<I, O>, { id, input, output }: Operation<I, O>): string {
+function name<I, O>(model: Described<I, O>, { id, input, output }: Operation<I, O>): Step {
   const description = model.describeOperation(input, output);
   return model.describeId
-    ? `${description} ${model.describeId(id)}`
-    : `operation ${id} (${description})`;
+    ? [`${description} `, { id }]
+    : ["operation ", { id }, ` (${description})`];
 }
 
 function operationsOf<I, O>(
@@ -95,8 +122,10 @@ function operationsOf<I, O>(
 }
 
 function accusation<I, O>(
-  explanation: readonly string[],
+  model: Described<I, O>,
+  steps: readonly Step[],
   operations: readonly Operation<I, O>[],
 ): Accusation {
-  return { explanation, ids: operations.map(({ id }) => id) };
+  const explanation = steps.map((each) => stepText(each, model.describeId));
+  return { explanation, steps, ids: operations.map(({ id }) => id) };
 }

@@ -22,6 +22,7 @@ it("tutorial: a verdict after every event", () => {
     explanation: [
       "operation 3 (read -> 1), but 1 had been replaced before the operation began, and is written once",
     ],
+    steps: [expect.arrayContaining([{ id: 3 }])],
     ids: [3],
   });
 });
@@ -45,6 +46,10 @@ it("says which operations contradict each other", () => {
     explanation: [
       "operation 3 (read -> 1) had returned before operation 4 (read -> 2) began, so 1 was there before 2 was over",
       "operation 4 (read -> 2) had returned before operation 5 (read -> 1) began, so 2 was there before 1 was over",
+    ],
+    steps: [
+      expect.arrayContaining([{ id: 3 }, { id: 4 }]),
+      expect.arrayContaining([{ id: 4 }, { id: 5 }]),
     ],
     ids: [3, 4, 5],
   });

@@ -2,6 +2,7 @@ import type { Model, RegisterAction, RegisterView, Value } from "../model.ts";
 import {
   type Accusation,
   accuseCircle,
+  accuseItself,
   accuseOrder,
   accuseSecondCas,
   accuseValue,
@@ -125,10 +126,7 @@ export class RegisterStream<State, Input, Output> {
         this.#giveUp(`operation ${operation.id} does not tell which value it found`);
         break;
       case "impossible":
-        this.#accuse({
-          explanation: [`operation ${operation.id}: ${action.why}`],
-          ids: [operation.id],
-        });
+        this.#accuse(accuseItself(this.#model, operation, action.why));
         break;
     }
   }

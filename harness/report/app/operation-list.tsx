@@ -1,4 +1,5 @@
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
+import { lineOf } from "../../core/op.ts";
 import { OUTCOME_NAMES } from "../page/operation-table.ts";
 import { durationText } from "../text/numbers.ts";
 import { select } from "./actions.ts";
@@ -95,7 +96,7 @@ function OperationRow({ store, row, number, isSelected }: OperationRowProps) {
   const took = (table.endUs[row] ?? 0) - start;
   return (
     <tr aria-rowindex={number} class={isSelected ? "selected" : undefined}>
-      <td class="figure">{table.index[row]}</td>
+      <td class="figure">{lineOf({ index: table.index[row] ?? 0 })}</td>
       <td class="figure">{(start / 1e6).toFixed(3)} s</td>
       <td class="figure">{outcome === "open" ? "–" : durationText(1_000 * took)}</td>
       <td>p{table.process[row]}</td>

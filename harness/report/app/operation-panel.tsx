@@ -1,3 +1,4 @@
+import { lineOf } from "../../core/op.ts";
 import { OUTCOME_NAMES } from "../page/operation-table.ts";
 import type { PageWindow } from "../page/page-facts.ts";
 import { letterOf } from "../text/letters.ts";
@@ -42,7 +43,7 @@ function Chosen({ store: { table, facts }, row, proof }: ChosenProps) {
       <p class="muted">
         process {table.process[row]}
         {names.node[table.node[row] ?? 0] ? ` on ${names.node[table.node[row] ?? 0]}` : ""} ·{" "}
-        {spanText(table, row)} · line {table.index[row]}
+        {spanText(table, row)} · line {lineOf({ index: table.index[row] ?? 0 })}
       </p>
       {place >= 0 && own?.stuck === row ? (
         <p class="stuck">

@@ -3,8 +3,15 @@ import type { Operation } from "../../core/history.ts";
 import type { TimeNs } from "../../core/ids.ts";
 import type { Json } from "../../core/json.ts";
 import type { Op } from "../../core/op.ts";
+import { plainText } from "../../core/render.ts";
 import { type TransactionProof, transactionProofsIn } from "../../core/transaction-proof.ts";
-import type { CheckerResult, Finding, Placement, Validity } from "../../core/verdict.ts";
+import type {
+  CheckerResult,
+  Finding,
+  MessagePart,
+  Placement,
+  Validity,
+} from "../../core/verdict.ts";
 import type { RunData } from "../run-data.ts";
 import { durationText } from "../text/numbers.ts";
 import { oneLine } from "../text/visible.ts";
@@ -24,6 +31,8 @@ export interface Proof {
   readonly graph: TransactionProof | undefined;
   /** The steps of the argument, in order. */
   readonly steps: readonly string[];
+  /** The same steps with their references to operations. */
+  readonly stepParts: readonly (readonly MessagePart[])[];
   /** In the order of their invocations. */
   readonly operations: readonly Operation[];
   /** Acts of the nemesis that the finding names. */
@@ -55,6 +64,7 @@ export function proofsOf({ verdict, history }: RunData): readonly Proof[] {
       (left, right) => left.invoke.index - right.invoke.index,
     );
     const nemesisOps = finding.ops.flatMap((index) => nemesisByIndex.get(index) ?? []);
+    const stepParts = stepsOf(finding);
     const began = operations.at(-1)?.invoke.time;
     const atNs = began ?? nemesisOps.at(-1)?.time ?? null;
     const what = began === undefined ? "It was seen" : "The last of them began";
@@ -67,7 +77,8 @@ export function proofsOf({ verdict, history }: RunData): readonly Proof[] {
       key: finding.key,
       placement: finding.placement,
       graph,
-      steps: finding.message.split("\n").filter((line) => line.trim() !== ""),
+      steps: stepParts.map(plainText),
+      stepParts,
       operations,
       nemesisOps,
       missingIndexes: finding.ops.filter(
@@ -78,6 +89,20 @@ export function proofsOf({ verdict, history }: RunData): readonly Proof[] {
         atNs === null || windows.length === 0 ? null : `${what} ${contextOf(atNs, windows)}`,
     };
   });
+}
+
+/** A message has one step per line. */
+function stepsOf({
+  message,
+  messageParts = [message],
+}: Finding): readonly (readonly MessagePart[])[] {
+  const steps: MessagePart[][] = [[]];
+  for (const part of messageParts) {
+    const [first = "", ...others] = typeof part === "string" ? part.split("\n") : [part];
+    steps.at(-1)?.push(first);
+    for (const other of others) steps.push([other]);
+  }
+  return steps.filter((step) => plainText(step).trim() !== "");
 }
 
 /** The proof in a checker's details that is about the same lines as the finding. */

@@ -84,17 +84,15 @@ interface LongTextProps {
   readonly text: string;
   /** What is shown at once. */
   readonly chars?: number;
-  /** Draws a part of it; left out: as it is. */
-  readonly draw?: (part: string) => ComponentChildren;
 }
 
 /** More than this of one text is for files. */
 const MOST_CHARS = 2_500;
 
 /** A text of any length on one line or a few: what is too much at first sight can be opened. Stands where a block may stand. */
-export function LongText({ text, chars = 400, draw = (part) => part }: LongTextProps) {
+export function LongText({ text, chars = 400 }: LongTextProps) {
   const { head, rest } = parted(text, chars);
-  const shown = draw(oneLine(head, MOST_CHARS));
+  const shown = oneLine(head, MOST_CHARS);
   if (rest === "") return <>{shown}</>;
   return (
     <details class="long-text">
@@ -102,7 +100,7 @@ export function LongText({ text, chars = 400, draw = (part) => part }: LongTextP
         {shown} <span class="more">… more</span>
       </summary>
       {plainLines(clip(rest, MOST_CHARS), MOST_CHARS).map((line, at) => (
-        <p key={at}>{draw(line)}</p>
+        <p key={at}>{line}</p>
       ))}
     </details>
   );

@@ -1,5 +1,7 @@
 import type { FaultWindow } from "../../core/faults.ts";
 import type { Operation } from "../../core/history.ts";
+import { lineOf } from "../../core/op.ts";
+import { plainText } from "../../core/render.ts";
 import { happeningOf } from "../facts/happening.ts";
 import type { Proof } from "../facts/proof.ts";
 import { lettered } from "../text/lettered.ts";
@@ -69,7 +71,7 @@ interface ProofCardProps {
 
 function ProofCard({ proof, at, windows }: ProofCardProps) {
   const operations = proof.operations.slice(0, MAX_OPERATIONS);
-  const steps = proof.steps.slice(0, MAX_STEPS);
+  const steps = proof.stepParts.slice(0, MAX_STEPS);
   const hasCycle = (proof.graph?.edges.length ?? 0) > 0;
   const { code, meaning, name } = happeningOf(proof);
   return (
@@ -109,7 +111,7 @@ function ProofCard({ proof, at, windows }: ProofCardProps) {
 }
 
 interface StepsProps {
-  readonly steps: readonly string[];
+  readonly steps: Proof["stepParts"];
   readonly operations: readonly Operation[];
   /** A drawing beside them tells the same. */
   readonly isFolded: boolean;
@@ -120,15 +122,17 @@ function Steps({ steps, operations, isFolded }: StepsProps) {
     <ol class="steps">
       {steps.map((step, i) => (
         <li key={i}>
-          <LongText
-            text={step}
-            chars={STEP_CHARS}
-            draw={(part) =>
-              lettered(part, operations).map((piece, place) =>
-                typeof piece === "string" ? piece : <b key={place}>{piece.letter}</b>,
-              )
-            }
-          />
+          {plainText(step).length > STEP_CHARS ? (
+            <LongText text={plainText(step)} chars={STEP_CHARS} />
+          ) : (
+            lettered(step, operations).map((piece, place) =>
+              typeof piece === "string" ? (
+                oneLine(piece, STEP_CHARS)
+              ) : (
+                <b key={place}>{piece.letter}</b>
+              ),
+            )
+          )}
         </li>
       ))}
     </ol>
@@ -161,7 +165,7 @@ function OperationTable({ operations }: { readonly operations: readonly Operatio
         return (
           <tr key={invoke.index} data-at={i}>
             <th scope="row">{letterOf(i)}</th>
-            <NumberCell name="line">{invoke.index}</NumberCell>
+            <NumberCell name="line">{lineOf(invoke)}</NumberCell>
             <td>p{invoke.process}</td>
             <td>{oneLine(nodeOf(operation) ?? "–", 40)}</td>
             <td class="code whole">
@@ -196,7 +200,10 @@ function omissions(proof: Proof, shownCount: number, stepCount: number): readonl
     notes.push(`From the fault log: ${named.join(", ")}.`);
   }
   if (proof.missingIndexes.length > 0) {
-    const some = proof.missingIndexes.slice(0, 10).join(", ");
+    const some = proof.missingIndexes
+      .slice(0, 10)
+      .map((index) => lineOf({ index }))
+      .join(", ");
     notes.push(
       `The finding also names ${countOf(proof.missingIndexes.length, "line")} that this history does not have: ${some}.`,
     );

@@ -1,3 +1,5 @@
+import { positionText } from "../../core/op.ts";
+import type { TransactionProof } from "../../core/transaction-proof.ts";
 import type { Proof } from "../facts/proof.ts";
 import type { RunData } from "../run-data.ts";
 import { countOf, momentText } from "../text/numbers.ts";
@@ -11,8 +13,6 @@ const OPERATION_CHARS = 72;
 
 /** Of a longer argument, the first and the last step are shown. */
 const MOST_STEPS = 3;
-/** The heading in proofs of transactions after which the argument begins: before it, they are introduced. */
-const ARGUMENT_HEADING = "Then:";
 
 /** The operations of the first proof under their history lines, and its argument. */
 export function proofLines({ verdict }: RunData, proofs: readonly Proof[]): readonly Line[] {
@@ -21,7 +21,7 @@ export function proofLines({ verdict }: RunData, proofs: readonly Proof[]): read
   const { operations } = proof;
   const count = operations.length > PROOF_OPERATIONS ? PROOF_OPERATIONS - 1 : PROOF_OPERATIONS;
   const shown = operations.slice(0, count).map((operation) => ({
-    label: `${nameIn(proof, operation)}line ${operation.invoke.index}`,
+    label: `${nameIn(proof, operation)}${positionText(operation.invoke)}`,
     text: `${whereText(operation)} ${callText(operation.invoke, OPERATION_CHARS)} → ${resultText(operation, OPERATION_CHARS)}  (${spanText(operation)})`,
     rows: 2,
   }));
@@ -37,8 +37,8 @@ function nameIn({ graph }: Proof, { invoke }: Proof["operations"][number]): stri
 }
 
 /** What the reason above has not said yet. */
-function argumentOf({ steps, faultContext }: Proof, reason: string): readonly Line[] {
-  const argument = steps.slice(steps.indexOf(ARGUMENT_HEADING) + 1).map((step) => step.trim());
+function argumentOf({ graph, steps, faultContext }: Proof, reason: string): readonly Line[] {
+  const argument = graph?.edges.length ? edgeSteps(graph) : steps.map((step) => step.trim());
   const ends =
     argument.length > MOST_STEPS
       ? [argument[0], "(more in the report)", argument.at(-1)]
@@ -54,6 +54,14 @@ function argumentOf({ steps, faultContext }: Proof, reason: string): readonly Li
   return faultContext === null
     ? lines
     : [...lines, { label: "when", text: faultContext, spare: true }];
+}
+
+/** The argument of a proof about transactions, without the steps that introduce the transactions. */
+function edgeSteps({ contradiction, edges }: TransactionProof): readonly string[] {
+  return edges.map(({ from, reason, to }, at) => {
+    const step = `${from} comes before ${to}: ${reason}.`;
+    return at === edges.length - 1 ? `${step} ${contradiction}` : step;
+  });
 }
 
 function spanText({ invoke, completion }: Proof["operations"][number]): string {

@@ -27,10 +27,10 @@ describe("renderTerminalSummary", () => {
     expect(renderTerminalSummary(failingRun(), PLAIN)).toMatchInlineSnapshot(`
       "✗ INVALID  raft-kv / register on local · seed 42 · 19.8 s · bug stale-read
         reason          Key k9 is not linearizable: 4 operations cannot be ordered.
-        line 1809       p10@n2 write k9 70 → ok  (8.902 s – 8.917 s)
-        line 2115       p11@n3 write k9 71 → ok  (10.402 s – 10.481 s)
-        line 2217       p12@n5 read k9 → 71  (10.911 s – 10.930 s)
-        line 2280       p13@n2 read k9 → 70  (11.212 s – 11.215 s)
+        line 1810       p10@n2 write k9 70 → ok  (8.902 s – 8.917 s)
+        line 2116       p11@n3 write k9 71 → ok  (10.402 s – 10.481 s)
+        line 2218       p12@n5 read k9 → 71  (10.911 s – 10.930 s)
+        line 2281       p13@n2 read k9 → 70  (11.212 s – 11.215 s)
         why             write k9 71 by p11 was ok at 10.481 s, so from then on k9 is 71 or something
                         later.
                         (more in the report)
@@ -183,19 +183,20 @@ describe("renderTerminalSummary", () => {
 
   it("shows both steps of an argument about transactions, and which of them is which", () => {
     const { verdict, ...rest } = failingRun();
-    const steps = [
-      "T1 comes before T2: it wrote.",
-      "However, T2 comes before T1: a contradiction.",
-    ];
+    const steps = ["T1 comes before T2: it wrote.", "T2 comes before T1: it read. A cycle."];
     const message = `G2-item:\n  T1 = [w 1 2]\nThen:\n  ${steps.join("\n  ")}`;
     const [{ index }] = rest.history.operations.map(({ invoke }) => invoke) as [Op];
     const node = { name: "T1", process: 0, index, completedIndex: null, outcome: "info", ops: [] };
-    const proof = { anomaly: "G2-item", nodes: [node], edges: [], contradiction: "", dot: "" };
+    const edges = [
+      { from: "T1", to: "T2", kind: "ww", key: 1, value: 2, reason: "it wrote" },
+      { from: "T2", to: "T1", kind: "rw", key: 1, value: 2, reason: "it read" },
+    ];
+    const proof = { anomaly: "G2-item", nodes: [node], edges, contradiction: "A cycle.", dot: "" };
     const findings = [{ anomaly: "G2-item", message, ops: [index] }];
     const details = { proofs: [proof] };
     const checkers = { "list-append": { valid: false, findings, details } } as const;
     const summary = renderTerminalSummary({ ...rest, verdict: { ...verdict, checkers } }, PLAIN);
-    expect(summary).toMatch(new RegExp(`^  T1 line ${index} `, "m"));
+    expect(summary).toMatch(new RegExp(`^  T1 line ${index + 1} `, "m"));
     expect(summary).toContain(`why             ${steps[0]}\n                  ${steps[1]}\n`);
   });
 

@@ -1,5 +1,6 @@
 import { type Operation, outcomeOf } from "../../../core/history.ts";
 import type { TimeNs } from "../../../core/ids.ts";
+import { positionText } from "../../../core/op.ts";
 import { durationText, momentText } from "../../text/numbers.ts";
 import { callText, resultText, whereText } from "../../text/operations.ts";
 import type { Plot } from "./time-frame.tsx";
@@ -50,5 +51,5 @@ function describeOperation(operation: Operation): string {
     ? `${momentText(completion.time)}, ${durationText(completion.time - invoke.time)}`
     : "never";
   const call = `${whereText(operation)} ${callText(invoke, 60)} → ${resultText(operation, 60)}`;
-  return `${call} (line ${invoke.index}, ${momentText(invoke.time)} – ${end})`;
+  return `${call} (${positionText(invoke)}, ${momentText(invoke.time)} – ${end})`;
 }
