@@ -122,8 +122,9 @@ function begin(
 
 function release(holding: Open, { completion, invoke }: Operation): void {
   const isFailed = completion?.type === "fail";
-  // Once the lock may be free, only a successful release shows that the client still held it.
-  if (holding.freedBy === null || completion?.type === "ok") holding.last = invoke;
+  // After the first attempt, only a successful release shows that the client still held the lock.
+  const isFirstAttempt = holding.freedBy === null && !holding.hasTriedRelease;
+  if (isFirstAttempt || completion?.type === "ok") holding.last = invoke;
   holding.hasTriedRelease = isFailed;
   const isLeased = holding.leaseEndNs !== Number.POSITIVE_INFINITY;
   // Only a release frees a lock without a lease, whatever the error says.

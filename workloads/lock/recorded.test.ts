@@ -5,8 +5,7 @@ import { lockChecker } from "./checker.ts";
 
 const acquire = (process, result = "nil", type = "ok") =>
   ednOp(process, "acquire", "nil", { result, type });
-const release = (process, type = "ok") =>
-  ednOp(process, "release", "nil", { type });
+const release = (process, type = "ok") => ednOp(process, "release", "nil", { type });
 const inTurn = (first, second) => [acquire(0, first), release(0), acquire(1, second), release(1)];
 const check = (operations) => lockChecker({ claimed: null }).check(ednHistory(operations), BUDGET);
 
