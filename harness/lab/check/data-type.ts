@@ -25,10 +25,13 @@ export const REGISTERS: DataType = {
 
 const REGISTER_OPERATIONS: readonly string[] = ["read", "write", "cas", "delete"];
 
-/** The first row with an operation of the history applies: a lock history also has `write`, and a log also has `poll`. */
+/** The first row with an operation of the history applies: a lock history also has `write`. */
 const BY_OPERATION: readonly (readonly [readonly string[], DataType])[] = [
   [["transfer"], { has: "transfers between accounts", checker: "bank" }],
-  [["acquire", "release"], { has: "operations on locks", checker: "lock", model: "mutex" }],
+  [
+    ["acquire", "release", "lock", "unlock", "try-acquire", "try-lock"],
+    { has: "operations on locks", checker: "lock", model: "mutex" },
+  ],
   [
     ["enqueue", "dequeue", "drain"],
     {
@@ -45,6 +48,10 @@ const BY_OPERATION: readonly (readonly [readonly string[], DataType])[] = [
     },
   ],
   [["add-and-get"], { has: "add-and-get on counters", checker: "linearizable", model: "counter" }],
+  [
+    ["inc", "incr", "increment", "dec", "decr", "decrement"],
+    { has: "increments or decrements of counters", checker: "counter" },
+  ],
   [["contains"], { has: "membership tests on sets", checker: "linearizable", model: "set" }],
   [["broadcast"], { has: "broadcast messages", checker: "set-full" }],
   [["generate"], { has: "requests for unique IDs", checker: "unique-ids" }],
@@ -90,9 +97,9 @@ export function dataTypeOf(history: History, initial: Json): DataType {
   const has = (...some: readonly string[]) => some.some((name) => names.has(name));
   const others = [...names].filter((name) => !REGISTER_OPERATIONS.includes(name));
   if (others.length === 0) return registerType(history, initial);
-  if (has("send", "assign", "subscribe") || (has("poll") && !has("append"))) return KAFKA;
   const byName = BY_OPERATION.find(([some]) => has(...some));
   if (byName !== undefined) return byName[1];
+  if (has("send", "assign", "subscribe") || (has("poll") && !has("append"))) return KAFKA;
   if (has("add")) return addType(history, has("remove"));
   if (has("get", "put") || (has("append") && names.size === 1 && !hasTransactions(history)))
     return KV;
