@@ -23,6 +23,7 @@ const REGISTERS = serial(
   [0, "cas", [1, 2], [1, 2], on],
   [1, "read", null, 2, on],
   [1, "cas", [2, 3], [2, 3], on],
+  [2, "read", null, 1, on],
   [2, "read", null, 3, on],
   [2, "read", null, 1, on],
   [0, "read", null, 1, on],
