@@ -28,7 +28,11 @@ export const BANK: NamedChecker = {
   uses: ["consistencyModels", "initial", "allowNegativeBalances", "totalAmount"],
   create({ allowNegativeBalances = false, consistencyModels, initial, totalAmount }) {
     const opening = openingOf(initial, totalAmount);
-    const checker = bankChecker(consistencyModels, { opening, allowNegativeBalances });
+    const checker = bankChecker(consistencyModels, {
+      opening,
+      allowNegativeBalances,
+      needsTransfer: true,
+    });
     return {
       ...checker,
       async check(history, budget) {
@@ -42,6 +46,8 @@ export const BANK: NamedChecker = {
 export interface BankRules {
   readonly opening: Opening;
   readonly allowNegativeBalances: boolean;
+  /** Whether a history in which no read tested a transfer is unknown. Default: false; a run checks its own progress. */
+  readonly needsTransfer?: boolean;
 }
 
 const WORKLOAD_RULES: BankRules = {
@@ -58,7 +64,7 @@ const KEEPS_TOTALS_ONLY_WITHOUT = ["G-single", "lost-update"] as const;
 /**
  * Every read of all accounts must find the initial total, and no balance below zero (Jepsen's `bank`). The history is invalid
  * when a read does not and a promised model keeps totals; the default model is strict-serializable. It is unknown when no read
- * tested a successful transfer. Each key is a bank of its own.
+ * succeeded. Each key is a bank of its own.
  */
 export function bankChecker(
   promised: readonly PromisedModel[] | null,
@@ -93,7 +99,7 @@ export function bankChecker(
         const reason = `${keepers.join(", ")} cannot hold. Found: ${Object.keys(anomalies).join(", ")}.`;
         return { valid: false, reason, ...rest };
       }
-      const doubts = banks.map(whyUntested);
+      const doubts = banks.map((bank) => whyUntested(bank, rules));
       if (doubts.includes(null)) return { valid: true, ...rest };
       return { valid: "unknown", reason: doubts[0] ?? NO_READ, ...rest };
     },
@@ -122,8 +128,9 @@ function bankOf(operations: readonly Operation[], opening: Opening): Bank {
   return { reads, transfers, expected, accounts };
 }
 
-function whyUntested({ expected, reads, transfers }: Bank): string | null {
+function whyUntested({ expected, reads, transfers }: Bank, rules: BankRules): string | null {
   if (reads.length === 0) return NO_READ;
+  if (!rules.needsTransfer) return null;
   const first = transfers.find(({ outcome }) => outcome === "ok");
   if (first === undefined) return "No transfer is known to have succeeded, so nothing was tested.";
   if (reads.every(({ completedAt }) => completedAt < first.invokedAt))
