@@ -35,6 +35,7 @@ export function withBeginnings(
       const time = entries[Math.max(behind, 0)]?.time;
       const beginning: NamedEntry = {
         line,
+        arrayIndex: entry.arrayIndex,
         process,
         type: "invoke",
         f: entry.f,
@@ -55,7 +56,7 @@ export function withBeginnings(
 }
 
 /** What a transaction was asked, by what it answered; other values as they are. */
-function askedIn(value: Json): Json {
+export function askedIn(value: Json): Json {
   if (!isArray(value) || !value.every((part) => isArray(part) && part.length === 3)) return value;
   return value.map((part) => {
     const [name = null, key = null] = part as readonly Json[];

@@ -14,10 +14,23 @@ export interface Format {
   readonly name: string;
   /** What writes it, in a few words, for `--help` and error messages. */
   readonly summary: string;
+  /** Whether its records have named fields, which `--field` can map. */
+  readonly hasFields?: true;
   /** Whether the beginning of a text, up to 64 KiB of it, is of this format. */
-  recognises(beginning: string): boolean;
+  recognises(beginning: string, names: Names): boolean;
   /** Begins to read a text. */
-  read(sink: EntrySink): TextReader;
+  read(sink: EntrySink, names: Names): TextReader;
+}
+
+/** The user's mappings from the names in a file to Faultline's names. */
+export interface Names {
+  /**
+   * `--field key=register` is `{ key: "register" }`: Faultline's name for a field, then the name in the file.
+   * `{ ignore: "a,b" }` ignores the fields `a` and `b`, and `{ key: "table,id" }` makes one key of two fields.
+   */
+  readonly fields?: Readonly<Record<string, string>> | undefined;
+  /** `--op increment=add` is `{ increment: "add" }`: the name of an operation in the file, then Faultline's name. */
+  readonly ops?: Readonly<Record<string, string>> | undefined;
 }
 
 /** Is given a text piece by piece, cut anywhere, so that files may be larger than memory. See {@link byLines}. */
@@ -25,6 +38,8 @@ export interface TextReader {
   take(piece: string): void;
   /** No more text follows. */
   end(): void;
+  /** Called instead of `end` when the caller has seen enough. It may still refuse what was read. */
+  stop?(): void;
 }
 
 /** Where a format puts what it finds, in the order of the file. */
@@ -51,6 +66,8 @@ export interface LeftOut {
 export interface Entry {
   /** Where it begins in the file, from 1. */
   readonly line: number;
+  /** See `Op.arrayIndex`. */
+  readonly arrayIndex?: number | undefined;
   /** A number, or the word that stands there, without a colon: `nemesis`. */
   readonly process: number | string;
   readonly type: OpType;
@@ -59,7 +76,7 @@ export interface Entry {
   readonly key?: Json | undefined;
   /** Left out at an end: the value that the operation began with. */
   readonly value?: Json | undefined;
-  /** Nanoseconds since any moment, the same for the whole text. A bigint where a number would round it. */
+  /** Nanoseconds since any moment, the same for the whole text. A bigint where a number would round it. If any has a fraction, all are seconds. */
   readonly time?: number | bigint | undefined;
   /** The node that answered. */
   readonly node?: string | undefined;

@@ -3,22 +3,15 @@ import type { Process, TimeNs } from "../../core/ids.ts";
 import type { Op } from "../../core/op.ts";
 import { SetAsideTally } from "../../core/set-aside.ts";
 import { withBeginnings } from "./beginnings.ts";
-import type { Entry, EntrySink, LeftOut } from "./format.ts";
+import type { Entry, EntrySink, LeftOut, Names } from "./format.ts";
 import { findKeys, type KeyIn } from "./keys.ts";
 import { inOrderOfTime, isInOrderOfTime } from "./order.ts";
 import { type NamedEntry, nameProcesses } from "./processes.ts";
 import { relativeTimes } from "./times.ts";
 
-export interface BuildOptions {
+export interface BuildOptions extends Names {
   /** Where the keys are. Default: found out from the values. */
   readonly keyIn?: KeyIn | undefined;
-  /**
-   * `--field key=register` is `{ key: "register" }`: Faultline's name for a field, then the name in the file.
-   * `{ ignore: "a,b" }` ignores the fields `a` and `b`.
-   */
-  readonly fields?: Readonly<Record<string, string>> | undefined;
-  /** `--op increment=add` is `{ increment: "add" }`: the name of an operation in the file, then Faultline's name. */
-  readonly ops?: Readonly<Record<string, string>> | undefined;
 }
 
 /** Makes one history of what a format finds in a text: whatever is the same for all formats happens here. */
@@ -86,5 +79,6 @@ function opOf(entry: NamedEntry, index: number, time: TimeNs, asked: Op | undefi
     ...(observed !== undefined && { observed }),
     ...(entry.final && { final: true }),
     ...(line !== index + 1 && { line }),
+    ...(entry.arrayIndex !== undefined && { arrayIndex: entry.arrayIndex }),
   };
 }

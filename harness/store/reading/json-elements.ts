@@ -1,12 +1,12 @@
 import { UsageError } from "../../core/errors.ts";
-import { CharCode, isBlank } from "./edn/characters.ts";
+import { CharCode, isBlank, isRecordAhead } from "./edn/characters.ts";
 import type { TextReader } from "./format.ts";
 
 export interface JsonElementVisitor {
   /** How many brackets stand around the elements, by the bracket that begins the text. */
   levelOf(first: string): number;
-  /** Each array or object on that level, and the line that it begins on. */
-  visit(text: string, line: number): void;
+  /** Each array or object on that level, the line that it begins on, and whether another follows on that line. */
+  visit(text: string, line: number, isFollowed: boolean): void;
   /** The bracket right around them closes. */
   leave?(): void;
 }
@@ -46,7 +46,7 @@ export class JsonElements implements TextReader {
         this.#depth++;
       } else if (code === CharCode.closeBracket || code === CharCode.closeBrace) {
         this.#depth--;
-        if (this.#depth === this.#level) this.#finish(piece.slice(begin, at + 1));
+        if (this.#depth === this.#level) this.#finish(piece.slice(begin, at + 1), this.#line === this.#elementLine && isRecordAhead(piece, at + 1));
         else if (this.#depth < 0) throw this.#wrong(`a '${piece[at]}' that closes nothing`);
         else if (this.#depth + 1 === this.#level) this.#visitor.leave?.();
       } else if (!isBlank(code)) {
@@ -67,10 +67,10 @@ export class JsonElements implements TextReader {
     else if (code === CharCode.quote) this.#isInString = false;
   }
 
-  #finish(end: string): void {
+  #finish(end: string, isFollowed: boolean): void {
     const text = this.#begun + end;
     this.#begun = "";
-    this.#visitor.visit(text, this.#elementLine);
+    this.#visitor.visit(text, this.#elementLine, isFollowed);
   }
 
   #wrong(problem: string): UsageError {

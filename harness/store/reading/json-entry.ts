@@ -1,10 +1,6 @@
 import { UsageError } from "../../core/errors.ts";
 import { exactNumber } from "../../core/exact.ts";
-import { isJsonArray, type Json } from "../../core/json.ts";
-import { isOpType } from "../../core/op.ts";
-import type { Entry } from "./format.ts";
-import { processIn } from "./processes.ts";
-import { momentOf } from "./times.ts";
+import { isJsonArray, type Json, type JsonObject } from "../../core/json.ts";
 
 const DEEPEST = 1_000;
 
@@ -28,27 +24,15 @@ function withExactNumbers(text: string): string {
   );
 }
 
-/** An operation that a JSON object describes. @throws UsageError that names file, line and what is wrong. */
-export function entryOfJson(value: Json, line: number, file: string): Entry {
-  const wrong = (problem: string) => notAnOperation(file, line, problem, JSON.stringify(value));
+/** @throws UsageError for a value that is no object, or that is nested too deeply. */
+export function recordOfJson(value: Json, line: number, file: string): JsonObject {
   if (typeof value !== "object" || value === null || isJsonArray(value))
-    throw wrong("operation: it is no object");
+    throw notAnOperation(file, line, "operation: it is no object", JSON.stringify(value));
   if (isDeeperThan(value, DEEPEST))
     throw new UsageError(`${file}:${line}: values nested more than ${DEEPEST} deep`, {
       hint: "No checker goes down as deep. Is this a history?",
     });
-  const { error, f = "txn", key, node, observed, time: moment, type } = value;
-  if (!isOpType(type)) throw wrong("type: it must be invoke, ok, fail or info");
-  const process = processIn(value.process);
-  if (process === null) throw wrong("process: it must be a number or a name");
-  if (typeof f !== "string" || f === "") throw wrong("f: it must be a name");
-  const time = momentOf(moment);
-  if (time === null) throw wrong("time: it must be a whole number of nanoseconds");
-  const answeredBy = typeof node === "string" ? node : undefined;
-  const found = value.value ?? null;
-  const entry = { line, process, type, f, key, value: found, time, node: answeredBy, error };
-  const isFinal = (value["final?"] ?? value.final) === true;
-  return { ...entry, observed, ...(isFinal && { final: true }) };
+  return value;
 }
 
 /** Checkers go down into values by calls within calls, and a value nested without end would exhaust their stack. */

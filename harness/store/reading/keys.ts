@@ -22,7 +22,7 @@ export function findKeys(
   if (place === "field") return entries;
   return entries.map((entry) => {
     if (entry.process === NEMESIS || entry.value === undefined) return entry;
-    const pair = pairOf(entry.value);
+    const pair = keyAndValue(entry.f, entry.value);
     if (pair === null) throw notKeyed(entry, file);
     return { ...entry, key: pair[0], value: pair[1] };
   });
@@ -55,9 +55,10 @@ export class KeySearch {
   /** @returns null as long as that is not sure. */
   take({ f, key, process, type, value }: NamedEntry): KeyIn | null {
     if (process === NEMESIS || value === undefined) return null;
-    const pair = pairOf(value);
+    const pair = keyAndValue(f, value);
     if (pair === null || key !== undefined || isTransaction(value)) return "field";
     if (isTuple(value) || isTransaction(pair[1])) return "value";
+    if (pairOf(value) === null) this.isLikely = true;
     if (type !== "invoke") return null;
     if (f === "cas" && pairOf(pair[1]) === null) return "field";
     this.callCount++;
@@ -66,8 +67,14 @@ export class KeySearch {
   }
 }
 
+/** Splits `[key value]`, and a cas written as `[key from to]`. */
+export function keyAndValue(f: string, value: Json): readonly [Json, Json] | null {
+  if (f !== "cas" || !Array.isArray(value) || value.length !== 3) return pairOf(value);
+  return [value[0], value.slice(1)];
+}
+
 /** A pair, also where it is printed as the tuple that it is. */
-export function pairOf(value: Json): readonly [Json, Json] | null {
+function pairOf(value: Json): readonly [Json, Json] | null {
   const inner = isTuple(value) ? Object.values(value as object)[0] : value;
   return Array.isArray(inner) && inner.length === 2 ? (inner as unknown as [Json, Json]) : null;
 }

@@ -69,7 +69,7 @@ export abstract class OperationScanner {
     let type: OpType | undefined;
     let f: Json | typeof STRANGE | undefined;
     let key: Json | undefined;
-    let value: Json = null;
+    let value: Json | undefined;
     let time: number | bigint | undefined;
     let node: string | undefined;
     let error: Json | undefined;
@@ -137,7 +137,7 @@ export abstract class OperationScanner {
     } while (this.goesOn());
     if (!this.take(Code.closeBrace) || type === undefined) return null;
     if (typeof f !== "string" || f === "") return null;
-    if (typeof process !== "number" && (process !== NEMESIS || value !== null)) return null;
+    if (typeof process !== "number" && (process !== NEMESIS || (value ?? null) !== null)) return null;
     return { line, process, type, f, key, value, time, node, error, observed };
   }
 

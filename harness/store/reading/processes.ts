@@ -9,11 +9,11 @@ import type { Entry } from "./format.ts";
 export type NamedEntry = Entry & { readonly process: Process };
 
 /** In place of a process where a file names none. */
-const NOBODY = "";
+export const NO_PROCESS = "";
 
 /** What an operation calls its process, as a number or a word; null: it is neither. Numbers beyond 2^53 are words. */
 export function processIn(value: Json | undefined): number | string | null {
-  if (value === undefined || value === null) return NOBODY;
+  if (value === undefined || value === null) return NO_PROCESS;
   if (typeof value === "number") return value;
   return (typeof value === "string" ? wordOf(value) : longDigitsOf(value)) || null;
 }
@@ -39,9 +39,9 @@ export function nameProcesses(
   return entries.flatMap((entry) => {
     const { line, process, type } = entry;
     if (isName(process)) return entry as NamedEntry;
-    const isClient = type === "invoke" || process === NOBODY || !hasBeginnings;
+    const isClient = type === "invoke" || process === NO_PROCESS || !hasBeginnings;
     if (!names.has(process)) names.set(process, isClient ? next++ : null);
-    if (process === NOBODY) tally.add(OF_NOBODY, line);
+    if (process === NO_PROCESS) tally.add(OF_NOBODY, line);
     const number = names.get(process) ?? null;
     if (number !== null) return { ...entry, process: number };
     tally.add(speakerOf(process), line);
@@ -58,7 +58,7 @@ const OF_NOBODY = {
 function refuseOverlap(entries: readonly Entry[], file: string): void {
   let open: Entry | null = null;
   for (const entry of entries) {
-    if (entry.process !== NOBODY) continue;
+    if (entry.process !== NO_PROCESS) continue;
     const isBeginning = entry.type === "invoke";
     if (open !== null && (isBeginning || open.f !== entry.f))
       throw new UsageError(

@@ -4,7 +4,9 @@ import type { SetAside } from "../../core/set-aside.ts";
 import { unknownName } from "../../core/unknown-name.ts";
 import { decodeText } from "./decode.ts";
 import { fileBytes } from "./file-bytes.ts";
-import type { EntrySink, Format, TextReader } from "./format.ts";
+import type { EntrySink, Format, Names, TextReader } from "./format.ts";
+import { csv } from "./formats/csv.ts";
+import { RenamingSink } from "./operation-names.ts";
 import { FORMATS } from "./formats/index.ts";
 import { type BuildOptions, HistoryBuilder } from "./history-builder.ts";
 import { StraightPass, type StraightVisitor } from "./straight-pass.ts";
@@ -43,7 +45,7 @@ export async function readHistoryFrom(
   options: ReadOptions = {},
 ): Promise<History> {
   const builder = new HistoryBuilder(name, options);
-  await readEntries(bytes, builder, options.format);
+  await readEntries(bytes, builder, options);
   return builder.build();
 }
 
@@ -60,7 +62,7 @@ export async function passThrough(
   visitor: StraightVisitor,
 ): Promise<readonly SetAside[] | null> {
   const pass = new StraightPass(name, options, visitor);
-  await readEntries(bytes, pass, options.format, () => pass.isEnough);
+  await readEntries(bytes, pass, options, () => pass.isEnough);
   pass.end();
   return pass.isStraight ? pass.setAsides.all : null;
 }
@@ -68,7 +70,7 @@ export async function passThrough(
 async function readEntries(
   bytes: AsyncIterable<Uint8Array>,
   sink: EntrySink,
-  format: string | undefined,
+  options: ReadOptions,
   isEnough = () => false,
 ): Promise<void> {
   let reader: TextReader | null = null;
@@ -77,14 +79,14 @@ async function readEntries(
     if (reader !== null) reader.take(piece);
     else {
       beginning += piece;
-      if (format === undefined && beginning.length < BEGINNING) continue;
-      reader = formatOf(beginning, sink.file, format).read(sink);
+      if (options.format === undefined && beginning.length < BEGINNING) continue;
+      reader = readerOf(beginning, sink, options);
       reader.take(beginning);
     }
-    if (isEnough()) return;
+    if (isEnough()) return reader.stop?.();
   }
   if (reader === null) {
-    reader = formatOf(beginning, sink.file, format).read(sink);
+    reader = readerOf(beginning, sink, options);
     reader.take(beginning);
   }
   reader.end();
@@ -93,21 +95,44 @@ async function readEntries(
 /** The same from a text. */
 export function historyIn(text: string, name: string, options: ReadOptions = {}): History {
   const builder = new HistoryBuilder(name, options);
-  const reader = formatOf(text.slice(0, BEGINNING), name, options.format).read(builder);
+  const reader = readerOf(text.slice(0, BEGINNING), builder, options);
   reader.take(text);
   reader.end();
   return builder.build();
 }
 
+/** @throws UsageError for a `--field` or `--op` that the file has no use for. */
+function readerOf(beginning: string, sink: EntrySink, options: ReadOptions): TextReader {
+  const { fields = {}, ops = {} } = options;
+  const format = formatOf(beginning, sink.file, options.format, options);
+  const [mapping] = Object.entries(fields);
+  if (mapping !== undefined && format.hasFields !== true)
+    throw new UsageError(`--field ${mapping.join("=")}: ${sink.file} is in the format ${format.name}, which has no named fields`, {
+      hint: "Remove --field, or name the right format with --format.",
+    });
+  if (Object.keys(ops).length === 0) return format.read(sink, options);
+  const renaming = new RenamingSink(sink, ops);
+  const reader = format.read(renaming, options);
+  return {
+    take: (piece) => reader.take(piece),
+    stop: () => reader.stop?.(),
+    end() {
+      reader.end();
+      renaming.refuseUnused();
+    },
+  };
+}
+
 /** @throws UsageError for a format that nobody knows, and where none recognises the text. */
-export function formatOf(beginning: string, file: string, name: string | undefined): Format {
+export function formatOf(beginning: string, file: string, name: string | undefined, mappings: Names = {}): Format {
   const found =
     name === undefined
-      ? FORMATS.find((format) => format.recognises(beginning))
+      ? FORMATS.find((format) => format.recognises(beginning, mappings))
       : FORMATS.find((format) => format.name === name);
   if (found !== undefined) return found;
   const names = FORMATS.map((format) => format.name);
   if (name !== undefined) throw unknownName("format", name, names);
+  if (/\.[ct]sv(?:\.gz)?$/i.test(file)) return csv;
   const first = beginning.split("\n").findIndex((line) => line.trim() !== "");
   const text = beginning.split("\n")[first]?.trim().slice(0, 120) ?? "";
   throw new UsageError(`${file}:${first + 1}: no format of histories begins like this: ${text}`, {

@@ -4,18 +4,20 @@ import type { OpType } from "../../core/op.ts";
 import { SetAsideTally } from "../../core/set-aside.ts";
 import type { Entry, EntrySink, LeftOut } from "./format.ts";
 import type { BuildOptions } from "./history-builder.ts";
-import { type KeyIn, KeySearch, pairOf } from "./keys.ts";
+import { type KeyIn, KeySearch, keyAndValue } from "./keys.ts";
 import { TimeWatch } from "./order.ts";
 import type { NamedEntry } from "./processes.ts";
+import { hasFraction } from "./times.ts";
 
 /** A line of a history, before anybody holds the whole of it. */
 export interface StraightLine {
   readonly line: number;
+  readonly arrayIndex?: number | undefined;
   readonly process: Process;
   readonly type: OpType;
   readonly f: string;
   readonly key?: Json | undefined;
-  /** Undefined where an end that is not ok does not repeat it. */
+  /** Undefined if a completion does not repeat it. A successful read always has one. */
   readonly value?: Json | undefined;
   readonly error?: Json | undefined;
   readonly observed?: Json | undefined;
@@ -91,22 +93,24 @@ export class StraightPass implements EntrySink {
   }
 
   #pass(entry: NamedEntry): void {
-    const { error, f, line, observed, process, time, type, value } = entry;
+    const { arrayIndex, error, f, line, observed, process, time, type, value } = entry;
     if (process === NEMESIS) {
       this.#visitor.visit(entry);
       return;
     }
-    if (time !== undefined) this.#watch.take(entry, this.#sinceBegin(time));
+    if (hasFraction(time)) this.isStraight = false;
+    else if (time !== undefined) this.#watch.take(entry, this.#sinceBegin(time));
     if (this.#keyIn === "field") {
-      if (value === undefined && type === "ok") this.isStraight = false;
+      if (value === undefined && type === "ok" && f === "read") this.isStraight = false;
       this.#visitor.visit(entry);
       return;
     }
-    const pair = value === undefined ? null : pairOf(value);
+    const pair = value === undefined ? null : keyAndValue(f, value);
     if (pair === null) this.isStraight = false;
     else
       this.#visitor.visit({
         line,
+        arrayIndex,
         process,
         type,
         f,

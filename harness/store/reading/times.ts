@@ -1,18 +1,51 @@
-import { longDigitsOf } from "../../core/exact.ts";
-import type { Json } from "../../core/json.ts";
+import { isJsonArray, type Json } from "../../core/json.ts";
 import type { Entry } from "./format.ts";
 
-/** A time as a file has it, whatever its size, and also in quotes; undefined: it has none; null: it is no time. */
-export function momentOf(value: Json | undefined): number | bigint | null | undefined {
-  if (value === undefined || value === null) return undefined;
-  if (typeof value === "number")
-    return Number.isSafeInteger(value) ? value : BigInt(Math.round(value));
-  const digits = typeof value === "string" && DIGITS.test(value) ? value : longDigitsOf(value);
-  return digits === null ? null : BigInt(digits);
+/**
+ * A number as a time, whatever its size, and also in quotes as Protocol Buffers write it. Null if it is no number.
+ *
+ * @param power converts the number to nanoseconds, if its unit is known.
+ */
+export function momentOf(value: Json, power?: number): number | bigint | null {
+  if (Number.isSafeInteger(value) && power === undefined) return value as number;
+  const text = typeof value === "number" ? String(value) : textIn(value, "#exact");
+  const [, whole, fraction = "", exponent = "0"] = NUMBER.exec(text) ?? [];
+  if (whole === undefined) return null;
+  const digits = BigInt(`${whole}${fraction}`);
+  const shift = Number(exponent) - fraction.length + (power ?? 0);
+  if (shift >= 0) return digits * 10n ** BigInt(shift);
+  const divisor = 10n ** BigInt(-shift);
+  return power === undefined && digits % divisor !== 0n ? Number(text) : digits / divisor;
 }
 
-/** Protocol Buffers write long numbers so. */
-const DIGITS = /^-?\d+$/;
+const NUMBER = /^(-?\d+)(?:\.(\d+))?(?:e([+-]?\d{1,2}))?$/;
+
+/** ISO 8601 and RFC 3339, also with the zone as Go and Java print it: `+0000 UTC`, `+01:00[Europe/Paris]`. */
+const DATE =
+  /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d(?::\d\d(?:[.,](\d+))?)?) ?(?:(Z|UTC|GMT)|([+-])(\d\d):?(\d\d)?(?: [A-Z]+|\[[\w/+-]+\])?)?$/i;
+
+/** A timestamp as nanoseconds since 1970. One without a zone is read as UTC. Null if it is no timestamp. */
+export function dateOf(value: Json): { readonly time: bigint; readonly hasZone: boolean } | null {
+  const [, day, clock, fraction = "", utc, sign, hours = "0", minutes = "0"] =
+    DATE.exec(textIn(value, "#inst")) ?? [];
+  if (day === undefined) return null;
+  const ms = Date.parse(`${day}T${clock?.slice(0, 8)}Z`);
+  // Date.parse turns February 30 into a day in March.
+  if (Number.isNaN(ms) || !new Date(ms).toISOString().startsWith(day)) return null;
+  const offsetMs = (sign === "-" ? -60_000 : 60_000) * (60 * Number(hours) + Number(minutes));
+  const time = BigInt(ms - offsetMs) * 1_000_000n + BigInt(fraction.padEnd(9, "0").slice(0, 9));
+  return { time, hasZone: utc !== undefined || sign !== undefined };
+}
+
+function textIn(value: Json, tag: string): string {
+  const isObject = typeof value === "object" && value !== null && !isJsonArray(value);
+  const text = isObject ? value[tag] : value;
+  return typeof text === "string" ? text : "";
+}
+
+export function hasFraction(time: Entry["time"]): boolean {
+  return typeof time === "number" && !Number.isInteger(time);
+}
 
 /**
  * Times of entries in nanoseconds since the run began, which fit into a number: those since 1970 are counted from the first.
@@ -30,6 +63,14 @@ export function relativeTimes(entries: readonly Entry[]): {
     if (time === undefined) continue;
     if (time < earliest) earliest = time;
     if (!Number.isSafeInteger(time)) isLong = true;
+  }
+  if (isLong && entries.some(({ time }) => hasFraction(time))) {
+    let seconds = Number(first);
+    const times = entries.map(({ time }) => {
+      seconds = Number(time ?? seconds);
+      return Math.round((seconds - Number(earliest)) * 1e9);
+    });
+    return { hasTimes: true, times };
   }
   const begin = isLong || earliest < 0 ? BigInt(earliest) : 0n;
   let latest = Number(BigInt(first) - begin);

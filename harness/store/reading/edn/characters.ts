@@ -3,16 +3,22 @@ export const CharCode = {
   lineFeed: 10,
   quote: 34,
   hash: 35,
+  apostrophe: 39,
   openParenthesis: 40,
   closeParenthesis: 41,
   comma: 44,
   semicolon: 59,
+  lessThan: 60,
+  at: 64,
   openBracket: 91,
   backslash: 92,
   closeBracket: 93,
+  caret: 94,
   underscore: 95,
+  backtick: 96,
   openBrace: 123,
   closeBrace: 125,
+  tilde: 126,
 } as const;
 
 export function isBlank(code: number): boolean {
@@ -44,4 +50,12 @@ export function closes(code: number, open?: number): boolean {
     default:
       return false;
   }
+}
+
+const RECORD_AHEAD = /[ \t,]*[{#]/y;
+
+/** Whether another map or object starts at `at`, on the same line. */
+export function isRecordAhead(text: string, at: number): boolean {
+  RECORD_AHEAD.lastIndex = at;
+  return RECORD_AHEAD.test(text);
 }

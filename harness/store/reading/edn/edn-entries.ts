@@ -1,22 +1,20 @@
-import { isJsonArray, type Json } from "../../../core/json.ts";
-import type { Entry, EntrySink, TextReader } from "../format.ts";
-import { IndexOrder } from "../index-order.ts";
+import { UsageError } from "../../../core/errors.ts";
+import { canonicalJson, isJsonArray, type Json, type JsonObject } from "../../../core/json.ts";
+import type { EntrySink, Names, TextReader } from "../format.ts";
+import { RecordReader } from "../records/record-reader.ts";
 import { TORN_LINE } from "../torn-line.ts";
-import { CharCode, closes } from "./characters.ts";
+import { CharCode, closes, isRecordAhead } from "./characters.ts";
 import { EdnScanner } from "./edn-scanner.ts";
 import { EdnParser, INCOMPLETE } from "./parser.ts";
 
 /**
- * Enters each value of a text as what `entryOf` makes of it and of the line that it begins on. Where the whole text is one vector
- * or list, its elements are the values. A last line that breaks off is left out, unless something is around it.
+ * Reads each value of a text as a record. If the whole text is one vector or list, its elements are the records. A last line
+ * that breaks off is left out, unless it is inside such a vector or list.
  */
-export function ednEntries(
-  sink: EntrySink,
-  entryOf: (value: Json, line: number) => Entry,
-): TextReader {
+export function ednEntries(sink: EntrySink, names: Names): TextReader {
   const parser = new EdnParser(sink.file);
   const scanner = new EdnScanner();
-  const order = new IndexOrder(sink.file);
+  const records = new RecordReader(sink, names, "edn");
   /** The bracket around all values, once it is known. */
   let around: number | null = null;
   let aroundLine = 0;
@@ -43,16 +41,11 @@ export function ednEntries(
       return true;
     }
     const { line } = parser;
-    const usual = scanner.entry(parser.text, parser.at, line);
-    if (usual !== null) {
-      parser.at = scanner.at;
-      if (scanner.index !== -1) order.follow(scanner.index, line);
-      sink.entry(usual);
-    } else {
-      const value = parser.value();
-      const index = indexIn(value);
-      if (index !== null) order.follow(index, line);
-      sink.entry(entryOf(value, line));
+    const usual = records.mayScan ? scanner.entry(parser.text, parser.at, line) : null;
+    if (usual !== null && records.takeScanned(usual, scanner.index)) parser.at = scanner.at;
+    else {
+      const record = recordOf(parser.value(), line, sink.file);
+      records.take(record, line, parser.line === line && isRecordAhead(parser.text, parser.at));
     }
     isBehindOthers = true;
     return true;
@@ -85,20 +78,26 @@ export function ednEntries(
       readAll();
       const isInValue = !isAtEnd(parser);
       if (around !== null) throw parser.unclosed(String.fromCharCode(around), aroundLine);
-      if (!isInValue) return;
-      if (!isBehindOthers || /\n\s*\S/.test(parser.text.slice(parser.at)))
-        throw parser.unfinished();
-      sink.setAside(TORN_LINE, parser.line);
+      if (isInValue) {
+        if (!isBehindOthers || /\n\s*\S/.test(parser.text.slice(parser.at)))
+          throw parser.unfinished();
+        sink.setAside(TORN_LINE, parser.line);
+      }
+      records.end();
     },
+    stop: () => records.stop(),
   };
 }
 
-function indexIn(value: Json): number | null {
-  if (typeof value !== "object" || value === null || isJsonArray(value)) return null;
-  const [name = "", ...more] = Object.keys(value);
-  const inner = more.length === 0 && name.startsWith("#") ? (value[name] ?? null) : null;
-  const index = value[":index"];
-  return inner === null ? (typeof index === "number" ? index : null) : indexIn(inner);
+/** The map itself, also if it is printed as a tagged record such as `#jepsen.history.Op{...}`. */
+function recordOf(value: Json, line: number, file: string): JsonObject {
+  if (typeof value !== "object" || value === null || isJsonArray(value))
+    throw new UsageError(`${file}:${line}: operation: it is no map in ${canonicalJson(value).slice(0, 120)}`, {
+      hint: "An operation is a map with :process, :type (:invoke :ok :fail :info), :f and :value.",
+    });
+  const [name = "", other] = Object.keys(value);
+  const isTagged = other === undefined && /^#.*[a-z]\.?Op$/i.test(name);
+  return isTagged ? recordOf(value[name] ?? null, line, file) : value;
 }
 
 function isAtEnd(parser: EdnParser): boolean {

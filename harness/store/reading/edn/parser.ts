@@ -62,6 +62,17 @@ export class EdnParser {
         return mapOf(this.#pairs());
       case CharCode.hash:
         return this.#tagged();
+      case CharCode.caret:
+        // Metadata does not affect equality.
+        this.at++;
+        this.#valueBehind();
+        return this.#valueBehind();
+      case CharCode.apostrophe:
+      case CharCode.at:
+      case CharCode.backtick:
+      case CharCode.tilde:
+        this.at++;
+        return tagged(String.fromCharCode(code), this.#valueBehind());
       default:
         if (closes(code)) throw this.error(`a '${this.text[this.at]}' that closes nothing`);
         return atomOf(this.word());
@@ -151,18 +162,35 @@ export class EdnParser {
     return true;
   }
 
-  /** `#{1 2}`, `#inst "..."`, `#:ns{:a 1}`, `##NaN`, `#"regex"`, `#object[...]`. */
+  /** `#{1 2}`, `#inst "..."`, `#:ns{:a 1}`, `##NaN`, `#"regex"`, `#object[...]`, `#'a/var`, `#(inc %)`, `#<Atom 1>`. */
   #tagged(): Json {
     this.at++;
     const code = this.text.charCodeAt(this.at);
     if (Number.isNaN(code)) throw INCOMPLETE;
     if (code === CharCode.openBrace) return setOf(this.#elements(code));
     if (code === CharCode.quote) return exact(`#${JSON.stringify(this.#string())}`);
-    if (code === CharCode.hash) return exact(`#${this.word()}`);
+    if (code === CharCode.lessThan) return exact(`#${this.#unreadable()}`);
+    if (code === CharCode.openParenthesis) return tagged("fn", this.#elements(code));
+    if (code === CharCode.hash || code === CharCode.apostrophe) return exact(`#${this.word()}`);
     const tag = this.word();
     if (tag.startsWith(":") && this.peek() === CharCode.openBrace)
       return mapOf(this.#pairs().map(([name, value]) => [qualified(name, tag), value]));
     return tagged(tag, this.#valueBehind());
+  }
+
+  /** `<Exception java.io.IOException: closed>`, as old versions of Clojure print objects. Brackets nest; `->` is none. */
+  #unreadable(): string {
+    const { at: begin, text } = this;
+    let depth = 0;
+    for (let at = begin; at < text.length; at++) {
+      if (text[at] === "<") depth++;
+      if (text[at] !== ">" || text[at - 1] === "-" || --depth > 0) continue;
+      this.at = at + 1;
+      const form = text.slice(begin, this.at);
+      this.line += form.split("\n").length - 1;
+      return form;
+    }
+    throw INCOMPLETE;
   }
 
   /** What a tag or `#_` belongs to. */

@@ -1,5 +1,6 @@
 import type { Format } from "../format.ts";
 import { awdit } from "./awdit.ts";
+import { csv, tsv } from "./csv.ts";
 import { dbcop } from "./dbcop.ts";
 import { dbcopText } from "./dbcop-text.ts";
 import { edn } from "./edn.ts";
@@ -11,6 +12,8 @@ import { porcupine } from "./porcupine.ts";
 
 /** All formats, in the order in which they are asked whether a text is theirs. */
 export const FORMATS: readonly Format[] = [
+  csv,
+  tsv,
   jepsenLog,
   awdit,
   plume,

@@ -1,7 +1,8 @@
 import { UsageError } from "../../../core/errors.ts";
-import { exactNumber } from "../../../core/exact.ts";
+import { exactNumber, wordOf } from "../../../core/exact.ts";
+import { NEMESIS } from "../../../core/ids.ts";
 import type { Json } from "../../../core/json.ts";
-import { plainWords } from "../edn/plain-words.ts";
+import { plainWords, withPlainNames } from "../edn/plain-words.ts";
 import { byLines, type Entry, type EntrySink, type Format, type TextReader } from "../format.ts";
 import {
   errorIn,
@@ -12,7 +13,7 @@ import {
 } from "../jepsen/operation-line.ts";
 import { Printings } from "../jepsen/printings.ts";
 import { TORN_LINE } from "../torn-line.ts";
-import { entryOf } from "./edn.ts";
+import { processIn } from "../processes.ts";
 
 /**
  * What Jepsen prints while it runs, its `jepsen.log`, and its `history.txt`: process, type, function, value and error, with
@@ -93,21 +94,20 @@ class JepsenLogReader implements TextReader {
       return;
     }
     this.#isFound = true;
-    const entry = entryOf(
-      {
-        ":process": process.startsWith(":") ? process : exactNumber(process),
-        ":type": type,
-        ":f": f === "nil" ? "nil" : f,
-        ":value": found.value ?? null,
-      },
-      line,
-      this.#sink.file,
-    );
-    if (type === "invoke") this.#asked.set(process, found.value);
-    const { value: _, ...rest } = entry;
+    const name = processIn(process.startsWith(":") ? process : exactNumber(process)) ?? process;
+    const { value } = found;
+    if (type === "invoke" && name !== NEMESIS && found.error !== undefined)
+      throw new UsageError(`${this.#sink.file}:${line}: the invocation has more than one value: ${operation.rest}`, {
+        hint: "If the file is a table, give it a header row with tabs between the names, such as: process type f key value.",
+      });
+    if (type === "invoke") this.#asked.set(process, value);
     const time = this.#timeOf(header);
     this.#sink.entry({
-      ...(found.value === undefined ? rest : entry),
+      line,
+      process: name,
+      type,
+      f: wordOf(f),
+      ...(value !== undefined && { value: name === NEMESIS ? plainWords(value) : withPlainNames(value) }),
       ...(found.error !== undefined && { error: found.error }),
       ...(time !== undefined && { time }),
     });

@@ -1,9 +1,9 @@
 import { UsageError } from "../../../core/errors.ts";
 import type { Json } from "../../../core/json.ts";
 import type { Format } from "../format.ts";
-import { IndexOrder } from "../index-order.ts";
 import { JsonElements } from "../json-elements.ts";
-import { entryOfJson, jsonIn } from "../json-entry.ts";
+import { jsonIn, recordOfJson } from "../json-entry.ts";
+import { RecordReader } from "../records/record-reader.ts";
 
 /** Operations as JSON objects in one array, or one after another, on as many lines as each takes. */
 export const json: Format = {
@@ -11,18 +11,22 @@ export const json: Format = {
   summary: "one array of operations, as elle-cli takes them, or objects on several lines",
   recognises: (beginning) =>
     /^\s*\[\s*(?:\{|\]|$)/.test(beginning) || /^\s*\{\s*\n/.test(beginning),
-  read(sink) {
-    const order = new IndexOrder(sink.file);
-    return new JsonElements(sink.file, {
+  hasFields: true,
+  read(sink, names) {
+    const records = new RecordReader(sink, names, "json");
+    const elements = new JsonElements(sink.file, {
       levelOf: (first) => (first === "[" ? 1 : 0),
-      visit(text, line) {
-        const value = parsed(text, line, sink.file);
-        const entry = entryOfJson(value, line, sink.file);
-        const { index } = value as { readonly index?: Json };
-        if (typeof index === "number") order.follow(index, line);
-        sink.entry(entry);
-      },
+      visit: (text, line, isFollowed) =>
+        records.take(recordOfJson(parsed(text, line, sink.file), line, sink.file), line, isFollowed),
     });
+    return {
+      take: (piece) => elements.take(piece),
+      end() {
+        elements.end();
+        records.end();
+      },
+      stop: () => records.stop(),
+    };
   },
 };
 

@@ -1,17 +1,17 @@
 import type { UsageError } from "../../../core/errors.ts";
-import type { Json } from "../../../core/json.ts";
-import type { EntrySink, Format, TextReader } from "../format.ts";
-import { IndexOrder } from "../index-order.ts";
-import { entryOfJson, jsonIn, notAnOperation } from "../json-entry.ts";
+import type { EntrySink, Format, Names, TextReader } from "../format.ts";
+import { jsonIn, notAnOperation, recordOfJson } from "../json-entry.ts";
 import { JsonScanner } from "../json-scanner.ts";
+import { RecordReader } from "../records/record-reader.ts";
 import { endsWithinJson, TORN_LINE } from "../torn-line.ts";
 
 /** One JSON object a line: what runs record, and what most programs write first. */
 export const jsonl: Format = {
   name: "jsonl",
   summary: "one JSON object a line, as in the history.jsonl of runs",
+  hasFields: true,
   recognises: (beginning) => /^\s*(?:\{\s*(?:"|\}|$)|$)/.test(beginning),
-  read: (sink) => new LineReader(sink),
+  read: (sink, names) => new LineReader(sink, names),
 };
 
 const CARRIAGE_RETURN = 0x0d;
@@ -29,11 +29,11 @@ class LineReader implements TextReader {
   #rest: string[] = [];
   #line = 0;
   #torn: Torn | null = null;
-  readonly #order: IndexOrder;
+  readonly #records: RecordReader;
 
-  constructor(sink: EntrySink) {
+  constructor(sink: EntrySink, names: Names) {
     this.#sink = sink;
-    this.#order = new IndexOrder(sink.file);
+    this.#records = new RecordReader(sink, names, "json");
   }
 
   take(piece: string): void {
@@ -55,22 +55,25 @@ class LineReader implements TextReader {
     const last = this.#rest.join("");
     this.#line++;
     this.#read(last, 0, last.length);
-    if (this.#torn === null) return;
-    if (!endsWithinJson(this.#torn.text)) throw this.#wrong(this.#torn);
-    this.#sink.setAside(TORN_LINE, this.#torn.line);
+    if (this.#torn !== null) {
+      if (!endsWithinJson(this.#torn.text)) throw this.#wrong(this.#torn);
+      this.#sink.setAside(TORN_LINE, this.#torn.line);
+    }
+    this.#records.end();
+  }
+
+  stop(): void {
+    this.#records.stop();
   }
 
   #read(text: string, begin: number, lineEnd: number): void {
     if (this.#torn !== null && text.slice(begin, lineEnd).trim() !== "")
       throw this.#wrong(this.#torn);
     const end = text.charCodeAt(lineEnd - 1) === CARRIAGE_RETURN ? lineEnd - 1 : lineEnd;
-    const entry = this.#scanner.entry(text, begin, this.#line);
-    if (entry === null || this.#scanner.at !== end) {
+    const scanner = this.#scanner;
+    const entry = this.#records.mayScan ? scanner.entry(text, begin, this.#line) : null;
+    if (entry === null || scanner.at !== end || !this.#records.takeScanned(entry, scanner.index))
       this.#readStrange(text.slice(begin, end));
-      return;
-    }
-    if (this.#scanner.index !== -1) this.#order.follow(this.#scanner.index, this.#line);
-    this.#sink.entry(entry);
   }
 
   #readStrange(text: string): void {
@@ -81,10 +84,7 @@ class LineReader implements TextReader {
       this.#torn = { text, line: this.#line, problem: value.message };
       return;
     }
-    const entry = entryOfJson(value, this.#line, file);
-    const { index } = value as { readonly index?: Json };
-    if (typeof index === "number") this.#order.follow(index, this.#line);
-    this.#sink.entry(entry);
+    this.#records.take(recordOfJson(value, this.#line, file), this.#line);
   }
 
   #wrong({ line, problem, text }: Torn): UsageError {

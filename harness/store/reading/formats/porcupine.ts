@@ -1,29 +1,33 @@
 import { UsageError } from "../../../core/errors.ts";
+import { NEMESIS } from "../../../core/ids.ts";
 import { canonicalJson } from "../../../core/json.ts";
 import type { Entry, Format } from "../format.ts";
 import { edn } from "./edn.ts";
 
-const OPERATIONS = ["get", "put", "append"];
+const OPERATIONS = ["get", "put", "append", "delete"];
 
 /** The key-value histories of Porcupine's test data: EDN with `:f` get, put or append, a `:key`, and strings as values. */
 export const porcupine: Format = {
   name: "porcupine",
   summary: "maps of :f :get, :put or :append with a :key, as Porcupine's tests have them",
-  recognises(beginning) {
+  recognises(beginning, { fields, ops }) {
+    if (Object.keys({ ...fields, ...ops }).length > 0) return false;
     const [first = ""] = beginning.trimStart().split("\n", 1);
     return /^\{[^}]*:f\s+:(?:get|put|append)\b/.test(first) && /:key\s/.test(first);
   },
-  read: (sink) =>
+  hasFields: true,
+  read: (sink, names) =>
     edn.read({
       file: sink.file,
       entry(entry) {
-        if (!OPERATIONS.includes(entry.f) || entry.key === undefined)
+        const isKnown = OPERATIONS.includes(entry.f) && entry.key !== undefined;
+        if (!isKnown && entry.process !== NEMESIS)
           throw foreign(entry, sink.file);
         sink.entry(entry);
       },
       setAside: (kind, line) => sink.setAside(kind, line),
       withoutRealTime: () => sink.withoutRealTime(),
-    }),
+    }, names),
 };
 
 function foreign({ f, key, line }: Entry, file: string): UsageError {

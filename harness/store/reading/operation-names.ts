@@ -1,0 +1,61 @@
+import { UsageError } from "../../core/errors.ts";
+import { wordOf } from "../../core/exact.ts";
+import { NEMESIS } from "../../core/ids.ts";
+import type { Json } from "../../core/json.ts";
+import type { Entry, EntrySink, LeftOut } from "./format.ts";
+
+/** Applies `--op increment=add` to operations, and to the micro-operations of transactions. */
+export class RenamingSink implements EntrySink {
+  readonly file: string;
+  readonly #sink: EntrySink;
+  readonly #ops: ReadonlyMap<string, string>;
+  readonly #seen = new Set<string>();
+
+  constructor(sink: EntrySink, ops: Readonly<Record<string, string>>) {
+    this.file = sink.file;
+    this.#sink = sink;
+    this.#ops = new Map(Object.entries(ops));
+  }
+
+  entry(entry: Entry): void {
+    const { f, process, value } = entry;
+    if (process === NEMESIS) this.#sink.entry(entry);
+    else this.#sink.entry({ ...entry, f: this.#renamed(f), value: value && this.#within(value) });
+  }
+
+  setAside(kind: LeftOut, line: number): void {
+    this.#sink.setAside(kind, line);
+  }
+
+  withoutRealTime(): void {
+    this.#sink.withoutRealTime();
+  }
+
+  /** @throws UsageError for a name that no operation had. */
+  refuseUnused(): void {
+    for (const [name, meant] of this.#ops) {
+      if (this.#seen.has(name)) continue;
+      const order = this.#seen.has(meant)
+        ? `Put the file's name first: --op ${meant}=${name}. `
+        : "";
+      throw new UsageError(
+        `--op ${name}=${meant}: no operation in ${this.file} is named "${name}"`,
+        {
+          hint: `${order}The file has: ${[...this.#seen].slice(0, 20).join(", ")}.`,
+        },
+      );
+    }
+  }
+
+  #renamed(name: string): string {
+    this.#seen.add(name);
+    return this.#ops.get(name) ?? name;
+  }
+
+  #within(value: Json): Json {
+    const isStep = (part: Json) =>
+      Array.isArray(part) && part.length === 3 && typeof part[0] === "string";
+    if (!Array.isArray(value) || !value.every(isStep)) return value;
+    return value.map(([name, ...more]) => [this.#renamed(wordOf(name as string)), ...more]);
+  }
+}

@@ -1,0 +1,47 @@
+import { wordOf } from "../../../core/exact.ts";
+import type { Json } from "../../../core/json.ts";
+import { isOpType, type OpType } from "../../../core/op.ts";
+import { plainName } from "./field-names.ts";
+
+/** A completion whose word does not say how the operation ended. */
+export const RETURNED = "returned";
+
+/** `error` is `info` because an error alone does not prove that the operation had no effect. */
+const WORDS: readonly (readonly [OpType | typeof RETURNED, string])[] = [
+  ["invoke", "invoke invoked invocation call start begin request"],
+  [RETURNED, "return returned response end complete completed completion done"],
+  ["ok", "ok success succeeded successful committed"],
+  ["fail", "fail failed failure aborted rejected"],
+  ["info", "info unknown timeout timedout indeterminate maybe pending crashed error"],
+];
+
+const TYPES = new Map(
+  WORDS.flatMap(([type, words]) => words.split(" ").map((word) => [word, type] as const)),
+);
+
+/** What the word in a `type` or `status` field means. */
+export function typeNamed(value: Json | undefined): OpType | typeof RETURNED | undefined {
+  if (typeof value !== "string") return undefined;
+  const word = wordOf(value);
+  return isOpType(word) ? word : TYPES.get(plainName(word));
+}
+
+/** What an error says about an operation whose record has no outcome of its own. */
+export function errorMeaning(error: Json | undefined): "none" | "no-key" | "refused" | "unclear" {
+  if (error === undefined || error === null || error === false) return "none";
+  if (typeof error !== "string") return "unclear";
+  const word = plainName(error).replace(/^err(?!or)/, "");
+  if (word === "" || word === "ok" || word === "<nil>") return "none";
+  if (/^(?:nokey|(?:key)?notfound|keydoesnotexist)$/.test(word)) return "no-key";
+  return word === "preconditionfailed" || word === "version" ? "refused" : "unclear";
+}
+
+/** Operations whose result is in the value of their completion. */
+export function isRead(f: string): boolean {
+  return /^(?:(?:final|strong)-read|read|get|r|txn|dequeue|drain|pop|poll|generate)$/.test(f);
+}
+
+/** Operations that mean nothing without an argument. */
+export function isWrite(f: string): boolean {
+  return /^(?:write|put|w|cas|append|add|enqueue|push|transfer|send|txn)$/.test(f);
+}

@@ -1,0 +1,114 @@
+import { UsageError } from "../../../core/errors.ts";
+import { wordOf } from "../../../core/exact.ts";
+import { canonicalJson, type Json, type JsonObject } from "../../../core/json.ts";
+import type { OpType } from "../../../core/op.ts";
+import type { Field } from "./field-names.ts";
+import type { Layout } from "./layout.ts";
+import { errorMeaning, isRead, RETURNED, typeNamed } from "./outcomes.ts";
+import { isEmpty } from "./unrecognized-fields.ts";
+
+/** One record of a file, read through its layout. */
+export class FileRecord {
+  readonly fields: JsonObject;
+  readonly layout: Layout;
+  readonly #file: string;
+  readonly #line: number;
+
+  constructor(fields: JsonObject, layout: Layout, file: string, line: number) {
+    this.fields = fields;
+    this.layout = layout;
+    this.#file = file;
+    this.#line = line;
+  }
+
+  get(field: Field): Json | undefined {
+    const name = this.layout.names[field];
+    return name === undefined ? undefined : this.fields[name];
+  }
+
+  /** The file's name for a field. */
+  nameOf(field: Field): string {
+    return wordOf(this.layout.names[field] ?? field);
+  }
+
+  get key(): Json | undefined {
+    const { keyParts } = this.layout;
+    const key = this.get("key");
+    if (keyParts.length === 0) return key;
+    return [key ?? null, ...keyParts.map((name) => this.fields[name] ?? null)];
+  }
+
+  /** What the `type` and `status` fields say. Undefined if the record has neither. */
+  statedType(): OpType | typeof RETURNED | undefined {
+    const [type, status] = [this.get("type"), this.get("status")];
+    const stated = typeNamed(type);
+    if (stated === undefined && !isEmpty(type)) throw this.wrongType("type");
+    if (stated !== undefined && stated !== RETURNED) return stated;
+    if (isEmpty(status)) return stated;
+    if (status === true) return "ok";
+    if (status === false) return errorMeaning(this.get("error")) === "unclear" ? "info" : "fail";
+    const found = typeNamed(status);
+    if (found === undefined) throw this.wrongType("status");
+    return found;
+  }
+
+  /** The argument of the operation. Undefined if the record has none. */
+  argument(f: string): Json | undefined {
+    const value = this.#either("input", "value");
+    const expected = this.get("expected");
+    if (f !== "cas" || expected === undefined) return value;
+    return [expected, this.get("new") ?? value ?? null];
+  }
+
+  /** What a read returned. Undefined if the record does not say. */
+  result(): Json | undefined {
+    if (this.get("found") === false) return null;
+    const output = this.get("output");
+    // A transaction's value may repeat the request, whose reads are still null.
+    if (Array.isArray(output) && Array.isArray(this.get("value"))) return output;
+    return this.#either("output", "value");
+  }
+
+  #either(first: Field, second: Field): Json | undefined {
+    const [one, other] = [this.get(first), this.get(second)];
+    if (one === undefined || (isEmpty(one) && !isEmpty(other))) return other;
+    if (isEmpty(other) || canonicalJson(one) === canonicalJson(other)) return one;
+    const [a, b] = [this.nameOf(first), this.nameOf(second)];
+    throw this.error(
+      `the fields "${a}" and "${b}" both hold the value, and they differ`,
+      `Ignore one of them, as in --field ignore=${a}, or give it another meaning, as in --field status=${a}.`,
+    );
+  }
+
+  /** How an operation ended that returned and whose record states no outcome. */
+  impliedType(f: string): Exclude<OpType, "invoke"> {
+    if (this.get("unknown") === true) return "info";
+    const meaning = errorMeaning(this.get("error"));
+    if (meaning === "none") return "ok";
+    if (meaning === "no-key") return isRead(f) ? "ok" : "fail";
+    return meaning === "refused" ? "fail" : "info";
+  }
+
+  wrongType(field: "type" | "status"): UsageError {
+    return this.error(
+      `${this.nameOf(field)}: it must be invoke, ok, fail or info`,
+      this.get(field) === undefined
+        ? `Give each record a type, or a start and an end time. ${this.mapHint("type")}`
+        : `Use one of these words. If the field means something else, map it, as in --field f=${this.nameOf(field)}, or add --field ignore=${this.nameOf(field)}.`,
+    );
+  }
+
+  /** Tells the user how to map one of the record's unrecognized fields. */
+  mapHint(field: Field): string {
+    const names = this.layout.unrecognized.map((name) => wordOf(name));
+    if (names.length === 0) return `If the field has another name, add --field ${field}=NAME.`;
+    const options = names.map((name) => `--field ${field}=${name}`).join(" or ");
+    return `Unrecognized fields: ${names.join(", ")}. If one is the ${field}, add ${options}.`;
+  }
+
+  error(problem: string, hint: string): UsageError {
+    const text = canonicalJson(this.fields);
+    const shown = text.length > 200 ? `${text.slice(0, 200)}...` : text;
+    return new UsageError(`${this.#file}:${this.#line}: ${problem}\n  ${shown}`, { hint });
+  }
+}

@@ -1,0 +1,190 @@
+import { UsageError } from "../../../core/errors.ts";
+import { longDigitsOf, wordOf } from "../../../core/exact.ts";
+import { canonicalJson, type Json, type JsonObject } from "../../../core/json.ts";
+import type { Entry, EntrySink, LeftOut } from "../format.ts";
+import { NO_PROCESS } from "../processes.ts";
+import { dateOf } from "../times.ts";
+import { plainName } from "./field-names.ts";
+import { isRead, isWrite } from "./outcomes.ts";
+
+/** Names that describe how an operation was run or logged, and never what it did. */
+const METADATA =
+  /^(?:(?:trace|span|request|req|op|operation|txn|tx|msg|correlation|run|test)id|host(?:name)?|server|replica|leader|term|notes?|comments?|msg|message|level|logger|debug|exception|stacktrace|attempts?|retry|retries|(?:latency|elapsed|duration|timeout)\w*|seq|sequence|line|row|column1|unnamed0|meta(?:data)?)$/;
+const LIKE_A_KEY =
+  /key|register|object|^(?:reg|obj|table|bucket|namespace|collection|path|item|cell|var|variable|resource)(?:id|name)?$/;
+const LIKE_A_TIME =
+  /time|stamp|clock|date$|nanos|micros|millis|start|began|finish|^(?:at|when|t\d|tick|wall|epoch)$/;
+
+/** The number of distinct values that are kept for each field. */
+const MOST_VALUES = 1_000;
+/** A field with a new value in each of this many operations identifies the operation, so it is not a key. */
+const FEWEST_IDENTIFIERS = 32;
+
+/** How a file records time: not at all, as it should, or with only one side of each operation. */
+type Timing = "none" | "complete" | "no-start" | "no-end";
+
+/** What is known about one unrecognized field. */
+class Survey {
+  readonly name: string;
+  readonly plain: string;
+  readonly note: LeftOut;
+  /** The first line on which a client's record has a value in it, and that value. */
+  example: readonly [line: number, value: Json] | null = null;
+  /** How many operations start with a value in it, and the first distinct values. */
+  count = 0;
+  readonly values = new Set<string>();
+  /** Whether two operations on one key differ in it. */
+  splitsKeys = false;
+  isOnEmptyRead = false;
+  isOnEmptyWrite = false;
+  /** How many records hold a number in it, and whether it never decreases within a process. */
+  numberCount = 0;
+  isRising = true;
+  /** Whether it grows between an invocation and its completion, as a clock does and a key does not. */
+  growsWithinOperation = false;
+  readonly #byKey = new Map<string, string>();
+  readonly #latest = new Map<Entry["process"], number>();
+
+  constructor(name: string) {
+    this.name = wordOf(name);
+    this.plain = plainName(name.slice(name.indexOf(".") + 1));
+    this.note = {
+      what: `field "${this.name}"`,
+      why: `Faultline does not use this field; --field ignore=${this.name} hides this note`,
+      mayHide: false,
+    };
+  }
+
+  take(value: Json, entry: Entry, isStart: boolean): void {
+    const { f, key, line, process, type } = entry;
+    this.example ??= [line, value];
+    if (typeof value === "boolean" && !this.name.includes(".")) return;
+    if (isEmpty(entry.value)) {
+      if (type === "ok" && isRead(f)) this.isOnEmptyRead = true;
+      if (isStart && isWrite(f)) this.isOnEmptyWrite = true;
+    }
+    if (typeof value === "number" || longDigitsOf(value) !== null) {
+      const number = Number(longDigitsOf(value) ?? value);
+      const before = this.#latest.get(process) ?? number;
+      this.numberCount++;
+      if (number < before) this.isRising = false;
+      if (number > before && !isStart) this.growsWithinOperation = true;
+      this.#latest.set(process, number);
+    }
+    if (!isStart) return;
+    this.count++;
+    if (this.values.size === MOST_VALUES) return;
+    const text = canonicalJson(value);
+    this.values.add(text);
+    if (key === undefined || this.splitsKeys) return;
+    const keyText = canonicalJson(key);
+    this.splitsKeys = (this.#byKey.get(keyText) ?? text) !== text;
+    this.#byKey.set(keyText, text);
+  }
+}
+
+/**
+ * Reports the fields that Faultline does not know, and refuses a file in which one of them could be the key, the value, the time
+ * or the process. That depends on the data: a field can be the key only if the file has no other, and if the field varies.
+ */
+export class UnrecognizedFields {
+  readonly #sink: EntrySink;
+  readonly #surveys = new Map<string, Survey>();
+  #recordCount = 0;
+  #startCount = 0;
+  #hasInvocations = false;
+  #hasKey = false;
+  /** Whether some operation starts with a value that cannot hold keys, unlike `[key value]` or a transaction. */
+  #hasPlainValue = false;
+  #hasTime = false;
+  #hasProcess = false;
+  #hasReadValue = false;
+  #hasWriteValue = false;
+
+  constructor(sink: EntrySink) {
+    this.#sink = sink;
+  }
+
+  /** Takes what each record of a client says, with or without unrecognized fields. */
+  watch({ f, key, process, time, type, value }: Entry): void {
+    this.#recordCount++;
+    if (key !== undefined) this.#hasKey = true;
+    if (time !== undefined) this.#hasTime = true;
+    if (process !== NO_PROCESS) this.#hasProcess = true;
+    if (type === "invoke") this.#hasInvocations = true;
+    if (type === "invoke" || !this.#hasInvocations) {
+      this.#startCount++;
+      if (!Array.isArray(value)) this.#hasPlainValue = true;
+      if (!this.#hasWriteValue && !isEmpty(value) && isWrite(f)) this.#hasWriteValue = true;
+    }
+    if (!this.#hasReadValue && type === "ok" && !isEmpty(value) && isRead(f))
+      this.#hasReadValue = true;
+  }
+
+  /** @param entry what the record says; null for a record of the nemesis. */
+  take(names: readonly string[], record: JsonObject, line: number, entry: Entry | null): void {
+    for (const name of names) {
+      const survey = this.#surveys.get(name) ?? new Survey(name);
+      this.#surveys.set(name, survey);
+      this.#sink.setAside(survey.note, line);
+      const value = record[name] ?? null;
+      if (entry !== null && !isEmpty(value))
+        survey.take(value, entry, entry.type === "invoke" || !this.#hasInvocations);
+    }
+  }
+
+  /** @throws UsageError that names the field and the `--field` option. */
+  refuseSuspects(spans: "none" | "complete" | "no-end"): void {
+    const ofEvents = this.#hasInvocations ? "complete" : "no-start";
+    const timing = spans !== "none" ? spans : this.#hasTime ? ofEvents : "none";
+    for (const survey of this.#surveys.values()) {
+      const { example, name, plain } = survey;
+      if (example === null || METADATA.test(plain)) continue;
+      const field = this.#couldBe(survey, example[1], timing);
+      if (field === null) continue;
+      const shown = `${this.#sink.file}:${example[0]}: the field "${name}" (${canonicalJson(example[1]).slice(0, 60)}) is not recognized`;
+      const ignore = `If the result does not depend on it, add --field ignore=${name}.`;
+      if (field === "argument")
+        throw new UsageError(`${shown}, and is part of the operation's input or output`, {
+          hint: `If it is one of Faultline's fields, map it, as in --field output=${name}. ${ignore}`,
+        });
+      const more = field === "key" && this.#hasKey ? ",KEY (where KEY is the other key field)" : "";
+      throw new UsageError(`${shown}, and could be the ${field}`, {
+        hint: `If it is, add --field ${field}=${name}${more}. ${ignore}`,
+      });
+    }
+  }
+
+  #couldBe(survey: Survey, example: Json, timing: Timing): string | null {
+    const { count, name, numberCount, plain, values } = survey;
+    const isClock = numberCount === this.#recordCount && survey.isRising;
+    const isTime =
+      dateOf(example) !== null ||
+      (LIKE_A_TIME.test(plain) && typeof example !== "boolean") ||
+      (isClock && survey.growsWithinOperation);
+    if (isTime) return MISSING_TIME[timing];
+    if (timing === "no-end" && numberCount > 0) return "end";
+    if (LIKE_A_KEY.test(plain) && typeof example !== "boolean")
+      if (this.#hasKey ? survey.splitsKeys : this.#hasPlainValue || values.size > 1) return "key";
+    const varies = values.size > 1 || (values.size === 1 && count < this.#startCount);
+    const isIdentifier =
+      count >= FEWEST_IDENTIFIERS && values.size === Math.min(count, MOST_VALUES);
+    const groups = varies && 2 * count >= this.#startCount && !isIdentifier;
+    if (survey.isOnEmptyWrite && !this.#hasWriteValue) return "value";
+    if (groups && !this.#hasKey && this.#hasPlainValue) return "key";
+    if (survey.isOnEmptyRead && !this.#hasReadValue && count < this.#startCount) return "value";
+    if (groups && !this.#hasProcess) return "process";
+    return varies && /^(?:input|output)\./i.test(name) ? "argument" : null;
+  }
+}
+
+const MISSING_TIME: Readonly<Record<Timing, string | null>> = {
+  none: "time",
+  complete: null,
+  "no-start": "start",
+  "no-end": "end",
+};
+
+export function isEmpty(value: Json | undefined): value is null | undefined | "" {
+  return value === undefined || value === null || value === "";
+}
