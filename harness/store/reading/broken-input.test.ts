@@ -7,6 +7,8 @@ import { historyIn } from "./read-history.ts";
 
 /** Something of each format, with what is hard about it. */
 const SAMPLES = {
+  csv: ['Run 1\nclient,op,key,value,start,end\n0,cas,a,"[1,2]",1,2.5\n1,read,a,,3,4\n'],
+  tsv: ["process\ttype\tf\tvalue\n0\t:invoke\t:read\tnil\n0\t:ok\t:read\t2\n"],
   "jepsen-log": [
     "2025-03-01 10:00:00,100{GMT}\tINFO\t[jepsen worker 0] jepsen.util: 0\t:invoke\t:txn\t[[:r 1 nil]]\n\tat a.B(C.java:1)\n2025-03-01 10:00:00,200{GMT}\tINFO\t[jepsen worker 0] jepsen.util: 0\t:info\t:txn\t[[:r 1 nil]]\t:timeout\n",
     "INFO  jepsen.util - 3\t:invoke\t:cas\t[0 nil]\nINFO  jepsen.util - 3\t:fail\t:cas\t[0 nil]\nINFO  jepsen.core - Analyzing\n3\t:invoke\t:cas\t[0 nil]\n",
@@ -39,7 +41,7 @@ test("every format has a sample, and is recognised by it", () => {
   expect(Object.keys(SAMPLES).sort()).toEqual(FORMATS.map(({ name }) => name).sort());
   for (const [name, samples] of Object.entries(SAMPLES))
     for (const sample of samples) {
-      expect(FORMATS.find((format) => format.recognises(sample))?.name).toBe(name);
+      expect(FORMATS.find((format) => format.recognises(sample, {}))?.name).toBe(name);
       expect(historyIn(sample, "some.file").ops).not.toEqual([]);
     }
 });

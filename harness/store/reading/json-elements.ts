@@ -46,7 +46,11 @@ export class JsonElements implements TextReader {
         this.#depth++;
       } else if (code === CharCode.closeBracket || code === CharCode.closeBrace) {
         this.#depth--;
-        if (this.#depth === this.#level) this.#finish(piece.slice(begin, at + 1), this.#line === this.#elementLine && isRecordAhead(piece, at + 1));
+        if (this.#depth === this.#level)
+          this.#finish(
+            piece.slice(begin, at + 1),
+            this.#line === this.#elementLine && isRecordAhead(piece, at + 1),
+          );
         else if (this.#depth < 0) throw this.#wrong(`a '${piece[at]}' that closes nothing`);
         else if (this.#depth + 1 === this.#level) this.#visitor.leave?.();
       } else if (!isBlank(code)) {

@@ -58,7 +58,7 @@ const JSON_TEXTS = operationTexts({
   names: {
     processes: ['"nemesis"', '"client 1"'],
     types: ['"invoke"', '"ok"', '"fail"', '"okay"'],
-    functions: ['"read"', '""', "7"],
+    functions: ['"write"', '""', "7"],
   },
 });
 
@@ -86,7 +86,7 @@ const EDN_TEXTS = operationTexts({
   names: {
     processes: [":nemesis", '"nemesis"', ":client"],
     types: [":invoke", ":ok", ":fail", '"ok"', ":okay"],
-    functions: [":read", '"read"', ":a/b", "7"],
+    functions: [":write", '"write"', ":a/b", "7"],
   },
 });
 
@@ -106,12 +106,15 @@ test.each([
     fc.property(texts, (text) => {
       const scanned = scanner.entry(text, 0, 1);
       if (scanned === null || scanner.at < text.length) return;
-      if (scanned.value === undefined) return;
       scannedCount++;
       // The first record of a file never goes through the scanner.
-      expect(scanned).toEqual(readWhole(format, text));
+      const whole = readWhole(format, text);
+      expect({ ...scanned, value: scanned.value ?? null }).toEqual({
+        ...whole,
+        value: whole.value ?? null,
+      });
     }),
     { numRuns: 3_000 },
   );
-  expect(scannedCount).toBeGreaterThan(30);
+  expect(scannedCount).toBeGreaterThan(150);
 });

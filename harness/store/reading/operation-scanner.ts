@@ -137,7 +137,8 @@ export abstract class OperationScanner {
     } while (this.goesOn());
     if (!this.take(Code.closeBrace) || type === undefined) return null;
     if (typeof f !== "string" || f === "") return null;
-    if (typeof process !== "number" && (process !== NEMESIS || (value ?? null) !== null)) return null;
+    if (typeof process !== "number" && (process !== NEMESIS || (value ?? null) !== null))
+      return null;
     return { line, process, type, f, key, value, time, node, error, observed };
   }
 

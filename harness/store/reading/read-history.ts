@@ -6,9 +6,9 @@ import { decodeText } from "./decode.ts";
 import { fileBytes } from "./file-bytes.ts";
 import type { EntrySink, Format, Names, TextReader } from "./format.ts";
 import { csv } from "./formats/csv.ts";
-import { RenamingSink } from "./operation-names.ts";
 import { FORMATS } from "./formats/index.ts";
 import { type BuildOptions, HistoryBuilder } from "./history-builder.ts";
+import { RenamingSink } from "./operation-names.ts";
 import { StraightPass, type StraightVisitor } from "./straight-pass.ts";
 
 export interface ReadOptions extends BuildOptions {
@@ -107,9 +107,12 @@ function readerOf(beginning: string, sink: EntrySink, options: ReadOptions): Tex
   const format = formatOf(beginning, sink.file, options.format, options);
   const [mapping] = Object.entries(fields);
   if (mapping !== undefined && format.hasFields !== true)
-    throw new UsageError(`--field ${mapping.join("=")}: ${sink.file} is in the format ${format.name}, which has no named fields`, {
-      hint: "Remove --field, or name the right format with --format.",
-    });
+    throw new UsageError(
+      `--field ${mapping.join("=")}: ${sink.file} is in the format ${format.name}, which has no named fields`,
+      {
+        hint: "Remove --field, or name the right format with --format.",
+      },
+    );
   if (Object.keys(ops).length === 0) return format.read(sink, options);
   const renaming = new RenamingSink(sink, ops);
   const reader = format.read(renaming, options);
@@ -124,7 +127,12 @@ function readerOf(beginning: string, sink: EntrySink, options: ReadOptions): Tex
 }
 
 /** @throws UsageError for a format that nobody knows, and where none recognises the text. */
-export function formatOf(beginning: string, file: string, name: string | undefined, mappings: Names = {}): Format {
+export function formatOf(
+  beginning: string,
+  file: string,
+  name: string | undefined,
+  mappings: Names = {},
+): Format {
   const found =
     name === undefined
       ? FORMATS.find((format) => format.recognises(beginning, mappings))

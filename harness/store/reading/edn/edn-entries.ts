@@ -92,9 +92,12 @@ export function ednEntries(sink: EntrySink, names: Names): TextReader {
 /** The map itself, also if it is printed as a tagged record such as `#jepsen.history.Op{...}`. */
 function recordOf(value: Json, line: number, file: string): JsonObject {
   if (typeof value !== "object" || value === null || isJsonArray(value))
-    throw new UsageError(`${file}:${line}: operation: it is no map in ${canonicalJson(value).slice(0, 120)}`, {
-      hint: "An operation is a map with :process, :type (:invoke :ok :fail :info), :f and :value.",
-    });
+    throw new UsageError(
+      `${file}:${line}: operation: it is no map in ${canonicalJson(value).slice(0, 120)}`,
+      {
+        hint: "An operation is a map with :process, :type (:invoke :ok :fail :info), :f and :value.",
+      },
+    );
   const [name = "", other] = Object.keys(value);
   const isTagged = other === undefined && /^#.*[a-z]\.?Op$/i.test(name);
   return isTagged ? recordOf(value[name] ?? null, line, file) : value;

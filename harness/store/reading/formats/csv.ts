@@ -11,11 +11,9 @@ import { RecordReader } from "../records/record-reader.ts";
 /** A table with a header row. The delimiter is a comma, a tab, a semicolon or a vertical bar. */
 export const csv: Format = {
   name: "csv",
-  summary: "CSV or TSV with a header row",
+  summary: "a table with a header row, and commas or semicolons between the cells",
   hasFields: true,
-  recognises: (beginning, names) =>
-    !/^\s*(?:\{|[[(]\s*[[{#])|\{:\w|\bjepsen\.\w+ ?[-:] /.test(beginning.slice(0, 200)) &&
-    findHeader(beginning, names) !== null,
+  recognises: (beginning, names) => (delimiterOf(beginning, names) ?? "\t") !== "\t",
   read(sink, names) {
     const pieces: string[] = [];
     return {
@@ -25,13 +23,22 @@ export const csv: Format = {
   },
 };
 
-/** The same reader under the name that users of TSV files expect. */
+/** The same reader: it finds the delimiter itself. */
 export const tsv: Format = {
   ...csv,
   name: "tsv",
-  summary: "the same as csv",
-  recognises: () => false,
+  summary: "the same with tabs",
+  recognises: (beginning, names) => delimiterOf(beginning, names) === "\t",
 };
+
+/** JSON, EDN and Jepsen's logs are never tables, whatever their lines look like. */
+const OTHER_FORMAT = /^\s*(?:\{|[[(]\s*[[{#])|\{:\w|\bjepsen\.\w+ ?[-:] /;
+
+function delimiterOf(beginning: string, names: Names): string | undefined {
+  const firstLines = beginning.trimStart().split("\n", 2);
+  const start = /^[[(]\s*$/.test(firstLines[0] ?? "") ? firstLines.join("") : (firstLines[0] ?? "");
+  return OTHER_FORMAT.test(start) ? undefined : findHeader(beginning, names)?.delimiter;
+}
 
 interface Row {
   readonly cells: readonly string[];

@@ -1,5 +1,6 @@
 import { ednEntries } from "../edn/edn-entries.ts";
 import type { Format } from "../format.ts";
+import { fieldNamed } from "../records/field-names.ts";
 
 /**
  * Histories of Jepsen, Knossos and Elle: one vector or list of operations, or one operation after another, each a map or a
@@ -11,10 +12,11 @@ import type { Format } from "../format.ts";
 export const edn: Format = {
   name: "edn",
   summary: "maps of :process, :type, :f and :value, as Jepsen, Knossos and Elle write them",
-  recognises(beginning) {
+  recognises(beginning, { fields = {} }) {
     const text = beginning.replace(/^(?:\s|;.*\n?)+/, "");
     if (/^(?:#[\w.]+\s*)?[[({]/.test(text) && /:(?:process|type|f)\s/.test(text)) return true;
-    return /^[[(]?\s*(?:#[\w.]+\s*)?\{\s*:\w/.test(text);
+    const names = /^[[(]?\s*(?:#[\w.]+\s*)?\{\s*(:[^}]*)/.exec(text)?.[1]?.match(/:[\w-]+/g) ?? [];
+    return Object.keys(fields).length + names.filter(fieldNamed).length > 1 && names.length > 0;
   },
   hasFields: true,
   read: ednEntries,

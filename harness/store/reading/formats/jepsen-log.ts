@@ -12,8 +12,8 @@ import {
   splitValue,
 } from "../jepsen/operation-line.ts";
 import { Printings } from "../jepsen/printings.ts";
-import { TORN_LINE } from "../torn-line.ts";
 import { processIn } from "../processes.ts";
+import { TORN_LINE } from "../torn-line.ts";
 
 /**
  * What Jepsen prints while it runs, its `jepsen.log`, and its `history.txt`: process, type, function, value and error, with
@@ -97,9 +97,12 @@ class JepsenLogReader implements TextReader {
     const name = processIn(process.startsWith(":") ? process : exactNumber(process)) ?? process;
     const { value } = found;
     if (type === "invoke" && name !== NEMESIS && found.error !== undefined)
-      throw new UsageError(`${this.#sink.file}:${line}: the invocation has more than one value: ${operation.rest}`, {
-        hint: "If the file is a table, give it a header row with tabs between the names, such as: process type f key value.",
-      });
+      throw new UsageError(
+        `${this.#sink.file}:${line}: the invocation has more than one value: ${operation.rest}`,
+        {
+          hint: "If the file is a table, give it a header row with tabs between the names, such as: process type f key value.",
+        },
+      );
     if (type === "invoke") this.#asked.set(process, value);
     const time = this.#timeOf(header);
     this.#sink.entry({
@@ -107,7 +110,9 @@ class JepsenLogReader implements TextReader {
       process: name,
       type,
       f: wordOf(f),
-      ...(value !== undefined && { value: name === NEMESIS ? plainWords(value) : withPlainNames(value) }),
+      ...(value !== undefined && {
+        value: name === NEMESIS ? plainWords(value) : withPlainNames(value),
+      }),
       ...(found.error !== undefined && { error: found.error }),
       ...(time !== undefined && { time }),
     });

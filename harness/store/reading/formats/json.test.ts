@@ -29,7 +29,7 @@ test.each([
   ['[{"process":0,"type":"invoke","f":"read"},\n7]', "some.file:2: 7]"],
   ['[{"process":0,"type":"invoke","f":"read"},\n{"proc', "some.file:2: the text ends before"],
   ['[\n{"process":0,"type":"invoke","f":"read",}]', "some.file:2: "],
-  ['[\n{"process":0,"type":"okay","f":"read"}]', "some.file:2: not a history line: type: "],
+  ['[\n{"process":0,"type":"okay","f":"read"}]', "some.file:2: type: "],
 ])("what is wrong is told by its line: %j", (text, message) => {
   expect(() => historyIn(text, "some.file")).toThrow(message);
 });

@@ -17,7 +17,11 @@ export const json: Format = {
     const elements = new JsonElements(sink.file, {
       levelOf: (first) => (first === "[" ? 1 : 0),
       visit: (text, line, isFollowed) =>
-        records.take(recordOfJson(parsed(text, line, sink.file), line, sink.file), line, isFollowed),
+        records.take(
+          recordOfJson(parsed(text, line, sink.file), line, sink.file),
+          line,
+          isFollowed,
+        ),
     });
     return {
       take: (piece) => elements.take(piece),

@@ -17,17 +17,19 @@ export const porcupine: Format = {
   },
   hasFields: true,
   read: (sink, names) =>
-    edn.read({
-      file: sink.file,
-      entry(entry) {
-        const isKnown = OPERATIONS.includes(entry.f) && entry.key !== undefined;
-        if (!isKnown && entry.process !== NEMESIS)
-          throw foreign(entry, sink.file);
-        sink.entry(entry);
+    edn.read(
+      {
+        file: sink.file,
+        entry(entry) {
+          const isKnown = OPERATIONS.includes(entry.f) && entry.key !== undefined;
+          if (!isKnown && entry.process !== NEMESIS) throw foreign(entry, sink.file);
+          sink.entry(entry);
+        },
+        setAside: (kind, line) => sink.setAside(kind, line),
+        withoutRealTime: () => sink.withoutRealTime(),
       },
-      setAside: (kind, line) => sink.setAside(kind, line),
-      withoutRealTime: () => sink.withoutRealTime(),
-    }, names),
+      names,
+    ),
 };
 
 function foreign({ f, key, line }: Entry, file: string): UsageError {

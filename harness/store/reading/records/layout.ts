@@ -10,6 +10,8 @@ export interface Layout {
   readonly names: { readonly [field in Field]?: string };
   /** More parts of the key, from `--field key=table,id`. */
   readonly keyParts: readonly string[];
+  /** The usual value field next to a mapped one. It counts where the mapped one is empty, as on writes after `value=got`. */
+  readonly secondValue: string | undefined;
   readonly unrecognized: readonly string[];
 }
 
@@ -88,6 +90,17 @@ export class Layouts {
       else claims.set(field, [...(claims.get(field) ?? []), name]);
     }
     this.#settleByValue(claims, record);
+    const values = claims.get("value") ?? [];
+    const mapped = values.find((it) => this.#mappingOf(it) !== undefined);
+    const secondValue = mapped && values.find((it) => it !== mapped);
+    if (secondValue)
+      claims.set(
+        "value",
+        values.filter((it) => it !== secondValue),
+      );
+    if (values.includes(":value") && claims.get("type")?.includes(":type"))
+      for (const field of ["input", "output"] as const)
+        if (!this.#isMapped(field)) unrecognized.push(...(claims.get(field)?.splice(0) ?? []));
     const [key, ...moreKey] = keyParts.sort(([a], [b]) => a - b).map(([, name]) => name);
     const names: { [field in Field]?: string } = key === undefined ? {} : { key };
     for (const [field, [first, ...others]] of claims) {
@@ -101,13 +114,17 @@ export class Layouts {
       }
       names[field] = name;
     }
-    return { names, keyParts: moreKey, unrecognized };
+    return { names, keyParts: moreKey, secondValue, unrecognized };
   }
 
-  /** A field that the user mapped is not also taken from its usual names. */
+  /** A field that the user mapped is not also taken from its usual names, except for the value. */
   #usualField(name: string): Field | undefined {
     const field = nestedField(name) ?? fieldNamed(name);
-    return this.#mappings.some((it) => it.field === field) ? undefined : field;
+    return field !== "value" && this.#isMapped(field) ? undefined : field;
+  }
+
+  #isMapped(field: Field | undefined): boolean {
+    return this.#mappings.some((it) => it.field === field);
   }
 
   /** `"type": "read"` names the operation, `"op": "invoke"` the type, and `"result": "ok"` the status. */

@@ -68,16 +68,13 @@ export class RecordReader {
     const { f, line, process, time, type, value } = entry;
     if (this.#shape !== "events" || this.#sharesLines || line === this.#line) return false;
     if (f.charCodeAt(0) < LOWER_A || (time !== undefined && !this.#clock.isOfNumbers)) return false;
-    if (
-      value === undefined &&
-      (this.#syntax === "edn" || (type === "ok" && isRead(this.#meant(f))))
-    )
-      return false;
+    if (value === undefined && type === "ok" && isRead(this.#meant(f))) return false;
     this.#count++;
     this.#line = line;
     if (index !== -1) this.#order.follow(index, line);
     if (process !== NEMESIS) this.#unrecognized.watch(entry);
-    this.#sink.entry(value === undefined && type === "invoke" ? { ...entry, value: null } : entry);
+    const isNull = value === undefined && (type === "invoke" || this.#syntax === "edn");
+    this.#sink.entry(isNull ? { ...entry, value: null } : entry);
     return true;
   }
 
@@ -221,15 +218,22 @@ export class RecordReader {
     let type = stated === RETURNED ? record.impliedType(f) : stated;
     if (stated === RETURNED && type === "info" && errorMeaning(record.get("error")) === "unclear")
       this.#sink.setAside(ERROR_WITHOUT_STATUS, base.line);
-    if (type === "fail" && isRead(f) && isNested && record.get("status") === false)
-      this.#sink.setAside(READ_NOT_OK, base.line);
+    // In a Go struct, false is also the value of a field that the program never set.
+    const isNotOk = type === "fail" && isNested && record.get("status") === false;
+    if (isNotOk && f !== "cas") {
+      type = "info";
+      this.#sink.setAside(NOT_OK, base.line);
+    }
     if (isRead(f)) {
       const result = type === "ok" ? this.#resultOf(record, base, isNested) : undefined;
       return this.#entry(record, base, type, result ?? this.#orAsked(record, type), time);
     }
     const argument = record.argument(f);
     const output = record.get("output");
-    if (type === "ok" && output === false && CONDITIONAL.includes(f)) {
+    if (
+      (isNotOk && f === "cas") ||
+      (type === "ok" && output === false && CONDITIONAL.includes(f))
+    ) {
       const failed = this.#entry(record, base, "fail", argument ?? undefined, time);
       return f === "cas" ? { ...failed, error: "precondition-failed" } : failed;
     }
@@ -373,7 +377,8 @@ function shapeOf(record: FileRecord, stated: Stated): "events" | "spans" {
 
 /** What a read asked for, from its record's input or else from what it returned. */
 function requestOf(value: Json | undefined, record: FileRecord, f: string): Json {
-  if (f === "txn") return askedIn(value ?? null);
+  if (f === "txn" || (Array.isArray(value) && Array.isArray(value[0])))
+    return askedIn(value ?? null);
   const input = record.get("input");
   if (!isEmpty(input)) return input;
   // A pair may be [key value]. Repeating it lets the search for keys ask the user.
@@ -392,9 +397,9 @@ const ERROR_WITHOUT_STATUS = {
   mayHide: false,
 };
 
-const READ_NOT_OK = {
-  what: "read whose output is not ok",
-  why: "the read may have failed or found no value; if it found none, map the field with --field found=NAME",
+const NOT_OK = {
+  what: "output that is not ok",
+  why: "false may mean that the operation failed, timed out or found no value; for the last, use --field found=NAME, and if the field is not set, --field ignore=NAME",
   mayHide: true,
 };
 

@@ -23,7 +23,9 @@ export class FileRecord {
 
   get(field: Field): Json | undefined {
     const name = this.layout.names[field];
-    return name === undefined ? undefined : this.fields[name];
+    if (name === undefined) return undefined;
+    const second = field === "value" ? this.layout.secondValue : undefined;
+    return second === undefined ? this.fields[name] : (this.fields[name] ?? this.fields[second]);
   }
 
   /** The file's name for a field. */

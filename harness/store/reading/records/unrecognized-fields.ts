@@ -9,7 +9,7 @@ import { isRead, isWrite } from "./outcomes.ts";
 
 /** Names that describe how an operation was run or logged, and never what it did. */
 const METADATA =
-  /^(?:(?:trace|span|request|req|op|operation|txn|tx|msg|correlation|run|test)id|host(?:name)?|server|replica|leader|term|notes?|comments?|msg|message|level|logger|debug|exception|stacktrace|attempts?|retry|retries|(?:latency|elapsed|duration|timeout)\w*|seq|sequence|line|row|column1|unnamed0|meta(?:data)?)$/;
+  /^(?:(?:trace|span|request|req|op|operation|txn|tx|msg|correlation|run|test)id|host(?:name)?|server|endpoint|peer|ip|port|node(?:id|name)|client(?:id)?|region|zone|dc|datacenter|replica|leader|term|notes?|comments?|msg|message|level|logger|debug|exception|stacktrace|attempts?|retry|retries|(?:latency|elapsed|duration|timeout)\w*|seq|seqnum|sequence|line|row|column1|unnamed0|meta(?:data)?)$/;
 const LIKE_A_KEY =
   /key|register|object|^(?:reg|obj|table|bucket|namespace|collection|path|item|cell|var|variable|resource)(?:id|name)?$/;
 const LIKE_A_TIME =
@@ -18,7 +18,7 @@ const LIKE_A_TIME =
 /** The number of distinct values that are kept for each field. */
 const MOST_VALUES = 1_000;
 /** A field with a new value in each of this many operations identifies the operation, so it is not a key. */
-const FEWEST_IDENTIFIERS = 32;
+const FEWEST_IDENTIFIERS = 8;
 
 /** How a file records time: not at all, as it should, or with only one side of each operation. */
 type Timing = "none" | "complete" | "no-start" | "no-end";
@@ -37,6 +37,7 @@ class Survey {
   splitsKeys = false;
   isOnEmptyRead = false;
   isOnEmptyWrite = false;
+  isOnWrite = false;
   /** How many records hold a number in it, and whether it never decreases within a process. */
   numberCount = 0;
   isRising = true;
@@ -59,6 +60,7 @@ class Survey {
     const { f, key, line, process, type } = entry;
     this.example ??= [line, value];
     if (typeof value === "boolean" && !this.name.includes(".")) return;
+    if (isWrite(f)) this.isOnWrite = true;
     if (isEmpty(entry.value)) {
       if (type === "ok" && isRead(f)) this.isOnEmptyRead = true;
       if (isStart && isWrite(f)) this.isOnEmptyWrite = true;
@@ -157,24 +159,34 @@ export class UnrecognizedFields {
 
   #couldBe(survey: Survey, example: Json, timing: Timing): string | null {
     const { count, name, numberCount, plain, values } = survey;
-    const isClock = numberCount === this.#recordCount && survey.isRising;
+    if (LIKE_A_KEY.test(plain) && count > 0)
+      if (this.#hasKey ? survey.splitsKeys : this.#hasPlainValue || values.size > 1) return "key";
+    const isAlwaysNumber = numberCount === this.#recordCount;
     const isTime =
       dateOf(example) !== null ||
       (LIKE_A_TIME.test(plain) && typeof example !== "boolean") ||
-      (isClock && survey.growsWithinOperation);
+      (isAlwaysNumber && survey.isRising && survey.growsWithinOperation);
     if (isTime) return MISSING_TIME[timing];
     if (timing === "no-end" && numberCount > 0) return "end";
-    if (LIKE_A_KEY.test(plain) && typeof example !== "boolean")
-      if (this.#hasKey ? survey.splitsKeys : this.#hasPlainValue || values.size > 1) return "key";
+    if (survey.isOnEmptyWrite && !this.#hasWriteValue) return "value";
+    if (survey.isOnEmptyRead && !this.#hasReadValue && (!survey.isOnWrite || count === 0))
+      return "value";
     const varies = values.size > 1 || (values.size === 1 && count < this.#startCount);
     const isIdentifier =
       count >= FEWEST_IDENTIFIERS && values.size === Math.min(count, MOST_VALUES);
     const groups = varies && 2 * count >= this.#startCount && !isIdentifier;
-    if (survey.isOnEmptyWrite && !this.#hasWriteValue) return "value";
     if (groups && !this.#hasKey && this.#hasPlainValue) return "key";
-    if (survey.isOnEmptyRead && !this.#hasReadValue && count < this.#startCount) return "value";
     if (groups && !this.#hasProcess) return "process";
-    return varies && /^(?:input|output)\./i.test(name) ? "argument" : null;
+    if (
+      isAlwaysNumber &&
+      survey.isRising &&
+      varies &&
+      !this.#hasInvocations &&
+      timing !== "complete"
+    )
+      return "start";
+    // A put of the MIT labs since 2025 succeeds only at its version, even if all versions are 0.
+    return /^(?:input|output)\./i.test(name) && (varies || plain === "version") ? "argument" : null;
   }
 }
 
