@@ -6,7 +6,6 @@ import type { ReferenceBug } from "../../systems-under-test/reference-store/bugs
 import { LEVEL_NAMES } from "../../systems-under-test/reference-store/levels.ts";
 import { referenceStore } from "../../systems-under-test/reference-store/system.ts";
 import { randomRun } from "../../systems-under-test/reference-store/testing/random-run.ts";
-import { assumptionsFrom } from "./assumptions.ts";
 import { rwRegister } from "./rw-register.ts";
 
 /** A client reads 1, replaces it, and another one reads 1 afterwards. */
@@ -43,21 +42,10 @@ test.each([
   expect(await anomalies?.check(STALE, BUDGET)).toMatchObject({ valid });
 });
 
-test("an order of versions is taken for granted only where a promised model says it", () => {
-  expect(assumptionsFrom(["read-uncommitted"])).toEqual({
-    wfrKeys: false,
-    sequentialKeys: false,
-    linearizableKeys: false,
-  });
-  expect(assumptionsFrom(["snapshot-isolation"])).toMatchObject({
-    wfrKeys: true,
-    sequentialKeys: false,
-  });
-  expect(assumptionsFrom(["strict-serializable"])).toEqual({
-    wfrKeys: true,
-    sequentialKeys: true,
-    linearizableKeys: true,
-  });
+test("a stale read under a strict claim does not rule out weaker models", async () => {
+  const [anomalies] = rwRegister.checkers(["strict-serializable"], {});
+  const { details } = await anomalies.check(STALE, BUDGET);
+  expect(details.models).toMatchObject({ "strict-serializable": false, serializable: true });
 });
 
 test.each(LEVEL_NAMES)("no false alarm at %s", async (isolation) => {

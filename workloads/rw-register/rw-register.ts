@@ -1,3 +1,4 @@
+import { modelsImpliedBy } from "../../harness/checkers/transactions/models.ts";
 import { rwRegister as rwRegisterChecker } from "../../harness/checkers/transactions/rw-register.ts";
 import type { TransactionModel } from "../../harness/core/consistency.ts";
 import { transactionModelsIn } from "../../harness/core/consistency.ts";
@@ -7,7 +8,6 @@ import { openTransactionClient } from "../transactions/client.ts";
 import { transactionOps } from "../transactions/generator.ts";
 import { everybodyReads, readAll, readsInstead } from "../transactions/read-all.ts";
 import type { Workload } from "../workload.ts";
-import { assumptionsFrom } from "./assumptions.ts";
 import { decidedModels } from "./decided-models.ts";
 
 const BY_DEFAULT: readonly TransactionModel[] = ["strict-serializable"];
@@ -28,9 +28,11 @@ export const rwRegister: Workload = {
     openTransactionClient({ session, home, callTimeoutMs }),
   checkers: (claimed) => {
     const consistencyModels = transactionModelsIn(claimed) ?? BY_DEFAULT;
-    return [
-      rwRegisterChecker({ consistencyModels, ...assumptionsFrom(consistencyModels) }),
-      decidedModels(consistencyModels),
-    ];
+    // Every model from read committed up orders a write after the version that its transaction read. Stronger assumptions
+    // would rule out weaker models that do not make them, so the complete check applies those to the claimed model alone.
+    const wfrKeys = consistencyModels.some(
+      (model) => model === "read-committed" || modelsImpliedBy(model).has("read-committed"),
+    );
+    return [rwRegisterChecker({ consistencyModels, wfrKeys }), decidedModels(consistencyModels)];
   },
 };

@@ -9,10 +9,14 @@ import { unreadAppends } from "./graph/unread-appends.ts";
 import { showJson } from "./input/show.ts";
 import type { TransactionHistory } from "./input/transaction-history.ts";
 import { listAppendReason } from "./proof/list-append-reasons.ts";
-import { listOrders } from "./versions/list-orders.ts";
+import { type ListOrders, listOrders } from "./versions/list-orders.ts";
+
+export interface ListAnalysis extends Analysis {
+  readonly orders: ListOrders;
+}
 
 /** Finds the anomalies of a history of lists. Its appends must be unique: see `duplicateWrites`. */
-export function analyseListAppend(history: TransactionHistory): Analysis {
+export function analyseListAppend(history: TransactionHistory): ListAnalysis {
   const orders = listOrders(history);
   const unread = unreadAppends(history, orders);
   const graph = graphOf(history.transactionCount, [
@@ -22,6 +26,7 @@ export function analyseListAppend(history: TransactionHistory): Analysis {
   ]);
   const evidence = { history, orders, graph };
   return {
+    orders,
     reasons: { ...evidence, reasonOf: (edge, names) => listAppendReason(evidence, edge, names) },
     plain: listAppendAnomalies(history, orders),
     cycles: findCycles(graph),

@@ -1,47 +1,82 @@
-import type { TransactionModel } from "../../core/consistency.ts";
+import { TRANSACTION_MODELS, type TransactionModel } from "../../core/consistency.ts";
 import type { JsonObject } from "../../core/json.ts";
-import { proofDetails, type TransactionProof } from "../../core/transaction-proof.ts";
+import { proofDetails } from "../../core/transaction-proof.ts";
 import type { CheckerResult } from "../../core/verdict.ts";
 import type { Analysis } from "./analysis.ts";
-import type { AnomalyName, PlainAnomaly } from "./anomalies/anomaly.ts";
-import type { Cycle } from "./cycles/find-cycles.ts";
-import { forbiddenFirst, judgeModels, type ModelVerdict } from "./models.ts";
-import { proveCycle, provePlain } from "./proof/prove.ts";
+import { type AnomalyName, PLAIN_ANOMALIES } from "./anomalies/anomaly.ts";
+import { type Decider, ModelDecisions } from "./complete/decide-models.ts";
+import { CYCLE_NAMES } from "./cycles/classify.ts";
+import {
+  forbiddenFirst,
+  type ModelVerdict,
+  modelsBrokenBy,
+  modelsImpliedBy,
+  verdictOn,
+} from "./models.ts";
+import { type Proven, proveCycle, provePlain } from "./proof/prove.ts";
+import { needsRealTime } from "./without-real-time.ts";
 
-/** So many anomalies of one name are told; all are counted. */
+/** At most this many anomalies of one name are reported; all are counted. */
 const MAX_TOLD = 8;
 
-/** What a checker says of an analysis: invalid when an anomaly was found that one of the models forbids. Those stand first. */
+const ANOMALY_NAMES: readonly AnomalyName[] = [...PLAIN_ANOMALIES, ...CYCLE_NAMES];
+
+/**
+ * The result of the anomaly search, completed by `decider` for the models that it found nothing against. Invalid if either rules
+ * out a requested model; those findings come first. A complete check that runs out of budget leaves the result valid and says so.
+ */
 export function resultOf(
   { cycles, doubt, plain, reasons }: Analysis,
-  consistencyModels: readonly TransactionModel[],
+  requested: readonly TransactionModel[],
+  decider: Decider,
 ): CheckerResult {
+  const { history } = reasons;
   const names = [...plain, ...cycles].map(({ name }) => name);
-  const models = judgeModels(names);
-  const broken = new Set([...models.not, ...models.alsoNot]);
-  const violated = consistencyModels.filter((model) => broken.has(model));
-  const told = forbiddenFirst([...tellSome(plain), ...cycles], consistencyModels, nameOf);
-  const proven = told.map((each) =>
-    "edges" in each ? proveCycle(reasons, each) : provePlain(reasons.history, each),
+  const decisions = new ModelDecisions(modelsBrokenBy(names));
+  const open = requested.filter((model) => decisions.of(model) === "unknown");
+  if (doubt === null) decisions.complete(history, decider, open);
+  const violated = requested.filter((model) => decisions.of(model) === false);
+  const told = forbiddenFirst([...tellSome(plain), ...cycles], requested, ({ name }) => name);
+  const searched = told.map((each) =>
+    "edges" in each ? proveCycle(reasons, each) : provePlain(history, each),
   );
+  const decided = [...new Set(open.flatMap((model) => counterexampleTo(model, decisions) ?? []))];
+  const isFoundBySearch = open.length < requested.length;
+  const proven = isFoundBySearch ? [...searched, ...decided] : [...decided, ...searched];
   const findings = proven.map(({ finding }) => finding);
-  const reason = reasonOf(names, models, { consistencyModels, violated });
-  const { setAside } = reasons.history;
+  const models = verdictOn(
+    new Set(TRANSACTION_MODELS.filter((model) => decisions.of(model) === false)),
+  );
+  const unfinished = requested.filter((model) => decisions.of(model) === "unknown");
+  const found = [...new Set([...decided.map(({ finding }) => finding.anomaly), ...names])];
+  const ruledOut =
+    doubt === null
+      ? ANOMALY_NAMES.filter(
+          (name) =>
+            !found.includes(name) && unfinished.some((model) => modelsBrokenBy([name]).has(model)),
+        )
+      : [];
+  const reason = [
+    ...verdictSentences(requested, decisions),
+    ...(found.length > 0 ? [foundSentence(found, models)] : []),
+    ...(doubt === null ? unfinishedSentences(unfinished, ruledOut, decider) : [doubt]),
+  ].join(" ");
+  const { setAside } = history;
   return {
     valid: violated.length > 0 ? false : doubt === null ? true : "unknown",
-    reason: doubt === null ? reason : `${reason} ${doubt}`,
+    reason,
     ...(findings.length > 0 && { findings }),
     ...(setAside.length > 0 && { setAside }),
-    details: detailsOf(
-      names,
-      models,
-      proven.map(({ proof }) => proof),
-    ),
+    details: {
+      anomalies: countsOf([...names, ...decided.map((each) => countedName(each, decisions))]),
+      ...models,
+      ...decisionDetails(decisions, history.source.facts.hasRealTime),
+      ...(unfinished.length > 0 && {
+        incomplete: { models: unfinished, anomaliesRuledOut: ruledOut },
+      }),
+      ...proofDetails(proven.map(({ proof }) => proof)),
+    },
   };
-}
-
-function nameOf({ name }: PlainAnomaly | Cycle): AnomalyName {
-  return name;
 }
 
 function tellSome<T extends { readonly name: AnomalyName }>(anomalies: readonly T[]): readonly T[] {
@@ -52,19 +87,56 @@ function tellSome<T extends { readonly name: AnomalyName }>(anomalies: readonly 
   });
 }
 
-function reasonOf(
-  names: readonly AnomalyName[],
-  { not, strongest }: ModelVerdict,
-  asked: { readonly consistencyModels: readonly string[]; readonly violated: readonly string[] },
-): string {
-  const found = [...new Set(names)].join(", ");
-  if (names.length === 0)
-    return `${asked.consistencyModels.join(", ")}: nothing was found against it.`;
-  const verdict =
-    asked.violated.length > 0
-      ? `${asked.violated.join(", ")} cannot hold`
-      : `${asked.consistencyModels.join(", ")} may hold`;
-  return `${verdict}. Found: ${found}. The weakest models ruled out: ${list(not)}; the strongest that may hold: ${list(strongest)}.`;
+/** The first counterexample that the complete check found to this model, or to a model that it implies. */
+function counterexampleTo(
+  model: TransactionModel,
+  { counterexamples }: ModelDecisions,
+): Proven | undefined {
+  const implied = modelsImpliedBy(model);
+  return [...counterexamples].find(([each]) => each === model || implied.has(each))?.[1];
+}
+
+/**
+ * Other code infers broken models from the names in `details.anomalies`. A cycle that was derived by assuming a strong model
+ * proves less than its name suggests, so it is counted under a name that implies nothing.
+ */
+function countedName({ finding: { anomaly } }: Proven, decisions: ModelDecisions): string {
+  const implied = modelsBrokenBy(ANOMALY_NAMES.filter((name) => name === anomaly));
+  return [...implied].every((model) => decisions.of(model) === false)
+    ? anomaly
+    : "no-order-of-writes";
+}
+
+function verdictSentences(
+  requested: readonly TransactionModel[],
+  decisions: ModelDecisions,
+): readonly string[] {
+  const phrases = [
+    [false, "cannot hold"],
+    [true, "holds"],
+    ["unknown", "may hold"],
+  ] as const;
+  return phrases.flatMap(([validity, phrase]) => {
+    const models = requested.filter((model) => decisions.of(model) === validity);
+    if (models.length === 0) return [];
+    return `${models.join(", ")} ${validity === true && models.length > 1 ? "hold" : phrase}.`;
+  });
+}
+
+function foundSentence(found: readonly string[], { not, strongest }: ModelVerdict): string {
+  return `Found: ${list(found)}. The weakest models ruled out: ${list(not)}; the strongest that may hold: ${list(strongest)}.`;
+}
+
+function unfinishedSentences(
+  models: readonly TransactionModel[],
+  ruledOut: readonly AnomalyName[],
+  { obstacle = "its work budget ran out" }: Decider,
+): readonly string[] {
+  if (models.length === 0) return [];
+  return [
+    `The complete check of ${list(models)} did not finish: ${obstacle}.`,
+    `Ruled out, as far as the history shows the order of the writes: ${list(ruledOut)}.`,
+  ];
 }
 
 function list(names: readonly string[]): string {
@@ -72,12 +144,20 @@ function list(names: readonly string[]): string {
 }
 
 /** Cycles are not counted: one of each distinct shape is kept. */
-function detailsOf(
-  names: readonly AnomalyName[],
-  { alsoNot, not, strongest }: ModelVerdict,
-  proofs: readonly TransactionProof[],
-): JsonObject {
-  const anomalies: Record<string, number> = {};
-  for (const name of names) anomalies[name] = (anomalies[name] ?? 0) + 1;
-  return { anomalies, not, alsoNot, strongest, ...proofDetails(proofs) };
+function countsOf(names: readonly string[]): JsonObject {
+  const counts: Record<string, number> = {};
+  for (const name of names) counts[name] = (counts[name] ?? 0) + 1;
+  return counts;
+}
+
+function decisionDetails(decisions: ModelDecisions, hasRealTime: boolean): JsonObject {
+  const models = TRANSACTION_MODELS.map((model) => {
+    const holds = decisions.of(model);
+    return [model, holds === true && !hasRealTime && needsRealTime(model) ? "unknown" : holds];
+  });
+  const brokenBy = TRANSACTION_MODELS.flatMap((model) => {
+    const counterexample = counterexampleTo(model, decisions);
+    return counterexample === undefined ? [] : [[model, counterexample.finding.anomaly]];
+  });
+  return { models: Object.fromEntries(models), brokenBy: Object.fromEntries(brokenBy) };
 }

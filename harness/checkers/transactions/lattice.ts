@@ -89,7 +89,7 @@ export const LATTICE: Readonly<Record<TransactionModel, Model>> = {
   "repeatable-read": {
     alsoCalled: ["PL-2.99"],
     implies: ["cursor-stability", "monotonic-atomic-view"],
-    forbids: ["G2-item", "lost-update"],
+    forbids: ["G2-item", "lost-update", "internal"],
   },
   "update-serializable": {
     alsoCalled: ["PL-3U"],
@@ -105,14 +105,14 @@ export const LATTICE: Readonly<Record<TransactionModel, Model>> = {
    * long fork, as it does all cycles in which each rw comes right after a wr. But no name here is that of such cycles alone.
    * A long fork (wr rw wr rw) is a G-nonadjacent. So is ww rw ww rw, which prefix permits: all four may have seen nothing but
    * the initial state. And each lost update (ww rw), which it permits too, implies a G-nonadjacent. To forbid that would be a
-   * false alarm; so, as with Elle, a long fork rules out snapshot isolation and leaves prefix as one that may hold.
+   * false alarm, so the complete check (complete/rules.ts) decides prefix instead.
    */
   prefix: { implies: ["causal-cerone"], forbids: [] },
   "forward-consistent-view": { alsoCalled: ["PL-FCV"], implies: ["consistent-view"], forbids: [] },
   "consistent-view": {
     alsoCalled: ["PL-2+"],
     implies: ["cursor-stability", "monotonic-view"],
-    forbids: ["G-single"],
+    forbids: ["G-single", "internal"],
   },
   "update-atomic": {
     alsoCalled: ["ROLA"],

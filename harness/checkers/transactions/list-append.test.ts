@@ -135,8 +135,8 @@ describe("listAppend", () => {
     expect(await checkFor(["snapshot-isolation"], ...WRITE_SKEW)).toMatchObject({
       valid: true,
       details: {
-        not: ["repeatable-read"],
-        strongest: ["strong-snapshot-isolation", "update-serializable"],
+        not: ["update-serializable", "repeatable-read"],
+        strongest: ["strong-snapshot-isolation"],
       },
     });
   });

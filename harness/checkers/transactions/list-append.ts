@@ -6,6 +6,7 @@ import type { NamedChecker } from "../named-checker.ts";
 import { analyseListAppend } from "./analyse-list-append.ts";
 import { resultOf } from "./analysis-result.ts";
 import { TRANSACTION_ANOMALIES } from "./anomalies/meanings.ts";
+import { listDecider } from "./complete/deciders.ts";
 import { independently } from "./independently.ts";
 import { showJson } from "./input/show.ts";
 import { OK, type TransactionHistory } from "./input/transaction-history.ts";
@@ -25,11 +26,11 @@ export interface ListAppendOptions {
 }
 
 /**
- * Judges transactions that append to lists and read them (`f` is `txn`), as Elle does: invalid when an anomaly was found that
- * one of the models forbids. Its details say how often each anomaly was found, which models cannot hold (`not`: the weakest
- * of them), and the strongest that may. Unknown when nothing committed, or when a value was appended twice.
+ * Checks transactions that append to lists and read them. It searches for Elle's anomalies, and then runs a complete check of
+ * the requested models within a work budget. The details count the anomalies and say which models hold (docs/transactions.md).
+ * The result is unknown if nothing committed, or if a value was appended twice.
  *
- * The checker throws a UsageError for transactions that are none of lists.
+ * The checker throws a UsageError for transactions on anything but lists.
  */
 export function listAppend({ consistencyModels }: ListAppendOptions = {}): Checker {
   return independently({
@@ -40,7 +41,8 @@ export function listAppend({ consistencyModels }: ListAppendOptions = {}): Check
       const doubt = doubtOf(transactions);
       if (doubt !== null) return { valid: "unknown", reason: doubt };
       const models = consistencyModels ?? strongestJudged(history);
-      return withoutRealTime(resultOf(analyseListAppend(transactions), models), history, models);
+      const analysis = analyseListAppend(transactions);
+      return withoutRealTime(resultOf(analysis, models, listDecider(analysis)), history, models);
     },
   });
 }

@@ -22,12 +22,17 @@ export function modelNamed(name: string): TransactionModel | undefined {
 
 /** Which models these anomalies rule out, and which are left. */
 export function judgeModels(found: Iterable<AnomalyName>): ModelVerdict {
-  const broken = modelsBrokenBy(found);
+  return verdictOn(modelsBrokenBy(found));
+}
+
+/** Sorts the models that cannot hold, weaker ones first, and names the strongest of the others. */
+export function verdictOn(broken: ReadonlySet<TransactionModel>): ModelVerdict {
+  const ruledOut = TRANSACTION_MODELS.filter((model) => broken.has(model)).reverse();
   const possible = TRANSACTION_MODELS.filter((model) => !broken.has(model));
   const isWeakest = (model: TransactionModel) => !weaker(model).some((other) => broken.has(other));
   return {
-    not: [...broken].filter(isWeakest),
-    alsoNot: [...broken].filter((model) => !isWeakest(model)),
+    not: ruledOut.filter(isWeakest),
+    alsoNot: ruledOut.filter((model) => !isWeakest(model)),
     strongest: possible.filter((model) => !possible.some((other) => weaker(other).includes(model))),
   };
 }

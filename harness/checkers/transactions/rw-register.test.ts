@@ -21,8 +21,8 @@ describe("rwRegister", () => {
     ]);
     expect(result.details).toMatchObject({
       anomalies: { "G2-item": 1 },
-      not: ["repeatable-read"],
-      strongest: ["strong-snapshot-isolation", "update-serializable"],
+      not: ["update-serializable", "repeatable-read"],
+      strongest: ["strong-snapshot-isolation"],
     });
     expect(transactionProofsIn(result.details)[0]?.edges).toMatchObject([
       { from: "T1", to: "T2", kind: "rw", key: "y", value: 2 },
@@ -38,7 +38,10 @@ describe("rwRegister", () => {
   it("knows an order of versions only as far as it may be taken for granted", async () => {
     // T0 writes 1, T1 makes 2 of it, T2 has seen 2 and then sees 1 again: stale only if 2 came after 1.
     const stale = [txn(0, "w x 1"), txn(1, "r x 1, w x 2"), txn(2, "r x 2"), txn(2, "r x 1")];
-    expect(await check({}, ...stale)).toMatchObject({ valid: true });
+    expect(await check({ consistencyModels: ["serializable"] }, ...stale)).toMatchObject({
+      valid: true,
+      details: { anomalies: {}, not: ["strong-session-snapshot-isolation"] },
+    });
     const result = await check({ wfrKeys: true }, ...stale);
     expect(anomalies(result)).toEqual(["G-single-process", "G-single-realtime"]);
     expect(messages(result)[0]).toContain(

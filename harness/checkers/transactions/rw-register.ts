@@ -2,12 +2,15 @@ import type { TransactionModel } from "../../core/consistency.ts";
 import type { Json } from "../../core/json.ts";
 import type { Checker } from "../checker.ts";
 import type { NamedChecker } from "../named-checker.ts";
-import { analyseRegisters } from "./analyse-registers.ts";
+import { analyseRegisters, type RegisterAnalysis } from "./analyse-registers.ts";
 import { resultOf } from "./analysis-result.ts";
 import { TRANSACTION_ANOMALIES } from "./anomalies/meanings.ts";
+import { registerDecider } from "./complete/deciders.ts";
 import { independently } from "./independently.ts";
-import { OK } from "./input/transaction-history.ts";
+import { OK, type TransactionHistory } from "./input/transaction-history.ts";
 import { transactionHistoryOf } from "./input/transaction-history-of.ts";
+import { assumptionsOf, strongAnalysis } from "./serial/strong-analysis.ts";
+import { STRONG_MODELS } from "./serial/strong-models.ts";
 import type { RegisterAssumptions } from "./versions/register-order.ts";
 import { strongestJudged, withoutRealTime } from "./without-real-time.ts";
 
@@ -28,13 +31,11 @@ export interface RwRegisterOptions extends RegisterAssumptions {
 }
 
 /**
- * Judges transactions that read and write registers (`f` is `txn`), as Elle does: invalid when an anomaly was found that one of
- * the models forbids. Reads tell who wrote what was read, but not in which order versions came: that nothing comes before
- * the initial state is all that is known for certain, and the options say what else may be taken for granted of each key.
- * Details as those of the checker of list-append. Unknown when nothing committed; also when a read returned what two
- * transactions wrote, and nothing is wrong with the others.
+ * Checks transactions that read and write registers. It searches for Elle's anomalies, and then runs a complete check of the
+ * requested models within a work budget. The options add assumptions about the order of each key's versions. The details are
+ * those of `listAppend`. The result is unknown if nothing committed, or if a value was written twice and nothing else is wrong.
  *
- * The checker throws a UsageError for transactions that are none of registers.
+ * The checker throws a UsageError for transactions on anything but registers.
  */
 export function rwRegister({
   consistencyModels,
@@ -52,8 +53,33 @@ export function rwRegister({
           reason: "No transaction is known to have committed: that proves nothing.",
         };
       const models = consistencyModels ?? strongestJudged(history);
-      const found = resultOf(analyseRegisters(transactions, assumptions, initial), models);
+      const analysis =
+        cleanAnalysis(transactions, models, assumptions, initial) ??
+        analyseRegisters(transactions, assumptions, initial);
+      const found = resultOf(analysis, models, registerDecider(analysis, initial));
       return withoutRealTime(found, history, models);
     },
   });
+}
+
+/**
+ * The complete check starts with an anomaly search under the model's own guarantees. If that finds nothing, a search under
+ * weaker assumptions finds nothing either, so a valid history needs only one search. Null: the shortcut does not apply.
+ */
+function cleanAnalysis(
+  history: TransactionHistory,
+  models: readonly TransactionModel[],
+  given: RegisterAssumptions,
+  initial: Json,
+): RegisterAnalysis | null {
+  const strong = STRONG_MODELS.find(({ model }) => models.includes(model));
+  if (strong === undefined) return null;
+  const { linearizableKeys, sequentialKeys } = assumptionsOf(strong);
+  const hasProcessOrder = sequentialKeys || (linearizableKeys && history.source.facts.hasRealTime);
+  if ((given.linearizableKeys && !linearizableKeys) || (given.sequentialKeys && !hasProcessOrder))
+    return null;
+  const analysis = strongAnalysis(history, strong, initial);
+  return analysis.plain.length + analysis.cycles.length === 0 && analysis.doubt === null
+    ? analysis
+    : null;
 }

@@ -9,6 +9,11 @@ export function strongestJudged({ facts }: History): readonly TransactionModel[]
   return [facts.hasRealTime ? "strict-serializable" : "strong-session-serializable"];
 }
 
+/** Whether a model constrains the real-time order of transactions. */
+export function needsRealTime(model: TransactionModel): boolean {
+  return LATTICE[model].forbids.some((anomaly) => anomaly.endsWith("-realtime"));
+}
+
 /** The same result, but unknown instead of valid where a model looks at real time, and the record does not know it. */
 export function withoutRealTime(
   result: CheckerResult,
@@ -17,9 +22,7 @@ export function withoutRealTime(
 ): CheckerResult {
   const doubt = whyRealTimeIsUnknown(history);
   if (doubt === null || result.valid !== true) return result;
-  const model = models.find((name) =>
-    LATTICE[name].forbids.some((anomaly) => anomaly.endsWith("-realtime")),
-  );
+  const model = models.find(needsRealTime);
   if (model === undefined) return result;
   return { ...result, valid: "unknown", reason: `${model} looks at real time. ${doubt}` };
 }

@@ -2,11 +2,12 @@ import type { Json } from "../../../core/json.ts";
 import type { TransactionProof } from "../../../core/transaction-proof.ts";
 import type { Finding } from "../../../core/verdict.ts";
 import type { TransactionHistory } from "../input/transaction-history.ts";
+import type { Proven } from "../proof/prove.ts";
 import { tellBadReads } from "./bad-reads.ts";
 import { demandCausal } from "./causal.ts";
 import { CommitOrder } from "./commit-order.ts";
 import type { Committed } from "./committed.ts";
-import { committedOf } from "./committed-of.ts";
+import { type CommittedHistory, committedOf } from "./committed-of.ts";
 import { ISOLATION_LEVELS, type IsolationLevel } from "./isolation-level.ts";
 import { proveCycle } from "./proof.ts";
 import { demandReadAtomic } from "./read-atomic.ts";
@@ -68,11 +69,9 @@ export function judgeIsolation(
     const tooLong = level === "causal" ? tooLongFor(history.committed) : null;
     if (tooLong !== null)
       return { unbroken: ISOLATION_LEVELS.slice(0, i), anomalies: [], proofs: [], doubt, tooLong };
-    const order = new CommitOrder(history.committed);
-    DEMANDS[level](history.committed, order);
-    const cycle = cycleIn(order);
+    const cycle = cycleAgainst(source, history, level);
     if (cycle === null) continue;
-    const { finding, proof } = proveCycle(source, history, level, cycle);
+    const { finding, proof } = cycle;
     return {
       unbroken: ISOLATION_LEVELS.slice(0, i),
       doubt,
@@ -82,6 +81,18 @@ export function judgeIsolation(
     };
   }
   return { unbroken: ISOLATION_LEVELS, anomalies: [], proofs: [], doubt, tooLong: null };
+}
+
+/** A cycle that rules out one level, or null. For `causal`, sessions and reads alone must have no cycle. */
+export function cycleAgainst(
+  source: TransactionHistory,
+  history: CommittedHistory,
+  level: IsolationLevel,
+): Proven | null {
+  const order = new CommitOrder(history.committed);
+  DEMANDS[level](history.committed, order);
+  const cycle = cycleIn(order);
+  return cycle === null ? null : proveCycle(source, history, level, cycle);
 }
 
 /** The same for the details of a checker. */

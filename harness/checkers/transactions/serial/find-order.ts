@@ -6,6 +6,9 @@ import { decide as decideAll } from "./search/decide.ts";
 import { CERTAIN, GrowingOrder } from "./search/growing-order.ts";
 import { likelyOrder } from "./search/likely-order.ts";
 
+/** The work that `decide` does between two calls of its `isLate`. */
+const STEPS_PER_CALL = 8_192;
+
 /** Both orders of two writers are impossible, or a circle is there without any choice. */
 export interface Impossible {
   /** Null: what is known goes round by itself. */
@@ -19,12 +22,14 @@ export type OrderVerdict =
   | { readonly holds: false; readonly impossible: Impossible }
   | { readonly holds: "unknown" };
 
+/** Called regularly with an estimate of the steps of work since the last call. True ends the search. */
+export type IsLate = (steps: number) => boolean;
+
 /** What a search goes by besides what it looks for. */
 export interface SearchOptions {
   /** By transaction: when it ended, as far as anybody knows. Orders near to that are tried first. */
   readonly endedAt: Float64Array;
-  /** Asked now and then; true ends the search. */
-  readonly isLate: () => boolean;
+  readonly isLate: IsLate;
 }
 
 /**
@@ -46,7 +51,7 @@ export function findOrder(
   for (const edge of graph.edges)
     graph.forEachStep(edge, (from, to) => certain.add(from, to, CERTAIN));
   const alternatives = alternativesIn(graph, choices, left.open);
-  const holds = decideAll(certain, alternatives, isLate);
+  const holds = decideAll(certain, alternatives, () => isLate(STEPS_PER_CALL));
   if (holds === null) return { holds: "unknown" };
   if (holds) return { holds };
   return { holds, impossible: { choice: null, tried: alternatives.length } };
@@ -79,12 +84,12 @@ function pairsIn({ writersOf }: Choices): readonly Choice[] {
 function saturate(
   graph: OrderGraph,
   choices: Choices,
-  isLate: () => boolean,
+  isLate: IsLate,
 ): { readonly open: readonly Choice[] } | { readonly impossible: Choice | null } | "unknown" {
   let left = pairsIn(choices);
   for (;;) {
     if (!graph.close()) return { impossible: null };
-    if (isLate()) return "unknown";
+    if (isLate(2 * left.length + (graph.edges.length * graph.vertexCount) / 512)) return "unknown";
     const still: Choice[] = [];
     for (const choice of left) {
       const [a, b] = choice.writers;

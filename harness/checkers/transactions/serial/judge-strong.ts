@@ -1,5 +1,5 @@
-import type { Json } from "../../../core/json.ts";
-import { analyseRegisters, type RegisterAnalysis } from "../analyse-registers.ts";
+import { canonicalJson, type Json } from "../../../core/json.ts";
+import type { RegisterAnalysis } from "../analyse-registers.ts";
 import type { AnomalyName } from "../anomalies/anomaly.ts";
 import { bitOf, RW, WR, WW } from "../graph/graph.ts";
 import type { TransactionHistory } from "../input/transaction-history.ts";
@@ -7,16 +7,22 @@ import { modelsBrokenBy } from "../models.ts";
 import { type Proven, proveCycle, provePlain } from "../proof/prove.ts";
 import { type Choices, choicesAmong, choicesIn } from "./choices.ts";
 import { fewestImpossible } from "./fewest-impossible.ts";
-import { findOrder, type OrderVerdict } from "./find-order.ts";
+import { findOrder, type IsLate, type OrderVerdict } from "./find-order.ts";
 import { OrderGraph } from "./order-graph.ts";
 import { proveImpossible } from "./prove-impossible.ts";
-import { SESSIONS, type StrongModel } from "./strong-models.ts";
+import { strongAnalysis } from "./strong-analysis.ts";
+import type { StrongModel } from "./strong-models.ts";
 import { hasTotalOrders } from "./total-orders.ts";
 
 export type StrongVerdict =
   | { readonly holds: true }
   | { readonly holds: false; readonly proofs: readonly Proven[] }
   | { readonly holds: "unknown"; readonly reason: string };
+
+const OUT_OF_TIME: StrongVerdict = {
+  holds: "unknown",
+  reason: "the search for an order of the writes timed out",
+};
 
 /** So many proofs of one model are told. */
 const MOST_PROOFS = 3;
@@ -41,17 +47,9 @@ const MOST_LOOKS = 100;
 export function judgeStrong(
   history: TransactionHistory,
   strong: StrongModel,
-  { initial, isLate }: { readonly initial: Json; readonly isLate: () => boolean },
+  { initial, isLate }: { readonly initial: Json; readonly isLate: IsLate },
 ): StrongVerdict {
-  const analysis = analyseRegisters(
-    history,
-    {
-      wfrKeys: true,
-      sequentialKeys: strong.time === SESSIONS,
-      linearizableKeys: strong.time > SESSIONS,
-    },
-    initial,
-  );
+  const analysis = strongAnalysis(history, strong, initial);
   const proofs = proofsAgainst(analysis, strong);
   if (proofs.length > 0) return { holds: false, proofs };
   const { ambiguous } = analysis.reads;
@@ -62,7 +60,17 @@ export function judgeStrong(
     };
   const choices = choicesIn(history, analysis.reads);
   if (hasTotalOrders(history, analysis.order)) return { holds: true };
-  return search(history, analysis, { strong, choices, isLate });
+  const proven = history.source.view(newProven);
+  const name = canonicalJson([strong.model, initial]);
+  if (proven.has(name)) return { holds: true };
+  const verdict = search(history, analysis, { strong, choices, isLate });
+  if (verdict.holds === true) proven.add(name);
+  return verdict;
+}
+
+/** The models that a search has proven for a history: runs check the same history with `rw-register` and `isolation`. */
+function newProven(): Set<string> {
+  return new Set();
 }
 
 function proofsAgainst({ cycles, plain, reasons }: RegisterAnalysis, { model }: StrongModel) {
@@ -82,7 +90,7 @@ function proofsAgainst({ cycles, plain, reasons }: RegisterAnalysis, { model }: 
 interface Sought {
   readonly strong: StrongModel;
   readonly choices: Choices;
-  readonly isLate: () => boolean;
+  readonly isLate: IsLate;
 }
 
 function search(
@@ -96,10 +104,12 @@ function search(
       holds: "unknown",
       reason: `${transactionCount} transactions, some of which write without having read, are more than can be searched for an order of their writes`,
     };
+  const pairs = choices.writersOf.reduce((sum, { length }) => sum + (length * length) / 2, 0);
+  if (isLate(pairs + OrderGraph.bytesFor(transactionCount, strong.allowsSkew) / 32))
+    return OUT_OF_TIME;
   const sought = { choices, isLate, strong };
   const { graph, verdict } = orderAmong(history, analysis, sought);
-  if (verdict.holds === "unknown")
-    return { holds: "unknown", reason: "time was up before an order of their writes was found" };
+  if (verdict.holds === "unknown") return OUT_OF_TIME;
   if (verdict.holds) return verdict;
   const whole = proveImpossible(analysis.reasons, graph, verdict.impossible, choices);
   return { holds: false, proofs: [shorter(history, analysis, sought, whole)] };
@@ -132,7 +142,7 @@ function shorter(
   const among = (transactions: readonly number[]) => {
     let looks = 0;
     const own = choicesAmong(choices, transactions);
-    const isOver = () => ++looks > MOST_LOOKS || isLate();
+    const isOver = (steps: number) => ++looks > MOST_LOOKS || isLate(steps);
     return { own, ...orderAmong(history, analysis, { choices: own, isLate: isOver, strong }) };
   };
   const isImpossible = (some: readonly number[]) => among(some).verdict.holds === false;

@@ -1,0 +1,71 @@
+import { TRANSACTION_MODELS, type TransactionModel } from "../../../core/consistency.ts";
+import type { Validity } from "../../../core/verdict.ts";
+import type { TransactionHistory } from "../input/transaction-history.ts";
+import { modelsImpliedBy } from "../models.ts";
+import type { Proven } from "../proof/prove.ts";
+import { WorkBudget } from "./work-budget.ts";
+
+/** True: the model holds. Otherwise a counterexample, or `"unknown"` if the budget ran out. */
+export type Decision = true | "unknown" | Proven;
+
+/** The complete check of one history. It assumes that the anomaly search found nothing against the model that it is given. */
+export interface Decider {
+  decide(model: TransactionModel, budget: WorkBudget): Decision;
+  /** Other models to decide first, because that is cheaper and may settle this model. */
+  shortcuts(model: TransactionModel): readonly TransactionModel[];
+  /** Why a model can remain undecided, where that is not the budget. */
+  readonly obstacle?: string;
+}
+
+/** The budget of each requested model. */
+const STEPS = 10_000_000;
+/** A long history gets this many steps per micro-operation instead, which is enough for the linear-time checks. */
+const STEPS_PER_OPERATION = 40;
+/** The budget of all other models together. They only refine the report, and simulator runs must stay fast. */
+const SURVEY_STEPS = 100_000;
+
+/** What is known about every model. A result for one model also settles the models that it implies, or that imply it. */
+export class ModelDecisions {
+  readonly #known = new Map<TransactionModel, boolean>();
+  /** The counterexamples of the complete check, by the model that each was found for. */
+  readonly counterexamples = new Map<TransactionModel, Proven>();
+
+  /** @param broken the models that the anomaly search ruled out. */
+  constructor(broken: Iterable<TransactionModel>) {
+    for (const model of broken) this.#known.set(model, false);
+  }
+
+  of(model: TransactionModel): Validity {
+    return this.#known.get(model) ?? "unknown";
+  }
+
+  /** Decides the requested models, then as many others as a small budget allows. */
+  complete(
+    history: TransactionHistory,
+    decider: Decider,
+    requested: readonly TransactionModel[],
+  ): void {
+    const steps = Math.max(STEPS, STEPS_PER_OPERATION * history.opKinds.length);
+    const tried = new Set<TransactionModel>();
+    const decide = (model: TransactionModel, budget: WorkBudget) => {
+      if (this.#known.has(model) || tried.has(model)) return;
+      tried.add(model);
+      this.#record(model, decider.decide(model, budget));
+    };
+    for (const model of requested)
+      for (const each of [...decider.shortcuts(model), model])
+        if (!this.#known.has(model)) decide(each, new WorkBudget(steps));
+    const survey = new WorkBudget(SURVEY_STEPS);
+    for (const model of TRANSACTION_MODELS) decide(model, survey);
+  }
+
+  #record(model: TransactionModel, decision: Decision): void {
+    if (decision === "unknown") return;
+    if (decision !== true) this.counterexamples.set(model, decision);
+    for (const other of TRANSACTION_MODELS) {
+      const [stronger, weaker] = decision === true ? [model, other] : [other, model];
+      if (!this.#known.has(other) && (other === model || modelsImpliedBy(stronger).has(weaker)))
+        this.#known.set(other, decision === true);
+    }
+  }
+}

@@ -1,0 +1,117 @@
+import type { TransactionModel } from "../../../core/consistency.ts";
+import type { Json } from "../../../core/json.ts";
+import type { ListAnalysis } from "../analyse-list-append.ts";
+import type { RegisterAnalysis } from "../analyse-registers.ts";
+import { findReorderedAppends } from "../anomalies/reordered-appends.ts";
+import type { TransactionHistory } from "../input/transaction-history.ts";
+import { type CommittedHistory, committedOf } from "../levels/committed-of.ts";
+import type { IsolationLevel } from "../levels/isolation-level.ts";
+import { cycleAgainst } from "../levels/levels.ts";
+import { modelsImpliedBy } from "../models.ts";
+import { provePlain } from "../proof/prove.ts";
+import { judgeStrong } from "../serial/judge-strong.ts";
+import { STRONG_MODELS } from "../serial/strong-models.ts";
+import type { Decider, Decision } from "./decide-models.ts";
+import { type Dependencies, listDependencies, registerDependencies } from "./dependencies.ts";
+import { proveRefutation } from "./prove-refutation.ts";
+import { RULES, type Rule } from "./rules.ts";
+import { STEPS_PER_EDGE, searchWriteOrder } from "./search-write-order.ts";
+import type { WorkBudget } from "./work-budget.ts";
+
+/** Reads of lists show the order of the appends, so the anomaly search is already complete for serializability. */
+export function listDecider({ orders, reasons: { history } }: ListAnalysis): Decider {
+  const reordered = findReorderedAppends(history, orders);
+  const search = searcher(history, () => listDependencies(history, orders));
+  return {
+    // Serializability costs nothing here and implies all models without process or real-time order.
+    shortcuts: () =>
+      reordered === null
+        ? ["strict-serializable", "strong-session-serializable", "serializable"]
+        : ["read-committed"],
+    decide(model, budget) {
+      const rule = RULES[model];
+      if (rule === null) return true;
+      if (reordered !== null) return provePlain(history, reordered);
+      return "cycles" in rule && rule.cycles === "all" ? true : search(model, rule, budget);
+    },
+  };
+}
+
+/** The levels of the `isolation` checker that are these models when process order is ignored. */
+const LEVELS: Readonly<Partial<Record<TransactionModel, IsolationLevel>>> = {
+  "monotonic-atomic-view": "read-committed",
+  "read-atomic": "read-atomic",
+  "causal-cerone": "causal",
+};
+
+/** Uses the algorithms of the `isolation` checker where it has one, and the general search for the other models. */
+export function registerDecider(analysis: RegisterAnalysis, initial: Json): Decider {
+  const { history } = analysis.reasons;
+  const search = searcher(history, () => registerDependencies(history, analysis.reads));
+  const onePass = STEPS_PER_EDGE * history.opKinds.length;
+  const { ambiguous } = analysis.reads;
+  let committed: CommittedHistory | undefined;
+  const decider: Decider = {
+    shortcuts(model) {
+      const rule = RULES[model];
+      if (rule === null || isReadCommitted(rule) || strongModelOf(model) !== undefined) return [];
+      const weaker = modelsImpliedBy(model).has("read-atomic") ? (["read-atomic"] as const) : [];
+      if (model in LEVELS) return weaker;
+      return [
+        ...weaker,
+        modelsImpliedBy("snapshot-isolation").has(model) ? "snapshot-isolation" : "serializable",
+      ];
+    },
+    decide(model, budget) {
+      const rule = RULES[model];
+      // Without a cycle of reads, the writes of registers can be put in any order that follows the reads.
+      if (rule === null || isReadCommitted(rule)) return true;
+      const strong = strongModelOf(model);
+      if (strong !== undefined) {
+        if (!budget.spend(2 * onePass)) return "unknown";
+        const verdict = judgeStrong(history, strong, {
+          initial,
+          isLate: (steps) => !budget.spend(steps),
+        });
+        return verdict.holds === false ? (verdict.proofs[0] ?? "unknown") : verdict.holds;
+      }
+      const level = LEVELS[model];
+      // Without sessions, the vector clocks of causal consistency have one entry per transaction.
+      const clocks =
+        level === "causal" ? (history.transactionCount * history.opKinds.length) / 16 : 0;
+      if (level === undefined || !budget.spend(onePass + clocks))
+        return search(model, rule, budget);
+      committed ??= committedOf(history, initial, false);
+      return cycleAgainst(history, committed, level) ?? true;
+    },
+  };
+  if (ambiguous.length === 0) return decider;
+  // The algorithms skip these reads, so they can still refute a model but cannot prove it.
+  return {
+    ...decider,
+    obstacle: "some reads returned a value that is both the initial value and a written one",
+    decide(model, budget) {
+      const decision = decider.decide(model, budget);
+      return decision === true ? "unknown" : decision;
+    },
+  };
+}
+
+function isReadCommitted(rule: Rule): boolean {
+  return "cycles" in rule && rule.cycles === "dependencies";
+}
+
+function strongModelOf(model: TransactionModel) {
+  const name = model === "repeatable-read" ? "serializable" : model;
+  return STRONG_MODELS.find((strong) => strong.model === name);
+}
+
+function searcher(history: TransactionHistory, create: () => Dependencies) {
+  let dependencies: Dependencies | undefined;
+  return (model: TransactionModel, rule: Rule, budget: WorkBudget): Decision => {
+    if (!budget.spend(STEPS_PER_EDGE * history.opKinds.length)) return "unknown";
+    dependencies ??= create();
+    const result = searchWriteOrder(dependencies, rule, budget);
+    return typeof result === "object" ? proveRefutation(history, model, rule, result) : result;
+  };
+}
