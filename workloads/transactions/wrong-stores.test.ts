@@ -60,7 +60,7 @@ test.each([
   ["txn-list-append", "repeats", ["duplicate-elements"]],
   ["txn-rw-register", "refuses and keeps", ["G1a"]],
   ["txn-rw-register", "shows what is half done", ["G1b"]],
-  ["txn-rw-register", "misses the last transaction", SKEWS],
+  ["txn-rw-register", "misses the last transaction", SKEWS.filter((name) => name !== "G-single")],
   ["txn-rw-register", "forgets its own writes", ["internal"]],
   ["txn-rw-register", "invents", ["garbage-read"]],
 ])("%s finds out a store that %s", async (name, bug, expected) => {

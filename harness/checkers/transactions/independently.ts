@@ -1,7 +1,9 @@
+import { TRANSACTION_MODELS } from "../../core/consistency.ts";
 import { History, outcomeOf } from "../../core/history.ts";
-import { canonicalJson } from "../../core/json.ts";
-import { type CheckerResult, worst } from "../../core/verdict.ts";
+import { canonicalJson, type JsonObject } from "../../core/json.ts";
+import { type CheckerResult, type Validity, worst } from "../../core/verdict.ts";
 import type { Checker } from "../checker.ts";
+import { verdictOn } from "./models.ts";
 
 /**
  * The same checker where a history is of several databases that know nothing of each other, as Jepsen's independent keys make it:
@@ -17,7 +19,12 @@ export function independently(checker: Checker): Checker {
       const results: CheckerResult[] = [];
       for (const part of parts) results.push(await checker.check(part, { ...budget, timeoutMs }));
       const valid = worst(results.map((result) => result.valid));
-      const at = results.findIndex((result) => result.valid === valid);
+      const unfinished =
+        valid === true
+          ? results.findIndex((result) => result.details?.incomplete !== undefined)
+          : -1;
+      const at =
+        unfinished >= 0 ? unfinished : results.findIndex((result) => result.valid === valid);
       const { details, reason } = results[at] as CheckerResult;
       const name = `Key ${canonicalJson(parts[at]?.operations[0]?.invoke.key ?? null)}`;
       const setAside = results.flatMap((result) => result.setAside ?? []);
@@ -26,10 +33,26 @@ export function independently(checker: Checker): Checker {
         ...(reason !== undefined && { reason: valid === true ? reason : `${name}: ${reason}` }),
         findings: results.flatMap((result) => result.findings ?? []),
         ...(setAside.length > 0 && { setAside }),
-        ...(details !== undefined && { details }),
+        ...(details !== undefined && { details: withAllModels(details, results) }),
       };
     },
   };
+}
+
+/** A model holds for the whole history only if it holds for every key. */
+function withAllModels(details: JsonObject, results: readonly CheckerResult[]): JsonObject {
+  const ofKeys = results.map(
+    (result) => (result.details?.models ?? {}) as Readonly<Record<string, Validity>>,
+  );
+  if (details.models === undefined) return details;
+  const models = Object.fromEntries(
+    Object.keys(details.models as JsonObject).map((model) => [
+      model,
+      worst(ofKeys.map((each) => each[model] ?? "unknown")),
+    ]),
+  );
+  const broken = new Set(TRANSACTION_MODELS.filter((model) => models[model] === false));
+  return { ...details, ...("not" in details && verdictOn(broken)), models };
 }
 
 /** The history of each key in which something succeeded, or of one if nothing did; null: operations have no keys. */
