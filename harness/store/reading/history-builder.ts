@@ -3,13 +3,13 @@ import type { Process, TimeNs } from "../../core/ids.ts";
 import type { Op } from "../../core/op.ts";
 import { SetAsideTally } from "../../core/set-aside.ts";
 import { withBeginnings } from "./beginnings.ts";
-import type { Entry, EntrySink, LeftOut } from "./format.ts";
+import type { Entry, EntrySink, LeftOut, Names } from "./format.ts";
 import { findKeys, type KeyIn } from "./keys.ts";
 import { inOrderOfTime, isInOrderOfTime } from "./order.ts";
 import { type NamedEntry, nameProcesses } from "./processes.ts";
 import { relativeTimes } from "./times.ts";
 
-export interface BuildOptions {
+export interface BuildOptions extends Names {
   /** Where the keys are. Default: found out from the values. */
   readonly keyIn?: KeyIn | undefined;
 }
@@ -77,6 +77,8 @@ function opOf(entry: NamedEntry, index: number, time: TimeNs, asked: Op | undefi
     ...(node !== undefined && { node }),
     ...(error !== undefined && { error }),
     ...(observed !== undefined && { observed }),
+    ...(entry.final && { final: true }),
     ...(line !== index + 1 && { line }),
+    ...(entry.arrayIndex !== undefined && { arrayIndex: entry.arrayIndex }),
   };
 }
