@@ -23,7 +23,7 @@ import { zookeeper } from "./servers/zookeeper/system.ts";
 import type { BuiltIn, System } from "./system.ts";
 import { twoPhaseCommit } from "./two-phase-commit/system.ts";
 
-/** Our own, which run on every driver, by what they are about. docs/catalogue.md has a line on each. */
+/** The built-in systems, which run on every driver, by topic. docs/catalogue.md describes each. */
 const OWN = {
   consensus: [raftKv, paxosKv, pbftKv],
   replication: [quorumKv],
@@ -31,7 +31,7 @@ const OWN = {
   coordination: [coordination, election, lockService],
 } as const satisfies Readonly<Record<string, readonly BuiltIn[]>>;
 
-/** All that can be run by name, by group. */
+/** All systems that can be run by name, by group. */
 export const CATALOGUE: Readonly<Record<string, readonly System[]>> = {
   ...OWN,
   "servers that people run": [

@@ -7,106 +7,103 @@ import type { Plan } from "../harness/core/plan.ts";
 import type { Random } from "../harness/core/random.ts";
 import type { NodeProgram, ProgramFactory } from "../harness/node/program.ts";
 
-/** What a run sets (`--set key=value`), as it was written. */
+/** A run's settings (`--set key=value`), as unparsed text. */
 export type Settings = Readonly<Record<string, string>>;
 
-/** A mistake that a real implementation made, off by default. A bug that no run finds is a hole in the harness. */
+/** A deliberate bug, off by default, that tests Faultline itself: a bug that no run finds is a gap in the harness. */
 export interface PlantedBug {
   readonly name: string;
-  /** What is done wrong, in one sentence. */
+  /** What the bug does, in one sentence. */
   readonly summary: string;
-  /** Where it shows: hunts for it begin with these settings when the user sets none. Left out: anywhere. */
+  /** The settings that expose the bug. Hunts use them unless the user gives settings. Default: any settings. */
   readonly settings?: Settings;
-  /** The workload in which it shows; left out: the system's first one. */
+  /** The workload that exposes the bug. Default: the system's first workload. */
   readonly workload?: string;
-  /**
-   * The anomaly that its clients see there, by the name that their checker gives it, where nobody looks into the nodes. Left
-   * out: nobody said.
-   */
+  /** The anomaly that the checker reports from the history alone, without invariants. Default: unspecified. */
   readonly seenAs?: string;
   /**
-   * A seed of hunts for it that finds it, and as what: the anomaly, or the invariant of the nodes' state. The contract of all
-   * systems (`contract.test.ts`) looks there first. Left out: it shows within the first seeds.
+   * A hunt seed that finds the bug, and the anomaly or invariant that it reports. The contract test
+   * (`contract.test.ts`) tries this seed first. Default: one of the first seeds finds the bug.
    */
   readonly found?: { readonly seed: number; readonly as: string };
-  /** The faults under which it shows: hunts for it leave others out when the user asks for all. Left out: any. */
+  /** The faults that expose the bug. A hunt for it with all faults enabled uses only these. Default: any fault. */
   readonly faults?: readonly FaultName[];
-  /** Whom these faults are to hit; of one that is left out: everybody. */
+  /** The targets of those faults. Default for each fault: all of its targets. */
   readonly faultTargets?: Readonly<Partial<Record<FaultName, readonly string[]>>>;
   /**
-   * Whether it shows only when everything has settled: hunts for it heal all there is, instead of demanding progress of a part. Left
-   * out: they do as with other bugs of the system.
+   * Set if the bug shows only after the cluster has recovered. Hunts for it then heal all faults instead of requiring a
+   * majority to make progress. Default: as for the system's other bugs.
    */
   readonly showsInTheEnd?: true;
-  /** The longest that a run needs to be: short ones have few faults to begin with. Left out: as long as any. */
+  /** The longest run needed to expose the bug. Short runs have fewer faults to shrink. Default: no limit. */
   readonly runTimeMs?: number;
-  /** The delays among which it shows. Left out: any. */
+  /** The network latency that exposes the bug. Default: any latency. */
   readonly latency?: Plan["latency"];
 }
 
-/** One thing about a system that a run may choose: `--set name=value`. */
+/** A configurable property of a system: `--set name=value`. */
 export interface Setting {
   readonly name: string;
-  /** What it decides, in one sentence, with the values that it may have. */
+  /** What the setting controls and which values it accepts, in one sentence. */
   readonly summary: string;
-  /** Its value when nothing is set. */
+  /** The default value. */
   readonly initial: string;
 }
 
-/** What a system promises in one configuration. A run is judged by it; what holds beyond it is reported. */
+/** A system's guarantee in one configuration. Runs are checked against it. Stronger models are only reported. */
 export interface Claim {
-  /** What clients may rely on; what these models imply need not be named. Null: nobody said. */
+  /** The guaranteed consistency models. Implied models need not be listed. Null: unspecified. */
   readonly models: readonly PromisedModel[] | null;
-  /** In words, for people. */
+  /** The assumptions behind the guarantee, as text for users. */
   readonly assumptions: string;
-  /** The faults under which the promise holds. */
+  /** The faults under which the guarantee holds. */
   readonly tolerates: readonly FaultName[];
 }
 
-/** One way to run a system, with what theory says of it: what a table of many seeds is held against. */
+/** One way to run a system, with the results that theory predicts. Hunts compare many seeds with that prediction. */
 export interface Configuration {
   readonly name: string;
   readonly settings: Settings;
   readonly workload: string;
-  /** Models that some run must show to be broken; what the claim promises none may. */
+  /** The models that at least one run must violate. No run may violate the guaranteed models. */
   readonly breaks: readonly PromisedModel[];
   /**
-   * What is known to go wrong here all the same, by the name that checkers give the anomaly: most runs are invalid with it. Left
-   * out: nothing, what is claimed holds.
+   * An anomaly that is known to occur despite the guarantee, which makes most runs invalid. Default: none, the
+   * guarantee holds.
    */
   readonly shows?: string;
-  /** The faults that come, whether they are tolerated or not: nothing is promised here. Left out: all that are. */
+  /** The faults to inject even if they are not tolerated, so no guarantee applies. Default: all tolerated faults. */
   readonly faults?: readonly FaultName[];
-  /** Seconds within which that shows in real runs. Left out: as many as usual. */
+  /** The seconds that a real (not simulated) run needs to show the predicted result. Default: the usual limit. */
   readonly timeLimit?: number;
-  /** Why, in one sentence, with the source. */
+  /** The reason for the prediction, in one sentence, with its source. */
   readonly theory: string;
 }
 
-/** What must hold of the nodes' own state, over all nodes of one run. */
+/** Properties of the nodes' internal state that must hold across all nodes of a run. */
 export interface Invariants {
   /**
-   * To be called after every event of every node; another program under the same name is a new incarnation.
+   * Call this after every event of every node. A new program object for the same node is a new incarnation.
    *
-   * @returns a sentence on the first property that does not hold, beginning with its name: `one-leader-a-term: n1 and n3
-   * both lead term 4`. Null: all hold.
+   * @returns a description of the first violation, or null. It starts with the invariant's name, as in
+   * `one-leader-a-term: n1 and n3 both lead term 4`.
    */
   observe(node: NodeId, program: NodeProgram): string | null;
 }
 
-/** A class of event handlers, ours: it runs on every driver. */
+/** A built-in node program: a class of event handlers that runs on every driver. */
 export interface Program {
   readonly kind: "program";
   readonly create: ProgramFactory;
-  /** The module that runs it on the stdio host, as a path below the compiled root. */
+  /** The module that runs the program on the stdio host, relative to the root of the compiled output. */
   readonly entry: string;
-  /** What runs under the identity of a node that lies, and tells as `lies` how often it did; left out: none does. */
+  /** Creates a Byzantine node, which reports its number of misbehaviors as `lies`. Default: there is none. */
   readonly createLiar?: ProgramFactory;
-  /** What the simulator looks at after every event of a run. */
+  /** The invariants that the simulator checks after every event. */
   readonly invariants?: () => Invariants;
-  /** Whether its nodes note `blocked` and `unblocked` (`harness/core/blocking.ts`); left out: nothing of it waits like that. */
+  /** Whether nodes note `blocked` and `unblocked` events (`harness/core/blocking.ts`). Default: they never block. */
   readonly notesBlocking?: boolean;
-  /** How wrong the speed of monotonic clocks may be, in microseconds a second; left out: it counts on right ones. */
+  /** The tolerated drift of monotonic clocks, in microseconds per second. Default: no drift is tolerated. */
   readonly clockDriftPpm?: (settings: Settings) => number;
 }
 
@@ -117,76 +114,76 @@ export interface Binary {
   readonly args: readonly string[];
 }
 
-/** What its nodes were made of is not here: there is only the record of a run. */
+/** The nodes' implementation is unavailable. Only the record of a run exists. */
 interface Absent {
   readonly kind: "absent";
 }
 
-/** What is tested. */
+/** A system under test. */
 export interface System {
   readonly name: string;
   readonly summary: string;
   readonly nodes: Program | Server | Binary | Absent;
-  /** The configuration that it stands in; left out: it is built in, or a program that was named by its path. */
+  /** The configuration file that defines the system. Absent for built-in systems and programs given by path. */
   readonly config?: string;
   readonly bugs: readonly PlantedBug[];
   readonly settings: readonly Setting[];
-  /** @throws UsageError for settings (`--set key=value`) that its nodes would refuse. */
+  /** @throws UsageError for settings (`--set key=value`) that the nodes would reject. */
   readonly checkSettings: (settings: Settings) => void;
-  /** Workloads that suit it; the first is the default. Null: any that its nodes understand, and who knows which. */
+  /** The supported workloads. The first is the default. Null: unknown, so any workload is accepted. */
   readonly workloads: readonly string[] | null;
   /**
-   * Those of them that suit these settings, the first by default: with others its clients would misread its answers, so they
-   * are refused. Left out: all suit all settings.
+   * The workloads that are compatible with these settings; the first is the default. Others are rejected, because their
+   * clients would misread the responses. Default: all workloads suit all settings.
    *
-   * @param settings such as {@link System.checkSettings} lets pass.
+   * @param settings settings that {@link System.checkSettings} accepts.
    */
   readonly workloadsFor?: (settings: Settings) => readonly string[];
   /**
-   * @param settings such as {@link System.checkSettings} lets pass.
-   * @param workload what clients do: of locks, a system may promise less than of values. Left out: anything.
+   * @param settings settings that {@link System.checkSettings} accepts.
+   * @param workload a guarantee can depend on the workload, such as a weaker one for locks. Default: any workload.
    */
   readonly claimOf: (settings: Settings, workload?: string) => Claim;
-  /** What there is to compare; left out: nothing. */
+  /** The configurations that `hunt --every-configuration` compares. Default: none. */
   readonly configurations?: readonly Configuration[];
-  /** How many nodes are usual; left out: five. */
+  /** The default number of nodes. Default: 5. */
   readonly nodeCount?: number;
-  /** What runs of a built-in system get where their flags do not say otherwise: who misses others late needs long faults. */
+  /** Defaults for the run flags. For example, a system with slow failure detection needs long faults. */
   readonly runDefaults?: {
     readonly concurrency?: string;
-    /** Seconds, as the time limit. */
+    /** In seconds, like `timeLimit`. */
     readonly nemesisInterval?: number;
     readonly timeLimit?: number;
   };
-  /** So long its clients may wait until somebody leads again: faults that lose a leader last longer. Left out: a second. */
+  /** Maximum time to elect a new leader. Faults that remove a leader last longer than this. Default: 1 second. */
   readonly failoverMs?: number;
-  /** So long a node may stay out after a fault, while the others serve: the next fault waits. Left out: no time. */
+  /** Maximum time for a node to rejoin after a fault. The next fault waits this long. Default: 0. */
   readonly rejoinMs?: number;
-  /** How the members of a program of ours are changed; absent: they are the same from start to end. */
+  /** The admin operations of a built-in program. Default: the membership never changes. */
   readonly administration?: Administration;
-  /** Whether any of its nodes ever says that it leads; left out: they do. */
+  /** Whether nodes ever report being the leader. Default: true. */
   readonly hasLeaders?: boolean;
-  /** Whether a request that comes again, under the same client and `msg_id`, to whatever node, is carried out once. */
+  /** Whether a retried request (same client and `msg_id`) is executed only once, whichever node receives it. */
   readonly carriesOutOnce?: boolean;
-  /** The nodes of which a majority must be whole for the system to serve; left out: all. */
+  /** The voting nodes, a majority of which must be healthy for the system to be available. Default: all nodes. */
   readonly votersOf?: (nodes: readonly NodeId[], settings: Settings) => readonly NodeId[];
-  /** How many of its voters must be whole for it to serve; left out: a majority. */
+  /** The number of voters that must be healthy for the system to be available. Default: a majority. */
   readonly neededToServe?: (voterCount: number, settings: Settings) => number;
   /**
-   * Where clients ask all nodes at once: how many have to give the same answer before it is believed. Null, or left out: they ask
-   * one node, and believe it.
+   * For clients that send each request to all nodes: the number of matching responses that they wait for. Null or
+   * absent: a client sends to one node and trusts its response.
    */
   readonly answersWanted?: (nodeCount: number, settings: Settings) => number | null;
   /**
-   * What must be whole for it to serve all clients: a majority of its voters, or all nodes. Where it is all, hunts demand
-   * no progress of a part, but let everything heal and look at what is left. Left out: a majority.
+   * Which nodes must be healthy to serve all clients: a majority of the voters (the default), or all nodes. With `all`,
+   * hunts do not require progress from a subset. They heal all faults and then check the final state.
    */
   readonly servesWhenWhole?: "majority" | "all";
-  /** Settings for one of many runs that try out all there is: none, or any within what is promised. */
+  /** Samples settings for one run of a hunt. The result can be empty, and never changes the guarantee. */
   readonly drawSettings?: (stream: Random, nodeCount: number) => Settings;
 }
 
-/** A system whose nodes are a program of ours. */
+/** A system whose nodes are a built-in program. */
 export type BuiltIn = System & {
   readonly nodes: Program;
   readonly workloads: readonly string[];

@@ -18,7 +18,7 @@ const ALL: readonly Dot[] = ["n1", "n2"].flatMap((node) =>
 const has = (set: readonly Dot[], [node, count]: Dot) =>
   set.some((other) => other[0] === node && other[1] === count);
 
-test("tutorial: events in a row are one number, one with a gap before it stands alone", () => {
+test("tutorial: consecutive events are compacted into the vector, and an event after a gap stays a dot", () => {
   const some = withDots(EMPTY_CONTEXT, [
     ["n1", 1],
     ["n1", 2],
@@ -44,7 +44,7 @@ test("a context is the set of its dots, and a merge is their union", () => {
   );
 });
 
-test("the next event of a node is new, and later than all of its own", () => {
+test("a node's next dot is later than all of its earlier dots", () => {
   fc.assert(
     fc.property(dots, (known) => {
       const [node, count] = nextDot(withDots(EMPTY_CONTEXT, known), "n1");

@@ -8,17 +8,17 @@ import {
   versionVectorSchema,
 } from "./version-vector.ts";
 
-/** One event: the `count`th of its node, counted from 1. */
+/** Identifies an event by its node and that node's event count, starting at 1. */
 export type Dot = readonly [node: NodeId, count: number];
 
 /**
- * A set of events, exact also where some are missing: all events up to `vector`, and those of `dots` beyond it (Almeida,
- * Shoker, Baquero, "Delta state replicated data types", 2018). A version vector alone would claim the missing ones too,
- * and what is wrongly believed seen gets lost. JSON as it is; equal sets are equal JSON.
+ * An exact set of events that can have gaps: all events up to `vector`, plus `dots` (Almeida, Shoker, Baquero, "Delta
+ * state replicated data types", 2018). A version vector alone would also cover the gaps, and an update that is wrongly
+ * treated as seen gets lost. It is plain JSON, and equal sets have equal JSON.
  */
 export type DotContext = {
   readonly vector: VersionVector;
-  /** None that `vector` has or could take in; ascending. */
+  /** Sorted. Excludes every dot that `vector` covers or that directly follows it. */
   readonly dots: readonly Dot[];
 };
 
@@ -39,16 +39,16 @@ export function withDots({ vector, dots }: DotContext, more: readonly Dot[]): Do
   return compact(vector, [...dots, ...more]);
 }
 
-/** What either of them has seen: the left one itself where the right one has no news. */
+/** The union of two contexts. Returns `left` itself if `right` adds nothing. */
 export function mergeContexts(left: DotContext, right: DotContext): DotContext {
   const vector = mergeVectors(left.vector, right.vector);
-  const isNews = vector !== left.vector || right.dots.some((dot) => !hasSeen(left, dot));
-  return isNews ? compact(vector, [...left.dots, ...right.dots]) : left;
+  const hasNewEvents = vector !== left.vector || right.dots.some((dot) => !hasSeen(left, dot));
+  return hasNewEvents ? compact(vector, [...left.dots, ...right.dots]) : left;
 }
 
 /**
- * The next event of a node. Unique only if the context has all events that this node ever made: a node that forgets some
- * of its own (a write that was acknowledged before it was durable) gives one name to two events, and loses one of them.
+ * The next dot of a node. It is unique only if the context holds all of that node's earlier events. A node that forgets
+ * one (by acknowledging a write before it is durable) reuses the dot, and one of the two events is lost.
  */
 export function nextDot({ vector, dots }: DotContext, node: NodeId): Dot {
   let last = countOf(vector, node);

@@ -6,7 +6,7 @@ const KEYS = Array.from({ length: 4_000 }, (_, n) => `k${n}`);
 const nodeCount = fc.integer({ min: 1, max: 8 });
 const nodesOf = (count: number) => Array.from({ length: count }, (_, i) => `n${i + 1}`);
 
-test("tutorial: three different nodes keep a key, the same ones wherever it is asked", () => {
+test("tutorial: a key maps to three distinct nodes, regardless of the order of the node list", () => {
   const ring = new HashRing(["n1", "n2", "n3", "n4", "n5"], 64);
   const list = ring.preferenceList("cart-7", 3);
   expect(new Set(list).size).toBe(3);
@@ -17,7 +17,7 @@ test("tutorial: three different nodes keep a key, the same ones wherever it is a
   expect(ring.without(coordinator).preferenceList("cart-7", 2)).toEqual(list.slice(1));
 });
 
-test("a list has as many nodes as there are, and a shorter list begins a longer one", () => {
+test("a preference list is capped at the node count, and a shorter list is a prefix of a longer one", () => {
   fc.assert(
     fc.property(nodeCount, fc.integer({ min: 1, max: 12 }), fc.string(), (nodes, count, key) => {
       const ring = new HashRing(nodesOf(nodes), 8);
@@ -29,7 +29,7 @@ test("a list has as many nodes as there are, and a shorter list begins a longer 
   );
 });
 
-test("a node that joins only takes, one that leaves only gives", () => {
+test("a joining node only gains keys, and a leaving node only gives them up", () => {
   fc.assert(
     fc.property(nodeCount, fc.string(), (nodes, key) => {
       const ring = new HashRing(nodesOf(nodes), 16);
@@ -41,7 +41,7 @@ test("a node that joins only takes, one that leaves only gives", () => {
   );
 });
 
-test("shares are fair, and the newcomer takes its share from all others alike", () => {
+test("keys are spread evenly, and a new node takes keys from every other node", () => {
   const ring = new HashRing(nodesOf(4), 256);
   const ownerOf = (of: HashRing, key: string) => of.preferenceList(key, 1)[0] ?? "";
   const owners = KEYS.map((key) => ownerOf(ring, key));
@@ -58,7 +58,7 @@ test("shares are fair, and the newcomer takes its share from all others alike", 
   expect(givers).toEqual(new Set(ring.nodes));
 });
 
-test("the same on every machine and Node version", () => {
+test("placement is the same on every machine and Node version", () => {
   const ring = new HashRing(nodesOf(5), 8);
   expect(["a", "b", "c"].map((key) => ring.preferenceList(key, 3).join())).toMatchInlineSnapshot(`
     [
@@ -69,6 +69,6 @@ test("the same on every machine and Node version", () => {
   `);
 });
 
-test("of no nodes, nobody keeps a key", () => {
+test("an empty ring gives an empty preference list", () => {
   expect(new HashRing([], 8).preferenceList("a", 3)).toEqual([]);
 });

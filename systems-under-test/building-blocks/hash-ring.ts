@@ -9,19 +9,19 @@ interface Point {
 }
 
 /**
- * Consistent hashing with virtual nodes (Karger et al. 1997; Dynamo, DeCandia et al. 2007, section 4.2): which nodes keep
- * a key. Each node stands at as many places of the ring as it has virtual nodes, and its places depend on its name alone:
- * when a node joins or leaves, only the keys that it takes or gives up move. Immutable.
+ * Consistent hashing with virtual nodes, which assigns keys to nodes (Karger et al. 1997; Dynamo, DeCandia et al. 2007,
+ * section 4.2). A node's positions on the ring depend only on its name, so a node that joins or leaves moves only the
+ * keys that it gains or gives up. Immutable.
  */
 export class HashRing {
-  /** In ascending order of their names. */
+  /** Sorted by name. */
   readonly nodes: readonly NodeId[];
   readonly #virtualNodeCount: number;
   readonly #points: readonly Point[];
 
-  /** @param virtualNodeCount places of each node; with 64 the largest share is seldom above 1.5 times the mean. */
+  /** @param virtualNodeCount positions per node. With 64, the largest share rarely exceeds 1.5 times the mean. */
   constructor(nodes: Iterable<NodeId>, virtualNodeCount: number) {
-    assert(virtualNodeCount >= 1, `a node of the ring has ${virtualNodeCount} places`);
+    assert(virtualNodeCount >= 1, `need at least 1 virtual node, got ${virtualNodeCount}`);
     this.nodes = [...new Set(nodes)].sort();
     this.#virtualNodeCount = virtualNodeCount;
     this.#points = this.nodes
@@ -30,8 +30,8 @@ export class HashRing {
   }
 
   /**
-   * The first `count` different nodes clockwise from the key: its first node coordinates, the others keep copies. All
-   * nodes when there are no more.
+   * The first `count` distinct nodes clockwise from the key, or all nodes if there are fewer. The first node
+   * coordinates, and the others store replicas.
    */
   preferenceList(key: string, count: number): readonly NodeId[] {
     const found: NodeId[] = [];
@@ -55,7 +55,7 @@ export class HashRing {
     );
   }
 
-  /** The index of the first point at or after a position; behind the last one comes the first. */
+  /** The index of the first point at or after `position`. Callers wrap around past the last point. */
   #firstFrom(position: number): number {
     let low = 0;
     let high = this.#points.length;

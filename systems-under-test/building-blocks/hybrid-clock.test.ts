@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { compareTimestamps, HYBRID_START, type HybridTime, receive, tick } from "./hybrid-clock.ts";
 
-test("tutorial: wall clock time, except where causes would come after their effects", () => {
+test("tutorial: the clock follows wall time unless that would violate causality", () => {
   const sent = tick(HYBRID_START, 1_000);
   expect(sent).toEqual({ wallMs: 1_000, logical: 0 });
   const receiverIsSlow = receive(HYBRID_START, sent, 990, 500);
@@ -22,7 +22,7 @@ const action = fc.record({
   skewMs: fc.integer({ min: -50, max: 50 }),
 });
 
-test("later than all causes, and never further ahead than the fastest clock", () => {
+test("a time is later than its causes and never ahead of the fastest clock", () => {
   fc.assert(
     fc.property(fc.array(action, { maxLength: 40 }), (actions) => {
       const clocks: HybridTime[] = [HYBRID_START, HYBRID_START, HYBRID_START];

@@ -2,13 +2,13 @@ import { z } from "zod";
 import type { NodeId } from "../../harness/core/ids.ts";
 
 /**
- * A time of a hybrid logical clock (Kulkarni et al., "Logical physical clocks", 2014, figure 5): `wallMs` is the highest wall
- * clock that this event knows of, `logical` counts the events that share it. An event is later than all that caused it, and
- * `wallMs` is never further from the true time than the worst clock.
+ * A hybrid logical clock value (Kulkarni et al., "Logical physical clocks", 2014, figure 5). `wallMs` is the highest
+ * wall-clock time known to the event, and `logical` orders events with the same `wallMs`. An event is later than all of
+ * its causes, and `wallMs` is never further from true time than the worst clock.
  */
 export type HybridTime = { readonly wallMs: number; readonly logical: number };
 
-/** With the node that gave it, no two are equal. */
+/** The node ID makes every timestamp unique. */
 export type HybridTimestamp = HybridTime & { readonly node: NodeId };
 
 const hybridTimeShape = {
@@ -23,18 +23,18 @@ export const hybridTimestampSchema: z.ZodType<HybridTimestamp> = z.object({
 
 export const HYBRID_START: HybridTime = { wallMs: 0, logical: 0 };
 
-/** The time of a local event, or of a message that is sent. */
+/** Advances the clock for a local event or a sent message. */
 export function tick(last: HybridTime, nowMs: number): HybridTime {
   if (nowMs > last.wallMs) return { wallMs: nowMs, logical: 0 };
   return { wallMs: last.wallMs, logical: last.logical + 1 };
 }
 
 /**
- * The time after a message came in that carried `other`.
+ * Advances the clock for a received message with the time `other`.
  *
- * @param maxDriftMs how far ahead of the own wall clock the other may be. One node whose clock jumps ahead would
- * otherwise drag all others along, for ever.
- * @returns null when it is further ahead: the message should be refused.
+ * @param maxDriftMs how far `other` may be ahead of the local wall clock. Without this limit, one node whose clock
+ * jumps forward would permanently pull all other clocks with it.
+ * @returns null if `other` is too far ahead. The caller should then reject the message.
  */
 export function receive(
   last: HybridTime,

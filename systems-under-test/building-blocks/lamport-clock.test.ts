@@ -7,7 +7,7 @@ import {
   nextLamportTime,
 } from "./lamport-clock.ts";
 
-test("tutorial: an event is later than all that its node knows of", () => {
+test("tutorial: an event is later than all events that its node knows", () => {
   const first = nextLamportTime("n1", LAMPORT_START);
   const elsewhere = nextLamportTime("n2", LAMPORT_START);
   const after = nextLamportTime("n1", first, elsewhere);

@@ -1,6 +1,6 @@
 type Members = Readonly<Record<string, unknown>>;
 
-/** For checks of what was parsed from JSON that are many times faster than a schema, of what comes all the time. */
+/** For hand-written checks of parsed JSON on hot paths, where a zod schema is many times slower. */
 export function isObject(value: unknown): value is Members {
   return typeof value === "object" && value !== null;
 }

@@ -10,7 +10,7 @@ function treeOf(copy: Copy, depth?: number): MerkleTree {
   return tree;
 }
 
-/** Both sides take turns; every level goes through JSON. The keys in leaves that differ, and how many levels were sent. */
+/** Runs a comparison through JSON. Returns the keys in the differing leaves and the number of messages. */
 function exchange(first: MerkleTree, second: MerkleTree) {
   let message: MerkleLevel = first.level();
   for (let sent = 1; ; sent++) {
@@ -25,7 +25,7 @@ function exchange(first: MerkleTree, second: MerkleTree) {
   }
 }
 
-test("tutorial: two copies that differ in one key of a thousand find it in four messages", () => {
+test("tutorial: two replicas find one differing key among a thousand in four messages", () => {
   const copy = Object.fromEntries(Array.from({ length: 1_000 }, (_, n) => [`k${n}`, "v1"]));
   const [mine, theirs] = [treeOf(copy), treeOf(copy)];
   expect(exchange(mine, theirs)).toEqual({ keys: [], sent: 1 });
@@ -44,7 +44,7 @@ const copy = fc.dictionary(
   { maxKeys: 7 },
 );
 
-test("every key that differs is found, and equal copies are equal whatever their past", () => {
+test("every differing key is found, and equal replicas match regardless of their history", () => {
   fc.assert(
     fc.property(copy, copy, fc.integer({ min: 1, max: 4 }), (left, right, depth) => {
       const [mine, theirs] = [treeOf(left, depth), treeOf(right, depth)];

@@ -6,13 +6,13 @@ import { keyPosition, POSITION_COUNT } from "./key-position.ts";
 const BRANCHING = 16;
 const WORD = 0x1_0000_0000;
 
-/** Hashes of nodes of one level, under the nodes of the level above that differed. JSON as it is. */
+/** The hashes at one tree level below the parents that differed. Plain JSON. */
 export type MerkleLevel = {
   /** 0 is the root. */
   readonly level: number;
-  /** Indexes of nodes one level up, whose children were looked at; of the root: none. */
+  /** The indexes, one level up, of the nodes whose children are compared. Empty for the root. */
   readonly parents: readonly number[];
-  /** Ascending; nodes without a key below them are left out. */
+  /** Sorted by index. Nodes with no keys below them are omitted. */
   readonly hashes: readonly (readonly [index: number, hash: number])[];
 };
 
@@ -24,12 +24,12 @@ export const merkleLevelSchema: z.ZodType<MerkleLevel> = z.object({
   hashes: z.array(z.tuple([natural, natural])),
 });
 
-/** What comes of a peer's level. */
+/** The result of comparing a peer's level with the local tree. */
 export type MerkleAnswer =
   | { readonly kind: "equal" }
-  /** To be sent back. */
+  /** Send this level back to the peer. */
   | { readonly kind: "descend"; readonly level: MerkleLevel }
-  /** The leaves whose keys differ somehow: {@link MerkleTree.keysOf} names them. */
+  /** The leaves that differ. {@link MerkleTree.keysOf} lists their keys. */
   | { readonly kind: "leaves"; readonly leaves: readonly number[] };
 
 interface Entry {
@@ -38,26 +38,26 @@ interface Entry {
 }
 
 /**
- * Finds the keys in which two copies differ by exchanging few hashes (Merkle 1987; Dynamo, section 4.7). A leaf stands for a
- * range of key positions. The hash of a node is the xor of those of the keys below it, so a change costs one step a level;
- * a difference goes unseen with probability 2^-53, and this is no protection against malice.
+ * Finds the keys on which two replicas differ by exchanging a few hashes (Merkle 1987; Dynamo, section 4.7). A leaf
+ * covers a range of key positions. A node's hash is the XOR of the hashes of the keys below it, so an update costs one
+ * step per level. A difference is missed with probability 2^-53; the hash is not cryptographic.
  *
- * The comparison: one side sends `level()`, both take turns with `answer()` until it says equal or leaves. Both sides
- * may change meanwhile: what is missed then differs again the next time.
+ * To compare trees, one side sends `level()`, and the sides then alternate calling `answer()` until it returns `equal`
+ * or `leaves`. Both trees may change meanwhile: the next comparison finds any missed difference.
  *
- * Belongs to one node, and is changed in place.
+ * The tree is mutable and belongs to one node.
  */
 export class MerkleTree {
   readonly #depth: number;
   /** By key. */
   readonly #entries = new Map<string, Entry>();
-  /** By level, by index. Without a key below, there is no hash. */
+  /** Indexed by level, then by node index. A node with no keys below it has no entry. */
   readonly #hashes: readonly Map<number, number>[];
   readonly #leaves = new Map<number, Set<string>>();
 
-  /** @param depth levels below the root; there are 16^depth leaves. Both sides must have the same. */
+  /** @param depth levels below the root, giving 16^depth leaves. Both sides must use the same depth. */
   constructor(depth = 3) {
-    assert(depth >= 1 && depth <= 6, `a Merkle tree of depth ${depth}`);
+    assert(depth >= 1 && depth <= 6, `a Merkle tree needs a depth from 1 to 6, got ${depth}`);
     this.#depth = depth;
     this.#hashes = Array.from({ length: depth + 1 }, () => new Map());
   }
@@ -66,7 +66,7 @@ export class MerkleTree {
     return this.#entries.size;
   }
 
-  /** @param version any text that is equal exactly where the copies are: of a JSON value, its canonical form. */
+  /** @param version a string that is equal exactly when the values are equal, such as their canonical JSON. */
   set(key: string, version: string): void {
     this.delete(key);
     const leaf = Math.floor(keyPosition(key) / (POSITION_COUNT / BRANCHING ** this.#depth));
@@ -97,7 +97,7 @@ export class MerkleTree {
     return { level, parents, hashes };
   }
 
-  /** Compares a peer's level with the own one. @throws when the peer's tree is deeper than this one. */
+  /** Compares a peer's level with the local one. @throws if the peer's tree is deeper than this one. */
   answer({ level, parents, hashes }: MerkleLevel): MerkleAnswer {
     assert(level <= this.#depth, `level ${level} of a Merkle tree of depth ${this.#depth}`);
     const theirs = new Map(hashes);
@@ -109,7 +109,7 @@ export class MerkleTree {
     return { kind: "descend", level: this.level(level + 1, differing) };
   }
 
-  /** All own keys in these leaves, those that do not differ too. */
+  /** All local keys in these leaves, including keys that do not differ. */
   keysOf(leaves: readonly number[]): readonly string[] {
     return leaves.flatMap((leaf) => [...(this.#leaves.get(leaf) ?? [])]).sort();
   }
@@ -118,7 +118,7 @@ export class MerkleTree {
     return this.#hashes[level]?.get(index) ?? 0;
   }
 
-  /** Adds an entry to the hashes above it, or takes it out: xor does both. */
+  /** Adds an entry to the hashes above it or removes it: XOR does both. */
   #toggle({ leaf, hash }: Entry): void {
     let index = leaf;
     for (let level = this.#depth; level >= 0; level--) {
@@ -137,7 +137,7 @@ function indexesOf(level: number, parents: readonly number[]): readonly number[]
   );
 }
 
-/** Of integers of up to 53 bits. */
+/** XOR for integers of up to 53 bits. */
 function xor(left: number, right: number): number {
   const high = Math.floor(left / WORD) ^ Math.floor(right / WORD);
   return high * WORD + ((left ^ right) >>> 0);

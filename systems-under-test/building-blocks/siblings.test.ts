@@ -10,7 +10,7 @@ import {
   writeSibling,
 } from "./siblings.ts";
 
-test("tutorial: concurrent writes stay side by side until somebody has seen both", () => {
+test("tutorial: concurrent writes remain siblings until a write has seen both", () => {
   const milk = writeSibling(NO_SIBLINGS, { value: "milk", context: EMPTY_CONTEXT }, "n1").state;
   const eggs = writeSibling(NO_SIBLINGS, { value: "eggs", context: EMPTY_CONTEXT }, "n2").state;
   const both = mergeSiblings(milk, eggs);
@@ -40,12 +40,12 @@ const step = fc.oneof(
   fc.record({ kind: fc.constant("merge" as const), at: node, from: node }),
 );
 
-/** The twin: a node is a set of writes, and each write says which ones it replaces. */
+/** The reference model: a node is a set of writes, and each write lists the writes that it replaces. */
 interface Twin {
   readonly known: ReadonlySet<number>;
 }
 
-test("a twin that remembers every write ever made reads the same", () => {
+test("reads match a reference model that keeps every write", () => {
   fc.assert(
     fc.property(fc.array(step, { maxLength: 30 }), (steps) => {
       const replaces: (readonly number[])[] = [];
@@ -79,7 +79,7 @@ test("a twin that remembers every write ever made reads the same", () => {
   );
 });
 
-test("merging is commutative, associative and idempotent, and JSON carries states", () => {
+test("merge is commutative, associative and idempotent, and states survive a JSON round trip", () => {
   const state = fc.array(step, { maxLength: 20 }).map((steps) => {
     const states: Siblings[] = NODES.map(() => NO_SIBLINGS);
     let context = EMPTY_CONTEXT;

@@ -19,13 +19,13 @@ import { jsonSchema } from "./json-schema.ts";
 type Sibling = { readonly dot: Dot; readonly value: Json };
 
 /**
- * A register that keeps concurrent writes side by side until a write that has seen them replaces them. Each value stands
- * under its own dot, so two clients that write through one node with the same context leave two values, and a value that
- * was replaced never comes back: with one version vector a node they would overwrite each other or multiply without end
- * ("sibling explosion"; Preguica et al., "Dotted version vectors", 2010). JSON as it is; equal states are equal JSON.
+ * A multi-value register: it keeps concurrent writes as siblings until a write that has seen them replaces them. Each
+ * value has its own dot, so two clients that write through one node with the same context leave two values, and a
+ * replaced value never returns. With one version vector entry per node, such writes would overwrite each other or
+ * multiply without bound ("sibling explosion"; Preguica et al., "Dotted version vectors", 2010).
  */
 export type Siblings = {
-  /** All writes known, replaced ones too. */
+  /** All known writes, including replaced ones. */
   readonly context: DotContext;
   /** Ascending by dot. */
   readonly siblings: readonly Sibling[];
@@ -40,20 +40,20 @@ export const NO_SIBLINGS: Siblings = { context: EMPTY_CONTEXT, siblings: [] };
 
 export interface SiblingWrite {
   readonly value: Json;
-  /** What the writer has seen: the context that its last read or write came with; {@link EMPTY_CONTEXT}: nothing. */
+  /** The context returned by the writer's last read or write, or {@link EMPTY_CONTEXT} if it has seen nothing. */
   readonly context: DotContext;
 }
 
 export interface Written {
   readonly state: Siblings;
-  /** What the writer has seen now: what it had, and its own write; not what else the node holds. */
+  /** The writer's new context: its old context plus this write. It excludes the node's other siblings. */
   readonly context: DotContext;
 }
 
 /**
- * Replaces what the writer has seen, and nothing else.
+ * Replaces exactly the siblings that the writer has seen.
  *
- * @param node whose event this is. `state` must hold all of its events on this key: see {@link nextDot}.
+ * @param node the node that assigns the dot. `state` must hold all its events for this key: see {@link nextDot}.
  */
 export function writeSibling(
   state: Siblings,
@@ -70,18 +70,18 @@ export function writeSibling(
 }
 
 /**
- * A sibling that one side lacks stays, unless that side has seen it: then it was replaced there. The left one itself where the
- * right one has no news.
+ * Keeps a sibling that one side lacks, unless that side has seen it and therefore replaced it. Returns `left` itself if
+ * `right` adds nothing.
  */
 export function mergeSiblings(left: Siblings, right: Siblings): Siblings {
   const inRight = new Set(right.siblings.map(({ dot }) => dot.join()));
   const kept = left.siblings.filter(
     ({ dot }) => inRight.has(dot.join()) || !hasSeen(right.context, dot),
   );
-  const news = right.siblings.filter(({ dot }) => !hasSeen(left.context, dot));
+  const added = right.siblings.filter(({ dot }) => !hasSeen(left.context, dot));
   const context = mergeContexts(left.context, right.context);
   const isSame = context === left.context && kept.length === left.siblings.length;
-  return isSame && news.length === 0 ? left : { context, siblings: inOrder([...kept, ...news]) };
+  return isSame && added.length === 0 ? left : { context, siblings: inOrder([...kept, ...added]) };
 }
 
 export function siblingValues({ siblings }: Siblings): readonly Json[] {

@@ -3,7 +3,7 @@ import { START_BALANCE } from "../../harness/core/accounts.ts";
 import { canonicalJson, type Json } from "../../harness/core/json.ts";
 import type { Body } from "../../harness/node/message.ts";
 
-/** What a store that knows `txn` can be asked; the first is the default. */
+/** The workloads for a store that supports `txn` requests. The first is the default. */
 export const TRANSACTION_WORKLOADS = [
   "list-append",
   "rw-register",
@@ -15,17 +15,17 @@ export const TRANSACTION_WORKLOADS = [
   "bank",
 ] as const;
 
-/** The text of a key. */
+/** A key as canonical JSON. */
 export type Key = string;
 
 export interface Read {
   readonly kind: "r";
   readonly key: Key;
-  /** As the client named it. */
+  /** The key as the client sent it. */
   readonly name: Json;
 }
 
-/** A type and no interface: commits are written to disks as JSON. */
+/** A type alias rather than an interface, so that it is assignable to `Json`: commits are written to disk. */
 export type Write = {
   readonly kind: "append" | "w";
   readonly key: Key;
@@ -33,7 +33,7 @@ export type Write = {
   readonly value: Json;
 };
 
-/** Changes the balance of an account, unless it would fall below zero: then the transaction fails. */
+/** Adds to an account's balance. The transaction fails if the balance would become negative. */
 export interface Add {
   readonly kind: "add";
   readonly key: Key;
@@ -48,7 +48,7 @@ const operationSchema = z
     z.tuple([z.enum(["r", "append", "w"]), z.json(), z.json()]),
     z.tuple([z.literal("add"), z.json(), z.number().int()]),
   ])
-  .refine(([, key]) => key !== null, "a key is not null")
+  .refine(([, key]) => key !== null, "a key must not be null")
   .transform((operation): Operation => {
     const [kind, name, value] = operation;
     const key = canonicalJson(name);
@@ -57,22 +57,23 @@ const operationSchema = z
   });
 const txnSchema = z.array(operationSchema).readonly();
 
-/** The micro-operations of a request, or the error with which it is refused. */
+/** Parses the micro-operations of a request, or returns the error reply that rejects it. */
 export function parseTransaction(
   body: Body,
 ): { readonly operations: readonly Operation[] } | { readonly refused: Body } {
-  if (body.type !== "txn") return refused(10, `this store knows txn, not '${body.type}'`);
+  if (body.type !== "txn")
+    return refused(10, `this store does not support '${body.type}' requests; use txn`);
   const parsed = txnSchema.safeParse(body.txn);
   if (parsed.success) return { operations: parsed.data };
   const [issue] = parsed.error.issues;
   const place = issue === undefined || issue.path.length === 0 ? "" : `[${issue.path.join("][")}]`;
   return refused(
     12,
-    `txn${place}: ${issue?.message}; it is a list of ["r", key, null], ["append", key, value], ["w", key, value] and ["add", key, whole number]`,
+    `txn${place}: ${issue?.message}; expected a list of ["r", key, null], ["append", key, value], ["w", key, value] and ["add", key, integer]`,
   );
 }
 
-/** What a key holds after these writes. A list that does not exist is null, and so is a register. */
+/** A key's value after these writes. A missing list or register is null. */
 export function applied(before: Json, writes: readonly Write[]): Json {
   let value = before;
   for (const write of writes)
@@ -81,7 +82,7 @@ export function applied(before: Json, writes: readonly Write[]): Json {
   return value;
 }
 
-/** What an account holds after this much was added. */
+/** An account's balance after adding `delta`. */
 export function balanceAfter(before: Json, delta: number): number {
   return (typeof before === "number" ? before : START_BALANCE) + delta;
 }

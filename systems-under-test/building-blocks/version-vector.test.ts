@@ -18,7 +18,7 @@ const vector = fc
   .array(fc.nat({ max: 3 }), { minLength: 3, maxLength: 3 })
   .map((counts) => vectorOf(...counts));
 
-test("tutorial: what happened before what, and what nobody can order", () => {
+test("tutorial: version vectors distinguish ordered events from concurrent ones", () => {
   const [a, b, both, other] = [
     vectorOf(2, 0, 0),
     vectorOf(1, 2, 0),
@@ -33,7 +33,7 @@ test("tutorial: what happened before what, and what nobody can order", () => {
   expect(mergeVectors(a, b)).toEqual(vectorOf(2, 2, 0));
 });
 
-test("comparing is what counting one by one says", () => {
+test("comparison agrees with comparing each node's count", () => {
   const byHand = (left: VersionVector, right: VersionVector): VersionOrder => {
     const signs = ["n1", "n2", "n3"].map((n) => Math.sign((left[n] ?? 0) - (right[n] ?? 0)));
     const [isLess, isMore] = [signs.includes(-1), signs.includes(1)];
@@ -57,7 +57,7 @@ test("a merge is the least vector that covers both", () => {
   );
 });
 
-test("an event is after everything that its node knew", () => {
+test("an event is later than everything that its node knew", () => {
   fc.assert(
     fc.property(vector, (known) => {
       expect(compareVectors(known, increment(known, "n2"))).toBe("before");
@@ -65,7 +65,7 @@ test("an event is after everything that its node knew", () => {
   );
 });
 
-test("a vector from outside has no zeros and no fractions", () => {
+test("the schema rejects zeros and fractions", () => {
   expect(versionVectorSchema.safeParse({ n1: 3 }).success).toBe(true);
   for (const bad of [{ n1: 0 }, { n1: 1.5 }, { n1: "3" }, [3]])
     expect(versionVectorSchema.safeParse(bad).success).toBe(false);

@@ -2,8 +2,8 @@ import { z } from "zod";
 import type { NodeId } from "../../harness/core/ids.ts";
 
 /**
- * How many events of each node are known (Parker et al. 1983). JSON as it is. A node that is not named has 0, and none is
- * named with 0, so equal vectors are equal JSON.
+ * The number of known events per node (Parker et al. 1983), as plain JSON. A missing node counts as 0 and zeros are
+ * never stored, so equal vectors have equal JSON.
  */
 export type VersionVector = Readonly<Record<NodeId, number>>;
 
@@ -12,7 +12,7 @@ export const versionVectorSchema: z.ZodType<VersionVector> = z.record(
   z.number().int().positive(),
 );
 
-/** `before`: the left one knows less. `concurrent`: each knows something that the other does not. */
+/** `before`: the left vector has a strict subset of the events. `concurrent`: each has events the other lacks. */
 export type VersionOrder = "equal" | "before" | "after" | "concurrent";
 
 export const EMPTY_VECTOR: VersionVector = {};
@@ -25,12 +25,12 @@ export function compareVectors(left: VersionVector, right: VersionVector): Versi
   return isAbove ? "after" : "concurrent";
 }
 
-/** True when the left one knows all that the right one knows. */
+/** Whether `left` includes every event of `right`. */
 export function covers(left: VersionVector, right: VersionVector): boolean {
   return Object.entries(right).every(([node, count]) => countOf(left, node) >= count);
 }
 
-/** What either of them knows: the left one itself where the right one has no news. */
+/** The pointwise maximum. Returns `left` itself if `right` adds nothing. */
 export function mergeVectors(left: VersionVector, right: VersionVector): VersionVector {
   let merged: Record<NodeId, number> | null = null;
   for (const [node, count] of Object.entries(right)) {
@@ -41,7 +41,7 @@ export function mergeVectors(left: VersionVector, right: VersionVector): Version
   return merged ?? left;
 }
 
-/** One more event of a node. */
+/** Adds one event of `node`. */
 export function increment(vector: VersionVector, node: NodeId): VersionVector {
   return { ...vector, [node]: countOf(vector, node) + 1 };
 }

@@ -1,64 +1,65 @@
-/** Mistakes that can be switched on. */
+/** The planted bugs of coordination, each with its source. */
 export const COORDINATION_BUGS = [
-  /** After a crash it counts as up to date, and is not (ZOOKEEPER-4643). */
+  /** After a crash, the follower wrongly appears to be up to date (ZOOKEEPER-4643). */
   {
     name: "epoch-before-history",
-    summary: "a follower enters an epoch before the history that belongs to it is on its disk",
+    summary: "a follower records a new epoch before that epoch's history is on its disk",
   },
-  /** It acknowledges that history first, and writes it afterwards (ZOOKEEPER-4646). */
+  /** A follower acknowledges the leader's history before writing it (ZOOKEEPER-4646). */
   {
     name: "ack-before-sync",
-    summary: "followers acknowledge at once what is synced every 300 ms",
+    summary: "followers acknowledge proposals immediately but sync their disks only every 300 ms",
     faults: ["power-loss"],
     faultTargets: { "power-loss": ["all", "majority"] },
   },
-  /** It was the node with the longest history, and had missed the election (ZOOKEEPER-1154). */
+  /** The node with the longest history missed the election and kept its extra entries (ZOOKEEPER-1154). */
   {
     name: "never-truncates",
-    summary: "a follower keeps what it has beyond the history of its leader",
+    summary: "a follower keeps log entries that are not in its leader's history",
     found: { seed: 13, as: "total-order" },
   },
-  /** Zab paper, Algorithm 1: the history of the new epoch is the latest that a majority has. */
+  /** Zab paper, Algorithm 1: a new epoch starts from the most recent history in a majority. */
   {
     name: "leads-from-behind",
-    summary: "whoever has the highest name leads, though others have later changes",
+    summary: "the node with the highest name becomes leader even if other nodes have newer changes",
     found: { seed: 8, as: "delivery-undone" },
   },
-  /** A leader must make sure that it still is one (ZOOKEEPER-1675: "Make sync a quorum operation"). */
+  /** A leader must confirm that it is still the leader (ZOOKEEPER-1675: "Make sync a quorum operation"). */
   {
     name: "sync-asks-nobody",
-    summary: "a leader that has lost its followers goes on, and takes its own state for the latest",
+    summary:
+      "a leader that has lost its quorum keeps serving synced reads from its own stale state",
     settings: { reads: "sync" },
     faults: ["partition", "pause"],
   },
-  /** ClickHouse Keeper did not look at what its clients had seen (https://github.com/ClickHouse/ClickHouse/pull/90016). */
+  /** ClickHouse Keeper ignored the last zxid its clients had seen (https://github.com/ClickHouse/ClickHouse/pull/90016). */
   {
     name: "takes-anybody",
-    summary: "a node that is behind serves clients who have seen more than itself",
+    summary: "a lagging node serves clients that have already seen newer state",
     runTimeMs: 2_500,
   },
   /** "Atomicity: updates either succeed or fail, no partial results" (ZooKeeper's overview). */
   {
     name: "multi-in-parts",
-    summary: "what came before the operation that fails stays done",
+    summary: "a failed multi request keeps the effects of the operations before the failing one",
     workload: "configuration",
   },
   /** "A client will see a watch event for a znode it is watching before seeing the new data" (ZooKeeper's guide for programmers). */
   {
     name: "data-before-watch",
-    summary: "watchers hear of a change one answer late, after they have seen what came of it",
+    summary: "watch notifications arrive one response late, after the client has seen the new data",
     workload: "configuration",
   },
-  /** The counter of a parent only goes up (ZooKeeper's guide for programmers, on sequence nodes). */
+  /** A parent's sequence counter only increases (ZooKeeper Programmer's Guide, on sequence nodes). */
   {
     name: "number-from-children",
-    summary: "sequential znodes are numbered by how many there are, so numbers come again",
+    summary: "sequential znodes are numbered by the current child count, so numbers are reused",
     workload: "smallest-node",
   },
   /** Ephemeral znodes outlived their clients (ZOOKEEPER-2355, ZOOKEEPER-4837). */
   {
     name: "sessions-for-ever",
-    summary: "a new leader never ends sessions of clients that it has not heard of itself",
+    summary: "a new leader never expires the sessions of clients that have not contacted it",
     workload: "group",
     showsInTheEnd: true,
   },

@@ -2,24 +2,24 @@ import { z } from "zod";
 import { jsonSchema } from "../building-blocks/json-schema.ts";
 
 const path = z.string().regex(/^(\/[^/]+)+$/, "expected a path such as /app/lock");
-/** The change fails unless the znode has been changed so often. Null: whatever it is. */
+/** The operation fails unless the znode has this version. Null matches any version. */
 const version = z.number().int().nullable().default(null);
 
-/** One step of a change. */
+/** One operation of a command. */
 export const operationSchema = z.discriminatedUnion("op", [
   z.object({
     op: z.literal("create"),
     path,
     data: jsonSchema.default(null),
-    /** It goes with the session of whoever creates it. */
+    /** An ephemeral znode is deleted when the session that created it ends. */
     ephemeral: z.boolean().default(false),
-    /** A number that its parent never gave before is put behind its name. */
+    /** Appends a number that is unique within the parent to the znode's name. */
     sequential: z.boolean().default(false),
   }),
   z.object({ op: z.literal("delete"), path, version }),
   z.object({ op: z.literal("set"), path, data: jsonSchema, version }),
   z.object({ op: z.literal("check"), path, version }),
-  /** Maelstrom's words: a write creates what is not there, and a cas compares data instead of versions. */
+  /** Maelstrom's operations: `write` creates a missing znode, and `cas` compares data instead of versions. */
   z.object({ op: z.literal("write"), path, data: jsonSchema }),
   z.object({
     op: z.literal("cas"),
@@ -34,7 +34,7 @@ export const operationSchema = z.discriminatedUnion("op", [
 ]);
 export type Operation = Readonly<z.infer<typeof operationSchema>>;
 
-/** What a client wants to be done, all of it or nothing. Without operations it only finds its place among all others. */
+/** A client's atomic list of operations. An empty list only takes a position in the total order, as `sync` does. */
 export const commandSchema = z.object({
   client: z.string(),
   id: z.number(),

@@ -5,34 +5,37 @@ export const COORDINATION_CONFIGURATIONS: readonly Compared[] = [
   {
     name: "local reads",
     breaks: ["linearizable"],
-    theory: "a node answers from what it has, which may be old; changes have one order",
+    theory:
+      "changes are totally ordered, but a node serves reads from its local state, which can be stale",
   },
   {
     name: "sync before each read",
     settings: { reads: "sync" },
     workload: "register",
-    theory: "a read that has its place among all changes is as new as they are",
+    theory: "a read that is ordered with the changes sees every earlier change",
   },
   {
     name: "watch",
     workload: "watch",
-    theory: "who watches sees changes in their order, and may miss what was replaced at once",
+    theory: "a watcher sees changes in order, but can miss a value that is quickly overwritten",
   },
   {
     name: "locks of sequential znodes",
     settings: { "session-ms": "300" },
     workload: "smallest-node",
     breaks: ["linearizable"],
-    theory: "who stops for too long loses its session, and the lock; numbers go up all the same",
+    theory:
+      "a client that pauses too long loses its session and its lock, but sequence numbers still increase",
   },
   {
     name: "group",
     workload: "group",
-    theory: "ephemeral znodes go with the sessions of their clients",
+    theory: "an ephemeral znode is deleted when its client's session ends",
   },
   {
     name: "configuration",
     workload: "configuration",
-    theory: "changes are carried out whole, and watchers hear of them before they see them",
+    theory:
+      "changes are atomic, and a watcher is notified of a change before it reads the new data",
   },
 ];

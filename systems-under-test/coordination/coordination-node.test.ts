@@ -9,7 +9,7 @@ function start(more = {}) {
   return { ask: (type, more, node = "n1") => cluster.ask(node, { type, ...more }), cluster };
 }
 
-test("tutorial: znodes are a tree, with data and a version each", () => {
+test("tutorial: znodes form a tree, and each has data and a version", () => {
   const { ask } = start();
   expect(ask("create", { path: "/app", data: "blue" })).toMatchObject({ path: "/app" });
   expect(ask("get", { path: "/app" }, "n2")).toMatchObject({ data: "blue", version: 0 });
@@ -23,7 +23,7 @@ test("tutorial: znodes are a tree, with data and a version each", () => {
   expect(ask("create", { path: "/none/there" })).toMatchObject({ code: 20 });
 });
 
-test("an ephemeral znode goes when its client is silent for too long", () => {
+test("an ephemeral znode is deleted when its session expires", () => {
   const { ask, cluster } = start();
   const { session } = ask("connect");
   ask("create", { path: "/here", ephemeral: true, session });
@@ -36,7 +36,7 @@ test("an ephemeral znode goes when its client is silent for too long", () => {
   expect(ask("create", { path: "/here", ephemeral: true, session })).toMatchObject({ code: 22 });
 });
 
-test("all operations of a multi are carried out, or none", () => {
+test("a multi request is atomic", () => {
   const { ask } = start();
   ask("create", { path: "/a", data: 1 });
   const set = (path, data) => ({ op: "set", path, data });
@@ -47,7 +47,7 @@ test("all operations of a multi are carried out, or none", () => {
   expect(ask("get", { path: "/b" }).data).toBe(2);
 });
 
-test("changes that are long done are kept as what they came to, also for who missed them", () => {
+test("old changes are compacted into a snapshot, which a lagging node receives", () => {
   const { ask, cluster } = start({ settings: { "snapshot-every": "5" } });
   const { session } = ask("connect");
   ask("create", { path: "/here", ephemeral: true, session });
@@ -66,7 +66,7 @@ test("changes that are long done are kept as what they came to, also for who mis
   expect(cluster.breach).toBeNull();
 });
 
-test("what nobody understands is refused", () => {
+test("invalid requests are rejected", () => {
   const { ask } = start();
   expect(ask("txn")).toMatchObject({ code: 10 });
   expect(ask("get")).toMatchObject({ code: 12, text: expect.stringContaining("path") });
@@ -74,8 +74,8 @@ test("what nobody understands is refused", () => {
 });
 
 describe("textbook exercises", () => {
-  // Hunt et al. 2010, section 2.3: a client must not take a half changed configuration for a whole one.
-  test("who watches 'ready' hears of the change before it sees any of it", () => {
+  // Hunt et al. 2010, section 2.3: a client must not mistake a partly updated configuration for a complete one.
+  test("a client that watches 'ready' is notified before it sees any part of the change", () => {
     const { ask } = start();
     ask("create", { path: "/ready" });
     ask("create", { path: "/part", data: "old" });
@@ -83,12 +83,12 @@ describe("textbook exercises", () => {
     ask("delete", { path: "/ready" }, "n2");
     ask("set", { path: "/part", data: "new" }, "n2");
     ask("sync");
-    // The answer to sync had it already, as it came after the change.
+    // The reply to sync already carried the notification, because it came after the change.
     expect(ask("get", { path: "/part" })).toMatchObject({ data: "new" });
   });
 
-  // Junqueira et al. 2011, section 3: no change without all that its leader had delivered before.
-  test("a change that only the old leader has is gone when it comes back", () => {
+  // Junqueira et al. 2011, section 3: a change is delivered only after everything that its leader delivered earlier.
+  test("a change that only the old leader has is discarded when that node rejoins", () => {
     const { cluster } = start();
     const [old] = cluster.leaders();
     const others = cluster.nodes.filter((node) => node !== old);
@@ -106,7 +106,7 @@ describe("textbook exercises", () => {
     expect([lost.reply, cluster.breach]).toEqual([null, null]);
   });
 
-  test("a reader may be told what is old, and by sync what is new", () => {
+  test("a read can be stale, and is current after a sync", () => {
     const { ask, cluster } = start();
     const [leader] = cluster.leaders();
     const reader = cluster.nodes.find((node) => node !== leader);

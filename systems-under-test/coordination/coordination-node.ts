@@ -23,19 +23,19 @@ import type { Proposal, Snapshot } from "./zab/messages.ts";
 import { Zab } from "./zab/zab.ts";
 import { Znodes } from "./znodes.ts";
 
-/** One node of a service like ZooKeeper (Hunt, Konar, Junqueira and Reed, USENIX ATC 2010). */
+/** One node of a ZooKeeper-like service (Hunt, Konar, Junqueira and Reed, USENIX ATC 2010). */
 export class CoordinationNode implements NodeProgram {
   readonly #env: Env;
   readonly #setup: CoordinationSetup;
   readonly #watches: Watches;
-  readonly #patient: WaitingClients;
+  readonly #awaiting: WaitingClients;
   readonly #sessions: SessionKeeper;
-  /** By name of the request: who is to be answered once it has its place among all changes. */
+  /** The requests to answer when Zab delivers their commands, by request name. */
   readonly #waiting = new Map<string, { readonly request: Request; readonly read: Read | null }>();
   #znodes: Znodes;
   #replies = new Replies();
   #zab: Zab | null = null;
-  /** The last change that was delivered here. */
+  /** The zxid of the last change delivered on this node. */
   #lastZxid = 0;
 
   constructor(env: Env, setup: CoordinationSetup) {
@@ -43,11 +43,11 @@ export class CoordinationNode implements NodeProgram {
     this.#setup = setup;
     this.#watches = new Watches(setup.bugs.has("data-before-watch"));
     this.#znodes = new Znodes(setup.bugs);
-    this.#patient = new WaitingClients(env, setup.settings.sessionMs / 2);
+    this.#awaiting = new WaitingClients(env, setup.settings.sessionMs / 2);
     this.#sessions = new SessionKeeper(env, setup);
   }
 
-  /** For invariants; null: it has not started. */
+  /** Exposed for invariants. Null until the node has started. */
   get zab(): Zab | null {
     return this.#zab;
   }
@@ -70,7 +70,7 @@ export class CoordinationNode implements NodeProgram {
     this.#zab?.onTimer(name);
     const part = this.#zab?.part;
     if (name !== CONNECTIONS_TIMER) return;
-    this.#sessions.hear(this.#patient.sessions);
+    this.#sessions.hear(this.#awaiting.sessions);
     this.#wake(new Set());
     if (!part?.isReady) this.#sessions.takeHeard();
     else if (part instanceof Following) part.tellSessions(this.#sessions.takeHeard());
@@ -79,9 +79,9 @@ export class CoordinationNode implements NodeProgram {
   }
 
   onRequest(request: Request): void {
-    const demand = parseRequest(request);
-    if (demand.kind === "refused") {
-      this.#env.reply(request, demand.reply);
+    const parsed = parseRequest(request);
+    if (parsed.kind === "refused") {
+      this.#env.reply(request, parsed.reply);
       return;
     }
     const part = this.#zab?.part;
@@ -90,27 +90,27 @@ export class CoordinationNode implements NodeProgram {
     if (!part?.isReady || (isBehind && !bugs.has("takes-anybody"))) {
       const { self } = this.#env;
       const why = isBehind
-        ? "has seen less than this client"
-        : "follows nobody who leads a majority";
+        ? "is behind the state that this client has seen"
+        : "has no leader with a quorum";
       this.#env.reply(request, { type: "error", code: 11, text: `${self} ${why}` });
       return;
     }
     if (typeof request.body.session === "number") this.#sessions.hear([request.body.session]);
     const isCurrent =
       settings.reads === "local" || (bugs.has("sync-asks-nobody") && part instanceof Leading);
-    if (demand.kind === "read" && demand.type === "await" && this.#znodes.get(demand.path)) {
-      this.#patient.add(request, demand.path);
+    if (parsed.kind === "read" && parsed.type === "await" && this.#znodes.get(parsed.path)) {
+      this.#awaiting.add(request, parsed.path);
       return;
     }
-    if (demand.kind === "read" && isCurrent) {
-      this.#answer(request, this.#look(demand, request.client));
+    if (parsed.kind === "read" && isCurrent) {
+      this.#reply(request, this.#read(parsed, request.client));
       return;
     }
     const { client, id } = request;
-    const read = demand.kind === "read" ? demand : null;
+    const read = parsed.kind === "read" ? parsed : null;
     this.#waiting.set(requestName(request), { request, read });
     part.propose(
-      demand.kind === "change" ? demand.command : { client, id, session: null, operations: [] },
+      parsed.kind === "change" ? parsed.command : { client, id, session: null, operations: [] },
     );
   }
 
@@ -126,7 +126,7 @@ export class CoordinationNode implements NodeProgram {
     };
   }
 
-  /** Whoever watches has to look again. */
+  /** Installs a snapshot. Any znode may have changed, so all watches fire. */
   #restore({ state, zxid }: Snapshot): void {
     const before = this.#znodes.paths;
     this.#lastZxid = zxid;
@@ -141,24 +141,24 @@ export class CoordinationNode implements NodeProgram {
   #deliver({ command, zxid }: Proposal): void {
     const { client, id } = command;
     this.#lastZxid = zxid;
-    const reply = this.#replies.once(client, id, () => this.#carryOut(command, zxid));
+    const reply = this.#replies.once(client, id, () => this.#execute(command, zxid));
     const name = requestName({ client, id, body: { type: "" } });
     const waiting = this.#waiting.get(name);
     this.#waiting.delete(name);
     if (waiting === undefined || reply === null) return;
     const { read, request } = waiting;
     const type = `${request.body.type}_ok`;
-    this.#answer(
+    this.#reply(
       request,
       read !== null
-        ? this.#look(read, client)
+        ? this.#read(read, client)
         : reply.type === "error"
           ? reply
           : { ...reply, type },
     );
   }
 
-  #carryOut({ operations, session }: Command, zxid: number): Body {
+  #execute({ operations, session }: Command, zxid: number): Body {
     const { outcomes, refusal, touched } = this.#znodes.apply(operations, zxid, session);
     this.#watches.onTouched(touched);
     this.#wake(touched);
@@ -168,27 +168,27 @@ export class CoordinationNode implements NodeProgram {
   }
 
   #wake(touched: ReadonlySet<string>): void {
-    for (const request of this.#patient.takeDue(touched))
-      this.#answer(request, { type: "await_ok" });
+    for (const request of this.#awaiting.takeDue(touched))
+      this.#reply(request, { type: "await_ok" });
   }
 
-  #look({ body, path, type }: Read, client: string): Body {
+  #read({ body, path, type }: Read, client: string): Body {
     if (body.watch === true) this.#watches.add(path, client);
     const znode = this.#znodes.get(path);
     if (type === "watch") {
-      const isNews = znode !== undefined && znode.zxid > Number(body.after ?? 0);
-      return { type: "watch_ok", value: isNews ? [[znode.zxid, znode.data]] : [] };
+      const hasChanged = znode !== undefined && znode.zxid > Number(body.after ?? 0);
+      return { type: "watch_ok", value: hasChanged ? [[znode.zxid, znode.data]] : [] };
     }
-    if (znode === undefined) return { type: "error", code: 20, text: `${path} is not there` };
+    if (znode === undefined) return { type: "error", code: 20, text: `${path} does not exist` };
     const { children, data, version, zxid } = znode;
     if (type === "read") return { type: "read_ok", value: data };
     if (type === "children") return { type: "children_ok", children: [...children].sort() };
     return { type: "get_ok", data, version, zxid };
   }
 
-  #answer(request: Request, reply: Body): void {
-    const news = this.#watches.take(request.client);
-    this.#env.reply(request, { ...reply, seen: this.#lastZxid, ...news });
+  #reply(request: Request, reply: Body): void {
+    const notifications = this.#watches.take(request.client);
+    this.#env.reply(request, { ...reply, seen: this.#lastZxid, ...notifications });
   }
 }
 

@@ -4,7 +4,6 @@ import type { Body } from "../../harness/node/message.ts";
 import type { Request } from "../../harness/node/program.ts";
 import { type Command, operationSchema } from "./command.ts";
 
-/** What a client wants. */
 export type Demand =
   | { readonly kind: "change"; readonly command: Command }
   | { readonly kind: "read"; readonly type: string; readonly path: string; readonly body: Body }
@@ -17,16 +16,16 @@ const requestSchema = z.object({
   operations: z.array(operationSchema).default([]),
 });
 
-/** Keys of Maelstrom's `lin-kv` are znodes too, right below the root. */
+/** Maps a key of Maelstrom's `lin-kv` to a znode directly below the root. */
 function pathOf(key: Json): string {
   return `/${encodeURIComponent(canonicalJson(key))}`;
 }
 
-/** Reads a request: ZooKeeper's words, Maelstrom's `lin-kv`, and `watch` of the workload of that name. */
+/** Parses a ZooKeeper-style request, a Maelstrom `lin-kv` request, or a request of the `watch` workload. */
 export function parseRequest({ body, client, id }: Request): Demand {
   const { type, key } = body;
   if (![...READS, ...CHANGES].includes(type))
-    return refused(10, `coordination knows ${[...READS, ...CHANGES].join(", ")}, not '${type}'`);
+    return refused(10, `unknown request '${type}'; use: ${[...READS, ...CHANGES].join(", ")}`);
   if (["read", "watch", "write", "cas"].includes(type) && key === undefined)
     return refused(12, `'${type}' needs a field 'key'`);
   const path = key === undefined ? body.path : pathOf(key);

@@ -2,11 +2,11 @@ import type { Env } from "../../harness/node/program.ts";
 import type { Command } from "./command.ts";
 import type { CoordinationSetup } from "./zab/common.ts";
 
-/** Which sessions were heard of: a follower tells its leader, who ends those that are silent for too long. */
+/** Tracks session activity. Followers report it to the leader, which expires sessions that stay idle too long. */
 export class SessionKeeper {
   readonly #env: Env;
   readonly #setup: CoordinationSetup;
-  readonly #heardAtMs = new Map<number, number>();
+  readonly #activeAtMs = new Map<number, number>();
 
   constructor(env: Env, setup: CoordinationSetup) {
     this.#env = env;
@@ -14,24 +14,24 @@ export class SessionKeeper {
   }
 
   hear(sessions: readonly number[]): void {
-    for (const session of sessions) this.#heardAtMs.set(session, this.#env.clock.monotonic());
+    for (const session of sessions) this.#activeAtMs.set(session, this.#env.clock.monotonic());
   }
 
-  /** What the leader has not been told. */
+  /** Returns and clears the active sessions that have not been reported to the leader yet. */
   takeHeard(): readonly number[] {
-    const heard = [...this.#heardAtMs.keys()];
-    this.#heardAtMs.clear();
-    return heard;
+    const active = [...this.#activeAtMs.keys()];
+    this.#activeAtMs.clear();
+    return active;
   }
 
-  /** Sessions that a new leader has never heard of have all their time before them. */
+  /** The commands that close expired sessions. A session unknown to a new leader starts with a full timeout. */
   endSilent(open: ReadonlySet<number>): readonly Command[] {
     const nowMs = this.#env.clock.monotonic();
     const { bugs, settings } = this.#setup;
     return [...open].flatMap((session): readonly Command[] => {
-      const heardAtMs = this.#heardAtMs.get(session);
-      if (heardAtMs === undefined && !bugs.has("sessions-for-ever")) this.hear([session]);
-      if (heardAtMs === undefined || nowMs - heardAtMs < settings.sessionMs) return [];
+      const activeAtMs = this.#activeAtMs.get(session);
+      if (activeAtMs === undefined && !bugs.has("sessions-for-ever")) this.hear([session]);
+      if (activeAtMs === undefined || nowMs - activeAtMs < settings.sessionMs) return [];
       this.hear([session]);
       const client = `session ${session}`;
       return [{ client, id: 1, session: null, operations: [{ op: "close", session }] }];

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { jsonSchema } from "../building-blocks/json-schema.ts";
 
-/** A znode as it stands in a snapshot; its children are those whose paths go on from its own. */
+/** A znode as stored in a snapshot. Its children are derived from the paths. */
 const znodeSchema = z.object({
   path: z.string(),
   data: jsonSchema,
@@ -11,7 +11,7 @@ const znodeSchema = z.object({
   numbered: z.number(),
 });
 
-/** What all changes so far have come to: parents stand before their children. */
+/** The state after all changes so far. Parents are listed before their children. */
 export const stateSchema = z.object({
   znodes: z.array(znodeSchema).readonly(),
   sessions: z.array(z.number()).readonly(),

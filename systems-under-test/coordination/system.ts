@@ -7,10 +7,10 @@ import { COORDINATION_SETTINGS } from "./settings.ts";
 
 const RECIPES = ["smallest-node", "group", "configuration"] as const;
 
-/** Znodes, sessions and watches on an atomic broadcast, after ZooKeeper. */
 export const coordination = defineSystem({
   name: "coordination",
-  summary: "znodes, sessions and watches after ZooKeeper, to build locks, groups and settings on",
+  summary:
+    "a ZooKeeper-like service with znodes, sessions and watches, for locks, groups and configuration",
   settings: COORDINATION_SETTINGS,
   bugs: COORDINATION_BUGS,
   start: (env, setup) => new CoordinationNode(env, setup),
@@ -22,6 +22,6 @@ export const coordination = defineSystem({
   claimOf: ({ reads }) => ({
     models: [reads === "sync" ? "linearizable" : "sequential"],
     assumptions:
-      "Disks keep what they synced. Changes are linearizable, and each client's operations keep their order; it makes progress while a majority of nodes reach each other.",
+      "Synced data is never lost. Changes are linearizable, and each client's operations take effect in order. The system is available while a majority of nodes can communicate.",
   }),
 });

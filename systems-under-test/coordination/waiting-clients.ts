@@ -6,7 +6,7 @@ interface Waiting {
   readonly untilMs: number;
 }
 
-/** Clients that want to be answered when a znode has changed, or after a while: their sessions go on meanwhile. */
+/** Long-polling requests, answered when a znode changes or after a timeout. Their sessions stay alive meanwhile. */
 export class WaitingClients {
   readonly #env: Env;
   readonly #longestMs: number;
@@ -28,7 +28,7 @@ export class WaitingClients {
     this.#waiting = [...this.#waiting, { request, path, untilMs }];
   }
 
-  /** Those who wait no longer, now that these znodes have changed. */
+  /** Removes and returns the requests that timed out or that wait for one of the `touched` znodes. */
   takeDue(touched: ReadonlySet<string>): readonly Request[] {
     const nowMs = this.#env.clock.monotonic();
     const isDue = ({ path, untilMs }: Waiting): boolean => touched.has(path) || nowMs >= untilMs;

@@ -1,13 +1,13 @@
 import type { Json } from "../../harness/core/json.ts";
 
 /**
- * Who wants to hear of which znodes, once each. What there is to hear goes with the next answer that a client gets, so that it hears
- * of a change before it sees anything that came after it.
+ * One-shot watches on znodes. Notifications are attached to the client's next response, so the client learns of a
+ * change before it sees any later state.
  */
 export class Watches {
   readonly #watchers = new Map<string, Set<string>>();
-  readonly #news = new Map<string, string[]>();
-  /** What there was to hear at the answer before; null: nobody waits for the next one. */
+  readonly #pending = new Map<string, string[]>();
+  /** Notifications held back by one response, for the bug `data-before-watch`. Null without that bug. */
   readonly #late: Map<string, string[]> | null;
 
   constructor(isLate: boolean) {
@@ -18,21 +18,21 @@ export class Watches {
     this.#watchers.set(path, (this.#watchers.get(path) ?? new Set()).add(client));
   }
 
-  /** These znodes were created, changed or deleted, or have other children. */
+  /** Fires the watches on znodes that were created, changed or deleted, or whose children changed. */
   onTouched(paths: Iterable<string>): void {
     for (const path of paths) {
       for (const client of this.#watchers.get(path) ?? [])
-        this.#news.set(client, [...(this.#news.get(client) ?? []), path]);
+        this.#pending.set(client, [...(this.#pending.get(client) ?? []), path]);
       this.#watchers.delete(path);
     }
   }
 
-  /** What this client has not heard yet, for its answer. */
+  /** Removes and returns the client's pending notifications, as fields for its response. */
   take(client: string): { readonly changed?: Json } {
-    const news = this.#news.get(client);
-    this.#news.delete(client);
-    const changed = this.#late === null ? news : this.#late.get(client);
-    if (news !== undefined) this.#late?.set(client, news);
+    const pending = this.#pending.get(client);
+    this.#pending.delete(client);
+    const changed = this.#late === null ? pending : this.#late.get(client);
+    if (pending !== undefined) this.#late?.set(client, pending);
     else this.#late?.delete(client);
     return changed === undefined ? {} : { changed };
   }

@@ -7,34 +7,34 @@ import { BEGINNING, type State } from "./state.ts";
 export interface Znode {
   readonly data: Json;
   readonly version: number;
-  /** The change that it comes from. */
+  /** The zxid of the change that last wrote the znode. */
   readonly zxid: number;
-  /** With which session it goes; null: with none. */
+  /** The session that owns an ephemeral znode, otherwise null. */
   readonly session: number | null;
-  /** How many children it ever had that were numbered. */
+  /** The number of sequential children ever created. */
   readonly numbered: number;
   readonly children: ReadonlySet<string>;
 }
 
-/** Why a change was refused, with the code of Maelstrom's protocol. */
+/** The reason for rejecting a change, with its Maelstrom error code. */
 export interface Refusal {
   readonly code: 20 | 21 | 22;
   readonly text: string;
-  /** What stands there instead. */
+  /** The actual value, for a failed cas. */
   readonly observed?: Json;
 }
 
-/** What an operation tells whoever wanted it. */
+/** The result fields that an operation returns to the client. */
 type Outcome = Readonly<Record<string, Json>>;
 
 export interface Applied {
   readonly outcomes: readonly Outcome[];
   readonly refusal: Refusal | null;
-  /** Those that were created, changed or deleted. */
+  /** The paths that were created, changed or deleted. */
   readonly touched: ReadonlySet<string>;
 }
 
-interface By {
+interface ChangeContext {
   readonly zxid: number;
   readonly session: number | null;
   readonly touched: Set<string>;
@@ -58,13 +58,13 @@ function parentOf(path: string): string {
 
 type ZnodesState = Omit<State, "replies">;
 
-/** All znodes: the same after the same changes. */
+/** The znode tree, a deterministic state machine. */
 export class Znodes {
   readonly #bugs: ReadonlySet<CoordinationBug>;
   readonly #sessions: Set<number>;
   #nodes = new Map<string, Znode>([["", { ...EMPTY, zxid: 0 }]]);
 
-  /** @param state as {@link Znodes.save} gave it. */
+  /** @param state a result of {@link Znodes.save}. */
   constructor(bugs: ReadonlySet<CoordinationBug>, state: ZnodesState = BEGINNING) {
     this.#bugs = bugs;
     this.#sessions = new Set(state.sessions);
@@ -89,7 +89,7 @@ export class Znodes {
     return this.#nodes.keys();
   }
 
-  /** Those that are open. */
+  /** The open sessions. */
   get sessions(): ReadonlySet<number> {
     return this.#sessions;
   }
@@ -98,13 +98,13 @@ export class Znodes {
     return this.#nodes.get(path);
   }
 
-  /** All operations, or none where one is refused. */
+  /** Applies the operations atomically: if one is rejected, none takes effect. */
   apply(operations: readonly Operation[], zxid: number, session: number | null): Applied {
-    // Znodes are replaced, never changed: the old map is how things were.
+    // Znodes are immutable, so a shallow copy of the map is enough for a rollback.
     const before = operations.length > 1 ? new Map(this.#nodes) : this.#nodes;
     const touched = new Set<string>();
     try {
-      const outcomes = operations.map((one) => this.#carryOut(one, { zxid, session, touched }));
+      const outcomes = operations.map((one) => this.#execute(one, { zxid, session, touched }));
       return { outcomes, refusal: null, touched };
     } catch (thrown) {
       if (!(thrown instanceof Refused)) throw thrown;
@@ -115,7 +115,7 @@ export class Znodes {
     }
   }
 
-  #carryOut(operation: Operation, by: By): Outcome {
+  #execute(operation: Operation, by: ChangeContext): Outcome {
     switch (operation.op) {
       case "create":
         return this.#create(operation, by);
@@ -139,17 +139,20 @@ export class Znodes {
     }
   }
 
-  #create({ data, ephemeral, path, sequential }: Operation & { op: "create" }, by: By): Outcome {
+  #create(
+    { data, ephemeral, path, sequential }: Operation & { op: "create" },
+    by: ChangeContext,
+  ): Outcome {
     const parentPath = parentOf(path);
     const parent = this.#nodes.get(parentPath);
-    if (parent === undefined) throw new Refused({ code: 20, text: `${parentPath} is not there` });
+    if (parent === undefined) throw new Refused({ code: 20, text: `${parentPath} does not exist` });
     if (parent.session !== null)
-      throw new Refused({ code: 22, text: `${parentPath} is ephemeral, and has no children` });
+      throw new Refused({ code: 22, text: `${parentPath} is ephemeral: no children allowed` });
     if (ephemeral && (by.session === null || !this.#sessions.has(by.session)))
       throw new Refused({ code: 22, text: "this session has ended" });
     const number = this.#bugs.has("number-from-children") ? parent.children.size : parent.numbered;
     const name = sequential ? `${path}${String(number).padStart(DIGITS, "0")}` : path;
-    if (this.#nodes.has(name)) throw new Refused({ code: 21, text: `${name} is there` });
+    if (this.#nodes.has(name)) throw new Refused({ code: 21, text: `${name} already exists` });
     this.#nodes.set(parentPath, {
       ...parent,
       numbered: parent.numbered + (sequential ? 1 : 0),
@@ -161,7 +164,7 @@ export class Znodes {
     return { path: name, zxid: by.zxid };
   }
 
-  #delete(path: string, znode: Znode, by: By): Outcome {
+  #delete(path: string, znode: Znode, by: ChangeContext): Outcome {
     const parentPath = parentOf(path);
     const parent = this.#nodes.get(parentPath);
     if (znode.children.size > 0) throw new Refused({ code: 22, text: `${path} has children` });
@@ -175,29 +178,29 @@ export class Znodes {
     return {};
   }
 
-  #put(path: string, znode: Znode, data: Json, { touched, zxid }: By): Outcome {
+  #put(path: string, znode: Znode, data: Json, { touched, zxid }: ChangeContext): Outcome {
     const version = znode.version + 1;
     this.#nodes.set(path, { ...znode, data, version, zxid });
     touched.add(path);
     return { version, zxid };
   }
 
-  #write(path: string, data: Json, by: By): Outcome {
+  #write(path: string, data: Json, by: ChangeContext): Outcome {
     const znode = this.#nodes.get(path);
     if (znode !== undefined) return this.#put(path, znode, data, by);
     return this.#create({ op: "create", path, data, ephemeral: false, sequential: false }, by);
   }
 
-  #swap({ creates, from, path, to }: Operation & { op: "cas" }, by: By): Outcome {
+  #swap({ creates, from, path, to }: Operation & { op: "cas" }, by: ChangeContext): Outcome {
     const znode = this.#nodes.get(path);
     if (znode === undefined && creates) return this.#write(path, to, by);
-    if (znode === undefined) throw new Refused({ code: 20, text: `${path} is not there` });
+    if (znode === undefined) throw new Refused({ code: 20, text: `${path} does not exist` });
     if (jsonEqual(znode.data, from)) return this.#put(path, znode, to, by);
-    throw new Refused({ code: 22, text: `${path} holds something else`, observed: znode.data });
+    throw new Refused({ code: 22, text: `${path} has a different value`, observed: znode.data });
   }
 
-  /** What was its client's alone goes with it. */
-  #close(session: number, by: By): Outcome {
+  /** Closes a session and deletes its ephemeral znodes. */
+  #close(session: number, by: ChangeContext): Outcome {
     this.#sessions.delete(session);
     for (const [path, znode] of [...this.#nodes])
       if (znode.session === session) this.#delete(path, znode, by);
@@ -206,7 +209,7 @@ export class Znodes {
 
   #expect({ path, version }: { readonly path: string; readonly version: number | null }): Znode {
     const znode = this.#nodes.get(path);
-    if (znode === undefined) throw new Refused({ code: 20, text: `${path} is not there` });
+    if (znode === undefined) throw new Refused({ code: 20, text: `${path} does not exist` });
     if (version === null || version === znode.version) return znode;
     throw new Refused({ code: 22, text: `${path} has version ${znode.version}, not ${version}` });
   }

@@ -1,66 +1,67 @@
-/** Mistakes that can be switched on. */
+/** The planted bugs of election, each with its source. */
 export const ELECTION_BUGS = [
   /**
-   * A node that hears from its leader helps another one into office, who does not. Elasticsearch's nodes did, so that cuts that
-   * separated only two of three nodes gave two masters (https://github.com/elastic/elasticsearch/issues/2488).
+   * Elasticsearch nodes with a live master helped elect another, so a partition between only two of three nodes
+   * produced two masters (https://github.com/elastic/elasticsearch/issues/2488).
    */
   {
     name: "votes-beside-leader",
-    summary: "nodes vote for another leader while they still hear from theirs",
+    summary:
+      "a node votes for a new leader while it still receives heartbeats from the current one",
     found: { seed: 122, as: "two-leaders" },
     settings: { "heartbeat-ms": "200", "patience-ms": "800" },
     faults: ["partition"],
   },
-  /** Figure 2 of the Raft paper has the vote under "persistent state on all servers". */
+  /** Figure 2 of the Raft paper lists the vote under "persistent state on all servers". */
   {
     name: "vote-not-kept",
-    summary: "votes are not written down, so a node that starts anew may vote twice in a term",
+    summary: "votes are not persisted, so a restarted node can vote twice in one term",
     found: { seed: 7, as: "one-leader-a-term" },
   },
   /**
-   * Half of the nodes where a majority is needed: Elasticsearch left that number to its users, whose clusters split
+   * Elasticsearch let users configure the quorum size, and clusters with too small a quorum suffered split brain
    * (https://github.com/elastic/elasticsearch/issues/18573).
    */
   {
     name: "half-is-enough",
-    summary: "half of the nodes, rounded down, elect a leader",
+    summary: "votes from half of the nodes, rounded down, are enough to elect a leader",
     found: { seed: 4, as: "one-leader-a-term" },
   },
-  /** Old primaries of MongoDB served on beside new ones (Kingsbury, "Jepsen: MongoDB stale reads", 2015). */
+  /** Deposed MongoDB primaries kept serving alongside new ones (Kingsbury, "Jepsen: MongoDB stale reads", 2015). */
   {
     name: "leads-without-majority",
-    summary: "a leader that nobody answers any more goes on to lead",
+    summary: "a leader does not step down when it loses contact with the majority",
     found: { seed: 36, as: "two-leaders" },
   },
   /**
-   * Candidates of Kubernetes go by how long they would lease themselves, not by what the leader counts on
+   * Kubernetes candidates used their own lease duration instead of the leader's
    * (https://github.com/kubernetes/kubernetes/issues/47671).
    */
   {
     name: "lease-too-long",
-    summary: "a leader counts on its followers for twice as long as they are loyal",
+    summary: "a leader's lease lasts twice as long as its followers honor it",
     found: { seed: 36, as: "two-leaders" },
   },
-  /** Raft paper, section 5.1: a leader that learns of a later term gives way at once. */
+  /** Raft paper, section 5.1: a leader that learns of a later term steps down immediately. */
   {
     name: "ignores-later-term",
-    summary: "a leader that is told of a later term stays, and who is there never follows it",
+    summary: "a leader ignores replies with a later term, so nodes in that term never follow it",
     found: { seed: 26, as: "no-agreement" },
   },
   /**
-   * Two masters of Elasticsearch did not notice each other when the network was whole again, until somebody restarted one
+   * Two Elasticsearch masters did not detect each other after a partition healed, until one was restarted
    * (https://github.com/elastic/elasticsearch/issues/10935).
    */
   {
     name: "two-leaders-stay",
-    summary: "a leader that hears of a higher one stays in office",
+    summary: "a leader does not step down when it learns of a higher-ranked leader",
     found: { seed: 6, as: "no-agreement" },
     settings: { algorithm: "bully" },
   },
-  /** Chang and Roberts 1979: who takes part is marked, and the mark goes when somebody is elected. */
+  /** Chang and Roberts 1979: a node is marked as a participant, and the mark is cleared when the election ends. */
   {
     name: "takes-part-for-ever",
-    summary: "a node that took part in one election takes part in no other",
+    summary: "a node never clears its participant flag, so it takes part in only one election",
     found: { seed: 18, as: "no-agreement" },
     settings: { algorithm: "ring" },
   },

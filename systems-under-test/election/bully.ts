@@ -4,44 +4,44 @@ import type { Ranks } from "./ranks.ts";
 const ANSWER_TIMER = "answer";
 
 /**
- * Garcia-Molina, "Elections in a Distributed Computing System" (IEEE Transactions on Computers, 1982): who misses the leader asks
- * all higher nodes whether they are there, and leads if none of them is.
+ * The bully algorithm (Garcia-Molina, "Elections in a Distributed Computing System", IEEE Transactions on Computers,
+ * 1982). A node that loses its leader challenges all higher-ranked nodes, and becomes leader if none responds.
  */
-export function createBully(office: Office, ranks: Ranks): Algorithm {
-  const { env, setup } = office;
-  let isAsking = false;
+export function createBully(leadership: Office, ranks: Ranks): Algorithm {
+  const { env, setup } = leadership;
+  let isChallenging = false;
   const stand = (): void => {
-    isAsking = true;
+    isChallenging = true;
     const higher = env.peers.filter((peer) => ranks.isAbove(peer, env.self));
-    office.vacate();
-    for (const peer of higher) office.send(peer, { type: "challenge" });
+    leadership.vacate();
+    for (const peer of higher) leadership.send(peer, { type: "challenge" });
     env.setTimer(ANSWER_TIMER, higher.length === 0 ? 0 : setup.settings.patienceMs / 4);
   };
-  const endAsking = (): void => {
-    isAsking = false;
+  const endChallenge = (): void => {
+    isChallenging = false;
     env.clearTimer(ANSWER_TIMER);
   };
   return {
     stand,
     beat: () => ranks.beat(),
     onTimer() {
-      endAsking();
+      endChallenge();
       ranks.lead();
     },
     handlers: {
       leads(from, { term }) {
         if (ranks.isAbove(from, env.self)) {
-          endAsking();
+          endChallenge();
           ranks.onLeader(from, term);
-        } else if (!office.isHeld && !isAsking) stand();
+        } else if (!leadership.isHeld && !isChallenging) stand();
       },
       challenge(from) {
-        office.send(from, { type: "outranked" });
-        if (!office.isHeld && !isAsking) stand();
+        leadership.send(from, { type: "outranked" });
+        if (!leadership.isHeld && !isChallenging) stand();
       },
       outranked() {
-        endAsking();
-        office.waitForLeader();
+        endChallenge();
+        leadership.waitForLeader();
       },
     },
   };

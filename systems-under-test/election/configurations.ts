@@ -4,13 +4,14 @@ import type { Compared } from "../kit/define-system.ts";
 export const ELECTION_CONFIGURATIONS: readonly Compared[] = [
   {
     name: "quorum",
-    theory: "two majorities meet, and a leader stops before its followers may elect another",
+    theory:
+      "any two majorities intersect, and a leader's lease expires before its followers can elect another",
   },
   ...(["bully", "ring"] as const).map((algorithm) => ({
     name: algorithm,
     settings: { algorithm },
     breaks: ["linearizable", "sequential"] as const,
     theory:
-      "nobody is asked who cannot be reached: each side of a cut has a leader, and terms of its own",
+      "no quorum is required, so each side of a partition elects its own leader and counts its own terms",
   })),
 ];

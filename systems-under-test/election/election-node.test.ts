@@ -5,7 +5,7 @@ import { election } from "./system.ts";
 const start = (algorithm, more = {}) =>
   new TestCluster({ system: election, nodeCount: 5, settings: { algorithm }, ...more });
 
-/** Whom each node that is up takes for the leader. */
+/** The leader according to each running node. */
 const named = (cluster) =>
   new Set(cluster.nodes.flatMap((node) => cluster.view(node)?.leaderHint ?? []));
 
@@ -17,7 +17,7 @@ const agree = (cluster, isRight = () => true) =>
   });
 
 describe.each(["quorum", "bully", "ring"])("%s", (algorithm) => {
-  test("tutorial: nodes agree on a leader, and on another one when it is gone", () => {
+  test("tutorial: nodes agree on a leader, and elect another when it crashes", () => {
     const cluster = start(algorithm);
     agree(cluster);
     const [first] = named(cluster);
@@ -37,7 +37,7 @@ describe("textbook exercises", () => {
   test.each([1, 2, 3, 4, 5, 6])(
     "a ring of five: up to 2n - 1 names are passed, seed %i",
     (seed) => {
-      // So patient that no two begin at once.
+      // A long timeout, so that two nodes do not start an election at the same time.
       const cluster = start("ring", {
         seed,
         settings: { algorithm: "ring", "patience-ms": "9999" },
@@ -55,7 +55,7 @@ describe("textbook exercises", () => {
   );
 
   // Tanenbaum and van Steen, "Distributed Systems", section on the bully algorithm: the highest returns.
-  test("the highest node takes over when it is back, though the leader is well", () => {
+  test("the highest node takes over when it returns, even from a healthy leader", () => {
     const cluster = start("bully");
     agree(cluster, (leader) => leader === "n5");
     cluster.crash("n5");
@@ -68,7 +68,7 @@ describe("textbook exercises", () => {
     ["quorum", 1],
     ["bully", 2],
     ["ring", 2],
-  ])("a cluster cut in two has by %s so many leaders: %i", (algorithm, count) => {
+  ])("with %s, a cluster partitioned in two has %i leader(s)", (algorithm, count) => {
     const cluster = start(algorithm);
     agree(cluster);
     cluster.partition(["n1", "n2", "n3"], ["n4", "n5"]);
@@ -80,7 +80,7 @@ describe("textbook exercises", () => {
   });
 });
 
-test("a leader stops before its followers elect another", () => {
+test("a leader steps down before its followers elect another", () => {
   const cluster = start("quorum");
   agree(cluster);
   const [old] = cluster.leaders();
@@ -92,7 +92,7 @@ test("a leader stops before its followers elect another", () => {
   expect(cluster.ask(old, { type: "leader" })).toMatchObject({ type: "error", code: 11 });
 });
 
-test("without fencing nobody is told a term, and what is no question is refused", () => {
+test("without fencing, replies have no term; unknown requests are rejected", () => {
   const cluster = start("quorum", { settings: { fencing: "false" } });
   agree(cluster);
   expect(cluster.ask("n2", { type: "leader" })).not.toHaveProperty("term");

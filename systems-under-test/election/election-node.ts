@@ -22,32 +22,32 @@ import { Quorum } from "./quorum.ts";
 import { Ranks } from "./ranks.ts";
 import { Ring } from "./ring.ts";
 
-/** What is none of an algorithm's messages is not for it. */
+/** No-op handlers for the messages that belong to other algorithms. */
 const IGNORED = Object.fromEntries(
   messageSchema.options.map(({ shape }) => [shape.type.value, () => {}]),
 ) as unknown as Handlers<ElectionMessage>;
 
-/** Nodes that agree on one of them, and tell clients who it is. */
+/** A node that takes part in leader election and reports the current leader to clients. */
 export class ElectionNode implements NodeProgram {
-  readonly #office: Office;
+  readonly #leadership: Office;
   #algorithm: Algorithm | null = null;
   #peers: Peers<ElectionMessage> | null = null;
 
   constructor(env: Env, setup: ElectionSetup) {
-    this.#office = new Office(env, setup);
+    this.#leadership = new Office(env, setup);
   }
 
-  /** For invariants; null: this node has no votes to give, or has not started. */
+  /** Exposed for invariants. Null if the algorithm is not `quorum` or the node has not started. */
   get quorum(): Quorum | null {
     return this.#algorithm instanceof Quorum ? this.#algorithm : null;
   }
 
   onStart(recovered: DiskContents): void {
-    const algorithm = createAlgorithm(this.#office, recovered);
+    const algorithm = createAlgorithm(this.#leadership, recovered);
     const handlers = { ...IGNORED, ...algorithm.handlers } as Handlers<ElectionMessage>;
     this.#algorithm = algorithm;
-    this.#peers = new Peers(this.#office.env, messageSchema, handlers);
-    this.#office.waitForLeader();
+    this.#peers = new Peers(this.#leadership.env, messageSchema, handlers);
+    this.#leadership.waitForLeader();
   }
 
   onMessage(from: NodeId, body: Body): void {
@@ -55,16 +55,16 @@ export class ElectionNode implements NodeProgram {
   }
 
   onRequest(request: Request): void {
-    const { env, setup } = this.#office;
+    const { env, setup } = this.#leadership;
     if (request.body.type !== "leader") {
-      const text = `election knows leader, not '${request.body.type}'`;
+      const text = `election does not support '${request.body.type}' requests; use leader`;
       env.reply(request, { type: "error", code: 10, text });
       return;
     }
     this.#algorithm?.look?.();
-    const { leader, number, term } = this.#office;
+    const { leader, number, term } = this.#leadership;
     if (leader === null) {
-      env.reply(request, { type: "error", code: 11, text: `${env.self} knows no leader` });
+      env.reply(request, { type: "error", code: 11, text: `${env.self} does not know the leader` });
       return;
     }
     const fence = setup.settings.fencing ? { term } : {};
@@ -78,15 +78,15 @@ export class ElectionNode implements NodeProgram {
   }
 
   inspect(): NodeView {
-    const { isHeld, leader, term } = this.#office;
+    const { isHeld, leader, term } = this.#leadership;
     const role = isHeld ? "leader" : leader === null ? "candidate" : "follower";
     return { role, leader: isHeld, term, leaderHint: leader };
   }
 }
 
-function createAlgorithm(office: Office, recovered: DiskContents): Algorithm {
-  const { algorithm } = office.setup.settings;
-  if (algorithm === "quorum") return new Quorum(office, recovered);
-  const ranks = new Ranks(office, recovered);
-  return algorithm === "bully" ? createBully(office, ranks) : new Ring(office, ranks);
+function createAlgorithm(leadership: Office, recovered: DiskContents): Algorithm {
+  const { algorithm } = leadership.setup.settings;
+  if (algorithm === "quorum") return new Quorum(leadership, recovered);
+  const ranks = new Ranks(leadership, recovered);
+  return algorithm === "bully" ? createBully(leadership, ranks) : new Ring(leadership, ranks);
 }

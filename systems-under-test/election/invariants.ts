@@ -1,7 +1,7 @@
 import type { NodeId } from "../../harness/core/ids.ts";
 import type { ElectionNode } from "./election-node.ts";
 
-/** What votes are there for: `one-leader-a-term`. Bully and ring promise nothing at any single moment. */
+/** Checks `one-leader-a-term` for the quorum algorithm. Bully and ring have no safety invariant. */
 export function createInvariants(): {
   observe(node: NodeId, program: ElectionNode): string | null;
 } {

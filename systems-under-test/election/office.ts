@@ -11,26 +11,26 @@ export const SILENCE_TIMER = "silence";
 
 export type ElectionSetup = Setup<ElectionSettings, ElectionBug>;
 
-/** One way to find a leader. */
+/** A leader election algorithm. */
 export interface Algorithm {
   readonly handlers: Partial<Handlers<ElectionMessage>>;
-  /** Nothing was heard of a leader for too long, or ever. */
+  /** Starts an election, because no leader was heard from within the timeout. */
   stand(): void;
-  /** It is time for a heartbeat. */
+  /** Sends a heartbeat. */
   beat(): void;
-  /** A timer of its own. */
+  /** Handles a timer that the algorithm set itself. */
   onTimer?(name: string): void;
-  /** Somebody is to be told who leads. */
+  /** Called before the node reports the leader to a client. */
   look?(): void;
 }
 
-/** Whom a node takes for the leader, and since when it leads itself: what all algorithms have in common. */
+/** The state that all algorithms share: the current leader and term, as this node sees them. */
 export class Office {
   readonly env: Env;
   readonly setup: ElectionSetup;
   leader: NodeId | null = null;
   term = 0;
-  /** Tells one time in office from all others of any node. */
+  /** A random ID that distinguishes this period of leadership from all others on any node. */
   number: number | null = null;
 
   constructor(env: Env, setup: ElectionSetup) {
@@ -42,7 +42,7 @@ export class Office {
     return this.leader === this.env.self;
   }
 
-  /** Nobody is known to lead; `patience` begins anew. */
+  /** Forgets the leader and restarts the election timer. */
   vacate(): void {
     this.leader = null;
     this.number = null;
@@ -65,7 +65,7 @@ export class Office {
     this.number = this.env.random.below(2 ** 32);
   }
 
-  /** Not all at once, or they would stand for election at once for ever. */
+  /** The timeout is randomized so that nodes do not keep starting elections at the same time. */
   waitForLeader(): void {
     const { patienceMs } = this.setup.settings;
     this.env.setTimer(SILENCE_TIMER, this.env.random.between(patienceMs, 2 * patienceMs));

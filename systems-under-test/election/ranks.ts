@@ -7,17 +7,17 @@ import { HEARTBEAT_TIMER, type Office } from "./office.ts";
 const FILE = "term";
 const recordSchema = z.object({ term: z.number().int() });
 
-/** Where the highest leads that can be reached: whom two leaders give way to, and which term comes next. */
+/** Shared by bully and ring, where the highest reachable node leads: node ranks and term numbering. */
 export class Ranks {
-  /** All nodes, the lowest first. */
+  /** All nodes, lowest rank first. */
   readonly order: readonly NodeId[];
-  readonly #office: Office;
+  readonly #leadership: Office;
   #latestTerm: number;
 
-  constructor(office: Office, recovered: DiskContents) {
-    const { peers, self } = office.env;
+  constructor(leadership: Office, recovered: DiskContents) {
+    const { peers, self } = leadership.env;
     this.order = [self, ...peers].sort();
-    this.#office = office;
+    this.#leadership = leadership;
     const [record] = readRecords("election", recovered, FILE, recordSchema);
     this.#latestTerm = record?.term ?? 0;
   }
@@ -26,29 +26,29 @@ export class Ranks {
     return this.order.indexOf(one) > this.order.indexOf(other);
   }
 
-  /** Takes office in the next term that this node knows of. Nobody else is asked: another node may do the same. */
+  /** Becomes leader in the next term known to this node. No quorum is involved, so another node can do the same. */
   lead(): void {
-    const { disk } = this.#office.env;
+    const { disk } = this.#leadership.env;
     const term = ++this.#latestTerm;
     disk.overwrite(FILE, [{ term }]);
     disk.sync(() => {
-      if (term !== this.#latestTerm || this.#office.isHeld) return;
-      this.#office.take(term);
+      if (term !== this.#latestTerm || this.#leadership.isHeld) return;
+      this.#leadership.take(term);
       this.beat();
     });
   }
 
   beat(): void {
-    const { env, setup, term } = this.#office;
-    this.#office.broadcast({ type: "leads", term, atMs: env.clock.monotonic() });
+    const { env, setup, term } = this.#leadership;
+    this.#leadership.broadcast({ type: "leads", term, atMs: env.clock.monotonic() });
     env.setTimer(HEARTBEAT_TIMER, setup.settings.heartbeatMs);
   }
 
-  /** Another node says that it leads. Of two leaders the higher one stays. */
+  /** Handles another leader's heartbeat. Of two leaders, the higher-ranked one remains. */
   onLeader(from: NodeId, term: number): void {
-    const { isHeld, leader, setup } = this.#office;
+    const { isHeld, leader, setup } = this.#leadership;
     this.#latestTerm = Math.max(this.#latestTerm, term);
     if (isHeld && setup.bugs.has("two-leaders-stay")) return;
-    if (leader === null || !this.isAbove(leader, from)) this.#office.follow(from, term);
+    if (leader === null || !this.isAbove(leader, from)) this.#leadership.follow(from, term);
   }
 }

@@ -6,20 +6,20 @@ export const ELECTION_SETTINGS = defineSettings(
     algorithm: choice(
       ["quorum", "bully", "ring"],
       "quorum",
-      "how a leader is found: by votes of a majority, or bully or ring: the highest that can be reached",
+      "quorum: a majority elects the leader; bully, ring: the highest-ranked reachable node leads",
     ),
     fencing: flag(
       true,
-      "true: each leader has a term, by which others can turn away who led before",
+      "true: responses include the leader's term, which a resource can use to reject earlier leaders",
     ),
-    "heartbeat-ms": whole(50, "pause between heartbeats of a leader"),
-    "patience-ms": whole(400, "how long a leader is silent, at least, before others replace it"),
+    "heartbeat-ms": whole(50, "interval between a leader's heartbeats"),
+    "patience-ms": whole(400, "minimum time without heartbeats before a leader is replaced"),
   },
   ({ heartbeatMs, patienceMs }) =>
     heartbeatMs * 4 > patienceMs
       ? [
           `heartbeat-ms=${heartbeatMs} is more than a quarter of patience-ms=${patienceMs}`,
-          "One lost heartbeat or two would depose a leader that is well.",
+          "One or two lost heartbeats would depose a healthy leader. Lower heartbeat-ms or raise patience-ms.",
         ]
       : null,
 );

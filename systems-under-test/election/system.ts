@@ -5,10 +5,9 @@ import { ElectionNode } from "./election-node.ts";
 import { createInvariants } from "./invariants.ts";
 import { ELECTION_SETTINGS } from "./settings.ts";
 
-/** Nodes that elect one of them, and nothing else. */
 export const election = defineSystem({
   name: "election",
-  summary: "nodes that agree on a leader: by a majority's votes, by bullying, or around a ring",
+  summary: "leader election by majority vote, the bully algorithm or a ring",
   settings: ELECTION_SETTINGS,
   bugs: ELECTION_BUGS,
   start: (env, setup) => new ElectionNode(env, setup),
@@ -20,13 +19,13 @@ export const election = defineSystem({
       ? {
           models: ["linearizable"],
           assumptions:
-            "Disks keep what they synced, and clocks that measure time go at the same speed. Nobody leads while no majority is whole.",
+            "Synced data is never lost, and monotonic clocks run at the same rate. There is no leader unless a majority of nodes can communicate.",
         }
       : {
           models: ["convergence"],
           assumptions:
-            "When the network is whole again, all nodes find the same leader. Before that, each side of a cut has its own.",
+            "All nodes agree on a leader after the network heals. During a partition, each side has its own leader.",
         },
-  // Nodes are to agree in the end, when all of them are back.
+  // The final check expects every node to name the same leader once all nodes are back.
   servesWhenWhole: "all",
 });

@@ -3,8 +3,8 @@ import { random } from "../../harness/core/random.ts";
 import { Connections } from "./connections.ts";
 import { TestEnv } from "./testing/test-env.ts";
 
-/** Two nodes, and a network between them that does to messages what `fate` says: how many copies arrive. */
-function pair(seed, fate = () => 1) {
+/** Two nodes and a network. `copiesOf` determines how many copies of each message arrive. */
+function pair(seed, copiesOf = () => 1) {
   const draw = random(seed, "network");
   const heard = { a: [], b: [] };
   const closed = [];
@@ -26,7 +26,7 @@ function pair(seed, fate = () => 1) {
     const sent = sides.flatMap(({ env }) =>
       env.sent.splice(0).map((it) => ({ ...it, from: env.self })),
     );
-    const copies = draw.shuffle(sent).flatMap((it) => Array(fate(draw)).fill(it));
+    const copies = draw.shuffle(sent).flatMap((it) => Array(copiesOf(draw)).fill(it));
     for (const { body, from, to } of copies)
       sides.find(({ env }) => env.self === to).connections.receive(from, body);
     for (const { connections, env } of sides) {
@@ -37,7 +37,7 @@ function pair(seed, fate = () => 1) {
   return { a, b, closed, heard, step };
 }
 
-test("tutorial: who opens a connection speaks first, and is answered on it", () => {
+test("tutorial: the node that opens a connection sends first and gets replies on it", () => {
   const { a, b, heard, step } = pair(1);
   a.connections.open("b");
   a.connections.send("b", { type: "hello", n: 1 });
@@ -47,7 +47,7 @@ test("tutorial: who opens a connection speaks first, and is answered on it", () 
   expect(heard).toEqual({ a: [2], b: [1] });
 });
 
-test("whatever the network does, messages arrive in order, each once", () => {
+test("messages arrive in order and exactly once on an unreliable network", () => {
   const numbers = Array.from({ length: 40 }, (_, n) => n);
   for (let seed = 1; seed <= 50; seed++) {
     const { a, b, heard, step } = pair(seed, (draw) => draw.pick([0, 1, 1, 2]));
@@ -63,7 +63,7 @@ test("whatever the network does, messages arrive in order, each once", () => {
   }
 });
 
-test("a connection that hears nothing ends, on both sides, and does not come back by late messages", () => {
+test("a silent connection closes on both sides, and delayed messages do not reopen it", () => {
   let isCut = false;
   const { a, b, closed, heard, step } = pair(1, () => (isCut ? 0 : 1));
   a.connections.open("b");

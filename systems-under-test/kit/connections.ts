@@ -5,12 +5,12 @@ import type { Env } from "../../harness/node/program.ts";
 
 export const CONNECTIONS_TIMER = "connections";
 
-/** Resent at a time: who answers nothing is not to be flooded. */
-const MOST_RESENT = 32;
+/** Limits retransmissions per interval, to avoid flooding an unresponsive peer. */
+const MAX_RESENT = 32;
 
 const bodySchema = z.looseObject({ type: z.string() }).transform((it) => it as Body);
 
-/** What goes over the network; `ack` is the number of the last message that has come the other way. */
+/** The wire format. `ack` is the sequence number of the last message received in order from the peer. */
 const frameSchema = z.discriminatedUnion("type", [
   z.object({ type: z.literal("frame"), id: z.number(), ack: z.number() }),
   z.object({
@@ -18,7 +18,7 @@ const frameSchema = z.discriminatedUnion("type", [
     id: z.number(),
     ack: z.number(),
     seq: z.number().int().positive(),
-    /** It is the first of its connection. */
+    /** Whether this is the first message of its connection. */
     opens: z.boolean(),
     body: bodySchema,
   }),
@@ -34,28 +34,28 @@ interface Sent {
 interface Connection {
   readonly id: number;
   readonly isOurs: boolean;
-  /** Whether the other side knows of it. Until then nothing but its first message is sent, which must not be overtaken. */
+  /** Whether the peer knows the connection. Until then only the first message is sent, so that it arrives first. */
   isKnown: boolean;
   heardAtMs: number;
   sentCount: number;
   unacknowledged: Sent[];
   receivedCount: number;
-  /** Those that came before others which were sent earlier. */
+  /** Messages that arrived out of order, by sequence number. */
   readonly early: Map<number, Body>;
 }
 
 export interface ConnectionsOptions {
   readonly intervalMs: number;
-  /** A connection ends when the other side is silent for so long. */
+  /** The connection closes when the peer has been silent for this long. */
   readonly patienceMs: number;
   readonly onMessage: (from: NodeId, body: Body) => void;
-  /** It has ended, other than by {@link Connections.close}. */
+  /** Called when a connection closes other than through {@link Connections.close}. */
   readonly onClosed: (node: NodeId) => void;
 }
 
 /**
- * What protocols mean that count on TCP: the messages to a node arrive in order, each of them once, or the connection ends and both
- * sides find out. At most one connection with each node.
+ * TCP-like connections for protocols that assume them: messages arrive in order and exactly once, or else the
+ * connection closes and both sides detect that. There is at most one connection per peer.
  */
 export class Connections {
   readonly #env: Env;
@@ -71,7 +71,7 @@ export class Connections {
     this.#env.setTimer(CONNECTIONS_TIMER, this.#options.intervalMs);
   }
 
-  /** It is there for the other side when the first message comes. */
+  /** Opens a connection. The peer learns of it when the first message arrives. */
   open(node: NodeId): void {
     this.close(node);
     this.#open.set(node, this.#create(this.#env.random.below(2 ** 32), true));
@@ -88,7 +88,7 @@ export class Connections {
     for (const node of [...this.#open.keys()]) this.close(node);
   }
 
-  /** Does nothing where there is no connection. */
+  /** Does nothing if there is no connection to `node`. */
   send(node: NodeId, body: Body): void {
     const connection = this.#open.get(node);
     if (connection === undefined) return;
@@ -97,7 +97,7 @@ export class Connections {
     if (connection.isKnown || sent.seq === 1) this.#transmit(node, connection, sent);
   }
 
-  /** Whether it was one of ours. */
+  /** Returns whether the message was a connection frame and has been handled. */
   receive(from: NodeId, raw: Body): boolean {
     const frame = frameSchema.safeParse(raw).data;
     if (frame === undefined) return false;
@@ -107,12 +107,12 @@ export class Connections {
       return true;
     }
     const connection = known?.id === frame.id ? known : null;
-    if (connection !== null) this.#take(from, connection, frame);
+    if (connection !== null) this.#onFrame(from, connection, frame);
     else if (frame.type === "message" && frame.opens) {
       if (known !== undefined) this.#end(from);
       const accepted = this.#create(frame.id, false);
       this.#open.set(from, accepted);
-      this.#take(from, accepted, frame);
+      this.#onFrame(from, accepted, frame);
     } else this.#env.send(from, { type: "reset", id: frame.id });
     return true;
   }
@@ -130,7 +130,7 @@ export class Connections {
       const due = (isKnown ? unacknowledged : unacknowledged.slice(0, 1)).filter(
         ({ atMs }) => nowMs - atMs >= 2 * intervalMs,
       );
-      for (const sent of due.slice(0, MOST_RESENT)) {
+      for (const sent of due.slice(0, MAX_RESENT)) {
         sent.atMs = nowMs;
         this.#transmit(node, connection, sent);
       }
@@ -139,7 +139,7 @@ export class Connections {
     }
   }
 
-  #take(from: NodeId, connection: Connection, frame: z.infer<typeof frameSchema>): void {
+  #onFrame(from: NodeId, connection: Connection, frame: z.infer<typeof frameSchema>): void {
     if (frame.type === "reset") return;
     connection.heardAtMs = this.#env.clock.monotonic();
     connection.unacknowledged = connection.unacknowledged.filter(({ seq }) => seq > frame.ack);

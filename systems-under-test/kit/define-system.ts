@@ -6,20 +6,20 @@ import type { BuiltIn, Claim, Configuration, PlantedBug, Program, System } from 
 import { type Draws, drawFrom } from "./draws.ts";
 import type { SettingsTable } from "./settings.ts";
 
-/** Every fault but corruption, which nobody survives whose disks are all that it has, and lies, of which most know nothing. */
-const BEYOND: readonly FaultName[] = ["corruption", "byzantine"];
-export const SURVIVED = FAULT_NAMES.filter((fault) => !BEYOND.includes(fault));
+/** Not tolerated by default: corruption destroys a node's only state, and most systems assume honest nodes. */
+const NOT_TOLERATED: readonly FaultName[] = ["corruption", "byzantine"];
+export const SURVIVED = FAULT_NAMES.filter((fault) => !NOT_TOLERATED.includes(fault));
 
-/** How a node is to be run: what was set, and the bugs that are planted. */
+/** A node's configuration: its settings and the enabled planted bugs. */
 export interface Setup<Values, Bug extends string> {
   readonly settings: Values;
   readonly bugs: ReadonlySet<Bug>;
 }
 
-/** A configuration as its system describes it. Left out: nothing is set, the first workload is played, and nothing breaks. */
+/** A {@link Configuration} with defaults: no settings, the first workload, and no models expected to break. */
 export type Compared = Pick<Configuration, "name" | "theory"> & Partial<Configuration>;
 
-/** A system as its folder describes it; what is not said here is what {@link System} says of it. */
+/** The definition of a built-in system. {@link System} documents the fields that have no comment here. */
 export interface Definition<Values, Bug extends string, Node extends NodeProgram>
   extends Pick<System, "name" | "summary" | "administration" | "hasLeaders">,
     Pick<System, "carriesOutOnce" | "nodeCount" | "votersOf" | "servesWhenWhole">,
@@ -27,7 +27,7 @@ export interface Definition<Values, Bug extends string, Node extends NodeProgram
   readonly settings: SettingsTable<Values>;
   readonly bugs: readonly (PlantedBug & { readonly name: Bug })[];
   readonly start: (env: Env, setup: Setup<Values, Bug>) => Node;
-  /** The same node as a liar; see {@link Program.createLiar}. */
+  /** Starts the Byzantine variant of the node; see {@link Program.createLiar}. */
   readonly startLiar?: (env: Env, setup: Setup<Values, Bug>) => NodeProgram;
   readonly invariants?: () => { observe(node: NodeId, program: NoInfer<Node>): string | null };
   readonly clockDriftPpm?: (settings: Values) => number;
@@ -36,19 +36,19 @@ export interface Definition<Values, Bug extends string, Node extends NodeProgram
   readonly workloadsFor?: (settings: Values) => readonly string[];
   readonly neededToServe?: (voterCount: number, settings: Values) => number;
   readonly answersWanted?: (nodeCount: number, settings: Values) => number | null;
-  /** Left out of a claim, `tolerates` is what is {@link SURVIVED}. */
+  /** `tolerates` defaults to {@link SURVIVED}. */
   readonly claimOf: (settings: Values) => Omit<Claim, "tolerates"> & Partial<Claim>;
   readonly configurations?: readonly Compared[];
-  /** What hunts try out; it must not touch the claim. */
+  /** The settings that hunts vary. They must not affect the system's guarantee. */
   readonly draws?: Draws;
 }
 
-/** A built-in system, and what its nodes are: tests look into them. */
+/** A built-in system that exposes its node type, so that tests can inspect nodes. */
 export interface DefinedSystem<Node extends NodeProgram> extends BuiltIn {
   readonly nodes: Program & { readonly create: (env: Env, options: ProgramOptions) => Node };
 }
 
-/** Its folder has the name of the system, and in it `main.ts` hosts a node. */
+/** Defines a built-in system. Its folder must be named after the system and have a `main.ts` that hosts a node. */
 export function defineSystem<Values, Bug extends string, Node extends NodeProgram>(
   definition: Definition<Values, Bug, Node>,
 ): DefinedSystem<Node> {
@@ -57,7 +57,7 @@ export function defineSystem<Values, Bug extends string, Node extends NodeProgra
   const { answersWanted, configurations, neededToServe, settings, start, workloadsFor, ...rest } =
     others;
   const { bugs, name, workloads } = rest;
-  const usual = { settings: {}, workload: workloads[0] as string, breaks: [] };
+  const defaults = { settings: {}, workload: workloads[0] as string, breaks: [] };
   const setupOf = (given: ProgramOptions): Setup<Values, Bug> => ({
     settings: settings.read(given.settings),
     bugs: plantedOf(name, bugs, given.bugs),
@@ -76,7 +76,7 @@ export function defineSystem<Values, Bug extends string, Node extends NodeProgra
     settings: settings.list,
     checkSettings: settings.read,
     claimOf: (given) => ({ tolerates: SURVIVED, ...claimOf(settings.read(given)) }),
-    ...(configurations && { configurations: configurations.map((it) => ({ ...usual, ...it })) }),
+    ...(configurations && { configurations: configurations.map((it) => ({ ...defaults, ...it })) }),
     ...(workloadsFor && { workloadsFor: (given) => workloadsFor(settings.read(given)) }),
     ...(neededToServe && {
       neededToServe: (count, given) => neededToServe(count, settings.read(given)),

@@ -3,12 +3,12 @@ import type { Settings } from "../system.ts";
 
 type Value = string | number;
 
-/** By setting, the values that hunts try, or how one is drawn. */
+/** For each setting, the values that hunts try, or a function that samples one. */
 export type Draws = Readonly<
   Record<string, readonly Value[] | ((stream: Random, nodeCount: number) => Value)>
 >;
 
-/** Settings for one of many runs. Each keeps its default in half of them. */
+/** Samples the settings for one run. Each setting keeps its default with probability 1/2. */
 export function drawFrom(draws: Draws, stream: Random, nodeCount: number): Settings {
   const settings: Record<string, string> = {};
   for (const [name, values] of Object.entries(draws)) {
@@ -20,7 +20,7 @@ export function drawFrom(draws: Draws, stream: Random, nodeCount: number): Setti
   return settings;
 }
 
-/** Where there is nothing to choose, nothing is drawn: what follows stays as it is. */
+/** A single choice consumes no randomness, so it does not shift later samples. */
 function pick(values: readonly Value[], stream: Random): Value | undefined {
   return values.length === 1 ? values[0] : stream.pick(values);
 }

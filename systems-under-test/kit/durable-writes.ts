@@ -4,41 +4,41 @@ export const LAZY_SYNC_TIMER = "lazy-sync";
 const LAZY_SYNC_MS = 300;
 
 /**
- * Knows which writes are durable. At most one sync runs; what is written meanwhile waits for the next one, which then covers
- * all of it: group commit.
+ * Tracks which writes are durable, with group commit: at most one sync runs at a time, and the next sync covers all
+ * writes made in the meantime.
  */
 export class DurableWrites {
   readonly #env: Env;
   readonly #lazy: boolean;
-  /** Counts writes; `#durable` is a value that it had. */
+  /** The number of writes so far. The first `#durable` of them are durable. */
   #version = 0;
   #durable = 0;
   #waiting: { readonly version: number; readonly run: () => void }[] = [];
   #syncing = false;
   #timerSet = false;
 
-  /** `lazy`: promises are made at once, and kept by a sync every 300 ms (the bug `ack-before-sync`). */
+  /** @param lazy run callbacks immediately and sync only every 300 ms, for bugs such as `ack-before-sync`. */
   constructor(env: Env, lazy: boolean) {
     this.#env = env;
     this.#lazy = lazy;
   }
 
-  /** How many writes there were. */
+  /** The number of writes so far. */
   get version(): number {
     return this.#version;
   }
 
-  /** So many of them, the first ones, are durable. */
+  /** The number of writes, counted from the first, that are durable. */
   get durableVersion(): number {
     return this.#durable;
   }
 
-  /** Something was written. */
+  /** Records that a write was made. */
   add(): void {
     this.#version++;
   }
 
-  /** Calls `run` once all that was written before this call is durable; at once if it is already. */
+  /** Calls `run` once all earlier writes are durable, or immediately if they already are. */
   whenDurable(run: () => void): void {
     if (this.#durable === this.#version) {
       run();
@@ -51,7 +51,7 @@ export class DurableWrites {
     }
   }
 
-  /** For the timer {@link LAZY_SYNC_TIMER}. */
+  /** Handles {@link LAZY_SYNC_TIMER}. */
   onLazySyncTimer(): void {
     this.#timerSet = false;
     this.#sync();

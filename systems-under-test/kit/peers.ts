@@ -3,7 +3,7 @@ import type { NodeId } from "../../harness/core/ids.ts";
 import type { Body } from "../../harness/node/message.ts";
 import type { Env } from "../../harness/node/program.ts";
 
-/** What is done about each type of message: one that is missing here does not compile. */
+/** One handler per message type. A missing handler is a compile error. */
 export type Handlers<Message extends Body> = {
   readonly [Type in Message["type"]]: (
     from: NodeId,
@@ -11,7 +11,7 @@ export type Handlers<Message extends Body> = {
   ) => void;
 };
 
-/** What the nodes of a system say to each other. A node may speak to itself: it hears that at once, and nothing gets lost. */
+/** Typed messaging between nodes. A message to the node itself is handled synchronously and is never lost. */
 export class Peers<Message extends Body> {
   readonly #env: Env;
   readonly #schema: z.ZodType<Message>;
@@ -28,7 +28,7 @@ export class Peers<Message extends Body> {
     else this.#env.send(to, message);
   };
 
-  /** Of what no node of this system says there is a note, and nothing else. */
+  /** Dispatches a message. A message that does not match the schema is noted as `garbled-message` and dropped. */
   receive(from: NodeId, body: Body): void {
     const message = this.#schema.safeParse(body).data;
     if (message === undefined) this.#env.note("garbled-message", { from, type: body.type });
@@ -36,7 +36,7 @@ export class Peers<Message extends Body> {
   }
 
   #handle(from: NodeId, message: Message): void {
-    // The compiler does not see that both are of one type.
+    // TypeScript cannot infer that the handler and the message have the same message type.
     const handle = this.#handlers[message.type as Message["type"]] as (
       from: NodeId,
       message: Message,

@@ -3,9 +3,9 @@ import { HarnessError } from "../../harness/core/errors.ts";
 import type { DiskContents } from "../../harness/node/program.ts";
 
 /**
- * What a file of the node's disk holds; nothing where there is none.
+ * Parses the records of a file on the node's disk. A missing file has no records.
  *
- * @throws HarnessError naming the record that is not of this system.
+ * @throws HarnessError naming the first record that does not match the schema.
  */
 export function readRecords<Record>(
   system: string,
@@ -18,13 +18,13 @@ export function readRecords<Record>(
     if (parsed.success) return parsed.data;
     throw foreignDisk(
       system,
-      `record ${position + 1} of disk file '${file}' is ${JSON.stringify(raw)}, which is not ours`,
+      `record ${position + 1} of disk file '${file}' has an unexpected format: ${JSON.stringify(raw)}`,
     );
   });
 }
 
 export function foreignDisk(system: string, problem: string): HarnessError {
   return new HarnessError(`${system}: ${problem}`, {
-    hint: "Was the data folder of another system, of other settings or of another version given to this node?",
+    hint: "Check that this node's data folder was written by the same system, settings and version.",
   });
 }

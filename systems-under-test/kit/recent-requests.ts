@@ -1,13 +1,13 @@
 import type { Request } from "../../harness/node/program.ts";
 
-/** Copies of a request come soon after it. */
+/** Duplicates arrive soon after the original, so only this many requests are remembered. */
 const REMEMBERED = 10_000;
 
-/** Tells the second copy of a request, which would be carried out a second time, from a new one. */
+/** Detects duplicate requests, which would otherwise be executed twice. */
 export class RecentRequests {
   readonly #seen = new Set<string>();
 
-  /** Whether it has come before; from now on it has. */
+  /** Records the request and returns whether it was seen before. */
   isRepeated(name: string): boolean {
     if (this.#seen.has(name)) return true;
     this.#seen.add(name);
@@ -17,7 +17,7 @@ export class RecentRequests {
   }
 }
 
-/** The same for every copy. */
+/** Identifies a request. Duplicates have the same name. */
 export function requestName({ client, id }: Request): string {
   return `${client}/${id}`;
 }

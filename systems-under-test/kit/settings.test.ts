@@ -15,7 +15,7 @@ const TABLE = defineSettings(
     sloppy && hintMs === 0 ? [`hint-ms=${given["hint-ms"]}: nothing is left`, "Set 1."] : null,
 );
 
-test("tutorial: settings are text, and what is not set has the value that is listed", () => {
+test("tutorial: settings are parsed from text, and unset ones have their listed default", () => {
   expect(TABLE.read({ "retry-ms": "20", sloppy: "true" })).toEqual({
     isolation: "causal",
     retryMs: 20,
@@ -36,15 +36,15 @@ test.each([
   [{ toString: "1" }, "Unknown setting of store 'toString'", "Known: isolation"],
   [{ isolation: "snapshot" }, "expected one of causal", "--set isolation=snapshot-isolation?"],
   [{ isolation: "zzz" }, "setting 'isolation' is 'zzz'", "For example: --set isolation=causal"],
-  [{ "retry-ms": "0" }, "store: setting 'retry-ms' is '0': expected a whole number", "=100"],
+  [{ "retry-ms": "0" }, "store: setting 'retry-ms' is '0': expected an integer", "=100"],
   [{ "retry-ms": "10000" }, "from 1 to 9999", "=100"],
   [{ "retry-ms": "1e3" }, "is '1e3'", "=100"],
   [{ "retry-ms": "" }, "is ''", "=100"],
   [{ "hint-ms": "-1" }, "from 0 to 999999", "=5"],
-  [{ "initial-members": "none" }, "expected all, or a whole number", "=all"],
+  [{ "initial-members": "none" }, "expected all, or an integer", "=all"],
   [{ sloppy: "maybe" }, "expected one of true, false", "=false"],
   [{ sloppy: "true", "hint-ms": "0" }, "store: hint-ms=0: nothing is left", "Set 1."],
-])("%j is refused with what may stand there", (settings, message, hint) => {
+])("%j is rejected with the valid values", (settings, message, hint) => {
   const attempt = () => TABLE.read(settings);
   expect(attempt).toThrow(UsageError);
   expect(attempt).toThrow(message);

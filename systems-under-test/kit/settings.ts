@@ -2,28 +2,28 @@ import { UsageError } from "../../harness/core/errors.ts";
 import { meant, unknownName } from "../../harness/core/unknown-name.ts";
 import type { Setting, Settings } from "../system.ts";
 
-/** One thing that a run may choose (`--set name=value`): what its text stands for, and what people are told of it. */
+/** One setting (`--set name=value`): its parser and its description. */
 export interface Kind<Value> {
   readonly summary: string;
-  /** The text that counts where nothing is set. */
+  /** The default value, as text. */
   readonly initial: string;
-  /** Undefined: the text stands for nothing. */
+  /** Parses a value. Returns undefined if the text is invalid. */
   readonly read: (text: string) => Value | undefined;
-  /** What may stand there, for errors. */
+  /** Describes the valid values, for error messages. */
   readonly expected: string;
-  /** All texts that there are, where they can be counted. */
+  /** All valid values, if they can be listed. */
   readonly choices?: readonly string[];
 }
 
-/** What a system can be told. */
+/** The settings of a system. */
 export interface SettingsTable<Values> {
-  /** For people. */
+  /** The descriptions shown to users. */
   readonly list: readonly Setting[];
-  /** @throws UsageError naming the setting, its value and what may stand there, or those that do not go together. */
+  /** @throws UsageError for an unknown setting, an invalid value or conflicting values. */
   read(settings: Settings): Values;
 }
 
-/** The values that the table of a system reads. */
+/** The type of the parsed values of a settings table. */
 export type ValuesOf<Table> = Table extends SettingsTable<infer Values> ? Values : never;
 
 type Kinds = Readonly<Record<string, Kind<unknown>>>;
@@ -39,16 +39,16 @@ type Read<Of extends Kinds> = {
     : never;
 };
 
-/** Why some values do not go together, and what to do; null: they do. */
+/** A conflict between settings and how to resolve it, or null if there is no conflict. */
 type Contradiction = readonly [problem: string, hint: string] | null;
 
-/** @param contradiction is told all values, and what of them was set. */
+/** @param contradiction checks for conflicts. It receives all parsed values and the explicitly given settings. */
 export function defineSettings<Of extends Kinds>(
   system: string,
   kinds: Of,
   contradiction: (values: Read<Of>, given: Settings) => Contradiction = () => null,
 ): SettingsTable<Read<Of>> {
-  // All nodes of a run are given the same object, and a simulated one starts them a hundred times a second.
+  // Cached: all nodes of a run share one settings object, and a simulation starts about 100 nodes per second.
   const known = new WeakMap<Settings, Read<Of>>();
   const read = (given: Settings): Read<Of> => {
     for (const name of Object.keys(given))
@@ -73,7 +73,7 @@ export function defineSettings<Of extends Kinds>(
   };
 }
 
-/** A whole number; by default from 1 on. */
+/** An integer setting. The default minimum is 1. */
 export function whole(
   initial: number,
   summary: string,
@@ -82,7 +82,7 @@ export function whole(
   return {
     summary,
     initial: String(initial),
-    expected: `a whole number from ${least} to ${most}`,
+    expected: `an integer from ${least} to ${most}`,
     read(text) {
       const value = /^(0|[1-9]\d{0,8})$/.test(text) ? Number(text) : Number.NaN;
       return value >= least && value <= most ? value : undefined;
@@ -90,7 +90,7 @@ export function whole(
   };
 }
 
-/** So many of the nodes, the first ones; null: all. */
+/** A setting that selects the first N nodes. `all` is parsed as null. */
 export function countOrAll(summary: string): Kind<number | null> {
   const { expected, read } = whole(1, summary);
   return {

@@ -1,48 +1,48 @@
-/** Mistakes that can be switched on. */
+/** The planted bugs of lock-service, each with its source. */
 export const LOCK_BUGS = [
   /**
-   * Whoever gives a lock back frees it, also when their lease had ended and it is somebody else's by now. ShedLock did
-   * (https://github.com/lukas-krecan/ShedLock/issues/2583); the documentation of Redis warns of it.
+   * ShedLock released locks without checking the owner (https://github.com/lukas-krecan/ShedLock/issues/2583). The
+   * Redis documentation warns against this.
    */
   {
     name: "release-of-others",
-    summary: "who gives a lock back frees it, though it is somebody else's by now",
+    summary: "a client releases a lock that has expired and now belongs to another client",
     settings: { kind: "lease" },
   },
-  /** Redis with `appendfsync everysec` answers before it syncs ("Distributed Locks with Redis", on crash recovery). */
+  /** Redis with `appendfsync everysec` replies before it syncs ("Distributed Locks with Redis", on crash recovery). */
   {
     name: "grant-before-sync",
-    summary: "a lock is given before it is on the disk, so a loss of power frees it",
+    summary: "a lock is granted before it is synced to disk, so a power loss releases it",
     settings: { kind: "lease", "lease-ms": "1500" },
     faults: ["power-loss"],
   },
-  /** Oxia's nodes forgot the epoch that they were fenced by (https://github.com/oxia-db/oxia/pull/87). */
+  /** Oxia nodes forgot the epoch with which they had been fenced (https://github.com/oxia-db/oxia/pull/87). */
   {
     name: "token-not-kept",
-    summary: "tokens are counted in memory, and begin anew after a restart",
+    summary: "the fencing token counter is kept only in memory, so it resets after a restart",
     settings: { kind: "fenced" },
   },
-  /** Time goes back when a clock is set (https://github.com/nextlyhq/nextly/pull/1710). */
+  /** Wall-clock time can move backward (https://github.com/nextlyhq/nextly/pull/1710). */
   {
     name: "token-from-clock",
-    summary: "the time is the token, and a clock that is set back makes it fall",
+    summary: "fencing tokens are wall-clock times, so they decrease when the clock is set back",
     settings: { kind: "fenced" },
     faults: ["clock"],
   },
   /**
-   * A majority of the nodes that a client could reach, not of all. redlock-py counted so
+   * redlock-py computed the majority from the reachable nodes instead of all nodes
    * (https://github.com/SPSCommerce/redlock-py/pull/6).
    */
   {
     name: "majority-of-the-reachable",
-    summary: "a majority of the nodes that answer is enough for a lock",
+    summary: "a lock needs only a majority of the nodes that respond, not of all nodes",
     found: { seed: 4, as: "overlapping-leases" },
     settings: { kind: "redlock" },
   },
-  /** "Distributed Locks with Redis" wants nodes without a disk to stay away for as long as a lease lasts. */
+  /** "Distributed Locks with Redis": a node without persistence must wait one lease duration before rejoining. */
   {
     name: "restart-forgets",
-    summary: "a node that starts anew has forgotten its locks, and gives them away again at once",
+    summary: "a restarted node forgets its locks and immediately grants them again",
     found: { seed: 7, as: "overlapping-leases" },
     settings: { kind: "redlock", "lease-ms": "1500" },
   },

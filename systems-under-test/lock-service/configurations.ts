@@ -1,6 +1,7 @@
 import { type Compared, SURVIVED } from "../kit/define-system.ts";
 
-const PAUSES = "who stops for longer than a lease comes back to a lock that is another's";
+const PAUSES =
+  "a client that pauses for longer than its lease resumes while another client holds the lock";
 
 /** What `faultline hunt lock-service --every-configuration` compares. */
 export const LOCK_CONFIGURATIONS: readonly Compared[] = [
@@ -14,19 +15,19 @@ export const LOCK_CONFIGURATIONS: readonly Compared[] = [
     name: "fenced",
     settings: { kind: "fenced" },
     breaks: ["linearizable", "regular"],
-    theory: `${PAUSES}, and wrong clocks end leases early: tokens go up all the same`,
+    theory: `${PAUSES}, and clock skew ends leases early, but fencing tokens still increase`,
   },
   {
     name: "redlock",
     settings: { kind: "redlock" },
     breaks: ["linearizable"],
-    theory: `${PAUSES}, and there is no token to tell`,
+    theory: `${PAUSES}, and there is no fencing token to detect this`,
   },
   {
     name: "optimistic",
     settings: { kind: "optimistic" },
     breaks: ["linearizable"],
-    theory: "nobody waits: who came last wins, and the others begin again",
+    theory: "clients never wait: the last client to acquire the lock wins, and the others retry",
   },
   ...(["lease", "redlock"] as const).map(
     (kind): Compared => ({
@@ -34,10 +35,10 @@ export const LOCK_CONFIGURATIONS: readonly Compared[] = [
       settings: { kind },
       breaks: ["regular"],
       faults: ["clock"],
-      theory: "a clock that jumps ends a lease before its time (Kleppmann 2016)",
+      theory: "a clock jump makes a lease expire early (Kleppmann 2016)",
     }),
   ),
 ];
 
-/** Leases go by wall clocks. */
+/** Leases rely on wall clocks, so they do not tolerate the clock fault. */
 export const WITH_RIGHT_CLOCKS = SURVIVED.filter((fault) => fault !== "clock");

@@ -3,13 +3,13 @@ import type { LockNode } from "./lock-node.ts";
 import type { Lock } from "./lock-table.ts";
 
 /**
- * What each node's own locks keep, by its own clock: `overlapping-leases`, none is given away before the lease of its holder has
- * ended, or it was given back; `token-went-back`, each holder has a higher token than the one before. Crashes change nothing.
+ * Checks each node's locks against its own clock, across crashes. `overlapping-leases`: a lock is not granted until the
+ * previous lease has expired or been released. `token-went-back`: each holder gets a higher token than the last.
  */
 export function createLockInvariants(): {
   observe(node: NodeId, program: LockNode): string | null;
 } {
-  /** By node and lock: who was told last that it is theirs. */
+  /** The last granted lock, by node and lock name. */
   const holders = new Map<string, Lock>();
   const isSame = (one: Lock | undefined, other: Lock): boolean =>
     one?.client === other.client && one.id === other.id;
@@ -28,9 +28,9 @@ export function createLockInvariants(): {
       holders.set(name, lock);
       if (before === undefined) return null;
       if (kind !== "optimistic" && atMs < before.expiresAtMs)
-        return `overlapping-leases: ${node} gives ${lock.name} to ${lock.client}, and ${before.client} has it for ${before.expiresAtMs - atMs} ms more`;
+        return `overlapping-leases: ${node} granted ${lock.name} to ${lock.client} while the lease of ${before.client} had ${before.expiresAtMs - atMs} ms left`;
       if ((kind === "fenced" || kind === "optimistic") && lock.token <= before.token)
-        return `token-went-back: ${node} gives ${lock.name} away with token ${lock.token} after ${before.token}`;
+        return `token-went-back: ${node} granted ${lock.name} with token ${lock.token} after token ${before.token}`;
       return null;
     },
   };

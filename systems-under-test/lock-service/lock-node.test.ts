@@ -21,7 +21,7 @@ function start(kind, more = {}) {
 const HELD = { type: "error", code: 22 };
 
 describe.each(["lease", "fenced", "redlock"])("%s", (kind) => {
-  test("tutorial: a lock is one client's until it gives it back, or its lease ends", () => {
+  test("tutorial: a client holds a lock until it releases it or its lease expires", () => {
     const { ask, cluster } = start(kind);
     expect(ask("c1", "acquire")).toMatchObject({ type: "acquire_ok", lease_ms: 295 });
     expect(ask("c2", "acquire")).toMatchObject(HELD);
@@ -31,7 +31,7 @@ describe.each(["lease", "fenced", "redlock"])("%s", (kind) => {
     expect(ask("c3", "acquire")).toMatchObject({ type: "acquire_ok" });
   });
 
-  test("a node that starts anew knows whose its locks are", () => {
+  test("a restarted node remembers who holds its locks", () => {
     const { ask, cluster } = start(kind);
     ask("c1", "acquire");
     for (const node of cluster.nodes) cluster.crash(node);
@@ -41,8 +41,8 @@ describe.each(["lease", "fenced", "redlock"])("%s", (kind) => {
   });
 });
 
-/** Kleppmann 2016, the figure on fencing: client 1 stops, its lease ends, client 2 writes, client 1 wakes up and writes. */
-test("textbook: the storage turns client 1 away, whose token 33 is older than 34", () => {
+/** Kleppmann 2016, figure on fencing: client 1 pauses, its lease expires, client 2 writes, then client 1 writes. */
+test("textbook: the storage rejects client 1, whose token 33 is older than 34", () => {
   const { ask, cluster } = start("fenced");
   let highest = 0;
   const write = ({ token }) => {
@@ -56,14 +56,14 @@ test("textbook: the storage turns client 1 away, whose token 33 is older than 34
   expect([write(second), write(first)]).toEqual([true, false]);
 });
 
-test("redlock: with a majority cut off nobody gets a lock, and what was given is taken back", () => {
+test("redlock: no lock is granted without a majority, and partial grants are released", () => {
   const { ask, cluster } = start("redlock");
   cluster.partition(["n1"], ["n2", "n3"]);
   expect(ask("c1", "acquire", "n1")).toMatchObject(HELD);
   expect(ask("c2", "acquire", "n2")).toMatchObject({ type: "acquire_ok" });
 });
 
-test("optimistic: nobody waits, and who came first is told that another one came since", () => {
+test("optimistic: no client waits, and the earlier client's release fails", () => {
   const { ask } = start("optimistic");
   const first = ask("c1", "acquire");
   const second = ask("c2", "acquire");
@@ -72,7 +72,7 @@ test("optimistic: nobody waits, and who came first is told that another one came
   expect(ask("c2", "release")).toMatchObject({ type: "release_ok" });
 });
 
-test("other nodes say where the locks are, and nothing else is understood", () => {
+test("other nodes redirect to the lock server, and unknown requests are rejected", () => {
   const { ask } = start("lease");
   expect(ask("c1", "acquire", "n2")).toMatchObject({ type: "error", code: 11, leader: "n1" });
   expect(ask("c1", "read")).toMatchObject({ type: "error", code: 10 });

@@ -11,16 +11,16 @@ import type {
 import { type LockSetup, LockTable } from "./lock-table.ts";
 import { Redlock } from "./redlock.ts";
 
-/** Two clocks that tell whole milliseconds are each wrong by less than one; besides, one may be a hundredth faster. */
+/** Each of two millisecond clocks can be off by up to 1 ms, and one can run up to 1% faster. */
 const RESOLUTION_MS = 2;
-const MOST_DRIFT = 0.01;
+const MAX_DRIFT = 0.01;
 
-/** Locks that one node gives away, the first, or all of them together (`kind=redlock`). */
+/** A lock server. The first node grants all locks, except with `kind=redlock`, where a majority grants them. */
 export class LockNode implements NodeProgram {
   readonly #env: Env;
   readonly #setup: LockSetup;
   readonly #home: NodeId;
-  /** So long a client may count on its lock, from when it asked. */
+  /** How long a client can rely on its lock, measured from when it sent the request. */
   readonly #validityMs: number;
   #table: LockTable | null = null;
   #redlock: Redlock | null = null;
@@ -30,10 +30,10 @@ export class LockNode implements NodeProgram {
     this.#env = env;
     this.#setup = setup;
     this.#home = [env.self, ...env.peers].sort()[0] as NodeId;
-    this.#validityMs = Math.floor(leaseMs * (1 - MOST_DRIFT)) - RESOLUTION_MS;
+    this.#validityMs = Math.floor(leaseMs * (1 - MAX_DRIFT)) - RESOLUTION_MS;
   }
 
-  /** For invariants; null: it has not started. */
+  /** Exposed for invariants. Null until the node has started. */
   get table(): LockTable | null {
     return this.#table;
   }
@@ -57,12 +57,12 @@ export class LockNode implements NodeProgram {
   onRequest(request: Request): void {
     const { type } = request.body;
     if (type !== "acquire" && type !== "release") {
-      const text = `lock-service knows acquire and release, not '${type}'`;
+      const text = `lock-service does not support '${type}' requests; use acquire or release`;
       this.#env.reply(request, { type: "error", code: 10, text });
     } else if (this.#redlock !== null) {
       this.#redlock[type](request);
     } else if (this.#home !== this.#env.self) {
-      const text = `the locks are with ${this.#home}`;
+      const text = `locks are granted by ${this.#home}`;
       this.#env.reply(request, { type: "error", code: 11, text, leader: this.#home });
     } else if (type === "acquire") this.#acquire(request);
     else this.#release(request);
@@ -77,7 +77,7 @@ export class LockNode implements NodeProgram {
     const { kind } = this.#setup.settings;
     this.#table?.take(request.body.key ?? null, request, (token) => {
       if (token === null) {
-        const text = "somebody else holds this lock";
+        const text = "another client holds this lock";
         this.#env.reply(request, { type: "error", code: 22, text });
         return;
       }
@@ -89,7 +89,7 @@ export class LockNode implements NodeProgram {
 
   #release(request: Request): void {
     this.#table?.release(request.body.key ?? null, request, (wasHeld) => {
-      const text = "somebody else came since";
+      const text = "this client no longer holds the lock";
       const refusal: Body = { type: "error", code: 22, text };
       this.#env.reply(request, wasHeld ? { type: "release_ok" } : refusal);
     });

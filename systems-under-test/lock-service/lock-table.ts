@@ -10,7 +10,7 @@ const FILE = "locks";
 
 export type LockSetup = Setup<LockSettings, LockBug>;
 
-/** Who asks: clients number their requests in rising order, so that a late copy is known by its number. */
+/** Identifies a request. Clients use increasing IDs, so a delayed duplicate can be recognized. */
 export interface Asker {
   readonly client: string;
   readonly id: number;
@@ -21,19 +21,19 @@ const lockSchema = z.object({
   client: z.string(),
   id: z.number(),
   token: z.number(),
-  /** By the wall clock of this node, as in Redis: a lease must outlive a restart. */
+  /** On this node's wall clock, as in Redis, because a lease must survive a restart. */
   expiresAtMs: z.number(),
 });
 export type Lock = Readonly<z.infer<typeof lockSchema>>;
 
 const recordSchema = z.union([lockSchema, z.object({ token: z.number() })]);
 
-/** The locks that one node has given away, on its disk. */
+/** The durable table of the locks that one node has granted. */
 export class LockTable {
   readonly #env: Env;
   readonly #setup: LockSetup;
   readonly #locks = new Map<string, Lock>();
-  /** For invariants: what clients were told last that they have, when they got it, and what was given back last. */
+  /** Exposed for invariants: the last granted lock with its grant time, and the last released lock. */
   given: { readonly lock: Lock; readonly atMs: number } | null = null;
   returned: Lock | null = null;
   #token = 0;
@@ -47,21 +47,21 @@ export class LockTable {
   }
 
   /**
-   * Gives the lock to whoever asks, unless it is somebody else's.
+   * Grants the lock unless another request holds it.
    *
-   * @param done is told the token of the lock, or null, when what it was told is durable.
+   * @param done receives the token once the grant is durable, or null if the lock is held.
    */
   take(key: Json, { client, id }: Asker, done: (token: number | null) => void): void {
     const name = canonicalJson(key);
     const holder = this.#holderOf(name);
-    const isCopy = holder?.client === client && holder.id === id;
-    if (holder !== null && !isCopy) {
+    const isDuplicate = holder?.client === client && holder.id === id;
+    if (holder !== null && !isDuplicate) {
       done(null);
       return;
     }
     const { bugs, settings } = this.#setup;
     const nowMs = this.#env.clock.realtime();
-    if (!isCopy) this.#token++;
+    if (!isDuplicate) this.#token++;
     const token = bugs.has("token-from-clock") ? nowMs : this.#token;
     const lock = { name, client, id, token, expiresAtMs: nowMs + settings.leaseMs };
     this.#locks.set(name, lock);
@@ -75,7 +75,7 @@ export class LockTable {
     return this.#setup.settings.kind;
   }
 
-  /** Whether it was still theirs, or nobody else had it since. */
+  /** Releases a lock. `done` receives whether this client was still its latest holder. */
   release(key: Json, { client, id }: Asker, done: (wasHeld: boolean) => void): void {
     const name = canonicalJson(key);
     const lock = this.#locks.get(name);
@@ -89,7 +89,7 @@ export class LockTable {
     this.#save(false, () => done(isTheirs));
   }
 
-  /** Where nobody waits for others, there are no holders. */
+  /** The current holder. Optimistic locks never block, so they have none. */
   #holderOf(name: string): Lock | null {
     const lock = this.#locks.get(name);
     const isHeld =
@@ -99,10 +99,10 @@ export class LockTable {
     return isHeld ? lock : null;
   }
 
-  #save(isHasty: boolean, then: () => void): void {
+  #save(skipsSyncWait: boolean, then: () => void): void {
     const { disk } = this.#env;
     disk.overwrite(FILE, [{ token: this.#token }, ...this.#locks.values()]);
-    if (isHasty) then();
-    disk.sync(isHasty ? () => {} : then);
+    if (skipsSyncWait) then();
+    disk.sync(skipsSyncWait ? () => {} : then);
   }
 }

@@ -1,10 +1,23 @@
+import { z } from "zod";
 import type { NodeId } from "../../harness/core/ids.ts";
 import type { Json } from "../../harness/core/json.ts";
 import type { Env, Request } from "../../harness/node/program.ts";
+import { jsonSchema } from "../building-blocks/json-schema.ts";
 import { Peers } from "../kit/peers.ts";
 import { requestName } from "../kit/recent-requests.ts";
 import type { LockSetup, LockTable } from "./lock-table.ts";
-import { type LockMessage, messageSchema } from "./messages.ts";
+
+/** The lock and the client request that a message refers to. */
+const about = { key: jsonSchema, client: z.string(), id: z.number() };
+
+/** The messages between nodes with `kind=redlock`. */
+const messageSchema = z.discriminatedUnion("type", [
+  z.object({ type: z.literal("take"), ...about }),
+  z.object({ type: z.literal("taken"), ...about, isGiven: z.boolean() }),
+  z.object({ type: z.literal("drop"), ...about }),
+]);
+
+type LockMessage = Readonly<z.infer<typeof messageSchema>>;
 
 interface Attempt {
   readonly request: Request;
@@ -14,8 +27,8 @@ interface Attempt {
 }
 
 /**
- * Redlock, as the documentation of Redis has it ("Distributed Locks with Redis"): each node keeps locks of its own, and who gets one
- * from a majority in time holds it. The node that a client asks does what Redis' clients do themselves.
+ * Redlock, as described in "Distributed Locks with Redis". Each node keeps its own locks, and a client holds a lock if
+ * a majority grants it in time. Here the node that receives the request plays the role of the Redis client.
  */
 export class Redlock {
   readonly peers: Peers<LockMessage>;
@@ -33,7 +46,7 @@ export class Redlock {
         table.take(key, { client, id }, (token) =>
           this.peers.send(from, { type: "taken", key, client, id, isGiven: token !== null }),
         ),
-      taken: (from, answer) => this.#onAnswer(from, answer),
+      taken: (from, answer) => this.#onResponse(from, answer),
       drop: (_, { client, id, key }) => table.release(key, { client, id }, () => {}),
     });
   }
@@ -41,18 +54,23 @@ export class Redlock {
   acquire(request: Request): void {
     const name = requestName(request);
     if (this.#attempts.has(name)) return;
-    const begunAtMs = this.#env.clock.monotonic();
-    this.#attempts.set(name, { request, begunAtMs, given: new Set(), refused: new Set() });
+    const startedAtMs = this.#env.clock.monotonic();
+    this.#attempts.set(name, {
+      request,
+      begunAtMs: startedAtMs,
+      given: new Set(),
+      refused: new Set(),
+    });
     this.#env.setTimer(name, this.#setup.settings.answerMs);
-    this.#tellAll("take", request);
+    this.#broadcast("take", request);
   }
 
   release(request: Request): void {
-    this.#tellAll("drop", request);
+    this.#broadcast("drop", request);
     this.#env.reply(request, { type: "release_ok" });
   }
 
-  /** Whoever has not answered by now is taken to refuse. */
+  /** Nodes that have not responded by now count as refusals. */
   onTimer(name: string): void {
     const attempt = this.#attempts.get(name);
     if (attempt === undefined) return;
@@ -63,7 +81,10 @@ export class Redlock {
     this.#end(name, attempt, isMajorityOfSome);
   }
 
-  #onAnswer(from: NodeId, { client, id, isGiven }: LockMessage & { readonly type: "taken" }): void {
+  #onResponse(
+    from: NodeId,
+    { client, id, isGiven }: LockMessage & { readonly type: "taken" },
+  ): void {
     const name = requestName({ client, id, body: { type: "acquire" } });
     const attempt = this.#attempts.get(name);
     if (attempt === undefined) return;
@@ -82,13 +103,13 @@ export class Redlock {
       this.#env.reply(request, { type: "acquire_ok", lease_ms: this.#validityMs });
       return;
     }
-    // Under the next number: a lock that was given under this one is older.
-    this.#tellAll("drop", { ...request, id: request.id + 0.5 });
-    const text = "no majority gave this lock in time";
+    // Use a higher ID, because a release only frees locks granted under a lower one.
+    this.#broadcast("drop", { ...request, id: request.id + 0.5 });
+    const text = "a majority did not grant this lock in time";
     this.#env.reply(request, { type: "error", code: 22, text });
   }
 
-  #tellAll(type: "take" | "drop", { body, client, id }: Request): void {
+  #broadcast(type: "take" | "drop", { body, client, id }: Request): void {
     const key: Json = body.key ?? null;
     for (const node of [this.#env.self, ...this.#env.peers])
       this.peers.send(node, { type, key, client, id });

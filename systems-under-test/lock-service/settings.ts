@@ -4,10 +4,12 @@ export const LOCK_SETTINGS = defineSettings("lock-service", {
   kind: choice(
     ["fenced", "lease", "redlock", "optimistic"],
     "fenced",
-    "lease: until a time, at one node; fenced: with tokens too; redlock: leases of a majority; optimistic: no waiting, who came last wins",
+    "lease: one node grants expiring locks; fenced: leases with fencing tokens; redlock: leases from a majority; optimistic: no waiting, the last client wins",
   ),
-  "lease-ms": whole(300, "how long a lock is held that nobody gives back", { least: 20 }),
-  "answer-ms": whole(100, "redlock: how long nodes have to sync a lock and answer"),
+  "lease-ms": whole(300, "lease duration: how long a lock is held unless it is released", {
+    least: 20,
+  }),
+  "answer-ms": whole(100, "redlock: how long each node has to sync a lock and respond"),
 });
 
 export type LockSettings = ValuesOf<typeof LOCK_SETTINGS>;

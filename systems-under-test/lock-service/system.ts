@@ -5,10 +5,9 @@ import { createLockInvariants } from "./invariants.ts";
 import { LockNode } from "./lock-node.ts";
 import { LOCK_SETTINGS } from "./settings.ts";
 
-/** Locks of four kinds, and what each is worth. */
 export const lockService = defineSystem({
   name: "lock-service",
-  summary: "locks by leases, with fencing tokens, by Redlock, or optimistic: what each is worth",
+  summary: "distributed locks: leases, fencing tokens, Redlock and optimistic locking",
   settings: LOCK_SETTINGS,
   bugs: LOCK_BUGS,
   start: (env, setup) => new LockNode(env, setup),
@@ -20,13 +19,13 @@ export const lockService = defineSystem({
       ? {
           models: ["sequential"],
           assumptions:
-            "The disk of the first node keeps what it synced. Tokens go up: a resource that looks at them takes nothing of an earlier holder after a later one's.",
+            "The first node never loses synced data. Fencing tokens increase, so a resource that checks them rejects an earlier holder's write after a later holder's.",
         }
       : {
           models: ["regular"],
           tolerates: WITH_RIGHT_CLOCKS,
           assumptions:
-            "Disks keep what they synced, and wall clocks are right. Nobody gets a lock before the lease of its holder has ended; who stops for longer than that holds nothing any more, and does not know.",
+            "Synced data is never lost, and wall clocks are correct. A lock is not granted again before its lease expires. A client that pauses for longer than its lease loses the lock without knowing.",
         },
   votersOf: (nodes, { kind }) => (kind === "redlock" ? nodes : nodes.slice(0, 1)),
 });

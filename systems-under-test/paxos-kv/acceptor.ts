@@ -9,20 +9,20 @@ import type { Shared } from "./shared.ts";
 const FILE = "votes";
 const recordSchema = z.union([voteSchema, z.object({ promised: z.number() })]);
 
-/** The memory of Paxos: no node may say anything of its votes and promises before its disk has them. */
+/** The Paxos acceptor. It must sync each promise and vote to disk before sending it. */
 export class Acceptor {
   readonly #shared: Shared;
-  /** By slot, the latest. Of slots that are known to be decided nobody asks. */
+  /** The latest vote per slot. Votes for slots known to be decided are no longer needed. */
   readonly #votes = new Map<number, Vote>();
   #promised: Round = 0;
-  /** From here on it votes for what clients ask; null: it must not. */
+  /** The first slot in which it may vote directly for client requests, or null if it may not. */
   #open: number | null = null;
 
   constructor(shared: Shared) {
     this.#shared = shared;
   }
 
-  /** It votes in no earlier round. Always a fast one. */
+  /** The acceptor does not vote in earlier rounds. Always a fast round. */
   get promised(): Round {
     return this.#promised;
   }
@@ -31,7 +31,7 @@ export class Acceptor {
     return this.#votes;
   }
 
-  /** @throws HarnessError naming the record that is not ours. */
+  /** @throws HarnessError if a record on disk is invalid. */
   recover(recovered: DiskContents): void {
     for (const record of readRecords("paxos-kv", recovered, FILE, recordSchema)) {
       if ("slot" in record) this.#votes.set(record.slot, record);
@@ -39,7 +39,7 @@ export class Acceptor {
     }
   }
 
-  /** False: a later round was promised. */
+  /** Returns false if a later round was already promised. */
   promise(round: Round): boolean {
     const asked = fastOf(round);
     if (asked > this.#promised) {
@@ -59,23 +59,23 @@ export class Acceptor {
     writes.whenDurable(() => send(from, { type: "promise", round, first, chosen, votes }));
   }
 
-  /** A proposal in a round that it has promised. What is decided stays so: there is nothing left to vote for. */
+  /** Handles a proposal in the promised round. For a decided slot, it replies with the chosen value. */
   onAccept(from: NodeId, { command, round, slot }: PeerMessageOf<"accept">): void {
     const vote = this.#votes.get(slot);
     const chosen = this.#shared.log.at(slot);
-    // Promises alone guard against earlier rounds; of the owner's two, the fast one is over when the classic one has begun.
+    // Promises exclude other owners' earlier rounds. The same owner's classic round supersedes its fast round.
     const isNew = vote === undefined || vote.round < round || fastOf(vote.round) !== fastOf(round);
-    if (chosen !== undefined) this.#tell(from, { round, slot, command: chosen });
+    if (chosen !== undefined) this.#sendVote(from, { round, slot, command: chosen });
     else if (isNew) this.#vote(from, { round, slot, command });
-    else if (vote.round === round) this.#tell(from, vote);
+    else if (vote.round === round) this.#sendVote(from, vote);
   }
 
-  /** It may serve clients by itself from this slot on, for the owner of the round that it has promised. */
+  /** Allows direct votes for client requests from this slot on, in the promised round. */
   open(slot: number | null): void {
     this.#open = slot;
   }
 
-  /** Votes for what a client asks, in the first slot that is free here. False: it must not. */
+  /** Votes for a client's command in the first locally free slot. Returns false if no fast round is open. */
   onRequest(owner: NodeId, command: Command): boolean {
     if (this.#open === null) return false;
     let slot = Math.max(this.#open, this.#shared.log.next);
@@ -88,10 +88,10 @@ export class Acceptor {
   #vote(owner: NodeId, vote: Vote): void {
     this.#votes.set(vote.slot, vote);
     this.#write(vote);
-    this.#tell(owner, vote);
+    this.#sendVote(owner, vote);
   }
 
-  #tell(owner: NodeId, vote: Vote): void {
+  #sendVote(owner: NodeId, vote: Vote): void {
     const { onVoted, send, writes } = this.#shared;
     writes.whenDurable(() => {
       onVoted(vote);

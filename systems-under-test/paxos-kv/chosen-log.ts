@@ -8,8 +8,8 @@ import { type Command, commandSchema } from "./messages.ts";
 const FILE = "chosen";
 
 /**
- * The learner: what was chosen, slot by slot without a gap, and the store that comes of it. Nothing is promised of its file:
- * what a crash takes from it is learned again, from votes.
+ * The Paxos learner: the gap-free log of chosen commands, and the store built from it. Its file is not synced, because
+ * entries lost in a crash are learned again from the votes.
  */
 export class ChosenLog {
   readonly store = new KeyValueStore();
@@ -17,7 +17,7 @@ export class ChosenLog {
   readonly #bugs: ReadonlySet<PaxosBug>;
   readonly #onApplied: (command: Command, reply: Body) => void;
   readonly #commands: Command[] = [];
-  /** Chosen, while something before them is not known to be. */
+  /** Chosen commands that follow a gap in the log. */
   readonly #ahead = new Map<number, Command>();
 
   constructor(
@@ -30,7 +30,7 @@ export class ChosenLog {
     this.#onApplied = onApplied;
   }
 
-  /** @throws HarnessError naming the record that is not ours. */
+  /** @throws HarnessError if a record on disk is invalid. */
   recover(recovered: DiskContents): void {
     for (const command of readRecords("paxos-kv", recovered, FILE, commandSchema)) {
       this.#commands.push(command);
@@ -38,7 +38,7 @@ export class ChosenLog {
     }
   }
 
-  /** The first slot of which it is not known what was chosen. */
+  /** The first slot whose chosen command is unknown. */
   get next(): number {
     return this.#commands.length + 1;
   }
@@ -51,12 +51,12 @@ export class ChosenLog {
     return this.#commands[slot - 1];
   }
 
-  /** At most so many from this slot on. */
-  from(slot: number, most = Number.POSITIVE_INFINITY): readonly Command[] {
-    return this.#commands.slice(slot - 1, slot - 1 + most);
+  /** Up to `limit` commands, starting at `slot`. */
+  from(slot: number, limit = Number.POSITIVE_INFINITY): readonly Command[] {
+    return this.#commands.slice(slot - 1, slot - 1 + limit);
   }
 
-  /** What was chosen from this slot on. */
+  /** Records the commands chosen for consecutive slots, starting at `first`. */
   learn(first: number, commands: readonly Command[]): void {
     for (const [at, command] of commands.entries())
       if (!this.isKnown(first + at)) this.#ahead.set(first + at, command);

@@ -4,34 +4,34 @@ import type { Command, PeerMessageOf, Vote } from "./messages.ts";
 import { fastOf, isFast, nameOf, nextRound, pickValue, type Round } from "./rounds.ts";
 import type { Shared } from "./shared.ts";
 
-/** A slot of which the coordinator does not know yet what is chosen. */
+/** A slot that is still undecided, as far as the coordinator knows. */
 interface Slot {
-  /** The latest of each node. */
+  /** The latest vote of each node. */
   readonly votes: Map<NodeId, Vote>;
-  /** Null: only clients have proposed anything, in the fast round. */
+  /** The coordinator's proposal, or null if only clients have proposed, in the fast round. */
   proposal: Command | null;
-  /** Whether it was open at the last heartbeat already. */
+  /** Whether the slot was already undecided at the last heartbeat. */
   isOld: boolean;
 }
 
 /**
- * Proposes, and counts votes. One first phase is for all slots: who has gone through it is the leader, and needs nothing but the
- * second for each command (Lamport 2001, section 3).
+ * The Paxos proposer, which also counts votes. Phase 1 runs once for all slots. The node that completes it is the
+ * leader, and needs only phase 2 for each command (Lamport 2001, section 3).
  */
 export class Coordinator {
   readonly #shared: Shared;
   readonly #acceptor: Acceptor;
-  /** The fast one of its two rounds. */
+  /** The fast round of the coordinator's pair of rounds. */
   #round: Round = 0;
   #role: "none" | "preparing" | "leading" = "none";
   readonly #promises = new Map<NodeId, PeerMessageOf<"promise">>();
   readonly #slots = new Map<number, Slot>();
-  /** The first slot in which nobody is known to have voted. */
+  /** The first slot after all slots with known votes. */
   #next = 1;
-  /** From here on the fast round is open. */
+  /** The first slot that is open to the fast round. */
   #open: number | null = null;
-  /** Who has answered since the last count. */
-  readonly #heard = new Set<NodeId>();
+  /** The nodes that have responded since the last quorum check. */
+  readonly #responded = new Set<NodeId>();
 
   constructor(shared: Shared, acceptor: Acceptor) {
     this.#shared = shared;
@@ -46,7 +46,7 @@ export class Coordinator {
     return this.#role === "leading";
   }
 
-  /** Whether the round is later than both of its own. */
+  /** Whether `round` is later than both of the coordinator's rounds. */
   isOutrunBy(round: Round): boolean {
     return this.#role !== "none" && fastOf(round) > this.#round;
   }
@@ -60,10 +60,10 @@ export class Coordinator {
     this.#role = "preparing";
     this.#next = log.next;
     env.note("prepare", { round });
-    // After a crash it must not begin the same round with other proposals.
+    // Persist the round first, so that the node cannot reuse it with different proposals after a crash.
     this.#acceptor.promise(round);
     writes.whenDurable(() => {
-      if (round === this.#round) this.#tellAll({ type: "prepare", round, first: log.next });
+      if (round === this.#round) this.#broadcast({ type: "prepare", round, first: log.next });
     });
   }
 
@@ -72,7 +72,7 @@ export class Coordinator {
     this.#role = "none";
     this.#promises.clear();
     this.#slots.clear();
-    this.#heard.clear();
+    this.#responded.clear();
   }
 
   onPromise(from: NodeId, promise: PeerMessageOf<"promise">): void {
@@ -95,34 +95,34 @@ export class Coordinator {
     const { proposal, votes } = this.#slotAt(slot);
     if ((votes.get(from)?.round ?? 0) > round) return;
     votes.set(from, { round, slot, command });
-    const alike = [...votes.values()].filter(
+    const matching = [...votes.values()].filter(
       (vote) => vote.round === round && nameOf(vote.command) === nameOf(command),
     );
-    if (alike.length >= (isFast(round) ? quorums.fast : quorums.accept)) {
+    if (matching.length >= (isFast(round) ? quorums.fast : quorums.accept)) {
       this.#slots.delete(slot);
       log.learn(slot, [command]);
     } else if (proposal === null && this.#isCollision([...votes.values()])) this.#recover(slot);
   }
 
   onAnswer(from: NodeId): void {
-    this.#heard.add(from);
+    this.#responded.add(from);
   }
 
-  /** Whether enough nodes have answered since it was last asked. */
+  /** Whether a quorum has responded since the last call. */
   isFollowed(): boolean {
-    const isEnough = this.#heard.size >= this.#shared.quorums.accept;
-    this.#heard.clear();
+    const isEnough = this.#responded.size >= this.#shared.quorums.accept;
+    this.#responded.clear();
     return isEnough;
   }
 
-  /** Heartbeats; and what has been open since the last ones is asked for again. */
+  /** Sends heartbeats, and retries the slots that have been undecided since the previous heartbeat. */
   onHeartbeat(): void {
     const { log } = this.#shared;
-    this.#tellAll({ type: "heartbeat", round: this.#round, open: this.#open });
+    this.#broadcast({ type: "heartbeat", round: this.#round, open: this.#open });
     for (let at = log.next; at < this.#next; at++) {
       if (log.isKnown(at)) continue;
       const slot = this.#slotAt(at);
-      if (slot.isOld) this.#askAgain(at, slot);
+      if (slot.isOld) this.#retry(at, slot);
       slot.isOld = true;
     }
   }
@@ -144,7 +144,7 @@ export class Coordinator {
   #proposeIn(at: number, command: Command): void {
     const slot = this.#slotAt(at);
     slot.proposal = command;
-    this.#tellAll({ type: "accept", round: this.#round + 1, slot: at, command });
+    this.#broadcast({ type: "accept", round: this.#round + 1, slot: at, command });
   }
 
   #pick(votes: readonly Vote[]): Command {
@@ -162,13 +162,13 @@ export class Coordinator {
     return most + nodes.length - votes.length < quorums.fast;
   }
 
-  /** Votes in the fast round are what the first phase of the classic one would ask for (Lamport 2006, section 3.2). */
+  /** Recovers from a collision, using the fast round's votes as the phase 1 replies (Lamport 2006, section 3.2). */
   #recover(at: number): void {
     this.#shared.env.note("collision", { slot: at });
     this.#proposeIn(at, this.#pick([...this.#slotAt(at).votes.values()]));
   }
 
-  #askAgain(at: number, { proposal, votes }: Slot): void {
+  #retry(at: number, { proposal, votes }: Slot): void {
     const { nodes, quorums, send } = this.#shared;
     if (proposal === null && votes.size >= quorums.prepare) {
       this.#recover(at);
@@ -188,7 +188,7 @@ export class Coordinator {
     return slot;
   }
 
-  #tellAll(message: Parameters<Shared["send"]>[1]): void {
+  #broadcast(message: Parameters<Shared["send"]>[1]): void {
     for (const node of this.#shared.nodes) this.#shared.send(node, message);
   }
 }

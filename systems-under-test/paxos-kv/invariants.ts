@@ -5,10 +5,10 @@ import { isFast, nameOf, type Quorums, type Round } from "./rounds.ts";
 
 export interface PaxosInvariants {
   /**
-   * To be called after every handler of every node.
+   * Call this after every handler of every node.
    *
-   * @returns a sentence on the first property that did not hold, beginning with its name: `two-values-a-round`,
-   * `vote-against-chosen` or `learned-unchosen`. Null: all hold.
+   * @returns a description of the first violation, or null. It starts with the invariant's name: `two-values-a-round`,
+   * `vote-against-chosen` or `learned-unchosen`.
    */
   observe(node: NodeId, program: PaxosNode): string | null;
 }
@@ -19,14 +19,14 @@ interface Ballot {
   readonly voters: Set<NodeId>;
 }
 
-/** What Paxos is proven by (Lamport 2001, section 2.2, P2b), with an eye that sees all votes that any node has told. */
+/** Checks the invariant behind Paxos (Lamport 2001, section 2.2, P2b) with a global view of all sent votes. */
 export function createPaxosInvariants(): PaxosInvariants {
   const programs = new Map<NodeId, PaxosNode>();
   const learned = new Map<PaxosNode, number>();
   /** By slot. */
   const ballots = new Map<number, Ballot[]>();
   const chosen = new Map<number, Ballot>();
-  let breach: string | null = null;
+  let violation: string | null = null;
 
   const vote = (node: NodeId, { command, round, slot }: Vote, quorums: Quorums): string | null => {
     const name = nameOf(command);
@@ -36,7 +36,7 @@ export function createPaxosInvariants(): PaxosInvariants {
     if (ballot === undefined) {
       const other = cast.find((each) => each.round === round);
       if (other && !isFast(round))
-        return `two-values-a-round: ${node} voted for ${name} for slot ${slot} in round ${round}, others for ${other.name}`;
+        return `two-values-a-round: ${node} voted for ${name} in slot ${slot}, round ${round}, but other nodes voted for ${other.name}`;
       ballot = { round, name, voters: new Set() };
       cast.push(ballot);
     }
@@ -47,7 +47,7 @@ export function createPaxosInvariants(): PaxosInvariants {
     const later =
       decided && cast.find((it) => it.round >= decided.round && it.name !== decided.name);
     if (!later || (later.round === decided.round && later.voters.size < quorums.fast)) return null;
-    return `vote-against-chosen: slot ${slot} has ${decided.name} since round ${decided.round}, and in round ${later.round} there are votes for ${later.name}`;
+    return `vote-against-chosen: ${decided.name} was chosen for slot ${slot} in round ${decided.round}, but round ${later.round} has votes for ${later.name}`;
   };
 
   const compare = (node: NodeId, program: PaxosNode): string | null => {
@@ -56,7 +56,7 @@ export function createPaxosInvariants(): PaxosInvariants {
       const command = program.log.at(slot);
       const name = command && nameOf(command);
       if (name !== chosen.get(slot)?.name)
-        return `learned-unchosen: ${node} takes ${name} for chosen in slot ${slot}, where ${chosen.get(slot)?.name ?? "nothing"} is`;
+        return `learned-unchosen: ${node} learned ${name} for slot ${slot}, but ${chosen.get(slot)?.name ?? "nothing"} was chosen`;
     }
     learned.set(program, next);
     return null;
@@ -67,10 +67,10 @@ export function createPaxosInvariants(): PaxosInvariants {
       if (programs.get(node) !== program) {
         programs.set(node, program);
         program.onVoted = (cast) => {
-          breach ??= vote(node, cast, program.quorums);
+          violation ??= vote(node, cast, program.quorums);
         };
       }
-      return breach ?? compare(node, program);
+      return violation ?? compare(node, program);
     },
   };
 }

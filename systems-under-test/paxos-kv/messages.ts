@@ -2,23 +2,23 @@ import { z } from "zod";
 import { storeCommandSchema } from "../building-blocks/key-value/command.ts";
 
 const round = z.number().int().nonnegative();
-/** A place in the log, from 1 on. */
+/** A log position, starting at 1. */
 const slot = z.number().int().positive();
 export const commandSchema = z.union([storeCommandSchema, z.object({ op: z.literal("noop") })]);
 const commands = z.array(commandSchema).readonly();
 
 export const voteSchema = z.object({ round, slot, command: commandSchema });
 
-/** What can be chosen for a slot. */
+/** A value that can be chosen for a slot. */
 export type Command = Readonly<z.infer<typeof commandSchema>>;
-/** An acceptor has one for each slot at most in a round, and remembers the latest. */
+/** An acceptor casts at most one vote per slot and round, and remembers the latest one. */
 export type Vote = Readonly<z.infer<typeof voteSchema>>;
 
-/** What nodes say to each other. The numbers are those of "Paxos Made Simple" (Lamport 2001). */
+/** The messages between nodes. Phase numbers follow "Paxos Made Simple" (Lamport 2001). */
 export const peerMessageSchema = z.discriminatedUnion("type", [
-  /** 1a: "Vote in no earlier round any more, and tell me your votes from this slot on." */
+  /** Phase 1a: asks for a promise not to vote in earlier rounds, and for all votes from slot `first` on. */
   z.object({ type: z.literal("prepare"), round, first: slot }),
-  /** 1b. Of slots that the sender knows to be decided it tells what was chosen, from `first` on. */
+  /** Phase 1b. `chosen` holds the commands that the sender knows to be chosen, from slot `first` on. */
   z.object({
     type: z.literal("promise"),
     round,
@@ -26,15 +26,15 @@ export const peerMessageSchema = z.discriminatedUnion("type", [
     chosen: commands,
     votes: z.array(voteSchema).readonly(),
   }),
-  /** 2a. In a fast round: "unless you have voted there". */
+  /** Phase 2a. In a fast round, it applies only if the acceptor has not voted in that slot. */
   voteSchema.extend({ type: z.literal("accept") }),
-  /** 2b. */
+  /** Phase 2b. */
   voteSchema.extend({ type: z.literal("vote") }),
-  /** "I have promised a later round", and whether its owner is known to lead. */
+  /** The sender has promised a later round. `isLed`: that round's owner is known to be the leader. */
   z.object({ type: z.literal("refused"), round, isLed: z.boolean() }),
-  /** `open`: from this slot on, clients may be served by votes in the fast round; null: never. */
+  /** `open`: the first slot in which acceptors may vote directly for client requests. Null: no fast round. */
   z.object({ type: z.literal("heartbeat"), round, open: slot.nullable() }),
-  /** The answer to it: "I follow, and know what was chosen before this slot." */
+  /** The reply to a heartbeat. The sender knows the chosen commands before slot `first`. */
   z.object({ type: z.literal("learn"), round, first: slot }),
   z.object({ type: z.literal("chosen"), first: slot, chosen: commands }),
 ]);

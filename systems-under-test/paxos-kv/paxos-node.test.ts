@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { TestCluster } from "../kit/testing/test-cluster.ts";
 import { paxosKv } from "./system.ts";
 
-/** A cluster with a leader, and the types of messages that nodes send from then on. */
+/** Starts a cluster with a leader, and records the types of the messages sent from then on. */
 function start(settings = {}, nodeCount = 3) {
   const cluster = new TestCluster({ system: paxosKv, nodeCount, settings });
   cluster.runUntil(() => cluster.leaders().length === 1);
@@ -18,7 +18,7 @@ function start(settings = {}, nodeCount = 3) {
 
 const write = (value) => ({ type: "write", key: "x", value });
 
-/** As clients of a fast round do. */
+/** Sends a request to all nodes, as clients do in a fast round. */
 function askAll(cluster, id, body) {
   const answers = [];
   for (const node of cluster.nodes) cluster.call("c9", id, node, body, (it) => answers.push(it));
@@ -26,7 +26,7 @@ function askAll(cluster, id, body) {
   return answers;
 }
 
-test("tutorial: whoever leads serves, and all others say who that is", () => {
+test("tutorial: the leader serves requests, and the other nodes redirect to it", () => {
   const { cluster, leader } = start();
   const other = cluster.nodes.find((node) => node !== leader);
   expect(cluster.ask(other, write(5))).toMatchObject({ type: "error", code: 11, leader });
@@ -39,7 +39,7 @@ test("tutorial: whoever leads serves, and all others say who that is", () => {
   expect(cluster.breach).toBeNull();
 });
 
-test("a leader that stays needs no first phase: one round trip for each command", () => {
+test("a stable leader skips phase 1 and needs one round trip per command", () => {
   const { cluster, count, leader } = start();
   for (let value = 0; value < 10; value++) cluster.ask(leader, write(value));
   expect(count("prepare")).toBe(0);
@@ -48,7 +48,7 @@ test("a leader that stays needs no first phase: one round trip for each command"
 });
 
 test("exercise: a new leader fills the gap before a command that may have been chosen", () => {
-  // Paxos Made Simple, section 3: of the commands 135 to 140, two were heard of by nobody.
+  // Paxos Made Simple, section 3: two of the commands 135 to 140 reached no node.
   const { cluster, leader } = start();
   const [first, second] = cluster.nodes.filter((node) => node !== leader);
   const before = cluster.view(leader).chosen;
@@ -57,7 +57,7 @@ test("exercise: a new leader fills the gap before a command that may have been c
   cluster.begin(leader, write("lost"));
   const kept = cluster.begin(leader, { type: "write", key: "y", value: "kept" });
   cluster.runForMs(10);
-  // It is chosen, and waits for what comes before it.
+  // The command is chosen but waits for the earlier slots.
   expect(kept.reply).toBeNull();
   cluster.crash(leader);
   cluster.drops = () => false;
@@ -69,7 +69,7 @@ test("exercise: a new leader fills the gap before a command that may have been c
   expect(cluster.program(next).log.at(lost)).toEqual({ op: "noop" });
 });
 
-test("with fewer to write, all but one must agree to a new leader", () => {
+test("with flexible quorums, a new leader needs all nodes but one", () => {
   const { cluster, leader } = start({ quorums: "flexible" }, 5);
   const [first, ...others] = cluster.nodes.filter((node) => node !== leader);
   cluster.partition([leader, first], others);
@@ -78,7 +78,7 @@ test("with fewer to write, all but one must agree to a new leader", () => {
   expect(cluster.leaders()).toEqual([leader]);
 });
 
-test("fast: what clients send to all nodes is chosen without a proposal of the leader", () => {
+test("fast: a command sent to all nodes is chosen without a proposal from the leader", () => {
   const { cluster, count } = start({ fast: "true" }, 5);
   expect(askAll(cluster, 1, write(7))).toContainEqual(
     expect.objectContaining({ type: "write_ok" }),
@@ -87,7 +87,7 @@ test("fast: what clients send to all nodes is chosen without a proposal of the l
   expect(count("vote")).toBe(4);
 });
 
-test("fast: where nodes vote for different commands, the leader decides, and none is lost", () => {
+test("fast: the leader resolves a collision, and no command is lost", () => {
   const { cluster, count, leader } = start({ fast: "true" }, 5);
   const [a, b, ...others] = cluster.nodes;
   const replies = [];
@@ -109,8 +109,8 @@ test("fast: where nodes vote for different commands, the leader decides, and non
   expect(cluster.breach).toBeNull();
 });
 
-test("exercise: proposers who outbid each other grow patient, until one of them stays", () => {
-  // Paxos Made Simple, section 2.4. Here a question and its answer take longer than the longest timeout.
+test("exercise: dueling proposers back off until one remains leader", () => {
+  // Paxos Made Simple, section 2.4. Here a round trip takes longer than the longest timeout.
   const settings = { "election-timeout-ms": "100" };
   const cluster = new TestCluster({ system: paxosKv, nodeCount: 5, settings });
   cluster.shape({ latency: { kind: "constant", meanMs: 110 } });

@@ -30,35 +30,35 @@ import type { Shared } from "./shared.ts";
 
 const ELECTION_TIMER = "election";
 const HEARTBEAT_TIMER = "heartbeat";
-/** Commands in one message to a node that lags. */
-const MOST_CHOSEN = 256;
-/** Of the election timeout, while round follows round. */
-const MOST_PATIENCE = 3;
-/** What one heartbeat takes back of it. */
-const CALMING = 0.05;
+/** The maximum number of commands in one catch-up message. */
+const MAX_CATCH_UP = 256;
+/** The maximum multiplier of the election timeout while proposers compete. */
+const MAX_BACKOFF = 3;
+/** How much each heartbeat reduces that multiplier. */
+const BACKOFF_DECAY = 0.05;
 
 /** One node of a replicated key-value store: proposer, acceptor and learner in one (Lamport, "Paxos Made Simple", 2001). */
 export class PaxosNode implements NodeProgram {
   readonly acceptor: Acceptor;
   readonly log: ChosenLog;
   readonly coordinator: Coordinator;
-  /** For invariants: what has to agree, whatever bugs are planted, and each vote that is told. */
+  /** Exposed for invariants: the correct quorum sizes regardless of planted bugs, and a hook for sent votes. */
   readonly quorums: Quorums;
   onVoted: (vote: Vote) => void = () => {};
   readonly #shared: Shared;
   readonly #peers: Peers<PeerMessage>;
   #leader: NodeId | null = null;
-  /** The latest round of which it has heard. */
+  /** The latest round that this node has seen. */
   #seen: Round = 0;
-  /** Rounds of late. Where messages take as long as timeouts, proposers would outbid each other for ever (section 2.4). */
-  #unrest = 0;
+  /** Grows with each recent round. Without backoff, slow messages make proposers duel forever (section 2.4). */
+  #backoff = 0;
 
   constructor(env: Env, { bugs, settings }: Setup<PaxosSettings, PaxosBug>) {
     const nodes = [env.self, ...env.peers].sort();
     this.#peers = new Peers(env, peerMessageSchema, {
       prepare: (from, message) => {
         if (!this.#promise(from, message.round)) return;
-        this.#unrest = Math.min(MOST_PATIENCE, this.#unrest + 1);
+        this.#backoff = Math.min(MAX_BACKOFF, this.#backoff + 1);
         this.#restartElection();
         this.acceptor.onPrepare(from, message);
       },
@@ -72,7 +72,7 @@ export class PaxosNode implements NodeProgram {
       learn: (from, message) => this.#onLearn(from, message),
       chosen: (_, { chosen, first }) => this.log.learn(first, chosen),
     });
-    this.log = new ChosenLog(env, bugs, (command, reply) => this.#answer(command, reply));
+    this.log = new ChosenLog(env, bugs, (command, reply) => this.#reply(command, reply));
     this.quorums = quorumsOf(nodes.length, settings);
     this.#shared = {
       env,
@@ -107,7 +107,7 @@ export class PaxosNode implements NodeProgram {
     if ("refused" in command) env.reply(request, command.refused);
     else if (command.op === "read" && this.coordinator.isLeading && bugs.has("local-read"))
       env.reply(request, this.log.store.read(command.key));
-    else if (!this.#take(command)) env.reply(request, this.#notLeading());
+    else if (!this.#submit(command)) env.reply(request, this.#notLeading());
   }
 
   onTimer(name: TimerName): void {
@@ -129,8 +129,8 @@ export class PaxosNode implements NodeProgram {
     };
   }
 
-  /** False: it can do nothing for this copy of the request, and never will. */
-  #take(command: StoreCommand): boolean {
+  /** Returns false if this copy of the request is rejected and will never take effect. */
+  #submit(command: StoreCommand): boolean {
     const { settings } = this.#shared;
     if (settings.fast)
       return this.#leader !== null && this.acceptor.onRequest(this.#leader, command);
@@ -138,8 +138,8 @@ export class PaxosNode implements NodeProgram {
     return this.coordinator.isLeading;
   }
 
-  /** Whoever leads answers what is chosen, whomever the client has asked. */
-  #answer(command: Command, reply: Body): void {
+  /** The leader replies to each chosen command, whichever node the client contacted. */
+  #reply(command: Command, reply: Body): void {
     if (command.op === "noop" || !this.coordinator.isLeading) return;
     const { client, id, op } = command;
     this.#shared.env.reply({ client, id, body: { type: op } }, reply);
@@ -147,11 +147,11 @@ export class PaxosNode implements NodeProgram {
 
   #notLeading(): Body {
     const leader = this.#leader;
-    const text = `${leader ?? "nobody that I know of"} leads`;
+    const text = `the leader is ${leader ?? "unknown"}`;
     return { type: "error", code: 11, text, ...(leader !== null && { leader }) };
   }
 
-  /** Refuses what is of an earlier round than it has promised. */
+  /** Promises `round`, or sends a refusal and returns false if a later round was already promised. */
   #promise(from: NodeId, round: Round): boolean {
     const { bugs, send } = this.#shared;
     this.#seen = Math.max(this.#seen, round);
@@ -163,14 +163,14 @@ export class PaxosNode implements NodeProgram {
     return false;
   }
 
-  /** Who has just won gets a whole timeout to hear from its followers, not what the election has left of one. */
+  /** A new leader gets a full timeout to hear from its followers, not just the remainder of the election's. */
   #onPromise(from: NodeId, promise: PeerMessageOf<"promise">): void {
     if (this.coordinator.isLeading) return;
     this.coordinator.onPromise(from, promise);
     if (this.coordinator.isLeading) this.#restartElection();
   }
 
-  /** An owner of a round that somebody else has outrun without leading takes the next one, as it was well. */
+  /** A leader superseded by a round that has no leader starts a new round instead of stepping down. */
   #onRefused({ isLed, round }: PeerMessageOf<"refused">): void {
     this.#seen = Math.max(this.#seen, round);
     if (!this.coordinator.isOutrunBy(round)) return;
@@ -182,7 +182,7 @@ export class PaxosNode implements NodeProgram {
     const { env, send } = this.#shared;
     if (!this.#promise(from, round)) return;
     this.#leader = from;
-    this.#unrest = Math.max(0, this.#unrest - CALMING);
+    this.#backoff = Math.max(0, this.#backoff - BACKOFF_DECAY);
     this.acceptor.open(open);
     if (from !== env.self) this.#restartElection();
     send(from, { type: "learn", round, first: this.log.next });
@@ -190,11 +190,11 @@ export class PaxosNode implements NodeProgram {
 
   #onLearn(from: NodeId, { first }: PeerMessageOf<"learn">): void {
     this.coordinator.onAnswer(from);
-    const chosen = this.log.from(first, MOST_CHOSEN);
+    const chosen = this.log.from(first, MAX_CATCH_UP);
     if (chosen.length > 0) this.#shared.send(from, { type: "chosen", first, chosen });
   }
 
-  /** A leader that nobody answers any more makes way; whoever hears of none stands up. */
+  /** A leader without a responding quorum steps down. Any other node starts a new round. */
   #onElectionTimeout(): void {
     this.#restartElection();
     if (this.coordinator.isLeading && this.coordinator.isFollowed()) return;
@@ -205,7 +205,7 @@ export class PaxosNode implements NodeProgram {
 
   #restartElection(): void {
     const { env, settings } = this.#shared;
-    const shortestMs = Math.round(settings.electionTimeoutMs * Math.max(1, this.#unrest));
+    const shortestMs = Math.round(settings.electionTimeoutMs * Math.max(1, this.#backoff));
     env.setTimer(ELECTION_TIMER, env.random.between(shortestMs, 2 * shortestMs));
   }
 }

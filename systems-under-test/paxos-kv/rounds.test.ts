@@ -6,7 +6,7 @@ const command = (client) => ({ op: "write", client, id: 1, key: "x", value: clie
 const votes = (...clients) =>
   clients.map(([client, round]) => ({ round, slot: 1, command: command(client) }));
 
-test("tutorial: each node has rounds of its own, always later than those it has seen", () => {
+test("tutorial: each node owns its rounds and picks one later than any it has seen", () => {
   expect(nextRound(0, "n1", NODES)).toBe(6);
   expect(nextRound(0, "n2", NODES)).toBe(2);
   expect(nextRound(2, "n2", NODES)).toBe(8);
@@ -17,7 +17,7 @@ test("tutorial: each node has rounds of its own, always later than those it has 
     expect(NODES.filter((_, at) => (round / 2) % 3 === at)).toHaveLength(1);
 });
 
-test("exercise: which quorums must meet, for up to nine nodes", () => {
+test("exercise: the required quorums intersect, for up to nine nodes", () => {
   for (const quorums of ["majority", "flexible"])
     for (let count = 1; count <= 9; count++) {
       const { accept, fast, prepare } = quorumsOf(count, { quorums });
@@ -29,10 +29,10 @@ test("exercise: which quorums must meet, for up to nine nodes", () => {
   expect(quorumsOf(5, { quorums: "flexible" })).toEqual({ accept: 2, prepare: 4, fast: 4 });
 });
 
-test("exercise: a new leader takes over what may have been chosen", () => {
+test("exercise: a new leader proposes the value that may have been chosen", () => {
   expect(pickValue([])).toEqual({ op: "noop" });
-  // Paxos Made Simple, P2c: the latest vote counts, however many there are for another value.
+  // Paxos Made Simple, P2c: the latest vote wins, however many older votes another value has.
   expect(pickValue(votes(["old", 3], ["old", 3], ["new", 5]))).toEqual(command("new"));
-  // Fast Paxos, 2.2: of five nodes four had voted for `a` in a fast round, and three of all tell their votes.
+  // Fast Paxos, 2.2: four of five nodes voted for `a` in a fast round, and three nodes report their votes.
   expect(pickValue(votes(["b", 6], ["a", 6], ["a", 6]))).toEqual(command("a"));
 });

@@ -4,36 +4,36 @@ import type { Command, Vote } from "./messages.ts";
 import type { PaxosSettings } from "./settings.ts";
 
 /**
- * A number of rounds, in the words of "Fast Paxos" (Lamport 2006); a ballot in those of "The Part-Time Parliament". 0 is before
- * all of them. Each belongs to one node, which always has two in a row: in the even one, fast, nodes vote for what clients ask
- * for; in the odd one, classic, for what its owner proposes.
+ * A round number as in "Fast Paxos" (Lamport 2006), called a ballot in "The Part-Time Parliament". 0 precedes all
+ * rounds. Each node owns pairs of consecutive rounds. In the even (fast) round, acceptors vote directly for client
+ * requests. In the odd (classic) round, they vote for the owner's proposals.
  */
 export type Round = number;
 
 export const isFast = (round: Round): boolean => round % 2 === 0;
-/** The other round that comes with it, or itself: what is promised of one is promised of both. */
+/** The fast round of the pair that contains `round`. A promise covers both rounds of a pair. */
 export const fastOf = (round: Round): Round => round - (round % 2);
 
-/** The first fast round of `self` after this one. */
+/** The first fast round after `round` that `self` owns. */
 export function nextRound(round: Round, self: NodeId, nodes: readonly NodeId[]): Round {
   const next = fastOf(round) / 2 + 1;
   const ahead = nodes.indexOf(self) - (next % nodes.length);
   return 2 * (next + (ahead < 0 ? ahead + nodes.length : ahead));
 }
 
-/** How many nodes have to say so. */
+/** Quorum sizes. */
 export interface Quorums {
-  /** To begin a round. */
+  /** To start a round (phase 1). */
   readonly prepare: number;
-  /** For a value to be chosen in a classic round. */
+  /** To choose a value in a classic round. */
   readonly accept: number;
-  /** The same in a fast one. */
+  /** To choose a value in a fast round. */
   readonly fast: number;
 }
 
 /**
- * Whoever begins a round must hear of all that was chosen: its quorum meets each of those that choose (Howard, Malkhi and
- * Spiegelman, "Flexible Paxos", 2016), and any two of fast ones together (Lamport 2006, section 2.2).
+ * Phase 1 must discover every chosen value, so its quorum must intersect every phase 2 quorum (Howard, Malkhi and
+ * Spiegelman, "Flexible Paxos", 2016) and the intersection of any two fast quorums (Lamport 2006, section 2.2).
  */
 export function quorumsOf(
   nodeCount: number,
@@ -50,9 +50,9 @@ export function quorumsOf(
 const NOTHING: Command = { op: "noop" };
 
 /**
- * What may be proposed for a slot once a quorum has told its votes there: whatever may have been chosen. Of the latest round,
- * that is the value with most votes: of two values of a fast round, one that was chosen has more in every quorum (Lamport 2006,
- * section 2.2, rule for picking a value).
+ * Picks the value to propose for a slot from a quorum's votes: the most frequent value of the latest round. If a value
+ * was chosen in a fast round, it has the most votes in every quorum (Lamport 2006, section 2.2, rule for picking a
+ * value).
  */
 export function pickValue(votes: readonly Vote[]): Command {
   const latest = Math.max(...votes.map(({ round }) => round));
@@ -71,7 +71,7 @@ export function pickValue(votes: readonly Vote[]): Command {
   return picked;
 }
 
-/** The same for all copies of a request. */
+/** Identifies a command. Duplicates of a request have the same name. */
 export function nameOf(command: Command): string {
   return command.op === "noop" ? "noop" : `${command.client}/${command.id}`;
 }

@@ -1,19 +1,21 @@
 import { choice, defineSettings, flag, type ValuesOf, whole } from "../kit/settings.ts";
 
-/** What can be set. */
 export const PAXOS_SETTINGS = defineSettings("paxos-kv", {
   quorums: choice(
     ["majority", "flexible"],
     "majority",
-    "who has to agree: majority, or flexible: fewer to write, and more to elect a leader",
+    "majority: both phases need a majority; flexible: writes need fewer nodes and elections need more",
   ),
-  fast: flag(false, "true: clients go to all nodes, and the leader only counts (Fast Paxos)"),
+  fast: flag(
+    false,
+    "true: clients send to all nodes, and the leader only counts votes (Fast Paxos)",
+  ),
   "election-timeout-ms": whole(
     300,
-    "after so long without a leader, up to twice this, a node begins a round of its own",
+    "a node starts a new round after 1 to 2 times this long without a leader",
     { least: 20 },
   ),
-  "heartbeat-ms": whole(50, "pause between heartbeats of a leader; what was lost is sent again"),
+  "heartbeat-ms": whole(50, "interval between a leader's heartbeats and retransmissions"),
 });
 
 export type PaxosSettings = ValuesOf<typeof PAXOS_SETTINGS>;

@@ -7,18 +7,18 @@ import type { PeerMessage, Vote } from "./messages.ts";
 import type { Quorums } from "./rounds.ts";
 import type { PaxosSettings } from "./settings.ts";
 
-/** What the parts of one node share. */
+/** The state that the components of one node share. */
 export interface Shared {
   readonly env: Env;
   readonly settings: PaxosSettings;
   readonly bugs: ReadonlySet<PaxosBug>;
-  /** All, in the same order everywhere. */
+  /** All nodes, in the same order on every node. */
   readonly nodes: readonly NodeId[];
   readonly quorums: Quorums;
   readonly writes: DurableWrites;
   readonly log: ChosenLog;
-  /** A vote is about to be told: from now on it counts. */
+  /** Called just before a vote is sent, which is when the vote starts to count. */
   readonly onVoted: (vote: Vote) => void;
-  /** A node sends to itself, too. */
+  /** `to` can be the node itself. */
   readonly send: (to: NodeId, message: PeerMessage) => void;
 }

@@ -6,7 +6,6 @@ import { PaxosNode } from "./paxos-node.ts";
 import { quorumsOf } from "./rounds.ts";
 import { PAXOS_SETTINGS } from "./settings.ts";
 
-/** A replicated key-value store on Multi-Paxos, with two of its descendants. */
 export const paxosKv = defineSystem({
   name: "paxos-kv",
   summary: "a key-value store replicated with Multi-Paxos: linearizable read, write and cas",
@@ -17,15 +16,15 @@ export const paxosKv = defineSystem({
   workloads: ["register", "queue"],
   configurations: PAXOS_CONFIGURATIONS,
   carriesOutOnce: true,
-  // Whoever leads answers; who that is, a client of all nodes need not know.
+  // In fast mode a client sends to all nodes and needs one reply, which comes from the current leader.
   answersWanted: (_, { fast }) => (fast ? 1 : null),
   neededToServe: (nodeCount, settings) => quorumsOf(nodeCount, settings).prepare,
   claimOf: () => ({
     models: ["linearizable"],
     assumptions:
-      "Disks keep what they synced. Nodes may crash, restart and pause, clocks may be wrong, and messages may be lost, " +
-      "delayed, repeated and reordered. It makes progress while a majority of nodes reach each other; with quorums=flexible " +
-      "a leader needs fewer, and a new one more.",
+      "Synced data is never lost. Nodes can crash, restart and pause, clocks can be wrong, and messages can be lost, " +
+      "delayed, duplicated and reordered. The system is available while a majority of nodes can communicate. With " +
+      "quorums=flexible, an existing leader needs fewer nodes and a new leader needs more.",
   }),
   draws: { "election-timeout-ms": [100, 600] },
 });

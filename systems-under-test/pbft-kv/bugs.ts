@@ -1,27 +1,27 @@
-/** Views that follow each other quickly: what one of them leaves half done, the next has to find. */
+/** Frequent view changes, so that each view has to recover unfinished work from the previous one. */
 const MANY_VIEWS = {
   settings: { "request-timeout-ms": "100" },
   runTimeMs: 2_500,
 } as const;
 
-/** The same, with a liar among the nodes, and some that miss what is said. */
-const LIED_TO = { ...MANY_VIEWS, faults: ["byzantine", "partition"] } as const;
+/** Frequent view changes with a Byzantine node and partitions. */
+const WITH_BYZANTINE_NODE = { ...MANY_VIEWS, faults: ["byzantine", "partition"] } as const;
 
-/** The mistakes that can be switched on. Where each one is guarded, its name stands in an `if`. */
+/** The planted bugs of pbft-kv, each with its source. Search for a bug's name to find the code that it changes. */
 export const PBFT_BUGS = [
   /**
-   * Two quorums must have an honest node in common (Castro and Liskov 1999, section 4.2). FaB Paxos lost decisions for want of
-   * it (Abraham et al., "Revisiting Fast Practical Byzantine Fault Tolerance", 2017).
+   * Any two quorums must share an honest node (Castro and Liskov 1999, section 4.2). Abraham et al. analyze quorum
+   * flaws of FaB Paxos in "Revisiting Fast Practical Byzantine Fault Tolerance" (2017).
    */
   {
     name: "small-quorum",
-    summary: "f + 1 nodes are taken for a quorum",
-    ...LIED_TO,
+    summary: "f + 1 nodes count as a quorum instead of 2f + 1",
+    ...WITH_BYZANTINE_NODE,
   },
-  /** Section 4.2: what is prepared is agreed on within a view, and only commits carry it over to the next. */
+  /** Section 4.2: the prepare phase orders requests within a view. Only the commit phase orders them across views. */
   {
     name: "no-commit-phase",
-    summary: "a batch is carried out as soon as it is prepared",
+    summary: "a batch is executed as soon as it is prepared, without the commit phase",
     ...MANY_VIEWS,
     faults: ["partition", "packet"],
     found: { seed: 8, as: "executed-differently" },
@@ -29,39 +29,40 @@ export const PBFT_BUGS = [
   /** Section 4.2: a backup accepts one pre-prepare for a view and a sequence number. */
   {
     name: "second-proposal",
-    summary: "a node takes a second proposal for the same place in the same view",
-    ...LIED_TO,
+    summary: "a backup accepts a second pre-prepare for the same view and sequence number",
+    ...WITH_BYZANTINE_NODE,
     settings: { "request-timeout-ms": "200" },
     found: { seed: 6, as: "prepared-differently" },
   },
-  /** Section 4.4: a view-change message holds, for each prepared request, the messages that prove it. */
+  /** Section 4.4: a view-change message includes a certificate for each prepared request. */
   {
     name: "unproven-claims",
-    summary: "a new view believes what nodes say that was prepared, without signatures",
-    ...LIED_TO,
+    summary: "a view change accepts prepared batches without checking their signatures",
+    ...WITH_BYZANTINE_NODE,
     found: { seed: 25, as: "nonlinearizable" },
   },
   /** Section 4.3: a checkpoint is proven by 2f + 1 signatures. */
   {
     name: "unproven-state",
-    summary: "a node that lags takes over a state that no quorum has signed",
-    ...LIED_TO,
+    summary: "a lagging node installs a checkpoint that no quorum has signed",
+    ...WITH_BYZANTINE_NODE,
   },
-  /** Section 2: with f liars, the word of one node is worth nothing. */
+  /** Section 2: with f Byzantine nodes, no single node can be trusted. */
   {
     name: "one-witness",
-    summary: "a node that lags believes a single other one about what was decided",
-    ...LIED_TO,
+    summary: "a lagging node trusts a single peer about which batches were committed",
+    ...WITH_BYZANTINE_NODE,
   },
-  /** Section 5.1.3: a read that does without an order takes 2f + 1 equal answers. */
+  /** Section 5.1.3: an unordered read needs 2f + 1 matching replies. */
   {
     name: "reads-at-once",
-    summary: "nodes answer reads from what they have, and f + 1 of them are believed",
+    summary:
+      "nodes serve reads from local state without ordering them, and clients accept f + 1 replies",
   },
-  /** What a node forgets in a crash it may say differently: its votes are as good as lies. */
+  /** A node that forgets its votes in a crash can contradict them, which is equivalent to Byzantine behavior. */
   {
     name: "vote-before-sync",
-    summary: "votes are told at once and synced in the background every 300 ms",
+    summary: "votes are sent immediately but synced to disk only every 300 ms",
     ...MANY_VIEWS,
     faults: ["power-loss"],
     faultTargets: { "power-loss": ["all", "majority"] },

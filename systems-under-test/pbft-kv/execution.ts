@@ -18,32 +18,32 @@ import { digestOf, signatureOf, signedBy } from "./signatures.ts";
 
 const FILE = "state";
 const fileSchema = z.object({ stable: stableSchema, snapshot: snapshotSchema });
-/** In one message to a node that lags. */
-const MOST_BATCHES = 64;
-const BEGINNING: Snapshot = { seq: 0, changeCount: 0, records: [] };
+/** The maximum number of batches in one catch-up message. */
+const MAX_BATCHES = 64;
+const INITIAL_SNAPSHOT: Snapshot = { seq: 0, changeCount: 0, records: [] };
 
-/** A command that was carried out, and what came of it; null: it was its client's before, and nobody waits for it. */
+/** An executed command and its reply. The reply is null if the client has since sent a later request. */
 export interface Executed {
   readonly command: StoreCommand;
   readonly reply: Body | null;
 }
 
-/** Carries out what is decided, compares states with others (section 4.3), and takes over what enough of them say. */
+/** Executes committed batches, takes checkpoints (section 4.3), and catches up from other nodes. */
 export class Execution {
   readonly store = new KeyValueStore();
   readonly #shared: Shared;
   readonly #onExecuted: (batch: readonly Executed[]) => void;
   readonly #onStable: (seq: number) => void;
-  /** By place: after the last stable checkpoint. */
+  /** The committed batches after the last stable checkpoint, by sequence number. */
   readonly #decided = new Map<number, Batch>();
   readonly #snapshots = new Map<number, Snapshot>();
-  /** By place and digest: who says so. */
+  /** The nodes that report having executed a batch, by sequence number and digest. */
   readonly #claims = new Map<string, Set<NodeId>>();
   readonly #checkpoints = new Map<number, Map<NodeId, { digest: number; signature: number }>>();
-  /** For invariants: the own state at the last checkpoint. */
+  /** Exposed for invariants: this node's state digest at its last checkpoint. */
   lastState: { readonly seq: number; readonly digest: number } | null = null;
   #executed = 0;
-  #stable: Stable = { seq: 0, digest: digestOf(BEGINNING), signatures: {} };
+  #stable: Stable = { seq: 0, digest: digestOf(INITIAL_SNAPSHOT), signatures: {} };
 
   constructor(
     shared: Shared,
@@ -55,22 +55,22 @@ export class Execution {
     this.#onStable = onStable;
   }
 
-  /** The last place up to which everything is carried out. */
+  /** The last executed sequence number. */
   get executed(): number {
     return this.#executed;
   }
 
-  /** The last checkpoint that a quorum agrees on: nobody needs what was before. */
+  /** The last checkpoint that a quorum has signed. Earlier log entries can be discarded. */
   get stable(): Stable {
     return this.#stable;
   }
 
-  /** What is decided here; undefined: nothing yet, or it is long gone. */
+  /** The batch committed at `seq`, or undefined if there is none yet or it was discarded. */
   at(seq: number): Batch | undefined {
     return this.#decided.get(seq);
   }
 
-  /** @throws HarnessError naming the record that is not ours. */
+  /** @throws HarnessError if a record on disk is invalid. */
   recover(recovered: DiskContents): void {
     const [saved] = readRecords("pbft-kv", recovered, FILE, fileSchema);
     if (saved === undefined) return;
@@ -92,10 +92,10 @@ export class Execution {
     if (seq <= this.#stable.seq || signature !== signatureOf(from, seq, digest)) return;
     const own = this.#checkpoints.get(seq) ?? new Map();
     this.#checkpoints.set(seq, own.set(from, { digest, signature }));
-    const alike = [...own].filter(([, other]) => other.digest === digest);
-    if (alike.length < this.#shared.sizes.quorum || this.#executed < seq) return;
-    const signatures = Object.fromEntries(alike.map(([node, other]) => [node, other.signature]));
-    this.#stabilise({ seq, digest, signatures });
+    const matching = [...own].filter(([, other]) => other.digest === digest);
+    if (matching.length < this.#shared.sizes.quorum || this.#executed < seq) return;
+    const signatures = Object.fromEntries(matching.map(([node, other]) => [node, other.signature]));
+    this.#stabilize({ seq, digest, signatures });
   }
 
   isProven({ digest, seq, signatures }: Stable): boolean {
@@ -103,14 +103,14 @@ export class Execution {
     return seq === 0 || signedBy(nodes, signatures, seq, digest) >= sizes.quorum;
   }
 
-  /** What a node lacks that has not carried out `next` yet, and knows of no later checkpoint than `stable`. */
+  /** Sends a lagging node the stable checkpoint and the executed batches that its status shows it lacks. */
   help(node: NodeId, { next, stable }: PeerMessageOf<"status">): void {
     const { send } = this.#shared;
     const snapshot = this.#snapshots.get(this.#stable.seq);
     if (stable < this.#stable.seq && snapshot)
       send(node, { type: "state", stable: this.#stable, snapshot });
     const batches: Batch[] = [];
-    for (let seq = next; batches.length < MOST_BATCHES; seq++) {
+    for (let seq = next; batches.length < MAX_BATCHES; seq++) {
       const batch = this.#decided.get(seq);
       if (batch === undefined || seq > this.#executed) break;
       batches.push(batch);
@@ -118,31 +118,32 @@ export class Execution {
     if (batches.length > 0) send(node, { type: "executed", first: next, batches });
   }
 
-  /** Says again what the own state is, as long as nobody has a proof for it. */
+  /** Resends this node's checkpoints that are not stable yet. */
   repeat(): void {
-    for (const [seq, snapshot] of this.#snapshots) if (seq > this.#stable.seq) this.#tell(snapshot);
+    for (const [seq, snapshot] of this.#snapshots)
+      if (seq > this.#stable.seq) this.#sendCheckpoint(snapshot);
   }
 
   onExecuted(from: NodeId, { batches, first }: PeerMessageOf<"executed">): void {
     for (const [at, batch] of batches.entries()) {
       const seq = first + at;
-      if (seq > this.#executed && this.#isBelieved(from, seq, digestOf(batch)))
+      if (seq > this.#executed && this.#isConfirmed(from, seq, digestOf(batch)))
         this.decide(seq, batch);
     }
   }
 
-  /** A quorum has signed it, so it does not matter who sends it. */
+  /** Installs a checkpoint. A quorum has signed it, so the sender does not have to be trusted. */
   onState({ snapshot, stable }: PeerMessageOf<"state">): void {
     const isRight = this.isProven(stable) && stable.digest === digestOf(snapshot);
     if (!isRight && !this.#shared.bugs.has("unproven-state")) return;
     if (snapshot.seq > this.#executed) this.#restore(snapshot);
-    if (stable.seq > this.#stable.seq) this.#stabilise(stable);
+    if (stable.seq > this.#stable.seq) this.#stabilize(stable);
   }
 
-  /** Whether one who does not lie says the same. */
-  #isBelieved(from: NodeId, place: number, digest: number): boolean {
+  /** Records a report, and returns whether enough nodes agree that one of them must be honest. */
+  #isConfirmed(from: NodeId, seq: number, digest: number): boolean {
     const { bugs, sizes } = this.#shared;
-    const name = `${place} ${digest}`;
+    const name = `${seq} ${digest}`;
     const claimants = (this.#claims.get(name) ?? new Set()).add(from);
     this.#claims.set(name, claimants);
     return claimants.size >= (bugs.has("one-witness") ? 1 : sizes.witnesses);
@@ -162,20 +163,20 @@ export class Execution {
     this.#snapshots.set(snapshot.seq, snapshot);
     this.#claims.clear();
     this.lastState = { seq: snapshot.seq, digest: digestOf(snapshot) };
-    this.#tell(snapshot);
+    this.#sendCheckpoint(snapshot);
   }
 
-  #tell(snapshot: Snapshot): void {
+  #sendCheckpoint(snapshot: Snapshot): void {
     const { env, sendAll } = this.#shared;
     const { seq } = snapshot;
     const digest = digestOf(snapshot);
     sendAll({ type: "checkpoint", seq, digest, signature: signatureOf(env.self, seq, digest) });
   }
 
-  #stabilise(stable: Stable): void {
+  #stabilize(stable: Stable): void {
     const { env, writes } = this.#shared;
     const snapshot = this.#snapshots.get(stable.seq);
-    // Another state than that of all others: it is taken over from them.
+    // The local state differs from the quorum's. A state transfer will replace it.
     if (snapshot === undefined || digestOf(snapshot) !== stable.digest) return;
     this.#stable = stable;
     env.disk.overwrite(FILE, [{ stable, snapshot } as never]);
@@ -184,7 +185,8 @@ export class Execution {
     for (const seq of this.#checkpoints.keys())
       if (seq <= stable.seq) this.#checkpoints.delete(seq);
     for (const seq of this.#decided.keys()) if (seq <= stable.seq) this.#decided.delete(seq);
-    // A crash may keep later writes and lose earlier ones: votes that are gone are made once more, for something else.
+    // Sync the checkpoint first. A crash could otherwise keep the truncation and lose it, and the node could vote
+    // twice.
     writes.whenDurable(() => this.#onStable(stable.seq));
   }
 }

@@ -5,23 +5,23 @@ import type { Execution } from "./execution.ts";
 import type { Batch, Change, Prepared } from "./messages.ts";
 import { digestOf, signatureOf } from "./signatures.ts";
 
-/** What no client ever wrote: nodes that were told so by a liar say the same as it does. */
+/** A value that no client writes. Forged replies and forged state share it, so deceived nodes confirm the forgery. */
 const FORGED = -999;
-/** Of something that was done. */
+/** The forged reply to an operation that succeeded. */
 const NOT_DONE: Body = { type: "error", code: 20, text: "no such key" };
 
-/** All liars tell a client the same. */
+/** Forges a reply. All Byzantine nodes forge the same one. */
 export function forgedReply(body: Body): Body {
   if (body.type === "error") return body;
   return body.type === "read_ok" ? { ...body, value: FORGED } : NOT_DONE;
 }
 
-/** The same commands, which write something else. */
+/** Turns every command into a write of the forged value. */
 export function forgedBatch(batch: Batch): Batch & Json {
   return batch.map(({ client, id, key }) => ({ client, id, op: "write", key, value: FORGED }));
 }
 
-/** What the state is said to be after `seq`; its proof is of another one. */
+/** A forged snapshot at `seq`, sent with the signatures of a different checkpoint. */
 export function forgedState({ stable, store }: Execution, seq: number): Body {
   const records = [...store.records()].map(forgedRecord);
   return { type: "state", stable, snapshot: { seq, changeCount: store.changeCount, records } };
@@ -32,16 +32,16 @@ function forgedRecord(record: StateRecord): StateRecord & Json {
 }
 
 /**
- * What a liar says when it leaves a view: as if it had done nothing yet, so that places are settled again which others have
- * carried out. The first conceals what was prepared; the second makes it up, also for places that come next.
+ * Two forged view-change messages. Both understate the node's progress, so that executed sequence numbers are proposed
+ * again. The first omits all prepared batches. The second invents them, also for upcoming sequence numbers.
  */
 export function forgedChanges(
   { signature: _, ...said }: Change,
-  asked: Batch,
+  requested: Batch,
 ): readonly [Body, Body] {
   const { executed, stable, view } = said;
-  const next = [executed + 1, executed + 2].map((seq) => ({ seq, batch: asked }));
-  const madeUp = [...said.prepared, ...next].map(
+  const next = [executed + 1, executed + 2].map((seq) => ({ seq, batch: requested }));
+  const invented = [...said.prepared, ...next].map(
     ({ batch, seq }): Prepared => ({ view, seq, batch: forgedBatch(batch), signatures: {} }),
   );
   const signed = (prepared: readonly Prepared[]): Body => {
@@ -49,5 +49,5 @@ export function forgedChanges(
     const signature = signatureOf(said.node, digestOf(change));
     return { type: "view_change", change: { ...change, signature } as never };
   };
-  return [signed([]), signed(madeUp)];
+  return [signed([]), signed(invented)];
 }

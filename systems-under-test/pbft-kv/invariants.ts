@@ -6,17 +6,17 @@ import { digestOf } from "./signatures.ts";
 
 export interface PbftInvariants {
   /**
-   * To be called after every handler of every node that does not lie.
+   * Call this after every handler of every honest node.
    *
-   * @returns a sentence on the first property that does not hold, beginning with its name: `prepared-differently`,
-   * `executed-differently` or `states-differ`. Null: all hold.
+   * @returns a description of the first violation, or null. It starts with the invariant's name:
+   * `prepared-differently`, `executed-differently` or `states-differ`.
    */
   observe(node: NodeId, program: NodeProgram): string | null;
 }
 
-/** What the honest nodes have in common, whatever others tell them (Castro and Liskov 1999, sections 4.2 to 4.4). */
+/** Checks that the honest nodes agree (Castro and Liskov 1999, sections 4.2 to 4.4). */
 export function createPbftInvariants(): PbftInvariants {
-  /** By what they are about: the digest that the first node had. */
+  /** The first digest observed for each invariant and subject. */
   const known = new Map<string, { readonly digest: number; readonly node: NodeId }>();
   const seen = new WeakMap<
     PbftNode,
@@ -25,7 +25,9 @@ export function createPbftInvariants(): PbftInvariants {
   const agree = (name: string, about: string, node: NodeId, digest: number): string | null => {
     const first = known.get(`${name} ${about}`) ?? { digest, node };
     known.set(`${name} ${about}`, first);
-    return first.digest === digest ? null : `${name}: ${first.node} and ${node} differ in ${about}`;
+    return first.digest === digest
+      ? null
+      : `${name}: ${first.node} and ${node} disagree on ${about}`;
   };
   return {
     observe(node, program) {
@@ -42,17 +44,17 @@ export function createPbftInvariants(): PbftInvariants {
       seen.set(program, { executed, lastState, prepared });
       for (let seq = before.executed + 1; seq <= executed; seq++) {
         const batch = program.execution.at(seq);
-        const breach =
-          batch && agree("executed-differently", `place ${seq}`, node, digestOf(batch));
-        if (breach) return breach;
+        const violation =
+          batch && agree("executed-differently", `sequence number ${seq}`, node, digestOf(batch));
+        if (violation) return violation;
       }
       if (lastState && lastState !== before.lastState) {
-        const about = `the state after ${lastState.seq}`;
-        const breach = agree("states-differ", about, node, lastState.digest);
-        if (breach) return breach;
+        const about = `the state after sequence number ${lastState.seq}`;
+        const violation = agree("states-differ", about, node, lastState.digest);
+        if (violation) return violation;
       }
       if (!prepared || prepared === before.prepared) return null;
-      const about = `place ${prepared.seq} of view ${prepared.view}`;
+      const about = `sequence number ${prepared.seq} in view ${prepared.view}`;
       return agree("prepared-differently", about, node, digestOf(prepared.batch));
     },
   };

@@ -16,22 +16,22 @@ import { PbftNode } from "./pbft-node.ts";
 import type { PbftSettings } from "./settings.ts";
 import { digestOf, signatureOf } from "./signatures.ts";
 
-/** What it has said before, to be said again. */
+/** The number of sent messages and batches that are kept for replay. */
 const REMEMBERED = 64;
 
 /**
- * A node that knows the protocol and breaks it: it follows what happens as an honest one does, and says something else. It says
- * different things to different nodes, forges results, stays silent to some and repeats what is old. It signs for itself alone.
+ * A Byzantine node. It runs an honest node internally and tampers with its output: it equivocates, forges results,
+ * drops messages and replays old ones. It never forges another node's signature.
  */
 export class Liar implements NodeProgram {
   readonly #env: Env;
   readonly #node: PbftNode;
   readonly #batches: Batch[] = [];
-  readonly #said: Body[] = [];
-  /** By place and node: what that node votes for. */
-  readonly #wishes = new Map<string, number>();
-  /** The last thing that a client wanted, as if it were a read. */
-  #asked: Batch = [];
+  readonly #sent: Body[] = [];
+  /** The digest that each node voted for, by sequence number and node. */
+  readonly #votes = new Map<string, number>();
+  /** The latest client request, rewritten as a read. */
+  #lastRequest: Batch = [];
   #lies = 0;
 
   constructor(env: Env, setup: Setup<PbftSettings, PbftBug>) {
@@ -51,20 +51,24 @@ export class Liar implements NodeProgram {
   }
 
   onMessage(from: NodeId, body: Body): void {
-    if (body.type === "prepare") this.#wishes.set(`${body.seq} ${from}`, Number(body.digest));
-    // Who asks for more is told of what nobody has decided.
+    if (body.type === "prepare") this.#votes.set(`${body.seq} ${from}`, Number(body.digest));
+    // Answer a status message with a batch that was never committed.
     if (body.type === "status") {
       const first = Number(body.next);
-      this.#lie(from, { type: "executed", first, batches: [forgedBatch(this.#asked)] });
-      // As if the others had been there already.
-      this.#lie(from, forgedState(this.#node.execution, first + 1));
+      this.#sendForged(from, {
+        type: "executed",
+        first,
+        batches: [forgedBatch(this.#lastRequest)],
+      });
+      // Also send a forged state, as if the other nodes were already ahead.
+      this.#sendForged(from, forgedState(this.#node.execution, first + 1));
     }
     this.#node.onMessage(from, body);
   }
 
   onRequest(request: Request): void {
     const { body, client, id } = request;
-    this.#asked = [{ op: "read", client, id, key: body.key ?? null }];
+    this.#lastRequest = [{ op: "read", client, id, key: body.key ?? null }];
     this.#node.onRequest(request);
   }
 
@@ -79,31 +83,31 @@ export class Liar implements NodeProgram {
 
   #send(to: NodeId, body: Body): void {
     const { random } = this.#env;
-    const old = this.#said.length > 0 && random.chance(1, 8) ? random.pick(this.#said) : null;
-    if (old) this.#lie(to, old);
+    const old = this.#sent.length > 0 && random.chance(1, 8) ? random.pick(this.#sent) : null;
+    if (old) this.#sendForged(to, old);
     if (random.chance(1, 16)) {
       this.#lies++;
       return;
     }
-    this.#said.push(body);
-    if (this.#said.length > REMEMBERED) this.#said.shift();
+    this.#sent.push(body);
+    if (this.#sent.length > REMEMBERED) this.#sent.shift();
     const message = peerMessageSchema.safeParse(body).data;
     const forged = message && random.chance(3, 4) ? this.#forged(to, message) : null;
-    if (forged) this.#lie(to, forged);
+    if (forged) this.#sendForged(to, forged);
     else this.#env.send(to, body);
   }
 
-  #lie(to: NodeId, body: Body): void {
+  #sendForged(to: NodeId, body: Body): void {
     this.#lies++;
     this.#env.send(to, body);
   }
 
-  /** Null: there is nothing to gain. */
+  /** Returns null if forging this message would achieve nothing. */
   #forged(to: NodeId, message: PeerMessage): Body | null {
     const { self } = this.#env;
     switch (message.type) {
       case "pre_prepare": {
-        // Half of the nodes hear of something else, which clients did ask for; this one keeps to what it tells the others.
+        // Equivocate: half of the nodes get a different batch of real client requests.
         this.#batches.push(message.batch);
         if (this.#batches.length > REMEMBERED) this.#batches.shift();
         const batch = this.#batches[message.seq % this.#batches.length] as Batch;
@@ -113,9 +117,9 @@ export class Liar implements NodeProgram {
       }
       case "prepare":
       case "commit": {
-        // Everybody is told that he is right.
+        // Agree with whatever the recipient voted for.
         const { seq, view } = message;
-        const digest = this.#wishes.get(`${seq} ${to}`);
+        const digest = this.#votes.get(`${seq} ${to}`);
         if (digest === undefined || digest === message.digest) return null;
         return { ...message, digest, signature: signatureOf(self, view, seq, digest) };
       }
@@ -124,12 +128,12 @@ export class Liar implements NodeProgram {
         return { ...message, digest, signature: signatureOf(self, message.seq, digest) };
       }
       case "view_change": {
-        // Only who wants no proof believes the second one.
-        const [concealing, inventing] = forgedChanges(message.change, this.#asked);
-        this.#lie(to, concealing);
+        // A node accepts the second message only if it skips the signature check.
+        const [concealing, inventing] = forgedChanges(message.change, this.#lastRequest);
+        this.#sendForged(to, concealing);
         return inventing;
       }
-      // Together with one who does wait in vain, that is the end of another's view.
+      // Suspect the primary, so that one honest node's timeout is enough to force a view change.
       case "status":
         return this.#node.inspect().leader ? null : { type: "suspect", view: message.view };
       default:

@@ -7,8 +7,8 @@ import { primaryOf, type Shared } from "./shared.ts";
 import { digestOf, type Signatures, signatureOf } from "./signatures.ts";
 
 const FILE = "votes";
-/** While so many places are open, what clients ask for is gathered (section 5.1.4). */
-const MOST_OPEN = 2;
+/** While this many sequence numbers are in progress, new requests wait and are batched (section 5.1.4). */
+const MAX_IN_PROGRESS = 2;
 
 interface Vote {
   readonly view: number;
@@ -16,65 +16,65 @@ interface Vote {
   readonly signature?: number;
 }
 
-/** A place in the order for which nothing is carried out yet. */
+/** The agreement state of one sequence number. */
 interface Slot {
-  /** What the primary proposed, and this node took. Its `signatures` are there once a quorum took the same. */
+  /** The proposal that this node accepted. Its `signatures` are filled in once it is prepared. */
   taken: Prepared | null;
-  /** The latest that a quorum took. */
+  /** The latest proposal that a quorum accepted. */
   prepared: Prepared | null;
-  /** Proposed, and nobody is known to have asked for it. */
+  /** A proposal whose commands are not yet known to come from clients. */
   doubtful: PeerMessageOf<"pre_prepare"> | null;
   readonly prepares: Map<NodeId, Vote>;
   readonly commits: Map<NodeId, Vote>;
-  /** Whether it was open at the last status already. */
+  /** Whether the slot already existed at the last status message. */
   isOld: boolean;
 }
 
-/** Agrees on one batch of commands for each place, in three phases (section 4.2). */
+/** Agrees on one batch per sequence number, with the pre-prepare, prepare and commit phases (section 4.2). */
 export class Ordering {
   readonly #shared: Shared;
   readonly #execution: Execution;
-  /** Whether clients have asked this node for all of it. */
-  readonly #isAskedFor: (batch: Batch) => boolean;
+  /** Whether this node has received every command of the batch from a client. */
+  readonly #isRequested: (batch: Batch) => boolean;
   readonly #slots = new Map<number, Slot>();
   #next = 1;
   /** For invariants. */
   lastPrepared: Prepared | null = null;
 
-  constructor(shared: Shared, execution: Execution, isAskedFor: (batch: Batch) => boolean) {
+  constructor(shared: Shared, execution: Execution, isRequested: (batch: Batch) => boolean) {
     this.#shared = shared;
     this.#execution = execution;
-    this.#isAskedFor = isAskedFor;
+    this.#isRequested = isRequested;
   }
 
-  /** What this node can prove that a quorum took, and nobody may decide otherwise any more. */
+  /** This node's prepared certificates. */
   get prepared(): readonly Prepared[] {
     return [...this.#slots.values()].flatMap(({ prepared }) => (prepared ? [prepared] : []));
   }
 
-  /** Whether something was proposed that is not carried out. */
+  /** Whether an accepted proposal has not been executed yet. */
   get isWaiting(): boolean {
     return [...this.#slots].some(([seq, { taken }]) => seq > this.#execution.executed && taken);
   }
 
-  /** @throws HarnessError naming the record that is not ours. */
+  /** @throws HarnessError if a record on disk is invalid. */
   recover(recovered: DiskContents): void {
     for (const record of readRecords("pbft-kv", recovered, FILE, preparedSchema)) {
       const slot = this.#slotAt(record.seq);
       slot.taken = record;
-      // What it has proposed in this view stays so.
+      // A restarted primary must not reuse a sequence number.
       this.#next = Math.max(this.#next, record.seq + 1);
       if (Object.keys(record.signatures).length > 0) slot.prepared = record;
     }
   }
 
-  /** The primary's part. False: too many places are open, or it is too far from what is stable. */
+  /** Proposes a batch as the primary. Returns false if too many are in progress or the log window is full. */
   propose(batch: Batch): boolean {
     const done = Math.max(this.#execution.executed, this.#shared.at.settled);
     const seq = Math.max(this.#next, done + 1);
-    if (seq > done + MOST_OPEN || !this.#isWithinWindow(seq)) return false;
+    if (seq > done + MAX_IN_PROGRESS || !this.#isWithinWindow(seq)) return false;
     this.#next = seq + 1;
-    this.#take(seq, this.#slotAt(seq), batch);
+    this.#accept(seq, this.#slotAt(seq), batch);
     return true;
   }
 
@@ -106,34 +106,34 @@ export class Ordering {
     this.#check(seq, slot);
   }
 
-  /** A client has asked for something that may have been proposed before. */
+  /** Rechecks unverified proposals after a client request arrives. */
   onAskedFor(): void {
     for (const [seq, slot] of this.#slots) if (slot.doubtful) this.#check(seq, slot);
   }
 
-  /** Begins a view with what may be decided in earlier ones. */
+  /** Starts a view by proposing again the batches that earlier views may have committed. */
   begin(proposals: ReadonlyMap<number, Batch>): void {
     for (const [seq, batch] of proposals)
-      if (this.#isWithinWindow(seq)) this.#take(seq, this.#slotAt(seq), batch);
+      if (this.#isWithinWindow(seq)) this.#accept(seq, this.#slotAt(seq), batch);
     this.#next = this.#shared.at.settled + 1;
   }
 
-  /** What has been open since the last time is said again. */
+  /** Resends the votes for slots that have been pending since the last call. */
   repeat(): void {
     for (const [seq, slot] of this.#slots) {
-      if (slot.isOld && seq > this.#execution.executed) this.#tell(slot, this.#shared.sendAll);
+      if (slot.isOld && seq > this.#execution.executed) this.#sendVotes(slot, this.#shared.sendAll);
       slot.isOld = true;
     }
   }
 
-  /** For a node that has missed what is done here: too few may have done it for their word to count. */
+  /** Resends votes for executed slots to a lagging node, in case fewer than f + 1 nodes have executed them. */
   help(node: NodeId, next: number): void {
     for (const [seq, slot] of this.#slots)
       if (seq >= next && seq <= this.#execution.executed && slot.isOld)
-        this.#tell(slot, (message) => this.#shared.send(node, message));
+        this.#sendVotes(slot, (message) => this.#shared.send(node, message));
   }
 
-  /** Nobody needs what was before this place any more. */
+  /** Discards the slots up to the stable checkpoint. */
   forget(stable: number): void {
     for (const seq of this.#slots.keys()) if (seq <= stable) this.#slots.delete(seq);
     const kept = [...this.#slots.values()].flatMap(({ prepared, taken }) =>
@@ -145,10 +145,10 @@ export class Ordering {
 
   #check(seq: number, slot: Slot): void {
     const { at, sizes } = this.#shared;
-    this.#resolveDoubt(seq, slot);
+    this.#acceptIfVerified(seq, slot);
     const { taken } = slot;
     if (taken === null) return;
-    // Who has left a view has told what was prepared there, and may not add to it.
+    // A node that has left a view has already reported its prepared batches, so it must not prepare more.
     const isInView = taken.view === at.view && at.isActive;
     if (isInView && slot.prepared?.view !== taken.view) this.#prepare(slot, taken);
     const digest = digestOf(taken.batch);
@@ -160,27 +160,27 @@ export class Ordering {
     if (isCommitted) this.#execution.decide(seq, taken.batch);
   }
 
-  /** Takes what clients want, by what this node knows, or by the word of enough others. */
-  #resolveDoubt(seq: number, slot: Slot): void {
+  /** Accepts an unverified proposal once this node has seen its requests or f + 1 nodes have accepted it. */
+  #acceptIfVerified(seq: number, slot: Slot): void {
     const { at, sizes } = this.#shared;
     const { doubtful } = slot;
     if (doubtful === null || doubtful.view !== at.view || !at.isActive) return;
     const { batch } = doubtful;
     const digest = digestOf(batch);
-    const alike = votesFor(slot.prepares, at.view, digest).length;
-    if (!this.#isAskedFor(batch) && alike < sizes.witnesses) return;
+    const matching = votesFor(slot.prepares, at.view, digest).length;
+    if (!this.#isRequested(batch) && matching < sizes.witnesses) return;
     slot.doubtful = null;
-    this.#take(seq, slot, batch);
+    this.#accept(seq, slot, batch);
   }
 
-  #take(seq: number, slot: Slot, batch: Batch): void {
+  #accept(seq: number, slot: Slot, batch: Batch): void {
     const { view } = this.#shared.at;
     slot.taken = { view, seq, batch, signatures: {} };
     this.#write(slot.taken);
-    this.#tell({ taken: slot.taken }, this.#shared.sendAll);
+    this.#sendVotes({ taken: slot.taken }, this.#shared.sendAll);
   }
 
-  /** A quorum took the same: nothing else can be prepared here in this view. */
+  /** Marks the slot prepared if a quorum accepted the batch. No other batch can then be prepared in this view. */
   #prepare(slot: Slot, taken: Prepared): void {
     const { bugs, sizes } = this.#shared;
     const votes = votesFor(slot.prepares, taken.view, digestOf(taken.batch));
@@ -191,11 +191,11 @@ export class Ordering {
     this.lastPrepared = slot.prepared;
     this.#write(slot.prepared);
     if (bugs.has("no-commit-phase")) this.#execution.decide(taken.seq, taken.batch);
-    this.#tell({ prepared: slot.prepared }, this.#shared.sendAll);
+    this.#sendVotes({ prepared: slot.prepared }, this.#shared.sendAll);
   }
 
-  /** What this node has to say of a place, once its disk has it. */
-  #tell({ prepared, taken }: Partial<Slot>, say: Shared["sendAll"]): void {
+  /** Sends this node's votes for a slot once they are durable. */
+  #sendVotes({ prepared, taken }: Partial<Slot>, send: Shared["sendAll"]): void {
     const { at, env, nodes, writes } = this.#shared;
     writes.whenDurable(() => {
       if (taken?.view === at.view && at.isActive) {
@@ -203,12 +203,12 @@ export class Ordering {
         const digest = digestOf(batch);
         const signature = signatureOf(env.self, view, seq, digest);
         if (primaryOf(view, nodes) === env.self)
-          say({ type: "pre_prepare", view, seq, batch, signature });
-        else say({ type: "prepare", view, seq, digest, signature });
+          send({ type: "pre_prepare", view, seq, batch, signature });
+        else send({ type: "prepare", view, seq, digest, signature });
       }
       if (!prepared) return;
       const { batch, seq, view } = prepared;
-      say({ type: "commit", view, seq, digest: digestOf(batch) });
+      send({ type: "commit", view, seq, digest: digestOf(batch) });
     });
   }
 

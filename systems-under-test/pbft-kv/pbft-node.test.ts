@@ -8,7 +8,7 @@ const start = (settings = {}, nodeCount = 4) =>
 
 let lastId = 0;
 
-/** What each node answers, by node. */
+/** Each node's reply. */
 function askAll(cluster, body, forMs = 200) {
   const answers = new Map();
   const id = ++lastId;
@@ -21,7 +21,7 @@ function askAll(cluster, body, forMs = 200) {
 const write = (value) => ({ type: "write", key: "x", value });
 const READ = { type: "read", key: "x" };
 
-test("tutorial: every node answers, and a client counts", () => {
+test("tutorial: every node replies, and the client counts matching replies", () => {
   const cluster = start();
   expect(askAll(cluster, write(5))).toHaveLength(4);
   expect(askAll(cluster, READ)).toMatchObject(Array(4).fill({ type: "read_ok", value: 5 }));
@@ -29,7 +29,7 @@ test("tutorial: every node answers, and a client counts", () => {
   expect(cluster.breach).toBeNull();
 });
 
-test("exercise: how many nodes f liars take, and what two quorums have in common", () => {
+test("exercise: cluster size and quorum intersection for f Byzantine nodes", () => {
   for (let nodeCount = 1; nodeCount <= 13; nodeCount++) {
     const { quorum, witnesses } = sizesOf(nodeCount, { liars: "tolerated" });
     const faulty = Math.floor((nodeCount - 1) / 3);
@@ -41,7 +41,7 @@ test("exercise: how many nodes f liars take, and what two quorums have in common
   expect(sizesOf(4, { liars: "none" })).toEqual({ quorum: 3, witnesses: 1 });
 });
 
-test("a primary that is gone is replaced, and what it had ordered stays", () => {
+test("a crashed primary is replaced, and the requests that it ordered are kept", () => {
   const cluster = start();
   askAll(cluster, write(5));
   cluster.crash("n1");
@@ -51,7 +51,7 @@ test("a primary that is gone is replaced, and what it had ordered stays", () => 
   expect(cluster.breach).toBeNull();
 });
 
-test("nodes compare their states, and one that lags takes over what a quorum has signed", () => {
+test("nodes take checkpoints, and a lagging node installs one that a quorum has signed", () => {
   const cluster = start({ "checkpoint-every": "4" });
   cluster.crash("n4");
   for (let value = 0; value < 10; value++) askAll(cluster, write(value));
@@ -62,8 +62,8 @@ test("nodes compare their states, and one that lags takes over what a quorum has
   expect(cluster.breach).toBeNull();
 });
 
-test("exercise: a primary that tells two nodes different things gets neither agreed on", () => {
-  // Castro and Liskov 1999, section 4.2: a backup takes one proposal, and 2f + 1 have to take the same.
+test("exercise: when a primary equivocates, neither proposal is prepared", () => {
+  // Castro and Liskov 1999, section 4.2: a backup accepts one proposal, and 2f + 1 nodes must accept the same one.
   const cluster = start();
   cluster.drops = ({ body, dest, src }) =>
     src === "n1" && body.type === "pre_prepare" && dest !== "n2";
@@ -74,7 +74,7 @@ test("exercise: a primary that tells two nodes different things gets neither agr
   expect(askAll(cluster, READ)).toMatchObject(Array(4).fill({ value: 5 }));
 });
 
-test("a primary that loses its power at a checkpoint proposes nothing else for the same place", () => {
+test("a primary that loses power at a checkpoint does not reuse a sequence number", () => {
   for (let seed = 1; seed <= 10; seed++) {
     const settings = { "checkpoint-every": "2" };
     const cluster = new TestCluster({ system: pbftKv, nodeCount: 4, settings, seed });

@@ -22,28 +22,28 @@ import { primaryOf, type Shared, sizesOf } from "./shared.ts";
 import { digestOf } from "./signatures.ts";
 import { ViewChanges } from "./view-changes.ts";
 
-const PATIENCE_TIMER = "patience";
+const REQUEST_TIMER = "patience";
 const STATUS_TIMER = "status";
-/** How often it tells how far it is, and again what may be lost. With `request-timeout-ms` below half of it no view would last. */
+/** The interval of status messages and resends. A `request-timeout-ms` below half of it would end every view. */
 const STATUS_MS = 100;
 
-/** What a client waits for. */
+/** A client request that has not been executed yet. */
 interface Pending {
   readonly command: StoreCommand;
   isProposed: boolean;
-  /** How many primaries were suspected for its sake. */
+  /** The number of timeouts while this request was pending. */
   suspected: number;
 }
 
-const MOST_DOUBLINGS = 2;
-/** Batches. */
-const DOUBLING_LASTS = 32;
-/** Its client has given up by then. */
-const MOST_SUSPECTED = 3;
+const MAX_DOUBLINGS = 2;
+/** The number of executed batches after which one doubling of the timeout is undone. */
+const BATCHES_PER_DOUBLING = 32;
+/** A request is dropped after this many timeouts, because its client has given up by then. */
+const MAX_TIMEOUTS = 3;
 
 /**
- * One node of a replicated key-value store some of whose nodes may lie: Castro and Liskov, "Practical Byzantine Fault Tolerance"
- * (1999). Clients ask all nodes, and believe what enough of them answer.
+ * One node of a Byzantine fault-tolerant key-value store (Castro and Liskov, "Practical Byzantine Fault Tolerance",
+ * 1999). Clients send each request to all nodes and wait for f + 1 matching replies.
  */
 export class PbftNode implements NodeProgram {
   readonly execution: Execution;
@@ -51,13 +51,13 @@ export class PbftNode implements NodeProgram {
   readonly #ordering: Ordering;
   readonly #views: ViewChanges;
   readonly #peers: Peers<PeerMessage>;
-  /** By client: the last thing that it asked for. */
+  /** Each client's latest pending request. */
   readonly #pending = new Map<string, Pending>();
-  /** By client: the highest id of its requests. */
+  /** Each client's highest request ID. */
   readonly #latestIds = new Map<string, number>();
-  #isPatienceRunning = false;
-  /** So often patience was too short, and was doubled: it is given back slowly, or no view would last. */
-  #inVain = 0;
+  #isTimerRunning = false;
+  /** How often the timeout has been doubled. It shrinks slowly, or else views would keep timing out. */
+  #doublings = 0;
 
   constructor(env: Env, { bugs, settings }: Setup<PbftSettings, PbftBug>) {
     const nodes = [env.self, ...env.peers].sort();
@@ -97,14 +97,14 @@ export class PbftNode implements NodeProgram {
       (seq) => this.#ordering.forget(seq),
     );
     this.#ordering = new Ordering(this.#shared, this.execution, (batch) =>
-      batch.every((command) => this.#isAsked(command)),
+      batch.every((command) => this.#isRequested(command)),
     );
     this.#views = new ViewChanges(this.#shared, this.#ordering, this.execution, () =>
       this.#onView(),
     );
   }
 
-  /** The last thing that a quorum was seen to take. */
+  /** The latest prepared certificate. */
   get prepared(): Prepared | null {
     return this.#ordering.lastPrepared;
   }
@@ -119,7 +119,7 @@ export class PbftNode implements NodeProgram {
   onMessage(from: NodeId, body: Body): void {
     this.#peers.receive(from, body);
     this.#propose();
-    this.#waitOrRest();
+    this.#updateTimer();
   }
 
   onRequest(request: Request): void {
@@ -128,7 +128,7 @@ export class PbftNode implements NodeProgram {
       this.#shared.env.reply(request, command.refused);
       return;
     }
-    // A late copy would take the place of what its client waits for now, and nobody would vouch for that.
+    // Ignore a delayed duplicate. It would replace the client's current request, which could then not be verified.
     if (command.id < (this.#latestIds.get(command.client) ?? 0)) return;
     this.#latestIds.set(command.client, command.id);
     const { store } = this.execution;
@@ -141,16 +141,16 @@ export class PbftNode implements NodeProgram {
     this.#pending.set(request.client, { command, isProposed: false, suspected: 0 });
     this.#ordering.onAskedFor();
     this.#propose();
-    this.#waitOrRest();
+    this.#updateTimer();
   }
 
   onTimer(name: TimerName): void {
     const { at, env, sendAll, writes } = this.#shared;
     if (name === LAZY_SYNC_TIMER) writes.onLazySyncTimer();
-    if (name === PATIENCE_TIMER) this.#onPatienceLost();
+    if (name === REQUEST_TIMER) this.#onRequestTimeout();
     if (name !== STATUS_TIMER) return;
     const { executed, stable } = this.execution;
-    // The last view that it knows to have begun: others pass on what it has missed.
+    // Report the last view known to have started, so that other nodes forward any newer `new_view`.
     const view = at.isActive ? at.view : at.view - 1;
     sendAll({ type: "status", view, next: executed + 1, stable: stable.seq });
     this.#ordering.repeat();
@@ -173,14 +173,14 @@ export class PbftNode implements NodeProgram {
     };
   }
 
-  #isAsked(command: StoreCommand): boolean {
-    // What was carried out before was asked for, though nobody waits for it any more.
+  #isRequested(command: StoreCommand): boolean {
+    // A command that was already executed was requested too, although it is no longer pending.
     if (this.execution.store.replyTo(command) !== null) return true;
     const asked = this.#pending.get(command.client)?.command;
     return asked !== undefined && digestOf(asked) === digestOf(command);
   }
 
-  /** A primary proposes together what clients have asked for meanwhile, each thing once in its view. */
+  /** The primary proposes all pending requests as one batch, each at most once per view. */
   #propose(): void {
     const { at, env, nodes } = this.#shared;
     if (!at.isActive || primaryOf(at.view, nodes) !== env.self) return;
@@ -190,11 +190,11 @@ export class PbftNode implements NodeProgram {
     for (const pending of waiting) pending.isProposed = true;
   }
 
-  /** Every node answers: a client counts. */
+  /** Every node replies, and the client counts the matching replies. */
   #onExecuted(batch: readonly Executed[]): void {
-    this.#renewPatience();
-    if (this.execution.executed % DOUBLING_LASTS === 0)
-      this.#inVain = Math.max(0, this.#inVain - 1);
+    this.#resetTimer();
+    if (this.execution.executed % BATCHES_PER_DOUBLING === 0)
+      this.#doublings = Math.max(0, this.#doublings - 1);
     for (const { command, reply } of batch) {
       const { client, id, op } = command;
       const pending = this.#pending.get(client)?.command;
@@ -205,33 +205,33 @@ export class PbftNode implements NodeProgram {
 
   #onView(): void {
     for (const pending of this.#pending.values()) pending.isProposed = false;
-    this.#renewPatience();
+    this.#resetTimer();
     this.#propose();
-    this.#waitOrRest();
+    this.#updateTimer();
   }
 
-  /** Patience lasts from the first thing that is waited for until something is carried out. */
-  #waitOrRest(): void {
+  /** The request timer runs while work is pending, and restarts whenever a batch is executed. */
+  #updateTimer(): void {
     const { at, env, settings } = this.#shared;
     const isWaiting = this.#pending.size > 0 || this.#ordering.isWaiting || !at.isActive;
-    if (isWaiting === this.#isPatienceRunning) return;
-    this.#isPatienceRunning = isWaiting;
-    if (isWaiting) env.setTimer(PATIENCE_TIMER, settings.requestTimeoutMs * 2 ** this.#inVain);
-    else env.clearTimer(PATIENCE_TIMER);
+    if (isWaiting === this.#isTimerRunning) return;
+    this.#isTimerRunning = isWaiting;
+    if (isWaiting) env.setTimer(REQUEST_TIMER, settings.requestTimeoutMs * 2 ** this.#doublings);
+    else env.clearTimer(REQUEST_TIMER);
   }
 
-  #renewPatience(): void {
-    this.#shared.env.clearTimer(PATIENCE_TIMER);
-    this.#isPatienceRunning = false;
+  #resetTimer(): void {
+    this.#shared.env.clearTimer(REQUEST_TIMER);
+    this.#isTimerRunning = false;
   }
 
-  #onPatienceLost(): void {
+  #onRequestTimeout(): void {
     const { at, sendAll } = this.#shared;
-    this.#inVain = Math.min(this.#inVain + 1, MOST_DOUBLINGS);
-    this.#isPatienceRunning = false;
+    this.#doublings = Math.min(this.#doublings + 1, MAX_DOUBLINGS);
+    this.#isTimerRunning = false;
     for (const [client, pending] of this.#pending)
-      if (++pending.suspected >= MOST_SUSPECTED) this.#pending.delete(client);
+      if (++pending.suspected >= MAX_TIMEOUTS) this.#pending.delete(client);
     sendAll({ type: "suspect", view: at.view });
-    this.#waitOrRest();
+    this.#updateTimer();
   }
 }

@@ -1,20 +1,19 @@
 import { choice, defineSettings, type ValuesOf, whole } from "../kit/settings.ts";
 
-/** What can be set. */
 export const PBFT_SETTINGS = defineSettings("pbft-kv", {
   liars: choice(
     ["tolerated", "none"],
     "tolerated",
-    "what it is built for: up to f of 3f + 1 nodes lie, or none does and clients believe any of them",
+    "tolerated: up to f of 3f + 1 nodes can be Byzantine; none: f = 0, so clients trust any one reply",
   ),
   "request-timeout-ms": whole(
     400,
-    "after so long without a result, nodes ask for another primary",
+    "how long a node waits for a request to execute before it asks for a view change",
     { least: 50 },
   ),
   "checkpoint-every": whole(
     16,
-    "after so many batches of commands nodes compare their states, and cut logs",
+    "number of batches between checkpoints, at which nodes compare states and truncate their logs",
   ),
 });
 

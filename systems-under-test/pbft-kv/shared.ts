@@ -5,32 +5,32 @@ import type { PbftBug } from "./bugs.ts";
 import type { PeerMessage } from "./messages.ts";
 import type { PbftSettings } from "./settings.ts";
 
-/** What the parts of one node share. */
+/** The state that the components of one node share. */
 export interface Shared {
   readonly env: Env;
   readonly settings: PbftSettings;
   readonly bugs: ReadonlySet<PbftBug>;
-  /** All, in the same order everywhere. */
+  /** All nodes, in the same order on every node. */
   readonly nodes: readonly NodeId[];
   readonly sizes: Sizes;
   readonly writes: DurableWrites;
-  /** The view that the node is in, or waits for. */
+  /** The view that the node is in or is changing to. */
   readonly at: {
     view: number;
     isActive: boolean;
-    /** Places up to here were settled when the view began: its primary has nothing to propose for them. */
+    /** The last sequence number fixed by the view change. The primary proposes only later ones. */
     settled: number;
   };
   readonly send: (to: NodeId, message: PeerMessage) => void;
-  /** To itself, too. */
+  /** Sends to all nodes, including this one. */
   readonly sendAll: (message: PeerMessage) => void;
 }
 
-/** How many nodes it takes. */
+/** Quorum sizes. */
 export interface Sizes {
-  /** One of them, at least, does not lie. */
+  /** f + 1: any set of this size includes an honest node. */
   readonly witnesses: number;
-  /** Two of these have so many nodes in common that one does not lie. */
+  /** Any two sets of this size share an honest node. */
   readonly quorum: number;
 }
 

@@ -2,10 +2,10 @@ import type { NodeId } from "../../harness/core/ids.ts";
 import { canonicalJson, type Json } from "../../harness/core/json.ts";
 import { deriveSeed } from "../../harness/core/random.ts";
 
-/** What is asked for again and again; nothing that was told is changed later. */
+/** Caches digests by object. This is safe because messages are never modified after they are sent. */
 const known = new WeakMap<object, number>();
 
-/** Names any content. */
+/** A hash of the value's canonical JSON. */
 export function digestOf(value: object): number {
   const digest = known.get(value) ?? deriveSeed(0, "digest", canonicalJson(value as Json));
   known.set(value, digest);
@@ -13,17 +13,17 @@ export function digestOf(value: object): number {
 }
 
 /**
- * Stands for a signature: only `node` says this, and everybody can tell that it has. A hash that anybody could compute is enough
- * here, as our liars sign for themselves alone; real keys would cost more time than all the rest and show nothing else.
+ * A simulated signature. Any node could compute this hash, but the Byzantine node only signs as itself. Real
+ * cryptography would dominate the run time without testing anything more.
  */
 export function signatureOf(node: NodeId, ...content: readonly number[]): number {
   return deriveSeed(0, "key", node, ...content);
 }
 
-/** By node, what it signed. */
+/** Each node's signature. */
 export type Signatures = Readonly<Record<NodeId, number>>;
 
-/** How many of these nodes have signed this. */
+/** The number of `nodes` with a valid signature for `content`. */
 export function signedBy(
   nodes: readonly NodeId[],
   signatures: Signatures,

@@ -7,10 +7,9 @@ import { PbftNode } from "./pbft-node.ts";
 import { PBFT_SETTINGS } from "./settings.ts";
 import { sizesOf } from "./shared.ts";
 
-/** A replicated key-value store some of whose nodes may lie. */
 export const pbftKv = defineSystem({
   name: "pbft-kv",
-  summary: "a key-value store some of whose nodes may lie: linearizable read, write and cas",
+  summary: "a Byzantine fault-tolerant key-value store (PBFT): linearizable read, write and cas",
   settings: PBFT_SETTINGS,
   bugs: PBFT_BUGS,
   start: (env, setup) => new PbftNode(env, setup),
@@ -26,8 +25,8 @@ export const pbftKv = defineSystem({
     models: ["linearizable"],
     tolerates: liars === "tolerated" ? [...SURVIVED, "byzantine"] : SURVIVED,
     assumptions:
-      "Of 3f + 1 nodes no more than f ever lie, and nobody signs for others; with liars=none nobody lies. Disks keep what they synced. " +
-      "Nodes may crash, restart and pause, clocks may be wrong, and messages may be lost, delayed, repeated and reordered. It " +
-      "makes progress while 2f + 1 nodes that do not lie reach each other.",
+      "At most f of 3f + 1 nodes are ever Byzantine (none with liars=none), and signatures cannot be forged. Synced data is never lost. " +
+      "Nodes can crash, restart and pause, clocks can be wrong, and messages can be lost, delayed, duplicated and reordered. " +
+      "The system is available while 2f + 1 honest nodes can communicate.",
   }),
 });

@@ -11,16 +11,16 @@ import { digestOf, signatureOf, signedBy } from "./signatures.ts";
 const FILE = "view";
 const recordSchema = z.object({ view: z.number(), isActive: z.boolean(), settled: z.number() });
 
-/** Replaces a primary that does not serve (section 4.4). */
+/** The view-change protocol, which replaces a primary that makes no progress (section 4.4). */
 export class ViewChanges {
   readonly #shared: Shared;
   readonly #ordering: Ordering;
   readonly #execution: Execution;
-  /** A view has begun. */
+  /** Called when the node enters or starts changing to a view. */
   readonly #onView: () => void;
-  /** The latest view whose primary each node waits for in vain. */
+  /** The latest view whose primary each node suspects. */
   readonly #suspicions = new Map<NodeId, number>();
-  /** The latest of each node. */
+  /** The latest view-change message of each node. */
   readonly #changes = new Map<NodeId, Change>();
   #latest: PeerMessageOf<"new_view"> | null = null;
 
@@ -31,13 +31,13 @@ export class ViewChanges {
     this.#onView = onView;
   }
 
-  /** @throws HarnessError naming the record that is not ours. */
+  /** @throws HarnessError if a record on disk is invalid. */
   recover(recovered: DiskContents): void {
     const [saved] = readRecords("pbft-kv", recovered, FILE, recordSchema);
     if (saved) Object.assign(this.#shared.at, saved);
   }
 
-  /** One node alone may be slow, or lie: it takes the word of one that does not to leave a view (Zyzzyva, 2007, section 3.4). */
+  /** One node can be slow or Byzantine, so leaving a view takes f + 1 suspicions (Zyzzyva, 2007, section 3.4). */
   onSuspect(from: NodeId, { view }: PeerMessageOf<"suspect">): void {
     const { at, sizes } = this.#shared;
     this.#suspicions.set(from, Math.max(view, this.#suspicions.get(from) ?? 0));
@@ -48,9 +48,9 @@ export class ViewChanges {
   onViewChange(from: NodeId, { change }: PeerMessageOf<"view_change">): void {
     const { at, env, nodes, sendAll, sizes, writes } = this.#shared;
     const known = this.#changes.get(from);
-    // It is said again and again, and takes long to prove.
+    // These messages are resent often and are expensive to verify, so verify each only once.
     if (known?.signature !== change.signature) {
-      if (change.node !== from || (known?.view ?? 0) > change.view || !this.#isSound(change))
+      if (change.node !== from || (known?.view ?? 0) > change.view || !this.#isValid(change))
         return;
       this.#changes.set(from, change);
     }
@@ -59,7 +59,7 @@ export class ViewChanges {
     const changes = [...this.#changes.values()].filter(({ view }) => view === at.view);
     if (at.isActive || primaryOf(at.view, nodes) !== env.self || changes.length < sizes.quorum)
       return;
-    // After a crash it must not begin the same view in another way.
+    // Persist the view first, so that the primary cannot start it differently after a crash.
     const message = { type: "new_view", view: at.view, changes } as const;
     this.onNewView(message);
     writes.whenDurable(() => sendAll(message));
@@ -69,11 +69,11 @@ export class ViewChanges {
     const { at, sizes } = this.#shared;
     const { changes, view } = message;
     if (view < at.view || (view === at.view && at.isActive)) return;
-    const speakers = new Set(changes.map(({ node }) => node));
-    const isSound = changes.every((change) => change.view === view && this.#isSound(change));
-    if (!isSound || speakers.size < sizes.quorum) return;
+    const senders = new Set(changes.map(({ node }) => node));
+    const isValid = changes.every((change) => change.view === view && this.#isValid(change));
+    if (!isValid || senders.size < sizes.quorum) return;
     this.#latest = message;
-    // What all of them have carried out, whoever lags will hear from enough nodes that do not lie.
+    // Skip batches that this whole quorum has executed. A lagging node can get them from enough honest nodes.
     const done = Math.max(
       Math.min(...changes.map(({ executed }) => executed)),
       ...changes.map(({ stable }) => stable.seq),
@@ -84,12 +84,12 @@ export class ViewChanges {
     this.#onView();
   }
 
-  /** What is on its way is said again. */
+  /** Resends the view-change message while a view change is in progress. */
   repeat(): void {
-    if (!this.#shared.at.isActive) this.#tellChange();
+    if (!this.#shared.at.isActive) this.#sendViewChange();
   }
 
-  /** For a node that has missed the view. */
+  /** Forwards the latest `new_view` to a node that missed it. */
   help(node: NodeId, view: number): void {
     if (this.#latest && view < this.#latest.view) this.#shared.send(node, this.#latest);
   }
@@ -97,11 +97,11 @@ export class ViewChanges {
   #leaveFor(view: number): void {
     this.#shared.env.note("view-change", { view });
     this.#enter(view, null);
-    this.#tellChange();
+    this.#sendViewChange();
     this.#onView();
   }
 
-  /** @param settled null: it has not begun. */
+  /** @param settled null if the view has not started yet. */
   #enter(view: number, settled: number | null): void {
     const { at, env, writes } = this.#shared;
     Object.assign(at, { view, isActive: settled !== null, settled: settled ?? 0 });
@@ -109,17 +109,17 @@ export class ViewChanges {
     writes.add();
   }
 
-  #tellChange(): void {
+  #sendViewChange(): void {
     const { at, env, sendAll, writes } = this.#shared;
     const { executed, stable } = this.#execution;
     const { prepared } = this.#ordering;
-    const said = { view: at.view, node: env.self, executed, stable, prepared };
-    const change = { ...said, signature: signatureOf(env.self, digestOf(said)) };
+    const content = { view: at.view, node: env.self, executed, stable, prepared };
+    const change = { ...content, signature: signatureOf(env.self, digestOf(content)) };
     writes.whenDurable(() => sendAll({ type: "view_change", change }));
   }
 
-  /** Whether the node has said so, and can prove it. */
-  #isSound({ signature, ...said }: Change): boolean {
+  /** Whether the message's own signature and all of its certificates are valid. */
+  #isValid({ signature, ...said }: Change): boolean {
     const { bugs } = this.#shared;
     if (signature !== signatureOf(said.node, digestOf(said))) return false;
     if (bugs.has("unproven-claims")) return true;
@@ -131,7 +131,7 @@ export class ViewChanges {
     return signedBy(nodes, signatures, view, seq, digestOf(batch)) >= sizes.quorum;
   }
 
-  /** Where a quorum took something, the latest such view counts; anywhere else nothing can be decided, and nothing is done. */
+  /** For each sequence number, the batch prepared in the latest view, or an empty batch if none was prepared. */
   #proposalsOf(changes: readonly Change[], done: number): ReadonlyMap<number, Batch> {
     const latest = new Map<number, Prepared>();
     for (const prepared of changes.flatMap((change) => change.prepared)) {

@@ -13,15 +13,15 @@ const TREE_DEPTH = 2;
 const HALF_OF_LEAVES = 128;
 
 /**
- * Compares the keys that two nodes both hold, by Merkle trees, and gives each what it lacks (Dynamo, section
- * 4.7). It finds what nobody reads, and what no hint tells of.
+ * Anti-entropy: two nodes compare their shared keys with Merkle trees and exchange what differs (Dynamo, section 4.7).
+ * This repairs differences that neither read repair nor hinted handoff reaches.
  */
 export class AntiEntropy {
   readonly #quorum: Quorum;
   readonly #replica: Replica;
-  /** By partner; those that were compared since the members last changed. */
+  /** One tree per partner, built on first use and discarded when the membership changes. */
   readonly #trees = new Map<NodeId, MerkleTree>();
-  /** Changed since the trees were last looked at: keys change more often than they are compared. */
+  /** Keys changed since the trees were last updated. Updates are lazy, because writes outnumber comparisons. */
   readonly #changed = new Set<Key>();
 
   constructor(quorum: Quorum, replica: Replica) {
@@ -48,7 +48,7 @@ export class AntiEntropy {
     }
   }
 
-  /** A state has changed. */
+  /** Called when a key's state has changed. */
   onPut(key: Key): void {
     this.#changed.add(key);
   }
@@ -79,13 +79,13 @@ export class AntiEntropy {
     }
   }
 
-  /** Takes what the partner holds there, and then gives it all that is held here. */
+  /** Merges the partner's entries for these leaves, then sends back the local ones. */
   onLeaves(from: NodeId, { leaves, entries }: PeerMessageOf<"leaves">): void {
     for (const { key, state } of entries) this.#replica.learn(key, state);
     this.#send(from, leaves, (entries) => ({ type: "repair", entries }));
   }
 
-  /** Nothing leaves this node before it is durable. */
+  /** Sends the entries of these leaves once they are durable. */
   #send(
     to: NodeId,
     leaves: readonly number[],
@@ -102,18 +102,18 @@ export class AntiEntropy {
   }
 
   #treeWith(partner: NodeId): MerkleTree {
-    this.#takeIn(this.#changed, this.#trees);
+    this.#updateTrees(this.#changed, this.#trees);
     this.#changed.clear();
     let tree = this.#trees.get(partner);
     if (!tree) {
       tree = new MerkleTree(TREE_DEPTH);
-      this.#takeIn(this.#quorum.storage.states.keys(), [[partner, tree]]);
+      this.#updateTrees(this.#quorum.storage.states.keys(), [[partner, tree]]);
       this.#trees.set(partner, tree);
     }
     return tree;
   }
 
-  #takeIn(keys: Iterable<Key>, trees: Iterable<readonly [NodeId, MerkleTree]>): void {
+  #updateTrees(keys: Iterable<Key>, trees: Iterable<readonly [NodeId, MerkleTree]>): void {
     const { env, placement, storage } = this.#quorum;
     const partners = [...trees];
     for (const key of partners.length === 0 ? [] : keys) {

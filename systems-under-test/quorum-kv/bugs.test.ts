@@ -13,14 +13,14 @@ interface Scenario {
   readonly play: (start: Start) => unknown;
   readonly right: unknown;
   readonly wrong: unknown;
-  /** The invariant that it breaks on the way; null: none, the replicas just stay apart. */
+  /** The invariant that the bug violates, or null if the replicas only fail to converge. */
   readonly breaks: string | null;
 }
 
 const SCENARIOS: readonly Scenario[] = [
   {
     bug: "hint-counts-as-write",
-    /** A write that only its coordinator can take. */
+    /** A write that reaches only its coordinator. */
     play: (start) => {
       const { connect, write } = start();
       connect(["n1"], ["n2", "n3"]);
@@ -50,12 +50,12 @@ const SCENARIOS: readonly Scenario[] = [
     },
     right: false,
     wrong: true,
-    // The author counts itself up, too: nobody knows more of it than it does.
+    // The author's own count is inflated too, so no node has more of its events than it does.
     breaks: null,
   },
   {
     bug: "tombstone-too-early",
-    /** n3 misses that an element was removed. */
+    /** n3 misses the removal of an element. */
     play: (start) => {
       const settings = { value: "or-set", "anti-entropy-ms": "100", "request-timeout-ms": "200" };
       const { ask, cluster, connect, read } = start(settings);
@@ -147,10 +147,10 @@ describe.each(SCENARIOS)("$bug", ({ breaks, bug, play, right, wrong }) => {
     });
     return { seen, breach: clusters[0]?.breach()?.split(":")[0] ?? null };
   };
-  test("with it, it goes wrong", () => {
+  test("the scenario fails with the bug", () => {
     expect(outcome([bug])).toEqual({ seen: wrong, breach: breaks });
   });
-  test("without it, it goes right", () => {
+  test("the scenario passes without the bug", () => {
     expect(outcome([])).toEqual({ seen: right, breach: null });
   });
 });

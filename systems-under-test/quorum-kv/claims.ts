@@ -3,12 +3,12 @@ import { SURVIVED } from "../kit/define-system.ts";
 import type { Claim } from "../system.ts";
 import { isStrict, type QuorumSettings } from "./settings.ts";
 
-/** What clients may rely on, by theory (README.md tells why). */
+/** The guarantee that theory predicts for these settings. README.md explains each case. */
 export function claimOf(settings: QuorumSettings): Claim {
   return {
     models: modelsOf(settings),
     tolerates: SURVIVED.filter((fault) => isTolerated(fault, settings)),
-    assumptions: `Disks keep what they synced. ${assumptionsOf(settings)}`,
+    assumptions: `Synced data is never lost. ${assumptionsOf(settings)}`,
   };
 }
 
@@ -24,12 +24,12 @@ function modelsOf(settings: QuorumSettings): readonly ConsistencyModel[] {
   return ["no-lost-writes", ...eventual];
 }
 
-/** Whether replicas come together though nobody reads them. */
+/** Whether replicas converge without being read. */
 function convergesByItself({ antiEntropyMs }: QuorumSettings): boolean {
   return antiEntropyMs > 0;
 }
 
-/** While members change, read and write quorums may belong to different lists of members: they need not meet. */
+/** During a membership change, read and write quorums can come from different member lists and not intersect. */
 function isTolerated(fault: string, settings: QuorumSettings): boolean {
   if (fault !== "membership") return true;
   const { conflict, hintMs, value } = settings;
@@ -40,13 +40,13 @@ function assumptionsOf(settings: QuorumSettings): string {
   const { conflict, n, r, tombstoneMs, value, w } = settings;
   const isLww = value === "lww-register" || conflict.startsWith("lww");
   return [
-    "Nodes may crash, restart and pause, clocks may be wrong, and messages may be lost, delayed, repeated and reordered.",
-    `A key is read while ${r}, and written while ${w}, of its ${n} nodes answer.`,
+    "Nodes can crash, restart and pause, clocks can be wrong, and messages can be lost, delayed, duplicated and reordered.",
+    `A read needs ${r} and a write needs ${w} of a key's ${n} replicas.`,
     ...(isLww && tombstoneMs > 0
-      ? [`What is deleted may come back if a node is cut off for longer than ${tombstoneMs} ms.`]
+      ? [`Deleted data can reappear if a node is partitioned for longer than ${tombstoneMs} ms.`]
       : []),
     ...(settings.sloppy
-      ? ["Other nodes stand in, whose copies are found only when they were handed over."]
+      ? ["Writes accepted by fallback nodes may not be visible until hinted handoff delivers them."]
       : []),
   ].join(" ");
 }

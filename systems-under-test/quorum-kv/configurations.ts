@@ -9,7 +9,7 @@ export const QUORUM_CONFIGURATIONS: readonly Configuration[] = [
     settings: { conflict: "abd" },
     workload: "sessions",
     breaks: [],
-    theory: "linearizable: reads write back what they found (Attiya, Bar-Noy, Dolev 1995)",
+    theory: "linearizable: a read writes its result back to a quorum (Attiya, Bar-Noy, Dolev 1995)",
   },
   {
     name: "R+W>N, last write wins by hybrid clock",
@@ -17,7 +17,7 @@ export const QUORUM_CONFIGURATIONS: readonly Configuration[] = [
     workload: "sessions",
     breaks: ["linearizable"],
     theory:
-      "regular: a read meets the last finished write; without write-back two reads may see new, then old (Lamport 1986)",
+      "regular: a read sees the last completed write, but without write-back two reads can see the new value and then the old one (Lamport 1986)",
   },
   {
     name: "R=W=1",
@@ -25,14 +25,15 @@ export const QUORUM_CONFIGURATIONS: readonly Configuration[] = [
     workload: "sessions",
     breaks: ["linearizable", "regular", ...SESSION_MODELS],
     theory:
-      "eventual: reads need not meet writes (Vogels 2009); sessions that change nodes go back",
+      "eventual: read and write quorums need not intersect (Vogels 2009), so a session that switches nodes can see older values",
   },
   {
     name: "R=1, W=N",
     settings: { conflict: "lww-hlc", r: "1", w: "3" },
     workload: "sessions",
     breaks: ["linearizable"],
-    theory: "regular: every copy has a finished write; one that goes on is here and not there",
+    theory:
+      "regular: a completed write is on every replica, but a write in progress is only on some",
   },
   {
     name: "R=W=1, no read repair, rare anti-entropy",
@@ -46,7 +47,7 @@ export const QUORUM_CONFIGURATIONS: readonly Configuration[] = [
     },
     workload: "sessions",
     breaks: ["linearizable", "regular", ...SESSION_MODELS],
-    theory: "eventual, and late: a copy lags until it is compared",
+    theory: "eventual, with slow convergence: a replica stays stale until anti-entropy reaches it",
   },
   {
     name: "sloppy quorums",
@@ -54,7 +55,7 @@ export const QUORUM_CONFIGURATIONS: readonly Configuration[] = [
     workload: "sessions",
     breaks: ["linearizable", "regular"],
     theory:
-      "eventual: stand-ins of one side of a cut are no homes on the other (DeCandia et al. 2007, 4.6)",
+      "eventual: the two sides of a partition use different fallback nodes (DeCandia et al. 2007, 4.6)",
   },
   {
     name: "last write wins by wall clock",
@@ -68,20 +69,23 @@ export const QUORUM_CONFIGURATIONS: readonly Configuration[] = [
     settings: { conflict: "siblings" },
     workload: "siblings",
     breaks: [],
-    theory: "no write is lost that nobody has seen (Preguica et al. 2010, dotted version vectors)",
+    theory:
+      "a write is replaced only by a write that has seen it (Preguica et al. 2010, dotted version vectors)",
   },
   ...(["g-counter", "pn-counter", "g-set", "or-set"] as const).map((value) => ({
     name: value,
     settings: { value, r: "1", w: "1" },
     workload: "crdt",
     breaks: [],
-    theory: "strong eventual consistency: merges are a semilattice (Shapiro et al. 2011)",
+    theory:
+      "strong eventual consistency: states form a semilattice under merge (Shapiro et al. 2011)",
   })),
   {
     name: "lww-register",
     settings: { value: "lww-register" },
     workload: "crdt",
     breaks: [],
-    theory: "converges; keeps one of concurrent writes (Shapiro et al. 2011)",
+    theory:
+      "replicas converge, but only one of several concurrent writes survives (Shapiro et al. 2011)",
   },
 ];

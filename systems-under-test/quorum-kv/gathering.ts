@@ -5,7 +5,7 @@ import type { Rounds } from "./rounds.ts";
 import { compareStamps } from "./stamps.ts";
 import { type Key, learned, type State } from "./values.ts";
 
-/** What one node holds of a key. */
+/** One node's state of a key. */
 export interface Copy {
   readonly node: NodeId;
   readonly state: State | null;
@@ -14,22 +14,22 @@ export interface Copy {
 export interface Gathering {
   readonly key: Key;
   readonly timeoutMs: number;
-  /** `r` copies are here. */
+  /** Called when `r` copies have arrived. */
   onQuorum(copies: readonly Copy[]): void;
-  /** Another one, after that. */
+  /** Called for each copy that arrives after the quorum. */
   onLate?(copy: Copy): void;
-  /** There were not enough in time. */
+  /** Called if fewer than `r` copies arrive in time. */
   onFailure(): void;
 }
 
 export type FetchRounds = Rounds<PeerMessageOf<"fetched">["state"]>;
 
-/** Asks the homes of a key for what they hold; with sloppy quorums, others in place of those that do not answer. */
-export function gather(quorum: Quorum, rounds: FetchRounds, gathering: Gathering): void {
+/** Reads a key from its home nodes. With sloppy quorums, fallback nodes replace those that do not respond. */
+export function gather(quorum: Quorum, rounds: FetchRounds, options: Gathering): void {
   const { env, placement, settings } = quorum;
-  const { key, timeoutMs } = gathering;
+  const { key, timeoutMs } = options;
   const copies: Copy[] = [];
-  const patientUntilMs = env.clock.monotonic() + timeoutMs / 2;
+  const fallbackAtMs = env.clock.monotonic() + timeoutMs / 2;
   rounds.begin({
     targets: placement.homesOf(key),
     timeoutMs,
@@ -37,22 +37,22 @@ export function gather(quorum: Quorum, rounds: FetchRounds, gathering: Gathering
     onAnswer: (node, raw) => {
       const state = raw === null ? null : quorum.values.read(raw);
       copies.push({ node, state });
-      if (copies.length === settings.r) gathering.onQuorum([...copies]);
-      else if (copies.length > settings.r) gathering.onLate?.({ node, state });
+      if (copies.length === settings.r) options.onQuorum([...copies]);
+      else if (copies.length > settings.r) options.onLate?.({ node, state });
     },
     onRetry: (missing, round) => {
-      // Others may know nothing of the key, so a home that is merely slow is waited for.
-      const isLost = env.clock.monotonic() >= patientUntilMs;
+      // A fallback node may not have the key, so give a slow home node some time first.
+      const isLost = env.clock.monotonic() >= fallbackAtMs;
       if (settings.sloppy && isLost && copies.length < settings.r)
         round.add(placement.fallbacksOf(key).slice(0, missing.length));
     },
     onEnd: () => {
-      if (copies.length < settings.r) gathering.onFailure();
+      if (copies.length < settings.r) options.onFailure();
     },
   });
 }
 
-/** What all copies together amount to. */
+/** The merge of all copies. */
 export function mergeOf({ bugs, values }: Quorum, copies: readonly Copy[]): State | null {
   if (bugs.has("first-reply-wins")) return copies[0]?.state ?? null;
   let merged: State | null = null;
@@ -60,7 +60,7 @@ export function mergeOf({ bugs, values }: Quorum, copies: readonly Copy[]): Stat
   return merged;
 }
 
-/** How many of the copies are the newest. */
+/** The number of copies that have the newest timestamp. */
 export function holdersOf({ values }: Quorum, copies: readonly Copy[], newest: State): number {
   if (values.kind !== "stamped") return 0;
   const stamp = values.stampOf(newest);

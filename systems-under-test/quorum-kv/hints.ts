@@ -4,14 +4,14 @@ import type { Replica } from "./replica.ts";
 import type { Hint } from "./storage.ts";
 
 export const HINT_TIMER = "hints";
-/** Hints in one go. */
+/** The maximum number of hints sent per interval. */
 const BATCH = 50;
 
-/** Hands hints over to those that they are for: Dynamo, section 4.6. A hint is kept until its node has it on its disk. */
+/** Hinted handoff (Dynamo, section 4.6). A hint is kept until its target node has synced it. */
 export class Hints {
   readonly #quorum: Quorum;
   readonly #replica: Replica;
-  /** What was sent, by message id. */
+  /** The hints in flight, by message ID. */
   readonly #sent = new Map<string, Hint>();
   #count = 0;
 
@@ -42,7 +42,7 @@ export class Hints {
     if (!hint) return;
     this.#sent.delete(id);
     const { to, key, state } = hint;
-    // It may have grown meanwhile.
+    // Keep the hint if newer writes were merged into it after it was sent.
     const { storage } = this.#quorum;
     if (storage.hintFor(to, key) === state) storage.putHint(to, key, null);
   }
@@ -55,7 +55,7 @@ export class Hints {
     env.send(this.#receiverOf(hint), { type: "hand_over", id, key, state });
   }
 
-  /** Sent again, it keeps its id: the answer to the first one is as good. */
+  /** A resent hint keeps its ID, so that the reply to an earlier attempt also counts. */
   #idOf({ to, key, state }: Hint): string | null {
     for (const [id, sent] of this.#sent) {
       if (sent.to === to && sent.key === key && sent.state === state) return id;
@@ -70,7 +70,7 @@ export class Hints {
     return others[(others.indexOf(to) + 1) % others.length] ?? to;
   }
 
-  /** The key has moved: it is for its present homes. */
+  /** Redirects a hint to the key's current home nodes after the key has moved. */
   #redirect({ to, key, state }: Hint): void {
     const { env, placement, storage } = this.#quorum;
     for (const home of placement.homesOf(key)) {

@@ -5,7 +5,7 @@ import { createQuorumInvariants } from "./invariants.ts";
 import { quorumKv } from "./system.ts";
 import { startQuorumCluster } from "./testing/quorum-cluster.ts";
 
-/** A node by itself, on this disk. */
+/** Starts a single node on this disk. */
 function startNode(
   self: string,
   {
@@ -31,18 +31,18 @@ function startNode(
 const stamped = (time: number, value: number, tag = "n1.1") => ({ stamp: [time, 0, tag], value });
 const X = '"x"';
 
-test("tutorial: it is shown every node after every handler, and says what broke first", () => {
+test("tutorial: the invariants observe each node after every handler and report the first violation", () => {
   const { breach, connect, write } = startQuorumCluster({ bugs: ["hint-counts-as-write"] });
   write("n1", 1);
   expect(breach()).toBeNull();
   connect(["n1"], ["n2", "n3"]);
   write("n1", 2);
   expect(breach()).toMatch(
-    /^acknowledged-by-too-few: n1 acknowledged .* which n1 has on disk, with w=2/,
+    /^acknowledged-by-too-few: n1 acknowledged .* with w=2, but it is durable on n1$/,
   );
 });
 
-test("what was synced is there after a restart; what was not need not be", () => {
+test("synced data must survive a restart, but unsynced data need not", () => {
   const { observe } = createQuorumInvariants();
   const first = startNode("n1");
   expect(observe("n1", first.node)).toBeNull();
@@ -56,7 +56,7 @@ test("what was synced is there after a restart; what was not need not be", () =>
   second.env.finishSyncs();
   expect(observe("n1", second.node)).toBeNull();
   expect(observe("n1", startNode("n1").node)).toMatch(
-    /^synced-forgotten: n1 .* came back with null/,
+    /^synced-forgotten: n1 .* restarted with null/,
   );
 });
 
@@ -64,7 +64,7 @@ test.each([
   [{ key: X, state: stamped(1, 5) }, /^synced-forgotten: n1 /],
   [{ key: X, state: stamped(1, 5), to: "n2" }, /^hint-forgotten: n1 .* for n2/],
 ])(
-  "what a kill left unsynced on a disk may be lost with the power, until the next sync: %j",
+  "unsynced data that survived a kill can be lost in a power loss until the next sync: %j",
   (record, breach) => {
     const files = new Map([["data", [record]]]);
     const { observe } = createQuorumInvariants();
@@ -80,17 +80,19 @@ test.each([
   },
 );
 
-test("one stamp, one write", () => {
+test("two writes must not share a timestamp", () => {
   const { observe } = createQuorumInvariants();
   const [first, second] = [startNode("n1"), startNode("n2")];
   for (const [node, started] of Object.entries({ n1: first, n2: second }))
     expect(observe(node, started.node)).toBeNull();
   first.storage.put(X, stamped(1, 5));
   second.storage.put(X, stamped(1, 6));
-  expect(observe("n2", second.node)).toMatch(/^name-given-twice: 1 0 n1.1 of "x" is .* at n2/);
+  expect(observe("n2", second.node)).toMatch(
+    /^name-given-twice: version 1 0 n1.1 of key "x" is .* on n2/,
+  );
 });
 
-test("a dot that nobody else has seen may be given again after a crash, any other may not", () => {
+test("a dot can be reused after a crash only if no other node has seen it", () => {
   const settings = { value: "or-set" };
   const added = (element: number, count = 1) => ({
     context: { vector: { n1: count }, dots: [] },
@@ -110,7 +112,7 @@ test("a dot that nobody else has seen may be given again after a crash, any othe
   }
 });
 
-test("where quorums meet, a read finds all that was acknowledged before it began", () => {
+test("with intersecting quorums, a read sees every write acknowledged before it started", () => {
   const breachOf = (bugs: readonly QuorumBug[]) => {
     const { breach, cluster, connect, read, write } = startQuorumCluster({ bugs });
     connect(["n1", "n2"], ["n3"]);
@@ -120,5 +122,7 @@ test("where quorums meet, a read finds all that was acknowledged before it began
     return breach();
   };
   expect(breachOf([])).toBeNull();
-  expect(breachOf(["first-reply-wins"])).toMatch(/^read-misses-write: n\d read nothing of "x"/);
+  expect(breachOf(["first-reply-wins"])).toMatch(
+    /^read-misses-write: n\d read nothing for key "x"/,
+  );
 });

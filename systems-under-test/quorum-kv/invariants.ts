@@ -3,25 +3,26 @@ import { countOf } from "../building-blocks/version-vector.ts";
 import { ChangeRegistry } from "./invariants/change-registry.ts";
 import { eventCounts } from "./invariants/changes-in.ts";
 import { ClientPromises } from "./invariants/client-promises.ts";
-import { hintName, NodeLedger } from "./invariants/node-ledger.ts";
+import { NodeLedger } from "./invariants/node-ledger.ts";
 import { isForgettable, knows, type Rules, rulesOf } from "./invariants/rules.ts";
 import type { QuorumNode } from "./quorum-node.ts";
+import { hintName } from "./storage.ts";
 import type { Key, State } from "./values.ts";
 import type { Watcher } from "./watcher.ts";
 
 export interface QuorumInvariants {
   /**
-   * To be called after every handler of every node.
+   * Call this after every handler of every node.
    *
-   * @returns a sentence on the first property that did not hold, beginning with its name. Of nodes: `name-given-twice` (one
-   * stamp or dot for two changes), `state-goes-back`, `sibling-vanished`, `events-of-nobody` (more of a node's events than it
-   * knows itself), `synced-forgotten`, `hint-forgotten`, `hint-dropped`, `not-handed-over`. Of what clients were told:
-   * `acknowledged-by-too-few`, `acknowledged-in-the-past`, `read-misses-write`. Null: all hold.
+   * @returns a description of the first violation, or null. It starts with the invariant's name. Node state:
+   * `name-given-twice` (two writes share a timestamp or dot), `state-goes-back`, `sibling-vanished`, `events-of-nobody`
+   * (events that their own author has lost), `synced-forgotten`, `hint-forgotten`, `hint-dropped`, `not-handed-over`.
+   * Client replies: `acknowledged-by-too-few`, `acknowledged-in-the-past`, `read-misses-write`.
    */
   observe(node: NodeId, program: QuorumNode): string | null;
 }
 
-/** What a store of this kind can promise at every moment, in one run. */
+/** Creates the invariant checks of quorum-kv for one run. */
 export function createQuorumInvariants(): QuorumInvariants {
   let invariants: Invariants | null = null;
   return {
@@ -36,10 +37,10 @@ class Invariants {
   readonly #rules: Rules;
   readonly #changes: ChangeRegistry;
   readonly #clients: ClientPromises;
-  readonly #ledgers = new Map<NodeId, NodeLedger>();
-  /** Whether the members have been the same all the time: if not, quorums need not meet. */
+  readonly #trackers = new Map<NodeId, NodeLedger>();
+  /** Whether the membership has never changed. After a change, quorums need not intersect. */
   #isSettled = true;
-  #breach: string | null = null;
+  #violation: string | null = null;
 
   constructor(rules: Rules) {
     this.#rules = rules;
@@ -48,121 +49,122 @@ class Invariants {
   }
 
   observe(node: NodeId, program: QuorumNode): string | null {
-    let ledger = this.#ledgers.get(node);
-    if (!ledger) {
-      ledger = new NodeLedger(node, this.#rules.values);
-      this.#ledgers.set(node, ledger);
+    let tracker = this.#trackers.get(node);
+    if (!tracker) {
+      tracker = new NodeLedger(node, this.#rules.values);
+      this.#trackers.set(node, tracker);
     }
-    if (ledger.program === program) ledger.settle();
-    else this.#begin(ledger, program);
-    return this.#breach;
+    if (tracker.program === program) tracker.settle();
+    else this.#begin(tracker, program);
+    return this.#violation;
   }
 
-  /** A new life: what it recovered is there already. */
-  #begin(ledger: NodeLedger, program: QuorumNode): void {
-    this.#find(this.#forgotten(ledger, program));
-    ledger.begin(program);
-    program.quorum.watched.watcher = this.#watcherOf(ledger);
-    for (const other of this.#ledgers.values())
-      for (const [key, state] of other.current) this.#find(this.#nobodys(other, key, state));
+  /** Starts tracking a new incarnation, which has already recovered its state. */
+  #begin(tracker: NodeLedger, program: QuorumNode): void {
+    this.#report(this.#forgotten(tracker, program));
+    tracker.begin(program);
+    program.quorum.watched.watcher = this.#watcherOf(tracker);
+    for (const other of this.#trackers.values())
+      for (const [key, state] of other.current)
+        this.#report(this.#unknownEvents(other, key, state));
   }
 
-  #watcherOf(ledger: NodeLedger): Watcher {
-    const { node } = ledger;
+  #watcherOf(tracker: NodeLedger): Watcher {
+    const { node } = tracker;
     return {
       onPut: (key, state) => {
-        const before = ledger.current.get(key) ?? null;
-        this.#find(this.#changes.put(node, key, before, state));
-        ledger.put(key, state);
-        if (state !== null) this.#find(this.#nobodys(ledger, key, state));
+        const before = tracker.current.get(key) ?? null;
+        this.#report(this.#changes.put(node, key, before, state));
+        tracker.put(key, state);
+        if (state !== null) this.#report(this.#unknownEvents(tracker, key, state));
       },
       onHint: (to, key, state) => {
-        const before = ledger.hints.get(hintName(to, key));
-        ledger.putHint({ to, key, state });
-        if (state === null && before) this.#find(this.#dropped(ledger, to, key, before.state));
+        const before = tracker.hints.get(hintName(to, key));
+        tracker.putHint({ to, key, state });
+        if (state === null && before) this.#report(this.#dropped(tracker, to, key, before.state));
       },
       onBegun: (request, key) => {
         this.#changes.begin(key, request.body);
         this.#clients.begin(node, request, key);
       },
       onRead: (request, key, state) =>
-        this.#find(this.#clients.read(node, { request, key, state }, this.#isSettled)),
+        this.#report(this.#clients.read(node, { request, key, state }, this.#isSettled)),
       onAcknowledged: (request, key, state) => {
-        ledger.settle();
-        const all = [...this.#ledgers.values()];
+        tracker.settle();
+        const all = [...this.#trackers.values()];
         const change = { request, key, state };
-        this.#find(this.#clients.acknowledge(all, ledger, change, this.#isSettled));
+        this.#report(this.#clients.acknowledge(all, tracker, change, this.#isSettled));
       },
       onMembers: () => {
         this.#isSettled = false;
-        this.#find(this.#notHandedOver(ledger));
+        this.#report(this.#notHandedOver(tracker));
       },
     };
   }
 
-  /** What was on its disk must still be there when it starts again. */
-  #forgotten(ledger: NodeLedger, program: QuorumNode): string | null {
-    const { kept, keptHints, node } = ledger;
+  /** Checks that synced data survived a restart. */
+  #forgotten(tracker: NodeLedger, program: QuorumNode): string | null {
+    const { kept, keptHints, node } = tracker;
     const { storage } = program.quorum;
     for (const [key, state] of kept)
       if (!isForgettable(this.#rules, state) && !knows(this.#rules, storage.get(key), state))
-        return `synced-forgotten: ${node} had synced ${JSON.stringify(state)} of ${key} and came back with ${JSON.stringify(storage.get(key))}`;
+        return `synced-forgotten: ${node} had synced ${JSON.stringify(state)} for key ${key} but restarted with ${JSON.stringify(storage.get(key))}`;
     for (const [name, { key, state, to }] of keptHints)
-      if (!ledger.isOpen(name) && !knows(this.#rules, storage.hintFor(to, key), state))
-        return `hint-forgotten: ${node} had synced a hint of ${key} for ${to} and came back without it`;
+      if (!tracker.isOpen(name) && !knows(this.#rules, storage.hintFor(to, key), state))
+        return `hint-forgotten: ${node} had synced a hint for ${to} on key ${key} but restarted without it`;
     return null;
   }
 
-  /** A change bears the name of a node that has it: one that forgot it will give that name again. */
-  #nobodys({ node }: NodeLedger, key: Key, state: State): string | null {
+  /** Checks that each event is known to its author. An author that has lost an event will reuse its dot. */
+  #unknownEvents({ node }: NodeLedger, key: Key, state: State): string | null {
     const { settings } = this.#rules;
     for (const [kind, counts] of eventCounts(settings, state).entries())
       for (const [author, count] of Object.entries(counts)) {
-        const ledger = this.#ledgers.get(author);
-        if (author === node || ledger === undefined) continue;
-        const own = ledger.current.get(key);
+        const tracker = this.#trackers.get(author);
+        if (author === node || tracker === undefined) continue;
+        const own = tracker.current.get(key);
         const known = countOf(
           own === undefined ? {} : (eventCounts(settings, own)[kind] ?? {}),
           author,
         );
         if (count > known)
-          return `events-of-nobody: ${node} knows of ${count} events of ${author} on ${key}, which knows of ${known} itself`;
+          return `events-of-nobody: ${node} has ${count} events from ${author} on key ${key}, but ${author} itself has only ${known}`;
       }
     return null;
   }
 
-  /** A hint is given up when it is durable where it belongs, or kept for those who are at home now. */
-  #dropped(ledger: NodeLedger, to: NodeId, key: Key, state: State): string | null {
-    const homes = ledger.program?.quorum.placement.homesOf(key) ?? [];
-    const arrived = knows(this.#rules, this.#ledgers.get(to)?.kept.get(key), state);
-    if (arrived || homes.every((home) => this.#isOnItsWay(ledger, home, key, state))) return null;
-    return `hint-dropped: ${ledger.node} gave up what it kept of ${key} for ${to}, which does not have it`;
+  /** A hint can be discarded only if it is durable on its target or is kept for the key's current home nodes. */
+  #dropped(tracker: NodeLedger, to: NodeId, key: Key, state: State): string | null {
+    const homes = tracker.program?.quorum.placement.homesOf(key) ?? [];
+    const arrived = knows(this.#rules, this.#trackers.get(to)?.kept.get(key), state);
+    if (arrived || homes.every((home) => this.#isCovered(tracker, home, key, state))) return null;
+    return `hint-dropped: ${tracker.node} discarded its hint for ${to} on key ${key} before ${to} had the data`;
   }
 
-  /** Whoever holds a key and is no home of it any more must hand it over. */
-  #notHandedOver(ledger: NodeLedger): string | null {
+  /** A node that is no longer a home node of a key that it stores must hand the key off. */
+  #notHandedOver(tracker: NodeLedger): string | null {
     const { hintMs } = this.#rules.settings;
-    const placement = ledger.program?.quorum.placement;
+    const placement = tracker.program?.quorum.placement;
     if (!placement || hintMs === 0) return null;
-    for (const [key, state] of ledger.current) {
+    for (const [key, state] of tracker.current) {
       const homes = placement.homesOf(key);
-      if (homes.includes(ledger.node)) continue;
+      if (homes.includes(tracker.node)) continue;
       for (const home of homes)
-        if (!this.#isOnItsWay(ledger, home, key, state))
-          return `not-handed-over: ${ledger.node} is no home of ${key} any more, and keeps nothing of it for ${home}`;
+        if (!this.#isCovered(tracker, home, key, state))
+          return `not-handed-over: ${tracker.node} is no longer a replica of key ${key} but has no hint to hand it off to ${home}`;
     }
     return null;
   }
 
-  #isOnItsWay({ current, hints, node }: NodeLedger, home: NodeId, key: Key, state: State): boolean {
+  #isCovered({ current, hints, node }: NodeLedger, home: NodeId, key: Key, state: State): boolean {
     const own = home === node ? current.get(key) : hints.get(hintName(home, key))?.state;
     return (
       knows(this.#rules, own, state) ||
-      knows(this.#rules, this.#ledgers.get(home)?.kept.get(key), state)
+      knows(this.#rules, this.#trackers.get(home)?.kept.get(key), state)
     );
   }
 
-  #find(breach: string | null): void {
-    this.#breach ??= breach;
+  #report(violation: string | null): void {
+    this.#violation ??= violation;
   }
 }

@@ -1,10 +1,10 @@
 import { z } from "zod";
 import type { NodeId } from "../../harness/core/ids.ts";
 
-/** Who holds data. Of two, the one with the higher epoch counts; of equal epochs, the one that the greater node made. */
+/** The nodes that store data. The list with the higher epoch wins, and the author's name breaks ties. */
 export type Members = {
   readonly epoch: number;
-  /** Who made the change. */
+  /** The node that made the change. */
   readonly by: NodeId;
   readonly nodes: readonly NodeId[];
 };
@@ -20,7 +20,7 @@ export function isNewer(left: Members, right: Members): boolean {
   return left.by > right.by;
 }
 
-/** The first `count` of all nodes, by number; null: all of them. */
+/** The first `count` nodes in numeric order, or all nodes if `count` is null. */
 export function firstMembers(nodes: readonly NodeId[], count: number | null): readonly NodeId[] {
   return [...nodes].sort((a, b) => numberOf(a) - numberOf(b)).slice(0, count ?? undefined);
 }

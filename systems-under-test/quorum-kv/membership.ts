@@ -9,22 +9,21 @@ import type { Rounds } from "./rounds.ts";
 
 export const GOSSIP_TIMER = "gossip";
 const GOSSIP_MS = 200;
-/** For the bug `hand-over-loses-last-writes`: what changed in this time before a change of the members. */
+/** The bug `hand-over-loses-last` skips keys written within this time before a membership change. */
 const LAST_WRITES_MS = 500;
 
 interface Parts {
   readonly replica: Replica;
   readonly announcements: Rounds<null>;
-  /** The homes of keys have changed. */
+  /** Called when the assignment of keys to nodes has changed. */
   readonly onChanged: () => void;
-  /** When each key was last changed, as far as this start knows. */
+  /** When each key last changed in this incarnation. */
   readonly changedAtMs: ReadonlyMap<string, number>;
 }
 
 /**
- * Who holds data: a list that spreads by gossip, the later change wins. There is no agreement on it, so for a while two nodes
- * may take different nodes for the homes of a key; what they hold is never thrown away, and whoever is no home of a key any
- * more hands it over.
+ * The member list, which spreads by gossip; the latest change wins. There is no consensus, so nodes can briefly
+ * disagree about a key's home nodes. Data is never discarded, and a node hands off keys that it no longer owns.
  */
 export class Membership {
   readonly #quorum: Quorum;
@@ -39,13 +38,13 @@ export class Membership {
     const { members } = this.#quorum.storage;
     if (members) {
       this.#quorum.placement.change(members.nodes);
-      // The power may have failed when the list was on the disk, and the hints that it asks for were not.
+      // A power loss may have kept the member list but lost the hints that the change created.
       this.#handOver(members.nodes);
     }
     this.#quorum.env.setTimer(GOSSIP_TIMER, GOSSIP_MS);
   }
 
-  /** Tells all others, if there is anything to tell. */
+  /** Gossips the member list to all peers, if it has ever changed. */
   onTimer(): void {
     const { env, storage } = this.#quorum;
     env.setTimer(GOSSIP_TIMER, GOSSIP_MS);
@@ -56,14 +55,18 @@ export class Membership {
     });
   }
 
-  /** Answered when a majority of the new members has it on its disks; gossip tells the others. */
+  /** Changes the membership and replies once a majority of the new members have synced it. Gossip does the rest. */
   begin(request: Request, { add, remove }: MemberChange): void {
     const { env, placement, storage } = this.#quorum;
-    const stranger = [...add, ...remove].find((id) => id !== env.self && !env.peers.includes(id));
+    const unknownNode = [...add, ...remove].find(
+      (id) => id !== env.self && !env.peers.includes(id),
+    );
     const nodes = [...new Set([...placement.members, ...add])].filter((id) => !remove.includes(id));
-    if (stranger !== undefined || nodes.length === 0) {
+    if (unknownNode !== undefined || nodes.length === 0) {
       const text =
-        stranger === undefined ? "no member would be left" : `${stranger} is no node here`;
+        unknownNode === undefined
+          ? "no member would be left"
+          : `${unknownNode} is not a known node`;
       env.reply(request, errorReply(12, text));
       return;
     }
@@ -72,7 +75,7 @@ export class Membership {
     storage.writes.whenDurable(() => this.#announce(request, members));
   }
 
-  /** Answers when it is durable. */
+  /** Adopts the list if it is newer, and calls `answer` once that is durable. */
   onMembers(members: Members, answer: () => void): void {
     const { storage } = this.#quorum;
     if (storage.members === null || isNewer(members, storage.members)) this.#adopt(members);
@@ -93,7 +96,7 @@ export class Membership {
       },
       onEnd: (missing) => {
         if (count < majority)
-          env.reply(request, errorReply(0, `${missing.join(", ")} did not answer in time`));
+          env.reply(request, errorReply(0, `${missing.join(", ")} did not respond in time`));
       },
     });
   }
@@ -109,7 +112,7 @@ export class Membership {
     watched.watcher?.onMembers();
   }
 
-  /** Every key that is at home elsewhere gets a hint for each of its homes. */
+  /** For each stored key that this node no longer owns, creates a hint for each of the key's home nodes. */
   #handOver(before: readonly NodeId[]): void {
     const { bugs, env, placement, storage } = this.#quorum;
     const lastMs = env.clock.monotonic() - LAST_WRITES_MS;

@@ -9,15 +9,12 @@ const id = z.string();
 const state = stateSchema;
 const keyedState = z.object({ key, state });
 
-/** What nodes say to each other. */
 export const peerMessageSchema = z.discriminatedUnion("type", [
-  /** "What do you hold of this key?" */
+  /** Requests the receiver's state of a key. */
   z.object({ type: z.literal("fetch"), id, key }),
-  /** What was durable at the sender when it was asked. */
+  /** The sender's state of the key, which is durable. */
   z.object({ type: z.literal("fetched"), id, state: state.nullable() }),
-  /**
-   * "Keep this." `fresh`: a client is waiting for it. `hintFor`: keep it for that node, which cannot be reached.
-   */
+  /** Stores a state. `fresh`: it is a client's new write. `hintFor`: store it as a hint for that unreachable node. */
   z.object({
     type: z.literal("replicate"),
     id,
@@ -26,24 +23,24 @@ export const peerMessageSchema = z.discriminatedUnion("type", [
     fresh: z.boolean(),
     hintFor: z.string().nullable(),
   }),
-  /** It is durable at the sender; `newest`: the stamp that the sender holds, where that is a later one. */
+  /** The state is durable on the sender. `newest`: the sender's own timestamp, if that is later. */
   z.object({ type: z.literal("replicated"), id, newest: stampSchema.nullable() }),
-  /** What a read or a comparison has shown the receiver to lack. Is not answered. */
+  /** Entries that a read or anti-entropy found the receiver to lack. There is no reply. */
   z.object({ type: z.literal("repair"), entries: z.array(keyedState).readonly() }),
-  /** One level of the tree over the keys that both nodes hold. Is answered by the next level, or by `leaves`. */
+  /** One level of the Merkle tree over the shared keys. The reply is the next level or `leaves`. */
   z.object({ type: z.literal("compare"), level: merkleLevelSchema }),
-  /** These ranges differ, and this is what the sender holds there. Is answered by `repair`. */
+  /** The ranges that differ, with the sender's entries in them. The reply is `repair`. */
   z.object({
     type: z.literal("leaves"),
     leaves: z.array(z.number().int().nonnegative()).readonly(),
     entries: z.array(keyedState).readonly(),
   }),
-  /** "All of this was yours." Answered by `handed_over` when it is durable. */
+  /** Delivers a hint. The reply is `handed_over`, once the state is durable. */
   z.object({ type: z.literal("hand_over"), id, key, state }),
   z.object({ type: z.literal("handed_over"), id }),
-  /** Who holds data, as the sender knows. Answered by `members_ok`. */
+  /** The sender's member list. The reply is `members_ok`. */
   z.object({ type: z.literal("members"), id, members: membersSchema }),
-  /** They are durable at the sender. */
+  /** The member list is durable on the sender. */
   z.object({ type: z.literal("members_ok"), id }),
 ]);
 

@@ -7,7 +7,7 @@ import type { Values } from "./values.ts";
 import type { Watched } from "./watcher.ts";
 import type { WriteClock } from "./write-clock.ts";
 
-/** What the parts of one node share. */
+/** The state that the components of one node share. */
 export interface Quorum {
   readonly env: Env;
   readonly settings: QuorumSettings;

@@ -25,7 +25,6 @@ import { Writes } from "./writes.ts";
 
 export type QuorumSetup = Setup<QuorumSettings, QuorumBug>;
 
-/** The parts of one node. */
 export interface Parts {
   readonly quorum: Quorum;
   readonly replica: Replica;
@@ -40,7 +39,7 @@ export interface Parts {
   readonly announcements: Rounds<null>;
 }
 
-/** Puts a node together. `askSelf` hands a question that the node puts to itself to whoever answers it. */
+/** Assembles a node. `askSelf` dispatches a request that the node sends to itself. */
 export function createParts(env: Env, setup: QuorumSetup, askSelf: (body: Body) => void): Parts {
   const changedAtMs = new Map<Key, number>();
   const quorum = createQuorum(env, setup, (key) => {

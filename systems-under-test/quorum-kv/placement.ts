@@ -3,11 +3,11 @@ import { HashRing } from "../building-blocks/hash-ring.ts";
 import type { QuorumSettings } from "./settings.ts";
 import type { Key } from "./values.ts";
 
-/** Which nodes hold which key, among the present members. */
+/** Assigns keys to the current members. */
 export class Placement {
   readonly #settings: Pick<QuorumSettings, "n" | "vnodes">;
   #ring: HashRing;
-  /** All members, in the order in which they are asked for a key. */
+  /** Each key's preference list over all members, cached. */
   readonly #orders = new Map<Key, readonly NodeId[]>();
 
   constructor(settings: Pick<QuorumSettings, "n" | "vnodes">, members: readonly NodeId[]) {
@@ -24,12 +24,12 @@ export class Placement {
     this.#orders.clear();
   }
 
-  /** The nodes that hold a key: its home. */
+  /** The key's home nodes: the first `n` nodes of its preference list, which store its replicas. */
   homesOf(key: Key): readonly NodeId[] {
     return this.#orderOf(key).slice(0, this.#settings.n);
   }
 
-  /** Who stands in for them, in this order. */
+  /** The nodes that substitute for unreachable home nodes, in order of preference. */
   fallbacksOf(key: Key): readonly NodeId[] {
     return this.#orderOf(key).slice(this.#settings.n);
   }

@@ -1,21 +1,21 @@
 import { describe, expect, test } from "vitest";
 import { startQuorumCluster } from "./testing/quorum-cluster.ts";
 
-test("tutorial: any node takes a write, and any node reads it", () => {
+test("tutorial: any node accepts a write, and any node can read it", () => {
   const { read, write } = startQuorumCluster({ nodeCount: 5 });
   expect(read("n4")).toMatchObject({ type: "error", code: 20 });
   expect(write("n1", "first")).toEqual({ type: "write_ok", in_reply_to: expect.any(Number) });
   expect(read("n5")).toMatchObject({ type: "read_ok", value: "first" });
 });
 
-test("what was acknowledged survives a loss of power everywhere", () => {
+test("acknowledged writes survive a power loss on all nodes", () => {
   const { crashAll, read, write } = startQuorumCluster();
   write("n1", 1);
   crashAll();
   expect(read("n2")).toMatchObject({ value: 1 });
 });
 
-test("a minority neither reads nor writes; only the read is known to have failed", () => {
+test("a minority can neither read nor write, and only the read fails definitely", () => {
   const { connect, read, write } = startQuorumCluster();
   write("n1", 1);
   connect(["n1"], ["n2", "n3"]);
@@ -24,7 +24,7 @@ test("a minority neither reads nor writes; only the read is known to have failed
   expect(write("n2", 3)).toMatchObject({ type: "write_ok" });
 });
 
-test("with r=1 and w=1 both sides go on, and a read is stale", () => {
+test("with r=1 and w=1, both sides of a partition stay available and a read is stale", () => {
   const { connect, read, write } = startQuorumCluster({ settings: { r: "1", w: "1" } });
   write("n1", 1);
   connect(["n1"], ["n2", "n3"]);
@@ -32,7 +32,7 @@ test("with r=1 and w=1 both sides go on, and a read is stale", () => {
   expect(read("n1")).toMatchObject({ value: 1 });
 });
 
-test("what is deleted is not there, and may be written again", () => {
+test("a deleted key is absent and can be written again", () => {
   const { ask, read, write } = startQuorumCluster();
   write("n1", 1);
   expect(ask("n2", { type: "delete", key: "x" })).toMatchObject({ type: "delete_ok" });
@@ -41,7 +41,7 @@ test("what is deleted is not there, and may be written again", () => {
   expect(read("n3")).toMatchObject({ value: 2 });
 });
 
-test("a tombstone that all have is collected when it is old enough", () => {
+test("a tombstone is collected once all replicas have it and it is old enough", () => {
   const { ask, cluster, write } = startQuorumCluster({ settings: { "tombstone-ms": "1000" } });
   write("n1", 1);
   ask("n2", { type: "delete", key: "x" });
@@ -52,7 +52,7 @@ test("a tombstone that all have is collected when it is old enough", () => {
   expect(keys()).toEqual([0, 0, 0]);
 });
 
-test("requests that are none are refused, and a copy of one is not carried out again", () => {
+test("invalid requests are rejected, and a duplicate is not executed again", () => {
   const { ask, cluster } = startQuorumCluster();
   expect(ask("n1", { type: "cas", key: "x", from: 1, to: 2 })).toMatchObject({ code: 10 });
   expect(ask("n1", { type: "write", key: "x" })).toMatchObject({ code: 12 });
@@ -63,9 +63,9 @@ test("requests that are none are refused, and a copy of one is not carried out a
   expect(answers).toBe(1);
 });
 
-describe("what lags behind is mended", () => {
-  /** n3 misses a write, and is then asked alone: does it know? */
-  const isMended = (
+describe("a stale replica is repaired", () => {
+  /** n3 misses a write and is then read in isolation. */
+  const isRepaired = (
     settings: Readonly<Record<string, string>>,
     meanwhile: (node: string) => void,
   ) => {
@@ -79,24 +79,24 @@ describe("what lags behind is mended", () => {
     started.connect(["n1", "n2"], ["n3"]);
     return started.read("n3")?.value === "new";
   };
-  test("not by itself", () => {
-    // The coordinator still asks n3 to take the write until its time is over: 1 ms here.
-    expect(isMended({ "request-timeout-ms": "100" }, () => {})).toBe(false);
+  test("not without a repair mechanism", () => {
+    // The coordinator retries the write to n3 until its timeout, which is 1 ms here.
+    expect(isRepaired({ "request-timeout-ms": "100" }, () => {})).toBe(false);
   });
   test("by anti-entropy", () => {
-    expect(isMended({ "request-timeout-ms": "100", "anti-entropy-ms": "200" }, () => {})).toBe(
+    expect(isRepaired({ "request-timeout-ms": "100", "anti-entropy-ms": "200" }, () => {})).toBe(
       true,
     );
   });
   test("by a hint", () => {
-    expect(isMended({ "request-timeout-ms": "100", "hint-ms": "200" }, () => {})).toBe(true);
+    expect(isRepaired({ "request-timeout-ms": "100", "hint-ms": "200" }, () => {})).toBe(true);
   });
 });
 
-test("sloppy: others stand in, and hand over what they took", () => {
+test("sloppy: fallback nodes accept writes and hand them off later", () => {
   const settings = { r: "1", w: "2", sloppy: "true", "hint-ms": "100" };
   const { cluster, connect, read, write } = startQuorumCluster({ nodeCount: 5, settings });
-  // Whoever is at home: two nodes at most can be, and two acknowledge.
+  // At most two of the reachable nodes are home nodes, and two nodes acknowledge.
   connect(["n1", "n2"], ["n3", "n4", "n5"]);
   expect(write("n1", "kept")).toMatchObject({ type: "write_ok" });
   cluster.heal();
@@ -105,7 +105,7 @@ test("sloppy: others stand in, and hand over what they took", () => {
   expect(cluster.nodes.map((node) => cluster.view(node)?.hints)).toEqual([0, 0, 0, 0, 0]);
 });
 
-test("siblings: blind writes stay side by side until a write has seen them", () => {
+test("siblings: blind writes remain siblings until a write has seen them", () => {
   const { read, write } = startQuorumCluster({ settings: { conflict: "siblings" } });
   write("n1", "milk", { context: null });
   write("n2", "flour", { context: null });
@@ -115,7 +115,7 @@ test("siblings: blind writes stay side by side until a write has seen them", () 
   expect(read("n1")?.values).toEqual(["both"]);
 });
 
-test("counters and sets merge what both sides of a cut have added", () => {
+test("counters and sets merge the adds from both sides of a partition", () => {
   const settings = { value: "pn-counter", r: "1", w: "1", "anti-entropy-ms": "100" };
   const { ask, cluster, connect, read } = startQuorumCluster({ settings });
   connect(["n1"], ["n2", "n3"]);
@@ -128,7 +128,7 @@ test("counters and sets merge what both sides of a cut have added", () => {
 
 describe("members", () => {
   const settings = { n: "2", r: "1", w: "2", "hint-ms": "100", "initial-members": "3" };
-  test("come and go, and what those held that go is handed over", () => {
+  test("can be added and removed, and removed members hand off their keys", () => {
     const { ask, cluster, read } = startQuorumCluster({ nodeCount: 5, settings });
     for (let key = 0; key < 10; key++) ask("n1", { type: "write", key, value: key });
     const change = { type: "quorum.change", add: ["n4", "n5"], remove: ["n1", "n2", "n3"] };
@@ -139,7 +139,7 @@ describe("members", () => {
       expect(ask("n1", { type: "read", key })).toMatchObject({ value: key });
     expect(read("n4")).toMatchObject({ code: 20 });
   });
-  test("are nodes of the cluster, and at least one", () => {
+  test("must be nodes of the cluster, and at least one must remain", () => {
     const { ask } = startQuorumCluster({ settings });
     expect(ask("n1", { type: "quorum.change", add: ["n9"] })).toMatchObject({ code: 12 });
     const all = { type: "quorum.change", remove: ["n1", "n2", "n3"] };

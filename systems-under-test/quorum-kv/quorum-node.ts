@@ -23,8 +23,8 @@ import { parseRequest } from "./requests.ts";
 import { TOMBSTONE_TIMER } from "./tombstones.ts";
 
 /**
- * One node of a store without leaders: DeCandia et al., "Dynamo: Amazon's highly available key-value store", 2007. Any node
- * coordinates any request. This class receives what happens and hands it to the part whose business it is.
+ * One node of a leaderless store (DeCandia et al., "Dynamo: Amazon's highly available key-value store", 2007). Any node
+ * can coordinate any request. This class dispatches events to the node's components.
  */
 export class QuorumNode implements NodeProgram {
   readonly #parts: Parts;
@@ -37,7 +37,7 @@ export class QuorumNode implements NodeProgram {
     this.#peers = new Peers(env, peerMessageSchema, this.#handlers());
   }
 
-  /** What its parts share, for whoever looks on. */
+  /** The node's shared state, exposed for invariants and tests. */
   get quorum(): Quorum {
     return this.#parts.quorum;
   }
@@ -65,21 +65,21 @@ export class QuorumNode implements NodeProgram {
       env.note("request-repeated", { client: request.client });
       return;
     }
-    const demand = parseRequest(request.body, values);
-    // The number of this start is part of the names of all changes.
-    if (demand.kind !== "refused" && !this.#started) {
+    const parsed = parseRequest(request.body, values);
+    // Timestamps include the boot number, so it must be durable before the node serves requests.
+    if (parsed.kind !== "refused" && !this.#started) {
       env.reply(request, errorReply(11, `${env.self} is starting`));
       return;
     }
-    switch (demand.kind) {
+    switch (parsed.kind) {
       case "refused":
-        env.reply(request, demand.reply);
+        env.reply(request, parsed.reply);
         break;
       case "read":
-        reads.begin(request, demand.key);
+        reads.begin(request, parsed.key);
         break;
       case "change":
-        writes.begin(request, demand.key);
+        writes.begin(request, parsed.key);
         break;
       case "members":
         env.reply(request, {
@@ -89,10 +89,10 @@ export class QuorumNode implements NodeProgram {
         });
         break;
       case "change-members":
-        membership.begin(request, demand);
+        membership.begin(request, parsed);
         break;
       default:
-        assertNever(demand);
+        assertNever(parsed);
     }
   }
 

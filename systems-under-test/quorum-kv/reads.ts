@@ -14,7 +14,7 @@ export interface CoordinatorParts {
   readonly replica: Replica;
 }
 
-/** Reads that clients have asked this node for. */
+/** Coordinates client reads. */
 export class Reads {
   readonly #quorum: Quorum;
   readonly #parts: CoordinatorParts;
@@ -39,7 +39,7 @@ export class Reads {
         this.#conclude(request, { key, copies, newest, leftMs });
       },
       onLate: (copy) => this.#repair(key, copy, newest),
-      onFailure: () => this.#refuse(request, `${settings.r} replicas did not answer`),
+      onFailure: () => this.#refuse(request, `fewer than ${settings.r} replicas responded`),
     });
   }
 
@@ -68,13 +68,14 @@ export class Reads {
       fresh: false,
       timeoutMs: Math.max(1, leftMs),
       onQuorum: answer,
-      onFailure: () => this.#refuse(request, `${settings.w} replicas did not take the write-back`),
+      onFailure: () =>
+        this.#refuse(request, `fewer than ${settings.w} replicas acknowledged the write-back`),
     });
   }
 
   /**
-   * Attiya, Bar-Noy and Dolev 1995: a reader makes sure that no later reader finds less than it did. A write quorum that holds
-   * it already is enough.
+   * In ABD (Attiya, Bar-Noy and Dolev 1995), a reader writes its result back so that no later read returns an older
+   * value. This is unnecessary if a write quorum already has the value.
    */
   #mustWriteBack(copies: readonly Copy[], newest: State): boolean {
     const { settings, values } = this.#quorum;
@@ -97,7 +98,7 @@ export class Reads {
     else env.send(node, { type: "repair", entries: [{ key, state }] });
   }
 
-  /** A read changes nothing, so it may always be said to have failed. */
+  /** A read has no effect, so it is always safe to report a definite failure. */
   #refuse(request: Request, text: string): void {
     this.#quorum.env.reply(request, errorReply(11, text));
   }

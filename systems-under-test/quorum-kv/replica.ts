@@ -5,8 +5,8 @@ import { compareStamps, type Stamp } from "./stamps.ts";
 import { type Key, learned, type State } from "./values.ts";
 
 /**
- * What a node does with the keys that it holds. Nothing leaves it, neither a state nor an acknowledgement, before it is on
- * the disk: what others count on must not be forgotten.
+ * The replica side of a node. It sends a state or an acknowledgment only after the data is on disk, because other nodes
+ * rely on it surviving a crash.
  */
 export class Replica {
   readonly #quorum: Quorum;
@@ -15,7 +15,7 @@ export class Replica {
     this.#quorum = quorum;
   }
 
-  /** Answers with all that it has of a key, for other nodes too. */
+  /** Returns the local state of a key. With sloppy quorums, this includes hints kept for other nodes. */
   fetch(key: Key, answer: (state: State | null) => void): void {
     const { settings, storage, values } = this.#quorum;
     let state = storage.get(key);
@@ -26,7 +26,7 @@ export class Replica {
     storage.writes.whenDurable(() => answer(state));
   }
 
-  /** Answers when it is durable, with the stamp of what it has instead if that is newer. */
+  /** Stores a state and replies once it is durable, with the local timestamp if that is newer. */
   replicate(
     { key, state, fresh, hintFor }: PeerMessageOf<"replicate">,
     answer: (newest: Stamp | null) => void,
@@ -37,14 +37,14 @@ export class Replica {
     const newest = fresh ? this.#newerThan(key, state) : null;
     if (hintFor === null) {
       this.learn(key, state);
-      this.#passOn(key, state);
+      this.#forward(key, state);
     } else {
       this.keepHint(hintFor, key, state);
     }
     storage.writes.whenDurable(() => answer(newest));
   }
 
-  /** Takes what is news. */
+  /** Merges a state into the local one. */
   learn(key: Key, state: State): void {
     const { storage, values } = this.#quorum;
     const before = storage.get(key);
@@ -52,18 +52,18 @@ export class Replica {
     if (after !== before) storage.put(key, after);
   }
 
-  /** Takes what a read or a comparison has brought. */
+  /** Applies a state from read repair or anti-entropy. */
   repair(key: Key, state: State): void {
     const { bugs, storage } = this.#quorum;
     if (bugs.has("repair-writes-older")) storage.put(key, state);
     else this.learn(key, state);
   }
 
-  /** Answers when it is durable. */
+  /** Stores a delivered hint and replies once it is durable. */
   takeHint(key: Key, state: State, answer: () => void): void {
     const { bugs, storage } = this.#quorum;
     this.learn(key, state);
-    if (!bugs.has("hint-to-wrong-node")) this.#passOn(key, state);
+    if (!bugs.has("hint-to-wrong-node")) this.#forward(key, state);
     storage.writes.whenDurable(answer);
   }
 
@@ -75,8 +75,8 @@ export class Replica {
     if (after !== before) storage.putHint(to, key, after);
   }
 
-  /** Who still took this node for a home of the key did not know the latest members: the homes must get it. */
-  #passOn(key: Key, state: State): void {
+  /** If this node is not a home node of the key, the sender's member list is stale, so forward the state. */
+  #forward(key: Key, state: State): void {
     const { env, placement } = this.#quorum;
     if (placement.isHome(env.self, key)) return;
     for (const home of placement.homesOf(key)) this.keepHint(home, key, state);

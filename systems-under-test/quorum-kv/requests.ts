@@ -5,7 +5,6 @@ import type { Body } from "../../harness/node/message.ts";
 import { errorReply } from "./replies.ts";
 import type { Key, Values } from "./values.ts";
 
-/** What a client wants. */
 export type Demand =
   | { readonly kind: "read"; readonly key: Key }
   | { readonly kind: "change"; readonly key: Key }
@@ -21,14 +20,14 @@ export interface MemberChange {
 const nodes = z.array(z.string()).readonly().default([]);
 const memberChangeSchema = z.object({ add: nodes, remove: nodes }).readonly();
 
-/** Reads a request. What is none gets error 10 (unknown type) or 12 (field missing or malformed). */
+/** Parses a request, or rejects it with error 10 (unknown type) or 12 (missing or malformed field). */
 export function parseRequest(body: Body, values: Values): Demand {
   if (body.type === "quorum.members") return { kind: "members" };
   if (body.type === "quorum.change") return parseMemberChange(body);
   const fields = body.type === "read" ? [] : values.changes.get(body.type);
   if (!fields) {
     const known = ["read", ...values.changes.keys(), "quorum.members", "quorum.change"].join(", ");
-    return refused(10, `these settings know ${known}, not '${body.type}'`);
+    return refused(10, `these settings do not support '${body.type}'; use one of: ${known}`);
   }
   const missing = ["key", ...fields].find((field) => body[field] === undefined);
   if (missing !== undefined) return refused(12, `'${body.type}' needs a field '${missing}'`);

@@ -23,7 +23,7 @@ function startRounds(countsTwice = false) {
   return { env, rounds, question, seen, asked };
 }
 
-test("tutorial: everybody is asked, answers are told, and the round ends with the last one", () => {
+test("tutorial: a round sends to all targets, reports each response and ends with the last", () => {
   const { asked, env, question, rounds, seen } = startRounds();
   rounds.begin(question);
   expect(env.takeSent("hello").map(({ to, body }) => [to, body.id])).toEqual([
@@ -37,7 +37,7 @@ test("tutorial: everybody is asked, answers are told, and the round ends with th
   expect(env.timers.size).toBe(0);
 });
 
-test("only those are asked again who have not answered, until time is over", () => {
+test("only targets that have not responded are retried, until the timeout", () => {
   const { env, question, rounds, seen } = startRounds();
   rounds.begin(question);
   env.takeSent("hello");
@@ -52,7 +52,7 @@ test("only those are asked again who have not answered, until time is over", () 
   expect(seen).toHaveLength(2);
 });
 
-test("a second answer, a stranger's answer and one to an earlier start are none", () => {
+test("duplicate responses, responses from non-targets and responses to an earlier boot are ignored", () => {
   const { question, rounds, seen } = startRounds();
   rounds.begin(question);
   for (const [id, node] of [
@@ -65,14 +65,14 @@ test("a second answer, a stranger's answer and one to an earlier start are none"
   expect(seen).toEqual(["n2 hi"]);
 });
 
-test("count-node-twice: a second answer is told, too", () => {
+test("count-node-twice: a duplicate response is reported too", () => {
   const { question, rounds, seen } = startRounds(true);
   rounds.begin(question);
   for (let copy = 0; copy < 2; copy++) rounds.onAnswer("7.1", "n2", "hi");
   expect(seen).toEqual(["n2 hi", "n2 hi"]);
 });
 
-test("a question that was given up hears nothing more, and asks nobody else", () => {
+test("an abandoned round ignores responses and sends no more requests", () => {
   const { env, question, rounds, seen } = startRounds();
   rounds.begin({
     ...question,

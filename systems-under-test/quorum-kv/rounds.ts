@@ -2,24 +2,24 @@ import type { NodeId } from "../../harness/core/ids.ts";
 import type { Body } from "../../harness/node/message.ts";
 import type { Env } from "../../harness/node/program.ts";
 
-/** One question to several nodes. */
+/** One request that is sent to several nodes. */
 export interface Question<A> {
   readonly targets: readonly NodeId[];
   readonly timeoutMs: number;
-  /** What each is asked, without the id of the round. */
+  /** The request body for a target, without the round ID. */
   bodyFor(target: NodeId): Body;
-  /** Each target's first answer. */
+  /** Called for each target's first response. */
   onAnswer(from: NodeId, answer: A, round: Round): void;
-  /** These have not answered for a while, and were asked again. */
+  /** Called after the request was resent to the targets that have not responded. */
   onRetry?(missing: readonly NodeId[], round: Round): void;
-  /** All have answered, or the time is over; not called when the round was abandoned. */
+  /** Called when all targets have responded or the round times out, but not if it was abandoned. */
   onEnd?(missing: readonly NodeId[]): void;
 }
 
 export interface Round {
-  /** Asks more nodes. */
+  /** Sends the request to more nodes. */
   add(targets: readonly NodeId[]): void;
-  /** No more answers are wanted. */
+  /** Ends the round and ignores further responses. */
   abandon(): void;
 }
 
@@ -34,22 +34,22 @@ interface OpenRound<A> {
 
 export interface RoundsOptions {
   readonly env: Env;
-  /** The number of this start: answers to questions of an earlier one are not mistaken for answers to ours. */
+  /** The node's boot number. Round IDs include it, so responses meant for an earlier incarnation are ignored. */
   readonly boot: () => number;
   readonly retryMs: number;
-  /** Puts the question to this node itself. */
+  /** Delivers a request to this node itself. */
   readonly askSelf: (body: Body) => void;
-  /** For the bug `count-node-twice`: every answer is taken, also the second one of a node. */
+  /** For the bug `count-node-twice`: duplicate responses are counted too. */
   readonly countsTwice: boolean;
 }
 
 /**
- * Questions that a node puts to others and itself. They are asked again until they are answered or time is over, for
- * messages get lost; so answers may come twice, and the second one is none.
+ * Rounds of requests to several nodes, possibly including this one. Messages can be lost, so requests are retried until
+ * they get a response or time out. Duplicate responses are ignored.
  */
 export class Rounds<A> {
   readonly #options: RoundsOptions;
-  /** What its timers begin with. */
+  /** The prefix of the timer names. */
   readonly #timer: string;
   readonly #open = new Map<string, OpenRound<A>>();
   #count = 0;
@@ -112,7 +112,7 @@ export class Rounds<A> {
     this.#ask(round, added);
   }
 
-  /** This node itself comes last: its answer may come at once, and must not be the only one that is waited for. */
+  /** Sends to this node last, because its response can arrive synchronously, before the others have been asked. */
   #ask({ id, question }: OpenRound<A>, targets: readonly NodeId[]): void {
     const { askSelf, env } = this.#options;
     for (const target of targets)

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { isStrict, QUORUM_SETTINGS } from "./settings.ts";
 import { quorumKv } from "./system.ts";
 
-test("tutorial: three copies, quorums of two, last write wins", () => {
+test("tutorial: the defaults are three replicas, quorums of two and last write wins", () => {
   const { read } = QUORUM_SETTINGS;
   expect(read({})).toMatchObject({ n: 3, r: 2, w: 2, conflict: "lww-hlc", value: "register" });
   expect(isStrict(read({}))).toBe(true);
@@ -11,11 +11,11 @@ test("tutorial: three copies, quorums of two, last write wins", () => {
 });
 
 test.each([
-  [{ r: "4" }, "r=4 cannot be read"],
-  [{ conflict: "abd", r: "1" }, "has quorums that do not meet"],
-  [{ conflict: "abd", sloppy: "true" }, "has quorums that do not meet"],
-  [{ value: "g-set", conflict: "siblings" }, "merges by itself"],
-  [{ sloppy: "true", "hint-ms": "0" }, "is never handed over"],
+  [{ r: "4" }, "r=4 and w=2 must not exceed"],
+  [{ conflict: "abd", r: "1" }, "has quorums that do not intersect"],
+  [{ conflict: "abd", sloppy: "true" }, "has quorums that do not intersect"],
+  [{ value: "g-set", conflict: "siblings" }, "has its own merge rule"],
+  [{ sloppy: "true", "hint-ms": "0" }, "needs hinted handoff"],
 ])("%j is refused", (settings, message) => {
   expect(() => QUORUM_SETTINGS.read(settings)).toThrow(message);
 });

@@ -12,55 +12,56 @@ export const VALUE_TYPES = [
 ] as const;
 
 const COPIES = { most: 99 };
-/** Never. */
+/** A value of 0 disables the mechanism. */
 const OR_ZERO = { least: 0 };
 
-/** What can be set. */
 export const QUORUM_SETTINGS = defineSettings(
   "quorum-kv",
   {
-    n: whole(3, "how many nodes hold a key; fewer nodes hold fewer", COPIES),
-    r: whole(2, "how many of them a read asks", COPIES),
-    w: whole(2, "how many of them have synced a write when it is acknowledged", COPIES),
+    n: whole(3, "number of replicas per key, capped at the number of members", COPIES),
+    r: whole(2, "number of replicas that must respond to a read", COPIES),
+    w: whole(2, "number of replicas that must sync a write before it is acknowledged", COPIES),
     conflict: choice(
       CONFLICTS,
       "lww-hlc",
-      "registers: lww-hlc, lww-wall (last write wins, by hybrid or wall clock), siblings, abd (write-back)",
+      "conflict resolution for registers: lww-hlc, lww-wall (last write wins, by hybrid or wall clock), siblings, abd (write-back)",
     ),
-    value: choice(VALUE_TYPES, "register", `what a key holds: ${VALUE_TYPES.join(", ")}`),
-    sloppy: flag(false, "true: other nodes stand in for those that do not answer"),
-    "read-repair": flag(true, "true: reads mend what lags behind"),
-    "anti-entropy-ms": whole(200, "pause between comparisons with another node; 0: none", OR_ZERO),
-    "hint-ms": whole(200, "pause between attempts to hand over hints; 0: no hints", OR_ZERO),
+    value: choice(VALUE_TYPES, "register", `the data type of values: ${VALUE_TYPES.join(", ")}`),
+    sloppy: flag(false, "true: fallback nodes replace replicas that do not respond"),
+    "read-repair": flag(true, "true: reads repair stale replicas"),
+    "anti-entropy-ms": whole(200, "mean interval between anti-entropy rounds; 0: off", OR_ZERO),
+    "hint-ms": whole(200, "interval between hinted handoffs; 0: no hints", OR_ZERO),
     "tombstone-ms": whole(
       5_000,
-      "age at which tombstones that all have are collected (lww only); 0: never",
+      "age at which a tombstone is collected if all replicas have it (lww only); 0: never",
       OR_ZERO,
     ),
-    vnodes: whole(8, "places on the ring for each node", COPIES),
-    "request-timeout-ms": whole(800, "when a coordinator gives up"),
-    "retry-ms": whole(100, "when a coordinator asks again who did not answer"),
-    "initial-members": countOrAll("how many nodes, the first ones, hold data at the start"),
+    vnodes: whole(8, "number of virtual nodes per node on the hash ring", COPIES),
+    "request-timeout-ms": whole(800, "how long a coordinator waits for a quorum"),
+    "retry-ms": whole(100, "how long a coordinator waits before it resends a request to a replica"),
+    "initial-members": countOrAll(
+      "number of nodes, starting from n1, that store data at the start",
+    ),
   },
   ({ conflict, hintMs, n, r, sloppy, value, w }, given) => {
     if (r > n || w > n)
       return [
-        `of n=${n} nodes, r=${r} cannot be read nor w=${w} be written`,
-        "r and w are at most n.",
+        `r=${r} and w=${w} must not exceed the number of replicas, n=${n}`,
+        "Lower r and w, or raise n.",
       ];
     if (value !== "register" && given.conflict !== undefined)
       return [
-        `value=${value} merges by itself, conflict=${conflict} has no meaning`,
-        "conflict is for value=register.",
+        `conflict=${conflict} does not apply to value=${value}, which has its own merge rule`,
+        "Remove the conflict setting, or use value=register.",
       ];
     if (value === "register" && conflict === "abd" && (sloppy || r + w <= n))
       return [
-        `conflict=abd with n=${n}, r=${r}, w=${w}, sloppy=${sloppy} has quorums that do not meet`,
+        `conflict=abd with n=${n}, r=${r}, w=${w}, sloppy=${sloppy} has quorums that do not intersect`,
         "abd needs r + w > n and sloppy=false.",
       ];
     if (sloppy && hintMs === 0)
       return [
-        "sloppy=true with hint-ms=0: what stands in for others is never handed over",
+        "sloppy=true needs hinted handoff, which hint-ms=0 disables",
         "Set hint-ms to 1 or more.",
       ];
     return null;
@@ -69,7 +70,7 @@ export const QUORUM_SETTINGS = defineSettings(
 
 export type QuorumSettings = ValuesOf<typeof QUORUM_SETTINGS>;
 
-/** Whether every read quorum meets every write quorum, and every two write quorums meet. */
+/** Whether every write quorum intersects every read quorum and every other write quorum. */
 export function isStrict({ n, r, w, sloppy }: QuorumSettings): boolean {
   return !sloppy && r + w > n && 2 * w > n;
 }

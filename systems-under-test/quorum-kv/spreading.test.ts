@@ -5,7 +5,7 @@ import type { Question } from "./rounds.ts";
 import { type ReplicateRounds, spread } from "./spreading.ts";
 import type { Stamp } from "./stamps.ts";
 
-/** A write to n1, n2 and n3, for whom n4 and n5 can stand in. `answer` and `silence` are what nodes do then. */
+/** A write to n1, n2 and n3, with fallbacks n4 and n5. `answer` and `silence` simulate the nodes' behavior. */
 function spreading({ w, bugs = [] }: { w: number; bugs?: readonly string[] }) {
   let question: Question<Stamp | null> | null = null;
   let isDurable = false;
@@ -37,7 +37,7 @@ function spreading({ w, bugs = [] }: { w: number; bugs?: readonly string[] }) {
     },
   );
   const asked = (): Question<Stamp | null> => {
-    if (question === null) throw new Error("nobody was asked");
+    if (question === null) throw new Error("no request was sent");
     return question;
   };
   return {
@@ -50,7 +50,7 @@ function spreading({ w, bugs = [] }: { w: number; bugs?: readonly string[] }) {
   };
 }
 
-test("tutorial: a write is durable at w homes, or at those who stand in for them", () => {
+test("tutorial: a write is durable on w home nodes or their fallbacks", () => {
   const { added, answer, isDurable, silence } = spreading({ w: 2 });
   answer("n1");
   expect(isDurable()).toBe(false);
@@ -60,7 +60,7 @@ test("tutorial: a write is durable at w homes, or at those who stand in for them
   expect(isDurable()).toBe(true);
 });
 
-test("a home that answers late and its stand-in are one copy, whoever comes first", () => {
+test("a late home node and its fallback count as one copy, in either order", () => {
   for (const pair of [
     ["n4", "n3"],
     ["n3", "n4"],
@@ -74,7 +74,7 @@ test("a home that answers late and its stand-in are one copy, whoever comes firs
   }
 });
 
-test("homes for whom nobody has a hint get one from the coordinator", () => {
+test("the coordinator keeps a hint for each home node that no fallback covers", () => {
   const { answer, end, hinted, silence } = spreading({ w: 2 });
   answer("n1");
   silence("n2", "n3");

@@ -11,36 +11,33 @@ export interface Spreading {
   /** Whether it is a client's new write. */
   readonly fresh: boolean;
   readonly timeoutMs: number;
-  /** It is durable at `w` nodes. */
+  /** Called when the state is durable on `w` nodes. */
   onQuorum(): void;
-  /** One of them has something newer; when this returns true, the state is given up for another one. */
+  /** Called when a replica has a newer timestamp. Return true to abandon this write. */
   onNewer?(newest: Stamp): boolean;
-  /** There were not enough in time: it may be anywhere, or nowhere. */
+  /** Called if fewer than `w` nodes acknowledge in time. The write may still take effect. */
   onFailure(): void;
 }
 
 export type ReplicateRounds = Rounds<Stamp | null>;
 
 /**
- * Brings a state to the homes of its key. Whoever cannot be reached gets a hint, kept by this node; with sloppy quorums,
- * by another one that takes it in their place and counts.
+ * Writes a state to the home nodes of its key. This node keeps a hint for each unreachable home node. With sloppy
+ * quorums, a fallback node keeps the hint instead and counts toward the quorum.
  */
 export function spread(
   quorum: Quorum,
   { rounds, replica }: { rounds: ReplicateRounds; replica: Replica },
-  spreading: Spreading,
+  options: Spreading,
 ): void {
   const { bugs, placement, settings } = quorum;
-  const { key, state, fresh, timeoutMs } = spreading;
+  const { key, state, fresh, timeoutMs } = options;
   const homes = placement.homesOf(key);
-  /** By stand-in, whom it stands in for. */
+  /** Maps each fallback node to the home node that it replaces. */
   const standIns = new Map<NodeId, NodeId>();
-  /** By home, whose answer has counted for it. */
+  /** Maps each home node to the node whose acknowledgment counted for it. */
   const counted = new Map<NodeId, NodeId>();
-  /**
-   * A home that answers late and the node that stood in for it meanwhile are one copy, not two: once the hint has been handed
-   * over, nobody else has the state.
-   */
+  /** A late home node and its fallback count as one copy, because the fallback discards its hint after the handoff. */
   const countsFor = (from: NodeId): boolean => {
     const home = standIns.get(from) ?? from;
     const first = counted.get(home) ?? from;
@@ -51,7 +48,7 @@ export function spread(
   const count = (more: number): void => {
     const before = acks;
     acks += more;
-    if (before < settings.w && acks >= settings.w) spreading.onQuorum();
+    if (before < settings.w && acks >= settings.w) options.onQuorum();
   };
   rounds.begin({
     targets: homes,
@@ -64,7 +61,7 @@ export function spread(
       hintFor: standIns.get(target) ?? null,
     }),
     onAnswer: (from, newest, round) => {
-      if (newest !== null && acks < settings.w && spreading.onNewer?.(newest)) round.abandon();
+      if (newest !== null && acks < settings.w && options.onNewer?.(newest)) round.abandon();
       else if (countsFor(from)) count(1);
     },
     onRetry: (missing, round) => {
@@ -83,12 +80,12 @@ export function spread(
         );
         if (missing.includes(home) && !isKept) replica.keepHint(home, key, state);
       }
-      if (acks < settings.w) spreading.onFailure();
+      if (acks < settings.w) options.onFailure();
     },
   });
 }
 
-/** For each lost home one node that has not been chosen yet, as long as there are any. */
+/** Assigns an unused fallback node to each unreachable home node, while fallbacks remain. */
 function chooseStandIns(
   fallbacks: readonly NodeId[],
   lost: readonly NodeId[],

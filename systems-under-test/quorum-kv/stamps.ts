@@ -1,9 +1,8 @@
 import { z } from "zod";
 
 /**
- * When a value was written: a time (milliseconds of a clock, or ABD's counter), a count within it, and the writer's tag.
- * A tag is a node and the number of its start (`n2.3`), so that no two writes ever have one stamp: not even when a node
- * comes back with a clock that has been set back.
+ * A write timestamp: a time (clock milliseconds or ABD's counter), a counter, and the writer's tag. The tag is the node
+ * and its boot number (`n2.3`), so timestamps are unique even if a node restarts with its clock set back.
  */
 export type Stamp = readonly [time: number, count: number, tag: string];
 

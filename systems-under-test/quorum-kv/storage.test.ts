@@ -22,7 +22,7 @@ function open(files: ReadonlyMap<string, readonly Json[]> = new Map(), losesHint
 
 const state = (value: Json) => ({ stamp: [1, 0, "n1.1"], value });
 
-test("tutorial: states, hints and members come back, and starts are counted", () => {
+test("tutorial: states, hints and members are recovered, and boots are counted", () => {
   const first = open();
   expect(first.storage.boot).toBe(1);
   first.storage.put('"x"', state(1));
@@ -38,7 +38,7 @@ test("tutorial: states, hints and members come back, and starts are counted", ()
   expect(storage.members?.nodes).toEqual(["n1"]);
 });
 
-test("files are written anew before they grow without end", () => {
+test("the log is compacted, so it stays bounded", () => {
   const { env, storage } = open();
   for (let i = 0; i < 3_000; i++) storage.put('"x"', state(i));
   for (let i = 0; i < 3_000; i++) storage.putHint("n2", '"x"', i % 2 === 0 ? state(i) : null);
@@ -46,25 +46,30 @@ test("files are written anew before they grow without end", () => {
   expect(open(env.files).storage.get('"x"')).toEqual(state(2_999));
 });
 
-test("hints-lost-on-restart: hints are not there after a restart", () => {
+test("hints-lost-on-restart: a restart loses the hints", () => {
   const { env, storage } = open(new Map(), true);
   storage.putHint("n2", '"x"', state(1));
   expect(storage.hintCount).toBe(1);
   expect(open(env.files).storage.hintCount).toBe(0);
 });
 
-test("a hint never outlives the state that it was taken from: what a power loss leaves is a beginning", () => {
+test("a power loss leaves a prefix of the log, so a hint never survives without its state", () => {
   const { env, storage } = open();
   storage.put('"x"', state(1));
   storage.putHint("n2", '"x"', state(1));
   const records = env.files.get("data") ?? [];
-  for (let left = 0; left <= records.length; left++) {
-    const again = open(new Map([["data", records.slice(0, left)]])).storage;
-    if (again.hintCount > 0) expect(again.get('"x"')).toEqual(state(1));
-  }
+  const recovered = Array.from({ length: records.length + 1 }, (_, length) => {
+    const again = open(new Map([["data", records.slice(0, length)]])).storage;
+    return { state: again.get('"x"'), hint: again.hintFor("n2", '"x"') };
+  });
+  expect(recovered).toEqual([
+    { state: null, hint: null },
+    { state: state(1), hint: null },
+    { state: state(1), hint: state(1) },
+  ]);
 });
 
-test("promises wait for the sync that covers them, and one sync covers many", () => {
+test("callbacks wait for the sync that covers their writes, and one sync covers many writes", () => {
   const { env, storage, writes } = open();
   env.finishSyncs();
   const kept: string[] = [];
@@ -78,14 +83,16 @@ test("promises wait for the sync that covers them, and one sync covers many", ()
   expect(kept).toEqual(["x", "y", "nothing new"]);
 });
 
-test("a disk of another system is refused with the record", () => {
+test("another system's disk is rejected with the invalid record", () => {
   const attempt = (file: string, record: Json) => () => open(new Map([[file, [record]]]));
   expect(attempt("data", { key: 1 })).toThrow(HarnessError);
-  expect(attempt("data", { key: 1 })).toThrow("record 1 of disk file 'data' is {\"key\":1}");
-  expect(attempt("data", { key: "x", state: { up: {} } })).toThrow("which is not ours");
+  expect(attempt("data", { key: 1 })).toThrow(/record 1 of disk file 'data' .*\{"key":1\}/);
+  expect(attempt("data", { key: "x", state: { up: {} } })).toThrow(
+    "a state with an unexpected format",
+  );
 });
 
-test("a list of members that reached the disk alone is handed over by at the next start", () => {
+test("a member list that was synced without its hints triggers a handoff at the next start", () => {
   const contents = new Map<string, readonly Json[]>([
     ["data", [{ key: '"x"', state: { stamp: [1, 0, "n1.1"], value: 5 } }]],
     ["members", [{ epoch: 1, by: "n1", nodes: ["n2"] }]],

@@ -7,33 +7,33 @@ import { type Members, membersSchema } from "./members.ts";
 import { type Key, type State, stateSchema, type Values } from "./values.ts";
 import type { Watched } from "./watcher.ts";
 
-/** What a node keeps for another one that could not be reached: all that it missed of one key. */
+/** The writes to one key that an unreachable node missed, kept for later delivery. */
 export interface Hint {
   readonly to: NodeId;
   readonly key: Key;
   readonly state: State;
 }
 
-/** Null: nothing is kept any more. */
+/** A null state deletes the hint. */
 type HintRecord = Omit<Hint, "state"> & { readonly state: State | null };
 
 const SYSTEM = "quorum-kv";
 const BOOT_FILE = "boot";
 /**
- * What the node holds, and its hints, in one log: after a power loss, what is left of it is a beginning. In two files, a hint could
- * outlive the state that it was taken from. The node handed it over, and gave the name of its last change to a second one.
+ * States and hints share one log, so a power loss leaves a prefix of both. In separate files, a hint could survive
+ * without its source state. The node would then deliver the hint and also reuse its dot for another write.
  */
 const DATA_FILE = "data";
 const MEMBERS_FILE = "members";
 const NO_HINTS: readonly Hint[] = [];
-/** A file is written anew when it has so many records more than are needed. */
+/** The log is compacted when it has this many obsolete records. */
 const SLACK_RECORDS = 100;
 
 const bootSchema = z.number().int().positive();
 const dataSchema = z.object({
   key: z.string(),
   state: stateSchema.nullable(),
-  /** Whom the hint is for; left out: the node's own state. */
+  /** The hint's target node. Absent for the node's own state. */
   to: z.string().exactOptional(),
 });
 
@@ -45,7 +45,7 @@ interface StorageParts {
   readonly losesHints: boolean;
 }
 
-/** What a node holds, in memory and on disk. Whoever makes a promise makes it in `writes.whenDurable`. */
+/** A node's data, in memory and on disk. Send acknowledgments only from within `writes.whenDurable`. */
 export class Storage {
   readonly writes: DurableWrites;
   readonly #env: Env;
@@ -59,7 +59,7 @@ export class Storage {
   #members: Members | null = null;
   #recordCount = 0;
 
-  /** `onPut` is told of every change of a state. */
+  /** `onPut` is called whenever a key's state changes. */
   constructor(
     env: Env,
     { values, writes, watched, losesHints }: StorageParts,
@@ -73,7 +73,7 @@ export class Storage {
     this.#onPut = onPut;
   }
 
-  /** How many times the node has started, this time included. Nothing is coordinated before that is durable. */
+  /** The number of times that the node has started, including now. It must be durable before serving requests. */
   get boot(): number {
     return this.#boot;
   }
@@ -90,15 +90,15 @@ export class Storage {
     return this.#hints.size;
   }
 
-  /** Null: nobody has changed them yet. */
+  /** Null until the membership first changes. */
   get members(): Members | null {
     return this.#members;
   }
 
   /**
-   * Takes over what the disk holds, and counts this start.
+   * Recovers the state from disk and increments the boot number.
    *
-   * @throws HarnessError naming the file and the record that is not ours.
+   * @throws HarnessError naming the file and the invalid record.
    */
   recover(contents: DiskContents): void {
     const [boot] = readRecords(SYSTEM, contents, BOOT_FILE, bootSchema);
@@ -108,7 +108,7 @@ export class Storage {
       if (state !== null && this.#values.read(state) === null)
         throw foreignDisk(
           SYSTEM,
-          `disk file '${DATA_FILE}' holds ${JSON.stringify(state)}, which is not ours`,
+          `disk file '${DATA_FILE}' holds a state with an unexpected format: ${JSON.stringify(state)}`,
         );
       if (to === undefined) this.#keep(key, state);
       else this.#keepHint({ to, key, state });
@@ -124,7 +124,7 @@ export class Storage {
     return this.#states.get(key) ?? null;
   }
 
-  /** Null: the key is forgotten. */
+  /** A null state deletes the key. */
   put(key: Key, state: State | null): void {
     this.#keep(key, state);
     this.#write({ key, state });
@@ -135,7 +135,7 @@ export class Storage {
     return this.#hints.get(hintName(to, key))?.state ?? null;
   }
 
-  /** Null: nothing is kept for that node any more. */
+  /** A null state deletes the hint. */
   putHint(to: NodeId, key: Key, state: State | null): void {
     this.#keepHint({ to, key, state });
     if (!this.#losesHints) this.#write({ to, key, state });
@@ -174,6 +174,6 @@ export class Storage {
   }
 }
 
-function hintName(to: NodeId, key: Key): string {
+export function hintName(to: NodeId, key: Key): string {
   return `${to} ${key}`;
 }

@@ -5,18 +5,18 @@ import type { Key, State } from "./values.ts";
 
 export const TOMBSTONE_TIMER = "tombstones";
 const EARLY_MS = 100;
-/** Of the age at which they are collected. */
-const LOOKS_AN_AGE = 4;
+/** The number of scans per `tombstone-ms`. */
+const SCANS_PER_AGE = 4;
 
 /**
- * Forgets what has been deleted. A tombstone may go when all homes of its key have it, and nothing that is older can still be
- * on its way: no message, no hint, nothing in a node that is paused. The first is asked, the second is what its age is for.
- * Of values that merge nothing is collected: their memory of what was removed is part of them.
+ * Collects tombstones. That is safe once all home nodes have the tombstone and no older write can still arrive from a
+ * message, a hint or a paused node. The node checks the first condition and relies on the tombstone's age for the
+ * second. Siblings and CRDTs are never collected, because their record of removals is part of the value.
  */
 export class Tombstones {
   readonly #quorum: Quorum;
   readonly #fetches: FetchRounds;
-  /** When this node first saw each. */
+  /** When this node first saw each tombstone. */
   readonly #seen = new Map<Key, { readonly state: State; readonly atMs: number }>();
 
   constructor(quorum: Quorum, fetches: FetchRounds) {
@@ -26,7 +26,7 @@ export class Tombstones {
 
   start(): void {
     const ageMs = this.#ageMs;
-    if (ageMs > 0) this.#quorum.env.setTimer(TOMBSTONE_TIMER, Math.ceil(ageMs / LOOKS_AN_AGE));
+    if (ageMs > 0) this.#quorum.env.setTimer(TOMBSTONE_TIMER, Math.ceil(ageMs / SCANS_PER_AGE));
   }
 
   onTimer(): void {
@@ -58,7 +58,7 @@ export class Tombstones {
     }
     const homes = placement.homesOf(key);
     let agreed = 0;
-    const hear = (other: State | null): void => {
+    const onCopy = (other: State | null): void => {
       if (other !== null && !jsonEqual(other, state)) return;
       if (++agreed === homes.length) this.#collect(key, state);
     };
@@ -66,9 +66,9 @@ export class Tombstones {
       key,
       timeoutMs: settings.requestTimeoutMs,
       onQuorum: (copies) => {
-        for (const copy of copies) hear(copy.state);
+        for (const copy of copies) onCopy(copy.state);
       },
-      onLate: (copy) => hear(copy.state),
+      onLate: (copy) => onCopy(copy.state),
       onFailure: () => {},
     });
   }

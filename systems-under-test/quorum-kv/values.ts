@@ -5,44 +5,44 @@ import type { Body } from "../../harness/node/message.ts";
 import type { HybridTimestamp } from "../building-blocks/hybrid-clock.ts";
 import type { Stamp } from "./stamps.ts";
 
-/** The canonical JSON text of the key that clients name. */
+/** A client's key as canonical JSON. */
 export type Key = string;
 
-/** All that a node knows of one key, as JSON, never null. States form a semilattice: any two have a merge. */
+/** A node's state of one key, as non-null JSON. States form a semilattice, so any two can be merged. */
 export type State = Exclude<Json, null>;
 
-/** What comes from disks and peers; {@link CommonValues.read} looks closer. */
+/** A loose check for states from disks and peers. {@link CommonValues.read} validates them fully. */
 export const stateSchema = z.custom<State>(
   (raw) => raw !== undefined && raw !== null,
   "expected a state",
 );
 
-/** What the values of a run have in common, whatever they are. */
+/** The operations that every value type supports. */
 export interface CommonValues {
-  /** A state from a peer or a disk; null when it is none. */
+  /** Parses a state from a peer or from disk. Returns null if it is invalid. */
   read(raw: State): State | null;
-  /** Commutative, associative and idempotent. The left one itself where the right one has no news. */
+  /** Commutative, associative and idempotent. Returns `left` itself if `right` adds nothing. */
   merge(left: State, right: State): State;
-  /** What a client is told that reads. */
+  /** The reply to a client's read. */
   reply(state: State | null): Body;
-  /** The state without the memory of what has been removed; null: nothing is left. The same object if there is none. */
+  /** Strips tombstones. Returns null if nothing remains, and the same object if there were none. */
   forget(state: State): State | null;
-  /** Change requests by type, each with the fields that it must have besides its key. */
+  /** The supported write request types, each with its required fields other than `key`. */
   readonly changes: ReadonlyMap<string, readonly string[]>;
 }
 
-/** The state with the higher stamp is the merge: last write wins. */
+/** Last-write-wins values: a merge keeps the state with the higher timestamp. */
 export interface StampedValues extends CommonValues {
   readonly kind: "stamped";
   stampOf(state: State): Stamp;
-  /** The state that a change request makes. */
+  /** The state that a write request produces. */
   write(stamp: Stamp, request: Body): State;
 }
 
-/** States that grow: a change is made to what the coordinator itself holds, and bears its name. */
+/** Values that merge by growing. The coordinator applies a change to its own state, under its own node ID. */
 export interface GrowingValues extends CommonValues {
   readonly kind: "growing";
-  /** Whether a coordinator must have seen what a quorum holds before it makes this change. */
+  /** Whether the coordinator must read from a quorum before applying this request. */
   mustSee(request: Body): boolean;
   /** @returns null for a request that is malformed. */
   change(state: State | null, request: Body, actor: Actor): Changed | null;
@@ -50,10 +50,10 @@ export interface GrowingValues extends CommonValues {
 
 export type Values = StampedValues | GrowingValues;
 
-/** Who makes a change. */
+/** The node that makes a change. */
 export interface Actor {
   readonly self: NodeId;
-  /** Later than `known`, and than all that this node has given; never given twice. */
+  /** A unique timestamp later than `known` and than all of this node's earlier timestamps. */
   timestampAfter(known: HybridTimestamp | null): HybridTimestamp;
 }
 
@@ -62,7 +62,7 @@ export interface Changed {
   readonly reply: Body;
 }
 
-/** What `state` is after learning of `other`: the same object if that was nothing new. */
+/** Merges `other` into `state`. Returns the same object if `other` adds nothing. */
 export function learned(values: Values, state: State | null, other: State): State {
   return state === null ? other : values.merge(state, other);
 }

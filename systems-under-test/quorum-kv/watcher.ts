@@ -2,23 +2,23 @@ import type { NodeId } from "../../harness/core/ids.ts";
 import type { Request } from "../../harness/node/program.ts";
 import type { Key, State } from "./values.ts";
 
-/** Looks on at what a node does that its promises are about. It must not change anything. */
+/** Observes the node events that invariants need. A watcher must not modify anything. */
 export interface Watcher {
-  /** The node holds this of a key from now on; null: it has forgotten the key. */
+  /** The node has stored a new state for a key, or deleted the key (null). */
   onPut(key: Key, state: State | null): void;
-  /** It keeps this for another node; null: nothing any more. */
+  /** The node has stored a hint for another node, or deleted it (null). */
   onHint(to: NodeId, key: Key, state: State | null): void;
-  /** It begins to do what a client has asked for. */
+  /** The node has started to coordinate a client request. */
   onBegun(request: Request, key: Key): void;
-  /** It tells a client that this is what a key holds. */
+  /** The node is returning this state for a read. */
   onRead(request: Request, key: Key, state: State | null): void;
-  /** It tells a client that this change is made. */
+  /** The node is acknowledging this write. */
   onAcknowledged(request: Request, key: Key, state: State): void;
-  /** It goes by other members from now on, and has prepared what it must hand over. */
+  /** The node has adopted a new member list and created the hints for the keys that it hands off. */
   onMembers(): void;
 }
 
-/** The place of a node's watcher; most have none. */
+/** Holds a node's watcher, which is null unless invariants are being checked. */
 export interface Watched {
   watcher: Watcher | null;
 }

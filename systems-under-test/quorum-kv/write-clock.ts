@@ -9,24 +9,24 @@ import {
 import type { Stamp } from "./stamps.ts";
 
 /**
- * The stamps of what this node writes. A hybrid clock here follows any other, however far ahead: whoever refused would
- * acknowledge writes that lose against older ones.
+ * Generates this node's write timestamps. The hybrid clock follows other clocks however far ahead they are. With a
+ * drift limit, the node would acknowledge writes that lose to older ones.
  */
 export class WriteClock {
   readonly #env: Env;
   readonly #boot: () => number;
-  /** The bug: what others say of the time is not heard. */
-  readonly #isDeaf: boolean;
+  /** For the bug `clock-not-merged`: other nodes' timestamps are ignored. */
+  readonly #ignoresPeers: boolean;
   #last: HybridTime = HYBRID_START;
   #count = 0;
 
-  constructor(env: Env, boot: () => number, isDeaf: boolean) {
+  constructor(env: Env, boot: () => number, ignoresPeers: boolean) {
     this.#env = env;
     this.#boot = boot;
-    this.#isDeaf = isDeaf;
+    this.#ignoresPeers = ignoresPeers;
   }
 
-  /** By the hybrid clock. */
+  /** A timestamp from the hybrid clock. */
   hybridStamp(): Stamp {
     const { wallMs, logical, node } = this.hybridTimestamp();
     return [wallMs, logical, node];
@@ -37,19 +37,19 @@ export class WriteClock {
     return { ...this.#last, node: this.#tag() };
   }
 
-  /** By the wall clock, right or wrong. */
+  /** A timestamp from the wall clock, which can be wrong. */
   wallStamp(): Stamp {
     return [this.#env.clock.realtime(), ++this.#count, this.#tag()];
   }
 
-  /** One more than the highest that a quorum knows. */
+  /** An ABD timestamp: one more than the highest that a quorum reported. */
   stampAfter(newest: Stamp | null): Stamp {
     return [(newest?.[0] ?? 0) + 1, ++this.#count, this.#tag()];
   }
 
-  /** The hybrid clock learns of a stamp that somebody gave. */
+  /** Advances the hybrid clock past another node's timestamp. */
   observe([wallMs, logical]: Stamp): void {
-    if (this.#isDeaf) return;
+    if (this.#ignoresPeers) return;
     const nowMs = this.#env.clock.realtime();
     const other = { wallMs, logical };
     this.#last = receive(this.#last, other, nowMs, Number.POSITIVE_INFINITY) ?? this.#last;

@@ -6,7 +6,7 @@ import type { QuorumBug } from "./bugs.ts";
 import type { Stamp } from "./stamps.ts";
 import { quorumKv } from "./system.ts";
 
-/** A node whose peers are played by the test. */
+/** Starts a single node. The test acts as its peers. */
 function startLoneNode(
   settings: Readonly<Record<string, string>>,
   bugs: readonly QuorumBug[] = [],
@@ -25,7 +25,7 @@ interface Copy {
   readonly state: { readonly stamp: Stamp };
 }
 
-/** The stamp in the copy for n2, and the id of its round. */
+/** The timestamp and the round ID of the write sent to n2. */
 function sentToN2(env: TestEnv): { readonly id: string; readonly stamp: Stamp } {
   const copies = env.takeSent("replicate").filter(({ to }) => to === "n2");
   const [copy] = copies.map(({ body }) => body as unknown as Copy);
@@ -35,7 +35,7 @@ function sentToN2(env: TestEnv): { readonly id: string; readonly stamp: Stamp } 
 
 const WRITE = { type: "write", key: "x", value: 1 };
 
-test("tutorial: a write goes to all homes and is answered when w of them have synced it", () => {
+test("tutorial: a write goes to all home nodes and is acknowledged when w have synced it", () => {
   const { env, node, request } = startLoneNode({});
   env.nowMs = 1_000;
   request(WRITE);
@@ -47,7 +47,7 @@ test("tutorial: a write goes to all homes and is answered when w of them have sy
   expect(env.replies.map(({ body }) => body)).toEqual([{ type: "write_ok" }]);
 });
 
-describe("lww-hlc: a replica has something newer, though it was written before", () => {
+describe("lww-hlc: an earlier write on a replica has a later timestamp", () => {
   const answerWithNewer = (bugs: readonly QuorumBug[]) => {
     const { env, node, request } = startLoneNode({}, bugs);
     env.nowMs = 1_000;
@@ -57,18 +57,18 @@ describe("lww-hlc: a replica has something newer, though it was written before",
     node.onMessage("n2", { type: "replicated", id, newest: [9_000, 3, "n3.1"] });
     return env;
   };
-  test("the write is sent again, with a stamp that is newer still", () => {
+  test("the write is resent with a later timestamp", () => {
     const env = answerWithNewer([]);
     expect(env.replies).toEqual([]);
     expect(sentToN2(env).stamp).toEqual([9_000, 5, "n1.1"]);
   });
-  test("clock-not-merged: it is acknowledged, and lost", () => {
+  test("clock-not-merged: the write is acknowledged and lost", () => {
     expect(answerWithNewer(["clock-not-merged"]).replies).toHaveLength(1);
   });
 });
 
 describe("abd", () => {
-  test("a write asks a quorum for its stamps first, and takes a higher one", () => {
+  test("a write reads a quorum's timestamps first and picks a higher one", () => {
     const { env, node, request } = startLoneNode({ conflict: "abd" });
     request(WRITE);
     const id = String(env.takeSent("fetch")[0]?.body.id);
@@ -77,7 +77,7 @@ describe("abd", () => {
     expect(sentToN2(env).stamp).toEqual([42, 1, "n1.1"]);
   });
 
-  /** n2 has a value that n1 itself does not know. */
+  /** n2 has a value that n1 lacks. */
   const readNewValue = (bugs: readonly QuorumBug[]) => {
     const { env, node, request } = startLoneNode({ conflict: "abd" }, bugs);
     request({ type: "read", key: "x" });
@@ -85,7 +85,7 @@ describe("abd", () => {
     node.onMessage("n2", { type: "fetched", id, state: { stamp: [1, 1, "n3.1"], value: 5 } });
     return { env, node };
   };
-  test("a read makes sure that a quorum has what it answers", () => {
+  test("a read writes its result back to a quorum before replying", () => {
     const { env, node } = readNewValue([]);
     expect(env.replies).toEqual([]);
     const { id } = sentToN2(env);
@@ -93,16 +93,16 @@ describe("abd", () => {
     node.onMessage("n2", { type: "replicated", id, newest: null });
     expect(env.replies.map(({ body }) => body)).toEqual([{ type: "read_ok", value: 5 }]);
   });
-  test("no-write-back: it answers at once", () => {
+  test("no-write-back: the read replies immediately", () => {
     expect(readNewValue(["no-write-back"]).env.replies).toHaveLength(1);
   });
-  test("first-reply-wins: it answers what came first", () => {
+  test("first-reply-wins: the read returns the first reply", () => {
     const { env } = readNewValue(["first-reply-wins"]);
     expect(env.replies.map(({ body }) => body.code)).toEqual([20]);
   });
 });
 
-test("no stamp is given twice, not even by a clock that was set back and a node that was restarted", () => {
+test("timestamps stay unique after a restart with the clock set back", () => {
   const { env, request } = startLoneNode({ conflict: "lww-wall" });
   env.nowMs = 1_000;
   request(WRITE);
@@ -118,7 +118,7 @@ test("no stamp is given twice, not even by a clock that was set back and a node 
   ]);
 });
 
-test("nothing is coordinated before the number of the start is durable", () => {
+test("no request is coordinated before the boot number is durable", () => {
   const env = new TestEnv("n1", ["n2", "n3"]);
   const node = quorumKv.nodes.create(env, { bugs: new Set(), settings: {} });
   node.onStart(new Map());
@@ -132,16 +132,16 @@ describe("dot-before-sync", () => {
     request({ ...WRITE, context: null });
     return env.takeSent("replicate").length;
   };
-  test("with it, a change leaves its coordinator before it is durable there", () => {
+  test("with the bug, a write is replicated before it is durable on the coordinator", () => {
     expect(sentBeforeSync(["dot-before-sync"])).toBe(2);
   });
-  test("without it, it does not", () => {
+  test("without the bug, replication waits for the sync", () => {
     expect(sentBeforeSync([])).toBe(0);
   });
 });
 
 describe("repair-writes-older", () => {
-  /** A repair that was sent before a newer write came. */
+  /** A repair that was sent before a newer write arrived. */
   const readAfterLateRepair = (bugs: readonly QuorumBug[]) => {
     const { env, node } = startLoneNode({ conflict: "abd" }, bugs);
     const state = (count: number) => ({ stamp: [count, 1, "n3.1"], value: count });
@@ -152,10 +152,10 @@ describe("repair-writes-older", () => {
     env.finishSyncs();
     return env.takeSent("fetched")[0]?.body.state;
   };
-  test("with it, the older value is written over the newer one", () => {
+  test("with the bug, the older value overwrites the newer one", () => {
     expect(readAfterLateRepair(["repair-writes-older"])).toMatchObject({ value: 1 });
   });
-  test("without it, the newer one stays", () => {
+  test("without the bug, the newer value is kept", () => {
     expect(readAfterLateRepair([])).toMatchObject({ value: 2 });
   });
 });
@@ -168,10 +168,10 @@ describe("ack-before-sync", () => {
     node.onMessage("n3", { type: "replicate", ...copy });
     return env.takeSent("replicated").length;
   };
-  test("with it, a replica acknowledges what it may forget", () => {
+  test("with the bug, a replica acknowledges an unsynced write", () => {
     expect(acknowledgedBeforeSync(["ack-before-sync"])).toBe(1);
   });
-  test("without it, it waits for its disk", () => {
+  test("without the bug, the replica waits for its sync", () => {
     expect(acknowledgedBeforeSync([])).toBe(0);
   });
 });

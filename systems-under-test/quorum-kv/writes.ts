@@ -9,14 +9,14 @@ import { spread } from "./spreading.ts";
 import { compareStamps, type Stamp } from "./stamps.ts";
 import type { GrowingValues, Key, StampedValues, State } from "./values.ts";
 
-/** A change under way. */
+/** A write in progress. */
 interface Change {
   readonly request: Request;
   readonly key: Key;
   readonly deadlineMs: number;
 }
 
-/** Changes that clients have asked this node for. */
+/** Coordinates client writes. */
 export class Writes {
   readonly #quorum: Quorum;
   readonly #parts: CoordinatorParts;
@@ -32,7 +32,8 @@ export class Writes {
     const deadlineMs = env.clock.monotonic() + settings.requestTimeoutMs;
     const change = { request, key, deadlineMs };
     if (values.kind === "stamped") this.#beginStamped(values, change);
-    else if (values.mustSee(request.body)) this.#look(change, () => this.#grow(values, change));
+    else if (values.mustSee(request.body))
+      this.#readFirst(change, () => this.#grow(values, change));
     else this.#grow(values, change);
   }
 
@@ -46,7 +47,7 @@ export class Writes {
         this.#stamp(values, change, clock.wallStamp());
         break;
       case "abd":
-        this.#look(change, (newest) =>
+        this.#readFirst(change, (newest) =>
           this.#stamp(
             values,
             change,
@@ -61,8 +62,8 @@ export class Writes {
     }
   }
 
-  /** Nobody has been told anything yet: a change that does not get beyond this has certainly not happened. */
-  #look(change: Change, then: (newest: State | null) => void): void {
+  /** Reads from a quorum before writing. Nothing has been written yet, so a failure here is definite. */
+  #readFirst(change: Change, then: (newest: State | null) => void): void {
     const { env, settings } = this.#quorum;
     gather(this.#quorum, this.#parts.fetches, {
       key: change.key,
@@ -74,18 +75,18 @@ export class Writes {
         then(newest);
       },
       onFailure: () =>
-        env.reply(change.request, errorReply(11, `${settings.r} replicas did not answer`)),
+        env.reply(change.request, errorReply(11, `fewer than ${settings.r} replicas responded`)),
     });
   }
 
   /**
-   * A write whose stamp is behind what a replica has would be lost though nothing later has been written: the clock of its
-   * coordinator is behind. It gets a later stamp. Where write quorums meet, stamps so follow real time.
+   * Writes with this timestamp. If a replica has a later one, the coordinator's clock is behind and the write would be
+   * lost, so it is retried with a later timestamp. If write quorums intersect, timestamps thus follow real time.
    */
   #stamp(values: StampedValues, change: Change, stamp: Stamp): void {
     const { bugs, clock, env, settings } = this.#quorum;
     const { body } = change.request;
-    this.#spread(change, values.write(stamp, body), {
+    this.#replicate(change, values.write(stamp, body), {
       reply: { type: `${body.type}_ok` },
       onNewer: (newest) => {
         if (settings.conflict !== "lww-hlc" || bugs.has("clock-not-merged")) return false;
@@ -100,8 +101,8 @@ export class Writes {
   }
 
   /**
-   * Makes the change to what this node itself holds, whether the key is at home here or not, and brings it to others only
-   * when it is durable: the name of a change is not given to a second one after a crash.
+   * Applies the change to this node's own state, even if it is not a home node of the key. The change is replicated
+   * only once it is durable, so that its dot cannot be reused after a crash.
    */
   #grow(values: GrowingValues, change: Change): void {
     const { bugs, clock, env, storage } = this.#quorum;
@@ -118,12 +119,12 @@ export class Writes {
       return;
     }
     storage.put(key, changed.state);
-    const onward = (): void => this.#spread(change, changed.state, { reply: changed.reply });
+    const onward = (): void => this.#replicate(change, changed.state, { reply: changed.reply });
     if (bugs.has("dot-before-sync")) onward();
     else storage.writes.whenDurable(onward);
   }
 
-  #spread(
+  #replicate(
     change: Change,
     state: State,
     { reply, onNewer }: { readonly reply: Body; readonly onNewer?: (newest: Stamp) => boolean },
@@ -147,7 +148,7 @@ export class Writes {
         onFailure: () =>
           env.reply(
             request,
-            errorReply(0, `${settings.w} replicas did not acknowledge it in time`),
+            errorReply(0, `fewer than ${settings.w} replicas acknowledged the write in time`),
           ),
       },
     );

@@ -6,8 +6,8 @@ import type { PeerMessageOf } from "./messages.ts";
 import type { Raft } from "./state.ts";
 
 /**
- * The follower's side of log replication: Raft paper, Figure 2, "AppendEntries RPC". `message.term` is this node's
- * term. Returns the index up to which the log now agrees with the leader's, or null when it does not.
+ * The follower's side of log replication (Raft paper, Figure 2, "AppendEntries RPC"). `message.term` must be the
+ * current term. Returns the index up to which the log now matches the leader's, or null if it rejects the entries.
  */
 export function acceptEntries(
   raft: Raft,
@@ -25,12 +25,12 @@ export function acceptEntries(
   if (bugs.has("truncate-on-append") && agreedIndex < log.lastIndex && entries.length > 0) {
     storage.truncateAfter(Math.max(agreedIndex, log.baseIndex));
   }
-  if (entries.length > 0) takeFresh(raft, entries);
+  if (entries.length > 0) appendNew(raft, entries);
   acknowledge(raft, leader, message, agreedIndex);
   return agreedIndex;
 }
 
-/** Says that the log does not hold the entry before the new ones, or, by a later term, that the sender leads no more. */
+/** Rejects a message because the log lacks the preceding entry or because the sender's term is stale. */
 export function rejectEntries(
   raft: Raft,
   leader: NodeId,
@@ -47,12 +47,12 @@ export function rejectEntries(
 }
 
 function holdsPrevious({ bugs, log }: Raft, prevIndex: number, prevTerm: number): boolean {
-  // The term that the snapshot was stored without compares equal to any.
+  // With this bug the snapshot's term is unknown, and it matches any term.
   if (bugs.has("snapshot-without-term") && prevIndex === log.baseIndex) return true;
   return log.holds(prevIndex, prevTerm);
 }
 
-function takeFresh(raft: Raft, entries: readonly Entry[]): void {
+function appendNew(raft: Raft, entries: readonly Entry[]): void {
   const { log, storage } = raft;
   const fresh = entries.filter((entry) => !log.holds(entry.index, entry.term));
   const first = fresh[0];
@@ -64,17 +64,17 @@ function takeFresh(raft: Raft, entries: readonly Entry[]): void {
 function truncateAfter({ env, log, state, storage }: Raft, index: number): void {
   assert(
     index >= state.commitIndex,
-    `told to forget entries after ${index}, but those up to ${state.commitIndex} are committed`,
+    `cannot truncate the log after entry ${index}: entries up to ${state.commitIndex} are committed`,
   );
   env.note("truncate", { after: index, dropped: log.lastIndex - index });
   storage.truncateAfter(index);
 }
 
 /**
- * Says what is durable, and no more. New entries are acknowledged after their sync. A heartbeat is answered at once,
- * for what was durable before it, so that reads need not wait for the disk.
+ * Acknowledges only durable entries. New entries are acknowledged after their sync. A heartbeat is acknowledged
+ * immediately, up to the durable index, so that reads do not wait for the disk.
  *
- * An answer belongs to the term in which the entries were taken: after a later leader cut them off, it would be a lie.
+ * The acknowledgment is dropped if the term changes first, because a later leader may have truncated the entries.
  */
 function acknowledge(
   raft: Raft,

@@ -3,7 +3,7 @@ import { RAFT_ADMINISTRATION } from "./administration.ts";
 import { initialConfiguration } from "./configuration.ts";
 import { startLoneNode } from "./testing/lone-node.ts";
 
-test("tutorial: the members of the start, in the order of their numbers, are those that nodes go by", () => {
+test("tutorial: the initial members, in numeric order, match the nodes' own configuration", () => {
   const nodes = ["n10", "n2", "n1", "n3"];
   const { membersAtStart } = RAFT_ADMINISTRATION;
   expect(membersAtStart(nodes, { "initial-members": "3" })).toEqual(["n1", "n2", "n3"]);
@@ -13,7 +13,7 @@ test("tutorial: the members of the start, in the order of their numbers, are tho
   expect(membersAtStart(nodes, {})).toEqual(["n1", "n2", "n3", "n10"]);
 });
 
-test("a node's view tells its members, and every set of which it needs a majority", () => {
+test("a node's view lists its members and every set in which it needs a majority", () => {
   const { node } = startLoneNode();
   const members = ["n1", "n2", "n3", "n4", "n5"];
   expect(RAFT_ADMINISTRATION.membersIn(node.inspect())).toEqual(members);

@@ -10,7 +10,7 @@ const viewSchema = z.object({
   wantedMembers: nodesSchema.nullable(),
 });
 
-/** How a running cluster is told who votes and who leads. */
+/** The admin operations of raft-kv: membership changes and leadership transfers. */
 export const RAFT_ADMINISTRATION: Administration = {
   membersAtStart: (nodes, settings) =>
     initialConfiguration(nodes, RAFT_SETTINGS.read(settings).initialMembers).voters,

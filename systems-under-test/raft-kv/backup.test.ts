@@ -10,7 +10,7 @@ function logOf(terms: readonly number[]): Log {
   return log;
 }
 
-/** Where a leader arrives that asks with its whole log first, and how often it was rejected. */
+/** The index that a leader reaches by backtracking from the end of its log, and the number of rejections. */
 function backUp(leader: Log, follower: Log, next: (prevIndex: number) => number) {
   let prevIndex = leader.lastIndex;
   let rejections = 0;
@@ -48,8 +48,8 @@ test.each(FIGURE_7)("tutorial: Figure 7 ($name) is found in $rejections rejectio
 });
 
 /**
- * Two logs as Raft makes them: a common part, then terms of their own. No term was led twice, so after the common part
- * a term is in one log only, unless it is the last common one, which goes on in one of them.
+ * Two logs that Raft could produce: a common prefix, then different terms. Each term has one leader, so a term after
+ * the prefix appears in only one log. The last common term can continue in one of them.
  */
 const twoLogs = fc
   .record({
@@ -70,7 +70,7 @@ const twoLogs = fc
     return { leader: [...start, ...tail(true)], follower: [...start, ...tail(false)] };
   });
 
-test("fast back-up arrives where going back one by one does, and never later", () => {
+test("fast backtracking reaches the same index as stepping back one entry at a time, and is never slower", () => {
   fc.assert(
     fc.property(twoLogs, ({ leader, follower }) => {
       const quick = fast(logOf(leader), logOf(follower));
@@ -82,7 +82,7 @@ test("fast back-up arrives where going back one by one does, and never later", (
   );
 });
 
-test("it needs at most one rejection for each term that only one of them has", () => {
+test("backtracking needs at most one rejection per term that only one log has", () => {
   fc.assert(
     fc.property(twoLogs, ({ leader, follower }) => {
       const terms = new Set([...leader, ...follower]).size;

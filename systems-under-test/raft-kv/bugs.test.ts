@@ -23,7 +23,7 @@ function startCluster(bugs: readonly RaftBug[], settings: Readonly<Record<string
 }
 
 describe("stale-read", () => {
-  /** The old leader is cut off, the others elect another and write x = 2: what does the old one say? */
+  /** The old leader is partitioned, and a new leader writes x = 2. Returns the old leader's reply to a read. */
   const readFromOldLeader = (bugs: readonly RaftBug[]) => {
     const { cluster, ask, elect, leader, others } = startCluster(bugs);
     cluster.partition([leader], others);
@@ -31,16 +31,16 @@ describe("stale-read", () => {
     expect(ask(next, { type: "write", key: "x", value: 2 })?.type).toBe("write_ok");
     return ask(leader, { type: "read", key: "x" });
   };
-  test("with it, an old leader answers what is no longer true", () => {
+  test("with the bug, a deposed leader returns a stale value", () => {
     expect(readFromOldLeader(["stale-read"])).toMatchObject({ type: "read_ok", value: 1 });
   });
-  test("without it, it knows better than to answer", () => {
+  test("without the bug, it does not return a value", () => {
     expect(readFromOldLeader([])).toMatchObject({ type: "error", code: 11 });
   });
 });
 
 describe("ack-before-commit", () => {
-  /** A leader that was just cut off is asked to write x = 2; then the others elect one that never heard of it. */
+  /** A just-partitioned leader is asked to write x = 2. The others then elect a leader that lacks the write. */
   const writeToCutOffLeader = (bugs: readonly RaftBug[]) => {
     const { cluster, ask, elect, leader, others } = startCluster(bugs);
     cluster.partition([leader], others);
@@ -48,18 +48,18 @@ describe("ack-before-commit", () => {
     const read = ask(elect(others), { type: "read", key: "x" });
     return { acknowledged: write?.type === "write_ok", read };
   };
-  test("with it, an acknowledged write is lost", () => {
+  test("with the bug, an acknowledged write is lost", () => {
     const { acknowledged, read } = writeToCutOffLeader(["ack-before-commit"]);
     expect(acknowledged).toBe(true);
     expect(read).toMatchObject({ value: 1 });
   });
-  test("without it, the write is not acknowledged", () => {
+  test("without the bug, the write is not acknowledged", () => {
     expect(writeToCutOffLeader([]).acknowledged).toBe(false);
   });
 });
 
 describe("forget-vote", () => {
-  /** A node votes for n2, crashes, comes back and is asked by n3 in the same term. */
+  /** A node votes for n2, crashes, restarts, and gets a vote request from n3 in the same term. */
   const votesInOneTerm = (bugs: readonly RaftBug[]) => {
     const vote = { type: "request_vote", term: 3, lastIndex: 0, lastTerm: 0 };
     const first = startLoneNode({ bugs });
@@ -70,10 +70,10 @@ describe("forget-vote", () => {
     second.env.finishSyncs();
     return [...first.env.sent, ...second.env.sent].filter(({ body }) => body.granted).length;
   };
-  test("with it, a node votes twice in one term", () => {
+  test("with the bug, a node votes twice in one term", () => {
     expect(votesInOneTerm(["forget-vote"])).toBe(2);
   });
-  test("without it, it votes once", () => {
+  test("without the bug, it votes once", () => {
     expect(votesInOneTerm([])).toBe(1);
   });
 });
@@ -87,10 +87,10 @@ describe("ack-before-sync", () => {
     for (const node of cluster.nodes) cluster.restart(node);
     return ask(elect(cluster.nodes), { type: "read", key: "x" });
   };
-  test("with it, an acknowledged write is lost", () => {
+  test("with the bug, an acknowledged write is lost", () => {
     expect(readAfterKillingAll(["ack-before-sync"])).toMatchObject({ value: 1 });
   });
-  test("without it, the write is there", () => {
+  test("without the bug, the write survives", () => {
     expect(readAfterKillingAll([])).toMatchObject({ value: 2 });
   });
 });
@@ -110,18 +110,18 @@ describe("commit-older-term", () => {
     elect(s5);
     return [invariants.observe("n1", s1.node), invariants.observe("n5", s5.node)];
   };
-  test("with it, a later leader does not hold what was committed", () => {
+  test("with the bug, a later leader lacks a committed entry", () => {
     const [first, second] = figure8(["commit-older-term"]);
     expect(first).toBeNull();
     expect(second).toMatch(/^leader-completeness: n5 leads term 5 without entry 2 of term 2/);
   });
-  test("without it, nothing was committed", () => {
+  test("without the bug, nothing was committed", () => {
     expect(figure8([])).toEqual([null, null]);
   });
 });
 
 describe("lease-over-transfer", () => {
-  /** The leader tells another node to take over and hears nothing more. It is asked before its lease would end. */
+  /** The leader starts a leadership transfer and is then isolated. It gets a read before its lease would expire. */
   const readFromOldLeader = (bugs: readonly RaftBug[]) => {
     const { cluster, ask, leader, others } = startCluster(bugs, { "lease-reads": "true" });
     const [to = "none"] = others;
@@ -131,10 +131,10 @@ describe("lease-over-transfer", () => {
     expect(ask(to, { type: "write", key: "x", value: 2 })?.type).toBe("write_ok");
     return ask(leader, { type: "read", key: "x" }, 50);
   };
-  test("with it, the old leader answers what is no longer true", () => {
+  test("with the bug, the old leader returns a stale value", () => {
     expect(readFromOldLeader(["lease-over-transfer"])).toMatchObject({ value: 1 });
   });
-  test("without it, it waits for answers that do not come", () => {
+  test("without the bug, it waits for a majority and does not reply", () => {
     expect(readFromOldLeader([])).toBeNull();
   });
 });

@@ -4,7 +4,7 @@ import { LOG_BUGS } from "./bugs/log.ts";
 import { MEMBERSHIP_BUGS } from "./bugs/membership.ts";
 import { SNAPSHOT_BUGS } from "./bugs/snapshots.ts";
 
-/** The mistakes that can be switched on. Where each one is guarded, its name stands in an `if`. */
+/** The planted bugs of raft-kv. Search for a bug's name to find the code that it changes. */
 export const RAFT_BUGS = [
   ...ANSWER_BUGS,
   ...ELECTION_BUGS,

@@ -14,13 +14,13 @@ interface Parts {
   readonly reads: Reads;
   readonly membership: Membership;
   readonly handover: Handover;
-  /** A change is durable here. */
+  /** Called when a new entry is durable on this node. */
   readonly onProgress: () => void;
 }
 
-type DemandOnLeader = Exclude<Demand, { kind: "refused" | "members" }>;
+type LeaderRequest = Exclude<Demand, { kind: "refused" | "members" }>;
 
-/** What clients ask of this node. */
+/** Handles client requests. */
 export class Clients {
   readonly #raft: Raft;
   readonly #parts: Parts;
@@ -32,10 +32,10 @@ export class Clients {
 
   onRequest(request: Request): void {
     const { env, log, state } = this.#raft;
-    const demand = parseRequest(request);
-    if (demand.kind === "refused") {
-      env.reply(request, demand.reply);
-    } else if (demand.kind === "members") {
+    const parsed = parseRequest(request);
+    if (parsed.kind === "refused") {
+      env.reply(request, parsed.reply);
+    } else if (parsed.kind === "members") {
       const { next, voters } = log.configuration;
       const { leader } = state;
       env.reply(request, { type: "raft.members_ok", members: voters, next, leader });
@@ -44,27 +44,27 @@ export class Clients {
     } else if (!state.leadership) {
       env.reply(request, this.#notLeader());
     } else {
-      this.#serve(request, demand);
+      this.#serve(request, parsed);
     }
   }
 
-  #serve(request: Request, demand: DemandOnLeader): void {
+  #serve(request: Request, parsed: LeaderRequest): void {
     const { handover, membership, reads } = this.#parts;
-    switch (demand.kind) {
+    switch (parsed.kind) {
       case "read":
-        reads.add(request, demand.key);
+        reads.add(request, parsed.key);
         break;
       case "change":
-        this.#propose(request, demand.command);
+        this.#propose(request, parsed.command);
         break;
       case "change-members":
-        membership.begin(request, demand);
+        membership.begin(request, parsed);
         break;
       case "transfer":
-        handover.begin(request, demand.to);
+        handover.begin(request, parsed.to);
         break;
       default:
-        assertNever(demand);
+        assertNever(parsed);
     }
   }
 
@@ -72,7 +72,7 @@ export class Clients {
     const { bugs, env, log, state, storage } = this.#raft;
     const { handover, onProgress, pending } = this.#parts;
     if (handover.underWay) {
-      const text = "leadership is being handed to another node";
+      const text = "a leadership transfer is in progress";
       env.reply(request, { type: "error", code: 11, text });
       return;
     }
@@ -89,7 +89,7 @@ export class Clients {
   #notLeader(): Body {
     const { self } = this.#raft.env;
     const { leader } = this.#raft.state;
-    const text = leader ? `${self} is not the leader, ${leader} is` : `${self} knows no leader`;
+    const text = leader ? `${self} is not the leader, ${leader} is` : `${self} has no leader`;
     return { type: "error", code: 11, text, ...(leader ? { leader } : {}) };
   }
 }

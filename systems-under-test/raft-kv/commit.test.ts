@@ -18,7 +18,7 @@ test("tutorial: an entry is committed when a majority holds it, the leader's own
   expect(lone.env.replies.map(({ body }) => body)).toEqual([{ type: "write_ok" }]);
 });
 
-test("followers may make a majority before the leader's own disk is done", () => {
+test("followers can form a majority before the leader's own sync completes", () => {
   const lone = startLoneNode();
   elect(lone);
   lone.node.onRequest({ client: "c1", id: 1, body: { type: "write", key: "x", value: 1 } });

@@ -8,15 +8,15 @@ import type { Leadership } from "./leadership.ts";
 import type { Snapshot } from "./snapshot.ts";
 import { configurationOf, type Raft } from "./state.ts";
 
-/** Called for each committed entry in order, with what the state machine answers. */
+/** Called for each committed entry in order, with the state machine's reply. */
 export type OnApplied = (entry: Entry, reply: Body | null) => void;
 
-/** Moves the commit index on and applies what it passes. */
+/** Advances the commit index and applies the committed entries. */
 export class Commit {
   readonly #raft: Raft;
   readonly #machine: KeyValueStore;
   readonly #onApplied: OnApplied;
-  /** Where the log ended when the node started. */
+  /** The last log index when the node started. */
   #recoveredIndex = 0;
 
   constructor(raft: Raft, machine: KeyValueStore, onApplied: OnApplied) {
@@ -30,14 +30,14 @@ export class Commit {
     return this.#machine.changeCount;
   }
 
-  /** Begins with what the disk held. */
+  /** Restores the snapshot that was recovered from disk. */
   start(): void {
     const { log, storage } = this.#raft;
     this.#recoveredIndex = log.lastIndex;
     if (storage.snapshot) this.restore(storage.snapshot);
   }
 
-  /** Takes the state of a snapshot, unless this node has gone further. */
+  /** Restores a snapshot, unless this node has already committed that far. */
   restore(snapshot: Snapshot): void {
     const { state } = this.#raft;
     if (snapshot.lastIndex <= state.commitIndex) return;
@@ -47,9 +47,9 @@ export class Commit {
   }
 
   /**
-   * A leader commits what a majority holds durably, but counts only entries of its own term; earlier ones are
-   * committed with them. Raft paper, section 5.4.2 and Figure 8: an entry of an earlier term may be on a majority and
-   * still be overwritten by a leader that was elected with a later last term.
+   * A leader commits an entry of its own term once it is durable on a majority, and earlier entries commit with it. An
+   * entry of an earlier term can be on a majority and still be overwritten by a leader with a later last term (Raft
+   * paper, section 5.4.2 and Figure 8).
    */
   advanceAsLeader(): void {
     const { bugs, log, state } = this.#raft;
@@ -59,7 +59,7 @@ export class Commit {
     if (log.termAt(index) === state.term || bugs.has("commit-older-term")) this.#advanceTo(index);
   }
 
-  /** A follower commits what the leader did, as far as its log is known to agree. */
+  /** A follower adopts the leader's commit index, as far as its own log is known to match. */
   advanceAsFollower(leaderCommitIndex: number, agreedIndex: number): void {
     const { bugs, log, state } = this.#raft;
     const limit = bugs.has("commit-beyond-agreed") ? log.lastIndex : agreedIndex;
@@ -84,7 +84,7 @@ export class Commit {
     const { log, state } = this.#raft;
     assert(
       index > state.commitIndex,
-      () => `commit index ${state.commitIndex} would fall to ${index}`,
+      () => `commit index ${state.commitIndex} would not advance with ${index}`,
     );
     assert(
       index <= log.lastIndex,

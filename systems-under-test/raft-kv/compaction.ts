@@ -2,8 +2,8 @@ import type { KeyValueStore } from "../building-blocks/key-value/key-value-store
 import type { Raft } from "./state.ts";
 
 /**
- * Takes a snapshot when enough was applied since the last one, and has the log begin after it: Raft paper, section 7.
- * Memory and disk then grow with the state, not with its history.
+ * Takes a snapshot and compacts the log once enough entries have been applied (Raft paper, section 7). Memory and disk
+ * use then grow with the state, not with its history.
  */
 export function compactWhenDue(raft: Raft, machine: KeyValueStore): void {
   const { bugs, env, log, settings, state, storage } = raft;

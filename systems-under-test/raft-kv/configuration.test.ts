@@ -8,7 +8,7 @@ import {
   reachedByQuorum,
 } from "./configuration.ts";
 
-test("tutorial: a joint configuration needs a majority of the old and one of the new", () => {
+test("tutorial: a joint configuration needs majorities of both the old and the new voters", () => {
   const joint = { voters: ["n1", "n2", "n3"], next: ["n3", "n4", "n5"] };
   const agreed = (...nodes: readonly string[]) => hasQuorum(joint, (node) => nodes.includes(node));
   expect(agreed("n1", "n2", "n3")).toBe(false);
@@ -18,13 +18,13 @@ test("tutorial: a joint configuration needs a majority of the old and one of the
   expect(isVoter({ voters: joint.voters, next: null }, "n5")).toBe(false);
 });
 
-test("the initial members are the first nodes by number, whoever asks", () => {
+test("the initial members are the first nodes in numeric order, on every node", () => {
   const nodes = ["n10", "n2", "n1"];
   expect(initialConfiguration(nodes, 2).voters).toEqual(["n1", "n2"]);
   expect(initialConfiguration(nodes, null).voters).toEqual(["n1", "n2", "n10"]);
 });
 
-test("what a majority reaches is what counting says", () => {
+test("the value that a majority reaches agrees with counting", () => {
   fc.assert(
     fc.property(fc.array(fc.nat(9), { minLength: 1, maxLength: 9 }), (values) => {
       let simple = 0;
@@ -37,7 +37,7 @@ test("what a majority reaches is what counting says", () => {
   );
 });
 
-test("what both majorities reach is the lesser of the two", () => {
+test("a joint configuration reaches the lower of its two majorities' values", () => {
   const numbers = new Map([
     ["n1", 5],
     ["n2", 5],

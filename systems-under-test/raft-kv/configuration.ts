@@ -2,15 +2,15 @@ import { assert } from "../../harness/core/assert.ts";
 import type { NodeId } from "../../harness/core/ids.ts";
 
 /**
- * Who votes. While `next` is set, every decision needs a majority of `voters` and one of `next`: joint consensus (Raft
- * paper, section 6; dissertation, section 4.3).
+ * The voting members. While `next` is set, every decision needs majorities of both `voters` and `next`: joint consensus
+ * (Raft paper, section 6; dissertation, section 4.3).
  */
 export interface Configuration {
   readonly voters: readonly NodeId[];
   readonly next: readonly NodeId[] | null;
 }
 
-/** The configuration of a cluster whose log is empty: the first `count` nodes, n10 after n9. All nodes agree on it. */
+/** The configuration for an empty log: the first `count` nodes in numeric order. It is the same on all nodes. */
 export function initialConfiguration(
   nodes: readonly NodeId[],
   count: number | null,
@@ -23,12 +23,12 @@ export function isVoter({ voters, next }: Configuration, node: NodeId): boolean 
   return voters.includes(node) || (next?.includes(node) ?? false);
 }
 
-/** Whether `agree` holds for majorities. */
+/** Whether `agree` holds for a quorum: a majority of `voters` and, in joint consensus, of `next`. */
 export function hasQuorum(configuration: Configuration, agree: (node: NodeId) => boolean): boolean {
   return reachedByQuorum(configuration, (node) => (agree(node) ? 1 : 0)) === 1;
 }
 
-/** The largest number that majorities reach. */
+/** The largest number that a quorum has reached. */
 export function reachedByQuorum(
   { voters, next }: Configuration,
   numberOf: (node: NodeId) => number,
@@ -37,7 +37,7 @@ export function reachedByQuorum(
   return next ? Math.min(reached, majorityReaches(next, numberOf)) : reached;
 }
 
-/** Leaders ask this after every answer of a follower: one list serves for all. */
+/** A reused buffer, because leaders compute this after every follower response. */
 const numbers: number[] = [];
 
 function majorityReaches(nodes: readonly NodeId[], numberOf: (node: NodeId) => number): number {
@@ -58,7 +58,7 @@ export function reachedBy(count: number, values: readonly number[]): number {
     if (reached !== null && value <= reached) continue;
     if (countReaching(value, values) >= count) reached = value;
   }
-  assert(reached !== null, () => `${values.length} values, none of which ${count} reach`);
+  assert(reached !== null, () => `need at least ${count} values, got ${values.length}`);
   return reached;
 }
 

@@ -10,8 +10,8 @@ interface Committed {
   readonly by: NodeId;
 }
 
-/** What was looked at of a node when it was last found to be harmless. */
-interface Harmless {
+/** A node's state when it last passed the check. */
+interface CheckedState {
   readonly program: RaftNode;
   readonly committed: Committed;
   readonly lastIndex: number;
@@ -20,12 +20,11 @@ interface Harmless {
 }
 
 /**
- * Nobody who lacks a committed entry could win an election now: Leader Completeness (Raft paper, Figure 3), before the
- * election. Each state that a correct cluster reaches may be followed by one in which all nodes stop but those that
- * would vote for this one; so it must hold at all times, and what breaks it is seen at once instead of in the rare run in
- * which just those nodes go on.
+ * Checks that no node lacking a committed entry could win an election now. This is Leader Completeness (Raft paper,
+ * Figure 3), checked before the election. At any moment, all nodes except a candidate's supporters could stop, so the
+ * property must always hold. The check finds a violation at once, not only in the rare run where that happens.
  *
- * Of a node that is down, the log that it had in memory is taken: what it still holds is no more than that.
+ * For a node that is down, the check uses its last in-memory log, which includes everything on its disk.
  */
 export function createElectability(): RaftInvariants {
   const electability = new Electability();
@@ -34,34 +33,34 @@ export function createElectability(): RaftInvariants {
 
 class Electability {
   readonly #programs = new Map<NodeId, RaftNode>();
-  readonly #harmless = new Map<NodeId, Harmless>();
+  readonly #checked = new Map<NodeId, CheckedState>();
   #committed: Committed = { index: 0, term: 0, by: "none" };
 
-  /** Only of a node that has just done something is it known that it is up. */
+  /** Checks only the node that just handled an event, because no other node is known to be up. */
   observe(node: NodeId, program: RaftNode): string | null {
     this.#programs.set(node, program);
     const { commitIndex } = program.state;
     if (commitIndex > this.#committed.index)
       this.#committed = { index: commitIndex, term: program.log.termAt(commitIndex), by: node };
-    if (this.#isKnown(node, program)) return null;
+    if (this.#isUnchanged(node, program)) return null;
     const supporters = this.#supportersOf(node, program);
     if (supporters) {
       const { by, index, term } = this.#committed;
       const entry = `entry ${index} of term ${term}`;
       const lack =
         by === node
-          ? `no longer has ${entry} that it has committed itself`
-          : `lacks ${entry} that ${by} has committed`;
-      return `unsafe-election: ${node}, which ${lack}, could be elected by ${supporters.join(" ")}`;
+          ? `has lost ${entry}, which it committed itself`
+          : `lacks ${entry}, which ${by} committed`;
+      return `unsafe-election: ${node} ${lack}, but could be elected by ${supporters.join(" ")}`;
     }
     const { configurationIndex, lastIndex, lastTerm } = program.log;
     const committed = this.#committed;
-    this.#harmless.set(node, { program, committed, lastIndex, lastTerm, configurationIndex });
+    this.#checked.set(node, { program, committed, lastIndex, lastTerm, configurationIndex });
     return null;
   }
 
-  #isKnown(node: NodeId, program: RaftNode): boolean {
-    const last = this.#harmless.get(node);
+  #isUnchanged(node: NodeId, program: RaftNode): boolean {
+    const last = this.#checked.get(node);
     const { log } = program;
     return (
       last?.program === program &&
@@ -72,7 +71,7 @@ class Electability {
     );
   }
 
-  /** Who would vote for a node that must not be elected; null: it has all it needs, or too few would. */
+  /** The quorum that would elect this node although it lacks a committed entry, or null if there is none. */
   #supportersOf(node: NodeId, { log }: RaftNode): readonly NodeId[] | null {
     const { configuration } = log;
     if (holds(log, this.#committed) || !isVoter(configuration, node)) return null;

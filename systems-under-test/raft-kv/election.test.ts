@@ -10,7 +10,7 @@ const requestVote = (term: number, lastIndex = 0, lastTerm = 0): Body => ({
 });
 const preVote = (term: number): Body => ({ ...requestVote(term), type: "pre_vote" });
 
-test("tutorial: asked around, then voted for, then leading", () => {
+test("tutorial: a node wins a pre-vote, then a vote, and becomes leader", () => {
   const lone = startLoneNode();
   const { env, node } = lone;
   node.onTimer("election");
@@ -22,7 +22,7 @@ test("tutorial: asked around, then voted for, then leading", () => {
   expect(body?.entries).toEqual([{ index: 1, term: 1, command: { op: "noop" } }]);
 });
 
-test("a vote is asked for only when the own vote is durable", () => {
+test("a candidate requests votes only after its own vote is durable", () => {
   const { env, node } = startLoneNode();
   node.onTimer("election");
   for (const voter of ["n2", "n3"]) {
@@ -34,7 +34,7 @@ test("a vote is asked for only when the own vote is durable", () => {
   expect(env.takeSent("request_vote")).toHaveLength(4);
 });
 
-test("a vote is given only when it is durable, once a term, and never twice", () => {
+test("a vote is granted only once it is durable, and to one candidate per term", () => {
   const { env, node } = startLoneNode();
   node.onMessage("n2", requestVote(3));
   expect(env.takeSent("request_vote_reply")).toEqual([]);
@@ -56,7 +56,7 @@ test("a vote is given only when it is durable, once a term, and never twice", ()
   ]);
 });
 
-test("a vote that a later term overtook while it was written is not given", () => {
+test("a vote is not sent if a later term starts during its sync", () => {
   const { env, node } = startLoneNode();
   node.onMessage("n2", requestVote(3));
   node.onMessage("n3", requestVote(4));
@@ -64,14 +64,14 @@ test("a vote that a later term overtook while it was written is not given", () =
   expect(env.takeSent("request_vote_reply").map(({ to }) => to)).toEqual(["n3"]);
 });
 
-test("a log that is behind gets no vote, but teaches its term", () => {
+test("a candidate with a stale log gets no vote, but its term is adopted", () => {
   const { env, node } = startLoneNode({ terms: [1, 2] });
   node.onMessage("n2", requestVote(7, 9, 1));
   env.finishSyncs();
   expect(env.takeSent("request_vote_reply")[0]?.body).toMatchObject({ term: 7, granted: false });
 });
 
-test("a pre-vote changes nothing and is refused while a leader is heard of", () => {
+test("a pre-vote changes no state and is refused while the leader is alive", () => {
   const { env, node } = startLoneNode();
   const before = node.inspect();
   node.onMessage("n2", preVote(5));
@@ -85,7 +85,7 @@ test("a pre-vote changes nothing and is refused while a leader is heard of", () 
   expect(env.takeSent("pre_vote_reply")[0]?.body).toMatchObject({ granted: true });
 });
 
-test("a candidate cannot depose a leader that is well", () => {
+test("a candidate cannot depose a healthy leader", () => {
   const { env, node } = startLoneNode();
   node.onMessage("n3", appendEntries(1, { index: 0, term: 0 }, []));
   node.onMessage("n2", requestVote(9));
@@ -94,7 +94,7 @@ test("a candidate cannot depose a leader that is well", () => {
   expect(node.inspect()).toMatchObject({ term: 1, leaderHint: "n3" });
 });
 
-test("a leader that no majority answers steps down; one that is answered stays", () => {
+test("a leader steps down only if a majority stops responding", () => {
   const lone = startLoneNode();
   const { env, node } = lone;
   elect(lone);
@@ -110,7 +110,7 @@ test("a leader that no majority answers steps down; one that is answered stays",
   expect(node.inspect()).toMatchObject({ role: "follower", leader: false, term: 1 });
 });
 
-test("an old leader learns of the new term from the answer to its heartbeat", () => {
+test("an old leader learns of the new term from a heartbeat response", () => {
   const lone = startLoneNode();
   const { env, node } = lone;
   elect(lone);

@@ -6,17 +6,16 @@ import { configurationOf, type Raft } from "./state.ts";
 export const ELECTION_TIMER = "election";
 
 /**
- * Leader election: Raft paper, section 5.2 and 5.4.1, with pre-vote (dissertation, section 9.6) and leader stickiness
- * (section 4.2.3), so that a node that comes back from a partition, or was removed, does not depose a leader that is
- * well.
+ * Leader election (Raft paper, sections 5.2 and 5.4.1). Pre-vote (dissertation, section 9.6) and leader stickiness
+ * (section 4.2.3) keep a node that returns from a partition, or was removed, from deposing a healthy leader.
  *
- * Nodes outside of the configuration vote when they are asked, but do not stand for election (section 4.2.2).
+ * Nodes outside the configuration vote when asked, but do not become candidates (section 4.2.2).
  */
 export class Election {
   readonly #raft: Raft;
   readonly #onElected: () => void;
   readonly #granted = new Set<NodeId>();
-  #answers = 0;
+  #voteCount = 0;
   #heardFromLeaderAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(raft: Raft, onElected: () => void) {
@@ -25,8 +24,8 @@ export class Election {
   }
 
   /**
-   * The node begins, perhaps not for the first time. Where leaders trust leases, it may have promised one to wait and
-   * forgotten it in a crash: so it waits.
+   * Starts the election timer. With lease reads, the node first refuses votes for one timeout, because it may have
+   * granted a lease before a crash.
    */
   start(): void {
     const { env, settings } = this.#raft;
@@ -40,36 +39,36 @@ export class Election {
     env.setTimer(ELECTION_TIMER, env.random.between(shortestMs, 2 * shortestMs));
   }
 
-  /** A message of the leader of this term arrived. */
+  /** Called for each message from the current term's leader. */
   onLeaderSeen(): void {
     this.#heardFromLeaderAtMs = this.#raft.env.clock.monotonic();
     this.restartTimer();
   }
 
-  /** Whether this node leads, or heard from a leader so recently that nobody should try to depose it. */
+  /** Whether this node is the leader or has heard from one within the minimum election timeout. */
   leaderIsAlive(): boolean {
     const { env, settings, state } = this.#raft;
     if (state.role === "leader") return true;
     return env.clock.monotonic() - this.#heardFromLeaderAtMs < settings.electionTimeoutMs;
   }
 
-  /** No leader was heard of for an election timeout: ask around before disturbing anybody. */
+  /** On an election timeout, starts a pre-vote, which does not disrupt the current leader. */
   onTimeout(): void {
     const { env, state } = this.#raft;
     this.restartTimer();
     state.leader = null;
-    if (!this.#mayStand()) {
+    if (!this.#canCampaign()) {
       state.role = "follower";
       return;
     }
     state.role = "pre-candidate";
     env.note("pre-candidate", { term: state.term });
-    this.#ask("pre_vote", state.term + 1, false);
+    this.#requestVotes("pre_vote", state.term + 1, false);
   }
 
-  /** The leader makes way for this node. */
+  /** The leader is transferring leadership to this node. */
   onTimeoutNow(): void {
-    if (this.#raft.state.role === "follower" && this.#mayStand()) this.#campaign(true);
+    if (this.#raft.state.role === "follower" && this.#canCampaign()) this.#campaign(true);
   }
 
   onPreVote(from: NodeId, message: PeerMessageOf<"pre_vote">): void {
@@ -85,7 +84,7 @@ export class Election {
     if (message.proposedTerm === state.term + 1) this.#count(from);
   }
 
-  /** `message.term` is this node's term, or was just adopted. */
+  /** `message.term` must be this node's current term. */
   onRequestVote(from: NodeId, message: PeerMessageOf<"request_vote">): void {
     const { bugs, env, state, storage } = this.#raft;
     const { term } = state;
@@ -111,10 +110,10 @@ export class Election {
   }
 
   /**
-   * Voters stand for election. So does a node that is none any more by a configuration of which it doesn't know that it
-   * is committed: its log may be ahead of those of all voters, who then cannot win without it (dissertation, 4.2.2).
+   * Voters can become candidates. So can a node whose removal is not known to be committed, because its log may be
+   * ahead of all voters' logs, and then no other node could win (dissertation, section 4.2.2).
    */
-  #mayStand(): boolean {
+  #canCampaign(): boolean {
     const { env, log, state } = this.#raft;
     if (isVoter(configurationOf(this.#raft), env.self)) return true;
     return isVoter(log.configurationAt(state.commitIndex), env.self);
@@ -125,7 +124,7 @@ export class Election {
     return bugs.has("vote-without-log-check") || log.admits(lastIndex, lastTerm);
   }
 
-  /** `transfer`: at the leader's own wish. */
+  /** @param transfer whether the leader requested this election. */
   #campaign(transfer: boolean): void {
     const { env, state, storage } = this.#raft;
     state.role = "candidate";
@@ -138,17 +137,17 @@ export class Election {
     this.restartTimer();
     storage.whenDurable(() => {
       if (state.role !== "candidate" || state.term !== term) return;
-      this.#ask("request_vote", term, transfer);
+      this.#requestVotes("request_vote", term, transfer);
     });
   }
 
-  /** Begins a ballot: this node is for itself, all others are asked. */
-  #ask(type: "pre_vote" | "request_vote", term: number, transfer: boolean): void {
+  /** Starts a pre-vote or a vote: requests votes from all other voters and counts this node's own. */
+  #requestVotes(type: "pre_vote" | "request_vote", term: number, transfer: boolean): void {
     const { env, log } = this.#raft;
     const configuration = configurationOf(this.#raft);
     const question = { type, term, lastIndex: log.lastIndex, lastTerm: log.lastTerm };
     this.#granted.clear();
-    this.#answers = 0;
+    this.#voteCount = 0;
     for (const peer of env.peers) {
       if (!isVoter(configuration, peer)) continue;
       env.send(peer, transfer ? { ...question, transfer } : question);
@@ -158,7 +157,7 @@ export class Election {
 
   #count(voter: NodeId): void {
     this.#granted.add(voter);
-    this.#answers++;
+    this.#voteCount++;
     if (!this.#isWon()) return;
     if (this.#raft.state.role === "pre-candidate") this.#campaign(false);
     else this.#onElected();
@@ -167,7 +166,7 @@ export class Election {
   #isWon(): boolean {
     const configuration = configurationOf(this.#raft);
     if (this.#raft.bugs.has("count-votes-twice")) {
-      return this.#answers * 2 > configuration.voters.length;
+      return this.#voteCount * 2 > configuration.voters.length;
     }
     return hasQuorum(configuration, (node) => this.#granted.has(node));
   }

@@ -18,8 +18,8 @@ export const entrySchema = z.object({
   command: commandSchema,
 });
 
-/** What the replicated state machine is told to do. `client` and `id` name the request it came from. */
+/** A command for the replicated state machine. `client` and `id` identify the originating request. */
 export type Command = Readonly<z.infer<typeof commandSchema>>;
 
-/** One place in the log: Raft paper, section 5.3. Indexes begin at 1. */
+/** A log entry (Raft paper, section 5.3). Indexes start at 1. */
 export type Entry = Readonly<z.infer<typeof entrySchema>>;

@@ -10,7 +10,7 @@ function startCluster() {
   return { cluster, leader, to };
 }
 
-test("tutorial: leadership goes to the node of choice in less than an election timeout", () => {
+test("tutorial: leadership moves to the target within an election timeout", () => {
   const { cluster, leader, to } = startCluster();
   const answer = cluster.begin(leader, { type: "raft.transfer", to });
   cluster.runForMs(100);
@@ -18,7 +18,7 @@ test("tutorial: leadership goes to the node of choice in less than an election t
   expect(cluster.leaders()).toEqual([to]);
 });
 
-test("changes are refused meanwhile; a hand-over that fails ends, and the leader goes on", () => {
+test("writes are rejected during a transfer, and the leader resumes after a failed one", () => {
   const { cluster, leader, to } = startCluster();
   cluster.drops = ({ body }) => body.type === "timeout_now";
   const transfer = cluster.begin(leader, { type: "raft.transfer", to });
@@ -33,11 +33,11 @@ test("changes are refused meanwhile; a hand-over that fails ends, and the leader
   expect(after.reply).toMatchObject({ type: "write_ok" });
 });
 
-test("a node that is no member is not handed anything", () => {
+test("a transfer to a non-member is rejected", () => {
   const { cluster, leader } = startCluster();
   const stranger = cluster.begin(leader, { type: "raft.transfer", to: "n9" });
   const self = cluster.begin(leader, { type: "raft.transfer", to: leader });
   cluster.runForMs(10);
-  expect(stranger.reply).toMatchObject({ code: 12, text: "n9 is no member" });
+  expect(stranger.reply).toMatchObject({ code: 12, text: "n9 is not a voting member" });
   expect(self.reply).toMatchObject({ type: "raft.transfer_ok" });
 });

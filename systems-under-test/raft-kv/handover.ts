@@ -6,20 +6,20 @@ import { configurationOf, type Raft } from "./state.ts";
 
 export const HANDOVER_TIMER = "handover";
 
-interface UnderWay {
+interface ActiveTransfer {
   readonly request: Request;
   readonly to: NodeId;
   told: boolean;
 }
 
 /**
- * Handing leadership to a node of choice: Raft dissertation, section 3.10. The leader takes no more changes, brings the
- * other's log up to date and tells it to stand for election at once. If that one does not lead within an election
- * timeout, the leader goes on as before.
+ * Leadership transfer (Raft dissertation, section 3.10). The leader stops accepting writes, brings the target's log up
+ * to date, and tells the target to start an election immediately. If the target is not the leader within one election
+ * timeout, the old leader resumes normal operation.
  */
 export class Handover {
   readonly #raft: Raft;
-  #current: UnderWay | null = null;
+  #current: ActiveTransfer | null = null;
 
   constructor(raft: Raft) {
     this.#raft = raft;
@@ -29,15 +29,15 @@ export class Handover {
     return this.#current !== null;
   }
 
-  /** Takes a client's wish; this node leads. */
+  /** Starts a transfer for a client request. This node must be the leader. */
   begin(request: Request, to: NodeId): void {
     const { env, settings } = this.#raft;
     if (this.#current) {
-      env.reply(request, error(11, `leadership is being handed to ${this.#current.to}`));
+      env.reply(request, error(11, `a leadership transfer to ${this.#current.to} is in progress`));
     } else if (to === env.self) {
       env.reply(request, { type: "raft.transfer_ok", leader: to });
     } else if (!isVoter(configurationOf(this.#raft), to)) {
-      env.reply(request, error(12, `${to} is no member`));
+      env.reply(request, error(12, `${to} is not a voting member`));
     } else {
       this.#current = { request, to, told: false };
       env.note("handover", { to });
@@ -46,7 +46,7 @@ export class Handover {
     }
   }
 
-  /** Something was acknowledged. */
+  /** Called when a follower has acknowledged entries. */
   onProgress(): void {
     const { bugs, env, log, state } = this.#raft;
     const { leadership } = state;
@@ -54,20 +54,20 @@ export class Handover {
     if (!leadership || !current || current.told) return;
     if (leadership.of(current.to).matchIndex < log.lastIndex) return;
     current.told = true;
-    // The message may arrive at any time, and whoever gets it asks for votes that no lease holds back.
+    // The message can arrive at any later time, and the election that it triggers ignores the lease.
     if (!bugs.has("lease-over-transfer")) leadership.leaseForfeited = true;
     env.send(current.to, { type: "timeout_now", term: state.term });
   }
 
-  /** Another node leads. */
+  /** Called when another node is known to be the leader. */
   onLeader(leader: NodeId): void {
     const current = this.#current;
     if (!current) return;
     if (leader === current.to) this.#end({ type: "raft.transfer_ok", leader });
-    else this.#end(error(11, `${leader} leads instead of ${current.to}`));
+    else this.#end(error(11, `${leader} became the leader instead of ${current.to}`));
   }
 
-  /** For {@link HANDOVER_TIMER}. The message may still be under way: error 0 says that nobody knows. */
+  /** Handles {@link HANDOVER_TIMER}. The message may still be in flight, so the error is indefinite (code 0). */
   onTimer(): void {
     if (this.#current) this.#end(error(0, `${this.#current.to} did not take over in time`));
   }

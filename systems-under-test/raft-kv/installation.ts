@@ -14,36 +14,36 @@ interface Assembly {
 }
 
 /**
- * The follower's side of a snapshot that comes in chunks: Raft paper, section 7. Until all of it is there and durable
- * the node goes on with its log; then it takes the place of the log at once.
+ * The follower's side of InstallSnapshot (Raft paper, section 7). The node keeps using its log until all chunks have
+ * arrived and the snapshot is durable. The snapshot then replaces the log atomically.
  */
 export class Installation {
   readonly #raft: Raft;
   readonly #onInstalled: (snapshot: Snapshot) => void;
   #assembly: Assembly | null = null;
 
-  /** `onInstalled` is called when the snapshot is durable and the log begins after it. */
+  /** `onInstalled` is called once the snapshot is durable and the log has been compacted. */
   constructor(raft: Raft, onInstalled: (snapshot: Snapshot) => void) {
     this.#raft = raft;
     this.#onInstalled = onInstalled;
   }
 
-  /** A chunk from the leader of this node's term. */
+  /** Handles a chunk from the current term's leader. */
   onChunk(leader: NodeId, chunk: Chunk): void {
     const { state, storage } = this.#raft;
     if (chunk.snapshotIndex <= state.commitIndex) {
       this.#assembly = null;
-      storage.whenDurable(() => this.#answer(leader, chunk, true));
+      storage.whenDurable(() => this.#acknowledge(leader, chunk, true));
       return;
     }
     const { records } = this.#assemble(chunk);
     if (chunk.offset === records.length) for (const record of chunk.records) records.push(record);
-    if (records.length < chunk.total) this.#answer(leader, chunk, false);
-    // A snapshot on its way to the disk keeps this one waiting; the leader will send its last chunk again.
+    if (records.length < chunk.total) this.#acknowledge(leader, chunk, false);
+    // While another snapshot is being saved, do nothing. The leader will resend the last chunk.
     else if (!storage.savingSnapshot) this.#install(leader, chunk, records);
   }
 
-  /** The assembly that the chunk belongs to. One of another leader or another snapshot is given up for it. */
+  /** The partial snapshot for this chunk. A chunk of another term or snapshot discards the previous one. */
   #assemble({ snapshotIndex, term }: Chunk): Assembly {
     const current = this.#assembly;
     if (current?.term === term && current.snapshotIndex === snapshotIndex) return current;
@@ -64,11 +64,11 @@ export class Installation {
     storage.saveSnapshot(snapshot, () => {
       env.note("snapshot-installed", { lastIndex: snapshot.lastIndex });
       this.#onInstalled(snapshot);
-      this.#answer(leader, chunk, true);
+      this.#acknowledge(leader, chunk, true);
     });
   }
 
-  #answer(leader: NodeId, { round, snapshotIndex, term }: Chunk, installed: boolean): void {
+  #acknowledge(leader: NodeId, { round, snapshotIndex, term }: Chunk, installed: boolean): void {
     const { env, state } = this.#raft;
     if (state.term !== term) return;
     const offset = this.#assembly?.records.length ?? 0;

@@ -17,7 +17,7 @@ const write = (index: number, term: number, value: number) =>
     command: { op: "write", client: "c1", id: 1, key: "x", value },
   }) as const;
 
-/** A node that was given these entries and committed them, by a leader n4. */
+/** A node that received these entries from the leader n4 and committed them. */
 function follower(self: NodeId, terms: readonly number[], commitIndex = terms.length) {
   const lone = startLoneNode({ self, terms });
   const term = terms.at(-1) ?? 1;
@@ -26,7 +26,7 @@ function follower(self: NodeId, terms: readonly number[], commitIndex = terms.le
   return lone;
 }
 
-test("tutorial: it is shown every node after every handler, and says which property broke first", () => {
+test("tutorial: the invariants observe each node after every handler and report the first violation", () => {
   const { observe } = createRaftInvariants();
   const first = startLoneNode({ self: "n1" });
   elect(first);
@@ -36,7 +36,7 @@ test("tutorial: it is shown every node after every handler, and says which prope
   expect(observe("n5", second.node)).toBe("one-leader-a-term: n1 and n5 both lead term 1");
 });
 
-test("log-matching: one place and term, two entries, or two histories before it", () => {
+test("log-matching: the same index and term with different entries or different prefixes", () => {
   const { observe } = createRaftInvariants();
   const nodes = ["n1", "n2", "n3"].map((self) => startLoneNode({ self }).node);
   const [first, second, third] = nodes;
@@ -45,8 +45,8 @@ test("log-matching: one place and term, two entries, or two histories before it"
   second.onMessage("n5", appendEntries(2, START, [write(1, 1, 5), write(2, 2, 7)]));
   third.onMessage("n5", appendEntries(2, START, [...noops([2]), write(2, 2, 6)]));
   expect(observe("n1", first)).toBeNull();
-  expect(observe("n2", second)).toMatch(/^log-matching: n2 holds .*"value":7.* where another/);
-  expect(observe("n3", third)).toMatch(/^log-matching: n3 holds .* after one of term 2 where/);
+  expect(observe("n2", second)).toMatch(/^log-matching: n2 has .*"value":7.* but another/);
+  expect(observe("n3", third)).toMatch(/^log-matching: n3 has .* \(previous term 2\), but/);
 });
 
 test("leader-completeness: a leader without a committed entry", () => {
@@ -57,15 +57,15 @@ test("leader-completeness: a leader without a committed entry", () => {
   expect(observe("n5", late.node)).toMatch(/^leader-completeness: n5 leads term 2 without entry 2/);
 });
 
-test("commit-agreement: two entries committed in one place", () => {
+test("commit-agreement: two entries committed at the same index", () => {
   const { observe } = createRaftInvariants();
   expect(observe("n1", follower("n1", [1, 1]).node)).toBeNull();
   expect(observe("n2", follower("n2", [1, 2]).node)).toBe(
-    "commit-agreement: n2 committed entry 2 of term 2, another node the one of term 1",
+    "commit-agreement: n2 committed entry 2 of term 2, but another node's is of term 1",
   );
 });
 
-test("committed-truncated and what falls are looked at within one incarnation only", () => {
+test("committed-truncated, term-falls and commit-falls apply only within one incarnation", () => {
   const { observe } = createRaftInvariants();
   const before = follower("n1", [1, 1]);
   expect(observe("n1", before.node)).toBeNull();
@@ -76,10 +76,10 @@ test("committed-truncated and what falls are looked at within one incarnation on
   buggy.onMessage("n4", appendEntries(1, START, noops([1, 1]), 2));
   expect(observe("n2", buggy)).toBeNull();
   buggy.onMessage("n4", appendEntries(1, START, noops([1])));
-  expect(observe("n2", buggy)).toMatch(/^committed-truncated: n2 cut its log after 1/);
+  expect(observe("n2", buggy)).toMatch(/^committed-truncated: n2 truncated its log after entry 1/);
 });
 
-test("state-machine-safety: a request that one node carried out twice", () => {
+test("state-machine-safety: one node executed a request twice", () => {
   const { observe } = createRaftInvariants();
   const twice = [write(1, 1, 5), write(2, 1, 5)];
   const files = new Map([["log", twice]]);
@@ -89,7 +89,5 @@ test("state-machine-safety: a request that one node carried out twice", () => {
     node.onMessage("n4", appendEntries(1, { index: 2, term: 1 }, [], 2));
   }
   expect(observe("n1", sound)).toBeNull();
-  expect(observe("n2", forgetful)).toMatch(
-    /^state-machine-safety: up to entry 2, n2 carried out 2/,
-  );
+  expect(observe("n2", forgetful)).toMatch(/^state-machine-safety: up to entry 2, n2 executed 2/);
 });

@@ -6,12 +6,11 @@ import type { RaftNode } from "./raft-node.ts";
 
 export interface RaftInvariants {
   /**
-   * To be called after every handler of every node. Costs what the handler changed, and next to nothing where it changed
-   * nothing.
+   * Call this after every handler of every node. Its cost is proportional to what the handler changed.
    *
-   * @returns a sentence on the first property that does not hold, beginning with its name: `one-leader-a-term`,
+   * @returns a description of the first violation, or null. It starts with the invariant's name: `one-leader-a-term`,
    * `log-matching`, `leader-completeness`, `state-machine-safety`, `commit-agreement`, `committed-truncated`,
-   * `term-falls`, `commit-falls` or `vote-changed`. Null: all hold.
+   * `term-falls`, `commit-falls` or `vote-changed`.
    */
   observe(node: NodeId, program: RaftNode): string | null;
 }
@@ -22,11 +21,11 @@ interface KnownEntry {
   readonly previousTerm: number;
 }
 
-/** What was looked at of one incarnation of a node. */
+/** The last observed state of one incarnation of a node. */
 interface Seen {
   readonly program: RaftNode;
   baseIndex: number;
-  /** The log's entries after `baseIndex`, as they were. */
+  /** The log entries after `baseIndex` at the last observation. */
   readonly entries: Entry[];
   term: number;
   votedFor: NodeId | null;
@@ -41,8 +40,8 @@ interface Leader {
 }
 
 /**
- * The safety properties of Raft (paper, Figure 3), for one run. What it remembers grows with the number of different
- * entries of that run.
+ * Checks Raft's safety properties (paper, Figure 3) for one run. Memory use grows with the number of distinct log
+ * entries.
  */
 export function createRaftInvariants(): RaftInvariants {
   const invariants = new Invariants();
@@ -53,18 +52,18 @@ class Invariants {
   readonly #seen = new Map<NodeId, Seen>();
   readonly #leaderOfTerm = new Map<number, NodeId>();
   #latestLeader: Leader | null = null;
-  /** By index: the entries that logs held there, seldom more than one. */
+  /** For each index, the entries that any log has held there. There is rarely more than one. */
   readonly #known: KnownEntry[][] = [];
-  /** By index: the term of the entry that some node holds to be committed, or has applied. */
+  /** For each index, the term of the entry that some node committed or applied. */
   readonly #committedTerms: number[] = [0];
   readonly #appliedTerms: number[] = [0];
-  /** By index: how many changes were carried out when it was applied. */
+  /** For each index, the number of executed changes after applying that entry. */
   readonly #changeCounts: number[] = [0];
 
   observe(node: NodeId, program: RaftNode): string | null {
     const seen = this.#seenOf(node, program);
     return (
-      checkMonotony(node, seen, program) ??
+      checkMonotonic(node, seen, program) ??
       this.#checkLog(node, seen, program.log) ??
       this.#checkCommitted(node, seen, program) ??
       this.#checkApplied(node, seen, program) ??
@@ -72,7 +71,7 @@ class Invariants {
     );
   }
 
-  /** Another program under the same name is a new incarnation: it knows what its disk held. */
+  /** A new program object for the same node is a new incarnation, which knows only what was on its disk. */
   #seenOf(node: NodeId, program: RaftNode): Seen {
     const seen = this.#seen.get(node);
     if (seen?.program === program) return seen;
@@ -90,7 +89,7 @@ class Invariants {
     return fresh;
   }
 
-  /** Index and term tell an entry and the term before it; hence, by induction, the whole log up to it. */
+  /** Log Matching: index and term determine an entry and the preceding term, and by induction the whole prefix. */
   #checkLog(node: NodeId, seen: Seen, log: LogView): string | null {
     const unchanged = log.baseIndex === seen.baseIndex && log.lastIndex === lastIndexOf(seen);
     if (unchanged && (log.lastIndex === log.baseIndex || lastEntryOf(log) === seen.entries.at(-1)))
@@ -102,13 +101,13 @@ class Invariants {
     let agreed = Math.min(log.lastIndex, lastIndexOf(seen));
     while (agreed > seen.baseIndex && log.at(agreed) !== entryOf(seen, agreed)) agreed--;
     if (agreed < seen.commitIndex) {
-      return `committed-truncated: ${node} cut its log after ${agreed}, but has committed up to ${seen.commitIndex}`;
+      return `committed-truncated: ${node} truncated its log after entry ${agreed}, but has committed up to ${seen.commitIndex}`;
     }
     if (agreed < lastIndexOf(seen)) seen.entries.length = agreed - seen.baseIndex;
     for (let index = agreed + 1; index <= log.lastIndex; index++) {
       const entry = log.at(index);
-      const breach = this.#checkEntry(node, entry, log.termAt(index - 1));
-      if (breach) return breach;
+      const violation = this.#checkEntry(node, entry, log.termAt(index - 1));
+      if (violation) return violation;
       seen.entries.push(entry);
     }
     return null;
@@ -124,7 +123,7 @@ class Invariants {
     if (known.previousTerm === previousTerm && sameCommand(known.entry.command, entry.command))
       return null;
     const mine = describe(entry, previousTerm);
-    return `log-matching: ${node} holds ${mine} where another holds ${describe(known.entry, known.previousTerm)}`;
+    return `log-matching: ${node} has ${mine}, but another log has ${describe(known.entry, known.previousTerm)}`;
   }
 
   #checkCommitted(node: NodeId, seen: Seen, program: RaftNode): string | null {
@@ -132,8 +131,8 @@ class Invariants {
     const from = seen.commitIndex;
     seen.commitIndex = commitIndex;
     if (commitIndex === from) return null;
-    const two = this.#disagreement(this.#committedTerms, program.log, from, commitIndex);
-    if (two) return `commit-agreement: ${node} committed ${two}`;
+    const conflict = this.#disagreement(this.#committedTerms, program.log, from, commitIndex);
+    if (conflict) return `commit-agreement: ${node} committed ${conflict}`;
     const leader = this.#latestLeader;
     if (!leader || leader.program.state.term !== leader.term || !leader.program.state.leadership)
       return null;
@@ -145,18 +144,18 @@ class Invariants {
     const from = seen.appliedIndex;
     seen.appliedIndex = appliedIndex;
     if (appliedIndex === from) return null;
-    const two = this.#disagreement(this.#appliedTerms, program.log, from, appliedIndex);
-    if (two) return `state-machine-safety: ${node} applied ${two}`;
+    const conflict = this.#disagreement(this.#appliedTerms, program.log, from, appliedIndex);
+    if (conflict) return `state-machine-safety: ${node} applied ${conflict}`;
     const { changeCount } = program;
     const known = this.#changeCounts[appliedIndex] ?? changeCount;
     this.#changeCounts[appliedIndex] = known;
     if (known === changeCount) return null;
-    return `state-machine-safety: up to entry ${appliedIndex}, ${node} carried out ${changeCount} changes, another node ${known}`;
+    return `state-machine-safety: up to entry ${appliedIndex}, ${node} executed ${changeCount} changes but another node executed ${known}`;
   }
 
   /**
-   * Compares the entries after `from` up to `to` with those that others put into `terms`, and adds what is new there.
-   * What is covered by a snapshot is known by its last entry.
+   * Compares the entries after `from`, up to `to`, with the terms that other nodes recorded in `terms`, and records new
+   * ones. A snapshot is compared by its last entry only.
    */
   #disagreement(terms: number[], log: LogView, from: number, to: number): string | null {
     for (let index = Math.max(from + 1, log.baseIndex); index <= to; index++) {
@@ -164,7 +163,7 @@ class Invariants {
       const term = log.termAt(index);
       const known = terms[index] ?? term;
       if (known !== term)
-        return `entry ${index} of term ${term}, another node the one of term ${known}`;
+        return `entry ${index} of term ${term}, but another node's is of term ${known}`;
       terms[index] = term;
     }
     return null;
@@ -178,7 +177,7 @@ class Invariants {
     if (other !== undefined)
       return `one-leader-a-term: ${other} and ${node} both lead term ${term}`;
     this.#leaderOfTerm.set(term, node);
-    // A leader of an earlier term, elected late, need not hold what later terms committed.
+    // A leader of an earlier term that is elected late need not have entries committed in later terms.
     if (term < (this.#latestLeader?.term ?? 0)) return null;
     const leader = { node, program, term };
     this.#latestLeader = leader;
@@ -193,7 +192,7 @@ class Invariants {
   }
 }
 
-function checkMonotony(node: NodeId, seen: Seen, { state }: RaftNode): string | null {
+function checkMonotonic(node: NodeId, seen: Seen, { state }: RaftNode): string | null {
   const { commitIndex, term, votedFor } = state;
   if (term < seen.term) return `term-falls: ${node} went from term ${seen.term} back to ${term}`;
   if (commitIndex < seen.commitIndex)
@@ -218,7 +217,7 @@ function lastEntryOf(log: LogView): Entry {
 }
 
 function describe({ command, index, term }: Entry, previousTerm: number): string {
-  return `${JSON.stringify(command)} at ${index} of term ${term} after one of term ${previousTerm}`;
+  return `${JSON.stringify(command)} at index ${index} in term ${term} (previous term ${previousTerm})`;
 }
 
 function sameCommand(left: Command, right: Command): boolean {

@@ -8,7 +8,7 @@ function lead() {
   return new Leadership({ self: "n1", peers, firstIndex: 8, nextIndex: 8, nowMs: 1_000 });
 }
 
-test("tutorial: a leader knows how far a majority is", () => {
+test("tutorial: a leader tracks the progress of a majority", () => {
   const leadership = lead();
   leadership.of("n2").matchIndex = 7;
   leadership.of("n3").matchIndex = 5;
@@ -24,14 +24,14 @@ test("tutorial: a leader knows how far a majority is", () => {
   expect(leadership.majorityHeardAtMs(FIVE, 2_000)).toBe(1_200);
 });
 
-test("a leader that is no voter counts for nothing", () => {
+test("a leader that is not a voter does not count toward a majority", () => {
   const leadership = lead();
   const others = { voters: ["n2", "n3"], next: null };
   leadership.of("n2").matchIndex = 7;
   expect(leadership.majorityMatchIndex(others, 9)).toBe(0);
 });
 
-test("nobody has answered the round that nobody began", () => {
+test("round 0 has no start time", () => {
   expect(lead().majorityFollowsSinceMs(FIVE)).toBe(Number.NEGATIVE_INFINITY);
 });
 

@@ -7,19 +7,19 @@ import type { Transfer } from "./snapshot.ts";
 export interface Progress {
   /** The next entry to send. */
   nextIndex: number;
-  /** The follower's log is known to agree, durably, up to here. */
+  /** The follower's log durably matches the leader's up to this index. */
   matchIndex: number;
-  /** Looking for the place where the logs agree: `nextIndex` stays put and one message at a time is sent. */
+  /** Whether the leader is searching for the match point. It then sends one message at a time from `nextIndex`. */
   probing: boolean;
-  /** Monotonic milliseconds of the last answer. */
+  /** The monotonic time of the last response. */
   heardAtMs: number;
-  /** The latest round of heartbeats that was answered. */
+  /** The latest heartbeat round that the follower acknowledged. */
   confirmedRound: number;
-  /** The snapshot that is being sent in place of entries that are gone. */
+  /** The snapshot that is being sent instead of compacted entries. */
   transfer: Transfer | null;
 }
 
-interface Beginning {
+interface LeadershipOptions {
   readonly self: NodeId;
   readonly peers: readonly NodeId[];
   readonly firstIndex: number;
@@ -27,24 +27,24 @@ interface Beginning {
   readonly nowMs: number;
 }
 
-/** A leader's view of its term. Gone when it steps down. */
+/** A leader's volatile state, discarded when it steps down. */
 export class Leadership {
-  /** The entry that opened the term. Until it is committed, the leader doesn't know what is (dissertation, 6.4). */
+  /** The first entry of the term. The commit index is unreliable until it commits (dissertation, section 6.4). */
   readonly firstIndex: number;
-  /** Once true, another node may lead at any moment without asking this leader's followers to wait. */
+  /** Set by a leadership transfer, after which another node can be elected at any time despite the lease. */
   leaseForfeited = false;
   readonly #self: NodeId;
   readonly #peers: readonly NodeId[];
   readonly #progress = new Map<NodeId, Progress>();
   #round = 0;
-  /** When this round and the one before it began: monotonic milliseconds. Nobody began round 0. */
+  /** The monotonic start times of the current and the previous round. Round 0 has no start time. */
   #roundAtMs = Number.NEGATIVE_INFINITY;
   #roundBeforeAtMs = Number.NEGATIVE_INFINITY;
   #learners: readonly NodeId[] = [];
   #targets: readonly NodeId[] = [];
   #targetsFor: Configuration | null = null;
 
-  constructor({ self, peers, firstIndex, nextIndex, nowMs }: Beginning) {
+  constructor({ self, peers, firstIndex, nextIndex, nowMs }: LeadershipOptions) {
     this.#self = self;
     this.#peers = peers;
     this.firstIndex = firstIndex;
@@ -53,35 +53,35 @@ export class Leadership {
 
   of(peer: NodeId): Progress {
     const progress = this.#progress.get(peer);
-    assert(progress !== undefined, () => `${peer} is no peer`);
+    assert(progress !== undefined, () => `${peer} is not a peer`);
     return progress;
   }
 
-  /** The latest round of heartbeats that was begun. */
+  /** The latest heartbeat round that was started. */
   get round(): number {
     return this.#round;
   }
 
-  /** To be called only when a majority has answered the round before. */
+  /** Call this only after a majority has acknowledged the previous round. */
   beginRound(nowMs: number): void {
     this.#round++;
     this.#roundBeforeAtMs = this.#roundAtMs;
     this.#roundAtMs = nowMs;
   }
 
-  /** Nodes that get the log and have no say: dissertation, section 4.2.1. */
+  /** Nodes that receive the log but do not vote (dissertation, section 4.2.1). */
   get learners(): readonly NodeId[] {
     return this.#learners;
   }
 
-  /** What was known of these nodes is of no use: they may have been away for long. */
+  /** Sets the learners and resets their progress, because they may have been absent for a long time. */
   teach(learners: readonly NodeId[], nextIndex: number, nowMs: number): void {
     this.#learners = learners;
     this.#targetsFor = null;
     for (const learner of learners) this.#progress.set(learner, startOf(nextIndex, nowMs));
   }
 
-  /** Who is sent entries and heartbeats. */
+  /** The nodes that receive entries and heartbeats. */
   targets(configuration: Configuration): readonly NodeId[] {
     if (this.#targetsFor !== configuration) {
       const { next, voters } = configuration;
@@ -92,26 +92,26 @@ export class Leadership {
     return this.#targets;
   }
 
-  /** The largest index that a majority holds durably, the leader up to `ownIndex`. */
+  /** The largest index that is durable on a majority. `ownIndex` is the leader's own durable index. */
   majorityMatchIndex(configuration: Configuration, ownIndex: number): number {
     return this.#reached(configuration, ownIndex, "matchIndex");
   }
 
-  /** The latest round that a majority answered, the leader itself having answered all. */
+  /** The latest round that a majority acknowledged, counting the leader for every round. */
   majorityConfirmedRound(configuration: Configuration): number {
     return this.#reached(configuration, this.round, "confirmedRound");
   }
 
-  /** When the leader last knew of a majority: monotonic milliseconds. */
+  /** The latest monotonic time since which a majority has responded. */
   majorityHeardAtMs(configuration: Configuration, nowMs: number): number {
     return this.#reached(configuration, nowMs, "heardAtMs");
   }
 
-  /** When the latest round began that a majority answered: monotonic milliseconds. Nobody follows another since. */
+  /** The monotonic start time of the latest round that a majority acknowledged. The lease counts from there. */
   majorityFollowsSinceMs(configuration: Configuration): number {
     const round = this.majorityConfirmedRound(configuration);
     if (round === this.#round) return this.#roundAtMs;
-    // It may be an earlier one still, of a majority that voted before the configuration changed.
+    // The round can be older still if the configuration has changed since a majority acknowledged one.
     return round === this.#round - 1 ? this.#roundBeforeAtMs : Number.NEGATIVE_INFINITY;
   }
 

@@ -6,7 +6,7 @@ import { appendEntries, elect, restartLoneNode, startLoneNode } from "./testing/
 
 const LEASES = { "lease-reads": "true", "max-clock-drift-ppm": "100000" };
 
-/** A leader of term 1 whose first entry is committed. `beat` begins a round and has it answered after a while. */
+/** A leader of term 1 whose first entry is committed. `beat` starts a round and acknowledges it after a delay. */
 function leader(bugs: readonly RaftBug[] = []) {
   const lone = startLoneNode({ settings: LEASES, bugs });
   const { env, node } = lone;
@@ -32,7 +32,7 @@ function leader(bugs: readonly RaftBug[] = []) {
   return { ...lone, beat, read };
 }
 
-test("tutorial: a read is answered at once until the lease ends, then by a round", () => {
+test("tutorial: reads are served immediately until the lease expires, then need a heartbeat round", () => {
   const { beat, env, read } = leader();
   expect(leaseMs(RAFT_SETTINGS.read(LEASES))).toBe(243);
   expect(read()).toBe(false);
@@ -46,7 +46,7 @@ test("tutorial: a read is answered at once until the lease ends, then by a round
   expect(env.takeSent("append_entries")).toHaveLength(4);
 });
 
-test("a lease counts from the asking, not from the answer", () => {
+test("a lease counts from when the heartbeat was sent, not from the response", () => {
   const sound = leader();
   sound.beat(200);
   sound.env.nowMs += 100;
@@ -57,7 +57,7 @@ test("a lease counts from the asking, not from the answer", () => {
   expect(buggy.read()).toBe(true);
 });
 
-test("a leader that told another to take over has no lease for the rest of its term", () => {
+test("a leader that started a transfer has no lease for the rest of its term", () => {
   const { beat, env, node, read } = leader();
   beat(0);
   node.onRequest({ client: "c1", id: 9, body: { type: "raft.transfer", to: "n2" } });
@@ -69,7 +69,7 @@ test("a leader that told another to take over has no lease for the rest of its t
   expect(read()).toBe(false);
 });
 
-test("a node that starts may have promised a leader to wait: where there are leases, it waits", () => {
+test("with lease reads, a starting node refuses votes because it may have granted a lease", () => {
   const asked = (settings: Readonly<Record<string, string>>) => {
     const { env, node } = restartLoneNode("n1", new Map(), [], settings);
     node.onMessage("n2", { type: "request_vote", term: 5, lastIndex: 0, lastTerm: 0 });
@@ -80,7 +80,7 @@ test("a node that starts may have promised a leader to wait: where there are lea
   expect(asked(LEASES)).toBe(0);
 });
 
-test("a follower shields its leader from all candidates but the one of the leader's choice", () => {
+test("a follower of a live leader votes only for the target of a leadership transfer", () => {
   const { env, node } = startLoneNode();
   node.onMessage("n3", appendEntries(1, { index: 0, term: 0 }, []));
   const vote = { type: "request_vote", term: 2, lastIndex: 0, lastTerm: 0 };

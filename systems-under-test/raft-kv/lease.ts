@@ -2,13 +2,13 @@ import type { Leadership } from "./leadership.ts";
 import type { RaftSettings } from "./settings.ts";
 import { configurationOf, type Raft } from "./state.ts";
 
-/** Two clocks that tell whole milliseconds are each wrong by less than one. */
+/** Each of two clocks with millisecond resolution can be off by up to 1 ms. */
 const RESOLUTION_MS = 2;
 
 /**
- * Whether no other node can have become leader: Raft dissertation, section 6.4.1. A follower that heard from this leader
- * helps nobody else into office for an election timeout, by its own clock, and each node that starts waits as long. So
- * nobody leads until a timeout after a majority was asked: asked, not after it answered.
+ * Whether no other node can have become leader (Raft dissertation, section 6.4.1). After hearing from the leader or
+ * starting up, a follower refuses votes for one election timeout on its own clock. The lease therefore counts from when
+ * the leader sent the heartbeats, not from when the responses arrived.
  */
 export function hasLease(raft: Raft, leadership: Leadership): boolean {
   const { bugs, env, settings } = raft;
@@ -22,7 +22,7 @@ export function hasLease(raft: Raft, leadership: Leadership): boolean {
   return nowMs - leadership.majorityFollowsSinceMs(configuration) < leaseMs(settings);
 }
 
-/** How long a lease lasts by the leader's clock, when that may be too slow and the followers' clocks too fast. */
+/** The lease duration on the leader's clock, assuming that it runs slow and the followers' clocks run fast. */
 export function leaseMs({ electionTimeoutMs, maxClockDriftPpm }: RaftSettings): number {
   const drift = maxClockDriftPpm / 1_000_000;
   return Math.floor((electionTimeoutMs * (1 - drift)) / (1 + drift)) - RESOLUTION_MS;

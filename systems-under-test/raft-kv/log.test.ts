@@ -9,7 +9,7 @@ function logOf(terms: readonly number[]): Log {
   return log;
 }
 
-test("tutorial: a log is a list of entries from index 1 on, with terms that never fall", () => {
+test("tutorial: a log is a list of entries from index 1, with non-decreasing terms", () => {
   const log = logOf([1, 1, 4]);
   expect(log.lastIndex).toBe(3);
   expect(log.lastTerm).toBe(4);
@@ -21,7 +21,7 @@ test("tutorial: a log is a list of entries from index 1 on, with terms that neve
   expect(log.slice(1, 9)).toEqual(noops([1]));
 });
 
-test("a gap, a falling term and a place outside of the log are refused", () => {
+test("a gap, a decreasing term and an out-of-range index are rejected", () => {
   const log = logOf([2]);
   expect(() => log.append({ index: 3, term: 2, command: { op: "noop" } })).toThrow("cannot follow");
   expect(() => log.append({ index: 2, term: 1, command: { op: "noop" } })).toThrow("term 1");
@@ -34,7 +34,7 @@ test("a gap, a falling term and a place outside of the log are refused", () => {
  * and one at index 8 in term 3. It gets both votes: the second voter's log is longer, but its last term is earlier,
  * and the last term is compared first.
  */
-test("votes go by last term, then by length", () => {
+test("logs are compared by last term, then by length", () => {
   const candidate = logOf([1, 1, 1, 2, 3, 3, 4]);
   const shorter = logOf([1, 1, 1, 2, 3, 4]);
   const longer = logOf([1, 1, 1, 2, 3, 3, 3, 3]);
@@ -45,7 +45,7 @@ test("votes go by last term, then by length", () => {
   expect(candidate.admits(candidate.lastIndex, candidate.lastTerm)).toBe(true);
 });
 
-test("the binary search for a term agrees with looking at every entry", () => {
+test("the binary search for a term agrees with a linear scan", () => {
   const terms = fc.array(fc.nat(6), { maxLength: 20 }).map((list) => list.sort((a, b) => a - b));
   fc.assert(
     fc.property(terms, fc.nat(25), fc.nat(7), (list, index, term) => {

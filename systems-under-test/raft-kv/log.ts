@@ -2,7 +2,7 @@ import { assert } from "../../harness/core/assert.ts";
 import type { Configuration } from "./configuration.ts";
 import type { Entry } from "./entry.ts";
 
-/** A log to look at. */
+/** A read-only view of a log. */
 export type LogView = Omit<Log, "append" | "truncateAfter" | "startAfter" | "compact">;
 
 interface Configured {
@@ -11,15 +11,15 @@ interface Configured {
 }
 
 /**
- * The log in memory: the entries after `baseIndex` without a gap, their terms never falling. What stood up to the base
- * is in a snapshot (Raft paper, section 7); it was committed, so that every later leader holds it too. An empty log
- * has base 0, of term 0.
+ * The in-memory log: the contiguous entries after `baseIndex`, with non-decreasing terms. Entries up to the base are in
+ * a snapshot (Raft paper, section 7). They are committed, so every later leader has them too. An empty log has base
+ * index 0 and base term 0.
  */
 export class Log {
   readonly #entries: Entry[] = [];
   #baseIndex = 0;
   #baseTerm = 0;
-  /** That of the base, and those that entries brought. Never empty. */
+  /** The configuration at the base, followed by those in later entries. Never empty. */
   #configurations: Configured[];
 
   constructor(initial: Configuration) {
@@ -42,24 +42,24 @@ export class Log {
     return this.#entries.at(-1)?.term ?? this.#baseTerm;
   }
 
-  /** The latest one in the log, committed or not: a node goes by it from the moment it has it (Raft paper, section 6). */
+  /** The latest configuration in the log. It applies even before it is committed (Raft paper, section 6). */
   get configuration(): Configuration {
     return this.#latest().configuration;
   }
 
-  /** Where the latest configuration stands. */
+  /** The log index of the latest configuration. */
   get configurationIndex(): number {
     return this.#latest().index;
   }
 
-  /** The configuration that was in force when the log ended at `index`, which is not before the base. */
+  /** The configuration in effect at `index`, which must not be before the base. */
   configurationAt(index: number): Configuration {
     const found = this.#configurations.findLast((configured) => configured.index <= index);
     assert(found !== undefined, () => `no configuration up to ${index}`);
     return found.configuration;
   }
 
-  /** From the base on. */
+  /** `index` must not be before the base. */
   termAt(index: number): number {
     return index === this.#baseIndex ? this.#baseTerm : this.at(index).term;
   }
@@ -73,7 +73,7 @@ export class Log {
     return entry;
   }
 
-  /** Entries from `from` to `to`, both included; none when `to` is less than `from`. */
+  /** The entries from `from` to `to`, inclusive. Empty if `to` is less than `from`. */
   slice(from: number, to: number): readonly Entry[] {
     const start = from - 1 - this.#baseIndex;
     assert(start >= 0, () => `log slice from ${from}, but the log begins after ${this.#baseIndex}`);
@@ -81,8 +81,8 @@ export class Log {
   }
 
   /**
-   * Whether an entry of this index and term is here: then all before it agree too (Log Matching). What is in the
-   * snapshot is committed: whoever leads holds it as well.
+   * Whether the log has an entry with this index and term, in which case all earlier entries match too (Log Matching).
+   * Entries in the snapshot are committed, so they match any leader's.
    */
   holds(index: number, term: number): boolean {
     if (index < this.#baseIndex) return true;
@@ -125,7 +125,7 @@ export class Log {
     this.#configurations.push({ index, configuration: command.configuration });
   }
 
-  /** Forgets all entries after `index`. */
+  /** Removes all entries after `index`. */
   truncateAfter(index: number): void {
     assert(
       index >= this.#baseIndex && index <= this.lastIndex,
@@ -135,7 +135,7 @@ export class Log {
     while (this.configurationIndex > index) this.#configurations.pop();
   }
 
-  /** Empties the log: its next entry follows one of `term` at `index`. */
+  /** Empties the log and sets its base to `index` and `term`. */
   startAfter(index: number, term: number, configuration: Configuration): void {
     this.#entries.length = 0;
     this.#baseIndex = index;
@@ -143,7 +143,7 @@ export class Log {
     this.#configurations = [{ index, configuration }];
   }
 
-  /** Forgets what a snapshot up to an entry of `term` at `index` covers. A log that disagrees with it is emptied. */
+  /** Discards the entries covered by a snapshot ending at `index` and `term`. A conflicting log is emptied. */
   compact(index: number, term: number, configuration: Configuration): void {
     assert(
       index >= this.#baseIndex,

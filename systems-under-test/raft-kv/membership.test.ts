@@ -28,7 +28,7 @@ test("tutorial: nodes beyond the initial members wait until they are added", () 
   expect(ask(leader, change)).toMatchObject({ type: "raft.change_ok", members });
 });
 
-test("a leader that is removed steps down when that is committed, and disturbs nobody", () => {
+test("a removed leader steps down once its removal commits, and does not disrupt the cluster", () => {
   const { ask, cluster, leader } = startCluster();
   const change = { type: "raft.change", remove: [leader], add: ["n4"] };
   expect(ask(leader, change).type).toBe("raft.change_ok");
@@ -41,7 +41,7 @@ test("a leader that is removed steps down when that is committed, and disturbs n
   expect(ask(next, { type: "write", key: "x", value: 1 }).type).toBe("write_ok");
 });
 
-test("a learner that cannot be reached holds up nothing but its change, which is given up", () => {
+test("an unreachable learner blocks only its own change, which is aborted", () => {
   const { ask, cluster, leader } = startCluster();
   cluster.crash("n4");
   let refusal: Body | null = null;
@@ -56,16 +56,16 @@ test("a learner that cannot be reached holds up nothing but its change, which is
   expect(ask(leader, { type: "raft.change", add: ["n5"] }).type).toBe("raft.change_ok");
 });
 
-test("wishes that make no sense are refused", () => {
+test("invalid membership changes are rejected", () => {
   const { ask, leader } = startCluster();
   const change = (wish: Partial<Record<"add" | "remove", readonly string[]>>) =>
     ask(leader, { type: "raft.change", ...wish }).text;
-  expect(change({ add: ["n9"] })).toBe("n9 is no node of this cluster");
+  expect(change({ add: ["n9"] })).toBe("n9 is not a node of this cluster");
   expect(change({ remove: ["n1", "n2", "n3"] })).toBe("no member would be left");
   expect(ask(leader, { type: "raft.change", add: "n4" })).toMatchObject({ code: 12 });
 });
 
-test("the joint configuration decides from the moment it is in the log", () => {
+test("the joint configuration applies as soon as it is in the log", () => {
   const lone = startLoneNode({ settings: { "initial-members": "3" } });
   const { env, node } = lone;
   elect(lone);
@@ -99,7 +99,7 @@ test("the joint configuration decides from the moment it is in the log", () => {
   expect(env.replies.at(-1)?.body).toEqual({ type: "raft.change_ok", members: ["n3", "n4"] });
 });
 
-test("a configuration that is cut off the log counts no more", () => {
+test("a truncated configuration no longer applies", () => {
   const { node } = startLoneNode();
   const configuration = { voters: ["n2", "n3"], next: null };
   const append = (term: number, command: Body | { readonly op: string }) =>
@@ -118,7 +118,7 @@ test("a configuration that is cut off the log counts no more", () => {
   expect(node.inspect().members).toHaveLength(5);
 });
 
-test("a node stands for election until its removal is committed: others may need its log", () => {
+test("a node can campaign until its removal commits, because others may need its log", () => {
   const removal = { op: "configure", configuration: { voters: ["n2", "n3"], next: null } };
   const files = new Map([["log", [{ index: 1, term: 1, command: removal }]]]);
   const { env, node } = restartLoneNode("n1", files);

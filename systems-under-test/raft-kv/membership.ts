@@ -8,10 +8,10 @@ import type { Replication } from "./replication.ts";
 import type { MemberChange } from "./requests.ts";
 import type { Raft } from "./state.ts";
 
-/** A change whose learners don't catch up is given up after so many election timeouts. */
-const PATIENCE_TIMEOUTS = 10;
+/** A change is aborted if its learners have not caught up after this many election timeouts. */
+const CATCH_UP_TIMEOUTS = 10;
 
-/** A round of catching up: what was in the log when it began (dissertation, section 4.2.1). */
+/** A catch-up round, which covers the entries that were in the log at its start (dissertation, section 4.2.1). */
 interface CatchUp {
   readonly untilIndex: number;
   readonly sinceMs: number;
@@ -23,7 +23,7 @@ interface Change {
   readonly sinceMs: number;
   /** The nodes that have not caught up. */
   readonly learning: Map<NodeId, CatchUp>;
-  /** Whether it is in the log. From then on it goes on without this leader, if need be. */
+  /** Whether the change is in the log. From then on, a later leader can complete it. */
   entered: boolean;
 }
 
@@ -35,9 +35,9 @@ interface Parts {
 }
 
 /**
- * Changes of the membership by joint consensus: Raft paper, section 6; dissertation, section 4.3. The leader teaches the
- * new nodes while they have no say, then enters the joint configuration, and when that is committed the new one. If it
- * is no part of the new one, it steps down when that is committed.
+ * Membership changes by joint consensus (Raft paper, section 6; dissertation, section 4.3). New nodes first catch up as
+ * learners. The leader then appends the joint configuration and, once that commits, the new one. A leader that is not
+ * in the new configuration steps down when it commits.
  */
 export class Membership {
   readonly #raft: Raft;
@@ -49,24 +49,24 @@ export class Membership {
     this.#parts = parts;
   }
 
-  /** The members of a change that waits for its new nodes to catch up, or is under way. */
+  /** The target voters of the change in progress, or null. */
   get wanted(): readonly NodeId[] | null {
     return this.#change?.voters ?? null;
   }
 
-  /** Takes a client's wish; this node leads. */
-  begin(request: Request, wish: MemberChange): void {
+  /** Starts a change for a client request. This node must be the leader. */
+  begin(request: Request, requested: MemberChange): void {
     const { env, log, state } = this.#raft;
     const { leadership } = state;
     if (!leadership) return;
     const current = log.configuration.voters;
-    const refusal = this.#refusal(leadership, wish);
+    const refusal = this.#refusal(leadership, requested);
     if (refusal) {
       env.reply(request, refusal);
       return;
     }
-    const added = wish.add.filter((node) => !current.includes(node));
-    const stay = current.filter((node) => !wish.remove.includes(node));
+    const added = requested.add.filter((node) => !current.includes(node));
+    const stay = current.filter((node) => !requested.remove.includes(node));
     const voters = [...stay, ...new Set(added)];
     if (added.length === 0 && stay.length === current.length) {
       env.reply(request, { type: "raft.change_ok", members: current });
@@ -86,58 +86,58 @@ export class Membership {
     this.onProgress();
   }
 
-  /** Something was acknowledged or committed. */
+  /** Called when entries were acknowledged or committed. */
   onProgress(): void {
     const { env, log, state } = this.#raft;
     const { leadership } = state;
     if (!leadership) return;
     const { configuration } = log;
-    if (this.#change && !this.#change.entered) this.#enterWhenTaught(this.#change, leadership);
+    if (this.#change && !this.#change.entered) this.#enterWhenCaughtUp(this.#change, leadership);
     else if (log.configurationIndex > state.commitIndex) return;
     else if (configuration.next) this.#enterFinal(configuration.next, this.#change?.request);
     else if (!isVoter(configuration, env.self)) this.#parts.stepDown();
   }
 
-  /** Time has passed: a change that waits for learners too long is given up. */
+  /** Aborts a change that has waited too long for its learners. */
   onTick(): void {
     const { env, settings } = this.#raft;
     const change = this.#change;
     if (!change || change.entered) return;
     const waitedMs = env.clock.monotonic() - change.sinceMs;
-    if (waitedMs < PATIENCE_TIMEOUTS * settings.electionTimeoutMs) return;
-    this.#giveUp(`${[...change.learning.keys()].join(", ")} did not catch up`);
+    if (waitedMs < CATCH_UP_TIMEOUTS * settings.electionTimeoutMs) return;
+    this.#abort(`${[...change.learning.keys()].join(", ")} did not catch up`);
   }
 
-  /** This node leads no more. */
+  /** Called when this node loses leadership. */
   abandon(): void {
-    if (this.#change && !this.#change.entered)
-      this.#giveUp("leadership was lost before the change");
+    if (this.#change && !this.#change.entered) this.#abort("leadership was lost before the change");
     this.#change = null;
   }
 
   #refusal(leadership: Leadership, { add, remove }: MemberChange): Body | null {
     const { bugs, env, log, state } = this.#raft;
     const { configuration } = log;
-    const stranger = [...add, ...remove].find(
+    const unknownNode = [...add, ...remove].find(
       (node) => node !== env.self && !env.peers.includes(node),
     );
-    if (stranger !== undefined) return error(12, `${stranger} is no node of this cluster`);
+    if (unknownNode !== undefined) return error(12, `${unknownNode} is not a node of this cluster`);
     const stay = [...configuration.voters, ...add].some((node) => !remove.includes(node));
     if (!stay) return error(12, "no member would be left");
     if (this.#change || configuration.next || log.configurationIndex > state.commitIndex) {
-      return error(11, "another change of the membership is under way");
+      return error(11, "another membership change is in progress");
     }
-    // An uncommitted configuration of an earlier leader may yet come back: Ongaro, "bug in single-server membership
-    // changes", raft-dev, 10 July 2015.
+    // An earlier leader's uncommitted configuration could still take effect (Ongaro, "bug in single-server membership
+    // changes", raft-dev, 2015).
     if (state.commitIndex < leadership.firstIndex && !bugs.has("single-server-race")) {
       return error(11, "this leader has not committed an entry of its own term yet");
     }
     return null;
   }
 
-  #enterWhenTaught(change: Change, leadership: Leadership): void {
+  #enterWhenCaughtUp(change: Change, leadership: Leadership): void {
     const { bugs, log } = this.#raft;
-    for (const [node, round] of change.learning) this.#examine(change, leadership, node, round);
+    for (const [node, round] of change.learning)
+      this.#checkCatchUp(change, leadership, node, round);
     if (change.learning.size > 0) return;
     leadership.teach([], 0, 0);
     change.entered = true;
@@ -149,8 +149,8 @@ export class Membership {
     }
   }
 
-  /** A learner has caught up when it needed less than an election timeout for what was new. */
-  #examine(change: Change, leadership: Leadership, node: NodeId, round: CatchUp): void {
+  /** A learner has caught up when it completes a round in less than an election timeout. */
+  #checkCatchUp(change: Change, leadership: Leadership, node: NodeId, round: CatchUp): void {
     const { env, log, settings } = this.#raft;
     if (leadership.of(node).matchIndex < round.untilIndex) return;
     const nowMs = env.clock.monotonic();
@@ -173,7 +173,7 @@ export class Membership {
     storage.whenDurable(this.#parts.onProgress);
   }
 
-  #giveUp(why: string): void {
+  #abort(why: string): void {
     const { env, state } = this.#raft;
     if (this.#change) env.reply(this.#change.request, error(11, why));
     state.leadership?.teach([], 0, 0);
@@ -181,11 +181,11 @@ export class Membership {
   }
 }
 
-/** Whether one node comes or goes, and nothing else changes. */
+/** Whether exactly one node is added or removed. */
 function isSingle(before: readonly NodeId[], after: readonly NodeId[]): boolean {
-  const come = after.filter((node) => !before.includes(node));
-  const gone = before.filter((node) => !after.includes(node));
-  return come.length + gone.length === 1;
+  const added = after.filter((node) => !before.includes(node));
+  const removed = before.filter((node) => !after.includes(node));
+  return added.length + removed.length === 1;
 }
 
 function error(code: number, text: string): Body {

@@ -21,7 +21,7 @@ const append = {
   round: 1,
 };
 
-it("takes what nodes say as it is, and nothing else", () => {
+it("accepts valid peer messages unchanged and rejects everything else", () => {
   expect(parsePeerMessage(append)).toEqual(append);
   expect(parsePeerMessage({ type: "append_entries_ok", term: 3, matchIndex: 8, round: 1 })).toEqual(
     { type: "append_entries_ok", term: 3, matchIndex: 8, round: 1 },
@@ -43,12 +43,12 @@ it.each([
   expect(parsePeerMessage({ ...append, ...(change as Record<string, Json>) })).toBeNull();
 });
 
-it("leaves members that nobody knows out of what is kept", () => {
+it("drops unknown fields", () => {
   const odd = { ...entry, command: { ...write, colour: "red" } };
   expect(parsePeerMessage({ ...append, entries: [odd] })).toEqual(append);
 });
 
-it("says yes to an entry only where the schema would take it as it is", () => {
+it("the fast path accepts an entry only if the schema accepts it unchanged", () => {
   const number = fc.oneof(fc.nat(3), fc.constantFrom(-1, 0.5, 2 ** 53, Number.NaN));
   const some = fc.oneof(fc.jsonValue({ maxDepth: 1 }), fc.constantFrom("c1", undefined));
   const command = fc.record(
@@ -94,7 +94,7 @@ it("says yes to an entry only where the schema would take it as it is", () => {
     expect(isPlainEntry({ ...entry, command })).toBe(true);
 });
 
-it("says yes to a record of a snapshot only where the schema would take it as it is", () => {
+it("the fast path accepts a snapshot record only if the schema accepts it unchanged", () => {
   const some = fc.oneof(fc.string(), fc.nat(), fc.constant(null), fc.jsonValue());
   const reply = fc.oneof(some, fc.record({ type: fc.oneof(fc.string(), fc.nat()), code: some }));
   const almost = fc.record(

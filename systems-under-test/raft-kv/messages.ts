@@ -8,11 +8,11 @@ const term = naturalSchema;
 const index = naturalSchema;
 
 const peerMessageSchema = z.discriminatedUnion("type", [
-  /** "Would you vote for me in `term`?" Changes nothing at either end (Raft dissertation, section 9.6). */
+  /** Asks whether the receiver would vote for the sender in `term`. Changes no state (dissertation, section 9.6). */
   z.object({ type: z.literal("pre_vote"), term, lastIndex: index, lastTerm: term }),
-  /** `term` is the voter's own, `proposedTerm` the one that it was asked about. */
+  /** `term` is the voter's own term, and `proposedTerm` is the term in the request. */
   z.object({ type: z.literal("pre_vote_reply"), term, proposedTerm: term, granted: z.boolean() }),
-  /** `transfer`: the leader wants this election, so that nobody need shield it (dissertation, section 4.2.3). */
+  /** `transfer`: the leader requested this election, so stickiness does not apply (dissertation, section 4.2.3). */
   z.object({
     type: z.literal("request_vote"),
     term,
@@ -21,7 +21,7 @@ const peerMessageSchema = z.discriminatedUnion("type", [
     transfer: z.boolean().default(false),
   }),
   z.object({ type: z.literal("request_vote_reply"), term, granted: z.boolean() }),
-  /** Replicates entries; without any it is a heartbeat. `round` is echoed, to confirm leadership for reads. */
+  /** Replicates entries, or is a heartbeat if it has none. `round` is echoed to confirm leadership for reads. */
   z.object({
     type: z.literal("append_entries"),
     term,
@@ -31,9 +31,9 @@ const peerMessageSchema = z.discriminatedUnion("type", [
     commitIndex: index,
     round: naturalSchema,
   }),
-  /** The sender's log agrees with the leader's, and is durable, up to `matchIndex`. */
+  /** The sender's log matches the leader's, and is durable, up to `matchIndex`. */
   z.object({ type: z.literal("append_entries_ok"), term, matchIndex: index, round: naturalSchema }),
-  /** The sender's log does not hold the entry at `prevIndex`; where it may agree instead is told by the hint. */
+  /** The sender's log lacks the entry at `prevIndex`. The hint says where the logs may match. */
   z.object({
     type: z.literal("append_entries_rejected"),
     term,
@@ -42,7 +42,7 @@ const peerMessageSchema = z.discriminatedUnion("type", [
     hintTerm: term,
     round: naturalSchema,
   }),
-  /** Records `offset` and following of the `total` that make a snapshot. Heartbeat too. */
+  /** A snapshot chunk: the records from `offset` on, out of `total`. It also acts as a heartbeat. */
   z.object({
     type: z.literal("install_snapshot"),
     term,
@@ -52,7 +52,7 @@ const peerMessageSchema = z.discriminatedUnion("type", [
     records: z.array(jsonSchema).readonly(),
     round: naturalSchema,
   }),
-  /** The sender has the records before `offset`, or, when `installed`, a durable state up to the snapshot's end. */
+  /** The sender has the records before `offset` or, if `installed`, durable state up to the snapshot's end. */
   z.object({
     type: z.literal("install_snapshot_ok"),
     term,
@@ -61,15 +61,14 @@ const peerMessageSchema = z.discriminatedUnion("type", [
     installed: z.boolean(),
     round: naturalSchema,
   }),
-  /** "Stand for election now, I make way": dissertation, section 3.10. */
+  /** Tells the target of a leadership transfer to start an election now (dissertation, section 3.10). */
   z.object({ type: z.literal("timeout_now"), term }),
 ]);
 
-/** What nodes say to each other. */
 export type PeerMessage = Readonly<z.infer<typeof peerMessageSchema>>;
 export type PeerMessageOf<T extends PeerMessage["type"]> = Extract<PeerMessage, { type: T }>;
 
-/** The message in `body`, or null for anything that no node of this system says. */
+/** Parses a peer message. Returns null if it is invalid. */
 export function parsePeerMessage(body: Body): PeerMessage | null {
   const message = isPlainMessage(body) ? body : peerMessageSchema.safeParse(body).data;
   if (message === undefined) return null;
@@ -77,9 +76,7 @@ export function parsePeerMessage(body: Body): PeerMessage | null {
   return message;
 }
 
-/**
- * Whether the schema would take the body as it is, told faster, of what nodes say nearly all the time. No says nothing.
- */
+/** A fast path for the most frequent messages. True: the schema would accept the body. False is inconclusive. */
 function isPlainMessage(body: Body): body is PeerMessage & Body {
   const { type, term, round } = body;
   if (!isNatural(term) || !isNatural(round)) return false;
@@ -90,7 +87,7 @@ function isPlainMessage(body: Body): body is PeerMessage & Body {
   return Array.isArray(entries) && entries.every(isPlainEntry);
 }
 
-/** Whether the entries continue `prevIndex` without a gap, in terms that never fall nor pass the leader's. */
+/** Whether the entries follow `prevIndex` without a gap, with non-decreasing terms up to the leader's term. */
 function followsOn({ entries, prevIndex, prevTerm, term }: PeerMessageOf<"append_entries">) {
   let lastIndex = prevIndex;
   let lastTerm = prevTerm;

@@ -19,7 +19,7 @@ import { Storage } from "./storage.ts";
 
 export type RaftSetup = Setup<RaftSettings, RaftBug>;
 
-/** The parts of one node, which know each other by callbacks only. */
+/** The components of one node, which are connected by callbacks. */
 export interface Parts {
   readonly raft: Raft;
   readonly clients: Clients;
@@ -30,11 +30,10 @@ export interface Parts {
   readonly membership: Membership;
   readonly replication: Replication;
   readonly roles: Roles;
-  /** More is known of what followers hold, or of whom they follow. */
+  /** Called when followers have acknowledged entries or heartbeats. */
   readonly onProgress: () => void;
 }
 
-/** Puts a node together. */
 export function createParts(env: Env, setup: RaftSetup): Parts {
   const raft = createRaft(env, setup, () => replication.sendNewEntries());
   const onProgress = (): void => {
@@ -55,7 +54,7 @@ export function createParts(env: Env, setup: RaftSetup): Parts {
     pending.forgetUpTo(snapshot.lastIndex);
   });
   const stepDown = (): void => {
-    // Its last words: followers learn from them that the new configuration is committed.
+    // A final heartbeat tells the followers that the new configuration is committed.
     replication.sendHeartbeats();
     roles.stepDown();
   };
@@ -83,7 +82,7 @@ export function createParts(env: Env, setup: RaftSetup): Parts {
 }
 
 function createRaft(env: Env, { bugs, settings }: RaftSetup, onSyncStarted: () => void): Raft {
-  // A lease cannot be wrong where there is none.
+  // The lease bugs only have an effect with lease reads.
   const needsLease = bugs.has("lease-without-drift-bound") || bugs.has("lease-over-transfer");
   const initial = initialConfiguration([env.self, ...env.peers], settings.initialMembers);
   const storage = new Storage(env, bugs, initial, onSyncStarted);

@@ -14,7 +14,7 @@ function leaderWithWrite() {
   return { ...lone, write };
 }
 
-test("tutorial: a change is answered when it is committed, and with what the store says", () => {
+test("tutorial: a write is answered with the store's result once it commits", () => {
   const { env, node } = leaderWithWrite();
   expect(env.replies).toEqual([]);
   for (const from of ["n2", "n3"]) {
@@ -23,7 +23,7 @@ test("tutorial: a change is answered when it is committed, and with what the sto
   expect(env.replies).toEqual([{ request: WRITE, body: { type: "write_ok" } }]);
 });
 
-test("stepping down is no answer: the entry may still be committed by the next leader", () => {
+test("stepping down sends no reply, because the next leader can still commit the entry", () => {
   const { env, node } = leaderWithWrite();
   node.onMessage("n2", appendEntries(2, { index: 2, term: 1 }, noops([2], 3)));
   expect(env.replies).toEqual([]);
@@ -31,7 +31,7 @@ test("stepping down is no answer: the entry may still be committed by the next l
   expect(env.replies).toEqual([{ request: WRITE, body: { type: "write_ok" } }]);
 });
 
-test("being cut off is no answer either: whoever still holds the entry may win and commit it", () => {
+test("truncation sends no reply, because a node that still has the entry can commit it", () => {
   const { env, node, write } = leaderWithWrite();
   node.onMessage("n5", appendEntries(2, { index: 1, term: 1 }, noops([2], 2)));
   expect(node.entries()).not.toContain(write);
@@ -40,7 +40,7 @@ test("being cut off is no answer either: whoever still holds the entry may win a
   expect(env.replies).toEqual([{ request: WRITE, body: { type: "write_ok" } }]);
 });
 
-test("when another entry is committed in its place it certainly never happens", () => {
+test("a write fails definitely once another entry commits at its index", () => {
   const { env, node } = leaderWithWrite();
   node.onMessage("n5", appendEntries(2, { index: 1, term: 1 }, noops([2], 2)));
   expect(env.replies).toEqual([]);
@@ -48,7 +48,7 @@ test("when another entry is committed in its place it certainly never happens", 
   expect(env.replies).toMatchObject([{ request: WRITE, body: { type: "error", code: 11 } }]);
 });
 
-test("a second copy of a waiting request gets no answer that would be false for the first", () => {
+test("a duplicate of a pending request gets no reply that could be wrong for the original", () => {
   const { env, node } = leaderWithWrite();
   node.onRequest(WRITE);
   expect(node.entries()).toHaveLength(2);

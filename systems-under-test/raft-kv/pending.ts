@@ -8,31 +8,30 @@ interface PendingChange {
 }
 
 /**
- * Requests that this node put into its log as leader and has not answered, each under the place of its entry.
+ * The unanswered requests that this node appended to its log as leader, by log index.
  *
- * Error 11 says that a change certainly did not happen, so when may a deposed leader give it? Not when it steps down:
- * its entry may be on a majority. And not when a later leader cuts the entry off its log. Take Figure 8 of the Raft
- * paper: S1, leader of term 2, puts its entry at index 2 of S1 and S2. S5, leader of term 3 with another entry at
- * index 2, cuts it off S1 and crashes. S2 still holds the entry, wins term 4 with the votes of S3 and S4, and commits
- * it: "certainly not" would have been a lie. Only when another entry is *committed* at its index can it never be
- * (State Machine Safety). Until then the request stays here and the client hears nothing.
+ * Error 11 means that a write definitely did not happen. A deposed leader cannot send it when it steps down, because
+ * the entry may be on a majority. Nor can it when a later leader truncates the entry. As in Figure 8 of the Raft paper:
+ * S1 leads term 2 and replicates index 2 to S2. S5 leads term 3, overwrites index 2 on S1, and crashes. S2 still has
+ * the entry, wins term 4 with the votes of S3 and S4, and commits it. A write has definitely failed only once another
+ * entry is committed at its index (State Machine Safety). Until then the client gets no reply.
  */
 export class PendingChanges {
   readonly #env: Env;
   readonly #byIndex = new Map<number, PendingChange[]>();
-  /** By client. */
+  /** The pending request IDs of each client. */
   readonly #ids = new Map<string, Set<number>>();
 
   constructor(env: Env) {
     this.#env = env;
   }
 
-  /** Whether a copy of this request waits already. A second copy must not get an answer that is false for the first. */
+  /** Whether a copy of this request is pending. A duplicate must not get a reply that is wrong for the original. */
   has(request: Request): boolean {
     return this.#ids.get(request.client)?.has(request.id) ?? false;
   }
 
-  /** Entries of one index but different terms may all be waiting here. */
+  /** Entries with the same index but different terms can be pending at the same time. */
   add({ index, term }: Entry, request: Request): void {
     const waiting = this.#byIndex.get(index) ?? [];
     this.#byIndex.set(index, [...waiting, { term, request }]);
@@ -41,21 +40,21 @@ export class PendingChanges {
     else this.#ids.set(request.client, new Set([request.id]));
   }
 
-  /** `entry` is committed, and the state machine answered `reply`. */
+  /** Answers the requests at the index of a committed entry. `reply` is the state machine's result. */
   settle(entry: Entry, reply: Body | null): void {
     const waiting = this.#byIndex.get(entry.index);
     if (!waiting) return;
     this.#byIndex.delete(entry.index);
     for (const { term, request } of waiting) {
       this.#forget(request);
-      if (term !== entry.term) this.#env.reply(request, OVERTAKEN);
+      if (term !== entry.term) this.#env.reply(request, SUPERSEDED);
       else if (reply) this.#env.reply(request, reply);
     }
   }
 
   /**
-   * A snapshot took the place of the entries up to `index`: nobody knows any more which of them were carried out. Their
-   * clients hear nothing.
+   * Drops the requests up to `index` without a reply, because a snapshot does not show which of those entries
+   * committed.
    */
   forgetUpTo(index: number): void {
     for (const [at, waiting] of this.#byIndex) {
@@ -65,10 +64,10 @@ export class PendingChanges {
     }
   }
 
-  /** For the bug `fail-on-step-down`: says of all that they never happen. */
+  /** For the bug `fail-on-step-down`: reports all pending requests as definitely failed. */
   failAll(): void {
     for (const waiting of this.#byIndex.values()) {
-      for (const { request } of waiting) this.#env.reply(request, OVERTAKEN);
+      for (const { request } of waiting) this.#env.reply(request, SUPERSEDED);
     }
     this.#byIndex.clear();
     this.#ids.clear();
@@ -81,7 +80,7 @@ export class PendingChanges {
   }
 }
 
-const OVERTAKEN: Body = {
+const SUPERSEDED: Body = {
   type: "error",
   code: 11,
   text: "leadership was lost and another entry committed in place of this one",

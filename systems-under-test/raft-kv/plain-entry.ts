@@ -6,8 +6,8 @@ const ENTRY_MEMBERS = 3;
 const NOOP_MEMBERS = 1;
 
 /**
- * Whether the schema of entries would take `value`, parsed from JSON, just as it is. No says nothing: entries that come
- * seldom are left to the schema. This is many times faster, and every record of a log and every message passes here.
+ * A fast path for validating parsed JSON, used for every log record and message. True means that the entry schema would
+ * accept `value` unchanged. False is inconclusive: rare kinds of entries are left to the schema.
  */
 export function isPlainEntry(value: unknown): value is Entry {
   if (!isObject(value)) return false;

@@ -18,7 +18,7 @@ test.each([1, 2, 3, 5])("tutorial: %i nodes elect a leader and serve one store",
   expect(ask(leader, { type: "cas", key: "x", from: 1, to: 4 })).toMatchObject({ type: "cas_ok" });
 });
 
-test("a cas creates a key where it is told to", () => {
+test("a cas with create_if_not_exists creates a missing key", () => {
   const { ask, leader } = startCluster();
   const cas = { type: "cas", key: "q", from: [], to: [1] };
   expect(ask(leader, cas)).toMatchObject({ type: "error", code: 20 });
@@ -28,7 +28,7 @@ test("a cas creates a key where it is told to", () => {
   expect(ask(leader, { ...cas, create_if_not_exists: false })).toMatchObject({ code: 22 });
 });
 
-test("whoever does not lead says who does", () => {
+test("a follower redirects to the leader", () => {
   const { ask, cluster, leader } = startCluster();
   cluster.runForMs(100);
   const follower = cluster.nodes.find((node) => node !== leader) ?? "none";
@@ -37,14 +37,14 @@ test("whoever does not lead says who does", () => {
   expect(refusal.text).toBe(`${follower} is not the leader, ${leader} is`);
 });
 
-test("requests that make no sense get errors 10 and 12", () => {
+test("invalid requests get errors 10 and 12", () => {
   const { ask, leader } = startCluster();
   expect(ask(leader, { type: "increment", key: "x" })).toMatchObject({ code: 10 });
   expect(ask(leader, { type: "cas", key: "x", from: 1 })).toMatchObject({ code: 12 });
   expect(ask(leader, { type: "read" }).text).toBe("'read' needs a field 'key'");
 });
 
-test("what was acknowledged survives a crash of every node", () => {
+test("acknowledged writes survive a crash of every node", () => {
   const { ask, cluster, leader } = startCluster();
   ask(leader, { type: "write", key: "x", value: 1 });
   for (const node of cluster.nodes) cluster.crash(node);
@@ -67,7 +67,7 @@ test("a node that comes back from a partition does not depose the leader", () =>
   expect(cluster.view(away)).toMatchObject({ role: "follower", leaderHint: leader });
 });
 
-test("a leader that hears nobody steps down though nobody can tell it to", () => {
+test("a leader that receives no messages steps down on its own", () => {
   const { cluster, leader } = startCluster();
   for (const node of cluster.nodes) if (node !== leader) cluster.cut(node, leader);
   cluster.runUntil(() => cluster.view(leader)?.leader === false, 1_000);

@@ -24,9 +24,8 @@ type CurrentMessage = Exclude<PeerMessage, { type: "pre_vote" | "pre_vote_reply"
 type LeaderMessage = PeerMessageOf<"append_entries" | "install_snapshot">;
 
 /**
- * One node of a replicated key-value store: Raft (Ongaro and Ousterhout, "In Search of an Understandable Consensus
- * Algorithm", 2014; Ongaro's dissertation of the same year). This class receives what happens and hands it to the
- * part whose business it is.
+ * One node of a key-value store replicated with Raft (Ongaro and Ousterhout, "In Search of an Understandable Consensus
+ * Algorithm", 2014, and Ongaro's dissertation). This class dispatches events to the node's components.
  */
 export class RaftNode implements NodeProgram {
   readonly #parts: Parts;
@@ -35,7 +34,7 @@ export class RaftNode implements NodeProgram {
     this.#parts = createParts(env, setup);
   }
 
-  /** For invariants, which look after every event: not a copy. */
+  /** The live state, not a copy, because invariants read it after every event. */
   get state(): Readonly<RaftState> {
     return this.#parts.raft.state;
   }
@@ -44,7 +43,7 @@ export class RaftNode implements NodeProgram {
     return this.#parts.raft.log;
   }
 
-  /** How many changes its state machine has carried out. */
+  /** The number of changes that the state machine has executed. */
   get changeCount(): number {
     return this.#parts.commit.changeCount;
   }
@@ -118,7 +117,7 @@ export class RaftNode implements NodeProgram {
     return message.term > this.state.term && this.#parts.election.leaderIsAlive();
   }
 
-  /** A message of this node's own term. */
+  /** Handles a message of the current term. */
   #handle(from: NodeId, message: CurrentMessage): void {
     const { election, onProgress, replication } = this.#parts;
     switch (message.type) {
@@ -152,7 +151,7 @@ export class RaftNode implements NodeProgram {
     }
   }
 
-  /** Whoever asks in an earlier term learns the present one from the refusal. */
+  /** Rejects a request from an earlier term. The rejection tells the sender the current term. */
   #refuseOutdated(from: NodeId, message: CurrentMessage): void {
     const { raft } = this.#parts;
     const { term } = raft.state;

@@ -3,7 +3,7 @@ import { elect, startLoneNode } from "./testing/lone-node.ts";
 
 const read = (id: number) => ({ client: "c1", id, body: { type: "read", key: "x" } });
 
-/** A leader of term 1. `confirm` plays the followers' answers to a round. */
+/** A leader of term 1. `confirm` simulates the followers' responses to a round. */
 function leader() {
   const lone = startLoneNode();
   elect(lone);
@@ -16,7 +16,7 @@ function leader() {
   return { ...lone, confirm };
 }
 
-test("tutorial: a read waits for a round of heartbeats begun after it arrived", () => {
+test("tutorial: a read waits for a heartbeat round that started after it arrived", () => {
   const { confirm, env, node } = leader();
   confirm(0, 1, "n2", "n3");
   env.takeSent("");
@@ -43,7 +43,7 @@ test("reads that arrive during a round share the next one", () => {
   expect(env.replies).toHaveLength(99);
 });
 
-test("a new leader reads nothing until an entry of its own term is committed", () => {
+test("a new leader serves no reads until an entry of its own term is committed", () => {
   const { confirm, env, node } = leader();
   node.onRequest(read(1));
   confirm(1, 0, "n2", "n3", "n4", "n5");
@@ -52,7 +52,7 @@ test("a new leader reads nothing until an entry of its own term is committed", (
   expect(env.replies).toHaveLength(1);
 });
 
-test("a leader that is deposed says that its reads failed", () => {
+test("a deposed leader fails its pending reads", () => {
   const { env, node } = leader();
   node.onRequest(read(1));
   node.onMessage("n2", { type: "append_entries_ok", term: 2, matchIndex: 0, round: 1 });

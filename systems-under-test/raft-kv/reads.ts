@@ -8,18 +8,17 @@ import { configurationOf, type Raft } from "./state.ts";
 interface PendingRead {
   readonly request: Request;
   readonly key: Json;
-  /** The state machine must have come this far. */
+  /** The state machine must have applied this index. */
   readonly readIndex: number;
-  /** This round of heartbeats must be answered by a majority. */
+  /** A majority must have acknowledged this heartbeat round. */
   readonly round: number;
 }
 
 /**
- * Reads without log entries: ReadIndex, Raft dissertation, section 6.4. A leader answers only when a majority has
- * confirmed, in a round of heartbeats begun after the read arrived, that nobody leads in a later term; or, where leases
- * are on, while it has one.
+ * ReadIndex reads, which need no log entry (Raft dissertation, section 6.4). The leader replies once a majority has
+ * acknowledged a heartbeat round that started after the read arrived. With lease reads, a valid lease is enough.
  *
- * One round runs at a time; reads that arrive meanwhile share the next.
+ * One round runs at a time. Reads that arrive in the meantime share the next round.
  */
 export class Reads {
   readonly #raft: Raft;
@@ -33,7 +32,7 @@ export class Reads {
     this.#sendHeartbeats = sendHeartbeats;
   }
 
-  /** Takes a read; this node leads. */
+  /** Accepts a read. This node must be the leader. */
   add(request: Request, key: Json): void {
     const { bugs, env, state } = this.#raft;
     const { leadership } = state;
@@ -42,14 +41,14 @@ export class Reads {
       env.reply(request, this.#machine.read(key));
       return;
     }
-    // The commit index says nothing until the leader's own first entry is committed.
+    // The commit index is unreliable until the leader's first entry is committed.
     const known = bugs.has("read-before-noop") ? 0 : leadership.firstIndex;
     const readIndex = Math.max(state.commitIndex, known);
     this.#pending.push({ request, key, readIndex, round: leadership.round + 1 });
     this.serve();
   }
 
-  /** Answers what may be answered, and begins the next round if somebody waits for it. */
+  /** Answers the reads that are ready, and starts the next round if a read needs it. */
   serve(): void {
     const { state } = this.#raft;
     const { leadership } = state;
@@ -65,7 +64,7 @@ export class Reads {
     for (const { request, key } of due) this.#raft.env.reply(request, this.#machine.read(key));
   }
 
-  /** This node leads no more. A read changes nothing, so it may always be said to have failed. */
+  /** Fails all pending reads when leadership is lost. Reads have no effect, so a definite failure is safe. */
   abandon(): void {
     for (const { request } of this.#pending) {
       const text = "leadership was lost before the read could be confirmed";
@@ -74,7 +73,7 @@ export class Reads {
     this.#pending = [];
   }
 
-  /** The latest round that a majority answered. Begins the next one if somebody waits for it. */
+  /** The latest round that a majority acknowledged. Starts the next round if a read needs it. */
   #confirmedRound(leadership: Leadership): number {
     const { round } = leadership;
     const confirmedRound = leadership.majorityConfirmedRound(configurationOf(this.#raft));

@@ -1,14 +1,14 @@
 import { z } from "zod";
-import { HarnessError } from "../../harness/core/errors.ts";
 import type { NodeId } from "../../harness/core/ids.ts";
 import type { Json } from "../../harness/core/json.ts";
 import type { DiskContents } from "../../harness/node/program.ts";
+import { foreignDisk } from "../kit/read-records.ts";
 import { entrySchema, naturalSchema } from "./entry.ts";
 import type { Log } from "./log.ts";
 import { isPlainEntry } from "./plain-entry.ts";
 import { parseSnapshot, type Snapshot } from "./snapshot.ts";
 
-/** What a node must never forget besides its log: Raft paper, Figure 2. */
+/** A node's persistent state other than its log (Raft paper, Figure 2). */
 export interface HardState {
   readonly term: number;
   readonly votedFor: NodeId | null;
@@ -17,7 +17,7 @@ export interface HardState {
 export interface Recovered {
   readonly hardState: HardState;
   readonly snapshot: Snapshot | null;
-  /** The file of the log still holds what the snapshot covers: it has to be rewritten before anything is appended. */
+  /** The log file still has entries that the snapshot covers, and must be rewritten before the next append. */
   readonly isLogOutdated: boolean;
 }
 
@@ -33,19 +33,20 @@ const logRecordSchema = z.union([
 ]);
 
 /**
- * Takes over what the disk holds, the entries into `log`, which is empty.
+ * Recovers the state from disk and loads the entries into the empty `log`.
  *
- * @throws HarnessError naming the file and the record that is not ours.
+ * @throws HarnessError naming the file and the invalid record.
  */
 export function recover(contents: DiskContents, log: Log): Recovered {
   readLog(contents.get(LOG_FILE) ?? [], log);
   const snapshot = readSnapshot(contents.get(SNAPSHOT_FILE) ?? []);
   if (log.baseIndex > (snapshot?.lastIndex ?? 0)) {
-    throw foreign(
-      `disk file '${LOG_FILE}' begins after entry ${log.baseIndex}, but no snapshot reaches there`,
+    throw foreignDisk(
+      "raft-kv",
+      `disk file '${LOG_FILE}' starts after entry ${log.baseIndex}, but no snapshot covers the earlier entries`,
     );
   }
-  // The log is rewritten only when the snapshot is durable. A crash between the two leaves what the snapshot covers.
+  // The log is rewritten only after the snapshot is durable, so a crash in between leaves covered entries in it.
   const isLogOutdated = snapshot !== null && log.baseIndex < snapshot.lastIndex;
   if (snapshot) log.compact(snapshot.lastIndex, snapshot.lastTerm, snapshot.configuration);
   const hardState = readHardState(contents.get(HARD_STATE_FILE) ?? [], log);
@@ -64,7 +65,8 @@ function readLog(records: readonly Json[], log: Log): void {
 function readSnapshot(records: readonly Json[]): Snapshot | null {
   if (records.length === 0) return null;
   const snapshot = parseSnapshot(records);
-  if (!snapshot) throw foreign(`disk file '${SNAPSHOT_FILE}' is not ours`);
+  if (!snapshot)
+    throw foreignDisk("raft-kv", `disk file '${SNAPSHOT_FILE}' has an unexpected format`);
   return snapshot;
 }
 
@@ -73,8 +75,8 @@ function readHardState([saved]: readonly Json[], log: Log): HardState {
     saved === undefined
       ? { term: 0, votedFor: null }
       : parseRecord(hardStateSchema, HARD_STATE_FILE, 0, saved);
-  // The two files are not written together: entries of a term may survive a crash that its hard state did not.
-  // No vote was given in such a term, for a vote is answered only when it is durable.
+  // The two files are not written atomically, so entries of a term can survive a crash that loses its hard state. The
+  // node cannot have voted in such a term, because it sends a vote only after syncing it.
   if (log.lastTerm <= hardState.term) return hardState;
   return { term: log.lastTerm, votedFor: null };
 }
@@ -82,13 +84,8 @@ function readHardState([saved]: readonly Json[], log: Log): HardState {
 function parseRecord<T>(schema: z.ZodType<T>, file: string, position: number, raw: Json): T {
   const parsed = schema.safeParse(raw);
   if (parsed.success) return parsed.data;
-  throw foreign(
-    `record ${position + 1} of disk file '${file}' is not ours: ${JSON.stringify(raw)}`,
+  throw foreignDisk(
+    "raft-kv",
+    `record ${position + 1} of disk file '${file}' has an unexpected format: ${JSON.stringify(raw)}`,
   );
-}
-
-function foreign(problem: string): HarnessError {
-  return new HarnessError(`raft-kv: ${problem}`, {
-    hint: "Was the data folder of another system, or of another version, given to this node?",
-  });
 }

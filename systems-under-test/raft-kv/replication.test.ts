@@ -9,7 +9,7 @@ import {
 
 const START = { index: 0, term: 0 };
 
-test("tutorial: a follower takes entries, syncs them, and only then says so", () => {
+test("tutorial: a follower appends entries, syncs them, and only then acknowledges", () => {
   const { env, node } = startLoneNode();
   node.onMessage("n2", appendEntries(1, START, noops([1, 1])));
   expect(env.takeSent("append_entries_ok")).toEqual([]);
@@ -19,7 +19,7 @@ test("tutorial: a follower takes entries, syncs them, and only then says so", ()
   expect(env.files.get("log")).toEqual(noops([1, 1]));
 });
 
-test("a heartbeat is answered at once, but claims no more than is durable", () => {
+test("a heartbeat is acknowledged immediately, but only up to the durable index", () => {
   const { env, node } = startLoneNode();
   node.onMessage("n2", appendEntries(1, START, noops([1, 1])));
   node.onMessage("n2", appendEntries(1, { index: 2, term: 1 }, []));
@@ -29,7 +29,7 @@ test("a heartbeat is answered at once, but claims no more than is durable", () =
   expect(env.takeSent("append_entries_ok").at(-1)?.body.matchIndex).toBe(2);
 });
 
-test("entries that a later leader cut off before their sync are never acknowledged", () => {
+test("entries that a later leader truncated before their sync are never acknowledged", () => {
   const { env, node } = startLoneNode();
   node.onMessage("n2", appendEntries(1, START, noops([1, 1])));
   node.onMessage("n3", appendEntries(2, START, noops([2])));
@@ -39,7 +39,7 @@ test("entries that a later leader cut off before their sync are never acknowledg
   expect(restartLoneNode("n1", env.files).node.entries()).toEqual(noops([2]));
 });
 
-test("a late copy of an old message does not cut off what came after it", () => {
+test("a delayed duplicate does not truncate later entries", () => {
   const { env, node } = startLoneNode();
   node.onMessage("n2", appendEntries(1, START, noops([1, 1, 1])));
   node.onMessage("n2", appendEntries(1, START, noops([1])));
@@ -47,19 +47,19 @@ test("a late copy of an old message does not cut off what came after it", () => 
   expect(node.inspect().lastIndex).toBe(3);
 });
 
-test("a follower commits no further than its log is known to agree", () => {
+test("a follower commits only as far as its log is known to match", () => {
   const { node } = startLoneNode({ terms: [1, 1, 1] });
   node.onMessage("n2", appendEntries(2, { index: 1, term: 1 }, [], 3));
   expect(node.inspect().commitIndex).toBe(1);
 });
 
-test("committed entries are never cut off: the node rather stops", () => {
+test("a node crashes rather than truncate committed entries", () => {
   const { node } = startLoneNode({ terms: [1, 1] });
   node.onMessage("n2", appendEntries(2, { index: 2, term: 1 }, [], 2));
   expect(() => node.onMessage("n2", appendEntries(2, START, noops([2])))).toThrow("are committed");
 });
 
-test("a follower that lacks entries is backed up to, and gets them", () => {
+test("the leader backtracks and sends a follower its missing entries", () => {
   const lone = startLoneNode({ terms: [1, 1, 2] });
   const { env, node } = lone;
   elect(lone);
@@ -72,7 +72,7 @@ test("a follower that lacks entries is backed up to, and gets them", () => {
   expect(answer).toMatchObject({ to: "n4", body: { prevIndex: 1, entries: { length: 3 } } });
 });
 
-test("a late rejection is not believed", () => {
+test("a stale rejection is ignored", () => {
   const lone = startLoneNode({ terms: [1, 1, 2] });
   const { env, node } = lone;
   elect(lone);
@@ -100,7 +100,7 @@ test.each([
   expect(env.sent).toEqual([]);
 });
 
-test("a leader that is told of more than it has, or of rounds to come, does not believe it", () => {
+test("a leader ignores responses beyond its log or its current round", () => {
   const lone = startLoneNode();
   const { node } = lone;
   elect(lone);

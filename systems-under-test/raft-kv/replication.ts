@@ -5,16 +5,16 @@ import type { PeerMessageOf } from "./messages.ts";
 import { configurationOf, type Raft } from "./state.ts";
 import { advanceTransfer, sendChunk, startTransfer } from "./transfer.ts";
 
-/** Entries in one message. */
+/** The maximum number of entries in one message. */
 const BATCH_LIMIT = 256;
-/** Entries on their way to a follower that has not answered yet. */
+/** The maximum number of unacknowledged entries per follower. */
 const IN_FLIGHT_LIMIT = 2048;
 
 /**
- * The leader's side of log replication: Raft paper, section 5.3, with pipelining (dissertation, section 10.2.1).
+ * The leader's side of log replication (Raft paper, section 5.3), with pipelining (dissertation, section 10.2.1).
  *
- * Entries go out once, as soon as their batch goes to the leader's own disk. What gets lost is found by the next
- * heartbeat, which the follower then rejects. A follower that needs entries that are gone is sent the snapshot.
+ * Entries are sent once, when the leader starts to sync their batch. If they are lost, the follower rejects the next
+ * heartbeat and the leader resends them. A follower that needs compacted entries is sent the snapshot.
  */
 export class Replication {
   readonly #raft: Raft;
@@ -23,7 +23,7 @@ export class Replication {
     this.#raft = raft;
   }
 
-  /** A message to every follower, whether there is news or not. */
+  /** Sends a message to every follower, even if there are no new entries. */
   sendHeartbeats(): void {
     for (const peer of this.#targets()) this.#send(peer, 0);
   }
@@ -33,7 +33,7 @@ export class Replication {
     for (const peer of this.#targets()) this.#sendNewEntriesTo(peer);
   }
 
-  /** Sends entries to followers whose logs nobody knows yet: the first words of a term. */
+  /** Probes the followers to find where their logs match, as at the start of a term. */
   sendProbes(): void {
     for (const peer of this.#targets()) this.#send(peer, BATCH_LIMIT);
   }
@@ -41,7 +41,7 @@ export class Replication {
   onOk(from: NodeId, message: PeerMessageOf<"append_entries_ok">): void {
     const progress = this.#heardFrom(from, message.round);
     if (!progress || message.matchIndex > this.#raft.log.lastIndex) return;
-    // While a snapshot is on its way, this is an answer to something earlier, unless it makes the snapshot needless.
+    // During a snapshot transfer this response is stale, unless it makes the snapshot unnecessary.
     if (progress.transfer && message.matchIndex < this.#raft.log.baseIndex) return;
     this.#agreeUpTo(from, progress, message.matchIndex);
   }
@@ -49,11 +49,11 @@ export class Replication {
   onRejected(from: NodeId, message: PeerMessageOf<"append_entries_rejected">): void {
     const { env, log } = this.#raft;
     const progress = this.#heardFrom(from, message.round);
-    if (!progress || progress.transfer || !isTopical(progress, message.prevIndex)) return;
+    if (!progress || progress.transfer || !isCurrent(progress, message.prevIndex)) return;
     const prevIndex = Math.min(backedUpPrevIndex(log, message), message.prevIndex - 1);
     progress.probing = true;
     progress.nextIndex = prevIndex + 1;
-    // A follower that kept its word never has less than it said. One that lost its disk is taken as it now is.
+    // A correct follower never loses acknowledged entries. If one has lost its disk, use its new position.
     progress.matchIndex = Math.min(progress.matchIndex, prevIndex);
     env.note("back-up", { follower: from, nextIndex: progress.nextIndex });
     this.#send(from, BATCH_LIMIT);
@@ -129,8 +129,8 @@ export class Replication {
   }
 }
 
-/** Whether a rejection speaks of the present, and is no late or repeated one. */
-function isTopical(progress: Progress, rejectedIndex: number): boolean {
+/** Whether a rejection refers to the current attempt, rather than being delayed or duplicated. */
+function isCurrent(progress: Progress, rejectedIndex: number): boolean {
   if (rejectedIndex === 0) return false;
   if (progress.probing) return rejectedIndex === progress.nextIndex - 1;
   return rejectedIndex >= progress.matchIndex && rejectedIndex < progress.nextIndex;

@@ -6,7 +6,6 @@ import type { Request } from "../../harness/node/program.ts";
 import { commandOf } from "../building-blocks/key-value/requests.ts";
 import type { Command } from "./entry.ts";
 
-/** What a client wants. */
 export type Demand =
   | { readonly kind: "read"; readonly key: Json }
   | { readonly kind: "change"; readonly command: Command }
@@ -26,8 +25,8 @@ const nodes = z.array(z.string()).readonly().default([]);
 const memberChangeSchema = z.object({ add: nodes, remove: nodes }).readonly();
 
 /**
- * Reads a request: Maelstrom's `lin-kv`, and what concerns the cluster itself. What is neither gets error 10 (unknown
- * type) or 12 (field missing or malformed).
+ * Parses a Maelstrom `lin-kv` request or an admin request. Anything else is rejected with error 10 (unknown type) or 12
+ * (missing or malformed field).
  */
 export function parseRequest(request: Request): Demand {
   if (ADMINISTRATION.includes(request.body.type)) return parseAdministration(request.body);

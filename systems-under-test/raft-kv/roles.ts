@@ -12,14 +12,14 @@ export const QUORUM_TIMER = "quorum";
 interface Parts {
   readonly election: Election;
   readonly replication: Replication;
-  /** A sync ended, or a majority was found to agree. */
+  /** Called when a sync has completed or a majority has acknowledged entries. */
   readonly onProgress: () => void;
   readonly onLeadershipLost: () => void;
-  /** An election timeout has passed in office. */
+  /** Called once per election timeout while this node is the leader. */
   readonly onTick: () => void;
 }
 
-/** Taking up leadership, holding it and laying it down. */
+/** Role transitions: becoming leader, staying leader and stepping down. */
 export class Roles {
   readonly #raft: Raft;
   readonly #parts: Parts;
@@ -29,7 +29,7 @@ export class Roles {
     this.#parts = parts;
   }
 
-  /** Won an election. The no-op lets entries of earlier terms be committed (dissertation, section 6.4). */
+  /** Becomes leader after an election. The no-op lets entries of earlier terms commit (dissertation, 6.4). */
   lead(): void {
     const { bugs, env, log, settings, state, storage } = this.#raft;
     assert(state.role === "candidate", () => `a ${state.role} cannot become leader`);
@@ -57,10 +57,10 @@ export class Roles {
     this.#parts.replication.sendProbes();
   }
 
-  /** Follows `leader`, or nobody yet, in a term that is not before this node's. */
+  /** Becomes a follower of `leader` (null if unknown) in `term`, which must not be before the current term. */
   follow(term: number, leader: NodeId | null): void {
     const { env, state, storage } = this.#raft;
-    assert(term >= state.term, () => `term ${state.term} would fall to ${term}`);
+    assert(term >= state.term, () => `the term would decrease from ${state.term} to ${term}`);
     if (term > state.term) {
       state.term = term;
       state.votedFor = null;
@@ -73,10 +73,10 @@ export class Roles {
     state.role = "follower";
     state.leader = leader;
     state.leadership = null;
-    if (wasLeader) this.#layDown();
+    if (wasLeader) this.#endLeadership();
   }
 
-  /** Lays leadership down without a successor. */
+  /** Steps down without a known successor. */
   stepDown(): void {
     const { env, state } = this.#raft;
     env.note("step-down", { term: state.term });
@@ -89,7 +89,7 @@ export class Roles {
     this.#raft.env.setTimer(HEARTBEAT_TIMER, this.#raft.settings.heartbeatMs);
   }
 
-  /** A leader that a majority has not answered for an election timeout steps down (dissertation, section 6.2). */
+  /** A leader steps down if a majority has not responded for an election timeout (dissertation, section 6.2). */
   onQuorumTimer(): void {
     const { bugs, env, settings, state } = this.#raft;
     if (!state.leadership || bugs.has("stale-read")) return;
@@ -111,7 +111,7 @@ export class Roles {
     if (confirmedRound === leadership.round) leadership.beginRound(env.clock.monotonic());
   }
 
-  #layDown(): void {
+  #endLeadership(): void {
     const { env } = this.#raft;
     env.clearTimer(HEARTBEAT_TIMER);
     env.clearTimer(QUORUM_TIMER);

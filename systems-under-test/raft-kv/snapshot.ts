@@ -4,7 +4,7 @@ import { type StateRecord, stateRecordOf } from "../building-blocks/key-value/st
 import type { Configuration } from "./configuration.ts";
 import { configurationSchema, naturalSchema } from "./entry.ts";
 
-/** The state after the entry at `lastIndex`, in place of the log up to there: Raft paper, section 7. */
+/** The state after the entry at `lastIndex`, which replaces the log up to that entry (Raft paper, section 7). */
 export interface Snapshot {
   readonly lastIndex: number;
   readonly lastTerm: number;
@@ -13,7 +13,7 @@ export interface Snapshot {
   readonly state: readonly StateRecord[];
 }
 
-/** A snapshot on its way to one follower, in chunks of which one at a time is under way. */
+/** A snapshot being sent to one follower, one chunk at a time. */
 export interface Transfer {
   readonly snapshot: Snapshot;
   readonly records: readonly Json[];
@@ -28,12 +28,12 @@ const headerSchema = z.object({
   changeCount: naturalSchema,
 });
 
-/** The snapshot as the disk holds it and messages carry it, in parts: a header, then the state. */
+/** Serializes a snapshot for disk and for messages: a header record followed by the state records. */
 export function snapshotRecords({ state, ...header }: Snapshot): readonly Json[] {
   return [header as unknown as Json, ...state];
 }
 
-/** The snapshot in these records; null when they are not one. */
+/** Parses a snapshot from its records. Returns null if they are invalid. */
 export function parseSnapshot(records: readonly Json[]): Snapshot | null {
   const header = headerSchema.safeParse(records[0]);
   if (!header.success) return null;

@@ -31,7 +31,7 @@ function chunk(offset: number, records: readonly Json[], term = 2): Body {
   return { type: "install_snapshot", term, ...part, round: 0 };
 }
 
-test("tutorial: a snapshot takes the place of the log, first on disk, then in memory", () => {
+test("tutorial: a snapshot replaces the log, first on disk and then in memory", () => {
   const { env, node } = startLoneNode({ settings: SETTINGS });
   node.onMessage("n2", appendEntries(1, { index: 0, term: 0 }, writes(4), 3));
   expect(env.files.get("snapshot")?.[0]).toMatchObject({ lastIndex: 3, lastTerm: 1 });
@@ -43,7 +43,7 @@ test("tutorial: a snapshot takes the place of the log, first on disk, then in me
   expect(again.inspect()).toMatchObject({ commitIndex: 3, appliedIndex: 3, lastIndex: 4 });
 });
 
-test("a crash between the snapshot and the log that begins after it costs nothing", () => {
+test("a crash between saving a snapshot and compacting the log loses nothing", () => {
   const { env, node } = startLoneNode({ settings: SETTINGS });
   node.onMessage("n2", appendEntries(1, { index: 0, term: 0 }, writes(4), 3));
   const again = restartLoneNode("n1", env.files).node;
@@ -51,7 +51,7 @@ test("a crash between the snapshot and the log that begins after it costs nothin
   expect(again.log).toMatchObject({ baseIndex: 3, lastIndex: 4 });
 });
 
-test("a crash between a snapshot that reaches beyond the log and the log that begins after it costs nothing either", () => {
+test("a crash between installing a snapshot beyond the log's end and compacting the log loses nothing", () => {
   const files = new Map<string, readonly Json[]>([
     ["snapshot", SNAPSHOT],
     ["log", writes(2)],
@@ -66,12 +66,12 @@ test("a crash between a snapshot that reaches beyond the log and the log that be
   expect(again.log).toMatchObject({ baseIndex: 5, lastIndex: 6 });
 });
 
-test("a log without the snapshot that it follows is refused", () => {
+test("a compacted log without its snapshot is rejected", () => {
   const files = new Map([["log", [{ baseIndex: 3, baseTerm: 1 }]]]);
-  expect(() => restartLoneNode("n1", files)).toThrow("no snapshot reaches there");
+  expect(() => restartLoneNode("n1", files)).toThrow("no snapshot covers");
 });
 
-test("a snapshot comes in chunks; until it is durable the node goes on with its log", () => {
+test("a snapshot arrives in chunks, and the node uses its log until the snapshot is durable", () => {
   const { env, node } = startLoneNode({ terms: [1] });
   node.onMessage("n2", chunk(0, SNAPSHOT.slice(0, 2)));
   expect(env.takeSent("install_snapshot_ok")[0]?.body).toMatchObject({
@@ -98,7 +98,7 @@ test("a snapshot comes in chunks; until it is durable the node goes on with its 
   expect(restartLoneNode("n1", env.files).node.changeCount).toBe(4);
 });
 
-test("chunks of an earlier leader, and of what is committed already, change nothing", () => {
+test("chunks from an earlier leader or of an already committed snapshot are ignored", () => {
   const { env, node } = startLoneNode({ terms: [1, 1, 1, 1, 1, 1] });
   node.onMessage("n3", appendEntries(4, { index: 6, term: 1 }, [], 6));
   env.takeSent("");
@@ -114,7 +114,7 @@ test("chunks of an earlier leader, and of what is committed already, change noth
   expect(node.log).toMatchObject({ baseIndex: 0, lastIndex: 6 });
 });
 
-test("another leader's transfer begins anew, and what is no snapshot is not installed", () => {
+test("a new leader's transfer starts over, and an invalid snapshot is not installed", () => {
   const { env, node } = startLoneNode();
   node.onMessage("n2", chunk(0, SNAPSHOT.slice(0, 3)));
   node.onMessage("n3", chunk(3, SNAPSHOT.slice(3), 3));
@@ -136,7 +136,7 @@ function startCluster() {
   return { cluster, leader, put };
 }
 
-test("a follower that was away gets the snapshot, though half of the chunks are lost", () => {
+test("a lagging follower gets the snapshot even if half of the chunks are lost", () => {
   const { cluster, leader, put } = startCluster();
   const away = cluster.nodes.find((node) => node !== leader) ?? "none";
   cluster.crash(away);
@@ -147,7 +147,7 @@ test("a follower that was away gets the snapshot, though half of the chunks are 
   expect(cluster.program(away)?.changeCount).toBe(20);
 });
 
-test("memory and disk stay as they are, however long it runs", () => {
+test("memory and disk use stay bounded in a long run", () => {
   const { cluster, leader, put } = startCluster();
   put(500);
   expect(cluster.program(leader)?.log.lastIndex).toBeGreaterThan(500);

@@ -9,7 +9,7 @@ import type { Storage } from "./storage.ts";
 
 export type Role = "follower" | "pre-candidate" | "candidate" | "leader";
 
-/** The state of one node: Raft paper, Figure 2, and who it believes to lead. */
+/** The state of one node (Raft paper, Figure 2), plus the leader that it knows of. */
 export interface RaftState {
   role: Role;
   term: number;
@@ -21,7 +21,7 @@ export interface RaftState {
   leadership: Leadership | null;
 }
 
-/** What the parts of one node share. */
+/** The state that the components of one node share. */
 export interface Raft {
   readonly env: Env;
   readonly settings: RaftSettings;
@@ -43,7 +43,7 @@ export function initialState(): RaftState {
   };
 }
 
-/** Whose majorities decide now. */
+/** The configuration that currently determines quorums. */
 export function configurationOf({ bugs, log, state }: Raft): Configuration {
   if (bugs.has("config-when-committed")) return log.configurationAt(state.commitIndex);
   return log.configuration;

@@ -15,7 +15,7 @@ function open() {
   return { env, storage, batches };
 }
 
-test("tutorial: what is written is volatile until the sync after it has ended", () => {
+test("tutorial: a write is volatile until the next sync completes", () => {
   const { env, storage } = open();
   const durable: string[] = [];
   storage.saveHardState({ term: 1, votedFor: "n2" });
@@ -30,7 +30,7 @@ test("tutorial: what is written is volatile until the sync after it has ended", 
   expect(open().storage.recover(env.files)).toEqual({ term: 1, votedFor: "n2" });
 });
 
-test("what is written during a sync waits for the next one, all of it together", () => {
+test("writes made during a sync are batched into the next one", () => {
   const { env, storage, batches } = open();
   storage.append(noops([1]));
   storage.whenDurable(() => {});
@@ -44,7 +44,7 @@ test("what is written during a sync waits for the next one, all of it together",
   expect(storage.durableIndex).toBe(9);
 });
 
-test("a sync that began before entries were cut off does not make what replaced them durable", () => {
+test("a sync that started before a truncation does not make the replacement entries durable", () => {
   const { env, storage } = open();
   storage.append(noops([1, 1, 1]));
   storage.whenDurable(() => {});
@@ -59,7 +59,7 @@ test("a sync that began before entries were cut off does not make what replaced 
   expect(again.log.slice(1, 9)).toEqual([...noops([1]), ...noops([2, 2], 2)]);
 });
 
-test("what takes the place of durable entries is not durable yet", () => {
+test("entries that replace durable entries are not durable yet", () => {
   const { env, storage } = open();
   storage.append(noops([1, 1, 1]));
   storage.whenDurable(() => {});
@@ -69,12 +69,12 @@ test("what takes the place of durable entries is not durable yet", () => {
   expect(storage.durableIndex).toBe(1);
 });
 
-test("entries of a term whose hard state was lost bring the term back, with a free vote", () => {
+test("if the hard state was lost, the term is recovered from the log without a vote", () => {
   const files = new Map([["log", noops([1, 4])]]);
   expect(open().storage.recover(files)).toEqual({ term: 4, votedFor: null });
 });
 
-test("a file of somebody else is refused with its name and record", () => {
+test("an invalid file is rejected with its name and record", () => {
   const files = new Map([["log", [...noops([1]), { what: "is this" }]]]);
   expect(() => open().storage.recover(files)).toThrow(HarnessError);
   expect(() => open().storage.recover(files)).toThrow("record 2 of disk file 'log'");

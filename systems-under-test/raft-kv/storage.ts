@@ -12,10 +12,10 @@ export const LAZY_SYNC_TIMER = "lazy-sync";
 const LAZY_SYNC_MS = 300;
 
 /**
- * The log, the hard state and the snapshot, in memory and on disk. Everything is written at once and volatile until a
- * sync; whoever makes a promise makes it in {@link Storage.whenDurable}.
+ * The log, the hard state and the snapshot, in memory and on disk. Writes are volatile until a sync, so send
+ * acknowledgments and votes only from within {@link Storage.whenDurable}.
  *
- * At most one sync runs. What is written meanwhile waits for the next one, which then covers all of it: group commit.
+ * Syncs use group commit: at most one runs at a time, and the next covers all writes made in the meantime.
  */
 export class Storage {
   readonly #env: Env;
@@ -25,18 +25,18 @@ export class Storage {
   readonly #log: Log;
   #snapshot: Snapshot | null = null;
   #savingSnapshot = false;
-  /** Counts writes; `#hardStateVersion` and `#durableVersion` are values that it had. */
+  /** Counts writes. `#hardStateVersion` and `#durableVersion` are earlier values of this counter. */
   #version = 0;
   #hardStateVersion = 0;
   #durableVersion = 0;
   #waiting: { readonly version: number; readonly run: () => void }[] = [];
   #syncing = false;
   #lazySyncArmed = false;
-  /** Entries up to here are unchanged since the running sync began. */
+  /** Entries up to this index are unchanged since the current sync started. */
   #syncingIndex = 0;
   #durableIndex = 0;
 
-  /** `onSyncStarted` is called when a batch of writes is complete and on its way to the disk. */
+  /** `onSyncStarted` is called when a batch of writes is complete and its sync starts. */
   constructor(
     env: Env,
     bugs: ReadonlySet<RaftBug>,
@@ -54,37 +54,37 @@ export class Storage {
     return this.#log;
   }
 
-  /** The latest durable one. */
+  /** The latest durable snapshot. */
   get snapshot(): Snapshot | null {
     return this.#snapshot;
   }
 
-  /** Whether a snapshot is on its way to the disk: until it is there, no other can be saved. */
+  /** Whether a snapshot is being saved. Only one can be saved at a time. */
   get savingSnapshot(): boolean {
     return this.#savingSnapshot;
   }
 
-  /** Entries up to here survive a crash. */
+  /** Entries up to this index survive a crash. */
   get durableIndex(): number {
     return this.#lazy ? this.#log.lastIndex : this.#durableIndex;
   }
 
-  /** Entries up to here belong to a batch whose sync has begun or ended. */
+  /** Entries up to this index belong to a batch whose sync has started or completed. */
   get batchedIndex(): number {
     if (this.#lazy) return this.#log.lastIndex;
     return this.#syncing ? this.#syncingIndex : this.#durableIndex;
   }
 
   /**
-   * Takes over what the disk holds.
+   * Recovers the state from disk.
    *
-   * @throws HarnessError naming the file and the record that is not ours.
+   * @throws HarnessError naming the file and the invalid record.
    */
   recover(contents: DiskContents): HardState {
     const { hardState, snapshot, isLogOutdated } = recover(contents, this.#log);
     this.#snapshot = snapshot;
     this.#durableIndex = this.#log.lastIndex;
-    // A snapshot from the leader may reach beyond the end of the log: the next entry would not follow what the file holds.
+    // An installed snapshot can end beyond the log file, and the next append would then leave a gap in the file.
     if (isLogOutdated) this.#rewriteLog();
     return hardState;
   }
@@ -113,8 +113,8 @@ export class Storage {
   }
 
   /**
-   * Writes a snapshot, and only when it is durable takes what it covers off the log: a crash in between finds both.
-   * Then calls `onSaved`.
+   * Writes a snapshot, compacts the log once the snapshot is durable, and calls `onSaved`. A crash in between leaves
+   * both on disk.
    */
   saveSnapshot(snapshot: Snapshot, onSaved: () => void): void {
     assert(!this.#savingSnapshot, "two snapshots are being saved");
@@ -129,7 +129,7 @@ export class Storage {
     });
   }
 
-  /** Calls `run` once all that was written before this call is durable; at once if it is already. */
+  /** Calls `run` once all earlier writes are durable, or immediately if they already are. */
   whenDurable(run: () => void): void {
     if (this.#durableVersion === this.#version) {
       run();
@@ -142,7 +142,7 @@ export class Storage {
     }
   }
 
-  /** For the timer {@link LAZY_SYNC_TIMER} of the bug `ack-before-sync`. */
+  /** Handles {@link LAZY_SYNC_TIMER}, which only the bug `ack-before-sync` sets. */
   onLazySyncTimer(): void {
     this.#lazySyncArmed = false;
     this.#sync();
@@ -151,7 +151,7 @@ export class Storage {
   #compactLog({ lastIndex, lastTerm, configuration }: Snapshot): void {
     this.#log.compact(lastIndex, lastTerm, configuration);
     this.#rewriteLog();
-    // What the snapshot covers is durable by it. A log that was emptied holds nothing more.
+    // The snapshot makes the entries that it covers durable. An emptied log has no entries beyond it.
     const upToDate = (index: number) => Math.max(lastIndex, Math.min(index, this.#log.lastIndex));
     this.#durableIndex = upToDate(this.#durableIndex);
     this.#syncingIndex = upToDate(this.#syncingIndex);
@@ -188,7 +188,7 @@ export class Storage {
     this.#syncing = false;
     this.#durableVersion = version;
     this.#durableIndex = this.#syncingIndex;
-    // They stand in the order of their versions.
+    // Waiters are sorted by version.
     const later = this.#waiting.findIndex((waiter) => waiter.version > version);
     const due = this.#waiting;
     this.#waiting = later === -1 ? [] : due.splice(later);

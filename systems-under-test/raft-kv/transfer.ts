@@ -8,8 +8,8 @@ export function startTransfer(snapshot: Snapshot): Transfer {
 }
 
 /**
- * Sends the chunk that the follower lacks: Raft paper, Figure 13, "InstallSnapshot RPC". It is sent with every
- * heartbeat until it is answered, so that a lost one needs no timer of its own.
+ * Sends the next snapshot chunk (Raft paper, Figure 13, "InstallSnapshot RPC"). Every heartbeat resends the chunk until
+ * it is acknowledged, so a lost chunk needs no separate timer.
  */
 export function sendChunk(raft: Raft, to: NodeId, transfer: Transfer): void {
   const { env, settings, state } = raft;
@@ -25,7 +25,7 @@ export function sendChunk(raft: Raft, to: NodeId, transfer: Transfer): void {
   });
 }
 
-/** Whether the follower now has the whole snapshot. If not, sends it what it lacks, unless that is under way. */
+/** Returns whether the follower has the whole snapshot. If not, sends the next chunk unless it is in flight. */
 export function advanceTransfer(
   raft: Raft,
   from: NodeId,

@@ -1,48 +1,49 @@
-/** Mistakes that can be switched on, each at the level that it breaks: what the checkers must find. */
+/** The planted bugs of reference-store. Each is set to the isolation level that it violates. */
 export const REFERENCE_BUGS = [
-  /** Two transactions that write the same two keys in two orders (Adya 1999, G0). */
+  /** Two transactions write the same two keys in opposite orders (Adya 1999, G0). */
   {
     name: "dirty-write",
-    summary: "each write takes effect at once, and is not taken back",
+    summary: "each write takes effect immediately and is never rolled back",
     settings: { isolation: "read-uncommitted" },
   },
   {
     name: "aborted-writes-stay",
-    summary: "what an aborted transaction wrote is there all the same",
+    summary: "the writes of an aborted transaction take effect anyway",
     settings: { isolation: "snapshot-isolation" },
   },
   {
     name: "dirty-read",
-    summary: "reads see what others have not committed",
+    summary: "reads see other transactions' uncommitted writes",
     settings: { isolation: "read-committed" },
   },
-  /** What RAMP's metadata is there to prevent (Bailis et al. 2014, section 4). */
+  /** RAMP's metadata exists to prevent this (Bailis et al. 2014, section 4). */
   {
     name: "commit-in-parts",
-    summary: "each key of a transaction is committed by itself",
+    summary: "each key of a transaction is committed separately",
     settings: { isolation: "read-atomic" },
     workload: "rw-register",
   },
   {
     name: "forgotten-reads",
-    summary: "what a transaction had read is not kept with what it wrote",
+    summary:
+      "a commit's read dependencies are ignored, so its writes can be visible without their causes",
     settings: { isolation: "causal" },
     workload: "rw-register",
   },
-  /** First committer wins is left out (Berenson et al. 1995, P4). */
+  /** Omits the first-committer-wins rule (Berenson et al. 1995, P4). */
   {
     name: "lost-update",
-    summary: "commits do not look whether others wrote the same keys meanwhile",
+    summary: "commits do not check for concurrent writes to the same keys",
     settings: { isolation: "snapshot-isolation" },
   },
   {
     name: "unchecked-reads",
-    summary: "commits look at the keys that were written, not at those that were read",
+    summary: "commits validate the keys that were written but not the keys that were read",
     settings: { isolation: "serializable" },
   },
   {
     name: "stale-snapshot",
-    summary: "transactions begin with a snapshot that may be old",
+    summary: "a transaction can start from a stale snapshot",
     settings: { isolation: "strict-serializable" },
   },
 ] as const;

@@ -2,24 +2,24 @@ import { z } from "zod";
 import type { Json } from "../../harness/core/json.ts";
 import { applied, type Key, type Write } from "../building-blocks/transaction-operations.ts";
 
-/** A committed transaction. Its number is its place among all of them, from 1 on. */
+/** A committed transaction. `number` is its position in the commit order, starting at 1. */
 export interface Commit {
   readonly number: number;
   readonly session: string;
   readonly writes: readonly Write[];
   /** The numbers of the commits that it read from. */
   readonly readFrom: readonly number[];
-  /** Up to which number its session has seen everything; what it saw beyond that is not told. */
+  /** The last commit number in the transaction's view. */
   readonly sawUpTo: number;
 }
 
-/** What a transaction sees: the commits up to one, without those that are hidden. */
+/** The commits visible to a transaction: all up to `upTo`, except those in `hidden`. */
 export interface View {
   readonly upTo: number;
   readonly hidden: ReadonlySet<number>;
 }
 
-/** What a key holds since a commit; that of key that was never written is number 0. */
+/** A key's value as of a commit. A key that was never written has commit number 0. */
 export interface Version {
   readonly commit: number;
   readonly value: Json;
@@ -27,18 +27,18 @@ export interface Version {
 
 const NEVER_WRITTEN: Version = { commit: 0, value: null };
 
-/** All that was committed, in its order, with every version of every key. */
+/** All commits in order, with every version of every key. */
 export class Committed {
   readonly #commits: Commit[] = [];
   readonly #versions = new Map<Key, Version[]>();
-  /** By session: up to which commit it has seen everything. */
+  /** For each session, the commit up to which it has seen everything. */
   readonly #seenBy = new Map<string, number>();
 
   get count(): number {
     return this.#commits.length;
   }
 
-  /** Everything up to now. */
+  /** A view of all commits so far. */
   get everything(): View {
     return { upTo: this.count, hidden: new Set() };
   }
@@ -71,7 +71,7 @@ export class Committed {
     );
   }
 
-  /** Up to which commit this session has seen everything. */
+  /** The commit up to which this session has seen everything. */
   seenBy(session: string): number {
     return this.#seenBy.get(session) ?? 0;
   }
@@ -84,7 +84,7 @@ const writeSchema = z.object({
   value: z.json(),
 });
 
-/** What stands on the disk: that the transaction of a request was begun, and what was committed. */
+/** A record on disk: either the start of a request's transaction or a commit. */
 export const recordSchema = z.union([
   z.object({ begun: z.string() }),
   z.object({

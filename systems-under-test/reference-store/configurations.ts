@@ -1,17 +1,17 @@
 import type { Configuration } from "../system.ts";
 import { LEVELS } from "./levels.ts";
 
-/** What lists do not show, and where workloads with an eye for one anomaly find it. */
-const BESIDE_LISTS = [
-  ["rw-register", "read-committed", ["read-atomic", "causal-cerone"], "halves are seen"],
+/** Anomalies that list-append does not show, and workloads that each target one anomaly. */
+const OTHER_WORKLOADS = [
+  ["rw-register", "read-committed", ["read-atomic", "causal-cerone"], "reads can be fractured"],
   ["rw-register", "read-atomic", ["causal-cerone"], "effects are seen without their causes"],
-  ["rw-register", "causal", ["snapshot-isolation"], "causes are seen in more than one order"],
-  ["dirty-read", "read-uncommitted", ["read-committed"], "reads of aborted writers (G1a)"],
-  ["dirty-read", "read-committed", ["read-atomic"], "reads of halves of writers"],
+  ["rw-register", "causal", ["snapshot-isolation"], "concurrent writes have no single order"],
+  ["dirty-read", "read-uncommitted", ["read-committed"], "reads see aborted writes (G1a)"],
+  ["dirty-read", "read-committed", ["read-atomic"], "reads see part of a transaction's writes"],
   ["lost-update", "causal", ["snapshot-isolation"], "concurrent writers of a key both commit"],
-  ["long-fork", "causal", ["snapshot-isolation"], "readers see writers in two orders"],
-  ["write-skew", "snapshot-isolation", ["serializable"], "writers of two keys both commit"],
-  ["monotonic", "read-atomic", ["strong-session-snapshot-isolation"], "sessions go back"],
+  ["long-fork", "causal", ["snapshot-isolation"], "two readers see writes in opposite orders"],
+  ["write-skew", "snapshot-isolation", ["serializable"], "writers of different keys both commit"],
+  ["monotonic", "read-atomic", ["strong-session-snapshot-isolation"], "sessions see older state"],
 ] as const;
 
 /** What `faultline hunt reference-store --every-configuration` compares. */
@@ -28,9 +28,9 @@ export const REFERENCE_CONFIGURATIONS: readonly Configuration[] = [
     settings: { isolation: "serializable", sessions: "false" },
     workload: "list-append",
     breaks: ["strong-session-serializable", "strict-serializable"],
-    theory: "one order, which need not be that of sessions either",
+    theory: "there is a total order, but it need not match real time or session order",
   },
-  ...BESIDE_LISTS.map(([workload, isolation, breaks, theory]) => ({
+  ...OTHER_WORKLOADS.map(([workload, isolation, breaks, theory]) => ({
     name: `${isolation}, ${workload}`,
     settings: { isolation },
     workload,

@@ -1,30 +1,30 @@
 import type { TransactionModel } from "../../harness/core/consistency.ts";
 
-/** Which part of the committed transactions a transaction sees. */
+/** Which transactions are visible to a transaction. */
 export type Sight =
-  /** At each read what is newest, and what others have not committed. */
+  /** Each read sees the newest value, even if it is uncommitted. */
   | "uncommitted"
-  /** At each read what is newest. */
+  /** Each read sees the newest committed value. */
   | "latest"
-  /** From its start on, all but some recent transactions; none by halves. */
+  /** A snapshot that can omit some recent transactions, but never part of one. */
   | "atomic"
-  /** The same, and whatever the visible ones depend on is visible too. */
+  /** Like `atomic`, but the dependencies of visible transactions are visible too. */
   | "causal"
-  /** From its start on, all up to one of the recent ones. */
+  /** A snapshot of all commits up to a recent one. */
   | "prefix"
-  /** From its start on, all. */
+  /** A snapshot of all commits at the transaction's start. */
   | "now";
 
 export interface Level {
   readonly name: string;
-  /** What clients may rely on, as Jepsen calls it. */
+  /** The guaranteed consistency model, under Jepsen's name for it. */
   readonly model: TransactionModel;
   readonly sight: Sight;
-  /** The keys that nobody may have written since they were seen, or the transaction aborts. */
+  /** The keys validated at commit. The transaction aborts if another one has written them since its snapshot. */
   readonly validates: "nothing" | "writes" | "reads";
-  /** What must be found violated, on lists: the other levels that it does not imply. */
+  /** The models that this level does not imply. The list-append checker must find them violated. */
   readonly breaks: readonly TransactionModel[];
-  /** Why, with the source. */
+  /** The reason, with its source. */
   readonly theory: string;
 }
 
@@ -35,7 +35,7 @@ const FROM_SNAPSHOTS_UP = [
   "strict-serializable",
 ] as const;
 
-/** Weakest first. README.md tells why each is what it is called, and nothing more. */
+/** Weakest first. README.md explains why each provides exactly its named level and nothing stronger. */
 export const LEVELS = [
   {
     name: "read-uncommitted",
@@ -43,7 +43,7 @@ export const LEVELS = [
     sight: "uncommitted",
     validates: "nothing",
     breaks: ["read-committed", "read-atomic", ...FROM_SNAPSHOTS_UP],
-    theory: "no G0: writers wait for each other, readers for nobody (Adya 1999, PL-1)",
+    theory: "no G0: writers exclude each other, but readers take no locks (Adya 1999, PL-1)",
   },
   {
     name: "read-committed",
@@ -51,7 +51,7 @@ export const LEVELS = [
     sight: "latest",
     validates: "nothing",
     breaks: ["read-atomic", ...FROM_SNAPSHOTS_UP],
-    theory: "no G1: what is read is committed, each time anew (Adya 1999, PL-2)",
+    theory: "no G1: each read returns the latest committed value (Adya 1999, PL-2)",
   },
   {
     name: "read-atomic",
@@ -59,7 +59,7 @@ export const LEVELS = [
     sight: "atomic",
     validates: "nothing",
     breaks: FROM_SNAPSHOTS_UP,
-    theory: "transactions are seen whole or not at all (Bailis et al. 2014)",
+    theory: "a transaction's writes are visible together or not at all (Bailis et al. 2014)",
   },
   {
     name: "causal",
@@ -67,7 +67,8 @@ export const LEVELS = [
     sight: "causal",
     validates: "nothing",
     breaks: FROM_SNAPSHOTS_UP,
-    theory: "and not without their causes (Cerone et al. 2015)",
+    theory:
+      "transactions are visible atomically and only together with their causes (Cerone et al. 2015)",
   },
   {
     name: "repeatable-read",
@@ -75,7 +76,7 @@ export const LEVELS = [
     sight: "prefix",
     validates: "reads",
     breaks: ["strict-serializable"],
-    theory: "no cycle over items (Adya 1999, PL-2.99)",
+    theory: "no dependency cycles over individual items (Adya 1999, PL-2.99)",
   },
   {
     name: "snapshot-isolation",
@@ -83,7 +84,8 @@ export const LEVELS = [
     sight: "prefix",
     validates: "writes",
     breaks: ["repeatable-read", "serializable", "strict-serializable"],
-    theory: "one snapshot, first committer wins: write skew is left (Berenson et al. 1995)",
+    theory:
+      "snapshot reads with first-committer-wins, which allows write skew (Berenson et al. 1995)",
   },
   {
     name: "serializable",
@@ -91,7 +93,7 @@ export const LEVELS = [
     sight: "prefix",
     validates: "reads",
     breaks: ["strict-serializable"],
-    theory: "one order, which need not be that of time (Papadimitriou 1979)",
+    theory: "there is a total order, but it need not match real time (Papadimitriou 1979)",
   },
   {
     name: "strict-serializable",
@@ -99,7 +101,7 @@ export const LEVELS = [
     sight: "now",
     validates: "reads",
     breaks: [],
-    theory: "one order, and it is that of time",
+    theory: "there is a total order that matches real time",
   },
 ] as const satisfies readonly Level[];
 

@@ -8,7 +8,7 @@ function start() {
   return { ask: (node, txn) => cluster.ask(node, { type: "txn", txn }), cluster };
 }
 
-test("tutorial: lists and registers, whichever node is asked", () => {
+test("tutorial: any node serves transactions on lists and registers", () => {
   const { ask, cluster } = start();
   expect(
     ask("n1", [
@@ -45,7 +45,7 @@ test("tutorial: lists and registers, whichever node is asked", () => {
   expect(cluster.view("n2")).toMatchObject({ role: "relay", leader: false, commits: 0 });
 });
 
-test("what was answered survives a crash", () => {
+test("acknowledged transactions survive a crash", () => {
   const { ask, cluster } = start();
   ask("n2", [["append", 1, 7]]);
   cluster.crash("n1");
@@ -54,7 +54,7 @@ test("what was answered survives a crash", () => {
   expect(ask("n2", [["r", 1, null]])).toMatchObject({ txn: [["r", 1, [7]]] });
 });
 
-test("a copy of a request that comes after a restart is not carried out again", () => {
+test("a duplicate request after a restart is not executed again", () => {
   const { ask, cluster } = start();
   const append = { type: "txn", txn: [["append", 1, 7]] };
   cluster.call("c9", 1, "n2", append, () => {});
@@ -67,7 +67,7 @@ test("a copy of a request that comes after a restart is not carried out again", 
   expect(ask("n2", [["r", 1, null]])).toMatchObject({ txn: [["r", 1, [7]]] });
 });
 
-test("what is no transaction is refused for certain", () => {
+test("an invalid transaction is rejected with a definite error", () => {
   const { ask, cluster } = start();
   expect(ask("n1", [["cas", 1, 2]])).toMatchObject({ type: "error", code: 12 });
   expect(ask("n2", "banana")).toMatchObject({ type: "error", code: 12 });

@@ -1,3 +1,4 @@
+import { z } from "zod";
 import type { NodeId } from "../../harness/core/ids.ts";
 import type { Body } from "../../harness/node/message.ts";
 import type {
@@ -15,22 +16,32 @@ import { readRecords } from "../kit/read-records.ts";
 import { RecentRequests, requestName } from "../kit/recent-requests.ts";
 import type { ReferenceBug } from "./bugs.ts";
 import { recordSchema } from "./committed.ts";
-import { type PeerMessage, peerMessageSchema } from "./messages.ts";
 import type { ReferenceSettings } from "./settings.ts";
 import { type Progress, Store } from "./store.ts";
 import type { Transaction } from "./transaction.ts";
 
 const FILE = "commits";
 
-/** Who is to be answered, and through whom; null: nobody is in between. */
-interface Asker {
+const body = z.looseObject({ type: z.string() }).transform((it) => it as Body);
+
+const peerMessageSchema = z.discriminatedUnion("type", [
+  /** A client request, forwarded to the node that has the store. */
+  z.object({ type: z.literal("forward"), client: z.string(), id: z.number(), body }),
+  /** The reply to relay to the client. */
+  z.object({ type: z.literal("answer"), client: z.string(), id: z.number(), body }),
+]);
+
+type PeerMessage = Readonly<z.infer<typeof peerMessageSchema>>;
+
+/** A client request and the node that forwarded it, or null if it came directly. */
+interface Origin {
   readonly request: Request;
   readonly relay: NodeId | null;
 }
 
 /**
- * The first node has the store; all others pass on to it what their clients ask. A transaction goes on by one micro-operation
- * at a time, after a pause that is drawn, so that others come in between. It is answered once all that it saw is durable.
+ * The first node has the store, and the others forward requests to it. A transaction runs one micro-operation at a time
+ * with random pauses, so that transactions interleave. The reply is sent once everything that it saw is durable.
  */
 export class ReferenceNode implements NodeProgram {
   readonly #env: Env;
@@ -38,12 +49,12 @@ export class ReferenceNode implements NodeProgram {
   readonly #store: Store;
   readonly #home: NodeId;
   readonly #peers: Peers<PeerMessage>;
-  /** Also those from before a restart. */
+  /** Includes requests from before a restart. */
   readonly #requests = new RecentRequests();
-  /** By timer: the transactions under way. */
+  /** The transactions in progress, by timer name. */
   readonly #open = new Map<
     TimerName,
-    { readonly asker: Asker; readonly transaction: Transaction }
+    { readonly asker: Origin; readonly transaction: Transaction }
   >();
 
   constructor(env: Env, { bugs, settings }: Setup<ReferenceSettings, ReferenceBug>) {
@@ -86,7 +97,7 @@ export class ReferenceNode implements NodeProgram {
     }
     this.#open.delete(name);
     const reply = replyTo(progress, transaction);
-    this.#env.disk.sync(() => this.#answer(asker, reply));
+    this.#env.disk.sync(() => this.#reply(asker, reply));
   }
 
   inspect(): NodeView {
@@ -99,15 +110,15 @@ export class ReferenceNode implements NodeProgram {
     };
   }
 
-  #begin(asker: Asker): void {
+  #begin(asker: Origin): void {
     const { request } = asker;
     const name = requestName(request);
     if (this.#requests.isRepeated(name)) return;
-    // It stands before all that the transaction writes: what a crash leaves of that is not done twice.
+    // This record precedes the transaction's writes, so a request is not executed again after a crash.
     this.#env.disk.append(FILE, { begun: name });
     const parsed = parseTransaction(request.body);
     if ("refused" in parsed) {
-      this.#answer(asker, parsed.refused);
+      this.#reply(asker, parsed.refused);
       return;
     }
     const transaction = this.#store.begin(request, parsed.operations, this.#env.random);
@@ -116,7 +127,7 @@ export class ReferenceNode implements NodeProgram {
     this.#env.setTimer(timer, this.#env.random.between(0, this.#stepMs));
   }
 
-  #answer({ relay, request }: Asker, reply: Body): void {
+  #reply({ relay, request }: Origin, reply: Body): void {
     const { client, id } = request;
     if (relay === null) this.#env.reply(request, reply);
     else this.#env.send(relay, { type: "answer", client, id, body: reply });

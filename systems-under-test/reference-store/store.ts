@@ -16,20 +16,20 @@ import type { ReferenceSettings } from "./settings.ts";
 import { Transaction } from "./transaction.ts";
 import { drawView } from "./views.ts";
 
-/** What came of one step of a transaction; `commits`: what took effect by it. */
+/** The result of one step of a transaction. `commits` holds the commits that the step produced. */
 export type Progress =
   | { readonly kind: "open" | "committed"; readonly commits: readonly Commit[] }
   | { readonly kind: "aborted"; readonly commits: readonly Commit[]; readonly why: Refusal };
 
-/** Why a transaction is aborted, with the code of Maelstrom's protocol. */
+/** The reason for an abort, with its Maelstrom error code. */
 export interface Refusal {
   readonly code: 22 | 30;
   readonly text: string;
 }
 
 /**
- * Transactions that run one micro-operation at a time, beside each other, isolated as one level says and no better. Writes
- * take effect at the commit, all at once: so commits stand in one order, which is the order of the versions of each key.
+ * Runs interleaved transactions, one micro-operation at a time, with exactly the configured isolation level. Writes
+ * take effect atomically at commit, so the commit order is also the version order of every key.
  */
 export class Store {
   readonly committed = new Committed();
@@ -49,17 +49,17 @@ export class Store {
     return this.#open.size;
   }
 
-  begin(request: Request, operations: readonly Operation[], draw: Random): Transaction {
+  begin(request: Request, operations: readonly Operation[], rng: Random): Transaction {
     const { sessions: keepsSession } = this.#settings;
     const { sight } = this.#level;
-    const onlooker = { session: request.client, sight, keepsSession, bugs: this.#bugs };
-    const view = drawView(this.committed, onlooker, draw);
+    const reader = { session: request.client, sight, keepsSession, bugs: this.#bugs };
+    const view = drawView(this.committed, reader, rng);
     const transaction = new Transaction(++this.#begun, request, operations, view);
     this.#open.add(transaction);
     return transaction;
   }
 
-  /** Does the next micro-operation, or commits. */
+  /** Executes the next micro-operation, or commits. */
   step(transaction: Transaction): Progress {
     const { next } = transaction;
     if (next === undefined) return this.#commit(transaction);
@@ -69,12 +69,15 @@ export class Store {
     return { kind: "open", commits: [] };
   }
 
-  /** A read and a write, as in the programs that move money. */
+  /** A read-modify-write of an account balance. */
   #add(transaction: Transaction, { key, name, value: delta }: Add): Progress {
     const balance = balanceAfter(this.#read(transaction, key), delta);
     if (balance >= 0)
       return this.#write(transaction, { kind: "w", key, name, value: balance }, delta);
-    return this.#abort(transaction, { code: 22, text: `${key} would hold ${balance}` });
+    return this.#abort(transaction, {
+      code: 22,
+      text: `the balance of ${key} would be ${balance}`,
+    });
   }
 
   #write(transaction: Transaction, write: Write, operand: Json): Progress {
@@ -93,10 +96,7 @@ export class Store {
   #commit(transaction: Transaction): Progress {
     const key = this.#conflictOf(transaction);
     if (key !== null)
-      return this.#abort(
-        transaction,
-        conflict(`${key} was written by another transaction meanwhile`),
-      );
+      return this.#abort(transaction, conflict(`${key} was written by a concurrent transaction`));
     this.#open.delete(transaction);
     return { kind: "committed", commits: this.#install(transaction) };
   }
@@ -128,14 +128,14 @@ export class Store {
     return null;
   }
 
-  /** A key that keeps the transaction from committing, if there is one. */
+  /** A key whose conflict prevents the commit, or null. */
   #conflictOf(transaction: Transaction): Key | null {
     for (const [key, commit] of [...transaction.placed, ...this.#validated(transaction)])
       if (this.committed.latest(key).commit !== commit) return key;
     return null;
   }
 
-  /** Keys with the commit that must be their latest one still. Who only reads is placed where its snapshot is. */
+  /** The keys to validate, each with its expected latest commit. A read-only transaction serializes at its snapshot. */
   #validated(transaction: Transaction): Iterable<readonly [Key, number]> {
     const { seen, view, writes } = transaction;
     const { validates } = this.#level;

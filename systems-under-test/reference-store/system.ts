@@ -6,10 +6,9 @@ import { levelNamed } from "./levels.ts";
 import { ReferenceNode } from "./reference-node.ts";
 import { REFERENCE_SETTINGS } from "./settings.ts";
 
-/** The ground truth of the transaction checkers: one level of isolation exactly. */
 export const referenceStore = defineSystem({
   name: "reference-store",
-  summary: "one node whose transactions are isolated as one level says, and no better",
+  summary: "a single-node transactional store that provides exactly the chosen isolation level",
   settings: REFERENCE_SETTINGS,
   bugs: REFERENCE_BUGS,
   start: (env, setup) => new ReferenceNode(env, setup),
@@ -18,8 +17,8 @@ export const referenceStore = defineSystem({
   claimOf: ({ isolation }) => ({
     models: [levelNamed(isolation).model],
     assumptions:
-      "The disk of the first node keeps what it synced. It alone has the store: nobody is served while it cannot be reached.",
+      "The first node never loses synced data. Only that node has the store, so the system is unavailable while it is unreachable.",
   }),
-  // Without its first node nobody is served.
+  // The system is unavailable without its first node.
   servesWhenWhole: "all",
 });

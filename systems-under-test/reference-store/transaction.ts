@@ -3,20 +3,20 @@ import type { Request } from "../../harness/node/program.ts";
 import type { Key, Operation, Write } from "../building-blocks/transaction-operations.ts";
 import type { View } from "./committed.ts";
 
-/** A transaction under way. */
+/** A transaction in progress. */
 export class Transaction {
   readonly number: number;
   readonly request: Request;
   readonly operations: readonly Operation[];
   readonly view: View;
-  /** The answers so far. */
+  /** The results of the micro-operations so far. */
   readonly results: Json[] = [];
   readonly writes: Write[] = [];
-  /** By key that was read: the commit of the version that stood there. */
+  /** For each key read, the commit number of the version that was read. */
   readonly seen = new Map<Key, number>();
   /**
-   * By key that was read after it was written here: the commit of the version below. Such a read tells where the write
-   * stands, so it must stand there: [1] and an append of 3, read as [1, 3], must not become [1, 2, 3].
+   * For each key read after this transaction wrote it, the commit number of the underlying version. Such a read reveals
+   * the write's position, which must then hold: an append of 3 read as [1, 3] must not become [1, 2, 3].
    */
   readonly placed = new Map<Key, number>();
 
@@ -27,7 +27,7 @@ export class Transaction {
     this.view = view;
   }
 
-  /** What is to be done next; undefined: commit. */
+  /** The next micro-operation, or undefined if the transaction is ready to commit. */
   get next(): Operation | undefined {
     return this.operations[this.results.length];
   }

@@ -5,60 +5,59 @@ import type { ReferenceBug } from "./bugs.ts";
 import type { Committed, View } from "./committed.ts";
 import type { Sight } from "./levels.ts";
 
-/** So many of the last commits may be missing from a view. */
+/** A view can omit commits only from among this many most recent ones. */
 const RECENT = 12;
 
 export interface Onlooker {
   readonly session: string;
   readonly sight: Sight;
-  /** Whether it must see whatever its session saw before. */
+  /** Whether the view must include everything that the session saw before. */
   readonly keepsSession: boolean;
   readonly bugs: ReadonlySet<ReferenceBug>;
 }
 
-/** What a transaction that begins now sees: in half of all cases all there is, or else as little as its level allows. */
-export function drawView(committed: Committed, onlooker: Onlooker, draw: Random): View {
-  const { bugs, sight } = onlooker;
-  const isTimely = draw.chance(1, 2);
+/** Samples a new transaction's view: half of the time all commits, otherwise a stale view that its level allows. */
+export function drawView(committed: Committed, options: Onlooker, rng: Random): View {
+  const { bugs, sight } = options;
+  const isFresh = rng.chance(1, 2);
   switch (sight) {
     case "uncommitted":
     case "latest":
       return committed.everything;
     case "now":
-      if (bugs.has("stale-snapshot") && !isTimely) return olderView(committed, onlooker, draw);
+      if (bugs.has("stale-snapshot") && !isFresh) return olderView(committed, options, rng);
       return committed.everything;
     case "prefix":
-      return isTimely ? committed.everything : olderView(committed, onlooker, draw);
+      return isFresh ? committed.everything : olderView(committed, options, rng);
     case "atomic":
     case "causal":
-      return isTimely ? committed.everything : viewWithout(committed, onlooker, draw);
+      return isFresh ? committed.everything : viewWithout(committed, options, rng);
     default:
       return assertNever(sight);
   }
 }
 
-function olderView(committed: Committed, onlooker: Onlooker, draw: Random): View {
-  const least = onlooker.keepsSession ? committed.seenBy(onlooker.session) : 0;
-  const upTo = Math.max(0, least, committed.count - draw.between(1, RECENT));
+function olderView(committed: Committed, options: Onlooker, rng: Random): View {
+  const least = options.keepsSession ? committed.seenBy(options.session) : 0;
+  const upTo = Math.max(0, least, committed.count - rng.between(1, RECENT));
   return { upTo, hidden: new Set() };
 }
 
-/** All but one of the recent commits, and those that cannot be seen without it. */
-function viewWithout(committed: Committed, onlooker: Onlooker, draw: Random): View {
+/** A view without one recent commit and the commits that depend on it. */
+function viewWithout(committed: Committed, options: Onlooker, rng: Random): View {
   const all = committed.everything;
   if (all.upTo === 0) return all;
-  const first = Math.max(1, all.upTo - draw.below(RECENT));
-  const hidden = shadowOf(first, committed, onlooker);
-  const own = [...hidden].some((number) => committed.at(number).session === onlooker.session);
-  return own && onlooker.keepsSession ? all : { ...all, hidden };
+  const first = Math.max(1, all.upTo - rng.below(RECENT));
+  const hidden = dependentsOf(first, committed, options);
+  const own = [...hidden].some((number) => committed.at(number).session === options.session);
+  return own && options.keepsSession ? all : { ...all, hidden };
 }
 
 /**
- * What goes with a commit that is hidden. Versions of a key are seen in their order: whoever wrote one of its keys later is
- * hidden too. Where causes are seen with their effects, so is whoever read from a hidden commit, and what the sessions of
- * hidden commits did next.
+ * The commits that must be hidden along with `first`. Later writers of the same keys are hidden, because versions are
+ * seen in order. Under causal visibility, so are readers of hidden commits and later commits of their sessions.
  */
-function shadowOf(
+function dependentsOf(
   first: number,
   committed: Committed,
   { bugs, sight }: Onlooker,

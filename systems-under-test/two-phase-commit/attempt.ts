@@ -6,9 +6,9 @@ import type { Operation as ClientOperation } from "../building-blocks/transactio
 import type { Operation, Priority } from "./messages.ts";
 import { homeOf } from "./shared.ts";
 
-/** The part of a transaction that one participant carries out. */
+/** The part of a transaction that one participant executes. */
 interface Share {
-  /** Where in the request each of its operations stands. */
+  /** The position of each of its operations in the request. */
   readonly places: number[];
   readonly operations: Operation[];
   results: readonly Json[] | null;
@@ -17,20 +17,20 @@ interface Share {
   isPreCommitted: boolean;
 }
 
-/** A transaction at its coordinator, until that has decided. */
+/** The coordinator's state of a transaction, until it is decided. */
 export interface Attempt {
   readonly id: string;
   readonly request: Request;
   readonly operations: readonly ClientOperation[];
   readonly priority: Priority;
   readonly shares: ReadonlyMap<NodeId, Share>;
-  /** The first two phases have one time limit, the third has its own. */
+  /** When the current timeout started. Working and preparing share one timeout, and pre-commit has its own. */
   sinceMs: number;
-  /** `logging`: all have voted yes, and that is not durable yet. */
+  /** `logging`: all participants voted yes, and the pre-commit record is not durable yet. */
   phase: "working" | "preparing" | "logging" | "pre-committing" | "committing";
 }
 
-/** What each node has to do for these operations. */
+/** Splits the operations by the node that owns their key. */
 export function sharesOf(
   operations: readonly ClientOperation[],
   nodes: readonly NodeId[],
@@ -53,7 +53,7 @@ export function sharesOf(
   return shares;
 }
 
-/** What the client is told of one that has committed. */
+/** The client's reply for a committed transaction. */
 export function replyTo({ operations, shares }: Attempt): Body {
   const txn: Json[] = operations.map(({ kind, name }) => [kind, name, null]);
   for (const { places, results } of shares.values())

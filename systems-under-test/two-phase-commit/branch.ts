@@ -3,32 +3,32 @@ import type { Json } from "../../harness/core/json.ts";
 import type { LogRecord, LogRecordOf } from "./log.ts";
 import type { Operation, Priority } from "./messages.ts";
 
-/** A transaction at one participant, until it knows how it ended. */
+/** A participant's state of a transaction, until it learns the outcome. */
 export interface Branch {
   readonly id: string;
   readonly priority: Priority;
   readonly coordinator: NodeId;
   readonly operations: readonly Operation[];
   readonly sinceMs: number;
-  /** It was prepared by an earlier incarnation of this node. */
+  /** Whether an earlier incarnation of this node prepared the transaction. */
   readonly isRecovered: boolean;
   participants: readonly NodeId[];
-  /** Null: it waits for locks. */
+  /** Null while the transaction waits for locks. */
   results: readonly Json[] | null;
-  /** An account that would fall below zero: it will vote no. */
+  /** An account whose balance would become negative. If set, the participant votes no. */
   short: string | null;
   isPrepared: boolean;
   hasVoted: boolean;
-  /** On the clock of this incarnation. */
+  /** On this incarnation's monotonic clock. */
   votedAtMs: number;
-  /** Three phases: it knows that all have voted yes. */
+  /** Three-phase commit: the participant knows that all participants voted yes. */
   isCommittable: boolean;
   questions: number;
-  /** It was told that this one waits for others to say how it ended. */
+  /** Whether the node has noted that the transaction is blocked waiting for its outcome. */
   isBlocked: boolean;
 }
 
-/** A transaction that has voted yes and does not know how it ended. */
+/** A transaction for which the participant voted yes and does not know the outcome. */
 export interface InDoubt {
   readonly id: string;
   readonly coordinator: NodeId;
@@ -54,7 +54,7 @@ export function newBranch(opened: Opened): Branch {
   };
 }
 
-/** It has voted, or may have: nobody knows whether the vote had left. */
+/** Rebuilds a prepared transaction. It counts as voted, because the vote may have been sent before the crash. */
 export function recoveredBranch(record: LogRecordOf<"prepared">): Branch {
   const { coordinator, id, operations, participants } = record;
   return {
@@ -76,7 +76,7 @@ export function recoveredBranch(record: LogRecordOf<"prepared">): Branch {
   };
 }
 
-/** What the log has to hold of one that is prepared. */
+/** The log records needed to recover a prepared transaction. */
 export function recordsOf(branch: Branch): readonly LogRecord[] {
   const { coordinator, id, isCommittable, operations, participants } = branch;
   return [
@@ -89,7 +89,7 @@ export function keysOf({ operations }: Branch): readonly string[] {
   return [...new Set(operations.map(([, key]) => key))];
 }
 
-/** Names of transactions begin with their coordinators' names. */
+/** A transaction ID starts with the name of its coordinator. */
 export function isCoordinator(node: NodeId, id: string): boolean {
   return id.startsWith(`${node}.`);
 }

@@ -1,90 +1,91 @@
-/** Loses what is not on the disk of a log that is written anew all the time. */
+/** Frequent checkpoints, which expose records that a checkpoint wrongly drops. */
 const SMALL_LOG = { "checkpoint-every": "8" };
 
-/** Half of a transaction: some of its keys have it, and others do not. Where transfers are halves, money is missing. */
-const HALF = { workload: "dirty-read", seenAs: "fractured-read" };
-const HALF_TRANSFER = { workload: "bank", seenAs: "wrong-total" };
-/** Two writers that read the same, as if the locks of one were not there. */
+/** Atomicity violations: a transaction takes effect on only some of its keys. A partial transfer changes the total. */
+const PARTIAL_COMMIT = { workload: "dirty-read", seenAs: "fractured-read" };
+const PARTIAL_TRANSFER = { workload: "bank", seenAs: "wrong-total" };
+/** Isolation violations: two writers read the same version, as if one of them held no locks. */
 const NOT_LOCKED = { workload: "lost-update", seenAs: "lost-update" };
 
-/** The mistakes that can be switched on. Where each one is guarded, its name stands in an `if`. */
+/** The planted bugs of two-phase-commit, each with its source. Search for a bug's name to find its code. */
 export const TWO_PHASE_BUGS = [
   /**
-   * The decision leaves before it is durable: after a crash the coordinator presumes abort. Mohan, Lindsay and Obermarck,
-   * "Transaction management in the R* distributed database management system", TODS 1986, forces it first.
+   * After a crash, the coordinator presumes abort. Mohan, Lindsay and Obermarck force the commit record first
+   * ("Transaction management in the R* distributed database management system", TODS 1986).
    */
   {
     name: "decision-before-log",
-    summary: "a coordinator tells its decision to commit before that is on its disk",
+    summary: "a coordinator sends its commit decision before syncing it to disk",
     found: { seed: 134, as: "decision-not-durable" },
-    ...HALF_TRANSFER,
+    ...PARTIAL_TRANSFER,
   },
-  /** Silence is taken for consent: the time-out action of Bernstein, Hadzilacos and Goodman 1987, chapter 7, is to abort. */
+  /** A coordinator that times out must abort (Bernstein, Hadzilacos and Goodman 1987, chapter 7). */
   {
     name: "commit-on-timeout",
-    summary: "a coordinator that misses votes when its time is over commits",
+    summary: "a coordinator commits when it times out waiting for votes",
     found: { seed: 6, as: "committed-without-votes" },
-    ...HALF,
+    ...PARTIAL_COMMIT,
   },
   /** The ready state must survive a crash: Gray, "Notes on data base operating systems", 1978. */
   {
     name: "vote-not-logged",
-    summary: "a participant votes yes and writes nothing to its log",
+    summary: "a participant votes yes without writing a prepared record",
     found: { seed: 21, as: "vote-not-durable" },
-    ...HALF,
+    ...PARTIAL_COMMIT,
   },
-  /** Durable comes before the promise: Bernstein, Hadzilacos and Goodman 1987, chapter 7. */
+  /** The prepared record must be durable before the vote (Bernstein, Hadzilacos and Goodman 1987, chapter 7). */
   {
     name: "vote-before-sync",
-    summary: "a participant votes yes before its prepared record is on the disk",
+    summary: "a participant votes yes before its prepared record is synced to disk",
     found: { seed: 28, as: "vote-not-durable" },
-    ...HALF,
+    ...PARTIAL_COMMIT,
   },
   /**
-   * Others see what is not decided everywhere: akin to the reads of Citus after a commit of which a part is to be recovered
+   * Other transactions can see a partial commit. Citus has similar reads while part of a commit awaits recovery
    * (https://github.com/citusdata/citus/issues/3780).
    */
   {
     name: "locks-released-at-prepare",
-    summary: "a participant gives its locks back when it votes",
+    summary: "a participant releases its locks when it votes, before the decision",
     found: { seed: 21, as: "prepared-without-locks" },
     ...NOT_LOCKED,
   },
-  /** Presumed abort turned round without the log that presumed commit needs (Mohan, Lindsay and Obermarck 1986). */
+  /** Presumed commit without the extra logging that it requires (Mohan, Lindsay and Obermarck 1986). */
   {
     name: "recovery-presumes-commit",
-    summary: "a coordinator that knows nothing of a transaction says that it committed",
+    summary: "a coordinator with no record of a transaction reports that it committed",
     found: { seed: 9, as: "committed-undecided" },
     workload: "list-append",
     seenAs: "G1a",
     faults: ["partition"],
   },
-  /** One no is enough: Bernstein, Hadzilacos and Goodman 1987, chapter 7. */
+  /** A single no vote must abort the transaction (Bernstein, Hadzilacos and Goodman 1987, chapter 7). */
   {
     name: "no-vote-ignored",
-    summary: "a coordinator counts a vote of no as a yes",
+    summary: "a coordinator counts a no vote as a yes",
     found: { seed: 21, as: "committed-without-votes" },
-    ...HALF_TRANSFER,
+    ...PARTIAL_TRANSFER,
   },
-  /** A decision is repeated until it is acknowledged, so it must do nothing the second time (Gray 1978). */
+  /** A decision is resent until it is acknowledged, so applying it must be idempotent (Gray 1978). */
   {
     name: "commit-applied-twice",
-    summary: "a decision that is repeated is carried out again",
+    summary: "a participant applies a resent commit decision a second time",
     found: { seed: 21, as: "applied-twice" },
     workload: "list-append",
     seenAs: "duplicate-elements",
   },
   /**
-   * Somebody else decides without knowing: recover_prepared_transactions() of Citus may roll back what has to be committed
+   * Citus's recover_prepared_transactions() can roll back a transaction that must commit
    * (https://github.com/citusdata/citus/issues/1030).
    */
   {
     name: "participant-decides-alone",
-    summary: "a participant that has voted yes aborts when nobody answers its first question",
+    summary:
+      "a participant that voted yes aborts on its own when its first inquiry gets no response",
     found: { seed: 6, as: "decisions-differ" },
-    ...HALF,
+    ...PARTIAL_COMMIT,
   },
-  /** Two-phase locking is for readers, too: Eswaran, Gray, Lorie and Traiger, CACM 1976. */
+  /** Two-phase locking also applies to reads (Eswaran, Gray, Lorie and Traiger, CACM 1976). */
   {
     name: "reads-without-locks",
     summary: "reads take no locks",
@@ -93,56 +94,57 @@ export const TWO_PHASE_BUGS = [
     seenAs: "G2-item",
   },
   /**
-   * What recovers in doubt must hold its locks again: CUBRID's self-locks did not survive a crash
+   * A recovered in-doubt transaction must reacquire its locks. CUBRID's self-locks did not survive a crash
    * (https://github.com/CUBRID/cubrid/pull/7554).
    */
   {
     name: "locks-lost-on-recovery",
-    summary: "a participant that restarts in doubt holds no locks for what it prepared",
+    summary: "a restarted participant does not reacquire the locks of its in-doubt transactions",
     found: { seed: 31, as: "prepared-without-locks" },
     ...NOT_LOCKED,
   },
-  /** The log is needed up to the oldest transaction in doubt: Mohan et al., "ARIES", TODS 1992. */
+  /** The log must be kept back to the oldest in-doubt transaction (Mohan et al., "ARIES", TODS 1992). */
   {
     name: "log-truncated-in-doubt",
-    summary: "a checkpoint drops the records of transactions that are prepared",
+    summary: "a checkpoint drops the records of prepared transactions",
     found: { seed: 10, as: "prepared-forgotten" },
-    ...HALF_TRANSFER,
+    ...PARTIAL_TRANSFER,
     settings: SMALL_LOG,
   },
-  /** And up to the last decision that not all have acknowledged: Mohan, Lindsay and Obermarck 1986. */
+  /** The log must keep a decision until all participants acknowledge it (Mohan, Lindsay and Obermarck 1986). */
   {
     name: "log-truncated-unacknowledged",
     summary: "a checkpoint drops decisions that not all participants have acknowledged",
     found: { seed: 101, as: "decisions-differ" },
-    ...HALF_TRANSFER,
+    ...PARTIAL_TRANSFER,
     settings: SMALL_LOG,
     faults: ["kill", "power-loss", "partition"],
   },
-  /** Only who has not voted may be wounded: Rosenkrantz, Stearns and Lewis, TODS 1978. */
+  /** Only a transaction that has not voted can be wounded (Rosenkrantz, Stearns and Lewis, TODS 1978). */
   {
     name: "prepared-wounded",
-    summary: "an older transaction takes the locks of one that has voted yes",
+    summary: "an older transaction takes the locks of a transaction that has voted yes",
     found: { seed: 21, as: "prepared-without-locks" },
     ...NOT_LOCKED,
   },
-  /** Who acknowledges gives up the right to ask: Mohan, Lindsay and Obermarck 1986. */
+  /** After the acknowledgment, the coordinator may forget the decision (Mohan, Lindsay and Obermarck 1986). */
   {
     name: "ack-before-sync",
-    summary: "a participant acknowledges a decision before it is on its disk",
+    summary: "a participant acknowledges a decision before syncing it to disk",
     found: { seed: 12, as: "decisions-differ" },
-    ...HALF_TRANSFER,
+    ...PARTIAL_TRANSFER,
     faults: ["kill", "power-loss"],
   },
   /**
-   * With three phases abort must not be presumed once all may know of the votes: the participants may have committed without
-   * their coordinator (Skeen, "Nonblocking commit protocols", SIGMOD 1981).
+   * After sending pre-commit, a coordinator must not presume abort, because the participants may have committed without
+   * it (Skeen, "Nonblocking commit protocols", SIGMOD 1981).
    */
   {
     name: "pre-commit-not-logged",
-    summary: "a coordinator of three phases forgets in a crash that it told of the votes",
+    summary:
+      "a three-phase coordinator does not log its pre-commit, so it presumes abort after a crash",
     found: { seed: 12, as: "decisions-differ" },
-    ...HALF_TRANSFER,
+    ...PARTIAL_TRANSFER,
     settings: { protocol: "three-phase", "suspect-after-ms": "300" },
     faults: ["kill", "power-loss"],
   },

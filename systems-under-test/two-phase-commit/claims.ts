@@ -7,12 +7,12 @@ const TWO_PHASES: Claim = {
   models: ["strict-serializable"],
   tolerates: SURVIVED,
   assumptions:
-    "Disks keep what they synced. Nodes may crash, restart and pause, clocks may be wrong, and messages may be lost, " +
-    "delayed, repeated and reordered. It blocks: a transaction wants all nodes whose keys it touches, and what has voted " +
-    "yes keeps its locks until somebody who knows the decision can be reached.",
+    "Synced data is never lost. Nodes can crash, restart and pause, clocks can be wrong, and messages can be lost, " +
+    "delayed, duplicated and reordered. The protocol blocks: a transaction needs every node whose keys it uses, and a " +
+    "participant that voted yes keeps its locks until it reaches a node that knows the decision.",
 };
 
-/** All others make a node that is up look as if it were not. */
+/** Every other fault can make a live node appear to be down. */
 const CRASHES: readonly FaultName[] = [
   "kill",
   "terminate",
@@ -26,9 +26,9 @@ const THREE_PHASES: Claim = {
   models: ["strict-serializable"],
   tolerates: CRASHES,
   assumptions:
-    "Disks keep what they synced. Nodes may crash and restart, and clocks may be wrong. Messages arrive, and whoever is " +
-    "up answers within suspect-after-ms. It does not block as long as one of a transaction's participants stays up. Under " +
-    "partitions, pauses and loss, nodes that are up are taken to be down, and a transaction may commit here and abort there.",
+    "Synced data is never lost. Nodes can crash and restart, and clocks can be wrong. Messages are delivered, and a live " +
+    "node responds within suspect-after-ms. A transaction does not block while one of its participants stays up. Partitions, " +
+    "pauses and packet loss make live nodes appear down, so a transaction can commit on one node and abort on another.",
 };
 
 export function claimOf({ protocol }: TwoPhaseSettings): Claim {

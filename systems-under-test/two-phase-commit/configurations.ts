@@ -8,14 +8,15 @@ export const TWO_PHASE_CONFIGURATIONS: readonly Configuration[] = [
     workload: "list-append",
     breaks: [],
     theory:
-      "strict two-phase locking and an atomic commit: one order, that of time. It blocks (Bernstein et al. 1987)",
+      "strict two-phase locking with atomic commit is strictly serializable, but can block (Bernstein et al. 1987)",
   },
   {
     name: "three-phase",
     settings: { protocol: "three-phase" },
     workload: "list-append",
     breaks: [],
-    theory: "the same while silence means death, and it does not block (Skeen 1981)",
+    theory:
+      "strictly serializable and non-blocking, as long as a silent node has really crashed (Skeen 1981)",
   },
   {
     name: "three-phase, partitioned",
@@ -23,6 +24,7 @@ export const TWO_PHASE_CONFIGURATIONS: readonly Configuration[] = [
     workload: "list-append",
     faults: ["partition"],
     breaks: ["strict-serializable"],
-    theory: "two sides that take each other to be down commit here and abort there",
+    theory:
+      "each side of a partition assumes that the other is down, so one can commit while the other aborts",
   },
 ];

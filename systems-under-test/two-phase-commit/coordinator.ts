@@ -9,7 +9,7 @@ import type { Decisions } from "./decisions.ts";
 import type { PeerMessageOf } from "./messages.ts";
 import type { Shared } from "./shared.ts";
 
-/** The side that asks for votes and decides, in two phases or in three. */
+/** The coordinator of two-phase or three-phase commit: it collects the votes and decides. */
 export class Coordinator {
   readonly #shared: Shared;
   readonly #decisions: Decisions;
@@ -26,7 +26,7 @@ export class Coordinator {
     return this.#attempts.size;
   }
 
-  /** Names of transactions carry the number of the start: none is given twice. */
+  /** Transaction IDs include the boot number, so they are never reused. */
   start(boot: number): void {
     this.#boot = boot;
     this.#decisions.start();
@@ -53,7 +53,7 @@ export class Coordinator {
       return;
     }
     this.#attempts.set(id, attempt);
-    this.#ask(attempt);
+    this.#sendRequests(attempt);
   }
 
   onWorked(from: NodeId, { boot, id, results }: PeerMessageOf<"worked">): void {
@@ -64,13 +64,13 @@ export class Coordinator {
     share.boot = boot;
     if ([...attempt.shares.values()].some((each) => each.results === null)) return;
     attempt.phase = "preparing";
-    this.#ask(attempt);
+    this.#sendRequests(attempt);
   }
 
   onRefused({ id }: PeerMessageOf<"refused">): void {
     const attempt = this.#attempts.get(id);
     if (attempt?.phase === "working" || attempt?.phase === "preparing")
-      this.#abort(attempt, "gave way to another one");
+      this.#abort(attempt, "lost a lock conflict with another transaction");
   }
 
   onVote(from: NodeId, { id, short, yes }: PeerMessageOf<"vote">): void {
@@ -80,7 +80,7 @@ export class Coordinator {
     if (!attempt || !share || attempt.phase !== "preparing") return;
     if (!yes && !bugs.has("no-vote-ignored")) {
       if (short === undefined) this.#abort(attempt, `${from} voted no`);
-      else this.#abort(attempt, `${from} voted no: account ${short} holds too little`, 22);
+      else this.#abort(attempt, `${from} voted no: account ${short} has insufficient funds`, 22);
       return;
     }
     share.hasVoted = true;
@@ -97,7 +97,7 @@ export class Coordinator {
     if ([...attempt.shares.values()].every((each) => each.isPreCommitted)) this.#commit(attempt);
   }
 
-  /** Of what is being decided, only three phases have anything to say: that it is. */
+  /** For an undecided transaction, only three-phase commit replies, with the state `deciding`. */
   onInquire(from: NodeId, message: PeerMessageOf<"inquire">): void {
     const { send, settings } = this.#shared;
     const { id } = message;
@@ -110,26 +110,26 @@ export class Coordinator {
   }
 
   onTimer(): void {
-    // What a kill left of the log may not be durable: only once the start is, all before it is too.
+    // A log recovered after a kill may not be durable yet. Syncing the boot number makes it durable.
     if (this.#boot === 0) return;
-    for (const attempt of [...this.#attempts.values()]) this.#pursue(attempt);
+    for (const attempt of [...this.#attempts.values()]) this.#retryOrTimeOut(attempt);
     this.#decisions.onTimer((id) => this.#attempts.has(id));
   }
 
-  #pursue(attempt: Attempt): void {
+  #retryOrTimeOut(attempt: Attempt): void {
     const { bugs, env, settings } = this.#shared;
     const { phase, sinceMs } = attempt;
     if (phase === "logging" || phase === "committing") return;
     const limitMs =
       phase === "pre-committing" ? settings.suspectAfterMs : settings.requestTimeoutMs;
-    if (env.clock.monotonic() - sinceMs < limitMs) this.#ask(attempt);
-    // Who has not answered is down, and will ask when it is back.
+    if (env.clock.monotonic() - sinceMs < limitMs) this.#sendRequests(attempt);
+    // A participant that has not responded is presumed down, and will inquire when it restarts.
     else if (phase === "pre-committing") this.#commit(attempt);
     else if (phase === "preparing" && bugs.has("commit-on-timeout")) this.#commit(attempt);
-    else this.#abort(attempt, "not all participants answered in time");
+    else this.#abort(attempt, "not all participants responded in time");
   }
 
-  #ask({ id, phase, priority, shares }: Attempt): void {
+  #sendRequests({ id, phase, priority, shares }: Attempt): void {
     const { send } = this.#shared;
     const participants = [...shares.keys()];
     for (const [node, { boot, hasVoted, isPreCommitted, operations, results }] of shares) {
@@ -148,7 +148,7 @@ export class Coordinator {
     this.#decisions.preCommit(id, [...shares.keys()], () => {
       attempt.phase = "pre-committing";
       attempt.sinceMs = this.#shared.env.clock.monotonic();
-      this.#ask(attempt);
+      this.#sendRequests(attempt);
     });
   }
 
@@ -162,7 +162,7 @@ export class Coordinator {
     });
   }
 
-  /** Nothing is logged, and nobody need hear of it: participants ask, and abort is presumed. */
+  /** Presumed abort: nothing is logged, and a participant that misses the message learns it by inquiring. */
   #abort({ id, request, shares }: Attempt, why: string, code: 22 | 30 = 30): void {
     this.#attempts.delete(id);
     this.#shared.env.reply(request, errorReply(code, `aborted: ${why}`));

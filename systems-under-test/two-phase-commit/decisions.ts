@@ -4,27 +4,27 @@ import type { PeerMessageOf } from "./messages.ts";
 import type { Shared } from "./shared.ts";
 
 /**
- * What a coordinator has decided, and must not forget before all have heard of it. Only commits are logged, before anybody is
- * told: of what is not known here, abort is presumed (Mohan, Lindsay and Obermarck 1986).
+ * A coordinator's decisions, kept until all participants acknowledge them. Only commits are logged, before they are
+ * sent. An unknown transaction is presumed aborted (Mohan, Lindsay and Obermarck 1986).
  *
- * With three phases the participants may have decided without it once it has told them that all voted yes. So that is logged
- * too, and what is found in the log without a decision is asked about, not presumed.
+ * In three-phase commit, participants can decide without the coordinator after a pre-commit. Pre-commits are therefore
+ * logged too, and the coordinator inquires about a recovered one instead of presuming abort.
  */
 export class Decisions {
   readonly #shared: Shared;
-  /** Commits that not all have acknowledged: who has not. */
-  readonly #untold = new Map<string, Set<NodeId>>();
-  /** Three phases: not decided here. */
+  /** For each commit, the participants that have not acknowledged it. */
+  readonly #unacknowledged = new Map<string, Set<NodeId>>();
+  /** Three-phase commit: the pre-committed transactions that this node has not decided. */
   readonly #preCommitted = new Map<string, readonly NodeId[]>();
-  /** Those of an earlier incarnation. */
-  readonly #doubtful = new Set<string>();
+  /** The pre-committed transactions that were recovered from an earlier incarnation. */
+  readonly #inDoubt = new Set<string>();
 
   constructor(shared: Shared) {
     this.#shared = shared;
   }
 
   get untoldCount(): number {
-    return this.#untold.size;
+    return this.#unacknowledged.size;
   }
 
   recover(records: readonly LogRecord[]): void {
@@ -32,17 +32,17 @@ export class Decisions {
       if (record.kind === "pre-commit") this.#preCommitted.set(record.id, record.participants);
       else if (record.kind === "commit") {
         this.#preCommitted.delete(record.id);
-        this.#untold.set(record.id, new Set(record.participants));
+        this.#unacknowledged.set(record.id, new Set(record.participants));
       } else if (record.kind === "end") {
         this.#preCommitted.delete(record.id);
-        this.#untold.delete(record.id);
+        this.#unacknowledged.delete(record.id);
       }
     }
-    for (const id of this.#preCommitted.keys()) this.#doubtful.add(id);
+    for (const id of this.#preCommitted.keys()) this.#inDoubt.add(id);
   }
 
   start(): void {
-    for (const id of this.#untold.keys()) {
+    for (const id of this.#unacknowledged.keys()) {
       this.#shared.mark({ kind: "told", id, isDurable: true });
       this.tell(id, true);
     }
@@ -53,10 +53,10 @@ export class Decisions {
       ([id, participants]): LogRecord => ({ kind: "pre-commit", id, participants }),
     );
     if (this.#shared.bugs.has("log-truncated-unacknowledged")) return preCommitted;
-    const untold = [...this.#untold].map(
+    const unacknowledged = [...this.#unacknowledged].map(
       ([id, nodes]): LogRecord => ({ kind: "commit", id, participants: [...nodes] }),
     );
-    return [...untold, ...preCommitted];
+    return [...unacknowledged, ...preCommitted];
   }
 
   preCommit(id: string, participants: readonly NodeId[], then: () => void): void {
@@ -70,11 +70,11 @@ export class Decisions {
     log.sync(then);
   }
 
-  /** Tells nobody. */
+  /** Logs a commit and calls `then` once it is durable. Does not notify the participants. */
   commit(id: string, participants: readonly NodeId[], then: () => void): void {
     const { bugs, log, mark } = this.#shared;
     this.#preCommitted.delete(id);
-    this.#untold.set(id, new Set(participants));
+    this.#unacknowledged.set(id, new Set(participants));
     log.append({ kind: "commit", id, participants });
     mark({ kind: "decided", id, participants });
     const position = log.written;
@@ -87,32 +87,32 @@ export class Decisions {
   }
 
   tell(id: string, commit: boolean): void {
-    for (const node of this.#untold.get(id) ?? [])
+    for (const node of this.#unacknowledged.get(id) ?? [])
       this.#shared.send(node, { type: "decision", id, commit });
   }
 
   onAcknowledged(from: NodeId, { id }: PeerMessageOf<"acknowledged">): void {
-    const missing = this.#untold.get(id);
+    const missing = this.#unacknowledged.get(id);
     if (!missing?.delete(from) || missing.size > 0) return;
-    this.#untold.delete(id);
+    this.#unacknowledged.delete(id);
     this.#end(id);
   }
 
-  /** Of one that is not being decided. */
+  /** Answers an inquiry about a transaction that is no longer in progress on this node. */
   onInquire(from: NodeId, { id }: PeerMessageOf<"inquire">): void {
     const { bugs, send } = this.#shared;
-    if (this.#doubtful.has(id)) {
+    if (this.#inDoubt.has(id)) {
       const state = { phase: "committable", isRecovered: true } as const;
       send(from, { type: "state", id, role: "coordinator", ...state });
       return;
     }
-    const commit = this.#untold.has(id) || bugs.has("recovery-presumes-commit");
+    const commit = this.#unacknowledged.has(id) || bugs.has("recovery-presumes-commit");
     send(from, { type: "decision", id, commit });
   }
 
-  /** Three phases: what the participants have decided without their coordinator. */
+  /** Three-phase commit: adopts a decision that the participants made without the coordinator. */
   onDecision({ commit, id }: PeerMessageOf<"decision">): void {
-    if (!this.#doubtful.delete(id)) return;
+    if (!this.#inDoubt.delete(id)) return;
     const participants = this.#preCommitted.get(id) ?? [];
     if (commit) this.commit(id, participants, () => this.tell(id, true));
     else {
@@ -122,8 +122,8 @@ export class Decisions {
   }
 
   onTimer(isOpen: (id: string) => boolean): void {
-    for (const id of this.#untold.keys()) if (!isOpen(id)) this.tell(id, true);
-    for (const id of this.#doubtful)
+    for (const id of this.#unacknowledged.keys()) if (!isOpen(id)) this.tell(id, true);
+    for (const id of this.#inDoubt)
       for (const node of this.#preCommitted.get(id) ?? [])
         this.#shared.send(node, { type: "inquire", id });
   }

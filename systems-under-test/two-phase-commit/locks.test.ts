@@ -7,7 +7,7 @@ const owner = (id: string, time: number) => ({
   priority: [time, id] as const,
 });
 
-test("tutorial: readers share a key, a writer is in the way of all, and of nobody once it has released", () => {
+test("tutorial: readers share a key, and a writer excludes all others until it releases", () => {
   const locks = new LockTable();
   const [old, young, writer] = [owner("old", 1), owner("young", 2), owner("writer", 3)];
   locks.grant("x", "shared", young);
@@ -21,7 +21,7 @@ test("tutorial: readers share a key, a writer is in the way of all, and of nobod
   expect(locks.heldCount).toBe(0);
 });
 
-test("who reads again what it writes keeps the stronger lock", () => {
+test("a transaction that reads its own write keeps the exclusive lock", () => {
   const locks = new LockTable();
   const [writer, reader] = [owner("writer", 1), owner("reader", 2)];
   for (const mode of ["exclusive", "shared"] as const) locks.grant("x", mode, writer);

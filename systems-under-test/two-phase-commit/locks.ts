@@ -2,15 +2,15 @@ import { comparePriorities, type Priority } from "./messages.ts";
 
 export type LockMode = "shared" | "exclusive";
 
-/** Who wants locks, or has them. */
+/** A transaction that holds or requests locks. */
 export interface LockOwner {
   readonly id: string;
   readonly priority: Priority;
-  /** It has voted yes: nobody may take its locks. */
+  /** Whether it has voted yes, after which its locks cannot be taken away. */
   readonly isPrepared: boolean;
 }
 
-/** What a request for a lock meets: nothing, or others that hold the key in a way that does not go with it. */
+/** Shared and exclusive locks on keys. */
 export class LockTable {
   readonly #holders = new Map<string, Map<LockOwner, LockMode>>();
 
@@ -22,7 +22,7 @@ export class LockTable {
     return this.#holders.get(key)?.has(owner) ?? false;
   }
 
-  /** The others in its way, oldest first. */
+  /** The other holders whose locks conflict with this request, oldest first. */
   conflicts(key: string, mode: LockMode, owner: LockOwner): readonly LockOwner[] {
     const found: LockOwner[] = [];
     for (const [holder, held] of this.#holders.get(key) ?? [])
@@ -30,7 +30,7 @@ export class LockTable {
     return found.sort((left, right) => comparePriorities(left.priority, right.priority));
   }
 
-  /** To be called when there are no conflicts. A lock that is held becomes stronger, never weaker. */
+  /** Call this only if there are no conflicts. A held lock can be upgraded, but is never downgraded. */
   grant(key: string, mode: LockMode, owner: LockOwner): void {
     const holders = this.#holders.get(key) ?? new Map<LockOwner, LockMode>();
     if (holders.get(owner) !== "exclusive") holders.set(owner, mode);

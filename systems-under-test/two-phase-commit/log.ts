@@ -11,13 +11,13 @@ const id = z.string();
 const nodes = z.array(z.string()).readonly();
 
 const recordSchema = z.discriminatedUnion("kind", [
-  /** All that the records before it amount to, but for what is in doubt or unacknowledged: that is written again. */
+  /** A checkpoint of the data and outcomes. In-doubt and unacknowledged transactions are rewritten after it. */
   z.object({
     kind: z.literal("state"),
     data: z.array(z.tuple([z.string(), jsonSchema]).readonly()).readonly(),
     outcomes: z.array(z.tuple([z.string(), z.boolean()]).readonly()).readonly(),
   }),
-  /** The participant has voted yes, or will: it can commit and abort. */
+  /** The participant has voted yes or is about to, and can either commit or abort. */
   z.object({
     kind: z.literal("prepared"),
     id,
@@ -25,15 +25,15 @@ const recordSchema = z.discriminatedUnion("kind", [
     participants: nodes,
     operations: z.array(operationSchema).readonly(),
   }),
-  /** The participant knows how it ended. */
+  /** The participant has learned the outcome. */
   z.object({ kind: z.literal("outcome"), id, commit: z.boolean() }),
-  /** Three phases: the participant knows that all have voted yes. */
+  /** Three-phase commit: the participant knows that all participants voted yes. */
   z.object({ kind: z.literal("committable"), id }),
-  /** Three phases: the coordinator knows it, and may have said so. */
+  /** Three-phase commit: the coordinator has all yes votes and may have sent pre-commit. */
   z.object({ kind: z.literal("pre-commit"), id, participants: nodes }),
-  /** The coordinator has decided to commit. There is no record of aborts: they are presumed. */
+  /** The coordinator has decided to commit. Aborts are presumed, so they are not logged. */
   z.object({ kind: z.literal("commit"), id, participants: nodes }),
-  /** All participants have acknowledged it, or it aborted after a `pre-commit`. */
+  /** All participants have acknowledged the commit, or the transaction aborted after a `pre-commit`. */
   z.object({ kind: z.literal("end"), id }),
 ]);
 
@@ -41,16 +41,16 @@ export type LogRecord = Readonly<z.infer<typeof recordSchema>>;
 export type LogRecordOf<K extends LogRecord["kind"]> = Extract<LogRecord, { kind: K }>;
 
 /**
- * The write-ahead log of a node, as coordinator and as participant: what is appended is durable once a
- * {@link WriteAheadLog.sync} after it calls back.
+ * A node's write-ahead log, for both of its roles. A record is durable once a later {@link WriteAheadLog.sync} calls
+ * back.
  */
 export class WriteAheadLog {
   readonly #env: Env;
   readonly #checkpointEvery: number;
-  /** What a checkpoint keeps. */
+  /** Returns the records that a checkpoint must keep. */
   readonly #snapshot: () => readonly LogRecord[];
   #length = 0;
-  /** The log is written anew when it gets this long. */
+  /** The log length that triggers the next checkpoint. */
   #checkpointAt: number;
   #written = 0;
   #durable = 0;
@@ -62,7 +62,7 @@ export class WriteAheadLog {
     this.#checkpointAt = checkpointEvery;
   }
 
-  /** Counts what was ever appended by this incarnation; the first {@link WriteAheadLog.durable} of them are durable. */
+  /** The number of records that this incarnation appended. The first {@link WriteAheadLog.durable} are durable. */
   get written(): number {
     return this.#written;
   }
@@ -77,7 +77,7 @@ export class WriteAheadLog {
     this.#written++;
   }
 
-  /** Calls back once all that was appended before is durable. */
+  /** Calls `done` once all earlier records are durable. */
   sync(done: () => void): void {
     const { written } = this;
     this.#env.disk.sync(() => {
@@ -86,7 +86,7 @@ export class WriteAheadLog {
     });
   }
 
-  /** To be called where what is in memory and what is in the log agree. */
+  /** Takes a checkpoint if one is due. Call this only when the in-memory state matches the log. */
   checkpoint(): void {
     if (this.#length < this.#checkpointAt) return;
     const records = this.#snapshot();
@@ -95,14 +95,14 @@ export class WriteAheadLog {
     this.#checkpointAt = records.length + this.#checkpointEvery;
   }
 
-  /** Counts this start; calls back once that is durable. */
+  /** Increments the boot number, and calls `done` once it is durable. */
   countStart(recovered: DiskContents, done: (boot: number) => void): void {
     const boot = Number(recovered.get(BOOT_FILE)?.[0] ?? 0) + 1;
     this.#env.disk.overwrite(BOOT_FILE, [boot]);
     this.sync(() => done(boot));
   }
 
-  /** @throws HarnessError naming the record that is not ours. */
+  /** @throws HarnessError if a record on disk is invalid. */
   recover(recovered: DiskContents): readonly LogRecord[] {
     const records = readRecords("two-phase-commit", recovered, LOG_FILE, recordSchema);
     this.#length = records.length;

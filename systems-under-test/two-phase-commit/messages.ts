@@ -8,43 +8,42 @@ const operation = z
     z.tuple([z.literal("add"), z.string(), z.number()]),
   ])
   .readonly();
-/** Lower is older, and goes first. */
+/** A lower value means an older transaction, which has priority. */
 const priority = z.tuple([z.number(), z.string()]).readonly();
 const participants = z.array(z.string()).readonly();
 
-/** What nodes say to each other. */
 export const peerMessageSchema = z.discriminatedUnion("type", [
-  /** "Lock these keys and carry this out, for yourself." Answered by `worked`, or `refused`. */
+  /** Asks a participant to lock the keys and execute the operations tentatively. Replies: `worked`, `refused`. */
   z.object({ type: z.literal("work"), id, priority, operations: z.array(operation).readonly() }),
-  /** What the operations found, in their order. `boot`: the start of the node that holds the locks. */
+  /** The operations' results, in order. `boot` identifies the incarnation that holds the locks. */
   z.object({
     type: z.literal("worked"),
     id,
     results: z.array(jsonSchema).readonly(),
     boot: z.number().int(),
   }),
-  /** The transaction gave way to another one, or was given up: it will never be voted for. */
+  /** The transaction lost a lock conflict or was abandoned. The participant will never vote yes on it. */
   z.object({ type: z.literal("refused"), id }),
-  /** "Will you commit, if you still hold the locks of that start?" Answered by `vote`. */
+  /** Requests a `vote`. The participant can vote yes only if it is still in the incarnation `boot`. */
   z.object({ type: z.literal("prepare"), id, participants, boot: z.number().int() }),
-  /** `short`: an account that holds too little, for which it votes no. */
+  /** `short`: the account with insufficient funds that caused a no vote. */
   z.object({ type: z.literal("vote"), id, yes: z.boolean(), short: z.string().exactOptional() }),
   z.object({ type: z.literal("decision"), id, commit: z.boolean() }),
-  /** A commit is durable at the sender. */
+  /** The commit is durable on the sender. */
   z.object({ type: z.literal("acknowledged"), id }),
-  /** "What was decided?" Answered by `decision` by whoever knows. */
+  /** Asks for the outcome. A node that knows it replies with `decision`. */
   z.object({ type: z.literal("inquire"), id }),
-  /** Three phases: "all have voted yes". Answered by `pre-committed`. */
+  /** Three-phase commit: all participants voted yes. The reply is `pre-committed`. */
   z.object({ type: z.literal("pre-commit"), id }),
   z.object({ type: z.literal("pre-committed"), id }),
-  /** Three phases: what those answer to `inquire` who do not know either. */
+  /** Three-phase commit: the reply to `inquire` from a node that does not know the outcome either. */
   z.object({
     type: z.literal("state"),
     id,
     role: z.enum(["coordinator", "participant"]),
-    /** `deciding`: the coordinator is there, and will tell. `committable`: all have voted yes. */
+    /** `deciding`: the coordinator is up and will decide. `committable`: all participants voted yes. */
     phase: z.enum(["deciding", "uncertain", "committable"]),
-    /** It was down in between. */
+    /** Whether the sender has restarted since the transaction was prepared. */
     isRecovered: z.boolean(),
   }),
 ]);

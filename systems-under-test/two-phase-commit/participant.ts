@@ -4,7 +4,7 @@ import type { PeerMessageOf } from "./messages.ts";
 import type { Shard } from "./shard.ts";
 import type { Shared } from "./shared.ts";
 
-/** The side that holds data: it votes yes once that is durable, and does what is decided. */
+/** The participant: it votes yes once its prepared record is durable, and applies the decision. */
 export class Participant {
   readonly #shared: Shared;
   readonly #shard: Shard;
@@ -40,12 +40,12 @@ export class Participant {
     if (shard.boot === 0 || shard.outcome(id) === true) return;
     if (branch?.isPrepared) {
       if (!branch.hasVoted) return;
-      // After a restart, nobody knows whether the first vote had left.
+      // Resend the vote. After a restart, the node cannot know whether the first one was sent.
       mark({ kind: "voted", id, isDurable: true });
       send(from, { type: "vote", id, yes: true });
       return;
     }
-    // Whoever has started anew since the work has lost its locks, and others may have changed what it reported.
+    // A restart since the work phase released the locks, so the reported results may be stale.
     if (!branch?.results || boot !== shard.boot) {
       shard.end(id, false);
       send(from, { type: "vote", id, yes: false });
@@ -76,7 +76,7 @@ export class Participant {
     else log.sync(vote);
   }
 
-  /** Three phases: all have voted yes, and whoever has this on its disk may be asked to commit. */
+  /** Three-phase commit: durably records that all participants voted yes, so that the commit can follow. */
   onPreCommit(from: NodeId, { id }: PeerMessageOf<"pre-commit">): void {
     const { log, send } = this.#shared;
     const branch = this.#shard.branch(id);

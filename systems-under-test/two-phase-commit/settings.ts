@@ -1,21 +1,20 @@
 import { choice, defineSettings, type ValuesOf, whole } from "../kit/settings.ts";
 
-/** What can be set. */
 export const TWO_PHASE_SETTINGS = defineSettings("two-phase-commit", {
   protocol: choice(
     ["two-phase", "three-phase"],
     "two-phase",
-    "two-phase, or three-phase: does not block, and may break atomicity when cut",
+    "two-phase, or three-phase, which does not block but can violate atomicity during partitions",
   ),
   deadlock: choice(
     ["wound-wait", "wait-die"],
     "wound-wait",
-    "which of two transactions gives way: wound-wait or wait-die",
+    "the deadlock prevention scheme: wound-wait or wait-die",
   ),
-  "request-timeout-ms": whole(400, "when a coordinator aborts for want of votes"),
-  "retry-ms": whole(80, "when nodes ask again who did not answer"),
-  "suspect-after-ms": whole(600, "three-phase: how long a node is silent that is taken to be down"),
-  "checkpoint-every": whole(200, "after how many records the log is written anew"),
+  "request-timeout-ms": whole(400, "how long a coordinator waits for votes before it aborts"),
+  "retry-ms": whole(80, "interval between retries of unanswered messages"),
+  "suspect-after-ms": whole(600, "three-phase: time until a silent node is presumed down"),
+  "checkpoint-every": whole(200, "number of log records between checkpoints"),
 });
 
 export type TwoPhaseSettings = ValuesOf<typeof TWO_PHASE_SETTINGS>;

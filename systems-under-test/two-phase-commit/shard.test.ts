@@ -3,7 +3,7 @@ import { newBranch } from "./branch.ts";
 import { Shard } from "./shard.ts";
 import type { Shared } from "./shared.ts";
 
-/** A shard on the node of its coordinator: whoever is refused ends at once, and lets others go on before `send` returns. */
+/** A shard on its coordinator's node. A refused transaction ends synchronously, so others run before `send` returns. */
 function shardOfCoordinator() {
   const shared = {
     bugs: new Set(),
@@ -30,7 +30,7 @@ function shardOfCoordinator() {
   return { add, shard };
 }
 
-test("who wounds a reader does not share its lock with a writer that had waited for that reader", () => {
+test("a transaction that wounds a reader does not share the lock with a writer that waited for that reader", () => {
   const { add, shard } = shardOfCoordinator();
   const oldReader = add("oldest", 1, "r");
   oldReader.isPrepared = true;

@@ -6,16 +6,16 @@ import type { LogRecord } from "./log.ts";
 import { comparePriorities, type Operation } from "./messages.ts";
 import type { Shared } from "./shared.ts";
 
-/** The keys of one node: what they hold, the transactions that want them, and their locks (strict two-phase locking). */
+/** One node's shard: its data, the transactions that use it, and their locks (strict two-phase locking). */
 export class Shard {
   readonly #shared: Shared;
   readonly #locks = new LockTable();
   readonly #data = new Map<string, Json>();
   readonly #branches = new Map<string, Branch>();
-  /** How transactions ended here; what was never voted for is forgotten with this incarnation. */
+  /** The known outcomes (true: committed). The outcomes of unprepared transactions can be lost in a restart. */
   readonly #outcomes = new Map<string, boolean>();
   readonly #applied = new Map<string, readonly Operation[]>();
-  /** Locks are given in the name of this start; 0: it is not durable yet. */
+  /** The boot number under which locks are granted, or 0 until it is durable. */
   #boot = 0;
 
   constructor(shared: Shared) {
@@ -30,12 +30,12 @@ export class Shard {
     return this.#locks.heldCount;
   }
 
-  /** All that have not ended. */
+  /** The transactions that have not ended. */
   get open(): readonly Branch[] {
     return [...this.#branches.values()];
   }
 
-  /** What has voted yes, with the keys that it must hold. */
+  /** The transactions that voted yes, with the keys that they must keep locked. */
   get inDoubt(): readonly InDoubt[] {
     return this.open
       .filter(({ hasVoted }) => hasVoted)
@@ -49,12 +49,12 @@ export class Shard {
     return this.#branches.get(id);
   }
 
-  /** True: it committed; undefined: nothing is known. */
+  /** True if the transaction committed, false if it aborted, and undefined if its outcome is unknown. */
   outcome(id: string): boolean | undefined {
     return this.#outcomes.get(id);
   }
 
-  /** Whether some transaction in doubt does not hold one of its keys: its name and the key, or null. */
+  /** Finds an in-doubt transaction that lacks the lock on one of its keys. Returns null if there is none. */
   unlocked(): { readonly id: string; readonly key: string } | null {
     for (const branch of this.#branches.values())
       if (branch.hasVoted)
@@ -63,7 +63,7 @@ export class Shard {
     return null;
   }
 
-  /** Takes over what the log holds, in its order. What is in doubt has its locks again. */
+  /** Replays the log and reacquires the locks of in-doubt transactions. */
   recover(records: readonly LogRecord[]): void {
     for (const record of records) this.#recoverRecord(record);
     if (this.#shared.bugs.has("locks-lost-on-recovery")) return;
@@ -76,7 +76,7 @@ export class Shard {
     this.#boot = boot;
   }
 
-  /** What a checkpoint must keep. */
+  /** The records that a checkpoint must keep. */
   snapshot(): readonly LogRecord[] {
     const state: LogRecord = {
       kind: "state",
@@ -93,7 +93,7 @@ export class Shard {
     this.advance(branch);
   }
 
-  /** Takes all locks that it wants and reports what it found, or waits for the first that it cannot have. */
+  /** Acquires the transaction's locks and reports its results, or waits at the first conflicting lock. */
   advance(branch: Branch): void {
     if (!this.#acquire(branch)) return;
     const written = new Map<string, Json>();
@@ -109,7 +109,7 @@ export class Shard {
     this.report(branch);
   }
 
-  /** All that wait for locks try again, oldest first. */
+  /** Retries all transactions that wait for locks, oldest first. */
   advanceAll(): void {
     const waiting = this.open.filter(({ results }) => results === null);
     waiting.sort((left, right) => comparePriorities(left.priority, right.priority));
@@ -137,13 +137,13 @@ export class Shard {
     this.end(branch.id, true);
   }
 
-  /** What `commit-applied-twice` does. */
+  /** For the bug `commit-applied-twice`. */
   applyAgain(id: string): void {
     this.#apply(this.#applied.get(id) ?? []);
     this.#shared.mark({ kind: "applied-again", id });
   }
 
-  /** Somebody is asked how it ended. */
+  /** Counts an inquiry about the outcome, and notes `blocked` the first time for an in-doubt transaction. */
   noteQuestion(branch: Branch): void {
     const { env } = this.#shared;
     branch.questions++;
@@ -168,7 +168,7 @@ export class Shard {
     if (branch?.isPrepared) {
       log.append({ kind: "outcome", id, commit });
       mark({ kind: "learned", id, commit });
-      // An earlier incarnation may have noted that it waits.
+      // An earlier incarnation may have noted `blocked`.
       if (branch.isBlocked || branch.isRecovered) env.note("unblocked", { id, commit });
     }
     if (branch) this.#locks.release(branch);
@@ -198,13 +198,13 @@ export class Shard {
     for (const [kind, key] of branch.operations) {
       if (kind === "r" && bugs.has("reads-without-locks")) continue;
       const mode = kind === "r" ? "shared" : "exclusive";
-      // Asked anew after each wound: a coordinator on this very node lets others go on at once, and they may take the lock.
+      // Recheck after each wound: a coordinator on this node reacts synchronously, so others can take the lock.
       for (;;) {
         const [holder] = this.#locks.conflicts(key, mode, branch);
         if (holder === undefined) break;
         const isOlder = comparePriorities(branch.priority, holder.priority) < 0;
         if (settings.deadlock === "wait-die") {
-          // Waits for whom it is older than; a prepared one waits for nobody, so there is no harm in waiting for it.
+          // Wait only for younger holders, or for prepared ones, which never wait and so cannot deadlock.
           if (isOlder || holder.isPrepared) return false;
           this.#refuse(branch);
           return false;
@@ -212,7 +212,7 @@ export class Shard {
         if (!isOlder || (holder.isPrepared && !bugs.has("prepared-wounded"))) return false;
         if (holder.isPrepared) this.#locks.release(holder);
         else this.#refuse(holder as Branch, false);
-        // One of them may have wounded this one.
+        // A transaction that ran in the meantime may have wounded this one.
         if (this.#branches.get(branch.id) !== branch) return false;
       }
       this.#locks.grant(key, mode, branch);

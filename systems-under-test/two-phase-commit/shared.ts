@@ -6,13 +6,13 @@ import type { WriteAheadLog } from "./log.ts";
 import type { PeerMessage } from "./messages.ts";
 import type { TwoPhaseSettings } from "./settings.ts";
 
-/** What happens to transactions, for whoever looks on. */
+/** Transaction events that the invariants observe. */
 export type Milestone =
   | { readonly kind: "voted"; readonly id: string; readonly isDurable: boolean }
   | { readonly kind: "decided"; readonly id: string; readonly participants: readonly NodeId[] }
-  /** A decision to commit leaves the coordinator. */
+  /** The coordinator has sent a commit decision. */
   | { readonly kind: "told"; readonly id: string; readonly isDurable: boolean }
-  /** Three phases: a participant has decided, as its coordinator is away. */
+  /** Three-phase commit: a participant has decided because the coordinator is unreachable. */
   | {
       readonly kind: "terminated";
       readonly id: string;
@@ -21,21 +21,21 @@ export type Milestone =
     }
   | { readonly kind: "learned"; readonly id: string; readonly commit: boolean }
   | { readonly kind: "applied-again"; readonly id: string }
-  /** It committed, and the participant has nothing prepared. */
+  /** The transaction committed, but the participant has no prepared record of it. */
   | { readonly kind: "forgotten"; readonly id: string };
 
-/** What coordinator and participant of one node share. */
+/** The state that the coordinator and the participant of one node share. */
 export interface Shared {
   readonly env: Env;
   readonly settings: TwoPhaseSettings;
   readonly bugs: ReadonlySet<TwoPhaseBug>;
   readonly log: WriteAheadLog;
-  /** A node sends to itself, too. */
+  /** `to` can be the node itself. */
   readonly send: (to: NodeId, message: PeerMessage) => void;
   readonly mark: (milestone: Milestone) => void;
 }
 
-/** The node whose key it is. */
+/** The node that owns a key. */
 export function homeOf(key: string, nodes: readonly NodeId[]): NodeId {
   return nodes[keyPosition(key) % nodes.length] as NodeId;
 }

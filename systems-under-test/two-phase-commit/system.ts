@@ -7,11 +7,9 @@ import { createTwoPhaseInvariants } from "./invariants.ts";
 import { TWO_PHASE_SETTINGS } from "./settings.ts";
 import { TwoPhaseNode } from "./two-phase-node.ts";
 
-/** Keys sharded over all nodes; transactions over several of them commit with two-phase commit. */
 export const twoPhaseCommit = defineSystem({
   name: "two-phase-commit",
-  summary:
-    "sharded keys; transactions by strict two-phase locking and two-phase commit, presumed abort",
+  summary: "a sharded store with strict two-phase locking and two-phase commit (presumed abort)",
   settings: TWO_PHASE_SETTINGS,
   bugs: TWO_PHASE_BUGS,
   start: (env, setup) => new TwoPhaseNode(env, setup),

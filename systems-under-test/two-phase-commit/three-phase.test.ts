@@ -3,7 +3,7 @@ import { random } from "../../harness/core/random.ts";
 import type { TwoPhaseBug } from "./bugs.ts";
 import { startTwoPhaseCluster } from "./testing/two-phase-cluster.ts";
 
-/** Crashes that last longer than it takes to suspect them, and links that are cut for as long. */
+/** Crashes and partitions that last longer than the suspicion timeout. */
 const SETTINGS = {
   protocol: "three-phase",
   "suspect-after-ms": "60",
@@ -12,7 +12,7 @@ const SETTINGS = {
   "checkpoint-every": "8",
 };
 
-test("tutorial: the coordinator is gone for good, and those who voted yes abort without it", () => {
+test("tutorial: if the coordinator never returns, participants that voted yes abort without it", () => {
   const { ask, cluster, breach, inDoubt, open } = startOpen("vote");
   expect(inDoubt("n1") + inDoubt("n2")).toBe(2);
   cluster.crash("n4");
@@ -24,7 +24,7 @@ test("tutorial: the coordinator is gone for good, and those who voted yes abort 
   expect(breach()).toBeNull();
 });
 
-test("one of them knows that all voted yes: then they commit without it, and it learns so when it is back", () => {
+test("if one participant is pre-committed, all commit without the coordinator, which learns that later", () => {
   const { ask, begin, cluster, breach, inDoubt, keyAt } = start();
   const keys = ["n1", "n2"].map((node) => keyAt(node));
   begin(
@@ -46,7 +46,7 @@ test("one of them knows that all voted yes: then they commit without it, and it 
   expect(breach()).toBeNull();
 });
 
-test("where all were down, all have to be back", () => {
+test("if all nodes crashed, all must restart before a decision", () => {
   const { cluster, breach, inDoubt } = startOpen("pre-committed");
   for (const node of cluster.nodes) cluster.crash(node);
   for (const node of ["n1", "n2"]) cluster.restart(node);
@@ -59,7 +59,7 @@ test("where all were down, all have to be back", () => {
   expect(breach()).toBeNull();
 });
 
-test("pre-commit-not-logged: they commit without their coordinator, which presumes abort when it is back", () => {
+test("pre-commit-not-logged: participants commit, and the restarted coordinator presumes abort", () => {
   const { cluster, breach, inDoubt } = startOpen("pre-committed", ["pre-commit-not-logged"]);
   for (const node of ["n2", "n4"]) cluster.crash(node);
   cluster.runForMs(500);
@@ -70,7 +70,7 @@ test("pre-commit-not-logged: they commit without their coordinator, which presum
   expect(breach()).toMatch(/^decisions-differ/);
 });
 
-test("crashes alone break nothing in 60 seeds, and leave nothing in doubt while one stays up", () => {
+test("crashes alone cause no violation in 60 seeds, and no blocking while one participant stays up", () => {
   for (let seed = 1; seed <= 60; seed++) expect(play(seed)).toBeNull();
 });
 
@@ -93,7 +93,7 @@ function startOpen(lost: "vote" | "pre-committed", bugs: readonly TwoPhaseBug[] 
   return { ...started, open: { keys } };
 }
 
-/** Transactions on few keys, while nodes crash one after the other. The first breach, or null. */
+/** Runs transactions on a few keys while nodes crash in turn. Returns the first violation, or null. */
 function play(seed) {
   const { begin, breach, cluster } = start(seed);
   const draw = random(seed, "play");

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { startTwoPhaseCluster } from "./testing/two-phase-cluster.ts";
 
-test("tutorial: a transaction over three nodes commits on all of them, and is read at any", () => {
+test("tutorial: a transaction on three nodes commits on all of them and can be read through any", () => {
   const { ask, breach, keyAt } = startTwoPhaseCluster();
   const keys = ["n1", "n2", "n3"].map((node) => keyAt(node));
   const appended = keys.map((key) => ["append", key, 7]);
@@ -32,7 +32,7 @@ test("the textbook failure: two vote yes, the third crashes before it votes, and
   expect(breach()).toBeNull();
 });
 
-test("it blocks: all have voted yes, and their locks stay held until the coordinator is back", () => {
+test("blocking: after all vote yes, locks are held until the coordinator returns", () => {
   const { ask, begin, breach, cluster, inDoubt, keyAt } = startTwoPhaseCluster();
   const keys = ["n1", "n2"].map((node) => keyAt(node));
   begin(
@@ -54,7 +54,7 @@ test("it blocks: all have voted yes, and their locks stay held until the coordin
   expect(breach()).toBeNull();
 });
 
-test("cooperative termination: who has not voted ends it for the others, though the coordinator is away", () => {
+test("cooperative termination: a participant that has not voted aborts the others without the coordinator", () => {
   const { begin, breach, cluster, inDoubt, keyAt } = startTwoPhaseCluster();
   const keys = ["n1", "n2"].map((node) => keyAt(node));
   begin(
@@ -69,7 +69,7 @@ test("cooperative termination: who has not voted ends it for the others, though 
   expect(breach()).toBeNull();
 });
 
-test("a commit that was logged outlives its coordinator, and reaches everybody when that is back", () => {
+test("a logged commit survives a coordinator crash and reaches all participants after the restart", () => {
   const { ask, begin, breach, cluster, inDoubt, keyAt } = startTwoPhaseCluster();
   const keys = ["n1", "n2"].map((node) => keyAt(node));
   const answer = begin(
@@ -89,7 +89,7 @@ test("a commit that was logged outlives its coordinator, and reaches everybody w
 });
 
 test.each(["wound-wait", "wait-die"])(
-  "%s: two transactions in opposite order both end",
+  "%s: two transactions that lock keys in opposite order do not deadlock",
   (deadlock) => {
     const { begin, breach, cluster, keyAt } = startTwoPhaseCluster({ settings: { deadlock } });
     const [x, y] = [keyAt("n1"), keyAt("n2")];
@@ -134,7 +134,7 @@ test("a transfer that overdraws an account is voted down everywhere", () => {
   expect(breach()).toBeNull();
 });
 
-test("what is no transaction is refused with what there is", () => {
+test("an invalid transaction is rejected with the supported operations", () => {
   const { ask } = startTwoPhaseCluster();
   expect(ask("n1", [["cas", 1, 2]])).toMatchObject({ type: "error", code: 12 });
   expect(ask("n1", [])).toMatchObject({ type: "txn_ok", txn: [] });

@@ -28,10 +28,10 @@ import { ThreePhaseTermination } from "./termination/three-phase.ts";
 
 const RETRY_TIMER: TimerName = "retry";
 
-/** One node: it has its share of all keys, and coordinates what its clients ask. */
+/** One node: it stores a shard of the keys and coordinates its clients' transactions. */
 export class TwoPhaseNode implements NodeProgram {
   readonly shard: Shard;
-  /** Is told of what happens to transactions. */
+  /** Receives transaction events, for invariants. */
   watcher: ((milestone: Milestone) => void) | null = null;
   readonly #shared: Shared;
   readonly #participant: Participant;
@@ -117,7 +117,7 @@ export class TwoPhaseNode implements NodeProgram {
     };
   }
 
-  /** Participants that decide tell the coordinator too, whether it has a share in the transaction or not. */
+  /** Participants that decide also notify the coordinator, even if it is not a participant itself. */
   #onDecision(from: NodeId, message: PeerMessageOf<"decision">): void {
     this.#decisions.onDecision(message);
     const { id } = message;
@@ -126,7 +126,7 @@ export class TwoPhaseNode implements NodeProgram {
       this.#participant.onDecision(from, message);
   }
 
-  /** A coordinator knows more than a participant; in three phases both are asked. */
+  /** The coordinator role answers for its own transactions. In three-phase commit, the participant role does too. */
   #onInquire(from: NodeId, message: PeerMessageOf<"inquire">): void {
     const { env, settings } = this.#shared;
     const { id } = message;

@@ -3,7 +3,7 @@ import type { Json } from "../../harness/core/json.ts";
 import { TestEnv } from "../kit/testing/test-env.ts";
 import { twoPhaseCommit } from "./system.ts";
 
-/** What a kill left of the log, which a loss of power may yet take. */
+/** A log that survived a kill but that a power loss could still erase. */
 const COMMITTED: Json = { kind: "commit", id: "n1.1.1", participants: ["n2"] };
 const PREPARED: Json = {
   kind: "prepared",
@@ -13,7 +13,7 @@ const PREPARED: Json = {
   operations: [["append", "1", 7]],
 };
 
-test("a decision that a kill left in the log is told when it is durable, and no sooner", () => {
+test("a decision recovered after a kill is sent only once it is durable", () => {
   const { env, node } = started([COMMITTED]);
   node.onTimer();
   node.onMessage("n2", { type: "inquire", id: "n1.1.1" });
@@ -23,7 +23,7 @@ test("a decision that a kill left in the log is told when it is durable, and no 
   expect(env.takeSent("decision")).toEqual([told]);
 });
 
-test("nor does it vote again before that", () => {
+test("a recovered vote is resent only once it is durable", () => {
   const { env, node } = started([PREPARED]);
   const prepare = { type: "prepare", id: "n2.1.1", participants: ["n1"], boot: 1 };
   node.onMessage("n2", prepare);
@@ -33,14 +33,14 @@ test("nor does it vote again before that", () => {
   expect(env.takeSent("vote")).toMatchObject([{ to: "n2", body: { yes: true } }]);
 });
 
-test("what it hears before it asks ends a wait that it noted before it went down", () => {
+test("a decision received before any inquiry ends a wait that was noted before the crash", () => {
   const { env, node } = started([PREPARED]);
   env.finishSyncs();
   node.onMessage("n2", { type: "decision", id: "n2.1.1", commit: true });
   expect(env.notes).toEqual(["unblocked"]);
 });
 
-/** A node whose start is not durable yet. */
+/** A node whose boot number is not durable yet. */
 function started(log: readonly Json[]) {
   const env = new TestEnv("n1", ["n2", "n3"]);
   const node = twoPhaseCommit.nodes.create(env, { bugs: new Set(), settings: {} });

@@ -10,7 +10,7 @@ import { type OrSetOp, orSet } from "./or-set.ts";
 import { pnCounter } from "./pn-counter.ts";
 import { type Done, play, type Step, stepsOf } from "./testing/replicas.ts";
 
-test("tutorial: replicas count apart, and merge in any order", () => {
+test("tutorial: replicas count independently and merge in any order", () => {
   const [a, b, c] = [{ n1: 4 }, { n1: 2, n2: 3 }, { n1: 2, n2: 1, n3: 5 }];
   const merged = gCounter.merge(gCounter.merge(a, b), c);
   expect(merged).toEqual({ n1: 4, n2: 3, n3: 5 });
@@ -18,7 +18,7 @@ test("tutorial: replicas count apart, and merge in any order", () => {
   expect(gCounter.merge(c, gCounter.merge(b, a))).toEqual(merged);
 });
 
-test("of two replicas that add and remove an element at the same time, the add wins", () => {
+test("an add wins over a concurrent remove", () => {
   const before = orSet.apply(orSet.empty, { f: "add", element: "x" }, "n1");
   const again = orSet.apply(before, { f: "add", element: "x" }, "n1");
   const without = orSet.apply(before, { f: "remove", element: "x", context: null }, "n2");
@@ -27,14 +27,14 @@ test("of two replicas that add and remove an element at the same time, the add w
   expect(orSet.value(orSet.merge(again, without))).toEqual(["x"]);
 });
 
-test("a remove with the context of a read removes what was read, also where it is not known yet", () => {
+test("a remove with a read's context also works on a replica that has not seen the add", () => {
   const added = orSet.apply(orSet.empty, { f: "add", element: "x" }, "n1");
   const context = orSet.context(added) as Readonly<Record<string, readonly [string, number][]>>;
   const elsewhere = orSet.apply(orSet.empty, { f: "remove", element: "x", context }, "n2");
   expect(orSet.value(orSet.merge(elsewhere, added))).toEqual([]);
 });
 
-/** A type with drafts of its operations, and what its value must be once the operations of these numbers are known. */
+/** A CRDT, a generator of its operations, and its expected value given a set of known operations. */
 interface Subject<State extends Json, Op, Value extends Json, Draft> {
   readonly crdt: Crdt<State, Op, Value>;
   readonly draft: fc.Arbitrary<Draft>;
@@ -111,8 +111,8 @@ describe.each([
     }),
   ],
 ])("%s", (_, { laws, twin }) => {
-  test("merge is commutative, associative, idempotent, and nothing is ever forgotten", laws);
-  test("the value is what the operations known say, by a twin that remembers them all", twin);
+  test("merge is commutative, associative and idempotent, and never loses information", laws);
+  test("the value matches a reference model that keeps every operation", twin);
 });
 
 function lawsOf<State extends Json, Op, Value extends Json, Draft>(
@@ -158,7 +158,7 @@ function lastWrite(known: readonly number[], done: readonly Done<LwwRegisterOp>[
   return last?.value ?? null;
 }
 
-/** An add counts until a remove is known that had seen it; an add takes the place of those that its replica knew. */
+/** An add is live until a known remove has observed it. An add replaces the adds that its replica knew. */
 function elementsLeft(known: readonly number[], done: readonly Done<OrSetOp>[]): Json {
   return inOrder(addsLeft(known, done).map((number) => done[number]?.op.element ?? null));
 }

@@ -3,28 +3,28 @@ import type { NodeId } from "../../../harness/core/ids.ts";
 import type { Json } from "../../../harness/core/json.ts";
 
 /**
- * A state-based replicated data type (Shapiro et al., "Conflict-free replicated data types", 2011): replicas that merge
- * each other's states in any order, any number of times, end equal. `merge` is commutative, associative and idempotent, and
- * `apply` and `merge` only ever add knowledge.
+ * A state-based CRDT (Shapiro et al., "Conflict-free replicated data types", 2011). Replicas converge however often and
+ * in whatever order they merge states: `merge` is commutative, associative and idempotent, and neither `apply` nor
+ * `merge` discards information.
  *
- * States are JSON as they are, and equal states are equal JSON.
+ * States are plain JSON, and equal states have equal JSON.
  */
 export interface Crdt<State extends Json, Op, Value extends Json> {
-  /** What no operation has touched. */
+  /** The initial state. */
   readonly empty: State;
   /**
-   * @param replica whose operation this is. `state` must be what this replica itself keeps, with all of its own operations
-   * so far: one that is forgotten, or applied to another's state, is lost in a merge.
+   * @param replica the replica that performs the operation. `state` must be that replica's own state and include all of
+   * its earlier operations; otherwise a later merge loses an operation.
    */
   apply(state: State, op: Op, replica: NodeId): State;
-  /** The left one itself where the right one has no news. */
+  /** Returns `left` itself if `right` adds nothing. */
   merge(left: State, right: State): State;
-  /** What clients read. */
+  /** The value that clients read. */
   value(state: State): Value;
-  /** What a client must hand back to remove what it has read; null where nothing is needed. */
+  /** The causal context that a client must send back to remove what it read, or null if the type needs none. */
   context(state: State): Json;
-  /** Reads a state that came from a peer or a disk. */
+  /** Parses a state received from a peer or read from disk. */
   readonly stateSchema: z.ZodType<State>;
-  /** Reads an operation that came from a client or a peer; members that it does not know are left out. */
+  /** Parses an operation received from a client or a peer. Unknown fields are dropped. */
   readonly opSchema: z.ZodType<Op>;
 }

@@ -10,7 +10,7 @@ import type { Crdt } from "./crdt.ts";
 
 export type GCounterOp = { readonly f: "add"; readonly delta: number };
 
-/** A counter that only grows: each replica counts for itself, and the value is the sum. */
+/** A grow-only counter: each replica keeps its own count, and the value is their sum. */
 export const gCounter: Crdt<VersionVector, GCounterOp, number> = {
   empty: {},
   apply: (state, { delta }, replica) => addTo(state, replica, delta),
@@ -21,7 +21,7 @@ export const gCounter: Crdt<VersionVector, GCounterOp, number> = {
   opSchema: z.object({ f: z.literal("add"), delta: z.number().int().nonnegative() }),
 };
 
-/** `delta` more for a replica. Nothing is written for 0, so that equal states stay equal JSON. */
+/** Adds `delta` to a replica's count. A delta of 0 creates no entry, so that equal states have equal JSON. */
 export function addTo(counts: VersionVector, replica: NodeId, delta: number): VersionVector {
   return delta === 0 ? counts : { ...counts, [replica]: countOf(counts, replica) + delta };
 }

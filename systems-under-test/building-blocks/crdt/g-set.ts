@@ -5,7 +5,7 @@ import type { Crdt } from "./crdt.ts";
 
 export type GSetOp = { readonly f: "add"; readonly element: Json };
 
-/** A set that only grows. Its state are the texts of its elements, ascending, each once. */
+/** A grow-only set. Its state is the sorted, duplicate-free list of its elements as canonical JSON. */
 export const gSet: Crdt<readonly string[], GSetOp, readonly Json[]> = {
   empty: [],
   apply: (state, { element }) => union(state, [canonicalJson(element)]),
@@ -16,7 +16,7 @@ export const gSet: Crdt<readonly string[], GSetOp, readonly Json[]> = {
   opSchema: z.object({ f: z.literal("add"), element: jsonSchema }),
 };
 
-/** Of two sets in ascending order. */
+/** Both lists must be sorted in ascending order. */
 function union(left: readonly string[], right: readonly string[]): readonly string[] {
   const merged: string[] = [];
   let i = 0;

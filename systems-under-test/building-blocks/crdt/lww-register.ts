@@ -11,15 +11,15 @@ export type LwwRegisterOp = {
   readonly timestamp: HybridTimestamp;
 };
 
-/** The last write; null before the first. */
+/** The winning write, or null before the first write. */
 export type LwwRegisterState = {
   readonly value: Json;
   readonly timestamp: HybridTimestamp;
 } | null;
 
 /**
- * The write with the latest timestamp wins, the others are lost. Two of one timestamp, which a wall clock can give, are
- * decided by their values: replicas must not come to different ends.
+ * A last-write-wins register: the write with the latest timestamp wins, and the others are lost. Wall clocks can
+ * produce equal timestamps, so ties are broken by value to make all replicas converge.
  */
 export const lwwRegister: Crdt<LwwRegisterState, LwwRegisterOp, Json> = {
   empty: null,

@@ -15,7 +15,7 @@ import {
 import { jsonSchema } from "../json-schema.ts";
 import type { Crdt } from "./crdt.ts";
 
-/** By the text of an element: the adds that nobody has removed, ascending. Elements without one are left out. */
+/** Maps an element (as canonical JSON) to the sorted dots of its live adds. Elements with none are omitted. */
 type AddsByElement = Readonly<Record<string, readonly Dot[]>>;
 
 export type OrSetOp =
@@ -23,12 +23,12 @@ export type OrSetOp =
   | {
       readonly f: "remove";
       readonly element: Json;
-      /** From the read that the remover has seen the element in. Null: what this replica holds is removed. */
+      /** The context of the read in which the client saw the element. If null, this replica's adds are removed. */
       readonly context: AddsByElement | null;
     };
 
 export type OrSetState = {
-  /** All adds known, removed ones too. */
+  /** All known adds, including removed ones. */
   readonly context: DotContext;
   readonly adds: AddsByElement;
 };
@@ -36,9 +36,9 @@ export type OrSetState = {
 const addsSchema: z.ZodType<AddsByElement> = z.record(z.string(), z.array(dotSchema));
 
 /**
- * A set in which a remove takes away the adds that were seen, and an add that was not seen wins. Without tombstones: an add
- * that the context knows and the set does not hold was removed (Bieniusa et al., "An optimized conflict-free replicated
- * set", 2012).
+ * An observed-remove set: a remove cancels only the adds that it observed, so a concurrent add wins. It needs no
+ * tombstones, because an add that is in the context but not in the set must have been removed (Bieniusa et al., "An
+ * optimized conflict-free replicated set", 2012).
  */
 export const orSet: Crdt<OrSetState, OrSetOp, readonly Json[]> = {
   empty: { context: EMPTY_CONTEXT, adds: {} },
@@ -88,14 +88,14 @@ export const orSet: Crdt<OrSetState, OrSetOp, readonly Json[]> = {
 
 const NONE: readonly Dot[] = [];
 
-/** The adds that both have, and those that the other side has never seen: those of the left one itself, if it is these. */
+/** The adds that both sides hold, or that the other side never saw. Returns the left array if it is unchanged. */
 function survivors(left: OrSetState, right: OrSetState, text: string): readonly Dot[] {
   const inLeft = left.adds[text] ?? NONE;
   const inRight = right.adds[text] ?? NONE;
   const kept = inLeft.filter((add) => contains(inRight, add) || !hasSeen(right.context, add));
-  const news = inRight.filter((add) => !contains(inLeft, add) && !hasSeen(left.context, add));
-  if (news.length === 0 && kept.length === inLeft.length) return inLeft;
-  return [...kept, ...news].sort(compareDots);
+  const added = inRight.filter((add) => !contains(inLeft, add) && !hasSeen(left.context, add));
+  if (added.length === 0 && kept.length === inLeft.length) return inLeft;
+  return [...kept, ...added].sort(compareDots);
 }
 
 function withElement(adds: AddsByElement, text: string, dots: readonly Dot[]): AddsByElement {

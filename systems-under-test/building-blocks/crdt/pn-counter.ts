@@ -6,7 +6,7 @@ import { addTo, total } from "./g-counter.ts";
 export type PnCounterOp = { readonly f: "add"; readonly delta: number };
 export type PnCounterState = { readonly up: VersionVector; readonly down: VersionVector };
 
-/** A counter that goes both ways: two that only grow, one for each direction. */
+/** A counter that can increase and decrease, built from one grow-only counter per direction. */
 export const pnCounter: Crdt<PnCounterState, PnCounterOp, number> = {
   empty: { up: {}, down: {} },
   apply: ({ up, down }, { delta }, replica) =>

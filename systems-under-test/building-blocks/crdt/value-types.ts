@@ -7,18 +7,18 @@ import { lwwRegister } from "./lww-register.ts";
 import { orSet } from "./or-set.ts";
 import { pnCounter } from "./pn-counter.ts";
 
-/** A {@link Crdt} whose types are not told apart: its states must come from itself or from {@link readState}. */
+/** A {@link Crdt} with its type parameters erased. Pass it only states that it returned itself. */
 export interface ValueType {
   readonly empty: Json;
   /**
-   * The operation in the body of a client's call: `f` is its type, `timestamp` what a register is written with.
+   * Parses the operation in a client request. `f` is the operation type, and a register write also has a `timestamp`.
    *
-   * @returns null when it is none of this type.
+   * @returns null if the body is not an operation of this type.
    */
   readOp(body: Json): Json | null;
-  /** A state from a peer or a disk; null when it is none of this type, or the empty one of a register. */
+  /** Parses a state from a peer or from disk. Returns null if it is invalid or is the empty state of a register. */
   readState(json: Json): Json | null;
-  /** @param op of {@link readOp}; see {@link Crdt.apply}. */
+  /** @param op a result of {@link readOp}; see {@link Crdt.apply}. */
   apply(state: Json, op: Json, replica: NodeId): Json;
   merge(left: Json, right: Json): Json;
   value(state: Json): Json;

@@ -5,21 +5,21 @@ import { isObject, memberCount } from "../members.ts";
 const origin = { client: z.string(), id: z.number() };
 const swap = { ...origin, key: jsonSchema, from: jsonSchema, to: jsonSchema };
 
-/** What changes a store. */
+/** The commands that modify a store. */
 export const CHANGES = [
   z.object({ op: z.literal("write"), ...origin, key: jsonSchema, value: jsonSchema }),
   z.object({ op: z.literal("cas"), ...swap }),
-  /** The same, but a key that does not exist is created with `to`. */
+  /** Like `cas`, but creates a missing key with the value `to`. */
   z.object({ op: z.literal("cas-or-create"), ...swap }),
 ] as const;
 
-/** What a store is told to do: a read may stand in a log, too. */
+/** All store commands, including reads, which can also go through a log. */
 export const storeCommandSchema = z.discriminatedUnion("op", [
   z.object({ op: z.literal("read"), ...origin, key: jsonSchema }),
   ...CHANGES,
 ]);
 
-/** `client` and `id` name the request that it came from. */
+/** `client` and `id` identify the originating request. */
 export type StoreCommand = Readonly<z.infer<typeof storeCommandSchema>>;
 export type Change = Exclude<StoreCommand, { readonly op: "read" }>;
 
@@ -27,8 +27,8 @@ const WRITE_MEMBERS = 5;
 const CAS_MEMBERS = 6;
 
 /**
- * Whether the schemas would take `command`, parsed from JSON, just as it is. No says nothing. This is many times faster, and
- * every record of a log and every message passes here.
+ * A fast path for validating parsed JSON, used for every log record and message. True means that the schemas would
+ * accept `command` unchanged. False is inconclusive: fall back to the schema.
  */
 export function isPlainChange(command: unknown): command is Change {
   if (!isObject(command)) return false;

@@ -4,7 +4,7 @@ import { Sessions } from "./sessions.ts";
 
 const from = (id: number, client = "c1") => ({ client, id });
 
-test("tutorial: a map with compare-and-set, in Maelstrom's words", () => {
+test("tutorial: a map with compare-and-set and Maelstrom's replies", () => {
   const store = new KeyValueStore();
   expect(store.read("x")).toMatchObject({ type: "error", code: 20 });
   store.apply({ op: "write", ...from(1), key: "x", value: 5 });
@@ -17,7 +17,7 @@ test("tutorial: a map with compare-and-set, in Maelstrom's words", () => {
   expect(store.apply({ op: "cas", ...absent })).toMatchObject({ type: "error", code: 20 });
 });
 
-test("a cas may create a key that does not exist, and compares where there is one", () => {
+test("cas-or-create creates a missing key and compares an existing one", () => {
   const store = new KeyValueStore();
   const creating = { op: "cas-or-create", key: "x", from: [], to: [1] } as const;
   expect(store.apply({ ...creating, ...from(1) })).toEqual({ type: "cas_ok" });
@@ -26,7 +26,7 @@ test("a cas may create a key that does not exist, and compares where there is on
   expect(late).toMatchObject({ type: "error", code: 22, observed: [1] });
 });
 
-test("keys and values are any JSON, whatever the order of members", () => {
+test("keys and values can be any JSON, regardless of property order", () => {
   const store = new KeyValueStore();
   store.apply({ op: "write", ...from(1), key: { a: 1, b: [2] }, value: { p: 1, q: null } });
   expect(store.read({ b: [2], a: 1 })).toMatchObject({ type: "read_ok" });
@@ -35,7 +35,7 @@ test("keys and values are any JSON, whatever the order of members", () => {
   expect(store.read({ a: 1, b: [2] })).toEqual({ type: "read_ok", value: null });
 });
 
-test("a request that stands in the log twice is carried out once and answered alike", () => {
+test("a request that is in the log twice is executed once and gets the same reply", () => {
   const store = new KeyValueStore();
   const swap = { op: "cas", ...from(2), key: "x", from: 1, to: 2 } as const;
   store.apply({ op: "write", ...from(1), key: "x", value: 1 });
@@ -45,23 +45,23 @@ test("a request that stands in the log twice is carried out once and answered al
   expect(store.read("x")).toEqual({ type: "read_ok", value: 1 });
 });
 
-test("a request from before the client's last one is neither carried out nor answered", () => {
+test("a request older than the client's latest one is neither executed nor answered", () => {
   const store = new KeyValueStore();
   store.apply({ op: "write", ...from(2), key: "x", value: 2 });
   expect(store.apply({ op: "write", ...from(1), key: "x", value: 1 })).toBeNull();
   expect(store.read("x")).toEqual({ type: "read_ok", value: 2 });
 });
 
-test("only so many clients are remembered; the idlest is forgotten first", () => {
+test("the session table is bounded and evicts the least recently used client", () => {
   const sessions = new Sessions();
   let count = 0;
-  const carryOut = () => ({ type: "ok", count: ++count });
-  sessions.once("idle", 1, carryOut);
-  sessions.once("busy", 1, carryOut);
+  const execute = () => ({ type: "ok", count: ++count });
+  sessions.once("idle", 1, execute);
+  sessions.once("busy", 1, execute);
   for (let i = 0; i < 9_999; i++) {
-    sessions.once(`c${i}`, 1, carryOut);
-    sessions.once("busy", 1, carryOut);
+    sessions.once(`c${i}`, 1, execute);
+    sessions.once("busy", 1, execute);
   }
-  expect(sessions.once("busy", 1, carryOut)).toEqual({ type: "ok", count: 2 });
-  expect(sessions.once("idle", 1, carryOut)).toEqual({ type: "ok", count: 10_002 });
+  expect(sessions.once("busy", 1, execute)).toEqual({ type: "ok", count: 2 });
+  expect(sessions.once("idle", 1, execute)).toEqual({ type: "ok", count: 10_002 });
 });

@@ -6,28 +6,28 @@ import type { StateRecord } from "./state-record.ts";
 
 type CompareAndSet = Extract<StoreCommand, { op: "cas" | "cas-or-create" }>;
 
-/** What every node computes alike from one log: a map from keys to values, with Maelstrom's `lin-kv` replies. */
+/** The deterministic state machine behind a replicated log: a key-value map with Maelstrom's `lin-kv` replies. */
 export class KeyValueStore {
   readonly #values = new Map<string, Json>();
   readonly #sessions = new Sessions();
   #changeCount = 0;
 
-  /** How many changes were carried out: the same on every node that has applied the same log. */
+  /** The number of applied writes and cas commands. It is equal on nodes that applied the same log. */
   get changeCount(): number {
     return this.#changeCount;
   }
 
-  /** The reply for the client; null when there is none to give, for a request long answered. */
+  /** Applies a command at most once. Returns the reply, or null if the client has since sent a later request. */
   apply(command: StoreCommand): Body | null {
     return this.#sessions.once(command.client, command.id, () => this.applyAgain(command));
   }
 
-  /** The reply that a request had, if it was its client's last one; null otherwise. Changes nothing. */
+  /** The cached reply if this was the client's latest request, otherwise null. Does not modify the store. */
   replyTo({ client, id }: Pick<StoreCommand, "client" | "id">): Body | null {
     return this.#sessions.replyTo(client, id);
   }
 
-  /** Without looking whether it was applied before. */
+  /** Applies a command without deduplication. */
   applyAgain(command: StoreCommand): Body {
     if (command.op === "read") return this.read(command.key);
     this.#changeCount++;
@@ -41,13 +41,13 @@ export class KeyValueStore {
     return value === undefined ? noSuchKey(key) : { type: "read_ok", value };
   }
 
-  /** All of it, the same on every node that has applied the same entries. */
+  /** The complete state. It is identical on nodes that applied the same entries. */
   *records(): Generator<StateRecord> {
     for (const [key, value] of this.#values) yield { key, value };
     yield* this.#sessions.all();
   }
 
-  /** Becomes what {@link KeyValueStore.records} and `changeCount` told. */
+  /** Replaces the state with a saved {@link KeyValueStore.records} and `changeCount`. */
   restore(records: readonly StateRecord[], changeCount: number): void {
     this.#changeCount = changeCount;
     this.#values.clear();

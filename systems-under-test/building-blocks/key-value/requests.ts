@@ -9,10 +9,9 @@ const FIELDS: ReadonlyMap<string, readonly string[]> = new Map([
 ]);
 
 /**
- * What a client asks for in the words of Maelstrom's `lin-kv`, or how it is refused: with error 10 (unknown type) or 12
- * (field missing).
+ * Parses a Maelstrom `lin-kv` request, or rejects it with error 10 (unknown type) or 12 (missing field).
  *
- * @param others what the system understands besides.
+ * @param others additional request types that the system supports, for the error message.
  */
 export function commandOf(
   { client, id, body }: Request,
@@ -22,7 +21,7 @@ export function commandOf(
   const fields = FIELDS.get(body.type);
   if (fields === undefined) {
     const known = [...FIELDS.keys(), ...others].join(", ");
-    return refused(10, `${system} knows ${known}, not '${body.type}'`);
+    return refused(10, `${system} does not support '${body.type}' requests; use one of: ${known}`);
   }
   const missing = fields.find((field) => body[field] === undefined);
   if (missing !== undefined) return refused(12, `'${body.type}' needs a field '${missing}'`);

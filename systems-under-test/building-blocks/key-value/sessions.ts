@@ -1,6 +1,6 @@
 import type { Body } from "../../../harness/node/message.ts";
 
-/** More clients than this in one run, and the one that was idle longest is forgotten. */
+/** When there are more clients than this, the least recently used session is evicted. */
 const SESSION_LIMIT = 10_000;
 
 export interface Session {
@@ -9,53 +9,53 @@ export interface Session {
   readonly reply: Body;
 }
 
-interface Remembered {
+interface SessionEntry {
   readonly client: string;
   id: number;
   reply: Body;
-  /** When it was used: the number of the use. */
+  /** The value of the use counter when the session was last used. */
   usedAt: number;
 }
 
 /**
- * The last request of each client and its reply: part of the replicated state, so that a request that stands in the
- * log twice is carried out once (Raft dissertation, section 6.3). Clients number their requests in rising order.
+ * Each client's latest request and its reply. This is part of the replicated state, so a request that appears twice in
+ * the log is executed once (Raft dissertation, section 6.3). Clients use increasing request IDs.
  *
- * Which session was idle longest is part of the state too. Each knows its last use, and they are put in order when somebody
- * asks: to take each out and put it in at the end, as one would with a map alone, costs more than what the command does.
+ * The least-recently-used order is replicated state too. Sessions record their last use and are sorted on demand,
+ * because deleting and reinserting a map entry on every use costs more than the command itself.
  */
 export class Sessions {
-  readonly #sessions = new Map<string, Remembered>();
+  readonly #sessions = new Map<string, SessionEntry>();
   #uses = 0;
 
   /**
-   * Carries out request `id` of `client`, unless that was done before: then the reply is the one given then, or null
-   * when the client has gone on to a later request and the reply is forgotten.
+   * Executes request `id` of `client` at most once. A duplicate gets the cached reply, or null if the client has since
+   * sent a later request and the reply is gone.
    */
-  once(client: string, id: number, carryOut: () => Body): Body | null {
+  once(client: string, id: number, execute: () => Body): Body | null {
     const last = this.#sessions.get(client);
     if (last === undefined) {
-      const reply = carryOut();
+      const reply = execute();
       this.add({ client, id, reply });
-      if (this.#sessions.size > SESSION_LIMIT) this.#forgetIdlest();
+      if (this.#sessions.size > SESSION_LIMIT) this.#evictLeastRecent();
       return reply;
     }
     if (id < last.id) return null;
     if (id !== last.id) {
-      last.reply = carryOut();
+      last.reply = execute();
       last.id = id;
     }
     last.usedAt = this.#uses++;
     return last.reply;
   }
 
-  /** What was replied, if this was the client's last request; null otherwise. It does not count as a use. */
+  /** The cached reply if this was the client's latest request, otherwise null. Does not count as a use. */
   replyTo(client: string, id: number): Body | null {
     const last = this.#sessions.get(client);
     return last?.id === id ? last.reply : null;
   }
 
-  /** The idlest first: the order is part of the state. */
+  /** Least recently used first. The order is part of the state. */
   all(): readonly Session[] {
     const inOrder = [...this.#sessions.values()].sort((a, b) => a.usedAt - b.usedAt);
     return inOrder.map(({ client, id, reply }) => ({ client, id, reply }));
@@ -65,15 +65,15 @@ export class Sessions {
     this.#sessions.clear();
   }
 
-  /** Takes up a session of {@link Sessions.all}, the next in order. */
+  /** Adds a session as the most recently used. Restore sessions in the order of {@link Sessions.all}. */
   add({ client, id, reply }: Session): void {
     this.#sessions.set(client, { client, id, reply, usedAt: this.#uses++ });
   }
 
-  #forgetIdlest(): void {
-    let idlest: Remembered | null = null;
+  #evictLeastRecent(): void {
+    let oldest: SessionEntry | null = null;
     for (const session of this.#sessions.values())
-      if (idlest === null || session.usedAt < idlest.usedAt) idlest = session;
-    if (idlest) this.#sessions.delete(idlest.client);
+      if (oldest === null || session.usedAt < oldest.usedAt) oldest = session;
+    if (oldest) this.#sessions.delete(oldest.client);
   }
 }

@@ -18,13 +18,13 @@ export type StateRecord = Readonly<z.infer<typeof stateRecordSchema>>;
 const VALUE_MEMBERS = 2;
 const SESSION_MEMBERS = 3;
 
-/** The record in `value`; null when it is none. */
+/** Parses a state record. Returns null if `value` is not one. */
 export function stateRecordOf(value: Json): StateRecord | null {
   if (isPlainStateRecord(value)) return value;
   return stateRecordSchema.safeParse(value).data ?? null;
 }
 
-/** Whether the schema would take `value`, parsed from JSON, just as it is; told many times faster. No says nothing. */
+/** A fast path: true means that the schema would accept `value` unchanged. False is inconclusive. */
 export function isPlainStateRecord(value: unknown): value is StateRecord {
   if (!isObject(value)) return false;
   const { key, client, id, reply } = value;

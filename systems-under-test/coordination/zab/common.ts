@@ -10,34 +10,34 @@ import type { ZabMessage } from "./messages.ts";
 
 export type CoordinationSetup = Setup<CoordinationSettings, CoordinationBug>;
 
-/** What a node does at the moment. */
+/** A node's current role: looking, leading or following. */
 export interface Part {
-  /** Whether clients may be served. */
+  /** Whether the node can serve clients. */
   readonly isReady: boolean;
   onMessage(from: NodeId, message: ZabMessage): void;
-  /** The connection with this node has ended. */
+  /** Called when the connection to `node` has closed. */
   onClosed(node: NodeId): void;
-  /** Asks for a change; whether and when it comes, {@link Common.deliver} tells. */
+  /** Proposes a change. If it commits, it arrives through {@link Common.deliver}. */
   propose(command: Command): void;
 }
 
-/** What all parts work with, and how one makes way for another. */
+/** The state that all roles share, and the methods that switch between roles. */
 export interface Common {
   readonly env: Env;
   readonly setup: CoordinationSetup;
   readonly history: History;
   readonly connections: Connections;
-  /** So many nodes. */
+  /** The number of nodes in a majority. */
   readonly majority: number;
   readonly part: Part | null;
   look(): void;
   lead(): void;
   follow(leader: NodeId): void;
   send(to: NodeId, message: ZabMessage): void;
-  /** Everything up to here is committed. */
+  /** Delivers all changes up to `zxid`, which are committed. */
   deliver(zxid: number): void;
-  /** The history of a leader, from where it differs. */
+  /** Adopts the leader's history from the point where the local history diverges. */
   takeOver(message: ZabMessage & { readonly type: "new-leader" }): void;
-  /** A follower has heard of these sessions. */
+  /** Called when a follower reports activity on these sessions. */
   onSessions(alive: readonly number[]): void;
 }

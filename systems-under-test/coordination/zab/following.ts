@@ -3,7 +3,7 @@ import type { Command } from "../command.ts";
 import type { Common, Part } from "./common.ts";
 import type { ZabMessage } from "./messages.ts";
 
-/** The side of a follower in all three phases. */
+/** The follower's side of Zab's three phases. */
 export class Following implements Part {
   readonly leader: NodeId;
   readonly #zab: Common;
@@ -16,7 +16,7 @@ export class Following implements Part {
     this.#send({ type: "follower-info", epoch: zab.history.acceptedEpoch });
   }
 
-  /** Whether it has all that was committed when it came. */
+  /** Whether the follower has every change that was committed when it joined. */
   get isReady(): boolean {
     return this.#isReady;
   }
@@ -61,7 +61,7 @@ export class Following implements Part {
     );
   }
 
-  /** The history must be on the disk before the epoch is: who has entered an epoch counts as having its history. */
+  /** The history must be durable before the epoch is, because a node in an epoch is assumed to have its history. */
   #onNewLeader(message: ZabMessage & { readonly type: "new-leader" }): void {
     const { after, epoch, proposals } = message;
     const { history, setup } = this.#zab;
@@ -91,7 +91,7 @@ export class Following implements Part {
     this.#whenDurable(() => this.#send({ type: "acknowledged", zxid }));
   }
 
-  /** Unless this part has ended by then. */
+  /** Runs `run` once earlier writes are durable, unless the node has changed roles by then. */
   #whenDurable(run: () => void): void {
     this.#zab.history.whenDurable(() => {
       if (this.#zab.part === this) run();

@@ -21,14 +21,14 @@ export function firstZxidOf(epoch: number): number {
   return epoch * PER_EPOCH + 1;
 }
 
-/** All that was proposed, in order, the first of it as a snapshot, and the epochs that this node has been in: what must survive a crash. */
+/** A node's durable state: a snapshot, the proposals that follow it in order, and the node's epochs. */
 export class History {
   readonly #env: Env;
   readonly #writes: DurableWrites;
   #snapshot: Snapshot = { count: 0, zxid: 0, state: BEGINNING };
-  /** Those that came after it. */
+  /** The proposals after the snapshot. */
   #proposals: Proposal[] = [];
-  /** The last epoch that it let begin, and the last whose leader's history it has. */
+  /** The last epoch that the node accepted, and the last epoch whose leader's history it has adopted. */
   #accepted = 0;
   #current = 0;
 
@@ -60,17 +60,17 @@ export class History {
     return this.#proposals.at(-1)?.zxid ?? this.#snapshot.zxid;
   }
 
-  /** The change that comes after the first `count`; undefined: it is not there, or part of the snapshot. */
+  /** The change after the first `count` changes, or undefined if it does not exist or is inside the snapshot. */
   after(count: number): Proposal | undefined {
     return this.#proposals[count - this.#snapshot.count];
   }
 
-  /** Up to where the first `count` changes go; undefined: who knows. */
+  /** The zxid of change number `count`, or undefined if it is unknown. */
   zxidOf(count: number): number | undefined {
     return count === this.#snapshot.count ? this.#snapshot.zxid : this.after(count - 1)?.zxid;
   }
 
-  /** What somebody lacks whose history ends with `last`. */
+  /** What a follower lacks if its history ends at zxid `last`. */
   missingTo(
     last: number,
   ): Pick<ZabMessage & { readonly type: "new-leader" }, "after" | "proposals" | "snapshot"> {
@@ -82,7 +82,7 @@ export class History {
     };
   }
 
-  /** How many changes there are up to this one; those of the snapshot count in any case. */
+  /** The number of changes up to `zxid`. Changes in the snapshot always count. */
   countUpTo(zxid: number): number {
     let low = 0;
     let high = this.#proposals.length;
@@ -110,7 +110,7 @@ export class History {
     this.#writes.add();
   }
 
-  /** Everything after `after` is replaced. */
+  /** Replaces all proposals after the zxid `after`. */
   replaceAfter(after: number, proposals: readonly Proposal[]): void {
     const kept = this.countUpTo(after) - this.#snapshot.count;
     if (kept < this.#proposals.length)
@@ -118,12 +118,12 @@ export class History {
     else for (const proposal of proposals) this.append(proposal);
   }
 
-  /** Takes over a whole history. */
+  /** Replaces the entire history. */
   replaceAll(snapshot: Snapshot, proposals: readonly Proposal[]): void {
     this.#rewrite(snapshot, proposals);
   }
 
-  /** Forgets the changes that this is the sum of. */
+  /** Discards the proposals that the snapshot covers. */
   compact(snapshot: Snapshot): void {
     this.#rewrite(snapshot, this.#proposals.slice(snapshot.count - this.#snapshot.count));
   }
@@ -132,12 +132,12 @@ export class History {
     this.#writes.whenDurable(run);
   }
 
-  /** For the timer of lazy writes. */
+  /** Handles the lazy sync timer. */
   onLazySyncTimer(): void {
     this.#writes.onLazySyncTimer();
   }
 
-  /** In one file, so that a crash leaves both or neither. */
+  /** Writes the snapshot and the proposals to one file, so that a crash keeps both or neither. */
   #rewrite(snapshot: Snapshot, proposals: readonly Proposal[]): void {
     this.#snapshot = snapshot;
     this.#proposals = [...proposals];

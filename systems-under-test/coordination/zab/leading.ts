@@ -4,23 +4,23 @@ import type { Common, Part } from "./common.ts";
 import { firstZxidOf } from "./history.ts";
 import type { Proposal, ZabMessage } from "./messages.ts";
 
-/** What a leader knows of one of its followers. */
+/** The leader's view of one follower. */
 interface Follower {
-  /** That it takes part in this epoch. */
+  /** Whether the follower has accepted this epoch. */
   hasAccepted: boolean;
-  /** That it is sent what is proposed. */
+  /** Whether the follower is sent new proposals. */
   isInStep: boolean;
-  /** Up to here it has the history of this leader on its disk; null: it has not said so. */
+  /** The last zxid of this leader's history that is durable on the follower. Null until it acknowledges one. */
   acknowledged: number | null;
 }
 
-/** The side of the leader in all three phases (Junqueira, Reed and Serafini 2011, Algorithms 1 to 3). */
+/** The leader's side of Zab's three phases (Junqueira, Reed and Serafini 2011, Algorithms 1 to 3). */
 export class Leading implements Part {
   readonly #zab: Common;
   readonly #followers = new Map<NodeId, Follower>();
-  /** By follower: the last epoch that it let begin. */
+  /** The last epoch that each follower accepted. */
   readonly #epochs = new Map<NodeId, number>();
-  /** By follower that waits for a majority: the last that it has. */
+  /** The last zxid of each follower that is waiting for a majority to accept the epoch. */
   readonly #waiting = new Map<NodeId, number>();
   #epoch: number | null = null;
   #isInEpoch = false;
@@ -35,7 +35,7 @@ export class Leading implements Part {
     this.#discover();
   }
 
-  /** The epoch that it leads for certain; null: none yet. */
+  /** The epoch in which this node is the established leader, or null if it is not established yet. */
   get activeEpoch(): number | null {
     return this.#isActive ? this.#epoch : null;
   }
@@ -81,7 +81,7 @@ export class Leading implements Part {
     else this.#zab.send(from, { type: "new-epoch", epoch: this.#epoch });
   }
 
-  /** Phase 1. A majority tells in which epochs it has been: the next one is later than all that anybody can have led. */
+  /** Phase 1, discovery: picks an epoch above those that a majority accepted, and so above any earlier leader's. */
   #discover(): void {
     const { env, history, majority } = this.#zab;
     if (this.#epochs.size < majority) return;
@@ -93,7 +93,7 @@ export class Leading implements Part {
     this.#whenDurable(() => {
       self.hasAccepted = true;
       this.#followers.set(env.self, self);
-      this.#synchronise();
+      this.#synchronize();
     });
     for (const node of this.#epochs.keys())
       if (node !== env.self) this.#zab.send(node, { type: "new-epoch", epoch });
@@ -113,15 +113,15 @@ export class Leading implements Part {
       return;
     }
     follower.hasAccepted = isNew || this.#isInEpoch;
-    if (this.#isInEpoch) this.#bringInStep(from, follower, zxid);
+    if (this.#isInEpoch) this.#syncFollower(from, follower, zxid);
     else {
       this.#waiting.set(from, zxid);
-      this.#synchronise();
+      this.#synchronize();
     }
   }
 
-  /** Phase 2. A majority has let this epoch begin, so that no earlier one goes on: all are to have this history. */
-  #synchronise(): void {
+  /** Phase 2, synchronization: a majority has accepted this epoch, so followers now get the leader's history. */
+  #synchronize(): void {
     const { env, history } = this.#zab;
     if (this.#isInEpoch || !this.#isMajority(({ hasAccepted }) => hasAccepted)) return;
     this.#isInEpoch = true;
@@ -130,11 +130,11 @@ export class Leading implements Part {
     this.#whenDurable(() => this.#onAcknowledged(env.self, last));
     for (const [node, zxid] of this.#waiting) {
       const follower = this.#followers.get(node);
-      if (follower !== undefined) this.#bringInStep(node, follower, zxid);
+      if (follower !== undefined) this.#syncFollower(node, follower, zxid);
     }
   }
 
-  #bringInStep(node: NodeId, follower: Follower, theirLast: number): void {
+  #syncFollower(node: NodeId, follower: Follower, theirLast: number): void {
     const { history, setup } = this.#zab;
     const missing = history.missingTo(theirLast);
     follower.isInStep = true;
@@ -147,7 +147,7 @@ export class Leading implements Part {
     if (this.#isActive) this.#zab.send(node, { type: "commit", zxid: this.#committed });
   }
 
-  /** Phase 3 begins when a majority has the whole history of the leader. */
+  /** Phase 3, broadcast, starts when a majority has the leader's entire history. */
   #onAcknowledged(from: NodeId, zxid: number): void {
     const follower = this.#followers.get(from);
     if (follower === undefined) return;

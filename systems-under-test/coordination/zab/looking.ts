@@ -4,7 +4,7 @@ import type { LookingMessage, ZabMessage } from "./messages.ts";
 
 export const LOOKING_TIMER = "looking";
 
-/** How far a node's history goes. */
+/** A node and the position at which its history ends. */
 interface Candidate {
   readonly node: NodeId;
   readonly epoch: number;
@@ -12,13 +12,13 @@ interface Candidate {
 }
 
 /**
- * Nobody is known to lead. All tell each other how far their histories go, and the one that goes farthest is to lead: that spares
- * copying. Whether it may, and from where on, is not decided here: two who take themselves for it do no harm.
+ * Leader election. Nodes exchange the positions of their histories and pick the most recent one, which avoids copying.
+ * The later phases decide whether that node can lead, so it is safe if two nodes both try.
  */
 export class Looking implements Part {
   readonly isReady = false;
   readonly #zab: Common;
-  /** Who follows this node already. */
+  /** Messages from nodes that already follow this node. */
   readonly early = new Map<NodeId, ZabMessage>();
   readonly #heard = new Map<NodeId, Candidate>();
   #isSettled = false;
@@ -28,7 +28,7 @@ export class Looking implements Part {
     this.onTimer();
   }
 
-  /** Between two timers all that look have spoken up; who still has a majority at the second one decides. */
+  /** Decides at the second consecutive timer with a majority, which gives all looking nodes time to respond. */
   onTimer(): void {
     const { env, history, majority, setup } = this.#zab;
     if (this.#isSettled && this.#heard.size + 1 >= majority) {

@@ -2,37 +2,37 @@ import { z } from "zod";
 import { commandSchema } from "../command.ts";
 import { stateSchema } from "../state.ts";
 
-/** The place of a change in the order of all: its epoch times 2^32, and its number in that epoch. */
+/** A change's position in the total order: its epoch times 2^32, plus its number within the epoch. */
 const zxid = z.number().int().nonnegative();
 const epoch = z.number().int().nonnegative();
 
 export const proposalSchema = z.object({ zxid, command: commandSchema });
 export type Proposal = Readonly<z.infer<typeof proposalSchema>>;
 
-/** What the first `count` changes have come to, up to `zxid`: whoever has it needs none of them. */
+/** The state after the first `count` changes, which end at `zxid`. It replaces those changes. */
 export const snapshotSchema = z.object({ count: z.number().int(), zxid, state: stateSchema });
 export type Snapshot = Readonly<z.infer<typeof snapshotSchema>>;
 
-/** While nobody leads. These may get lost. */
+/** Leader election messages, which can be lost. */
 export const lookingSchema = z.discriminatedUnion("type", [
-  /** How far the history of the sender goes. */
+  /** The position at which the sender's history ends. */
   z.object({ type: z.literal("looking"), epoch, zxid }),
-  /** The sender leads already. */
+  /** The sender is already the leader. */
   z.object({ type: z.literal("leading") }),
 ]);
 export type LookingMessage = Readonly<z.infer<typeof lookingSchema>>;
 
-/** Between a leader and who follows it, over a connection: in order, each once. */
+/** Messages between leader and follower. A connection delivers them in order and without duplicates. */
 export const messageSchema = z.discriminatedUnion("type", [
-  /** Discovery: in which epochs followers have been, and the one that begins. */
+  /** Discovery: a follower reports its last accepted epoch, and the leader announces the new one. */
   z.object({ type: z.literal("follower-info"), epoch }),
   z.object({ type: z.literal("new-epoch"), epoch }),
-  /** `isNew`: this follower had not accepted this epoch before, from whomever. */
+  /** `isNew`: the follower had not already accepted this epoch from any node. */
   z.object({ type: z.literal("epoch-accepted"), epoch, zxid, isNew: z.boolean() }),
 
   /**
-   * Synchronisation: what follows in the leader's history after `after`; whatever else the follower has there goes. A `snapshot`,
-   * up to there, is for one that lacks more than the leader has kept.
+   * Synchronization: the leader's history after the zxid `after`, which replaces the follower's. `snapshot` is set if
+   * the follower lacks proposals that the leader has compacted.
    */
   z.object({
     type: z.literal("new-leader"),
@@ -42,12 +42,12 @@ export const messageSchema = z.discriminatedUnion("type", [
     proposals: z.array(proposalSchema).readonly(),
   }),
 
-  /** Broadcast. An acknowledgement is for all up to `zxid`, as is a commit. */
+  /** Broadcast. Acknowledgments and commits are cumulative up to `zxid`. */
   z.object({ type: z.literal("proposal"), ...proposalSchema.shape }),
   z.object({ type: z.literal("acknowledged"), zxid }),
   z.object({ type: z.literal("commit"), zxid }),
 
-  /** What clients of a follower want, and which sessions it has heard of. */
+  /** A follower forwards client commands and reports active sessions. */
   z.object({ type: z.literal("request"), command: commandSchema }),
   z.object({ type: z.literal("sessions"), alive: z.array(z.number()).readonly() }),
 ]);

@@ -17,24 +17,24 @@ import {
   type ZabMessage,
 } from "./messages.ts";
 
-/** Silence that ends a connection, and the time that a leader has to be followed by a majority. */
-const PATIENCE_TICKS = 8;
+/** In ticks: the connection timeout, and the time that a new leader has to gather a majority. */
+const TIMEOUT_TICKS = 8;
 const SETUP_TICKS = 16;
 
 export interface ZabOptions {
-  /** The next change in the order that all nodes have. */
+  /** Delivers the next change in the total order. */
   readonly deliver: (proposal: Proposal) => void;
-  /** What all that was delivered has come to. */
+  /** Returns the state after all delivered changes. */
   readonly save: () => State;
-  /** It goes on from here. Where this is older than what was delivered, that was wrong, which takes a bug. */
+  /** Resets the state to a snapshot. Only a bug can make this undo delivered changes. */
   readonly restore: (snapshot: Snapshot) => void;
-  /** A follower has heard of these sessions. */
+  /** Called when a follower reports activity on these sessions. */
   readonly onSessions: (alive: readonly number[]) => void;
 }
 
 /**
- * ZooKeeper's atomic broadcast (Junqueira, Reed and Serafini, "Zab: High-performance broadcast for primary-backup systems", DSN
- * 2011): all nodes deliver the same changes in one order, and a leader's only after all of those before it.
+ * ZooKeeper's atomic broadcast (Junqueira, Reed and Serafini, "Zab: High-performance broadcast for primary-backup
+ * systems", DSN 2011). All nodes deliver the same changes in order, and a leader's changes follow earlier leaders'.
  */
 export class Zab implements Common {
   readonly env: Env;
@@ -43,7 +43,7 @@ export class Zab implements Common {
   readonly connections: Connections;
   readonly majority: number;
   part: Part | null = null;
-  /** So many of the history, the first ones, were delivered. */
+  /** The length of the delivered prefix of the history. */
   deliveredCount = 0;
   readonly #options: ZabOptions;
   #sinceMs = 0;
@@ -57,7 +57,7 @@ export class Zab implements Common {
     this.#options = options;
     this.connections = new Connections(env, {
       intervalMs: tickMs,
-      patienceMs: PATIENCE_TICKS * tickMs,
+      patienceMs: TIMEOUT_TICKS * tickMs,
       onMessage: (from, body) => this.#onMessage(from, body),
       onClosed: (node) => this.part?.onClosed(node),
     });
@@ -72,19 +72,19 @@ export class Zab implements Common {
   look(): void {
     this.env.note("looking");
     this.connections.closeAll();
-    this.#play(() => new Looking(this));
+    this.#switchRole(() => new Looking(this));
   }
 
   lead(): void {
     const early = this.part instanceof Looking ? this.part.early : [];
-    this.#play(() => new Leading(this));
+    this.#switchRole(() => new Leading(this));
     for (const [from, message] of early) this.part?.onMessage(from, message);
   }
 
   follow(leader: NodeId): void {
-    // Who follows this node had better look again.
+    // Disconnect this node's own followers, so that they start a new election.
     this.connections.closeAll();
-    this.#play(() => new Following(this, leader));
+    this.#switchRole(() => new Following(this, leader));
   }
 
   receive(from: NodeId, body: Body): void {
@@ -135,8 +135,8 @@ export class Zab implements Common {
     this.#options.restore(snapshot);
   }
 
-  /** Parts may end while they begin: then the last one counts. */
-  #play(create: () => Part): void {
+  /** A role's constructor can itself switch to another role. The later role then wins. */
+  #switchRole(create: () => Part): void {
     this.#sinceMs = this.env.clock.monotonic();
     this.part = null;
     const part = create();

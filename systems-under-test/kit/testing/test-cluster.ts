@@ -21,22 +21,22 @@ export interface TestClusterOptions<Node extends NodeProgram> {
 const LABEL = eventLabel("wake", "test", "");
 
 /**
- * Nodes, disks and links of the simulator, in the hands of a test: it says which message gets lost and when a node crashes, and
- * looks on between any two events. Runs that need no such grip are played as hunts play them (`contract.test.ts`).
- * A handler that throws fails the test.
+ * A simulated cluster under a test's direct control. The test can drop specific messages, crash nodes and inspect them
+ * between any two events. Tests that need no such control use ordinary runs (`contract.test.ts`). A handler that throws
+ * fails the test.
  */
 export class TestCluster<Node extends NodeProgram> {
   readonly nodes: readonly NodeId[];
-  /** Drops the messages between nodes for which it holds. */
+  /** Messages between nodes are dropped if this returns true. */
   drops: (message: Message) => boolean = () => false;
-  /** The first invariant of the system that did not hold; null: all do. */
+  /** The first invariant violation, or null if there has been none. */
   breach: string | null = null;
   readonly #seed: Seed;
   readonly #world = new World();
   readonly #network: SimNetwork;
   readonly #members: ReadonlyMap<NodeId, SimNode>;
   readonly #replies = new Map<string, (reply: Body) => void>();
-  readonly #unheard = new Map<NodeId, Set<NodeId>>();
+  readonly #blocked = new Map<NodeId, Set<NodeId>>();
   #lastId = 0;
 
   constructor({ bugs = [], nodeCount, seed = 1, settings = {}, system }: TestClusterOptions<Node>) {
@@ -84,7 +84,7 @@ export class TestCluster<Node extends NodeProgram> {
     return this.nodes.filter((node) => this.view(node)?.leader);
   }
 
-  /** With the power: what was not synced may be gone. */
+  /** Crashes a node with a power loss, so unsynced writes can be lost. */
   crash(node: NodeId): void {
     const { disk, incarnation } = this.#member(node);
     this.#member(node).end();
@@ -96,27 +96,27 @@ export class TestCluster<Node extends NodeProgram> {
     if (this.#member(node).state === "down") this.#member(node).start();
   }
 
-  /** What happens to messages between nodes, besides what the simulator always does to them. */
+  /** Sets the conditions of all links between nodes, on top of the simulator's baseline behavior. */
   shape(conditions: Partial<LinkConditions>): void {
     for (const node of this.nodes) this.#network.shape(node, { ...PERFECT_LINKS, ...conditions });
   }
 
-  /** Nodes of one group reach each other and nobody else; later cuts come on top. */
+  /** Partitions the network into these groups, in addition to any existing partitions. */
   partition(...groups: readonly (readonly NodeId[])[]): void {
     const groupOf = (node: NodeId) => groups.findIndex((group) => group.includes(node));
     for (const from of this.nodes)
       for (const to of this.nodes) if (groupOf(from) !== groupOf(to)) this.cut(from, to);
   }
 
-  /** Messages from `from` to `to` get lost; the other way they arrive. */
+  /** Drops messages from `from` to `to`. The other direction still works. */
   cut(from: NodeId, to: NodeId): void {
-    this.#unheard.set(to, (this.#unheard.get(to) ?? new Set()).add(from));
-    this.#network.cut(this.#unheard);
+    this.#blocked.set(to, (this.#blocked.get(to) ?? new Set()).add(from));
+    this.#network.cut(this.#blocked);
   }
 
   heal(): void {
-    this.#unheard.clear();
-    this.#network.cut(this.#unheard);
+    this.#blocked.clear();
+    this.#network.cut(this.#blocked);
   }
 
   /** Sends a client's request. A node that is down never answers. */
@@ -126,7 +126,7 @@ export class TestCluster<Node extends NodeProgram> {
     this.#later(() => this.#member(node).deliver(message));
   }
 
-  /** The same for a client of no name; what is returned holds the answer as soon as there is one. */
+  /** Sends a request from a default client. The returned object holds the reply once it arrives. */
   begin(node: NodeId, body: Body): { readonly reply: Body | null } {
     const answer: { reply: Body | null } = { reply: null };
     this.call("c1", ++this.#lastId, node, body, (reply) => {
@@ -135,7 +135,7 @@ export class TestCluster<Node extends NodeProgram> {
     return answer;
   }
 
-  /** The answer, or null when there is none in time. */
+  /** Sends a request and returns the reply, or null on a timeout. */
   ask(node: NodeId, body: Body, limitMs = 1_000): Body | null {
     const answer = this.begin(node, body);
     this.#run(limitMs, () => answer.reply !== null);
@@ -169,7 +169,7 @@ export class TestCluster<Node extends NodeProgram> {
     else if (!this.drops(message)) this.#network.send(message, incarnation);
   }
 
-  /** Between clients and nodes nothing gets lost. */
+  /** Delivers between a client and a node after a short random delay. These messages are never lost. */
   #later(run: () => void): void {
     const draw = random(this.#seed, "client", this.#world.eventCount);
     this.#world.after(draw.between(10, 500), LABEL, run);

@@ -4,7 +4,7 @@ import { random } from "../../../harness/core/random.ts";
 import type { Body } from "../../../harness/node/message.ts";
 import type { Disk, Env, Request, TimerName } from "../../../harness/node/program.ts";
 
-/** An environment for a single node in which nothing happens by itself: the test looks at what the node did. */
+/** A passive environment for one node: it records what the node does, and the test triggers every event. */
 export class TestEnv implements Env {
   readonly self: NodeId;
   readonly peers: readonly NodeId[];
@@ -26,7 +26,7 @@ export class TestEnv implements Env {
       this.#syncs.push(done);
     },
   };
-  /** What it noted of itself, by name. */
+  /** The event names that the node passed to `note`. */
   readonly notes: string[] = [];
   #syncs: (() => void)[] = [];
 
@@ -55,12 +55,12 @@ export class TestEnv implements Env {
     this.notes.push(event);
   }
 
-  /** Ends all syncs, and those that begin because of it. */
+  /** Completes all pending syncs, including those that their callbacks start. */
   finishSyncs(): void {
     for (let done = this.#syncs.shift(); done; done = this.#syncs.shift()) done();
   }
 
-  /** What was sent since the last call, by type. */
+  /** Clears the sent messages and returns those of the given type. */
   takeSent(type: string): readonly { readonly to: NodeId; readonly body: Body }[] {
     return this.sent.splice(0).filter(({ body }) => body.type === type);
   }

@@ -1,40 +1,40 @@
-/** Nobody else has what one node has lost. */
+/** With a single replica, no other node can restore what one node loses. */
 const ONE_COPY = { n: "1", r: "1", w: "1" };
 
-/** How replicas come together again. */
+/** Bugs in the mechanisms that make replicas converge. */
 export const REPAIR_BUGS = [
   /**
-   * What a read repair brings is written whatever the replica has got meanwhile. Weaviate's read repair destroyed newer objects
-   * with older tombstones (https://github.com/weaviate/weaviate/pull/12361).
+   * Weaviate's read repair overwrote newer objects with older tombstones
+   * (https://github.com/weaviate/weaviate/pull/12361).
    */
   {
     name: "repair-writes-older",
-    summary: "a read repair is written over whatever is there, also over something newer",
+    summary: "read repair overwrites a replica's value even if that value is newer",
     found: { seed: 12, as: "state-goes-back" },
     settings: { conflict: "abd" },
     workload: "sessions",
   },
   /**
-   * A tombstone is collected after 100 ms, whoever else still holds what was deleted: it comes back. Cassandra and Scylla
-   * leave it to their users to repair in time (https://github.com/scylladb/scylladb/issues/3560), and hints bring things back
-   * even then (https://github.com/scylladb/scylladb/issues/23712).
+   * Tombstones are collected after 100 ms, so deleted data returns from other replicas. Cassandra and Scylla rely on
+   * users to run repair in time (https://github.com/scylladb/scylladb/issues/3560), and hints can resurrect data even
+   * then (https://github.com/scylladb/scylladb/issues/23712).
    */
   {
     name: "tombstone-too-early",
-    summary: "the memory of what was removed is dropped before all replicas know of it",
+    summary: "tombstones are collected before all replicas have them, so deleted data reappears",
     found: { seed: 12, as: "state-goes-back" },
     settings: { value: "or-set" },
     workload: "crdt",
   },
   /**
-   * The comparison of two trees leaves out half of the ranges, so what differs there is never mended. FerrosaDB's trees did not
-   * see rows whose hashes cancelled each other (https://github.com/ferrosadb/ferrosa/pull/339).
+   * Differences in the skipped ranges are never repaired. FerrosaDB's Merkle trees missed rows whose hashes canceled
+   * out (https://github.com/ferrosadb/ferrosa/pull/339).
    */
   {
     name: "merkle-misses-range",
-    summary: "anti-entropy never looks at half of the ranges",
+    summary: "anti-entropy skips half of the key ranges",
     found: { seed: 4, as: "divergence" },
-    // One attempt to reach a replica, and nobody but anti-entropy to make up for it.
+    // Each replica gets one delivery attempt, and only anti-entropy can repair a missed write.
     settings: {
       r: "1",
       w: "1",
@@ -45,36 +45,33 @@ export const REPAIR_BUGS = [
     },
     workload: "sessions",
   },
-  /**
-   * Hints are kept in memory only: a restart forgets them. Scylla dropped hints while it sent them
-   * (https://github.com/scylladb/scylladb/issues/4122).
-   */
+  /** Scylla dropped hints while sending them (https://github.com/scylladb/scylladb/issues/4122). */
   {
     name: "hints-lost-on-restart",
-    summary: "hints are not on the disk: a node that restarts has forgotten them",
+    summary: "hints are kept only in memory, so a restart loses them",
     found: { seed: 11, as: "hint-forgotten" },
     settings: { value: "g-set", ...ONE_COPY, sloppy: "true" },
     workload: "set",
   },
   /**
-   * A hint is handed to the neighbour of the node that it is for, and then dropped. Scylla handed hints to nodes that were just
-   * being replaced, where they were lost (https://github.com/scylladb/scylladb/issues/24980).
+   * Scylla delivered hints to nodes that were being replaced, where they were lost
+   * (https://github.com/scylladb/scylladb/issues/24980).
    */
   {
     name: "hint-to-wrong-node",
-    summary: "hints are handed to the neighbour of the node that they are for, and then dropped",
+    summary: "hints are delivered to the neighbor of their target node and then discarded",
     found: { seed: 4, as: "hint-dropped" },
     settings: { value: "g-set", ...ONE_COPY, sloppy: "true" },
     workload: "set",
   },
   /**
-   * A node that gives a key up hands over what it had when the change was prepared: the writes of the last 500 ms stay behind.
-   * Scylla lost what hints brought to a node while it was being taken out
+   * Scylla lost hinted writes that reached a node while it was being decommissioned
    * (https://github.com/scylladb/scylladb/issues/20558).
    */
   {
     name: "hand-over-loses-last",
-    summary: "a node that gives a key up does not hand over what was written in the last 500 ms",
+    summary:
+      "in a membership change, a node does not hand off keys that were written in the last 500 ms",
     found: { seed: 8, as: "not-handed-over" },
     settings: { value: "g-set", ...ONE_COPY },
     workload: "set",

@@ -13,36 +13,36 @@ import { isForgettable, knows, type Rules } from "./rules.ts";
 
 interface Change {
   readonly what: string;
-  /** The node that has made it and alone has it: it may forget it in a crash, and give the name again. */
+  /** The author, if no other node has the change yet. The author may then lose it in a crash and reuse its name. */
   readonly loneAuthor: NodeId | null;
 }
 
-/** All changes of a run, and what clients have seen of them. */
+/** Records all changes of a run, and which of them writers had seen. */
 export class ChangeRegistry {
   readonly #rules: Rules;
   /** By key and name. */
   readonly #changes = new Map<string, Change>();
-  /** By key: all siblings that some client had seen when it wrote. */
+  /** For each key, all siblings that were in the context of some client's write. */
   readonly #seen = new Map<Key, DotContext>();
 
   constructor(rules: Rules) {
     this.#rules = rules;
   }
 
-  /** A client has asked for something. */
+  /** Records the causal context of a client request. */
   begin(key: Key, { context }: Body): void {
     const seen = keepsSiblings(this.#rules) ? dotContextSchema.safeParse(context).data : undefined;
     if (seen) this.#seen.set(key, mergeContexts(this.#seen.get(key) ?? EMPTY_CONTEXT, seen));
   }
 
-  /** A node has put one state in the place of another one; null: nothing. A breach, or null. */
+  /** Checks that a node replaced `before` with `after` legally (null: no state). Returns a violation or null. */
   put(node: NodeId, key: Key, before: State | null, after: State | null): string | null {
     if (after === null) {
       if (before === null || isForgettable(this.#rules, before)) return null;
-      return `state-goes-back: ${node} forgot ${JSON.stringify(before)} of ${key}`;
+      return `state-goes-back: ${node} discarded ${JSON.stringify(before)} for key ${key}`;
     }
     if (before !== null && !knows(this.#rules, after, before))
-      return `state-goes-back: ${node} put ${JSON.stringify(after)} of ${key} over ${JSON.stringify(before)}`;
+      return `state-goes-back: ${node} overwrote ${JSON.stringify(before)} with ${JSON.stringify(after)} for key ${key}`;
     return this.#twice(node, key, after) ?? this.#vanished(node, key, before, after);
   }
 
@@ -52,7 +52,7 @@ export class ChangeRegistry {
       const known = this.#changes.get(`${key} ${name}`);
       const isFirm = known !== undefined && known.loneAuthor !== node;
       if (isFirm && known.what !== what)
-        return `name-given-twice: ${name} of ${key} is ${what} at ${node}, and ${known.what} elsewhere`;
+        return `name-given-twice: version ${name} of key ${key} is ${what} on ${node} but ${known.what} elsewhere`;
       if (known === undefined || known.loneAuthor !== null)
         this.#changes.set(`${key} ${name}`, { what, loneAuthor: author === node ? node : null });
     }
@@ -64,7 +64,7 @@ export class ChangeRegistry {
     const seen = this.#seen.get(key) ?? EMPTY_CONTEXT;
     for (const dot of goneSiblings(before, after))
       if (!hasSeen(seen, dot))
-        return `sibling-vanished: ${node} does not hold ${dot.join(" ")} of ${key} any more, which nobody had seen who wrote`;
+        return `sibling-vanished: ${node} dropped sibling ${dot.join(" ")} of key ${key}, which no writer had seen`;
     return null;
   }
 }

@@ -11,14 +11,14 @@ import type { State, Values } from "../values.ts";
 type Kind = Pick<QuorumSettings, "conflict" | "value">;
 
 export interface NamedChange {
-  /** The node whose forgetting may set it free again; null: it is unique whatever is forgotten. */
+  /** The node that could reuse the name after losing the change. Null if the name is unique even after a crash. */
   readonly author: NodeId | null;
   readonly name: string;
-  /** What the change made. */
+  /** The value that the change wrote. */
   readonly what: string;
 }
 
-/** The changes that a state shows. A name is for one change. */
+/** The changes in a state, each named by its timestamp or dot. A name must identify exactly one change. */
 export function namedChanges(
   { conflict, value }: Kind,
   values: Values,
@@ -37,7 +37,7 @@ export function namedChanges(
   return [];
 }
 
-/** How many events of each node a state knows of; where it counts several kinds, one vector each. */
+/** A state's event counts per node, with one vector for each kind of event. */
 export function eventCounts({ conflict, value }: Kind, state: State): readonly VersionVector[] {
   switch (value) {
     case "g-counter":
@@ -53,7 +53,7 @@ export function eventCounts({ conflict, value }: Kind, state: State): readonly V
   }
 }
 
-/** The siblings that were there and are not any more. */
+/** The siblings in `before` that are missing from `after`. */
 export function goneSiblings(before: State, after: State): readonly Dot[] {
   const left = new Set((after as Siblings).siblings.map(({ dot }) => dot.join(" ")));
   return (before as Siblings).siblings.flatMap(({ dot }) => (left.has(dot.join(" ")) ? [] : [dot]));

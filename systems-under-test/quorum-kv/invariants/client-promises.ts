@@ -1,16 +1,17 @@
 import type { NodeId } from "../../../harness/core/ids.ts";
 import type { Request } from "../../../harness/node/program.ts";
 import { compareStamps } from "../stamps.ts";
+import { hintName } from "../storage.ts";
 import type { Key, State } from "../values.ts";
-import { hintName, type NodeLedger } from "./node-ledger.ts";
+import type { NodeLedger } from "./node-ledger.ts";
 import { isForgettable, knows, type Rules } from "./rules.ts";
 
-/** What clients have been told, and what they may count on because of it. */
+/** Checks client replies against the guarantees that earlier replies established. */
 export class ClientPromises {
   readonly #rules: Rules;
-  /** By key: all that was acknowledged, and where reads write back, all that was read. */
-  readonly #told = new Map<Key, State>();
-  /** By request: what had been told when it began. */
+  /** For each key, the merge of all acknowledged writes and, if reads write back, of all read results. */
+  readonly #acknowledged = new Map<Key, State>();
+  /** For each request, the acknowledged state when the request started. */
   readonly #floors = new Map<string, State | null>();
 
   constructor(rules: Rules) {
@@ -18,10 +19,10 @@ export class ClientPromises {
   }
 
   begin(node: NodeId, request: Request, key: Key): void {
-    this.#floors.set(nameOf(node, request), this.#told.get(key) ?? null);
+    this.#floors.set(nameOf(node, request), this.#acknowledged.get(key) ?? null);
   }
 
-  /** A breach, or null. `isSettled`: the members have been the same all the time. */
+  /** Checks a read. Returns a violation or null. `isSettled`: the membership has never changed. */
   read(
     node: NodeId,
     { request, key, state }: { request: Request; key: Key; state: State | null },
@@ -29,32 +30,32 @@ export class ClientPromises {
   ): string | null {
     const floor = this.#takeFloor(node, request);
     const { readsAreWritten, readsMeetWrites } = this.#rules;
-    if (readsAreWritten && state !== null) this.#tell(key, state);
+    if (readsAreWritten && state !== null) this.#record(key, state);
     if (!readsMeetWrites || !isSettled || floor === null || isForgettable(this.#rules, floor))
       return null;
     if (knows(this.#rules, state, floor)) return null;
     const found = state === null ? "nothing" : JSON.stringify(state);
-    return `read-misses-write: ${node} read ${found} of ${key}, and before that clients knew of ${JSON.stringify(floor)}`;
+    return `read-misses-write: ${node} read ${found} for key ${key} after clients had already observed ${JSON.stringify(floor)}`;
   }
 
-  /** A breach, or null. */
+  /** Checks an acknowledged write. Returns a violation or null. */
   acknowledge(
-    ledgers: readonly NodeLedger[],
+    trackers: readonly NodeLedger[],
     coordinator: NodeLedger,
     change: { readonly request: Request; readonly key: Key; readonly state: State },
     isSettled: boolean,
   ): string | null {
     const { key, request, state } = change;
     const floor = this.#takeFloor(coordinator.node, request);
-    this.#tell(key, state);
+    this.#record(key, state);
     return (
-      this.#tooFew(ledgers, coordinator, key, state, isSettled) ??
+      this.#tooFew(trackers, coordinator, key, state, isSettled) ??
       (isSettled ? this.#inThePast(coordinator.node, key, state, floor) : null)
     );
   }
 
   #tooFew(
-    ledgers: readonly NodeLedger[],
+    trackers: readonly NodeLedger[],
     coordinator: NodeLedger,
     key: Key,
     state: State,
@@ -63,17 +64,18 @@ export class ClientPromises {
     const { sloppy, w } = this.#rules.settings;
     const placement = coordinator.program?.quorum.placement;
     const isHome = (node: NodeId): boolean => placement?.isHome(node, key) ?? false;
-    const holders = ledgers.filter(
-      (ledger) =>
-        ((isHome(ledger.node) || !isSettled) && knows(this.#rules, ledger.kept.get(key), state)) ||
-        ((sloppy || !isSettled) && this.#standsIn(ledger, key, state)),
+    const holders = trackers.filter(
+      (tracker) =>
+        ((isHome(tracker.node) || !isSettled) &&
+          knows(this.#rules, tracker.kept.get(key), state)) ||
+        ((sloppy || !isSettled) && this.#holdsHint(tracker, key, state)),
     );
     if (holders.length >= w) return null;
-    const names = holders.map(({ node }) => node).join(" ") || "nobody";
-    return `acknowledged-by-too-few: ${coordinator.node} acknowledged ${JSON.stringify(state)} of ${key}, which ${names} has on disk, with w=${w}`;
+    const names = holders.map(({ node }) => node).join(" ") || "no node";
+    return `acknowledged-by-too-few: ${coordinator.node} acknowledged ${JSON.stringify(state)} for key ${key} with w=${w}, but it is durable on ${names}`;
   }
 
-  #standsIn({ keptHints, program }: NodeLedger, key: Key, state: State): boolean {
+  #holdsHint({ keptHints, program }: NodeLedger, key: Key, state: State): boolean {
     const homes = program?.quorum.placement.members ?? [];
     return homes.some((home) =>
       knows(this.#rules, keptHints.get(hintName(home, key))?.state, state),
@@ -83,14 +85,17 @@ export class ClientPromises {
   #inThePast(node: NodeId, key: Key, state: State, floor: State | null): string | null {
     const { stampsFollowTime, values } = this.#rules;
     if (!stampsFollowTime || values.kind !== "stamped" || floor === null) return null;
-    const [own, told] = [values.stampOf(state), values.stampOf(floor)];
-    if (compareStamps(own, told) > 0) return null;
-    return `acknowledged-in-the-past: ${node} acknowledged a write to ${key} with the stamp ${own.join(" ")}, though ${told.join(" ")} was known before it began`;
+    const [own, previous] = [values.stampOf(state), values.stampOf(floor)];
+    if (compareStamps(own, previous) > 0) return null;
+    return `acknowledged-in-the-past: ${node} acknowledged a write to key ${key} with timestamp ${own.join(" ")}, although ${previous.join(" ")} was acknowledged before the write started`;
   }
 
-  #tell(key: Key, state: State): void {
-    const before = this.#told.get(key);
-    this.#told.set(key, before === undefined ? state : this.#rules.values.merge(before, state));
+  #record(key: Key, state: State): void {
+    const before = this.#acknowledged.get(key);
+    this.#acknowledged.set(
+      key,
+      before === undefined ? state : this.#rules.values.merge(before, state),
+    );
   }
 
   #takeFloor(node: NodeId, request: Request): State | null {

@@ -1,21 +1,21 @@
 import type { NodeId } from "../../../harness/core/ids.ts";
 import type { QuorumNode } from "../quorum-node.ts";
-import type { Hint } from "../storage.ts";
+import { type Hint, hintName } from "../storage.ts";
 import type { Key, State, Values } from "../values.ts";
 
-/** What was written and is not durable yet. */
+/** A write that is not durable yet. */
 interface Pending {
   readonly version: number;
   readonly name: string;
   readonly make: () => void;
 }
 
-/** What one node holds, what it has on its disk, and what it ever had there. */
+/** Tracks one node's in-memory state and everything that has been durable on it. */
 export class NodeLedger {
   readonly node: NodeId;
-  /** In the memory of its present life, or of its last one. */
+  /** The in-memory state of the node's latest incarnation. */
   readonly current = new Map<Key, State>();
-  /** Everything that was ever durable here, tombstones too that are collected. */
+  /** The merge of all states that were ever durable on the node, including collected tombstones. */
   readonly kept = new Map<Key, State>();
   readonly hints = new Map<string, Hint>();
   readonly keptHints = new Map<string, Hint>();
@@ -33,8 +33,8 @@ export class NodeLedger {
   }
 
   /**
-   * A new life begins with what the disk held. That may have been written and never synced, as a kill leaves it there, and the
-   * start may have added to it: it counts as durable after the next sync.
+   * Starts tracking a new incarnation. Its recovered state counts as durable only after the next sync, because a kill
+   * leaves unsynced writes on the disk and startup can add more.
    */
   begin(program: QuorumNode): void {
     this.#program = program;
@@ -68,7 +68,7 @@ export class NodeLedger {
     this.#whenDurable(name, () => this.keptHints.set(name, { to, key, state }));
   }
 
-  /** Takes note of what has become durable. */
+  /** Applies the pending writes that have become durable. */
   settle(): void {
     const durable = this.#program?.quorum.storage.writes.durableVersion ?? 0;
     let count = 0;
@@ -77,7 +77,7 @@ export class NodeLedger {
     if (count > 0) this.#pending.splice(0, count);
   }
 
-  /** Whether it may have been written and not synced: the disk may hold the old or the new. */
+  /** Whether an unsynced write to `name` is pending, so that the disk can hold the old or the new value. */
   isOpen(name: string): boolean {
     return this.#pending.some((each) => each.name === name);
   }
@@ -92,8 +92,4 @@ export class NodeLedger {
     const before = this.kept.get(key);
     this.kept.set(key, before === undefined ? state : this.#values.merge(before, state));
   }
-}
-
-export function hintName(to: NodeId, key: Key): string {
-  return `${to} ${key}`;
 }

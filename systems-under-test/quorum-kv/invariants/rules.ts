@@ -2,16 +2,16 @@ import { isStrict, type QuorumSettings } from "../settings.ts";
 import { valuesOf } from "../values/values-of.ts";
 import type { State, Values } from "../values.ts";
 
-/** What is promised in a run with some settings. */
+/** The guarantees that apply with a run's settings. */
 export interface Rules {
   readonly settings: QuorumSettings;
-  /** Without any bug. */
+  /** The value semantics without planted bugs. */
   readonly values: Values;
-  /** Whether each read quorum meets each write quorum. */
+  /** Whether every read quorum intersects every write quorum. */
   readonly readsMeetWrites: boolean;
-  /** Whether a write that begins after another one was acknowledged has a later stamp. */
+  /** Whether a write that starts after another was acknowledged gets a later timestamp. */
   readonly stampsFollowTime: boolean;
-  /** Whether reads write back: later ones find no less. */
+  /** Whether reads write back, so that later reads never return older state. */
   readonly readsAreWritten: boolean;
 }
 
@@ -28,12 +28,12 @@ export function rulesOf(settings: QuorumSettings): Rules {
   };
 }
 
-/** Whether a state knows all that another one does. */
+/** Whether `state` includes everything in `other`. */
 export function knows({ values }: Rules, state: State | null | undefined, other: State): boolean {
   return state !== null && state !== undefined && values.merge(state, other) === state;
 }
 
-/** Tombstones of last write wins are collected: what is older may come back then. */
+/** Whether the state is a last-write-wins tombstone that can be collected, after which older data can reappear. */
 export function isForgettable({ settings, values }: Rules, state: State): boolean {
   const collects = settings.conflict.startsWith("lww") && settings.tombstoneMs > 0;
   return collects && values.kind === "stamped" && values.forget(state) === null;

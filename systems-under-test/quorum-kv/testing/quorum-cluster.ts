@@ -13,25 +13,25 @@ export interface QuorumClusterOptions {
 
 export type QuorumCluster = ReturnType<typeof startQuorumCluster>;
 
-/** Nodes, and a client that waits for each of its answers. Nothing that repairs runs unless it is set. */
+/** A test cluster with a synchronous client. All repair mechanisms are off unless `settings` enables them. */
 export function startQuorumCluster({
   nodeCount = 3,
   bugs = [],
   settings = {},
 }: QuorumClusterOptions = {}) {
-  const tame = { "anti-entropy-ms": "0", "hint-ms": "0", "read-repair": "false" };
+  const noRepair = { "anti-entropy-ms": "0", "hint-ms": "0", "read-repair": "false" };
   const cluster = new TestCluster({
     system: quorumKv,
     nodeCount,
     bugs,
-    settings: { ...tame, ...settings },
+    settings: { ...noRepair, ...settings },
   });
   cluster.runForMs(20);
   const ask = (node: NodeId, body: Body): Body | null => cluster.ask(node, body);
   const write = (node: NodeId, value: Body["value"], more = {}) =>
     ask(node, { type: "write", key: "x", value: value ?? null, ...more });
   const read = (node: NodeId) => ask(node, { type: "read", key: "x" });
-  /** Only these links work. */
+  /** Replaces the current partition with these groups. */
   const connect = (...groups: readonly (readonly NodeId[])[]) => {
     cluster.heal();
     cluster.partition(...groups);

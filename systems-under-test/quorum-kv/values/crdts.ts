@@ -34,7 +34,7 @@ export function crdtValues(name: ValueTypeName, bugs: ReadonlySet<QuorumBug>): G
       return { type: "read_ok", value, context: type.context(state ?? type.empty) };
     },
     forget: (state) => (name === "or-set" ? forgetRemoved(state as OrSetState) : state),
-    // An add of a set or a counter bears its own name: it needs to know nothing.
+    // An add to a set or a counter does not depend on earlier state.
     mustSee: ({ type }) => type !== "add",
     change: (state, request, { self, timestampAfter }) => {
       const { type: f } = request;
@@ -56,7 +56,7 @@ function forgetRemoved(state: OrSetState): OrSetState | null {
   return jsonEqual(context, state.context) ? state : { ...state, context };
 }
 
-/** For the bug `counter-merge-adds`: what both sides have counted is counted twice. */
+/** For the bug `counter-merge-adds`: increments known to both sides are counted twice. */
 function sumOf(left: State, right: State): State {
   const merged: Record<string, Json> = { ...(left as Record<string, Json>) };
   for (const [name, theirs] of Object.entries(right as Record<string, Json>)) {

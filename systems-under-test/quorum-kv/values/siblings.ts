@@ -18,7 +18,7 @@ const CHANGES = new Map([
   ["delete", []],
 ]);
 
-/** A register that keeps concurrent writes side by side. A write of null takes away what it has seen. */
+/** A register that keeps concurrent writes as siblings. Writing null deletes the siblings that the writer saw. */
 export function siblingRegister(bugs: ReadonlySet<QuorumBug>): GrowingValues {
   return {
     kind: "growing",

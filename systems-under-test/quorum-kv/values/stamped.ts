@@ -4,7 +4,7 @@ import { NO_SUCH_KEY } from "../replies.ts";
 import { compareStamps, type Stamp, stampSchema } from "../stamps.ts";
 import type { StampedValues, State } from "../values.ts";
 
-/** A value with the stamp of its write. The value null is a tombstone: there was something, and it was deleted. */
+/** A value with its write timestamp. A null value is a tombstone. */
 type Stamped = { readonly stamp: Stamp; readonly value: Json };
 
 const schema: z.ZodType<Stamped> = z.object({ stamp: stampSchema, value: z.json() });
@@ -14,7 +14,7 @@ const CHANGES = new Map([
   ["delete", []],
 ]);
 
-/** A register whose last write, by stamp, wins. */
+/** A last-write-wins register. */
 export function stampedRegister(): StampedValues {
   return {
     kind: "stamped",

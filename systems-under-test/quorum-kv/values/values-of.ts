@@ -5,7 +5,7 @@ import { crdtValues } from "./crdts.ts";
 import { siblingRegister } from "./siblings.ts";
 import { stampedRegister } from "./stamped.ts";
 
-/** What keys hold in a run with these settings. */
+/** The value type that these settings select. */
 export function valuesOf(settings: QuorumSettings, bugs: ReadonlySet<QuorumBug>): Values {
   if (settings.value !== "register") return crdtValues(settings.value, bugs);
   return settings.conflict === "siblings" ? siblingRegister(bugs) : stampedRegister();

@@ -1,61 +1,55 @@
-/** Replication, the commit rule and what is durable when. */
+/** Bugs in replication, the commit rule and durability. */
 export const LOG_BUGS = [
   /**
-   * Log entries are acknowledged at once and synced in the background every 300 ms, as Redis does with
-   * `appendfsync everysec`. A quorum that forgets the tail of its log loses committed entries: Alagappan et al.,
-   * "Protocol-Aware Recovery for Consensus-Based Storage" (FAST 2018).
+   * Redis syncs this way with `appendfsync everysec`. A quorum that loses the tail of its log loses committed entries:
+   * Alagappan et al., "Protocol-Aware Recovery for Consensus-Based Storage" (FAST 2018).
    */
   {
     name: "ack-before-sync",
-    summary: "log entries are acknowledged at once and synced in the background every 300 ms",
+    summary: "log entries are acknowledged immediately but synced to disk only every 300 ms",
     found: { seed: 38, as: "unsafe-election" },
   },
   /**
-   * A leader commits an entry of an earlier term once a majority holds it, and so needs no entry of its own to begin
-   * with. Raft paper, section 5.4.2 and Figure 8: a later leader may still overwrite it.
+   * The leader also skips the no-op at the start of its term. A later leader can still overwrite such an entry (Raft
+   * paper, section 5.4.2 and Figure 8).
    */
   {
     name: "commit-older-term",
-    summary: "a leader commits entries of earlier terms by counting who holds them",
+    summary: "a leader commits entries from earlier terms by counting their replicas",
     found: { seed: 139, as: "unsafe-election" },
     settings: { "election-timeout-ms": "150" },
   },
   /**
-   * A follower commits as far as the leader has, though its own log is known to agree only up to the message at hand:
-   * what follows may be another leader's. Figure 2 of the Raft paper bounds it by "index of last new entry"; ScyllaDB's
-   * Raft left the bound out (https://github.com/scylladb/scylladb/issues/10578).
+   * Entries beyond the current message can come from another leader. Figure 2 of the Raft paper bounds the commit index
+   * by the "index of last new entry". ScyllaDB's Raft omitted that bound
+   * (https://github.com/scylladb/scylladb/issues/10578).
    */
   {
     name: "commit-beyond-agreed",
-    summary: "a follower commits entries that it has not compared with the leader's",
+    summary: "a follower commits entries that it has not matched against the leader's log",
     found: { seed: 56, as: "commit-agreement" },
   },
-  /**
-   * A follower applies entries when it gets them, before they are committed. Raft paper, section 5.3: a state machine
-   * may be given committed entries only, for there is no taking back.
-   */
+  /** Raft paper, section 5.3: only committed entries may be applied, because applying an entry cannot be undone. */
   {
     name: "apply-before-commit",
     summary: "a follower applies entries when they arrive, before they are committed",
     found: { seed: 5, as: "state-machine-safety" },
   },
   /**
-   * A follower cuts off all that follows the entries of a message, whether it conflicts or not: a late message cuts off
-   * what was acknowledged since. Figure 2 of the Raft paper, AppendEntries, step 3: "if an existing entry conflicts".
-   * Gjengset, "Students' Guide to Raft" (2016), found many to overlook the "if".
+   * A delayed message then removes acknowledged entries. Figure 2 of the Raft paper, AppendEntries, step 3, truncates
+   * only "if an existing entry conflicts". Gjengset, "Students' Guide to Raft" (2016), reports this as a common
+   * mistake.
    */
   {
     name: "truncate-on-append",
-    summary: "a follower cuts off what follows the entries of a message, though nothing conflicts",
+    summary:
+      "a follower truncates its log after the entries of a message even if nothing conflicts",
     found: { seed: 3, as: "committed-truncated" },
   },
-  /**
-   * A follower acknowledges entries though its log lacks what they follow, so that it does not take them. Figure 2 of
-   * the Raft paper, AppendEntries, step 2: "reply false".
-   */
+  /** Figure 2 of the Raft paper, AppendEntries, step 2: "reply false" if the log lacks the preceding entry. */
   {
     name: "ack-rejected",
-    summary: "a follower acknowledges entries that it did not take",
+    summary: "a follower acknowledges entries that failed the log consistency check",
     found: { seed: 8, as: "unsafe-election" },
   },
 ] as const;

@@ -1,37 +1,35 @@
-/** So often that nodes which were away for a moment need one, and that requests come again after one. */
-const OFTEN = { "snapshot-every": "20" };
+/** Frequent snapshots, so that briefly absent nodes need one and retried requests span one. */
+const FREQUENT_SNAPSHOTS = { "snapshot-every": "20" };
 
-/** Snapshots, and the table of clients that belongs into them. */
+/** Bugs in snapshots and in the client session table that they include. */
 export const SNAPSHOT_BUGS = [
   /**
-   * A follower stores a snapshot without the term of its last entry, and treats the unknown term as one that matches.
-   * Raft paper, section 7: the last included term stands in the snapshot "to support the AppendEntries consistency
-   * check"; votes need it too, when nothing follows in the log.
+   * The follower treats the unknown term as a match. Raft paper, section 7: a snapshot keeps the last included term "to
+   * support the AppendEntries consistency check". Voting needs it too when the log is empty.
    */
   {
     name: "snapshot-without-term",
     summary: "an installed snapshot is stored without the term of its last entry",
     found: { seed: 12, as: "commit-agreement" },
-    settings: OFTEN,
+    settings: FREQUENT_SNAPSHOTS,
   },
   /**
-   * A snapshot holds keys and values but not the last request of each client, so that a request that was sent twice is
-   * carried out twice by whoever restored one in between. Raft dissertation, section 6.3, counts the sessions among the
-   * replicated state.
+   * A node that restores a snapshot between two copies of a request executes both. Client sessions are part of the
+   * replicated state (Raft dissertation, section 6.3).
    */
   {
     name: "snapshot-without-sessions",
-    summary: "snapshots leave out which requests were carried out",
+    summary: "snapshots omit the client session table, so a retried request can be executed twice",
     found: { seed: 3, as: "state-machine-safety" },
-    settings: OFTEN,
+    settings: FREQUENT_SNAPSHOTS,
   },
   /**
-   * A node that restarts replays its log without looking which requests were carried out before, so that its state is
-   * another than everybody else's. Raft dissertation, section 6.3: the table is to be rebuilt like all other state.
+   * The restarted node's state diverges from the others'. The session table must be rebuilt like all other state (Raft
+   * dissertation, section 6.3).
    */
   {
     name: "forget-sessions",
-    summary: "a node that restarts replays its log without its table of clients' requests",
+    summary: "a restarted node replays its log without deduplicating client requests",
     found: { seed: 8, as: "state-machine-safety" },
   },
 ] as const;

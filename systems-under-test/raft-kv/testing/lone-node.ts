@@ -7,7 +7,7 @@ import type { Entry } from "../entry.ts";
 import { raftKv } from "../system.ts";
 
 export interface LoneNodeOptions {
-  /** Its peers are all others of n1 to n5. */
+  /** Its peers are the other nodes of n1 to n5. */
   readonly self?: NodeId;
   /** The term of each entry of its log. */
   readonly terms?: readonly number[];
@@ -15,7 +15,7 @@ export interface LoneNodeOptions {
   readonly settings?: Readonly<Record<string, string>>;
 }
 
-/** A node whose peers are played by the test. */
+/** Starts a single node. The test acts as its peers. */
 export function startLoneNode({
   self = "n1",
   terms = [],
@@ -26,7 +26,7 @@ export function startLoneNode({
   return restartLoneNode(self, files, bugs, settings);
 }
 
-/** A node that comes up on the files of an earlier one. */
+/** Starts a node on the files of an earlier incarnation. */
 export function restartLoneNode(
   self: NodeId,
   files: ReadonlyMap<string, readonly Json[]>,
@@ -43,12 +43,12 @@ export function restartLoneNode(
   return { env, node };
 }
 
-/** Entries without meaning, from index `first` on, of these terms. */
+/** No-op entries with these terms, starting at index `first`. */
 export function noops(terms: readonly number[], first = 1): readonly Entry[] {
   return terms.map((term, i) => ({ index: first + i, term, command: { op: "noop" } }));
 }
 
-/** Makes the node leader of the term after its own, with the votes of n2 and n3. */
+/** Makes the node leader of the next term, with the votes of n2 and n3. */
 export function elect({ env, node }: ReturnType<typeof startLoneNode>): void {
   node.onTimer("election");
   const proposedTerm = Number(node.inspect().term) + 1;
@@ -62,7 +62,7 @@ export function elect({ env, node }: ReturnType<typeof startLoneNode>): void {
   env.finishSyncs();
 }
 
-/** A leader's message. */
+/** Builds an `append_entries` message. */
 export function appendEntries(
   term: number,
   prev: { readonly index: number; readonly term: number },

@@ -16,13 +16,13 @@ export interface RandomRunOptions {
   readonly seed: Seed;
   readonly settings: Readonly<Record<string, string>>;
   readonly bugs?: readonly ReferenceBug[];
-  /** The micro-operation that writes; left out: append. */
+  /** The micro-operation used for writes. Default: append. */
   readonly writer?: "append" | "w";
-  /** Transaction number `n`. Left out: one of one to four reads and writes on three keys. */
+  /** Generates transaction number `n`. Default: one to four random reads and writes on three keys. */
   readonly txn?: (n: number) => Json;
 }
 
-/** What clients of a store see whose transactions go on in an order drawn from the seed, without nodes and network. */
+/** Runs randomly interleaved transactions directly on a store, without nodes or a network, and returns the history. */
 export function randomRun({
   seed,
   settings,
@@ -31,26 +31,26 @@ export function randomRun({
   txn: given,
 }: RandomRunOptions): History {
   const store = new Store(REFERENCE_SETTINGS.read(settings), new Set(bugs));
-  const draw = random(seed, "run");
+  const rng = random(seed, "run");
   const open = new Map<number, Transaction>();
   const ops: Op[] = [];
-  const tell = (process: number, type: OpType, value: Json) =>
+  const record = (process: number, type: OpType, value: Json) =>
     ops.push({ index: ops.length, time: ops.length, process, type, f: "txn", value });
   for (let begun = 0; begun < TRANSACTIONS || open.size > 0; ) {
-    const process = draw.below(CLIENTS);
+    const process = rng.below(CLIENTS);
     const transaction = open.get(process);
     if (transaction === undefined) {
       if (begun++ >= TRANSACTIONS) continue;
-      const txn = given?.(begun - 1) ?? drawTransaction(draw, writer, begun);
-      tell(process, "invoke", txn);
-      open.set(process, begin(store, `c${process}`, txn, draw));
+      const txn = given?.(begun - 1) ?? randomTransaction(rng, writer, begun);
+      record(process, "invoke", txn);
+      open.set(process, begin(store, `c${process}`, txn, rng));
       continue;
     }
     const { kind } = store.step(transaction);
     if (kind === "open") continue;
     open.delete(process);
     const txn = ops.findLast((op) => op.process === process)?.value ?? null;
-    tell(
+    record(
       process,
       kind === "committed" ? "ok" : "fail",
       kind === "committed" ? transaction.results : txn,
@@ -59,16 +59,16 @@ export function randomRun({
   return new History(ops);
 }
 
-function begin(store: Store, client: string, txn: Json, draw: Random): Transaction {
+function begin(store: Store, client: string, txn: Json, rng: Random): Transaction {
   const body = { type: "txn", txn };
   const parsed = parseTransaction(body);
   if ("refused" in parsed) throw new Error(JSON.stringify(parsed.refused));
-  return store.begin({ client, id: 1, body }, parsed.operations, draw);
+  return store.begin({ client, id: 1, body }, parsed.operations, rng);
 }
 
-function drawTransaction(draw: Random, writer: string, number: number): Json {
-  return Array.from({ length: draw.between(1, 4) }, (_, at) => {
-    const key = draw.below(KEYS);
-    return draw.chance(1, 2) ? ["r", key, null] : [writer, key, 10 * number + at];
+function randomTransaction(rng: Random, writer: string, number: number): Json {
+  return Array.from({ length: rng.between(1, 4) }, (_, at) => {
+    const key = rng.below(KEYS);
+    return rng.chance(1, 2) ? ["r", key, null] : [writer, key, 10 * number + at];
   });
 }

@@ -7,9 +7,9 @@ import { askable, endUnvoted } from "./open-branches.ts";
 import type { Termination } from "./termination.ts";
 
 /**
- * Two phases: cooperative termination (Bernstein, Hadzilacos and Goodman 1987, chapter 7). Who asks is answered by any
- * participant that knows the outcome, or has not voted: that one gives the transaction up. If all have voted yes, and the
- * coordinator is away, they wait.
+ * Cooperative termination for two-phase commit (Bernstein, Hadzilacos and Goodman 1987, chapter 7). A participant
+ * answers an inquiry if it knows the outcome, or if it has not voted, in which case it aborts. If all participants
+ * voted yes and the coordinator is unreachable, they block.
  */
 export class CooperativeTermination implements Termination {
   readonly #shared: Shared;
@@ -20,7 +20,7 @@ export class CooperativeTermination implements Termination {
     this.#shard = shard;
   }
 
-  /** Of a transaction that is prepared here only the coordinator can know more. */
+  /** A prepared participant does not reply, because it does not know the outcome either. */
   onInquire(from: NodeId, { id }: PeerMessageOf<"inquire">): void {
     if (this.#shard.boot === 0 || this.#shard.branch(id)?.isPrepared) return;
     if (this.#shard.outcome(id) === undefined) this.#shard.end(id, false);
@@ -32,10 +32,10 @@ export class CooperativeTermination implements Termination {
 
   onTimer(): void {
     endUnvoted(this.#shared, this.#shard);
-    for (const branch of askable(this.#shared, this.#shard)) this.#ask(branch);
+    for (const branch of askable(this.#shared, this.#shard)) this.#inquire(branch);
   }
 
-  #ask(branch: Branch): void {
+  #inquire(branch: Branch): void {
     const { bugs, env, send } = this.#shared;
     if (branch.hasVoted && branch.questions > 0 && bugs.has("participant-decides-alone")) {
       this.#shard.end(branch.id, false);

@@ -1,12 +1,12 @@
 import type { NodeId } from "../../../harness/core/ids.ts";
 import type { PeerMessageOf } from "../messages.ts";
 
-/** What participants do about a transaction whose end they do not know. */
+/** A termination protocol: how participants resolve a transaction whose outcome they do not know. */
 export interface Termination {
-  /** Somebody else asks how it ended. */
+  /** Handles another node's inquiry about an outcome. */
   onInquire(from: NodeId, message: PeerMessageOf<"inquire">): void;
-  /** Somebody who was asked does not know either. */
+  /** Handles a reply from a node that does not know the outcome either. */
   onState(from: NodeId, message: PeerMessageOf<"state">): void;
-  /** Asks for the end of whatever has been open for too long. */
+  /** Inquires about the transactions that have been open too long. */
   onTimer(): void;
 }

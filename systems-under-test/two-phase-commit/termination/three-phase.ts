@@ -8,7 +8,7 @@ import type { Termination } from "./termination.ts";
 
 type State = Pick<PeerMessageOf<"state">, "phase" | "isRecovered">;
 
-/** What was heard since a round of questions began. */
+/** The replies received in one round of inquiries. */
 interface Round {
   readonly sinceMs: number;
   readonly participants: Map<NodeId, State>;
@@ -16,15 +16,15 @@ interface Round {
 }
 
 /**
- * Three phases: the termination protocol (Skeen, "Nonblocking commit protocols", SIGMOD 1981; Bernstein, Hadzilacos and
- * Goodman 1987, chapter 7). Who does not answer within `suspect-after-ms` is taken to be down. Of the participants that
- * have been up since they voted, the first by name decides for all: if none of them knows that all voted yes, nobody can
- * have committed, and it aborts; otherwise it first lets all of them know, and commits once they do.
+ * The termination protocol of three-phase commit (Skeen, "Nonblocking commit protocols", SIGMOD 1981; Bernstein,
+ * Hadzilacos and Goodman 1987, chapter 7). A node that is silent for `suspect-after-ms` is presumed down. Among the
+ * participants that have stayed up since voting, the first by name decides. If none of them is pre-committed, no node
+ * can have committed, so it aborts. Otherwise it pre-commits the rest and then commits.
  *
- * Who was down in between only asks: others may have decided without it. Where nobody is left who was not, all have to be
- * back, the coordinator too; then nothing that was decided can be unknown to all of them.
+ * A restarted participant only inquires, because others may have decided without it. If all participants have
+ * restarted, they and the coordinator must all be back before deciding, so that any earlier decision is found.
  *
- * Taking silence for death is what a partition punishes: two sides that take each other to be down may decide differently.
+ * In a partition, each side presumes the other down, and the two sides can decide differently.
  */
 export class ThreePhaseTermination implements Termination {
   readonly #shared: Shared;
@@ -66,7 +66,7 @@ export class ThreePhaseTermination implements Termination {
         this.#conclude(branch, round);
         this.#begin(branch);
       }
-      if (this.#shard.branch(branch.id)) this.#ask(branch);
+      if (this.#shard.branch(branch.id)) this.#inquire(branch);
     }
     for (const id of this.#rounds.keys()) if (!this.#shard.branch(id)) this.#rounds.delete(id);
   }
@@ -76,7 +76,7 @@ export class ThreePhaseTermination implements Termination {
     this.#rounds.set(id, { sinceMs, participants: new Map(), coordinator: null });
   }
 
-  #ask(branch: Branch): void {
+  #inquire(branch: Branch): void {
     const { env, send } = this.#shared;
     this.#shard.noteQuestion(branch);
     for (const node of new Set([branch.coordinator, ...branch.participants]))
@@ -88,9 +88,9 @@ export class ThreePhaseTermination implements Termination {
     const { env, send } = this.#shared;
     if (!branch.hasVoted || coordinator?.phase === "deciding") return;
     participants.set(env.self, stateOf(branch));
-    const isWhole =
+    const allResponded =
       coordinator !== null && branch.participants.every((node) => participants.has(node));
-    const deciders = decidersAmong(participants, isWhole);
+    const deciders = decidersAmong(participants, allResponded);
     if (deciders[0] !== env.self) return;
     const inPhase = (phase: State["phase"]): readonly NodeId[] =>
       deciders.filter((node) => participants.get(node)?.phase === phase);
@@ -113,12 +113,15 @@ export class ThreePhaseTermination implements Termination {
   }
 }
 
-/** Sorted. */
-function decidersAmong(states: ReadonlyMap<NodeId, State>, isWhole: boolean): readonly NodeId[] {
+/** The participants that are allowed to decide, sorted by name. */
+function decidersAmong(
+  states: ReadonlyMap<NodeId, State>,
+  allResponded: boolean,
+): readonly NodeId[] {
   const nodes = [...states.keys()].sort();
-  const lasting = nodes.filter((node) => states.get(node)?.isRecovered === false);
-  if (lasting.length > 0) return lasting;
-  return isWhole ? nodes : [];
+  const neverRestarted = nodes.filter((node) => states.get(node)?.isRecovered === false);
+  if (neverRestarted.length > 0) return neverRestarted;
+  return allResponded ? nodes : [];
 }
 
 function stateOf({ isCommittable, isRecovered }: Branch): State {

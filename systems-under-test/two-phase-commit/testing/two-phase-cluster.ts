@@ -12,16 +12,16 @@ interface TwoPhaseClusterOptions {
   readonly settings?: Settings;
 }
 
-/** Four nodes. `n4` has no part in what the tests do but to coordinate it. */
+/** Starts four nodes. The tests use `n4` only as a coordinator. */
 export function startTwoPhaseCluster(options: TwoPhaseClusterOptions = {}) {
   const cluster = new TestCluster({ system: twoPhaseCommit, nodeCount: 4, ...options });
   cluster.runForMs(20);
-  /** Sends a transaction; what is returned holds its answer as soon as there is one. */
+  /** Sends a transaction. The returned object holds the reply once it arrives. */
   const begin = (node: NodeId, txn: Json) => cluster.begin(node, { type: "txn", txn });
-  /** The answer, or null when there is none in time. */
+  /** Sends a transaction and returns the reply, or null on a timeout. */
   const ask = (node: NodeId, txn: Json, limitMs?: number) =>
     cluster.ask(node, { type: "txn", txn }, limitMs);
-  /** The `count`th key of this node. */
+  /** Key number `count` among the keys that this node owns. */
   const keyAt = (node: NodeId, count = 0): number => {
     let left = count;
     for (let key = 0; ; key++)

@@ -4,7 +4,7 @@ import type { Crdt } from "../crdt.ts";
 
 const REPLICAS = ["n1", "n2", "n3"] as const;
 
-/** What one replica does: an operation of its own, with what it read from `from` before, or a merge. */
+/** One step of replica `at`: merge the state of `from`, or apply an operation with a context read from `from`. */
 export interface Step<Draft> {
   readonly kind: "apply" | "merge";
   readonly at: number;
@@ -12,24 +12,24 @@ export interface Step<Draft> {
   readonly draft: Draft;
 }
 
-/** One operation of a run: its number is its index in the list. */
+/** An applied operation. Its index in the list is its number. */
 export interface Done<Op> {
   readonly op: Op;
-  /** What its replica knew. */
+  /** The operations that its replica knew when applying it. */
   readonly known: ReadonlySet<number>;
-  /** What was known where its context was read; of an operation without context, what its replica knew. */
+  /** The operations known to the replica from which its context was read. */
   readonly seen: ReadonlySet<number>;
 }
 
 export interface Replica<State> {
   readonly state: State;
-  /** Numbers of the operations that it knows of, by itself or through merges. */
+  /** The numbers of the operations that the replica has applied or merged. */
   readonly known: ReadonlySet<number>;
 }
 
 export interface Play<State, Op> {
   readonly done: readonly Done<Op>[];
-  /** Every state that a replica ever had, in the order of time, those of each step and the one before it side by side. */
+  /** The replica's state before and after each step, in order. */
   readonly steps: readonly { readonly before: Replica<State>; readonly after: Replica<State> }[];
   readonly replicas: readonly Replica<State>[];
 }
@@ -40,7 +40,7 @@ export function stepsOf<Draft>(draft: fc.Arbitrary<Draft>): fc.Arbitrary<readonl
   return fc.array(fc.record({ kind, at, from: at, draft }), { maxLength: 25 });
 }
 
-/** Lets replicas work and merge, and keeps beside each state which operations it should show. */
+/** Runs the steps on the replicas and records which operations each state should reflect. */
 export function play<State extends Json, Op, Value extends Json, Draft>(
   crdt: Crdt<State, Op, Value>,
   steps: readonly Step<Draft>[],
