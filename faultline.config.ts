@@ -15,7 +15,7 @@ const ABD = { name: "quorum-kv", settings: { conflict: "abd" } };
 
 export default defineConfig({
   suites: {
-    // A few minutes in continuous integration: every driver, every system, and what must be found.
+    // A few minutes in CI: covers every driver, with canaries (planted bugs that must be found).
     smoke: {
       budget: 280,
       jobs: 2,
@@ -38,7 +38,7 @@ export default defineConfig({
         { system: "two-phase-commit", bug: "vote-before-sync", driver: "sim" },
       ],
     },
-    // What Jepsen's tests of etcd have, workload by workload and fault by fault.
+    // The workloads and faults of Jepsen's etcd tests, in every combination.
     etcd: {
       budget: 1_800,
       jobs: 2,

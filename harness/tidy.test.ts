@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 
 const ROOT = fileURLToPath(new URL("../", import.meta.url));
 
-/** What no tool forbids, with what to use instead and where it is right. */
+/** Patterns that no linter forbids, each with its replacement and the files in which it is allowed. */
 const BANNED = [
   {
     pattern: /\bMath\.random\(/,
@@ -30,7 +30,7 @@ const BANNED = [
   },
   {
     pattern: /\.\.\.\{/,
-    instead: "what is in it, written out: one name a line where they do not fit on one",
+    instead: "explicit names, one per line if they do not fit on one line",
     allowed: /^$/,
   },
   {
@@ -46,7 +46,7 @@ const files = ["harness", "workloads", "systems-under-test", "bench"]
   )
   .filter((file) => /\.tsx?$/.test(file) && !/\/(dist|node_modules)\//.test(file));
 
-test("the sources are seen", () => {
+test("finds the source files", () => {
   expect(files).toContain("harness/core/op.ts");
   expect(files.length).toBeGreaterThan(200);
 });

@@ -7,13 +7,13 @@ import { detectionTable } from "./table.ts";
 
 const folder = join(packageRoot(), MEASURED);
 
-test.each(readdirSync(folder))("the manual has the rates of %s as they were measured", (file) => {
+test.each(readdirSync(folder))("the manual shows the measured rates of %s", (file) => {
   const manual = readFileSync(join(packageRoot(), "docs/detection.md"), "utf8");
   const rates = readRates(join(folder, file));
   expect(rates.length).toBeGreaterThan(5);
   expect(manual).toContain(detectionTable(rates));
 });
 
-test("nothing was measured of a system that has no file", () => {
+test("a system without a file has no rates", () => {
   expect(readRates(join(folder, "nobody.json"))).toEqual([]);
 });

@@ -3,7 +3,7 @@ import { z } from "zod";
 import type { DetectionRate } from "./rates.ts";
 import { conditionsSchema } from "./trials.ts";
 
-/** In the package: a file for each system, as `faultline run SYSTEM --every-bug --json` prints it. */
+/** Folder in the package with one file per system, as printed by `faultline run SYSTEM --every-bug --json`. */
 export const MEASURED = "harness/detection/measured";
 
 const count = z.number().int().nonnegative();
@@ -19,7 +19,7 @@ const ratesSchema: z.ZodType<readonly DetectionRate[]> = z.array(
   }),
 );
 
-/** None where nobody has measured any. @throws for a file that holds something else. */
+/** Returns an empty list if the file does not exist. @throws if the file is malformed. */
 export function readRates(file: string): readonly DetectionRate[] {
   return existsSync(file) ? ratesSchema.parse(JSON.parse(readFileSync(file, "utf8"))) : [];
 }

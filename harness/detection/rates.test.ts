@@ -19,7 +19,7 @@ const trial = (bug: string, foundAfterMs: number | null): Trial => ({
   version: "0.1.0",
 });
 
-test("a row for each bug, with the interval in which its rate lies", () => {
+test("the table has one row per bug, with a confidence interval", () => {
   const rates = ratesOf([trial("a", 1_500), trial("b", null), trial("a", null), trial("a", 2_500)]);
   expect(detectionTable(rates)).toBe(`| bug | with | found | of | 95 % | median time | unknown |
 |---|---|---|---|---|---|---|
@@ -29,4 +29,11 @@ test("a row for each bug, with the interval in which its rate lies", () => {
 Found by at least half of the runs: 1 of 2 bugs.
 Never found: b.
 `);
+});
+
+test("the table omits a column in which no row has a value", () => {
+  const [head, rule, row] = detectionTable(ratesOf([trial("b", null)])).split("\n");
+  expect(head).toBe("| bug | with | found | of | 95 % | unknown |");
+  expect(rule).toBe("|---|---|---|---|---|---|");
+  expect(row).toBe("| `b` | register | 0 | 1 | 0–79 % | 0 |");
 });

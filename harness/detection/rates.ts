@@ -4,18 +4,18 @@ import type { Conditions, Trial } from "./trials.ts";
 /** How often runs find a planted bug. */
 export interface DetectionRate {
   readonly bug: string;
-  /** The setting in which it was planted. */
+  /** The conditions under which the bug was tested. */
   readonly conditions: Conditions;
   readonly runs: number;
   readonly found: number;
   readonly unknown: number;
-  /** In which the true rate lies, most likely: 95 %. */
+  /** The 95% confidence interval of the detection rate. */
   readonly interval: Interval;
-  /** From the beginning of a run until the violation; null: never found. */
+  /** Median time from the start of a run to the violation, or null if no time was recorded. */
   readonly medianMs: number | null;
 }
 
-/** One for each bug and the conditions of its trials, in the order in which they first come. */
+/** Returns one rate for each combination of bug and conditions, in order of first appearance. */
 export function ratesOf(trials: readonly Trial[]): readonly DetectionRate[] {
   const groups = new Map<string, [Trial, ...Trial[]]>();
   for (const trial of trials) {
@@ -41,7 +41,7 @@ function rateOf(trials: readonly [Trial, ...Trial[]]): DetectionRate {
   };
 }
 
-/** Those of the newest series of each bug that was run as `conditions` say; workload and settings are the bug's own. */
+/** Returns each bug's latest series of trials under `conditions`, ignoring workload and settings. */
 export function trialsLike(
   trials: readonly Trial[],
   system: string,
@@ -56,11 +56,11 @@ export function trialsLike(
   return alike.filter(({ bug, series }) => newest.get(bug) === series);
 }
 
-/** Whether runs under these are as hard; each bug has a workload and settings of its own. */
+/** Whether two sets of conditions match, ignoring workload and settings, which are specific to each bug. */
 export function areAlike(left: Conditions, right: Conditions): boolean {
-  return signOf(left) === signOf(right);
+  return comparisonKey(left) === comparisonKey(right);
 }
 
-function signOf({ settings: _, workload: __, faults, ...conditions }: Conditions): string {
+function comparisonKey({ settings: _, workload: __, faults, ...conditions }: Conditions): string {
   return JSON.stringify([faults.toSorted(), Object.entries(conditions).toSorted()]);
 }

@@ -2,15 +2,17 @@ import type { DetectionRate } from "./rates.ts";
 
 const HEAD = ["bug", "with", "found", "of", "95 %", "median time", "unknown"];
 
-/** A Markdown table, a row for each bug, and how many are found by more runs than not. */
+/** Renders a Markdown table with one row per bug, and a summary. Omits columns in which no row has a value. */
 export function detectionTable(rates: readonly DetectionRate[]): string {
-  const line = (cells: readonly (string | number)[]): string => `| ${cells.join(" | ")} |`;
+  const rows = rates.map(cellsOf);
+  const isShown = (_: unknown, at: number) => !rows.length || rows.some((row) => row[at] !== "");
+  const line = (cells: readonly unknown[]): string => `| ${cells.filter(isShown).join(" | ")} |`;
   const often = rates.filter(({ found, runs }) => 2 * found >= runs);
   const never = rates.filter(({ found }) => found === 0).map(({ bug }) => bug);
   return `${[
     line(HEAD),
-    `|${"---|".repeat(HEAD.length)}`,
-    ...rates.map((rate) => line(cellsOf(rate))),
+    `|${"---|".repeat(HEAD.filter(isShown).length)}`,
+    ...rows.map(line),
     `\nFound by at least half of the runs: ${often.length} of ${rates.length} bugs.`,
     ...(never.length === 0 ? [] : [`Never found: ${never.join(", ")}.`]),
   ].join("\n")}\n`;

@@ -4,10 +4,10 @@ import { FAULT_NAMES } from "../core/faults.ts";
 import type { Plan } from "../core/plan.ts";
 import { appendLine, type LineFormat, readLines } from "../store/json-lines.ts";
 
-/** Found: its clients saw a violation. Missed: the run was valid. */
+/** `found` means that clients saw a violation. `missed` means that the run was valid. */
 const OUTCOMES = ["found", "missed", "unknown"] as const;
 
-/** What decides how much a run finds, beside the bug and the seed. */
+/** The parameters that affect detection, other than the bug and the seed. */
 export const conditionsSchema = z
   .object({
     driver: z.enum(["local", "docker", "sim"]),
@@ -26,18 +26,18 @@ export type Conditions = z.infer<typeof conditionsSchema>;
 const trialSchema = z
   .object({
     schema: z.literal(1),
-    /** When the measurement began that it belongs to: ISO 8601, UTC. */
+    /** Identifies the measurement that this trial belongs to, by its start time (ISO 8601, UTC). */
     series: z.string(),
     system: z.string(),
     bug: z.string(),
     seed: z.number().int().nonnegative(),
     conditions: conditionsSchema,
     outcome: z.enum(OUTCOMES),
-    /** In one sentence. */
+    /** A one-sentence explanation of the outcome. */
     reason: z.string(),
-    /** Of what was found: the checker and the anomaly. */
+    /** The checker and anomaly of the violation, if one was found. */
     fingerprint: z.string().nullable(),
-    /** Since the run began, until the last operation of its proof had ended; null where no proof names any. */
+    /** Time from the start of the run to the end of the counterexample. Null if that lists no operations. */
     foundAfterMs: z.number().nonnegative().nullable(),
     /** ISO 8601, UTC. */
     finishedAt: z.string(),
@@ -46,29 +46,29 @@ const trialSchema = z
   })
   .readonly();
 
-/** One run with a planted bug, and whether it was found out. */
+/** One run with a planted bug, and whether the bug was detected. */
 export type Trial = z.infer<typeof trialSchema>;
 
 const FORMAT: LineFormat<Trial> = {
   schema: trialSchema,
-  hint: "It has one JSON object a line, as `faultline run --every-bug` writes it.",
+  hint: "The file must contain one JSON object per line, as written by `faultline run --every-bug`.",
 };
 
-/** Where the trials of a results folder stand. */
+/** Returns the path of the trials file in a results folder. */
 export function trialsFileIn(results: string): string {
   return join(results, "detection.jsonl");
 }
 
 /**
- * In the order in which they ended; none where there is no file.
+ * Returns the trials in order of completion, or an empty list if the file does not exist.
  *
- * @throws UsageError naming file and line of anything that is no trial.
+ * @throws UsageError naming the file and line of a malformed trial.
  */
 export function readTrials(file: string): readonly Trial[] {
   return readLines(file, FORMAT);
 }
 
-/** @throws HarnessError when it cannot. */
+/** @throws HarnessError if the file cannot be written. */
 export function appendTrial(file: string, trial: Trial): void {
   appendLine(file, trial);
 }

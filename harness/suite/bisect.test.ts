@@ -4,7 +4,7 @@ import { bisect, repeatsFor } from "./bisect.ts";
 
 const commits = (count: number) => Array.from({ length: count }, (_, n) => `c${n}`);
 
-test("tutorial: the first bad commit, in a few steps", async () => {
+test("tutorial: finds the first bad commit in a few steps", async () => {
   const { confidence, steps, suspects } = await bisect(commits(100), 0.05, async (commit) =>
     Number(commit.slice(1)) >= 37 ? "bad" : "good",
   );
@@ -14,12 +14,12 @@ test("tutorial: the first bad commit, in a few steps", async () => {
   expect(confidence).toBeCloseTo(0.95 ** goods);
 });
 
-test("the rarer it shows, the more runs it takes to call a commit good", () => {
+test("a rarer violation needs more runs before a commit counts as good", () => {
   expect(repeatsFor(0.3)).toEqual({ repeats: 9, missed: 0.7 ** 9 });
   expect(repeatsFor(1)).toEqual({ repeats: 1, missed: 0 });
 });
 
-test("whatever cannot be built, the suspects hold the first bad commit and no other that was tested", async () => {
+test("with any commits skipped, the result contains the first bad commit and no other tested one", async () => {
   const cases = fc.record({
     count: fc.integer({ min: 2, max: 40 }),
     place: fc.double({ min: 0, max: 1, noNaN: true }),

@@ -1,21 +1,21 @@
 import { runsToBelieve } from "../core/statistics.ts";
 
-/** What the runs at one commit say; `skip`: it could not be built or run. */
+/** The result of testing one commit. `skip` means that it could not be built or run. */
 export type StepOutcome = "bad" | "good" | "skip";
 
 export interface BisectResult {
-  /** From the last one that is good to the first one that is bad, both included; more than two where commits were skipped. */
+  /** From the last good commit to the first bad one, inclusive. More than two if commits were skipped. */
   readonly suspects: readonly string[];
   readonly steps: readonly { readonly commit: string; readonly outcome: StepOutcome }[];
-  /** That the first bad commit is among the suspects: every good step might only have been lucky. */
+  /** Probability that the first bad commit is in `suspects`. Any good step may have missed the violation. */
   readonly confidence: number;
 }
 
 /**
- * Finds where something became bad, by halves.
+ * Finds the first bad commit by binary search.
  *
- * @param commits oldest first; the first one is good and the last one bad, and neither is tested.
- * @param missed how likely a bad commit is taken for a good one, from 0 to 1.
+ * @param commits Oldest first. The first is assumed good and the last bad; neither is tested.
+ * @param missed The probability, from 0 to 1, that a bad commit tests as good.
  */
 export async function bisect(
   commits: readonly string[],
@@ -40,13 +40,13 @@ export async function bisect(
   return { suspects: commits.slice(good, bad + 1), steps, confidence: (1 - missed) ** goods };
 }
 
-/** How often a commit is run until it counts as good, and how likely it is bad all the same. */
+/** Returns how many runs must pass for a commit to count as good, and the chance that a bad commit passes them. */
 export function repeatsFor(hitRate: number): { readonly repeats: number; readonly missed: number } {
   const repeats = runsToBelieve(hitRate);
   return { repeats, missed: (1 - hitRate) ** repeats };
 }
 
-/** Null: everything between is known or skipped. */
+/** Returns the untested commit closest to the middle, or null if none is left. */
 function nearMiddle(good: number, bad: number, skipped: ReadonlySet<number>): number | null {
   const middle = (good + bad) / 2;
   let best: number | null = null;

@@ -1,33 +1,33 @@
 import type { Cell } from "./cells.ts";
 
-/** The arguments of `faultline` that run a cell: what the child process gets, and what people may type. */
-export function cellCommand(cell: Cell, seed: number): readonly string[] {
-  const { bug, driver, nemesis, settings, system, workload } = cell;
+/** Returns the `faultline` arguments that run a job, for the child process or for a user to copy. */
+export function cellCommand(job: Cell, seed: number): readonly string[] {
+  const { bug, driver, nemesis, settings, system, workload } = job;
   return [
     "run",
     system,
     "--on",
     driver,
     "--node-count",
-    String(cell.nodeCount),
+    String(job.nodeCount),
     ...(workload === null ? [] : ["--workload", workload]),
     ...(nemesis === null ? [] : ["--nemesis", nemesis]),
     ...(bug === null ? [] : ["--bug", bug]),
     ...Object.entries(settings).flatMap(([name, value]) => ["--set", `${name}=${value}`]),
-    ...(cell.availability === undefined ? [] : ["--availability", String(cell.availability)]),
-    ...Object.entries(cell.thresholds).flatMap((pair) => ["--threshold", pair.join("=")]),
+    ...(job.availability === undefined ? [] : ["--availability", String(job.availability)]),
+    ...Object.entries(job.thresholds).flatMap((pair) => ["--threshold", pair.join("=")]),
     "--time-limit",
-    String(cell.timeLimit),
+    String(job.timeLimit),
     "--rate",
-    String(cell.rate),
+    String(job.rate),
     "--nemesis-interval",
-    String(cell.nemesisInterval),
+    String(job.nemesisInterval),
     "--concurrency",
-    cell.concurrency,
+    job.concurrency,
     "--key-count",
-    String(cell.keyCount),
+    String(job.keyCount),
     "--test-count",
-    String(cell.testCount),
+    String(job.testCount),
     "--seed",
     String(seed),
   ];

@@ -1,21 +1,21 @@
 import { z } from "zod";
 
-/** How a cell of a night ended. `infrastructure`: neither the system nor the suite is to blame. */
+/** How a job ended. `infrastructure` is a failure of the environment, not of the system or the suite. */
 export const OUTCOMES = ["violation", "unknown", "infrastructure", "not-run", "passed"] as const;
 export type Outcome = (typeof OUTCOMES)[number];
 
-/** Why a night ran a cell. */
+/** Why a job was scheduled. */
 export const REASONS_TO_RUN = ["canary", "failing", "regression", "stalest", "fill"] as const;
 export type ReasonToRun = (typeof REASONS_TO_RUN)[number];
 
 export const cellResultSchema = z
   .object({
-    /** What the run showed, before anybody asks what it should have shown. */
+    /** The raw outcome, before it is compared with the job's expected outcome. */
     outcome: z.enum(["violation", "unknown", "infrastructure", "passed"]),
     reason: z.string(),
-    /** Of what is unknown: nothing is in doubt but that its faults bit, and that clients were served under each. */
+    /** Set if the outcome is unknown only because a fault had no effect or no operation succeeded during it. */
     isTooThin: z.literal(true).exactOptional(),
-    /** Of a violation: the seed that shows it, which is not the first one when a cell has several runs. */
+    /** For a violation, the seed of the failing run, which need not be the job's first seed. */
     seed: z.number().int().nonnegative(),
     violation: z
       .object({ checker: z.string(), anomaly: z.string(), shape: z.string(), workload: z.string() })
@@ -24,27 +24,27 @@ export const cellResultSchema = z
     ops: z.object({ invoked: z.number(), ok: z.number(), info: z.number() }),
     faultsVerified: z.number().int().nonnegative(),
     durationMs: z.number().nonnegative(),
-    /** Of the last run, relative to the folder of the suite; null when there is none. */
+    /** The folder of the last run, relative to the suite folder. Null if there is none. */
     folder: z.string().nullable(),
     reproduce: z.string(),
   })
   .readonly();
 
-/** What came of running a cell once: small, without histories and reports, which lie in its folder. */
+/** The summary of one attempt at a job. Histories and reports stay in the run folder. */
 export type CellResult = z.infer<typeof cellResultSchema>;
 
-/** What a runner of cells is given: all of it data, so that it may travel to another machine. */
+/** One attempt at a job. It is plain data, so it can be sent to another machine. */
 export interface CellJob {
   readonly suite: string;
   readonly night: string;
   readonly cell: string;
   readonly args: readonly string[];
   readonly seed: number;
-  /** Counts from 1; an attempt is run once, and a result of another attempt is not one of this. */
+  /** Starts at 1. Each attempt runs once and has its own result. */
   readonly attempt: number;
-  /** A run that goes on for longer has hung. */
+  /** A job that takes longer than this is considered hung. */
   readonly limitMs: number;
 }
 
-/** Runs a cell, wherever. Rejects only when it was aborted: all trouble is a result. */
+/** Runs a job locally or remotely. Rejects only when aborted: every other failure is returned as a result. */
 export type CellRunner = (job: CellJob, abort: AbortSignal) => Promise<CellResult>;

@@ -2,9 +2,9 @@ import { isDeepStrictEqual } from "node:util";
 import { UsageError } from "../core/errors.ts";
 import type { CellMatch, Suite } from "./config.ts";
 
-/** One thing to run, whatever its seed: system x topology x workload x nemesis. */
+/** A job: one combination of system, topology, workload and faults, independent of the seed. */
 export interface Cell {
-  /** All of it in one line, the same in every night: `raft-kv/register/partition/local/5n`. */
+  /** Stable across suite runs, for example `raft-kv/register/partition/local/5n`. */
   readonly id: string;
   readonly system: string;
   readonly settings: Readonly<Record<string, string>>;
@@ -12,9 +12,9 @@ export interface Cell {
   readonly nemesis: string | null;
   readonly driver: "sim" | "local" | "docker";
   readonly nodeCount: number;
-  /** It has to be found. */
+  /** The planted bug that the job must find. */
   readonly bug: string | null;
-  /** Whether nothing of a night is believed where this does not show what it is meant to. */
+  /** If a canary does not find its expected violation, the whole suite run is inconclusive. */
   readonly isCanary: boolean;
   readonly timeLimit: number;
   readonly nemesisInterval: number;
@@ -25,13 +25,13 @@ export interface Cell {
   readonly thresholds: Readonly<Record<string, string>>;
   readonly testCount: number;
   readonly weight: number;
-  /** The violation that it is meant to show; null: none. */
+  /** The violation that the job is expected to find, or null. */
   readonly expected: { readonly anomaly: string | null; readonly why: string } | null;
 }
 
-/** What a suite does not say of built-in systems. */
+/** Information about built-in systems that a suite's configuration does not repeat. */
 export interface Catalogue {
-  /** Where a planted bug shows, for canaries that do not say; null: nobody knows. */
+  /** Returns the settings and workload that expose a planted bug, or null if unknown. Canaries default to them. */
   readonly whereItShows: (
     system: string,
     bug: string,
@@ -39,7 +39,7 @@ export interface Catalogue {
   readonly configurationsOf: (system: string) => readonly KnownConfiguration[];
 }
 
-/** A configuration of a built-in system, with what is usual for its runs; `shows`: what is known to go wrong. */
+/** A configuration of a built-in system, with its run defaults. `shows` names its known anomaly. */
 export interface KnownConfiguration
   extends Pick<Cell, "settings" | "workload" | "nemesis" | "nodeCount">,
     Partial<Pick<Cell, "concurrency" | "nemesisInterval" | "timeLimit">> {
@@ -47,30 +47,32 @@ export interface KnownConfiguration
   readonly theory: string;
 }
 
-const NOTHING_KNOWN: Catalogue = { whereItShows: () => null, configurationsOf: () => [] };
+const EMPTY_CATALOG: Catalogue = { whereItShows: () => null, configurationsOf: () => [] };
 
 /**
- * All cells of a suite: its canaries, and the product of its axes without what is excluded.
+ * Returns all jobs of a suite: its canaries, its known configurations, and the product of its axes minus exclusions.
  *
- * @throws UsageError when nothing is left, and for a canary that is there twice.
+ * @throws UsageError if no job is left or a job appears twice.
  */
-export function cellsOf(suite: Suite, catalogue = NOTHING_KNOWN): readonly Cell[] {
-  const cells = [
-    ...canariesOf(suite, catalogue),
-    ...configurationsOf(suite, catalogue),
+export function cellsOf(suite: Suite, catalog = EMPTY_CATALOG): readonly Cell[] {
+  const jobs = [
+    ...canariesOf(suite, catalog),
+    ...configurationsOf(suite, catalog),
     ...productOf(suite),
   ];
-  if (cells.length === 0)
-    throw new UsageError("The suite has no cell: everything is excluded, and it has no canary.");
+  if (jobs.length === 0)
+    throw new UsageError(
+      "The suite has no jobs: every combination is excluded, and there are no canaries.",
+    );
   const seen = new Set<string>();
-  for (const { id } of cells) {
-    if (seen.has(id)) throw new UsageError(`The suite has the cell ${id} twice.`);
+  for (const { id } of jobs) {
+    if (seen.has(id)) throw new UsageError(`The suite contains the job ${id} twice.`);
     seen.add(id);
   }
-  return cells;
+  return jobs;
 }
 
-/** What is compared between cells of one suite to find those that a rule is for. */
+/** The fields of a job that `match` rules are compared with. */
 type Coordinates = Pick<
   Cell,
   "system" | "settings" | "workload" | "nemesis" | "driver" | "nodeCount" | "bug"
@@ -88,13 +90,13 @@ function canariesOf({ canaries, run }: Suite, { whereItShows }: Catalogue): read
   });
 }
 
-/** What is known may take a few runs to show. */
-const RUNS_OF_A_CANARY = 3;
+/** A known anomaly can take a few runs to appear. */
+const RUNS_PER_CANARY = 3;
 
-function configurationsOf(suite: Suite, catalogue: Catalogue): readonly Cell[] {
+function configurationsOf(suite: Suite, catalog: Catalogue): readonly Cell[] {
   const { axes, exclude, run } = suite;
   return suite.configurationsOf.flatMap((system) =>
-    catalogue.configurationsOf(system).flatMap(({ shows, theory, ...usual }) =>
+    catalog.configurationsOf(system).flatMap(({ shows, theory, ...usual }) =>
       axes.driver.flatMap((driver) => {
         const { nemesis, nodeCount, settings, workload } = usual;
         const coordinates = { system, settings, workload, nemesis, driver, nodeCount, bug: null };
@@ -106,7 +108,7 @@ function configurationsOf(suite: Suite, catalogue: Catalogue): readonly Cell[] {
           ...coordinates,
           id: idOf(coordinates),
           isCanary,
-          testCount: isCanary ? RUNS_OF_A_CANARY : run.testCount,
+          testCount: isCanary ? RUNS_PER_CANARY : run.testCount,
           weight: 1,
           expected: isCanary ? { anomaly: null, why: `${shows}: ${theory}` } : null,
         };

@@ -8,7 +8,7 @@ const name = z.string().min(1);
 const seconds = z.number().positive().max(MOST.timeLimitS);
 const settings = z.record(z.string(), z.coerce.string());
 
-/** A system as one value of an axis: its name alone, or with what is set of it. */
+/** A value of the `system` axis: a name, or a name with settings. */
 const systemSchema = z.union([
   name.transform((system) => ({ name: system, settings: {} as Record<string, string> })),
   z.strictObject({ name, settings: settings.default({}) }),
@@ -16,7 +16,7 @@ const systemSchema = z.union([
 
 const driverSchema = z.enum(["sim", "local", "docker"]);
 
-/** Which cells: those that agree in all that is named. */
+/** Selects the jobs that match every given field. */
 const matchSchema = z.strictObject({
   system: name.optional(),
   settings: settings.optional(),
@@ -27,31 +27,31 @@ const matchSchema = z.strictObject({
 });
 export type CellMatch = z.infer<typeof matchSchema>;
 
-/** Flags of `faultline run` that hold for all cells of a suite. */
+/** Flags of `faultline run` that apply to all jobs of a suite. */
 const runSchema = z.strictObject({
   timeLimit: seconds.default(20),
   nemesisInterval: seconds.default(5),
   rate: z.number().nonnegative().default(200),
   concurrency: z.string().default("2n"),
   keyCount: z.number().int().positive().default(5),
-  /** The share of operations that must succeed, 0 to 1. */
+  /** The fraction of operations that must succeed, from 0 to 1. */
   availability: z.number().min(0).max(1).optional(),
-  /** What may take so long and no longer: `{ "latency-p99": "50ms" }`. */
+  /** Upper limits on durations, such as `{ "latency-p99": "50ms" }`. */
   thresholds: z
     .partialRecord(
       z.enum(THRESHOLD_NAMES),
       z.string().refine((text) => durationMs(text) !== null, "expected a time such as 50ms or 2s"),
     )
     .default({}),
-  /** Runs of one cell, with seeds one after the other; it ends at a violation. */
+  /** Number of runs per job, with consecutive seeds. The job stops at the first violation. */
   testCount: z.number().int().positive().default(1),
 });
 
-/** A planted bug that has to be found before anything else of the night is believed. */
+/** A canary is a planted bug that must be found. Otherwise the suite run is inconclusive. */
 const canarySchema = z.strictObject({
   system: name,
   bug: name,
-  /** Left out, as the workload: where the system says that the bug shows. */
+  /** `settings` and `workload` default to those that the system lists for the bug. */
   settings: settings.optional(),
   workload: name.optional(),
   nemesis: name.optional(),
@@ -61,29 +61,29 @@ const canarySchema = z.strictObject({
   testCount: z.number().int().positive().default(20),
 });
 
-/** What a cell is meant to show: a promise that its configuration does not make is to be seen broken. */
+/** Declares that the matching jobs must find a violation, because their configuration lacks a guarantee. */
 const expectationSchema = z.strictObject({
   match: matchSchema,
   outcome: z.literal("violation"),
-  /** Any, when left out. */
+  /** Default: any anomaly. */
   anomaly: name.optional(),
   why: z.string().min(1),
 });
 
-/** One known violation that does not fail the night until a day: by fingerprint, never by cell. */
+/** Keeps a known violation from failing the suite run until a date. Matches a fingerprint, never a job. */
 const quarantineSchema = z.strictObject({
   fingerprint: z.string().regex(/^[0-9a-f]{12}$/, "expected the 12 hex digits of a fingerprint"),
   owner: z.string().min(1),
   link: z.url(),
-  /** The last day on which it counts. */
+  /** The last day on which the entry applies. */
   until: z.iso.date(),
 });
 export type Quarantine = z.infer<typeof quarantineSchema>;
 
 const suiteSchema = z.strictObject({
-  /** Seconds of work, on the clock of the wall. */
+  /** The time budget, in wall-clock seconds. */
   budget: seconds,
-  /** Cells side by side on one machine. */
+  /** Number of jobs to run in parallel on one machine. */
   jobs: z.number().int().positive().max(MOST.jobs).optional(),
   axes: z.strictObject({
     system: z.array(systemSchema).min(1),
@@ -92,7 +92,7 @@ const suiteSchema = z.strictObject({
     driver: z.array(driverSchema).min(1),
     nodeCount: z.array(z.number().int().positive()).min(1).default([5]),
   }),
-  /** Built-in systems whose configurations are cells as well, on each driver; what is known to go wrong in one is a canary. */
+  /** Adds these built-in systems' configurations as jobs, on each driver. Known anomalies become canaries. */
   configurationsOf: z.array(name).default([]),
   exclude: z.array(matchSchema).default([]),
   weights: z
@@ -101,7 +101,7 @@ const suiteSchema = z.strictObject({
   expectations: z.array(expectationSchema).default([]),
   canaries: z.array(canarySchema).default([]),
   run: runSchema.prefault({}),
-  /** How often a violation is run again, to measure how often it shows. */
+  /** Number of reruns after a violation, to measure how often it reproduces. */
   remeasure: z.number().int().nonnegative().default(3),
   quarantine: z.array(quarantineSchema).default([]),
 });
@@ -113,25 +113,25 @@ export const configSchema = z.strictObject({
   suites: z.record(shortName, suiteSchema).default({}),
 });
 
-/** faultline.config.ts as it is written. */
+/** The content of faultline.config.ts, as the user writes it. */
 export type Config = z.input<typeof configSchema>;
-/** The same with all defaults. */
+/** The configuration with all defaults applied. */
 export type ResolvedConfig = z.infer<typeof configSchema>;
 
-/** Types for an editor; values are checked when the file is loaded. */
+/** Provides types for your editor. The values are validated when the file is loaded. */
 export function defineConfig(config: Config): Config {
   return config;
 }
 
-/** @throws UsageError naming file, path and value of all that is wrong. */
+/** @throws UsageError naming the file, and the path and value of each invalid entry. */
 export function parseConfig(document: unknown, file: string): ResolvedConfig {
   const parsed = configSchema.safeParse(document);
   if (parsed.success) return parsed.data;
   const problems = parsed.error.issues.map(
     ({ path, message }) => `  ${path.join(".") || "(all)"} ${valueAt(document, path)}: ${message}`,
   );
-  throw new UsageError(`${file} is not a configuration:\n${problems.join("\n")}`, {
-    hint: "docs/nightly.md shows a whole one, docs/test-your-own-service.md one with a system of your own.",
+  throw new UsageError(`${file} is not a valid configuration:\n${problems.join("\n")}`, {
+    hint: "See docs/nightly.md for a complete example, and docs/test-your-own-service.md for defining your own system.",
   });
 }
 

@@ -3,19 +3,19 @@ import { median } from "../core/statistics.ts";
 import type { Cell } from "./cells.ts";
 import type { LedgerLine } from "./ledger.ts";
 
-/** Nights from which estimates are taken. */
+/** Number of recent results that an estimate is based on. */
 const LAST_RUNS = 7;
 
-/** How long a cell will take: the median of its last runs, or what its flags say. */
-export function estimateMs(cell: Cell, ledger: readonly LedgerLine[]): number {
-  const last = ledger
-    .filter((line) => line.cell === cell.id && line.outcome !== "not-run")
+/** Estimates a job's duration: the median of its recent results, or a guess from its flags. */
+export function estimateMs(job: Cell, log: readonly LedgerLine[]): number {
+  const last = log
+    .filter((line) => line.cell === job.id && line.outcome !== "not-run")
     .slice(-LAST_RUNS)
     .map(({ result }) => result.durationMs);
-  return median(last) ?? firstGuessMs(cell);
+  return median(last) ?? firstGuessMs(job);
 }
 
-/** A canary is found in about every second run, all others go on to the last one. */
+/** A canary finds its bug in about two runs. Other jobs use all their runs. */
 function firstGuessMs({ driver, isCanary, testCount, timeLimit }: Cell): number {
   const runs = isCanary ? Math.min(2, testCount) : testCount;
   switch (driver) {

@@ -18,7 +18,7 @@ const AXES = {
 const newFolder = (): SuiteFolder =>
   new SuiteFolder(mkdtempSync(join(tmpdir(), "faultline-expectations-")), "nightly");
 
-describe("a promise that a configuration does not make has to be seen broken", () => {
+describe("an expected violation", () => {
   const EXPECTED = "quorum-kv/register/partition/sim/5n";
   const expecting = (anomaly?: string): Config => ({
     suites: {
@@ -45,7 +45,7 @@ describe("a promise that a configuration does not make has to be seen broken", (
     return { ...night, line };
   };
 
-  test("then the night is green, and it is run once", async () => {
+  test("passes the suite run when found, without reruns", async () => {
     const { code, jobs, judged, line } = await nightOf(expecting(), (job) =>
       violating(job, "stale-read"),
     );
@@ -55,25 +55,25 @@ describe("a promise that a configuration does not make has to be seen broken", (
     expect(jobs).toHaveLength(2);
   });
 
-  test("not seen, it makes the night unknown", async () => {
+  test("makes the suite run unknown when not found", async () => {
     const { code, judged, line } = await nightOf(expecting(), passing);
     expect([code, judged.objections.length]).toEqual([2, 1]);
     expect(line).toMatchObject({
       outcome: "unknown",
-      reason: "what had to show did not: R=W=1",
+      reason: "the expected violation was not found: R=W=1",
     });
   });
 
-  test("broken in another way than was foreseen, it is a violation", async () => {
+  test("counts as a violation when the anomaly is a different one", async () => {
     const { code, line } = await nightOf(expecting("stale-read"), (job) =>
       violating(job, "lost-update"),
     );
     expect([code, line?.outcome]).toEqual([1, "violation"]);
-    expect(line?.reason).toBe("expected was stale-read: lost-update on key 1");
+    expect(line?.reason).toBe("expected stale-read, but found: lost-update on key 1");
   });
 });
 
-test("all configurations of a system are run, first those in which something is known to go wrong", async () => {
+test("runs all configurations of a system, starting with those that have a known anomaly", async () => {
   const usual = { settings: {}, nemesis: null, nodeCount: 3, theory: "why" };
   const catalogue = {
     whereItShows: () => null,
@@ -96,16 +96,16 @@ test("all configurations of a system are run, first those in which something is 
   expect(jobs[0]?.args.join(" ")).toContain("--time-limit 45");
   expect(jobs.map(({ cell }) => cell)).toContain("redis/redis-1/default/sim/3n");
   expect((await play(passing)).judged.objections).toMatchObject([
-    { exitCode: 2, cell: known, message: expect.stringContaining("nothing of this night") },
+    { exitCode: 2, cell: known, message: expect.stringContaining("a canary failed") },
   ]);
 });
 
-test("of cells that are drawn, those with more weight come sooner, as much as it says", async () => {
+test("samples jobs in proportion to their weight", async () => {
   const nodeCounts = [1, 2, 3, 4, 5, 6, 7, 8, 9];
   const config: Config = {
     suites: {
       nightly: {
-        // Time for the cell that its pair of workload and faults has a right to, and two more.
+        // The budget covers the stalest job of the workload and fault pair, and two more.
         budget: 30,
         axes: { ...AXES, system: ["raft-kv"], nodeCount: nodeCounts },
         weights: [{ match: { nodeCount: 9 }, weight: 20 }],

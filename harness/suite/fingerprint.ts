@@ -2,12 +2,12 @@ import { createHash } from "node:crypto";
 import type { CellResult } from "./cell-result.ts";
 import type { Cell } from "./cells.ts";
 
-/** Hex digits: a million fingerprints meet by chance once in 500 suites. */
+/** Hex digits. Among a million fingerprints, the chance of a collision is about 1 in 500. */
 const DIGITS = 12;
 
 /**
- * What a violation is called over the nights: from system, settings, workload, checker, anomaly with its shape, and faults; never
- * from values, times, seeds, nodes or the driver. Two violations with the same one have, most likely, one cause.
+ * Identifies a violation across suite runs by system, settings, workload, checker, anomaly, cycle shape and faults.
+ * Values, times, seeds, nodes and the driver are ignored. Equal fingerprints most likely have the same cause.
  */
 export function violationFingerprint(
   { nemesis, settings, system }: Pick<Cell, "system" | "settings" | "nemesis">,

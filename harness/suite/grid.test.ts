@@ -20,21 +20,21 @@ const NIGHT = [
   cell("lock", "membership", null),
 ];
 
-test("tutorial: a row for each workload, a column for each kind of faults", () => {
+test("tutorial: one row per workload and one column per fault set", () => {
   expect(renderGridText(gridOf(NIGHT))).toBe(
     [
-      "        kill,pause        membership",
-      "  set   held (812)        BROKEN",
-      "  lock  broken, as known  no time left",
+      "        kill,pause       membership",
+      "  set   passed (812)     VIOLATION",
+      "  lock  known violation  not run",
     ].join("\n"),
   );
 });
 
-test("no cell is left open: what the suite excludes is told, too", () => {
-  expect(gridOf(NIGHT.slice(0, 3)).rows[1].cells).toEqual(["broken, as known", "-"]);
+test("shows a dash for combinations that the suite excludes", () => {
+  expect(gridOf(NIGHT.slice(0, 3)).rows[1].cells).toEqual(["known violation", "-"]);
 });
 
-test("one workload, or faults of one kind, make no table; canaries stand beside it", () => {
+test("there is no table for a single workload or fault set, and canaries are omitted", () => {
   expect(gridOf(NIGHT.slice(0, 2))).toBeNull();
   const canary = cell("queue", "all", held);
   canary.task.cell.bug = "stale-read";

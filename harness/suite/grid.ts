@@ -1,51 +1,51 @@
 import type { NightCell } from "./judge-night.ts";
 
-/** What became of each pair of workload and faults. */
+/** The outcome of each combination of workload and faults. */
 export interface Grid {
-  /** Faults, as the suite names them. */
+  /** The values of the suite's `nemesis` axis. */
   readonly columns: readonly string[];
   readonly rows: readonly {
-    /** The workload; with all that cells are told apart by, where that is more. */
+    /** The workload, or the job ID without its faults if the workload alone is ambiguous. */
     readonly name: string;
     readonly cells: readonly string[];
   }[];
 }
 
-/** Null: the night tries no two workloads under two kinds of faults. Canaries and known seeds stand beside it. */
-export function gridOf(cells: readonly NightCell[]): Grid | null {
-  const planned = cells.filter(({ task }) => task.id === task.cell.id && task.cell.bug === null);
+/** Returns null unless there are at least two workloads and two fault sets. Omits planted bugs and rerun seeds. */
+export function gridOf(jobs: readonly NightCell[]): Grid | null {
+  const planned = jobs.filter(({ task }) => task.id === task.cell.id && task.cell.bug === null);
   const columns = unique(planned.map(({ task }) => task.cell.nemesis ?? "default"));
   const workloads = unique(planned.map(({ task }) => task.cell.workload));
   if (columns.length < 2 || workloads.length < 2) return null;
   const names = unique(planned.map(rowOf));
   const isByWorkload = names.length === workloads.length;
   const rows = names.map((name) => {
-    const own = planned.filter((cell) => rowOf(cell) === name);
+    const own = planned.filter((job) => rowOf(job) === name);
     const workload = own[0]?.task.cell.workload ?? "default";
-    const cellUnder = (column: string) =>
+    const jobUnder = (column: string) =>
       own.find(({ task }) => (task.cell.nemesis ?? "default") === column);
     return {
       name: isByWorkload ? workload : name,
-      cells: columns.map((column) => textOf(cellUnder(column))),
+      cells: columns.map((column) => textOf(jobUnder(column))),
     };
   });
   return { columns, rows };
 }
 
-/** Its name without the faults. */
+/** Returns the job's ID without the faults. */
 function rowOf({ task: { cell } }: NightCell): string {
   return cell.id.replace(`/${(cell.nemesis ?? "default").replaceAll(",", "+")}/`, "/");
 }
 
-function textOf(cell: NightCell | undefined): string {
-  // Most of a night with servers: words there would hide the rest.
-  if (cell === undefined) return "-";
-  const { line, standing } = cell;
-  if (line === null) return "no time left";
+function textOf(job: NightCell | undefined): string {
+  // Most combinations do not exist in a suite with servers, so a dash keeps the table readable.
+  if (job === undefined) return "-";
+  const { line, standing } = job;
+  if (line === null) return "not run";
   const { outcome, isExpected, result } = line;
-  if (outcome === "passed") return isExpected ? "broken, as known" : `held (${result.ops.ok})`;
-  if (outcome === "violation") return standing === "quarantined" ? "in quarantine" : "BROKEN";
-  return outcome === "infrastructure" ? "trouble" : "unknown";
+  if (outcome === "passed") return isExpected ? "known violation" : `passed (${result.ops.ok})`;
+  if (outcome === "violation") return standing === "quarantined" ? "quarantined" : "VIOLATION";
+  return outcome === "infrastructure" ? "error" : "unknown";
 }
 
 function unique<T>(values: readonly T[]): readonly T[] {

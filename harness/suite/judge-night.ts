@@ -4,20 +4,20 @@ import { compareNights, dayOf } from "./nights.ts";
 import type { Task } from "./order.ts";
 import { type TrackRecord, trackRecords } from "./track-record.ts";
 
-/** A task of a night with what came of it; null: it was not run. */
+/** A task with its result. `line` is null if the task was not run. */
 export interface NightCell {
   readonly task: NightTask;
   readonly line: LedgerLine | null;
-  /** Of a violation: how it counts. */
+  /** The status of the violation, if there is one. */
   readonly standing: Standing | null;
 }
 
-/** As much of a task as outlives the night. */
+/** The fields of a task that are needed to evaluate a suite run. */
 export type NightTask = Pick<Task, "id" | "why" | "seed" | "estimateMs"> & {
   readonly cell: Pick<Task["cell"], "id" | "system" | "workload" | "nemesis" | "driver" | "bug">;
 };
 
-/** `new`: not seen in any night before. `quarantined`: shown, and does not fail the night. */
+/** `new`: not seen in an earlier suite run. `quarantined`: reported, but does not fail the suite run. */
 export type Standing = "new" | "known" | "quarantined" | "quarantine-expired";
 
 export interface NightJudgement {
@@ -35,7 +35,7 @@ export interface NightJudgement {
     readonly passed: number;
   };
   readonly canaries: { readonly planned: number; readonly found: number };
-  /** Everything that keeps the night from being green, the worst first. */
+  /** The reasons why the suite run did not pass, most severe first. */
   readonly objections: readonly Objection[];
 }
 
@@ -49,41 +49,41 @@ export interface NightFacts {
   readonly suite: string;
   readonly night: string;
   readonly tasks: readonly NightTask[];
-  /** All nights, this one among them; later ones are left out of account. */
+  /** The results of all suite runs, including this one. Later suite runs are ignored. */
   readonly ledger: readonly LedgerLine[];
   readonly quarantine: readonly Quarantine[];
-  /** What else is wrong with the night: shards that are missing. */
+  /** Other problems with the suite run, such as missing shards. */
   readonly problems?: readonly string[];
 }
 
 /**
- * What a night says. A violation fails it (1) unless its fingerprint is in quarantine and the day has not come; then trouble of
- * the infrastructure (255); then what nobody knows (2), which the whole night is when a canary was not found, and when a
- * quarantine has run out.
+ * Evaluates a suite run. From most to least severe: a violation that is not under an active quarantine (exit code 1),
+ * an infrastructure error (255), and an inconclusive result (2). A missed canary or an expired quarantine makes the
+ * whole suite run inconclusive.
  */
 export function judgeNight(facts: NightFacts): NightJudgement {
   const { night, suite, tasks } = facts;
-  const ledger = facts.ledger.filter((line) => compareNights(line.night, night) <= 0);
-  const records = trackRecords(ledger);
+  const log = facts.ledger.filter((line) => compareNights(line.night, night) <= 0);
+  const records = trackRecords(log);
   const quarantine = facts.quarantine.map((entry) => ({
     ...entry,
     isExpired: dayOf(night) > entry.until,
   }));
   const lines = new Map(
-    ledger.filter((line) => line.night === night).map((line) => [line.task, line]),
+    log.filter((line) => line.night === night).map((line) => [line.task, line]),
   );
-  const cells = tasks.map((task) => {
+  const jobs = tasks.map((task) => {
     const line = lines.get(task.id) ?? null;
-    return { task, line, standing: standingOf(line, records, quarantine) };
+    return { task, line, standing: statusOf(line, records, quarantine) };
   });
-  const canaries = cells.filter(({ task }) => task.why === "canary");
+  const canaries = jobs.filter(({ task }) => task.why === "canary");
   const of = (outcome: LedgerLine["outcome"]) =>
-    cells.filter(({ line }) => line?.outcome === outcome).length;
-  const quarantined = cells.filter(({ standing }) => standing === "quarantined").length;
+    jobs.filter(({ line }) => line?.outcome === outcome).length;
+  const quarantined = jobs.filter(({ standing }) => standing === "quarantined").length;
   return {
     suite,
     night,
-    cells,
+    cells: jobs,
     records,
     quarantine,
     counts: {
@@ -91,18 +91,18 @@ export function judgeNight(facts: NightFacts): NightJudgement {
       quarantined,
       unknown: of("unknown"),
       infrastructure: of("infrastructure"),
-      notRun: cells.filter(({ line }) => line === null).length,
+      notRun: jobs.filter(({ line }) => line === null).length,
       passed: of("passed"),
     },
     canaries: {
       planned: canaries.length,
       found: canaries.filter(({ line }) => line?.outcome === "passed").length,
     },
-    objections: objectionsTo(cells, quarantine, facts.problems ?? []),
+    objections: objectionsTo(jobs, quarantine, facts.problems ?? []),
   };
 }
 
-function standingOf(
+function statusOf(
   line: LedgerLine | null,
   records: readonly TrackRecord[],
   quarantine: NightJudgement["quarantine"],
@@ -115,16 +115,20 @@ function standingOf(
 }
 
 function objectionsTo(
-  cells: readonly NightCell[],
+  jobs: readonly NightCell[],
   quarantine: NightJudgement["quarantine"],
   problems: readonly string[],
 ): readonly Objection[] {
   const objections: Objection[] = [];
-  const object = (exitCode: Objection["exitCode"], message: string, cell: string | null) =>
-    objections.push({ exitCode, message, cell });
-  for (const { line, standing, task } of cells) {
+  const object = (exitCode: Objection["exitCode"], message: string, job: string | null) =>
+    objections.push({ exitCode, message, cell: job });
+  for (const { line, standing, task } of jobs) {
     if (task.why === "canary" && line?.outcome !== "passed")
-      object(2, `nothing of this night is to be believed: ${line?.reason ?? NOT_RUN}`, task.id);
+      object(
+        2,
+        `a canary failed, so the suite run is inconclusive: ${line?.reason ?? NOT_RUN}`,
+        task.id,
+      );
     if (line === null || standing === "quarantined") continue;
     if (line.outcome === "violation") object(1, `${standing}: ${line.reason}`, task.id);
     if (line.outcome === "infrastructure") object(255, line.reason, task.id);
@@ -134,15 +138,15 @@ function objectionsTo(
     if (isExpired)
       object(
         2,
-        `the quarantine of ${fingerprint} (${owner}) ended on ${until}: mend or renew`,
+        `the quarantine of ${fingerprint} (${owner}) expired on ${until}: fix the bug, or extend the quarantine`,
         null,
       );
   for (const problem of problems) object(255, problem, null);
-  const planned = cells.filter(({ task }) => task.why !== "canary");
+  const planned = jobs.filter(({ task }) => task.why !== "canary");
   if (planned.length > 0 && planned.every(({ line }) => line === null))
-    object(2, "no cell was run: there was no budget left for any", null);
+    object(2, "no job was run: none fit into the budget", null);
   const rank = ({ exitCode }: Objection): number => [1, 255, 2].indexOf(exitCode);
   return objections.toSorted((left, right) => rank(left) - rank(right));
 }
 
-const NOT_RUN = "the canary was not run, for it did not fit into the budget";
+const NOT_RUN = "the canary was not run because it did not fit into the budget";

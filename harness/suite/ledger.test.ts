@@ -39,7 +39,7 @@ const line = (task: string): LedgerLine => ({
   finishedAt: "2026-11-20T03:00:00Z",
 });
 
-test("what a crash tore is left out, and the next line begins anew", () => {
+test("ignores a line truncated by a crash, and appends on a new line", () => {
   const file = join(mkdtempSync(join(tmpdir(), "faultline-ledger-")), "ledger.jsonl");
   expect(readLedger(file)).toEqual([]);
   appendToLedger(file, line("a"));
@@ -50,7 +50,7 @@ test("what a crash tore is left out, and the next line begins anew", () => {
   expect(readFileSync(file, "utf8").split("\n")).toHaveLength(4);
 });
 
-test("anything else that is no line is told by its place", () => {
+test("reports any other malformed line with its line number", () => {
   const file = join(mkdtempSync(join(tmpdir(), "faultline-ledger-")), "ledger.jsonl");
   appendToLedger(file, line("a"));
   appendFileSync(file, `${JSON.stringify({ ...line("b"), outcome: "fine" })}\n`);

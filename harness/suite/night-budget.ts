@@ -2,18 +2,18 @@ import type { Clock } from "../core/clock.ts";
 import { NS_PER_MS } from "../core/ids.ts";
 import type { Task } from "./order.ts";
 
-/** What is under way when the budget ends may go on for this share of it, and no longer than this. */
+/** Running jobs can exceed the budget by this fraction of it, up to the maximum below. */
 const OVERTIME_SHARE = 0.1;
-const MOST_OVERTIME_MS = 60_000;
+const MAX_OVERTIME_MS = 60_000;
 
-/** The time that a night may take, on the clock of the wall. */
+/** The wall-clock time budget of a suite run. */
 export class NightBudget {
   readonly #clock: Clock;
   readonly #startedNs: number;
   readonly #budgetMs: number;
   readonly #spentBeforeMs: number;
 
-  /** `spentBeforeMs`: by earlier starts of the same night. */
+  /** `spentBeforeMs` is the time that the suite run used before it was resumed. */
   constructor(clock: Clock, budgetMs: number, spentBeforeMs: number) {
     this.#clock = clock;
     this.#startedNs = clock.now();
@@ -29,14 +29,14 @@ export class NightBudget {
     return this.elapsedMs() + durationMs <= this.#budgetMs;
   }
 
-  /** Whether to begin it. A canary gets what is left: one that was missed for long once would not be run any more. */
+  /** Whether to start a task. Canaries ignore their estimate, or one slow miss would exclude them for good. */
   fits({ estimateMs, why }: Task): boolean {
     return why === "canary" ? this.elapsedMs() < this.#budgetMs : this.hasRoomFor(estimateMs);
   }
 
-  /** How long something may go on from now. */
+  /** The time left for running jobs, including overtime. */
   leftMs(): number {
-    const overtimeMs = Math.min(MOST_OVERTIME_MS, OVERTIME_SHARE * this.#budgetMs);
+    const overtimeMs = Math.min(MAX_OVERTIME_MS, OVERTIME_SHARE * this.#budgetMs);
     return Math.max(0, this.#budgetMs + overtimeMs - this.elapsedMs());
   }
 }

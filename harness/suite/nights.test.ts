@@ -35,9 +35,9 @@ const night = (
 
 const isCanary = ({ args }: CellJob): boolean => args.includes("--bug");
 
-describe("fourteen nights, with a bug planted on night five and mended on night nine", () => {
+describe("fourteen suite runs, with a bug introduced in the fifth and fixed in the ninth", () => {
   const CELL = "raft-kv/register/partition/local/5n";
-  /** It shows in the first run of a seed, and in one of three runs after it. */
+  /** The bug appears in the first run of a seed, and in one of three reruns. */
   const script = (n: number) => (job: CellJob) => {
     if (isCanary(job)) return violating(job, "nonlinearizable");
     const isThere = n >= 5 && n < 9 && job.cell.split("#")[0] === CELL;
@@ -51,7 +51,7 @@ describe("fourteen nights, with a bug planted on night five and mended on night 
     for (let n = 1; n <= 14; n++) {
       nights.push(await night(folder, n, script(n), quarantine));
       const [record] = nights.at(-1)?.judged.records ?? [];
-      // On the sixth morning somebody takes it on, until the seventh.
+      // After the sixth suite run, the violation is quarantined until the seventh day.
       if (n === 6 && record)
         quarantine.push({
           fingerprint: record.fingerprint,
@@ -60,7 +60,7 @@ describe("fourteen nights, with a bug planted on night five and mended on night 
           link: "https://example.org/28",
         });
     }
-    // Red on 5 and 6; shielded on 7; expired on 8; mended since, and the entry wants to be removed.
+    // Fails on 5 and 6, is quarantined on 7, and expires on 8. After the fix, the expired entry remains.
     expect(nights.map(({ code }) => code)).toEqual([0, 0, 0, 0, 1, 1, 0, 1, 2, 2, 2, 2, 2, 2]);
     const standings = nights.map(
       ({ judged }) => judged.cells.find(({ line }) => line?.outcome === "violation")?.standing,
@@ -76,14 +76,14 @@ describe("fourteen nights, with a bug planted on night five and mended on night 
       firstSeen: { night: nightName(5), commit: "c0ffee5" },
       lastSeen: { night: nightName(8), commit: "c0ffee8" },
     });
-    // Each violation was seen once, and in one of three runs after that.
+    // Each violation appeared once, and then in one of three reruns.
     const violations = readLedger(folder.ledger).filter(({ outcome }) => outcome === "violation");
     expect(violations.every(({ hits, tries }) => hits === 2 && tries === 4)).toBe(true);
     expect(record?.hits).toBe(2 * violations.length);
     expect(record?.hitRate.low).toBeGreaterThan(0.1);
     expect(record?.hitRate.high).toBeLessThan(0.7);
 
-    // Seeds that fail come right after the canaries; once mended, they stay as regressions.
+    // Failing seeds run right after the canaries. After the fix, they remain as regression seeds.
     const why = (n: number) => nights[n - 1]?.judged.cells.map(({ task }) => task.why) ?? [];
     expect(why(6).slice(0, 2)).toEqual(["canary", "failing"]);
     expect(why(9).filter((each) => each === "failing")).toHaveLength(4);
@@ -93,13 +93,13 @@ describe("fourteen nights, with a bug planted on night five and mended on night 
     const page = readFileSync(join(folder.path, "index.html"), "utf8");
     const rows = page.split("<tr>").map((row) => row.replace(/<[^>]*>/g, ""));
     expect(rows.find((row) => row.startsWith(CELL))).toContain("✓✓✓✓qqqq✓✓✓✓✓✓");
-    expect(page).toContain(`${nightName(8)} (c0ffee8), quiet for 6 nights`);
-    expect(page).toContain("ada, ended 2026-11-07");
+    expect(page).toContain(`${nightName(8)} (c0ffee8), not seen for 6 suite runs`);
+    expect(page).toContain("ada, expired 2026-11-07");
     expect(renderNightJunit(nights[6]?.judged as NightJudgement)).toContain('type="quarantined"');
   });
 });
 
-test("a canary that is missed makes the night unknown; a violation still wins", async () => {
+test("a missed canary makes the suite run unknown, but a violation takes precedence", async () => {
   const folder = new SuiteFolder(mkdtempSync(join(tmpdir(), "faultline-canary-")), "nightly");
   const missed = await night(folder, 1, (job) => passing(job));
   expect(missed.code).toBe(2);
@@ -110,7 +110,7 @@ test("a canary that is missed makes the night unknown; a violation still wins", 
   expect(both.code).toBe(1);
 });
 
-test("trouble of the infrastructure is tried once more, a violation never", async () => {
+test("an infrastructure error is retried once, and a violation never", async () => {
   const folder = new SuiteFolder(mkdtempSync(join(tmpdir(), "faultline-infra-")), "nightly");
   const { code, judged, jobs } = await night(folder, 1, (job) => {
     if (isCanary(job)) return violating(job, "nonlinearizable");
@@ -124,14 +124,14 @@ test("trouble of the infrastructure is tried once more, a violation never", asyn
   const line = (part: string) => judged.cells.find(({ task }) => task.id.includes(part))?.line;
   expect(line("/set/kill/")).toMatchObject({ outcome: "infrastructure", attempts: 2 });
   expect(line("/set/pause/")).toMatchObject({ outcome: "passed", attempts: 2 });
-  // Three more runs did not show it: it stays a violation.
+  // It stays a violation although three reruns did not reproduce it.
   expect(line("/register/kill/")).toMatchObject({ outcome: "violation", hits: 1, tries: 4 });
   expect(jobs.filter(({ cell }) => cell.includes("/set/kill/"))).toHaveLength(2);
   expect(code).toBe(1);
   expect(judged.objections.map(({ exitCode }) => exitCode)).toEqual([1, 255]);
 });
 
-test("a run that was too thin is tried once more, and that is told; other doubts stand", async () => {
+test("a run with too little fault coverage is retried once, and other unknown runs are not", async () => {
   const folder = new SuiteFolder(mkdtempSync(join(tmpdir(), "faultline-thin-")), "nightly");
   const thin = { outcome: "unknown", isTooThin: true } as const;
   const { judged } = await night(folder, 1, (job) => {
@@ -146,38 +146,38 @@ test("a run that was too thin is tried once more, and that is told; other doubts
   expect(line("/set/kill/")).toMatchObject({ outcome: "unknown", attempts: 2 });
   expect(line("/set/pause/")).toMatchObject({ outcome: "passed", attempts: 2 });
   expect(line("/register/kill/")).toMatchObject({ outcome: "unknown", attempts: 1 });
-  expect(renderNightText(judged)).toContain("2 cells took a second attempt");
+  expect(renderNightText(judged)).toContain("2 jobs needed a second attempt");
 });
 
-test("what does not fit into the budget is told first, and a night without a cell proves nothing", async () => {
+test("reports jobs that did not fit into the budget first, and is unknown if no job ran", async () => {
   const folder = new SuiteFolder(mkdtempSync(join(tmpdir(), "faultline-budget-")), "nightly");
   const { judged, code } = await night(folder, 1, (job) =>
     isCanary(job) ? { ...violating(job, "nonlinearizable"), durationMs: 590_000 } : passing(job),
   );
   expect(judged.counts).toMatchObject({ passed: 1, notRun: 6 });
   expect(judged.canaries).toEqual({ planned: 1, found: 1 });
-  expect(renderNightJunit(judged)).toMatch(/<testcase [^>]*><skipped message="Only 0 of 6 cells/);
-  expect(renderNightText(judged)).toMatch(/^0 of 6 cells were run: UNKNOWN {2}nightly, night/);
+  expect(renderNightJunit(judged)).toMatch(/<testcase [^>]*><skipped message="Only 0 of 6 jobs/);
+  expect(renderNightText(judged)).toMatch(/^0 of 6 jobs were run: UNKNOWN {2}nightly, run/);
   expect(code).toBe(2);
-  // The next night begins with what was not run for longest.
+  // The next suite run starts with the least recently run job.
   const slow = (job: CellJob) =>
     isCanary(job) ? { ...violating(job, "nonlinearizable"), durationMs: 570_000 } : passing(job);
   const next = await night(folder, 2, slow);
   const third = await night(folder, 3, slow);
   expect(next.code).toBe(0);
-  expect(renderNightText(next.judged)).toMatch(/^1 of 6 cells was run: PASS/);
+  expect(renderNightText(next.judged)).toMatch(/^1 of 6 jobs was run: PASS/);
   const ran = ({ judged: { cells } }: Night) =>
     cells.filter(({ line, task }) => line && task.why !== "canary").map(({ task }) => task.id);
   expect(ran(next)).toHaveLength(1);
-  // The one that is known to be quick fits in behind it.
+  // The job that is known to be quick still fits after it.
   expect(ran(third)).toHaveLength(2);
   expect(ran(third)[0]).not.toEqual(ran(next)[0]);
   expect(ran(third)[1]).toEqual(ran(next)[0]);
 });
 
-test("a budget is kept: what goes on behind its end is broken off, canaries too", async () => {
+test("aborts jobs that overrun the budget, including canaries", async () => {
   const folder = new SuiteFolder(mkdtempSync(join(tmpdir(), "faultline-late-")), "nightly");
-  /** Everything hangs until it is ended. */
+  /** Every job hangs until it is stopped. */
   const hanging = (job: CellJob) =>
     passing(job, { outcome: "infrastructure", reason: "it hung", durationMs: job.limitMs });
   const missed = await night(folder, 1, (job) => hanging(job));

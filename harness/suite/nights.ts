@@ -1,31 +1,31 @@
 import { UsageError } from "../core/errors.ts";
 import { compareTexts } from "../core/text-order.ts";
 
-const NIGHT = /^(\d{4}-\d{2}-\d{2})(?:-(\d+))?$/;
+const RUN_NAME = /^(\d{4}-\d{2}-\d{2})(?:-(\d+))?$/;
 
-/** @throws UsageError unless it is a day, or a day with the number of one of its nights: `2026-11-20-2`. */
+/** @throws UsageError unless the name is a date with an optional sequence number, such as `2026-11-20-2`. */
 export function checkedNight(text: string): string {
-  if (NIGHT.test(text) && !Number.isNaN(Date.parse(dayOf(text)))) return text;
-  throw new UsageError(`'${text}' is no name of a night`, {
-    hint: "Nights are called after their day, and the number that they have on it: 2026-11-20, 2026-11-20-2.",
+  if (RUN_NAME.test(text) && !Number.isNaN(Date.parse(dayOf(text)))) return text;
+  throw new UsageError(`'${text}' is not a valid name for a suite run`, {
+    hint: "Use a date with an optional sequence number, such as 2026-11-20 or 2026-11-20-2.",
   });
 }
 
-/** `2026-11-20` of the night `2026-11-20-2`. */
-export function dayOf(night: string): string {
-  return night.slice(0, "2026-11-20".length);
+/** Returns the date part of a name: `2026-11-20` for `2026-11-20-2`. */
+export function dayOf(name: string): string {
+  return name.slice(0, "2026-11-20".length);
 }
 
-/** Earlier nights first. */
+/** Sorts suite run names chronologically. */
 export function compareNights(left: string, right: string): number {
   return compareTexts(dayOf(left), dayOf(right)) || numberOf(left) - numberOf(right);
 }
 
-/** The night after one of the same day. */
-export function nextNight(night: string): string {
-  return `${dayOf(night)}-${numberOf(night) + 1}`;
+/** Returns the name of the next suite run on the same day. */
+export function nextNight(name: string): string {
+  return `${dayOf(name)}-${numberOf(name) + 1}`;
 }
 
-function numberOf(night: string): number {
-  return Number(NIGHT.exec(night)?.[2] ?? 1);
+function numberOf(name: string): number {
+  return Number(RUN_NAME.exec(name)?.[2] ?? 1);
 }

@@ -4,9 +4,9 @@ import type { Cell } from "./cells.ts";
 import { estimateMs } from "./estimate.ts";
 import type { LedgerLine } from "./ledger.ts";
 
-/** One piece of a night's work. */
+/** A job with a seed: one unit of work in a suite run. */
 export interface Task {
-  /** Unique in the night, the same after a crash. */
+  /** Unique within the suite run, and unchanged when it resumes after a crash. */
   readonly id: string;
   readonly cell: Cell;
   readonly seed: number;
@@ -14,68 +14,68 @@ export interface Task {
   readonly estimateMs: number;
 }
 
-/** Of one fingerprint, so many failing seeds are run again: those that fail fastest. */
-const SEEDS_A_FINGERPRINT = 4;
-/** Of regressions so many come each night, the ones that were not run for longest. */
-const REGRESSIONS_A_NIGHT = 8;
+/** Maximum number of failing seeds to rerun per fingerprint. The fastest failures come first. */
+const SEEDS_PER_FINGERPRINT = 4;
+/** Maximum number of regression seeds per suite run. The least recently run come first. */
+const REGRESSIONS_PER_RUN = 8;
 const SEEDS = 2 ** 31;
 
 /**
- * What a night does, in this order: canaries; seeds that failed when they were last run; seeds that failed once and passed since; of
- * each pair of workload and nemesis the cell that was not run for longest, the stalest pair first; everything else, drawn
- * by weight. Depends on cells, ledger and night alone; what the night itself has added to the ledger changes nothing.
+ * Orders the tasks of a suite run: canaries; seeds that failed on their last run; seeds that failed earlier but now
+ * pass; the least recently run job of each workload and nemesis pair, stalest pair first; then all other jobs, sampled
+ * by weight. The order depends only on the arguments, and ignores this suite run's own results.
  */
 export function orderOf(
-  cells: readonly Cell[],
-  wholeLedger: readonly LedgerLine[],
-  night: string,
+  jobs: readonly Cell[],
+  fullLog: readonly LedgerLine[],
+  runName: string,
 ): readonly Task[] {
-  const ledger = wholeLedger.filter((line) => line.night !== night);
-  const estimates = new Map(cells.map((cell) => [cell, estimateMs(cell, ledger)]));
+  const log = fullLog.filter((line) => line.night !== runName);
+  const estimates = new Map(jobs.map((cell) => [cell, estimateMs(cell, log)]));
   const task = (cell: Cell, why: ReasonToRun, seed?: number): Task => ({
     id: seed === undefined ? cell.id : `${cell.id}#${seed}`,
     why,
     estimateMs: estimates.get(cell) ?? 0,
-    // A known seed is one run, also where the cell has many.
+    // A known seed runs only once, even if the job normally has several runs.
     cell: seed === undefined ? cell : { ...cell, testCount: 1 },
-    seed: seed ?? nightlySeed(night, cell),
+    seed: seed ?? nightlySeed(runName, cell),
   });
-  const regular = cells.filter(({ isCanary }) => !isCanary);
-  const seeds = knownSeeds(regular, ledger);
-  const stalest = stalestOfPairs(regular, ledger);
+  const regular = jobs.filter(({ isCanary }) => !isCanary);
+  const seeds = knownSeeds(regular, log);
+  const stalest = stalestOfPairs(regular, log);
   const rest = regular.filter((cell) => !stalest.includes(cell));
   return [
-    ...cells.filter(({ isCanary }) => isCanary).map((cell) => task(cell, "canary")),
+    ...jobs.filter(({ isCanary }) => isCanary).map((cell) => task(cell, "canary")),
     ...failing(seeds).map(({ cell, seed }) => task(cell, "failing", seed)),
     ...regressions(seeds).map(({ cell, seed }) => task(cell, "regression", seed)),
     ...stalest.map((cell) => task(cell, "stalest")),
-    ...drawnByWeight(rest, night).map((cell) => task(cell, "fill")),
+    ...sampledByWeight(rest, runName).map((cell) => task(cell, "fill")),
   ];
 }
 
-/** Another one every night, and known before the cell starts. */
-export function nightlySeed(night: string, { id }: Cell): number {
-  return deriveSeed(0, "night", night, id) % SEEDS;
+/** Derives a job's seed, which differs in every suite run but is known before the job starts. */
+export function nightlySeed(runName: string, { id }: Cell): number {
+  return deriveSeed(0, "night", runName, id) % SEEDS;
 }
 
-/** A seed that failed in some night. */
+/** A seed that failed in an earlier suite run. */
 interface KnownSeed {
   readonly cell: Cell;
   readonly seed: number;
   readonly fingerprint: string;
-  /** Of its fastest failing run. */
+  /** The duration of the seed's fastest failing run. */
   readonly fastestMs: number;
   readonly isFailing: boolean;
-  /** The place in the ledger of its last run. */
+  /** The index of the seed's last run in the results log. */
   readonly lastAt: number;
 }
 
-function knownSeeds(cells: readonly Cell[], ledger: readonly LedgerLine[]): readonly KnownSeed[] {
-  const byId = new Map(cells.map((cell) => [cell.id, cell]));
+function knownSeeds(jobs: readonly Cell[], log: readonly LedgerLine[]): readonly KnownSeed[] {
+  const byId = new Map(jobs.map((cell) => [cell.id, cell]));
   const known = new Map<string, KnownSeed>();
-  ledger.forEach((line, lastAt) => {
+  log.forEach((line, lastAt) => {
     const cell = byId.get(line.cell);
-    if (!cell || line.isExpected || !isTelling(line)) return;
+    if (!cell || line.isExpected || !isConclusive(line)) return;
     const { fingerprint, outcome, result } = line;
     const key = `${line.cell}#${result.seed}`;
     const before = known.get(key);
@@ -87,8 +87,8 @@ function knownSeeds(cells: readonly Cell[], ledger: readonly LedgerLine[]): read
   return [...known.values()];
 }
 
-/** Nothing follows from a run that could not be judged, or that never was. */
-function isTelling({ outcome }: LedgerLine): boolean {
+/** Inconclusive and skipped runs give no information about a job. */
+function isConclusive({ outcome }: LedgerLine): boolean {
   return outcome === "violation" || outcome === "passed";
 }
 
@@ -100,7 +100,7 @@ function failing(seeds: readonly KnownSeed[]): readonly KnownSeed[] {
     .filter(({ fingerprint }) => {
       const count = counts.get(fingerprint) ?? 0;
       counts.set(fingerprint, count + 1);
-      return count < SEEDS_A_FINGERPRINT;
+      return count < SEEDS_PER_FINGERPRINT;
     });
 }
 
@@ -108,17 +108,17 @@ function regressions(seeds: readonly KnownSeed[]): readonly KnownSeed[] {
   return seeds
     .filter(({ isFailing }) => !isFailing)
     .toSorted((left, right) => left.lastAt - right.lastAt)
-    .slice(0, REGRESSIONS_A_NIGHT);
+    .slice(0, REGRESSIONS_PER_RUN);
 }
 
-function stalestOfPairs(cells: readonly Cell[], ledger: readonly LedgerLine[]): readonly Cell[] {
+function stalestOfPairs(jobs: readonly Cell[], log: readonly LedgerLine[]): readonly Cell[] {
   const lastAt = new Map<string, number>();
-  ledger.forEach((line, at) => {
-    if (isTelling(line)) lastAt.set(line.cell, at);
+  log.forEach((line, at) => {
+    if (isConclusive(line)) lastAt.set(line.cell, at);
   });
   const lastOf = ({ id }: Cell): number => lastAt.get(id) ?? -1;
   const pairs = new Map<string, Cell[]>();
-  for (const cell of cells) {
+  for (const cell of jobs) {
     const pair = JSON.stringify([cell.workload, cell.nemesis]);
     pairs.set(pair, [...(pairs.get(pair) ?? []), cell]);
   }
@@ -132,23 +132,23 @@ function stalestOfPairs(cells: readonly Cell[], ledger: readonly LedgerLine[]): 
 }
 
 /** Weighted sampling without replacement (Efraimidis and Spirakis, IPL 97, 2006): the largest u^(1/w) comes first. */
-function drawnByWeight(cells: readonly Cell[], night: string): readonly Cell[] {
-  return cells
+function sampledByWeight(jobs: readonly Cell[], runName: string): readonly Cell[] {
+  return jobs
     .map((cell) => {
-      const u = (1 + random(0, "fill", night, cell.id).below(2 ** 30)) / 2 ** 30;
+      const u = (1 + random(0, "fill", runName, cell.id).below(2 ** 30)) / 2 ** 30;
       return { cell, key: Math.log(u) / cell.weight };
     })
     .toSorted((left, right) => right.key - left.key)
     .map(({ cell }) => cell);
 }
 
-/** Which part of a night a machine does: `{ index: 2, count: 8 }` of `--shard 2/8`. */
+/** The part of a suite run that one machine executes: `{ index: 2, count: 8 }` for `--shard 2/8`. */
 export interface Shard {
   readonly index: number;
   readonly count: number;
 }
 
-/** Dealt out in turn, so that every shard has some of what comes first. */
+/** Assigns tasks round-robin, so that every shard gets some of the high-priority tasks. */
 export function shardOf(tasks: readonly Task[], { count, index }: Shard): readonly Task[] {
   return tasks.filter((_, at) => at % count === index - 1);
 }

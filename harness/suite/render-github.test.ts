@@ -7,7 +7,7 @@ import { violating } from "./testing/scripted.ts";
 
 const NIGHT = "2026-11-20";
 
-/** A night in which every cell is violated, for a reason that would like to be more than text. */
+/** A suite run in which every job has a violation, with a reason that contains markup. */
 function badNight(cells: number, reason: string): NightJudgement {
   const ids = Array.from({ length: cells }, (_, n) => `cell-${n}`);
   const job = { suite: "s", night: NIGHT, cell: "", args: [], seed: 1, attempt: 1, limitMs: 1 };
@@ -44,23 +44,23 @@ function badNight(cells: number, reason: string): NightJudgement {
   return judgeNight({ suite: "s", night: NIGHT, tasks, ledger, quarantine: [] });
 }
 
-test("tutorial: verdict first, then the cells, then how to see them again", () => {
+test("tutorial: the verdict comes first, then the jobs, then the commands to reproduce", () => {
   const summary = renderNightSummary(badNight(1, "stale | read"));
-  expect(summary).toMatch(/^### ❌ FAIL: `s`, night `2026-11-20`/);
+  expect(summary).toMatch(/^### ❌ FAIL: `s`, run `2026-11-20`/);
   expect(summary).toContain("| `cell-0` | violation, new | `stale \\| read` |");
-  expect(summary).toContain("again: `npx faultline");
+  expect(summary).toContain("reproduce: `npx faultline");
 });
 
-test("a summary never gets larger than what GitHub takes, and says what it leaves out", () => {
+test("a summary stays within GitHub's size limit and counts the omitted jobs", () => {
   const night = badNight(5_000, "r".repeat(290));
   const summary = renderNightSummary(night, 100_000);
   expect(Buffer.byteLength(summary)).toBeLessThanOrEqual(100_000);
-  expect(summary).toMatch(/4\d\d\d more cells are in the artifacts\./);
-  expect(summary).toContain("again: ");
+  expect(summary).toMatch(/4\d\d\d more jobs /);
+  expect(summary).toContain("reproduce: ");
   expect(Buffer.byteLength(renderNightSummary(night))).toBeLessThan(1_024 * 1_024);
 });
 
-test("at most ten annotations of a kind, and none that a reason has made", () => {
+test("writes at most ten annotations of a kind, and a reason cannot inject one", () => {
   const lines = annotations(badNight(30, "100 %\n::error::owned")).trimEnd().split("\n");
   expect(lines).toHaveLength(10);
   for (const line of lines)

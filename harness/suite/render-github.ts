@@ -12,45 +12,48 @@ import {
   wordOf,
 } from "./words.ts";
 
-/** GitHub drops a summary whole that is larger than 1 MiB: all steps of a job share it. */
+/** GitHub discards a summary larger than 1 MiB, and all steps of a workflow job share that limit. */
 const MAX_SUMMARY_BYTES = 900 * 1024;
-/** Of each kind, in a step; what is more is not shown. */
+/** GitHub shows at most this many annotations of each kind per step. */
 const MAX_ANNOTATIONS = 10;
 const MESSAGE_CHARS = 500;
 const EMOJI: Readonly<Record<NightWord, string>> = {
   PASS: "✅",
   FAIL: "❌",
   UNKNOWN: "❔",
-  TROUBLE: "⚠️",
+  ERROR: "⚠️",
 };
 
 /**
- * A night as Markdown for a job's summary, with what is bad first; rows that would make it too large are counted instead.
+ * Renders a suite run as Markdown for a GitHub job summary, failures first. Rows that do not fit are only counted.
  *
- * @param roomBytes what is left for it.
+ * @param roomBytes The space left in the summary.
  */
-export function renderNightSummary(night: NightJudgement, roomBytes = MAX_SUMMARY_BYTES): string {
-  const { objections, records } = night;
+export function renderNightSummary(
+  suiteRun: NightJudgement,
+  roomBytes = MAX_SUMMARY_BYTES,
+): string {
+  const { objections, records } = suiteRun;
   const head = [
-    `### ${EMOJI[wordOf(night)]} ${verdictText(night)}: ${code(night.suite)}, night ${code(night.night)}`,
+    `### ${EMOJI[wordOf(suiteRun)]} ${verdictText(suiteRun)}: ${code(suiteRun.suite)}, run ${code(suiteRun.night)}`,
     "",
-    `${countsText(night)}.`,
+    `${countsText(suiteRun)}.`,
     "",
-    ...gridLines(night),
+    ...gridLines(suiteRun),
     ...objections.filter(({ cell }) => cell === null).map(({ message }) => `- ${code(message)}`),
     "",
-    "| cell | outcome | why |",
+    "| job | outcome | details |",
     "|---|---|---|",
   ];
-  const open = records.filter(({ lastSeen }) => lastSeen.night === night.night);
+  const open = records.filter(({ lastSeen }) => lastSeen.night === suiteRun.night);
   const tail = open.flatMap((record) => [
-    `- ${code(record.fingerprint)} ${code(anomalyText(record.anomaly))}: first seen ${code(record.firstSeen.night)}, ${hitText(record)}; again: ${code(record.example.result.reproduce, 2_000)}`,
+    `- ${code(record.fingerprint)} ${code(anomalyText(record.anomaly))}: first seen ${code(record.firstSeen.night)}, ${hitText(record)}; reproduce: ${code(record.example.result.reproduce, 2_000)}`,
   ]);
-  const rows = night.cells
+  const rows = suiteRun.cells
     .toSorted((left, right) => weightOf(left) - weightOf(right))
     .map(
-      (cell) =>
-        `| ${cellText(cell.task.id)} | ${outcomeWord(cell)} | ${cellText(cell.line?.reason ?? "")} |`,
+      (job) =>
+        `| ${cellText(job.task.id)} | ${outcomeWord(job)} | ${cellText(job.line?.reason ?? "")} |`,
     );
   return fitted([...head], rows, ["", ...tail], roomBytes);
 }
@@ -67,7 +70,7 @@ function gridLines({ cells }: NightJudgement): readonly string[] {
   ];
 }
 
-/** Workflow commands that mark what failed, the worst first; no untrusted text can begin a line of its own. */
+/** Returns workflow commands that annotate failures, worst first. Untrusted text cannot start a new line. */
 export function annotations({ objections, suite }: NightJudgement): string {
   const lines = { error: 0, warning: 0 };
   return objections
@@ -97,7 +100,7 @@ function fitted(
   const shownTail = shown.slice(0, tail.length);
   const shownRows = shown.slice(tail.length);
   const left = rows.length - shownRows.length;
-  const more = left === 0 ? [] : ["", `${left} more cells are in the artifacts.`];
+  const more = left === 0 ? [] : ["", `${left} more jobs are listed in the artifacts.`];
   return `${[...head, ...shownRows, ...more, ...shownTail].join("\n")}\n`;
 }
 
@@ -107,7 +110,7 @@ function weightOf({ line, standing }: NightCell): number {
   return ["infrastructure", "unknown"].includes(line.outcome) ? 1 : 5;
 }
 
-/** In a table, a bar ends the cell even within a code span. */
+/** In a Markdown table, a pipe ends the cell even inside a code span. */
 function cellText(text: string): string {
   return text === "" ? "" : code(text).replaceAll("|", "\\|");
 }

@@ -3,11 +3,11 @@ import type { NightCell, NightJudgement } from "./judge-night.ts";
 import { anomalyText, coverageText } from "./words.ts";
 
 /**
- * A night as JUnit XML: one case a cell. What is unknown and trouble of the infrastructure are errors, for skips are shown as green;
- * skipped is what was not run, and what is in quarantine.
+ * Renders a suite run as JUnit XML, with one test case per job. Unknown outcomes and infrastructure errors become
+ * errors, because CI tools show skipped tests as green. Only quarantined jobs and jobs that did not run are skipped.
  */
-export function renderNightJunit(night: NightJudgement): string {
-  const { cells, objections, suite } = night;
+export function renderNightJunit(suiteRun: NightJudgement): string {
+  const { cells, objections, suite } = suiteRun;
   const cases = cells.map(testCase);
   const general = objections
     .filter(({ cell }) => cell === null)
@@ -21,7 +21,7 @@ export function renderNightJunit(night: NightJudgement): string {
         [outcomeElement("error", "suite", message, "")],
       ),
     );
-  const all = [...coverageCase(night), ...general, ...cases];
+  const all = [...coverageCase(suiteRun), ...general, ...cases];
   const count = (name: string) => all.filter((text) => text.includes(`<${name} `)).length;
   const totals: Attributes = [
     ["name", suite],
@@ -38,7 +38,7 @@ export function renderNightJunit(night: NightJudgement): string {
         "property",
         [
           ["name", "night"],
-          ["value", night.night],
+          ["value", suiteRun.night],
         ],
         [],
       ),
@@ -48,16 +48,16 @@ export function renderNightJunit(night: NightJudgement): string {
   return `<?xml version="1.0" encoding="UTF-8"?>\n${element("testsuites", totals, [testsuite])}\n`;
 }
 
-/** First of all, where a night did not do all that it had planned. */
-function coverageCase(night: NightJudgement): readonly string[] {
-  const coverage = coverageText(night);
+/** Returns a leading skipped test case if the suite run did not execute all planned jobs. */
+function coverageCase(suiteRun: NightJudgement): readonly string[] {
+  const coverage = coverageText(suiteRun);
   if (coverage === null) return [];
   const skipped = outcomeElement("skipped", "not-run", `Only ${coverage}.`, "");
   return [
     element(
       "testcase",
       [
-        ["classname", night.suite],
+        ["classname", suiteRun.suite],
         ["name", "plan"],
       ],
       [skipped],
@@ -65,27 +65,29 @@ function coverageCase(night: NightJudgement): readonly string[] {
   ];
 }
 
-function testCase(cell: NightCell): string {
-  const { line, task } = cell;
+function testCase(job: NightCell): string {
+  const { line, task } = job;
   const attributes: Attributes = [
     ["classname", `${task.cell.system}.${task.cell.workload ?? "default"}`],
     ["name", task.id],
     ["time", ((line?.result.durationMs ?? 0) / 1_000).toFixed(3)],
   ];
-  return element("testcase", attributes, contentOf(cell));
+  return element("testcase", attributes, contentOf(job));
 }
 
 function contentOf({ line, standing }: NightCell): readonly string[] {
   if (line === null)
-    return [outcomeElement("skipped", "not-run", "It did not fit into the budget.", "")];
+    return [outcomeElement("skipped", "not-run", "The job did not fit into the budget.", "")];
   const { outcome, reason, result } = line;
   if (outcome === "passed") return [];
-  const again = `${result.reproduce}\n${result.folder === null ? "" : `${result.folder}/report.html`}`;
-  if (outcome !== "violation") return [outcomeElement("error", outcome, reason, again)];
+  const reproduction = `${result.reproduce}\n${result.folder === null ? "" : `${result.folder}/report.html`}`;
+  if (outcome !== "violation") return [outcomeElement("error", outcome, reason, reproduction)];
   if (standing === "quarantined")
-    return [outcomeElement("skipped", "quarantined", `${line.fingerprint}: ${reason}`, again)];
+    return [
+      outcomeElement("skipped", "quarantined", `${line.fingerprint}: ${reason}`, reproduction),
+    ];
   const anomaly = result.violation?.anomaly ?? "invalid";
-  return [outcomeElement("failure", anomaly, `${anomalyText(anomaly)}: ${reason}`, again)];
+  return [outcomeElement("failure", anomaly, `${anomalyText(anomaly)}: ${reason}`, reproduction)];
 }
 
 function outcomeElement(name: string, type: string, message: string, text: string): string {

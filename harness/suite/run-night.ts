@@ -9,37 +9,37 @@ import type { Task } from "./order.ts";
 export interface NightOptions {
   readonly suite: string;
   readonly night: string;
-  /** In the order in which they are to be begun. */
+  /** In the order in which they should start. */
   readonly tasks: readonly Task[];
-  /** What an earlier start of the same night has finished. */
+  /** The results recorded before the suite run was resumed. */
   readonly finished: readonly LedgerLine[];
   readonly budgetMs: number;
-  /** Tasks side by side. */
+  /** Number of tasks to run in parallel. */
   readonly jobs: number;
-  /** How often a violation is run again. */
+  /** Number of reruns after a violation. */
   readonly remeasure: number;
   readonly commit: string | null;
   readonly runCell: CellRunner;
   readonly clock: Clock;
-  /** The day and hour, ISO 8601, UTC. */
+  /** Returns the current time (ISO 8601, UTC). */
   readonly timestamp: () => string;
   readonly interrupt: AbortSignal;
   readonly onStart: (task: Task) => void;
-  /** Called once for each task that is finished, before the next one is begun in its place. */
+  /** Called once per finished task, before the next task takes its slot. */
   readonly onLine: (line: LedgerLine) => void;
 }
 
-/** Trouble that may be over by the next time. */
-const MOST_ATTEMPTS = 2;
-/** A run that takes so much longer than it should has hung. */
+/** One retry, because an infrastructure error can be transient. */
+const MAX_ATTEMPTS = 2;
+/** A job is considered hung after LIMIT_MS plus LIMIT_FACTOR times its estimated duration. */
 const LIMIT_FACTOR = 4;
 const LIMIT_MS = 120_000;
 
 /**
- * Runs the tasks of a night until they are done, the budget is spent or somebody interrupts. What does not fit into what is left
- * is not begun, and what goes on for too long after its end is broken off. Nothing that is finished is run again.
+ * Runs tasks until all are done, the budget runs out or the user interrupts. Skips tasks that are already finished or
+ * do not fit into the remaining budget, and aborts tasks that overrun the budget by too much.
  *
- * @returns the lines of tasks that were finished, now or before.
+ * @returns The results of all finished tasks, including those from before a resumption.
  */
 export async function runNight(options: NightOptions): Promise<readonly LedgerLine[]> {
   const { budgetMs, clock, finished, interrupt, jobs, tasks } = options;
@@ -63,7 +63,7 @@ export async function runNight(options: NightOptions): Promise<readonly LedgerLi
   return lines;
 }
 
-/** Null: it was broken off, by somebody or by the end of the budget, and counts as not run. */
+/** Returns null if the task was interrupted or ran out of budget. The task then counts as not run. */
 async function runTask(
   task: Task,
   options: NightOptions,
@@ -75,15 +75,15 @@ async function runTask(
   let result: CellResult;
   do {
     attempt++;
-    result = await runCell(jobOf(task, options, attempt, budget), interrupt);
+    result = await runCell(attemptOf(task, options, attempt, budget), interrupt);
     if (interrupt.aborted) return null;
     if (result.outcome === "infrastructure" && budget.leftMs() === 0) {
       if (why !== "canary") return null;
       result = { ...result, outcome: "unknown" };
     }
-  } while (attempt < MOST_ATTEMPTS && isWorthAnother(result, budget));
-  const judged = judge(task, result);
-  const isBad = judged.outcome === "violation";
+  } while (attempt < MAX_ATTEMPTS && shouldRetry(result, budget));
+  const evaluated = applyExpectation(task, result);
+  const isBad = evaluated.outcome === "violation";
   const measured = isBad
     ? await measure(task, result, attempt, options, budget)
     : { hits: 0, tries: 0 };
@@ -98,7 +98,7 @@ async function runTask(
     commit,
     attempts: attempt,
     result,
-    ...judged,
+    ...evaluated,
     ...measured,
     fingerprint: isBad && result.violation ? violationFingerprint(cell, result.violation) : null,
     bug: cell.bug,
@@ -112,13 +112,13 @@ async function runTask(
   };
 }
 
-/** Never what says something against the system: a violation, a node that crashed, a history that nobody could decide. */
-function isWorthAnother(result: CellResult, budget: NightBudget): boolean {
+/** Never retries evidence against the system: a violation, a crashed node or an undecided history. */
+function shouldRetry(result: CellResult, budget: NightBudget): boolean {
   if (result.outcome === "infrastructure") return budget.leftMs() > 0;
   return result.isTooThin === true && budget.hasRoomFor(result.durationMs);
 }
 
-function jobOf(
+function attemptOf(
   { cell, seed, estimateMs, id }: Task,
   options: NightOptions,
   attempt: number,
@@ -137,8 +137,8 @@ function jobOf(
 }
 
 /**
- * The same seed again, alone, to see how often it shows, as far as there is time: no run of these makes the violation any less
- * one. The first run is one of the tries.
+ * Reruns the failing seed, as far as the budget allows, to measure how often the violation reproduces. A rerun that
+ * passes never cancels the violation. The original run counts as one of the tries.
  */
 async function measure(
   task: Task,
@@ -151,7 +151,7 @@ async function measure(
   const again = { ...task, seed: found.seed, cell: { ...task.cell, testCount: 1 } };
   for (let n = 1; n <= options.remeasure && !options.interrupt.aborted; n++) {
     if (!budget.hasRoomFor(found.durationMs / Math.max(1, found.runs))) break;
-    const job = jobOf(again, options, attempts + n, budget);
+    const job = attemptOf(again, options, attempts + n, budget);
     const result = await options.runCell(job, options.interrupt);
     if (result.outcome === "infrastructure") continue;
     counts.tries++;
@@ -160,8 +160,8 @@ async function measure(
   return counts;
 }
 
-/** What the result of a run means, where a planted bug or a broken promise had to be found. */
-function judge(
+/** Adjusts the outcome of a job that had to find a planted bug or an expected violation. */
+function applyExpectation(
   { cell: { bug, expected } }: Task,
   { outcome, reason, runs, violation }: CellResult,
 ): { readonly outcome: Outcome; readonly reason: string } {
@@ -179,10 +179,10 @@ function judge(
   if (!isFound)
     return {
       outcome: "unknown",
-      reason: `what had to show did not: ${expected?.why ?? ""}`,
+      reason: `the expected violation was not found: ${expected?.why ?? ""}`,
     };
   const isRight = expected?.anomaly === null || expected?.anomaly === violation?.anomaly;
   return isRight
     ? { outcome: "passed", reason: `as expected (${expected?.why}): ${reason}` }
-    : { outcome: "violation", reason: `expected was ${expected?.anomaly}: ${reason}` };
+    : { outcome: "violation", reason: `expected ${expected?.anomaly}, but found: ${reason}` };
 }

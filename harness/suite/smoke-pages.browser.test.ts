@@ -1,13 +1,12 @@
 import { describe, it } from "vitest";
 import { lookAround } from "./testing/look-around.ts";
 
-/** What `faultline suite run smoke` has just left in a new checkout: `.ci/run` says where. */
+/** The output folder of `faultline suite run smoke` in a fresh checkout, as set by `.ci/run`. */
 const folder = process.env.FAULTLINE_SMOKE;
 
 describe.skipIf(folder === undefined)(
-  `what the smoke suite leaves${folder === undefined ? " (FAULTLINE_SMOKE does not say where it is)" : ""}`,
+  `the output of the smoke suite${folder === undefined ? " (FAULTLINE_SMOKE is not set)" : ""}`,
   () => {
-    it("is a green night that a person can look around in", () =>
-      lookAround(String(folder), "smoke"));
+    it("shows a passing suite run with working pages", () => lookAround(String(folder), "smoke"));
   },
 );

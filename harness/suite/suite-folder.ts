@@ -14,7 +14,7 @@ import { renderNightJunit } from "./render-junit.ts";
 import { trendOf } from "./trend.ts";
 import { renderTrendPage } from "./trend-page.tsx";
 
-const cellSchema = z.object({
+const jobSchema = z.object({
   id: z.string(),
   system: z.string(),
   settings: z.record(z.string(), z.string()),
@@ -30,14 +30,14 @@ const cellSchema = z.object({
   concurrency: z.string(),
   keyCount: z.number(),
   availability: z.number().optional(),
-  // Plans of earlier versions have none.
+  // Plans written by earlier versions lack this field.
   thresholds: z.record(z.string(), z.string()).default({}),
   testCount: z.number(),
   weight: z.number(),
   expected: z.object({ anomaly: z.string().nullable(), why: z.string() }).nullable(),
 });
 
-const nightPlanSchema = z.object({
+const suiteRunPlanSchema = z.object({
   schema: z.literal(1),
   suite: z.string(),
   night: z.string(),
@@ -47,19 +47,19 @@ const nightPlanSchema = z.object({
   tasks: z.array(
     z.object({
       id: z.string(),
-      cell: cellSchema,
+      cell: jobSchema,
       seed: z.number().int().nonnegative(),
       why: z.enum(REASONS_TO_RUN),
       estimateMs: z.number(),
     }),
   ),
 });
-/** What one machine is to do in a night, written before it begins. */
-export type NightPlan = Omit<z.infer<typeof nightPlanSchema>, "tasks"> & {
+/** The tasks of one shard of a suite run. Written to disk before the first task starts. */
+export type NightPlan = Omit<z.infer<typeof suiteRunPlanSchema>, "tasks"> & {
   readonly tasks: readonly Task[];
 };
 
-/** The files of one suite over all its nights: `<out>/<suite>`. */
+/** The folder `<out>/<suite>`, which holds the files of all runs of one suite. */
 export class SuiteFolder {
   readonly path: string;
   readonly ledger: string;
@@ -69,33 +69,33 @@ export class SuiteFolder {
     this.ledger = join(this.path, "ledger.jsonl");
   }
 
-  nightPath(night: string): string {
-    return join(this.path, "nights", night);
+  nightPath(runName: string): string {
+    return join(this.path, "nights", runName);
   }
 
-  /** Nights of which there is a plan, the newest last. */
+  /** Returns the names of the suite runs that have a plan, oldest first. */
   nights(): readonly string[] {
     const folder = join(this.path, "nights");
     if (!existsSync(folder)) return [];
     return readdirSync(folder)
-      .filter((night) => this.plans(night).length > 0)
+      .filter((runName) => this.plans(runName).length > 0)
       .sort(compareNights);
   }
 
-  /** The plans of a night, of as many machines as took part in it. @throws UsageError for a file that is none. */
-  plans(night: string): readonly NightPlan[] {
-    const folder = this.nightPath(night);
+  /** Returns the plans of a suite run, one per shard. @throws UsageError if a plan file is malformed. */
+  plans(runName: string): readonly NightPlan[] {
+    const folder = this.nightPath(runName);
     if (!existsSync(folder)) return [];
     return readdirSync(folder)
       .filter((file) => /^plan-\d+of\d+\.json$/.test(file))
       .sort()
-      .map((file) => readNightPlan(join(folder, file)));
+      .map((file) => readPlan(join(folder, file)));
   }
 
-  /** Null: this machine has no part in the night yet. */
-  plan(night: string, shard: Shard): NightPlan | null {
-    const file = join(this.nightPath(night), planName(shard));
-    return existsSync(file) ? readNightPlan(file) : null;
+  /** Returns null if the shard has not started this suite run. */
+  plan(runName: string, shard: Shard): NightPlan | null {
+    const file = join(this.nightPath(runName), planName(shard));
+    return existsSync(file) ? readPlan(file) : null;
   }
 
   writePlan(plan: NightPlan): void {
@@ -104,33 +104,38 @@ export class SuiteFolder {
     writeWhole(join(folder, planName(plan.shard)), asJson(plan));
   }
 
-  /** Whether this machine has come to the end of its part. */
-  isFinished(night: string, shard: Shard): boolean {
-    return existsSync(join(this.nightPath(night), resultName(shard)));
+  /** Whether the shard has finished its part of the suite run. */
+  isFinished(runName: string, shard: Shard): boolean {
+    return existsSync(join(this.nightPath(runName), resultName(shard)));
   }
 
   /**
-   * Judges a night and writes all that follows from it: what was found as JSON, junit.xml and index.html.
+   * Evaluates a suite run and writes its JSON result, junit.xml and index.html.
    *
-   * @param shard null: all machines' parts together.
+   * @param shard The shard to evaluate, or null for all shards together.
    */
-  conclude(night: string, shard: Shard | null, quarantine: readonly Quarantine[]): NightJudgement {
-    const plans = shard === null ? this.plans(night) : [this.plan(night, shard)].flatMap(toList);
-    const ledger = readLedger(this.ledger);
-    const judged = judgeNight({
+  conclude(
+    runName: string,
+    shard: Shard | null,
+    quarantine: readonly Quarantine[],
+  ): NightJudgement {
+    const plans =
+      shard === null ? this.plans(runName) : [this.plan(runName, shard)].flatMap(toList);
+    const log = readLedger(this.ledger);
+    const suiteRun = judgeNight({
       suite: plans[0]?.suite ?? "",
-      night,
-      ledger,
+      night: runName,
+      ledger: log,
       quarantine,
       tasks: plans.flatMap(({ tasks }) => tasks),
       problems: shard === null ? missingShards(plans) : [],
     });
-    const { records: _, ...document } = judged;
+    const { records: _, ...document } = suiteRun;
     const all = { index: 1, count: 1 };
-    writeWhole(join(this.nightPath(night), resultName(shard ?? all)), asJson(document));
-    writeWhole(join(this.path, "junit.xml"), renderNightJunit(judged));
-    writeWhole(join(this.path, "index.html"), renderTrendPage(judged, trendOf(judged, ledger)));
-    return judged;
+    writeWhole(join(this.nightPath(runName), resultName(shard ?? all)), asJson(document));
+    writeWhole(join(this.path, "junit.xml"), renderNightJunit(suiteRun));
+    writeWhole(join(this.path, "index.html"), renderTrendPage(suiteRun, trendOf(suiteRun, log)));
+    return suiteRun;
   }
 }
 
@@ -146,18 +151,18 @@ function resultName({ count, index }: Shard): string {
   return `night-${index}of${count}.json`;
 }
 
-function readNightPlan(file: string): NightPlan {
+function readPlan(file: string): NightPlan {
   try {
-    return nightPlanSchema.parse(JSON.parse(readFileSync(file, "utf8")));
+    return suiteRunPlanSchema.parse(JSON.parse(readFileSync(file, "utf8")));
   } catch (cause) {
-    throw new UsageError(`${file} is not the plan of a night: ${messageOf(cause)}`, { cause });
+    throw new UsageError(`${file} is not a valid suite run plan: ${messageOf(cause)}`, { cause });
   }
 }
 
-/** Machines that took no part, as far as the others know of them. */
+/** Reports the shards that have no plan, based on the shard count in the other plans. */
 function missingShards(plans: readonly NightPlan[]): readonly string[] {
   const count = Math.max(0, ...plans.map(({ shard }) => shard.count));
   return Array.from({ length: count }, (_, at) => at + 1)
     .filter((index) => !plans.some(({ shard }) => shard.index === index))
-    .map((index) => `shard ${index}/${count} is missing: nobody knows what its cells would show`);
+    .map((index) => `shard ${index}/${count} is missing, so the results of its jobs are unknown`);
 }

@@ -2,7 +2,7 @@ import { type Interval, wilson } from "../core/statistics.ts";
 import type { LedgerLine } from "./ledger.ts";
 import { compareNights } from "./nights.ts";
 
-/** All that is known of one fingerprint. */
+/** The history of one fingerprint across suite runs. */
 export interface TrackRecord {
   readonly fingerprint: string;
   readonly anomaly: string;
@@ -10,18 +10,18 @@ export interface TrackRecord {
   readonly system: string;
   readonly workload: string;
   readonly nemesis: string | null;
-  /** The cells in which it was seen. */
+  /** The jobs that found the violation. */
   readonly cells: readonly string[];
   readonly firstSeen: Sighting;
   readonly lastSeen: Sighting;
-  /** Runs that showed it, of those of its cells that were judged since it was first seen. */
+  /** The violation appeared in `hits` of the `tries` conclusive runs of those jobs since it was first seen. */
   readonly hits: number;
   readonly tries: number;
-  /** 95 %, Wilson. */
+  /** The 95% Wilson score interval. */
   readonly hitRate: Interval;
-  /** Nights since it was last seen in which one of its cells was judged. */
+  /** Number of suite runs since the last sighting in which one of those jobs had a conclusive result. */
   readonly quietNights: number;
-  /** The newest line that shows it. */
+  /** The most recent result with this violation. */
   readonly example: LedgerLine;
 }
 
@@ -30,38 +30,38 @@ export interface Sighting {
   readonly commit: string | null;
 }
 
-/** The newest sighting first. */
+/** Returns one record per fingerprint, most recently seen first. */
 export function trackRecords(unsorted: readonly LedgerLine[]): readonly TrackRecord[] {
-  const ledger = unsorted.toSorted((left, right) => compareNights(left.night, right.night));
+  const log = unsorted.toSorted((left, right) => compareNights(left.night, right.night));
   const byFingerprint = new Map<string, LedgerLine[]>();
-  for (const line of ledger) {
+  for (const line of log) {
     if (line.fingerprint === null) continue;
     const seen = byFingerprint.get(line.fingerprint);
     if (seen) seen.push(line);
     else byFingerprint.set(line.fingerprint, [line]);
   }
   return [...byFingerprint]
-    .map(([fingerprint, seen]) => recordOf(fingerprint, seen, ledger))
+    .map(([fingerprint, seen]) => recordOf(fingerprint, seen, log))
     .toSorted((left, right) => compareNights(right.lastSeen.night, left.lastSeen.night));
 }
 
 function recordOf(
   fingerprint: string,
   seen: readonly LedgerLine[],
-  ledger: readonly LedgerLine[],
+  log: readonly LedgerLine[],
 ): TrackRecord {
   const first = seen[0] as LedgerLine;
   const last = seen.at(-1) as LedgerLine;
   const cells = [...new Set(seen.map(({ cell }) => cell))];
-  const judged = ledger.filter(
+  const conclusive = log.filter(
     (line) =>
       cells.includes(line.cell) &&
       compareNights(line.night, first.night) >= 0 &&
       (line.outcome === "violation" || line.outcome === "passed"),
   );
   const hits = seen.reduce((sum, line) => sum + line.hits, 0);
-  const tries = judged.reduce((sum, line) => sum + (line.tries || line.result.runs), 0);
-  const later = judged.filter(({ night }) => compareNights(night, last.night) > 0);
+  const tries = conclusive.reduce((sum, line) => sum + (line.tries || line.result.runs), 0);
+  const later = conclusive.filter(({ night }) => compareNights(night, last.night) > 0);
   const { violation } = last.result;
   return {
     fingerprint,

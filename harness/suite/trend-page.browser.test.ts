@@ -13,17 +13,17 @@ it.each([
   [1400, "light"],
   [390, "dark"],
 ] as const)(
-  "a night fits a screen of %i pixels, %s, and nobody is shut out",
+  "the trend page fits a screen of %i pixels, %s, and is accessible",
   async (width, colorScheme) => {
     const { page, complaints } = await opener.openHtml(pageOfBadNight(), { width, colorScheme });
     expect(await page.evaluate("document.documentElement.scrollWidth - innerWidth")).toBe(0);
-    // No part of a name is broken: each is as high as one line.
+    // No part of a name wraps: each part is one line high.
     const heights = await page
       .locator(".cell-name > span")
       .evaluateAll((parts) => parts.map((part) => part.getClientRects().length));
     expect(Math.max(...heights)).toBe(1);
     expect(await seriousIssues(page)).toEqual([]);
-    expect(await page.title()).toMatch(/^2 of 3 cells were run: FAIL/);
+    expect(await page.title()).toMatch(/^2 of 3 jobs were run: FAIL/);
     expect(complaints).toEqual([]);
   },
 );

@@ -6,27 +6,27 @@ const page = withoutScripts(pageOfBadNight());
 const words = (markup: string) => markup.replace(/<[^>]*>/g, " ").replace(/\s+/g, " ");
 const rowOf = (cell: string) => page.split("<tr").find((row) => words(row).includes(cell)) ?? "";
 
-it("says first how much was run, then what is wrong", () => {
+it("shows how many jobs ran, and then the problems", () => {
   const [headline = ""] = page.split("</header>");
-  expect(words(headline)).toContain("2 of 3 cells were run. FAIL: s, night 2026-11-13");
-  expect(words(headline)).toContain("1 violated (1 new), 1 passed, 1 not run");
+  expect(words(headline)).toContain("2 of 3 jobs were run. FAIL: s, run 2026-11-13");
+  expect(words(headline)).toContain("1 failed (1 new), 1 passed, 1 not run");
 });
 
-it("shows cells by nights, what is bad first, with a way to the report", () => {
+it("shows jobs by suite run, failures first, with a link to the report", () => {
   const signs = [...rowOf("b/ bad").matchAll(/(.)<\/i>/g)].map(([, sign]) => sign);
   expect(signs).toEqual(["–", "✓", "✗"]);
   expect(rowOf("b/ bad")).toContain("violation, new");
   expect(rowOf("b/ bad")).toContain('href="nights/2026-11-13/cells/a%20b/report.html"');
   expect(words(page).indexOf("b/ bad")).toBeLessThan(words(page).indexOf("a/ good"));
-  expect(words(page)).toContain("1 cell not run in any of these nights c/ late");
+  expect(words(page)).toContain("1 job not run in any of these suite runs c/ late");
 });
 
-it("names violations as people do, and how often they show", () => {
+it("shows each violation's common name and reproduction rate", () => {
   expect(words(page)).toContain("write skew (G2-item)");
   expect(words(page)).toContain("2 of 4 runs (15 % to 85 %)");
 });
 
-it("shows what a system wrote as text", () => {
+it("escapes a system's output", () => {
   expect(tagsOf(page).filter(({ name }) => ["img", "iframe"].includes(name))).toEqual([]);
   expect(page).toContain("&lt;img src=x onerror=alert(1)>");
 });

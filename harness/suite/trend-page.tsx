@@ -9,15 +9,15 @@ import { ViolationsSection } from "./page/violations-section.tsx";
 import type { Trend } from "./trend.ts";
 import { verdictText } from "./words.ts";
 
-/** index.html of a suite: the last night on top, then cells by nights, then every violation that was ever seen. */
-export function renderTrendPage(night: NightJudgement, trend: Trend): string {
-  const title = `${verdictText(night)} · ${night.suite} · night ${night.night}`;
+/** Renders a suite's index.html: the latest suite run, the history of each job, and every violation so far. */
+export function renderTrendPage(suiteRun: NightJudgement, trend: Trend): string {
+  const title = `${verdictText(suiteRun)} · ${suiteRun.suite} · run ${suiteRun.night}`;
   const body = renderToString(
     <main>
-      <NightHeadline night={night} />
+      <NightHeadline night={suiteRun} />
       <EffortSection trend={trend} />
-      <CellsSection night={night} trend={trend} />
-      <ViolationsSection night={night} />
+      <CellsSection night={suiteRun} trend={trend} />
+      <ViolationsSection night={suiteRun} />
     </main>,
   );
   return htmlDocument(showHidden(renderToString(<title>{title}</title>)), showHidden(body), "");

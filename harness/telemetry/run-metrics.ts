@@ -4,12 +4,12 @@ import { isFaultRecord } from "../core/faults.ts";
 import { NEMESIS, NS_PER_S } from "../core/ids.ts";
 import type { Op } from "../core/op.ts";
 
-/** How much was done, how long it took, and what was broken. */
+/** Records the OpenTelemetry metrics of a run: operation durations, faults and messages. */
 export class RunMetrics {
   readonly #durations: Histogram;
   readonly #faults: Counter;
   readonly #messages: Counter;
-  readonly #begun = new Map<Op["process"], number>();
+  readonly #invokedAt = new Map<Op["process"], number>();
 
   constructor(meter: Meter) {
     this.#durations = meter.createHistogram("faultline.operation.duration", { unit: "s" });
@@ -23,13 +23,13 @@ export class RunMetrics {
         this.#faults.add(1, { fault: value.fault, phase: value.phase, outcome: value.outcome });
       return;
     }
-    const begun = this.#begun.get(process);
-    if (type === "invoke") this.#begun.set(process, time);
-    else if (begun !== undefined)
-      this.#durations.record((time - begun) / NS_PER_S, { operation: f, outcome: type });
+    const invokedAt = this.#invokedAt.get(process);
+    if (type === "invoke") this.#invokedAt.set(process, time);
+    else if (invokedAt !== undefined)
+      this.#durations.record((time - invokedAt) / NS_PER_S, { operation: f, outcome: type });
   }
 
-  /** The driver counts them itself, and knows in the end. */
+  /** The driver counts messages itself and reports the totals at the end of the run. */
   countMessages({ delivered, dropped }: Pick<MessageCounts, "delivered" | "dropped">): void {
     this.#messages.add(delivered, { fate: "delivered" });
     this.#messages.add(dropped, { fate: "dropped" });

@@ -14,20 +14,20 @@ import { harnessNote } from "../core/notes.ts";
 import { lineOf, type Op } from "../core/op.ts";
 import type { VerdictDocument } from "../core/verdict-document.ts";
 
-interface UnderWay {
+interface OpenOperation {
   readonly span: Span;
   readonly faults: Set<string>;
 }
 
-/** One trace of a run: a span for each operation and for each fault while it was proven to be in place. */
+/** Builds the trace of a run: one span per operation, and one per fault while it was verified to be active. */
 export class RunSpans {
   readonly #tracer: Tracer;
   readonly #run: Span;
   readonly #context: Context;
-  readonly #operations = new Map<Op["process"], UnderWay>();
+  readonly #operations = new Map<Op["process"], OpenOperation>();
   readonly #faults = new Map<string, Span>();
-  /** When the run's time began, in milliseconds since 1970: its first note says so. */
-  #beganMs = 0;
+  /** The start of the run in milliseconds since the Unix epoch, taken from the history's first note. */
+  #startMs = 0;
 
   constructor(tracer: Tracer, attributes: Attributes) {
     this.#tracer = tracer;
@@ -41,7 +41,7 @@ export class RunSpans {
 
   onOp(op: Op): void {
     if (op.process === NEMESIS) this.#onFault(op);
-    else if (op.type === "invoke") this.#begin(op);
+    else if (op.type === "invoke") this.#invoke(op);
     else this.#complete(op);
   }
 
@@ -61,7 +61,7 @@ export class RunSpans {
   #onFault(op: Op): void {
     const { time, value } = op;
     const note = harnessNote(op);
-    if (note?.note === "began") this.#beganMs = note.realtimeMs - time / NS_PER_MS;
+    if (note?.note === "began") this.#startMs = note.realtimeMs - time / NS_PER_MS;
     if (!isFaultRecord(value)) return;
     const { description, fault, nodes, outcome, target } = value;
     if (outcome !== "installed" && outcome !== "healed") return;
@@ -78,7 +78,7 @@ export class RunSpans {
     for (const { faults } of this.#operations.values()) faults.add(fault);
   }
 
-  #begin(op: Op): void {
+  #invoke(op: Op): void {
     const { f, key, process, time, value } = op;
     const attributes = {
       "faultline.process": String(process),
@@ -90,7 +90,7 @@ export class RunSpans {
     this.#operations.set(process, { span, faults: new Set(this.#faults.keys()) });
   }
 
-  /** `info` is an error too: nobody knows what happened. */
+  /** `info` is also marked as an error, because the operation's outcome is unknown. */
   #complete({ error, node, process, time, type, value }: Op): void {
     const operation = this.#operations.get(process);
     if (!operation) return;
@@ -112,8 +112,8 @@ export class RunSpans {
     return this.#tracer.startSpan(name, options, this.#context);
   }
 
-  /** In milliseconds since 1970, with fractions. */
+  /** Converts a history time to fractional milliseconds since the Unix epoch. */
   #at(time: number): number {
-    return this.#beganMs + time / NS_PER_MS;
+    return this.#startMs + time / NS_PER_MS;
   }
 }

@@ -18,7 +18,7 @@ const SERVICE = `
   require("node:http").createServer(({ headers }, response) => {
     response.end(JSON.stringify({ id: process.pid + "-" + ++last, traceparent: headers.traceparent }));
   }).listen(process.env.PORT);`;
-/** What the service was told by its requests. */
+/** The trace context that the service received with its requests. */
 const told = new Map();
 const ids = defineSystem({
   name: "ids",
@@ -49,7 +49,7 @@ afterAll(() => {
 const valuesOf = ({ attributes }) =>
   Object.fromEntries(attributes.map(({ key, value }) => [key, Object.values(value)[0]]));
 
-test("a collector gets a span of each operation, with its outcome and the faults that were in place", async () => {
+test("a collector receives one span per operation, with its outcome and the active faults", async () => {
   const logged = [];
   const log = (message) => logged.push(message);
   const { history } = await run({ ...options, nemesis: ["pause"], timeLimit: 5, log });
@@ -86,7 +86,7 @@ test("a collector gets a span of each operation, with its outcome and the faults
   );
 });
 
-test("a collector that does not answer keeps no run from its verdict, and is told of", async () => {
+test("an unresponsive collector is reported and does not prevent a verdict", async () => {
   const gone = process.env.OTEL_EXPORTER_OTLP_ENDPOINT;
   await new Promise((resolve) => {
     collector.close(resolve);
@@ -99,7 +99,7 @@ test("a collector that does not answer keeps no run from its verdict, and is tol
   expect(logged.at(-1)).toMatch(/^Telemetry did not arrive: /);
 });
 
-test("times of simulated runs are no times of day", async () => {
+test("rejects telemetry for simulated runs, which have no wall-clock times", async () => {
   const asked = run({ system: "raft-kv", on: "sim", telemetry: true, out });
   await expect(asked).rejects.toThrow("telemetry of a simulated run");
 });

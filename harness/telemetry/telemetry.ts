@@ -7,21 +7,21 @@ import type { VerdictDocument } from "../core/verdict-document.ts";
 import { RunMetrics } from "./run-metrics.ts";
 import { RunSpans } from "./run-spans.ts";
 
-/** Tells a collector what goes on in a run. */
+/** Sends the traces and metrics of a run to an OpenTelemetry collector. */
 export interface Telemetry {
-  /** Of the trace that all operations and faults of the run belong to. */
+  /** The ID of the trace that contains all operations and faults of the run. */
   readonly traceId: string;
   readonly onOp: (op: Op) => void;
-  /** What requests of this client carry now: they belong to the operation that it has under way. */
+  /** Returns the `traceparent` header that links a client's requests to its current operation. */
   readonly traceparentOf: (process: Op["process"]) => string | undefined;
-  /** Sends what is left. @returns why something did not arrive; null: all did. */
+  /** Flushes the remaining data. @returns The export error, or null if everything was delivered. */
   end(verdict: VerdictDocument, history: History): Promise<string | null>;
 }
 
 const QUEUE_LENGTH = 200_000;
 const EVERY_MS = 1_000;
 
-/** Sends to where the variables OTEL_EXPORTER_OTLP_* say, or to port 4318 of this machine. */
+/** Exports to the endpoint in the OTEL_EXPORTER_OTLP_* variables. Default: port 4318 on this machine. */
 export async function startTelemetry(plan: Plan): Promise<Telemetry> {
   const [
     { resourceFromAttributes },
@@ -65,7 +65,7 @@ export async function startTelemetry(plan: Plan): Promise<Telemetry> {
       spans.end(verdict);
       const last = harnessNotes(history).findLast((it) => it.note === "finished");
       if (last?.messages) counts.countMessages(last.messages);
-      // A collector that is not there is told of once, by `problem`.
+      // An unreachable collector is reported once, through `problem`.
       await Promise.allSettled([tracing.shutdown(), metering.shutdown()]);
       return problem;
     },

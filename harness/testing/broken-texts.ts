@@ -1,11 +1,12 @@
 import fc from "fast-check";
 
-/** How many broken texts each parser is given. */
+/** Number of malformed inputs that each parser is tested with. */
 export const BROKEN_INPUTS = Number(process.env.BROKEN_INPUTS ?? 300);
 
 /**
- * Texts that are nearly right: parts of the samples cut out, said twice, changed for others or for what parsers trip over
- * (brackets without end, numbers of any length, characters that mean something), and now and then no text of ours at all.
+ * Generates almost valid inputs by deleting, repeating or replacing parts of the samples. Replacements include tokens
+ * that often break parsers: unclosed brackets, very long numbers and special characters. A few inputs are entirely
+ * random.
  */
 export function brokenTexts(samples: readonly string[]): fc.Arbitrary<string> {
   const change = fc.record({
@@ -13,12 +14,12 @@ export function brokenTexts(samples: readonly string[]): fc.Arbitrary<string> {
     length: fc.nat({ max: 12 }),
     by: fc.oneof(
       fc.constant(""),
-      fc.constantFrom(...STUMBLING_BLOCKS),
+      fc.constantFrom(...TRICKY_TOKENS),
       fc.string({ maxLength: 3, unit: "binary" }),
       fc.constantFrom(...samples.flatMap((sample) => sample.split(/(?<=[\s,])/))),
     ),
   });
-  const damaged = fc
+  const mutated = fc
     .tuple(fc.constantFrom(...samples), fc.array(change, { minLength: 1, maxLength: 4 }))
     .map(([sample, changes]) =>
       changes.reduce((text, { at, by, length }) => {
@@ -26,22 +27,22 @@ export function brokenTexts(samples: readonly string[]): fc.Arbitrary<string> {
         return text.slice(0, begin) + by + text.slice(begin + length);
       }, sample),
     );
-  const cut = fc
+  const truncated = fc
     .tuple(fc.constantFrom(...samples), fc.nat({ max: 999 }))
     .map(([sample, at]) => sample.slice(0, placeIn(sample, at)));
   return fc.oneof(
-    { arbitrary: damaged, weight: 8 },
-    { arbitrary: cut, weight: 3 },
+    { arbitrary: mutated, weight: 8 },
+    { arbitrary: truncated, weight: 3 },
     { arbitrary: fc.string({ unit: "binary", maxLength: 60 }), weight: 1 },
   );
 }
 
-/** The place that is so many thousandths into a text. */
+/** Returns the index at the given number of thousandths of the text's length. */
 function placeIn(text: string, thousandths: number): number {
   return Math.floor((thousandths * text.length) / 1_000);
 }
 
-const STUMBLING_BLOCKS = [
+const TRICKY_TOKENS = [
   "[",
   "]",
   "{",

@@ -1,6 +1,6 @@
 import { BaseSequencer, type TestSpecification } from "vitest/node";
 
-/** `npm run test:slowest` tells them. */
+/** To update this list, run `npm run test:slowest`. */
 const LONGEST: readonly string[] = [
   "docker-cluster.docker.test.ts",
   "processes.namespaces.servers.test.ts",
@@ -9,7 +9,7 @@ const LONGEST: readonly string[] = [
   "contract.test.ts",
 ];
 
-/** A file that takes minutes and begins last would end long after all others. */
+/** Starts the slowest files first. If one of them started last, it would finish long after all the others. */
 export class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const usual = await super.sort(files);

@@ -4,10 +4,10 @@ import { basename, join } from "node:path";
 
 const PREFIX = "faultline-tests-";
 
-/** Gives a run of the tests, and what they start, a temporary folder of its own, and removes it at the end. */
+/** Gives the tests and their child processes a private temporary folder, and deletes it afterwards. */
 export function setup(): (() => void) | undefined {
   const outer = tmpdir();
-  // Every kind of test asks for it.
+  // Every vitest project calls this setup, but only the first call creates a folder.
   if (basename(outer).startsWith(PREFIX)) return undefined;
   const folder = mkdtempSync(join(outer, PREFIX));
   process.env.TMPDIR = folder;

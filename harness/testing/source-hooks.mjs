@@ -1,5 +1,5 @@
-// Lets Node.js itself load the TypeScript that tests import. Vitest would make every imported name a getter, which V8 cannot
-// see through, and hand each module from its own process to each worker: that was two fifths of the time of simulations.
+// Lets Node.js load the TypeScript that tests import. Vitest would turn every import into a getter, which V8 cannot
+// optimize, and send each module to each worker. That overhead was 40% of the time of simulations.
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { register } from "node:module";
@@ -9,10 +9,10 @@ import { isMainThread } from "node:worker_threads";
 const CACHE = fileURLToPath(new URL("../../node_modules/.cache/sources/", import.meta.url));
 const TYPED = /\.tsx?$/;
 
-// Hooks run in a thread of their own, which loads this file again.
+// Hooks run in a separate thread, which loads this file again.
 if (isMainThread) register(import.meta.url);
 
-/** Our imports name their files in full: nothing has to be looked for. */
+/** Imports in this project use full file names, so no search is needed. */
 export function resolve(specifier, context, next) {
   if (!specifier.startsWith(".") || !TYPED.test(specifier)) return next(specifier, context);
   return { url: new URL(specifier, context.parentURL).href, format: "module", shortCircuit: true };
@@ -33,7 +33,7 @@ async function compiled(file) {
   const places = Buffer.from(JSON.stringify({ ...map, sourcesContent: [] })).toString("base64");
   const text = `${code}\n//# sourceMappingURL=data:application/json;base64,${places}\n`;
   mkdirSync(CACHE, { recursive: true });
-  // Other workers may read it at any moment.
+  // Write atomically, because other workers can read the file at any time.
   writeFileSync(`${cached}.${process.pid}`, text);
   renameSync(`${cached}.${process.pid}`, cached);
   return text;

@@ -1,6 +1,6 @@
 import type { Reporter } from "vitest/node";
 
-/** Prints the tests that passed at their second try alone, with what went wrong at the first. */
+/** Prints the tests that passed only on a retry, with the error from the first attempt. */
 export function tellRetried(): Reporter {
   return {
     onTestRunEnd(modules) {

@@ -1,7 +1,7 @@
 import { relative } from "node:path";
 import type { Reporter, TestModule } from "vitest/node";
 
-/** Prints the files that took longest, with the loading of what they import. */
+/** Prints the slowest test files. The times include loading their imports. */
 export function tellSlowest(count: number): Reporter {
   return {
     onTestRunEnd(modules) {

@@ -2,12 +2,12 @@ import { readdirSync, readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { kindsOf, PROJECTS, TEST_KINDS } from "./test-kinds.ts";
 
-test("tutorial: a file's name tells what it needs", () => {
+test("tutorial: a file's name lists its prerequisites", () => {
   expect(kindsOf("harness/cli/first-runs.test.ts")).toEqual([]);
   expect(kindsOf("harness/cli/pages.docker.browser.test.tsx")).toEqual(["docker", "browser"]);
 });
 
-test("every test file names kinds that there are", () => {
+test("every test file names only known kinds", () => {
   const files = ["harness", "workloads", "systems-under-test", "bench"]
     .flatMap((folder) => readdirSync(folder, { recursive: true, encoding: "utf8" }))
     .filter((file) => /\.test\.tsx?$/.test(file) && !file.includes("node_modules"));

@@ -6,36 +6,36 @@ import { isProgramHere } from "../cluster/local/program-in-path.ts";
 import { messageOf } from "../core/errors.ts";
 import { whyNoDisks } from "../store/testing/small-disk.ts";
 
-/** What tests may need beside Node.js and its packages. */
+/** A prerequisite of some tests, beyond Node.js and the npm packages. */
 interface TestKind {
   readonly needs: string;
-  /** The programs that it takes, each with the Debian packages that bring it; `a|b`: one of them will do. */
+  /** Maps each required program to the Debian packages that provide it. `a|b` accepts either program. */
   readonly programs: Readonly<Record<string, string>>;
-  /** Why it cannot be had here; null: it is there. Absent: it is there when its programs are. */
+  /** Returns why the prerequisite is unavailable, or null. Default: checks that the programs are installed. */
   readonly whyNot?: () => Promise<string | null> | string | null;
-  /** Nobody can install it, so that it may be missing in continuous integration too. */
+  /** The prerequisite cannot be installed, so it is allowed to be missing even in CI. */
   readonly mayBeMissing?: true;
 }
 
 /**
- * The kinds of tests that `npm test` leaves to `npm run test:all`. The name of a test file tells its kinds: `nodes.docker.test.ts`,
- * or `pages.docker.browser.test.ts` where it needs both. What is missing here is left out, and told at the end; with
- * FAULTLINE_MUST_RUN=all it is an error.
+ * The kinds of tests that `npm run test:all` runs and `npm test` does not. A file's name lists its kinds:
+ * `nodes.docker.test.ts`, or `pages.docker.browser.test.ts` if it needs both. Kinds whose prerequisites are missing are
+ * skipped and reported at the end. With FAULTLINE_MUST_RUN=all, a missing prerequisite is an error.
  */
 export const TEST_KINDS: Readonly<Record<string, TestKind>> = {
-  live: { needs: "real processes and their time", programs: {} },
+  live: { needs: "real processes running in real time", programs: {} },
   docker: {
-    needs: "a container engine",
+    needs: "a Docker daemon",
     programs: { dockerd: "docker.io", iptables: "iptables", mmdebstrap: "mmdebstrap" },
     whyNot: whyNoContainers,
   },
   namespaces: {
-    needs: "root, a C compiler and the tools of Linux' networks",
+    needs: "root, a C compiler and the Linux networking tools",
     programs: { ip: "iproute2", iptables: "iptables", gcc: "gcc libc6-dev" },
     whyNot: () => (process.getuid?.() === 0 ? programMissing("ip", "iptables", "gcc") : "no root"),
   },
   servers: {
-    needs: "servers that people run",
+    needs: "third-party servers",
     programs: {
       etcd: "etcd-server",
       "redis-server": "redis-server",
@@ -55,50 +55,50 @@ export const TEST_KINDS: Readonly<Record<string, TestKind>> = {
     needs: "a Redis server",
     programs: { "redis-server": "redis-server" },
   },
-  disks: { needs: "small disks in memory, to fill them up", programs: {}, whyNot: whyNoDisks },
+  disks: { needs: "small in-memory disks that tests can fill", programs: {}, whyNot: whyNoDisks },
   releases: {
-    needs: "what released versions wrote",
+    needs: "files written by released versions",
     programs: {},
-    whyNot: () => (existsSync("../shared/releases") ? null : "it lies beside some checkouts"),
+    whyNot: () => (existsSync("../shared/releases") ? null : "../shared/releases does not exist"),
     mayBeMissing: true,
   },
   programs: {
-    needs: "small programs for Maelstrom with the habits of learners",
+    needs: "small Maelstrom programs with typical beginner habits",
     programs: { python3: "python3" },
     whyNot: () =>
       existsSync("../shared/programs")
         ? programMissing("python3")
-        : "they lie beside some checkouts",
+        : "../shared/programs does not exist",
     mayBeMissing: true,
   },
   histories: {
-    needs: "the histories that other projects recorded",
+    needs: "histories recorded by other projects",
     programs: {},
-    whyNot: () => (existsSync("../shared/histories") ? null : "they lie beside some checkouts"),
+    whyNot: () => (existsSync("../shared/histories") ? null : "../shared/histories does not exist"),
     mayBeMissing: true,
   },
 };
 
 /**
- * What vitest runs side by side in the same processes. All kinds but one are together: a process begins with the loading of the
- * whole source, and each project has processes of its own.
+ * The vitest projects and their test kinds. All kinds except `live` share a project, because each project has its own
+ * processes and each process must first load the whole source.
  */
 export const PROJECTS: Readonly<Record<string, readonly string[]>> = {
   live: ["live"],
   equipped: Object.keys(TEST_KINDS).filter((kind) => kind !== "live"),
 };
 
-/** An engine without an image to build on is no good either. */
+/** Container tests need both a Docker daemon and a base image. */
 async function whyNoContainers(): Promise<string | null> {
   try {
     const base = await localBase(await connectEngine());
-    return base === null ? "no base image yet: `npx faultline doctor --fix` makes one" : null;
+    return base === null ? "no base image: create one with `npx faultline doctor --fix`" : null;
   } catch (thrown) {
     return messageOf(thrown);
   }
 }
 
-/** Says which of these programs is not there, if one is not. */
+/** Names the first of these programs that is missing, or returns null. */
 function programMissing(...programs: readonly string[]): string | null {
   const missing = programs.find((program) => !isOneHere(program));
   return missing === undefined ? null : `no ${missing} in PATH`;
@@ -113,7 +113,7 @@ export function kindsOf(file: string): readonly string[] {
     .slice(1);
 }
 
-/** All files of a kind, for vitest. */
+/** Returns the glob that matches all test files of a kind. */
 export function filesOf(kind: string): string {
   return `**/*.${kind}.{test,*.test}.{ts,tsx}`;
 }
@@ -128,7 +128,7 @@ export async function missingKinds(): Promise<ReadonlyMap<string, string>> {
   return missing;
 }
 
-/** The Debian packages of all programs that are not here. */
+/** Returns the Debian packages of all missing programs. */
 export function missingPackages(): readonly string[] {
   const wanted = Object.values(TEST_KINDS).flatMap(({ programs }) => Object.entries(programs));
   return wanted.flatMap(([program, packages]) => (isOneHere(program) ? [] : packages.split(" ")));

@@ -1,4 +1,4 @@
 import { describeServers } from "./servers.contract.ts";
 
-// Of the others, the nightly suite has each in containers.
+// The nightly suite runs the other servers in containers.
 describeServers("docker", ["etcd", "redis"]);

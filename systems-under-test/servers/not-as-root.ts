@@ -1,10 +1,11 @@
 /**
- * Shell that sets `$as`, to stand before commands that do not run as root, or do badly: it tells them that they are the user whom
- * their package made, who has the same rights on files. Where that is not possible, in containers, the folder is given to that user.
+ * Returns shell code that sets `$as`, a prefix for commands that cannot run properly as root. The prefix uses a user
+ * namespace to appear as the package's user while keeping the same file access. Where that is impossible, as in
+ * containers, it switches to that user and makes the user the owner of the folder.
  */
 export function notAsRoot(user: string): string {
-  // With mounts of its own that follow nobody, it would keep the disks of other runs busy for as long as it lives.
-  // setpriv leaves it the first process of its container: below runuser nobody reaps what it has stopped, and Patroni waits for that.
+  // Without mount propagation, the namespace would keep the disks of other runs busy until it exits. setpriv keeps the
+  // command as PID 1 of its container. Under runuser, stopped children are never reaped, and Patroni waits for that.
   return `
 as=
 if [ "$(id -u)" = 0 ]; then

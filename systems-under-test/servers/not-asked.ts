@@ -1,8 +1,8 @@
 import { DefiniteFailure } from "../../harness/client/server.ts";
 
-/** Of `fetch`: where nobody listened, nothing can have happened. */
+/** Handles a `fetch` error. A refused connection is a definite failure, because no request was sent. */
 export function notAsked(thrown: Error): never {
   const { code } = (thrown.cause ?? {}) as { readonly code?: string };
-  if (code === "ECONNREFUSED") throw new DefiniteFailure("nobody listens");
+  if (code === "ECONNREFUSED") throw new DefiniteFailure("connection refused");
   throw thrown;
 }

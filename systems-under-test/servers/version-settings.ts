@@ -2,15 +2,15 @@ import type { Kind } from "../kit/settings.ts";
 
 const VERSION = {
   initial: "installed",
-  expected: "a version, as 1.7.3",
+  expected: "a version, such as 1.7.3",
   read: (text: string) => text,
 } satisfies Omit<Kind<string>, "summary">;
 
-/** Of servers with a `versionedPackage`, or a public image. */
+/** Settings for servers that have a `versionedPackage` or a public image. */
 export const VERSION_SETTINGS = {
   version: {
     ...VERSION,
-    summary: "the one that is installed, or one of conda-forge; of a public image, its tag",
+    summary: "the server version: installed, a conda-forge version, or a tag of the public image",
   },
-  upgrade: { ...VERSION, summary: "the version that nodes get by the fault `upgrade`" },
+  upgrade: { ...VERSION, summary: "the version that the `upgrade` fault installs" },
 };

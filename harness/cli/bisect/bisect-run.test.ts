@@ -9,7 +9,7 @@ import { bisectCell } from "./bisect-run.ts";
 
 afterEach(() => vi.restoreAllMocks());
 
-/** Commits 0 to 7: from 5 on it fails in every second run; 4 does not build. */
+/** Creates commits 0 to 7. From commit 5 on, every second run fails. Commit 4 does not build. */
 function repository(): { readonly cwd: string; readonly commits: readonly string[] } {
   const cwd = realpathSync(mkdtempSync(join(tmpdir(), "faultline-bisect-test-")));
   const git = (...args: readonly string[]) =>
@@ -30,7 +30,7 @@ function repository(): { readonly cwd: string; readonly commits: readonly string
   return { cwd, commits };
 }
 
-test("finds the commit, in checkouts of their own, with as many runs as it takes", async () => {
+test("finds the bad commit, using separate checkouts and repeated runs", async () => {
   const { cwd, commits } = repository();
   vi.spyOn(process, "cwd").mockReturnValue(cwd);
   const job = {
@@ -78,7 +78,7 @@ test("finds the commit, in checkouts of their own, with as many runs as it takes
   const abort = new AbortController().signal;
   const found = await bisectCell({ ...flags, cell: "0123456789ab" }, abort, () => {});
   expect(found).toMatchObject({ cell: "c", repeats: 5, command: "sh harness.sh run x" });
-  // Commit 4 cannot be told from 5.
+  // Commit 4 was skipped, so either 4 or 5 could be the first bad commit.
   expect(found.suspects).toEqual(commits.slice(3, 6));
   expect(found.confidence).toBeGreaterThan(0.9);
   expect(

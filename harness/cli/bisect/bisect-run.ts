@@ -19,10 +19,10 @@ export interface Bisected extends BisectResult {
 const RUN_LIMIT_MS = 30 * 60_000;
 
 /**
- * Looks for the commit with which a cell of a suite began to fail: each one in a checkout of its own, built, and run until the
- * violation shows or as often as its hit rate demands.
+ * Finds the first commit at which a suite job fails. Each commit is checked out in a separate work tree, built, and run
+ * until the violation appears or enough runs have passed for its reproduction rate.
  *
- * @throws UsageError when the cell never failed, or the commits are none of one line.
+ * @throws UsageError if the job never failed, or if the good commit is not an ancestor of the bad one.
  */
 export async function bisectCell(
   flags: BisectFlags,
@@ -35,29 +35,31 @@ export async function bisectCell(
   const command = `${flags.faultline} ${line.result.reproduce.replace(/^npx faultline /, "")}`;
   const commits = await commitsBetween(flags);
   const steps = Math.ceil(Math.log2(commits.length));
-  say(`${commits.length - 2} commits between, about ${steps} steps of up to ${repeats} runs each`);
+  say(
+    `${commits.length - 2} commits in between, about ${steps} steps of up to ${repeats} runs each`,
+  );
   say(`  ${command}`);
   const test = async (commit: string): Promise<StepOutcome> => {
     const outcome = await testCommit(commit, { ...flags, command, repeats, abort });
-    if (abort.aborted) throw new HarnessError("The search was broken off.");
+    if (abort.aborted) throw new HarnessError("The bisection was interrupted.");
     say(`  ${commit.slice(0, 10)} ${outcome}`);
     return outcome;
   };
   return { ...(await bisect(commits, missed, test)), cell: line.cell, command, repeats };
 }
 
-/** The newest violation of the cell. */
+/** Returns the most recent violation of the given job or fingerprint. */
 function failingLine({ cell, out, suite }: BisectFlags): LedgerLine {
-  const ledger = readLedger(new SuiteFolder(out, suite).ledger);
-  const failed = ledger.filter(({ fingerprint }) => fingerprint !== null);
+  const log = readLedger(new SuiteFolder(out, suite).ledger);
+  const failed = log.filter(({ fingerprint }) => fingerprint !== null);
   const line = failed.findLast((each) => each.cell === cell || each.fingerprint === cell);
   if (line) return line;
-  throw unknownName("failing cell or fingerprint", cell, [
+  throw unknownName("failing job or fingerprint", cell, [
     ...new Set(failed.flatMap((each) => [each.cell, each.fingerprint ?? ""])),
   ]);
 }
 
-/** Oldest first, from the good one to the bad one, both included. */
+/** Returns the commits from the good one to the bad one, inclusive and oldest first. */
 async function commitsBetween({ bad, good }: BisectFlags): Promise<readonly string[]> {
   const list = await runCommand(`git rev-list --reverse --ancestry-path "$GOOD..$BAD"`, {
     cwd: process.cwd(),
@@ -68,8 +70,8 @@ async function commitsBetween({ bad, good }: BisectFlags): Promise<readonly stri
   if (list.exitCode === 0 && commits.length > 0) {
     return [good, ...commits];
   }
-  throw new UsageError(`There is no way from --good ${good} to --bad ${bad}`, {
-    hint: list.stderr.trim() || "The good commit has to be an ancestor of the bad one.",
+  throw new UsageError(`No commits lead from --good ${good} to --bad ${bad}`, {
+    hint: list.stderr.trim() || "The good commit must be an ancestor of the bad commit.",
   });
 }
 
@@ -92,15 +94,15 @@ async function testCommit(commit: string, options: StepOptions): Promise<StepOut
     });
   try {
     const made = await sh(`git worktree add --detach --quiet "$CHECKOUT" "$COMMIT"`, process.cwd());
-    if (made.exitCode !== 0) throw new HarnessError(`Cannot check ${commit} out: ${made.stderr}`);
+    if (made.exitCode !== 0) throw new HarnessError(`Cannot check out ${commit}: ${made.stderr}`);
     if ((await sh(build, checkout)).exitCode !== 0) return "skip";
-    let judged = 0;
+    let checked = 0;
     for (let run = 0; run < repeats && !abort.aborted; run++) {
       const { exitCode } = await sh(command, checkout);
       if (exitCode === 1) return "bad";
-      if (exitCode === 0 || exitCode === 2) judged++;
+      if (exitCode === 0 || exitCode === 2) checked++;
     }
-    return judged === repeats ? "good" : "skip";
+    return checked === repeats ? "good" : "skip";
   } finally {
     await runCommand(`git worktree remove --force "$CHECKOUT"`, {
       cwd: process.cwd(),

@@ -8,13 +8,13 @@ export interface CommandOptions {
 }
 
 export interface EndedCommand {
-  /** Null: it was ended, or could not be started. */
+  /** Null if the command was killed or could not be started. */
   readonly exitCode: number | null;
   readonly stdout: string;
   readonly stderr: string;
 }
 
-/** Runs a line of shell to its end, and all that it starts with it. Never rejects. */
+/** Runs a shell command. On timeout or abort, kills its whole process group. Never rejects. */
 export function runCommand(
   line: string,
   { abort, cwd, env, limitMs }: CommandOptions,
@@ -31,18 +31,18 @@ export function runCommand(
       child[name].setEncoding("utf8").on("data", (chunk: string) => {
         texts[name] = (texts[name] + chunk).slice(-10_000_000);
       });
-    const end = (): void => {
+    const kill = (): void => {
       try {
         if (child.pid !== undefined) process.kill(-child.pid, "SIGKILL");
       } catch {
-        // It has just ended.
+        // The process has already exited.
       }
     };
-    const limit = setTimeout(end, limitMs);
-    abort?.addEventListener("abort", end, { once: true });
+    const limit = setTimeout(kill, limitMs);
+    abort?.addEventListener("abort", kill, { once: true });
     const settle = (exitCode: number | null): void => {
       clearTimeout(limit);
-      abort?.removeEventListener("abort", end);
+      abort?.removeEventListener("abort", kill);
       resolve({ exitCode, ...texts });
     };
     child.once("error", () => settle(null));

@@ -8,27 +8,43 @@ import { print, say } from "../output.ts";
 export const bisectCommand: Command = {
   builder: (yargs) =>
     yargs
-      .positional("suite", { describe: "the suite that found it", type: "string" })
-      .positional("cell", { describe: "the cell, or the fingerprint", type: "string" })
-      .option("good", { describe: "a commit without it", requiresArg: true, demandOption: true })
-      .option("bad", { describe: "a commit with it", default: "HEAD", requiresArg: true })
+      .positional("suite", { describe: "the suite that found the violation", type: "string" })
+      .positional("cell", {
+        describe: "the failing job's ID, or the violation's fingerprint",
+        type: "string",
+      })
+      .option("good", {
+        describe: "a commit without the violation",
+        requiresArg: true,
+        demandOption: true,
+      })
+      .option("bad", {
+        describe: "a commit with the violation",
+        default: "HEAD",
+        requiresArg: true,
+      })
       .option("rate", {
-        describe: "how often it shows, 0 to 1 [default: as the night has measured it]",
+        describe:
+          "fraction of runs that reproduce the violation, 0 to 1 [default: as measured by the suite]",
         requiresArg: true,
       })
       .option("build", {
-        describe: "what makes a checkout ready; where it fails, the commit is skipped",
+        describe: "command that builds a checkout; a commit is skipped if it fails",
         default: "npm ci --silent && npm run --silent build",
         requiresArg: true,
       })
       .option("faultline", {
-        describe: "how a checkout's harness is called",
+        describe: "command that runs Faultline in a checkout",
         default: "npx faultline",
         requiresArg: true,
       })
-      .option("out", { describe: "where suites are", default: "results/suites", requiresArg: true })
+      .option("out", {
+        describe: "folder with the suite results",
+        default: "results/suites",
+        requiresArg: true,
+      })
       .option("json", { type: "boolean", default: false, describe: "print JSON on stdout" })
-      .example("$0 bisect nightly 9a1c04d2be77 --good v1.2.0", "by the fingerprint of a night"),
+      .example("bisect a violation by its fingerprint", "by the fingerprint of a night"),
   handler: async (argv) => {
     const flags = parseBisectFlags(argv);
     const interrupts = listenForInterrupts(say, "Stopping.");
@@ -48,5 +64,5 @@ function bisectText({ confidence, repeats, suspects }: Bisected): string {
     bad.length === 1
       ? `${bad[0]} is the first bad commit`
       : `one of these is the first bad commit (some were skipped):\n  ${bad.join("\n  ")}\n`;
-  return `${first}; ${good} is good. Confidence ${percent}, with up to ${repeats} runs a commit.\n`;
+  return `${first}; ${good} is good. Confidence ${percent}, with up to ${repeats} runs per commit.\n`;
 }

@@ -16,17 +16,17 @@ export const suiteCommand: Command = {
       .command(runCommand)
       .command(mergeCommand)
       .command(workCommand)
-      .demandCommand(1, "suite plan, suite run, suite merge or suite work?")
-      .example("$0 suite plan nightly", "what it would do, and how long it would take")
-      .example("$0 suite run nightly --budget 3600", "an hour of it")
-      .example("$0 suite run nightly --shard 2/8 --out shard2", "one of eight machines")
-      .example("$0 suite merge nightly shard1 shard2", "the night as a whole"),
+      .demandCommand(1, "Specify a subcommand: suite plan, suite run, suite merge or suite work.")
+      .example("$0 suite plan nightly", "show the jobs and their estimated duration")
+      .example("$0 suite run nightly --budget 3600", "run the suite for one hour")
+      .example("$0 suite run nightly --shard 2/8 --out shard2", "run the second of eight shards")
+      .example("$0 suite merge nightly shard1 shard2", "combine the results of two shards"),
   handler: () => {},
 };
 
 const planCommand: CommandModule = {
   command: "plan <name>",
-  describe: "Show the cells in their order, with estimated seconds; nothing is run",
+  describe: "List the jobs in order with their estimated durations, without running them",
   builder: (yargs) => withJobs(declareSuiteFlags(yargs)),
   handler: async (argv) => {
     const flags = parseSuiteFlags(argv);
@@ -38,10 +38,10 @@ const planCommand: CommandModule = {
 
 const runCommand: CommandModule = {
   command: "run <name>",
-  describe: "Run a night, or go on with one that was broken off",
+  describe: "Start a suite run, or resume an interrupted one",
   builder: (yargs) =>
     withRedis(withJobs(declareSuiteFlags(yargs))).option("engine", {
-      describe: "who runs cells: local (this machine) or bullmq (workers, through --redis)",
+      describe: "where jobs run: local (this machine) or bullmq (on workers, through --redis)",
       default: "local",
       requiresArg: true,
     }),
@@ -52,11 +52,10 @@ const runCommand: CommandModule = {
 
 const mergeCommand: CommandModule = {
   command: "merge <name> <from..>",
-  describe:
-    "Put the parts of several machines together (their --out), and judge the night as a whole",
+  describe: "Merge the results of several shards and report on the whole suite run",
   builder: (yargs) =>
     declareSuiteFlags(yargs).positional("from", {
-      describe: "what was --out of each part",
+      describe: "the --out folder of each shard",
       type: "string",
       array: true,
     }),
@@ -67,10 +66,10 @@ const mergeCommand: CommandModule = {
 
 const workCommand: CommandModule = {
   command: "work",
-  describe: "Run cells that `suite run --engine bullmq` hands out, until stopped",
+  describe: "Run jobs queued by `suite run --engine bullmq`, until stopped",
   builder: (yargs) =>
     withRedis(withJobs(yargs)).option("out", {
-      describe: "where run folders go, on this machine",
+      describe: "folder on this machine for the run folders",
       default: "results/suites",
       requiresArg: true,
     }),
@@ -80,14 +79,14 @@ const workCommand: CommandModule = {
       out,
       redis,
     } = parseSuiteFlags({ ...argv, name: "", config: "", json: false });
-    // Connections to a Redis that is gone would be tried for ever.
+    // Exit explicitly: the Redis client would otherwise retry a lost connection forever.
     process.exit(await workOnCells({ jobs, out, redis }));
   },
 };
 
 function withRedis(yargs: Argv): Argv {
   return yargs.option("redis", {
-    describe: "the Redis that cells go through: redis://host:6379",
+    describe: "URL of the Redis server that holds the job queue: redis://host:6379",
     requiresArg: true,
     type: "string",
   });
@@ -95,7 +94,7 @@ function withRedis(yargs: Argv): Argv {
 
 function withJobs(yargs: Argv): Argv {
   return yargs.option("jobs", {
-    describe: "cells side by side [default: the suite's, or half of the cores]",
+    describe: "number of jobs to run in parallel [default: the suite's setting, or half the cores]",
     requiresArg: true,
   });
 }

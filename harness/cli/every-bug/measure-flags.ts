@@ -2,25 +2,24 @@ import type { Argv } from "yargs";
 import { z } from "zod";
 import { UsageError } from "../../core/errors.ts";
 
-/** Declares what `run --every-bug` has beside the flags of runs. Values are checked by {@link parseMeasureFlags}. */
+/** Declares the extra flags of `run --every-bug`. {@link parseMeasureFlags} validates their values. */
 export function declareMeasureFlags<T>(yargs: Argv<T>): Argv<T> {
   return yargs
     .option("every-bug", {
-      describe:
-        "measure how often runs like this one find each planted bug: --test-count runs of each",
+      describe: "measure how often this run finds each planted bug, with --test-count runs per bug",
       type: "boolean",
       default: false,
     })
     .option("jobs", {
-      describe: "--every-bug: runs side by side [default: one for each core]",
+      describe: "with --every-bug: number of parallel runs [default: one per core]",
       requiresArg: true,
     })
     .option("budget", {
-      describe: "--every-bug: seconds after which no run is begun [default: until all are done]",
+      describe: "with --every-bug: start no new run after this many seconds [default: no limit]",
       requiresArg: true,
     })
     .option("resume", {
-      describe: "--every-bug: go on with the last measurement of this system",
+      describe: "with --every-bug: resume the last measurement of this system",
       type: "boolean",
       default: false,
     });
@@ -34,18 +33,18 @@ const measureFlagsSchema = z.object({
 });
 
 export interface MeasureFlags {
-  /** Runs side by side; null: one for each core. A live run needs two thirds of one. */
+  /** Number of parallel runs, or null for one per core. A live run needs about two thirds of a core. */
   readonly jobs: number | null;
-  /** No run is begun later; null: until all are done. */
+  /** No run starts after this time. Null means no limit. */
   readonly budgetMs: number | null;
-  /** Whether to go on with the last series instead of beginning a new one. */
+  /** Whether to resume the last measurement instead of starting a new one. */
   readonly resume: boolean;
 }
 
 /**
- * Null: nothing is to be measured.
+ * Returns null if --every-bug is not set.
  *
- * @throws UsageError naming each bad flag, and those that mean nothing without --every-bug.
+ * @throws UsageError naming each invalid flag, or a flag that requires --every-bug.
  */
 export function parseMeasureFlags(argv: Readonly<Record<string, unknown>>): MeasureFlags | null {
   const parsed = measureFlagsSchema.safeParse(argv);
@@ -63,7 +62,7 @@ export function parseMeasureFlags(argv: Readonly<Record<string, unknown>>): Meas
     ([, value]) => value !== undefined && value !== false,
   );
   if (given === undefined) return null;
-  throw new UsageError(`--${given[0]} means nothing without --every-bug`, {
+  throw new UsageError(`--${given[0]} requires --every-bug`, {
     hint: "faultline run raft-kv --every-bug --test-count 10 measures how often live runs find planted bugs.",
   });
 }

@@ -24,8 +24,8 @@ interface Tested {
 }
 
 /**
- * Runs the system with each of its planted bugs in turn, as often as was asked, and prints how often clients saw it. Each run
- * is written down as soon as it has ended. Folders of runs that found or decided nothing are removed.
+ * Runs the system --test-count times with each planted bug and prints the detection rates. Each result is saved as soon
+ * as its run ends. The folders of runs that missed the bug are deleted.
  */
 export async function measureDetection(
   flags: RunFlags,
@@ -41,7 +41,7 @@ export async function measureDetection(
   const total = trials.length + queue.length;
   const jobs = measure.jobs ?? availableParallelism();
   say(`${system}: ${bugs.length} bugs, ${total} runs, ${jobs} at a time`);
-  const interrupts = listenForInterrupts(say, "Stopping: --resume goes on from here.");
+  const interrupts = listenForInterrupts(say, "Stopping. Use --resume to continue.");
   const runnerOf = (): TrialRunner =>
     flags.on === "sim"
       ? simulatedTrials()
@@ -52,7 +52,7 @@ export async function measureDetection(
     (measure.budgetMs !== null && performance.now() - startedMs >= measure.budgetMs);
   const work = async (runner: TrialRunner): Promise<void> => {
     while (!isOver()) {
-      // Time in the simulator is its own.
+      // The simulator uses virtual time, so machine load does not affect it.
       if (flags.on !== "sim") await untilQuiet({ isOver, say });
       const task = isOver() ? undefined : queue.shift();
       if (task === undefined) return;
@@ -74,7 +74,7 @@ export async function measureDetection(
   const order = bugs.map(({ name }) => name);
   const rates = ratesOf(trials.toSorted((a, b) => order.indexOf(a.bug) - order.indexOf(b.bug)));
   print(flags.json ? asJson(rates) : detectionTable(rates));
-  if (queue.length > 0) say(`${queue.length} runs are left: --resume goes on with them.`);
+  if (queue.length > 0) say(`${queue.length} runs remain. Use --resume to continue.`);
   return interrupts.signal.aborted ? 130 : 0;
 }
 

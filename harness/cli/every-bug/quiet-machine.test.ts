@@ -10,16 +10,16 @@ const machine = (loads: number[]) => ({
   load: () => (loads.length > 1 ? (loads.shift() as number) : (loads[0] as number)),
 });
 
-test("a measurement waits for a machine that has time, and says what for", async () => {
+test("waits for the load to drop, and prints why", async () => {
   await untilQuiet(machine([3.9]));
   expect(said).toEqual([]);
   const loads = [9.25, 9.25, 5, 4.1, 3];
   await untilQuiet(machine(loads));
   expect(loads).toEqual([3]);
-  expect(said).toEqual(["  Waiting: the load is 9.3, and above 4 runs measure the machine."]);
+  expect(said).toEqual([expect.stringMatching(/load is 9\.3.* above 4 /)]);
 });
 
-test("on a machine that is always busy it waits no longer than the measurement may take", async () => {
+test("stops waiting on a busy machine when the measurement's budget runs out", async () => {
   let polls = 0;
   await untilQuiet({ ...machine([20]), isOver: () => ++polls > 3 });
   expect(polls).toBe(4);

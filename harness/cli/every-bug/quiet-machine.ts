@@ -1,21 +1,21 @@
 import { availableParallelism, loadavg } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 
-/** With more, processes wait for each other: nodes start in seconds, elections fail, and runs find less than they would. */
-const MOST_LOAD_PER_CORE = 2;
+/** Above this load, nodes take seconds to start, elections fail, and runs find fewer bugs. */
+const MAX_LOAD_PER_CORE = 2;
 const POLL_MS = 5_000;
 
 export interface QuietOptions {
-  /** Processes that ran or wanted to, on average over the last minute. */
+  /** Returns the one-minute load average. */
   readonly load?: () => number;
   readonly cores?: number;
   readonly pollMs?: number;
-  /** Gives up once this is true. */
+  /** The wait ends early once this returns true. */
   readonly isOver: () => boolean;
   readonly say: (message: string) => void;
 }
 
-/** Waits until this machine has time for a run that is to measure anything; says so, when it has to. */
+/** Waits until the machine's load is low enough for a measurement. Prints a message if it has to wait. */
 export async function untilQuiet({
   cores = availableParallelism(),
   isOver,
@@ -23,8 +23,10 @@ export async function untilQuiet({
   pollMs = POLL_MS,
   say,
 }: QuietOptions): Promise<void> {
-  const most = MOST_LOAD_PER_CORE * cores;
-  if (load() <= most) return;
-  say(`  Waiting: the load is ${load().toFixed(1)}, and above ${most} runs measure the machine.`);
-  while (load() > most && !isOver()) await sleep(pollMs);
+  const maxLoad = MAX_LOAD_PER_CORE * cores;
+  if (load() <= maxLoad) return;
+  say(
+    `  Waiting: the load is ${load().toFixed(1)}, and a load above ${maxLoad} distorts the results.`,
+  );
+  while (load() > maxLoad && !isOver()) await sleep(pollMs);
 }

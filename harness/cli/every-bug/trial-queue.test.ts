@@ -19,7 +19,7 @@ const queue = (done: Parameters<typeof trialQueue>[4] = []) =>
   trialQueue(flags, 7, BUGS, { abilities: SIM_ABILITIES }, done);
 const argsOf = (tasks: ReturnType<typeof queue>) => tasks.map(({ args }) => args);
 
-test("each bug is tried with one seed before any is tried with the next, where it shows", () => {
+test("tries every bug with one seed before the next seed, under the bug's own conditions", () => {
   expect(queue().map(({ bug, seed }) => `${bug} ${seed}`)).toEqual([
     "vote-not-logged 7",
     "pre-commit-not-logged 7",
@@ -34,7 +34,7 @@ test("each bug is tried with one seed before any is tried with the next, where i
   );
 });
 
-test("what was measured in this series is not run again", () => {
+test("skips trials that the series has already completed", () => {
   const [first] = queue();
   if (first === undefined) throw new Error("there are two bugs");
   const done = {
@@ -56,13 +56,13 @@ test("what was measured in this series is not run again", () => {
   expect(argsOf(queue([elsewhere]))).toEqual(argsOf(queue()));
 });
 
-test("flags of the measurement mean nothing without it, and say so", () => {
+test("rejects the measurement flags without --every-bug", () => {
   expect(parseMeasureFlags({ everyBug: false, resume: false })).toBe(null);
   expect(parseMeasureFlags({ everyBug: true, budget: "90" })).toEqual({
     jobs: null,
     budgetMs: 90_000,
     resume: false,
   });
-  expect(() => parseMeasureFlags({ jobs: 2 })).toThrow("--jobs means nothing without --every-bug");
+  expect(() => parseMeasureFlags({ jobs: 2 })).toThrow("--jobs requires --every-bug");
   expect(() => parseMeasureFlags({ everyBug: true, jobs: "two" })).toThrow(/--jobs "two": /);
 });

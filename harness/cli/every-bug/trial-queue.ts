@@ -6,19 +6,19 @@ import { planOf } from "../../lab/plan.ts";
 import { runArguments } from "../../lab/run-arguments.ts";
 import type { RunFlags } from "../../lab/run-request.ts";
 
-/** A run with a planted bug that is still to be done. */
+/** A pending run with one planted bug. */
 export interface TrialTask {
   readonly bug: string;
   readonly seed: number;
   readonly conditions: Conditions;
-  /** What `faultline` has to be given. */
+  /** The command-line arguments for `faultline`. */
   readonly args: readonly string[];
   readonly plan: Plan;
 }
 
 /**
- * All bugs with the first seed, then all with the second, and so on: what is broken off has tried each bug as often. Without
- * those that are `done`.
+ * Orders the runs by seed and then by bug, so that an interrupted measurement has tried each bug equally often. Omits
+ * the runs in `done`.
  */
 export function trialQueue(
   flags: RunFlags,
@@ -43,7 +43,7 @@ export function trialQueue(
   return tasks.filter((task) => !done.some((trial) => isSame(task, trial)));
 }
 
-/** With the settings and the workload that the bug needs; what the user has given stands. */
+/** Applies the settings and workload that the bug needs, unless the user has specified them. */
 export function whereItShows(flags: RunFlags, { settings = {}, workload }: PlantedBug): RunFlags {
   const own = Object.entries(settings).map(([name, value]) => `${name}=${value}`);
   return {

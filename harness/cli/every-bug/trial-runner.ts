@@ -9,24 +9,32 @@ import type { TrialTask } from "./trial-queue.ts";
 
 export type TrialResult = Pick<Trial, "outcome" | "reason" | "fingerprint" | "foundAfterMs">;
 
-/** One run at a time. */
+/** Executes one run at a time. */
 export interface TrialRunner {
   run(task: TrialTask, abort: AbortSignal): Promise<TrialResult>;
   stop(): void;
 }
 
-/** Beside the time that clients have: to start, to judge and to write. */
-const MOST_OVERHEAD_MS = 120_000;
+/** Time allowed on top of the time limit, for startup, checking and writing the results. */
+const MAX_OVERHEAD_MS = 120_000;
 
-/** Runs on real processes, each by a process of its own. Folders of runs that were valid are removed. */
+/** Executes each live run in a separate process. Deletes the folders of valid runs. */
 export function liveTrials(root: string, configFile: string, series: string): TrialRunner {
-  const runCell = cellsInProcesses(root, configFile);
-  const night = series.replace(/[-:]/g, "");
+  const runJob = cellsInProcesses(root, configFile);
+  const runName = series.replace(/[-:]/g, "");
   return {
     async run({ args, bug, conditions: { timeLimitMs }, seed }, abort) {
-      const limitMs = timeLimitMs + MOST_OVERHEAD_MS;
-      const job = { suite: "detection", night, cell: bug, args, seed, attempt: 1, limitMs };
-      const result = await runCell(job, abort);
+      const limitMs = timeLimitMs + MAX_OVERHEAD_MS;
+      const job = {
+        suite: "detection",
+        night: runName,
+        cell: bug,
+        args,
+        seed,
+        attempt: 1,
+        limitMs,
+      };
+      const result = await runJob(job, abort);
       const trial = resultOf(result, root);
       if (trial.outcome === "missed" && result.folder)
         rmSync(join(root, result.folder), { recursive: true, force: true });
@@ -45,7 +53,7 @@ function resultOf({ folder, outcome, reason, violation }: CellResult, root: stri
   };
 }
 
-/** Runs in virtual time. What nodes give away of their state does not count: a live run has its clients alone. */
+/** Executes runs in the simulator. Ignores invariants on node state, because a live run sees only clients. */
 export function simulatedTrials(): TrialRunner {
   const worker = startHuntWorker();
   return {

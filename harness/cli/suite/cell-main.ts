@@ -1,10 +1,10 @@
 import { endWithStarter } from "../../lab/end-with-starter.ts";
 
-// A cell is one `faultline run` in a process of its own. It dies at once when the one who started it does, and what it
-// started dies with it: nodes by their reaper, containers by theirs.
-const goOnAlone = endWithStarter();
+// A job is one `faultline run` in a separate process, which exits as soon as its parent does. The reaper processes then
+// clean up the job's nodes and containers.
+const stopWatchingParent = endWithStarter();
 
 await import("../main.ts");
 
-goOnAlone();
+stopWatchingParent();
 process.disconnect?.();

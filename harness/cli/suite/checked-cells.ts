@@ -11,29 +11,29 @@ import { type Catalogue, type Cell, cellsOf } from "../../suite/cells.ts";
 import type { ResolvedConfig, Suite } from "../../suite/config.ts";
 import { declareRunFlags, parseRunFlags } from "../run-flags.ts";
 
-/** The cells of a suite, each one that `run` would take. @throws UsageError naming the first one that it would not. */
+/** Returns the jobs of a suite. @throws UsageError naming the first job that `run` would reject. */
 export function checkedCells(
   suite: Suite,
   systems: ResolvedConfig["systems"],
   config: string,
 ): readonly Cell[] {
-  const cells = cellsOf(suite, CATALOGUE);
-  for (const cell of cells) {
+  const jobs = cellsOf(suite, CATALOG);
+  for (const job of jobs) {
     try {
-      const defined = systems[cell.system];
-      check(cell, defined && systemDefinedIn(config, cell.system, defined));
+      const defined = systems[job.system];
+      check(job, defined && systemDefinedIn(config, job.system, defined));
     } catch (thrown) {
       if (!(thrown instanceof FaultlineError)) throw thrown;
-      throw new UsageError(`The cell ${cell.id} cannot be run: ${thrown.message}`, {
-        hint: thrown.hint ?? "Leave it out with `exclude`.",
+      throw new UsageError(`The job ${job.id} cannot be run: ${thrown.message}`, {
+        hint: thrown.hint ?? "Remove the job with `exclude`.",
         cause: thrown,
       });
     }
   }
-  return cells;
+  return jobs;
 }
 
-const CATALOGUE: Catalogue = {
+const CATALOG: Catalogue = {
   whereItShows: (system, bug) =>
     SYSTEMS.find(({ name }) => name === system)?.bugs.find(({ name }) => name === bug) ?? null,
   configurationsOf(name) {
@@ -51,8 +51,8 @@ const CATALOGUE: Catalogue = {
   },
 };
 
-function check(cell: Cell, defined: System | undefined): void {
-  const [, system, ...args] = cellCommand(cell, 0);
+function check(job: Cell, defined: System | undefined): void {
+  const [, system, ...args] = cellCommand(job, 0);
   const argv = declareRunFlags(
     yargs([...args]).parserConfiguration({ "duplicate-arguments-array": true }),
   ).parseSync();

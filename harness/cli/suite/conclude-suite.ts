@@ -10,19 +10,19 @@ import { RUNS_PAGE } from "../../suite/page/night-headline.tsx";
 import type { SuiteFolder } from "../../suite/suite-folder.ts";
 
 /**
- * Judges a night and writes its pages: the trend, and beside it the list of all runs of the suite that are still there.
+ * Evaluates a suite run and writes its pages: the trend page, and the list of all runs still on disk.
  *
- * @param shard null: all machines' parts together.
+ * @param shard The shard to evaluate, or null for all shards together.
  */
 export function concludeSuite(
   folder: SuiteFolder,
-  night: string,
+  runName: string,
   shard: Shard | null,
   quarantine: readonly Quarantine[],
 ): NightJudgement {
-  const judged = folder.conclude(night, shard, quarantine);
+  const suiteRun = folder.conclude(runName, shard, quarantine);
   const runs = readLedger(folder.ledger).flatMap(({ result }) => result.folder ?? []);
   const page = join(folder.path, RUNS_PAGE);
   writeWhole(page, renderRunsPage(listRunsAt(folder.path, [...new Set(runs)], Date.now())));
-  return judged;
+  return suiteRun;
 }

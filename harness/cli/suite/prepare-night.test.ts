@@ -28,7 +28,7 @@ function prepare(config: string | null, now: string, more: Readonly<Record<strin
   return prepareNight(parseSuiteFlags(flags), new Date(now));
 }
 
-test("tutorial: a configuration in TypeScript becomes the tasks of a night", async () => {
+test("tutorial: a TypeScript configuration becomes the tasks of a suite run", async () => {
   const { budgetMs, isResumed, plan } = await prepare(CONFIG, "2026-11-20T02:00:00Z", { jobs: 2 });
   expect(plan.tasks.map(({ id }) => id).sort()).toEqual([
     "raft-kv/register/kill/local/5n",
@@ -42,7 +42,7 @@ test("tutorial: a configuration in TypeScript becomes the tasks of a night", asy
   });
 });
 
-test("a night that was broken off goes on for half a day, then it is left", async () => {
+test("an interrupted suite run is resumed only within 12 hours", async () => {
   const out = mkdtempSync(join(tmpdir(), "faultline-prepare-"));
   const { plan } = await prepare(CONFIG, "2026-11-20T02:00:00Z", { out });
   new SuiteFolder(out, "small").writePlan(plan);
@@ -52,7 +52,7 @@ test("a night that was broken off goes on for half a day, then it is left", asyn
   expect(next).toMatchObject({ isResumed: false, plan: { night: "2026-11-21" } });
 });
 
-test("seeds are others every night, and the same whenever the same night is prepared", async () => {
+test("seeds differ between suite runs and are stable within one", async () => {
   const seeds = async (night: string) =>
     (await prepare(CONFIG, "2026-11-20T02:00:00Z", { night })).plan.tasks.map(({ seed }) => seed);
   expect(await seeds("2026-11-20")).toEqual(await seeds("2026-11-20"));
@@ -69,10 +69,10 @@ test.each([
   ["an unknown system", changed('"raft-kv"', '"raft"'), {}, /Unknown system 'raft'/],
   ["an unknown fault", changed('"kill"', '"kil"'), {}, /Unknown fault 'kil'/],
   ["a syntax error", `${CONFIG})`, {}, /faultline\.config\.ts does not load/],
-  ["nothing left", changed('driver: "sim", nemesis: "none"', ""), {}, /has no cell/],
-  ["a bad shard", CONFIG, { shard: "3/2" }, /--shard "3\/2": there is no such part/],
-  ["a bad night", CONFIG, { night: "today" }, /'today' is no name of a night/],
-])("%s is refused with what to do", async (_, config, flags, message) => {
+  ["no remaining jobs", changed('driver: "sim", nemesis: "none"', ""), {}, /has no jobs/],
+  ["a bad shard", CONFIG, { shard: "3/2" }, /--shard "3\/2": the shard number exceeds/],
+  ["a bad run name", CONFIG, { night: "today" }, /'today' is not a valid name/],
+])("rejects %s with a helpful error", async (_, config, flags, message) => {
   const attempt = async () => prepare(config, "2026-11-20T02:00:00Z", flags);
   await expect(attempt()).rejects.toMatchObject({
     exitCode: 254,

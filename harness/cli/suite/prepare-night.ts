@@ -13,62 +13,66 @@ export interface PreparedNight {
   readonly suite: Suite;
   readonly folder: SuiteFolder;
   readonly plan: NightPlan;
-  /** A night that was broken off goes on. */
+  /** Whether this continues an interrupted suite run. */
   readonly isResumed: boolean;
   readonly budgetMs: number;
   readonly jobs: number;
 }
 
-/** What was broken off longer ago is left: tonight has other things to do. */
+/** A suite run that started longer ago than this is not resumed. A new one starts instead. */
 const RESUME_WITHIN_MS = 12 * 3_600_000;
-const JOBS_HANDED_OUT = 64;
+const MAX_QUEUED_JOBS = 64;
 
 /**
- * Finds out what is to be done: the rest of a night that was broken off, or a new one. Nothing is written.
+ * Plans the work: the rest of an interrupted suite run, or a new suite run. Writes nothing to disk.
  *
- * @throws UsageError for a bad configuration, and for a night that is over.
+ * @throws UsageError if the configuration is invalid or the named suite run has already finished.
  */
 export async function prepareNight(flags: SuiteFlags, now: Date): Promise<PreparedNight> {
   const config = await loadConfig(flags.config);
   const suite = suiteNamed(config, flags.name);
-  const cells = checkedCells(suite, config.systems, flags.config);
+  const suiteJobs = checkedCells(suite, config.systems, flags.config);
   const folder = new SuiteFolder(flags.out, flags.name);
   const budgetMs = 1_000 * (flags.budget ?? suite.budget);
-  const jobs = flags.jobs ?? jobsOf(flags, suite);
-  const open = openNight(folder, flags, now);
+  const jobs = flags.jobs ?? parallelismOf(flags, suite);
+  const open = unfinishedRun(folder, flags, now);
   if (open) return { suite, folder, plan: open, isResumed: true, budgetMs, jobs };
   const { shard } = flags;
-  const night = flags.night ?? newNight(folder, flags, now);
-  const tasks = shardOf(orderOf(cells, readLedger(folder.ledger), night), shard);
-  const plan = { suite: flags.name, night, shard, tasks, startedAt: now.toISOString() };
+  const runName = flags.night ?? newRunName(folder, flags, now);
+  const tasks = shardOf(orderOf(suiteJobs, readLedger(folder.ledger), runName), shard);
+  const plan = { suite: flags.name, night: runName, shard, tasks, startedAt: now.toISOString() };
   return { suite, folder, plan: { schema: 1, ...plan }, isResumed: false, budgetMs, jobs };
 }
 
-/** Workers elsewhere take as many as they can: there are only to be enough for them. */
-function jobsOf({ engine }: SuiteFlags, { jobs }: Suite): number {
-  if (engine === "bullmq") return JOBS_HANDED_OUT;
+/** With BullMQ, workers limit their own concurrency. The queue only needs enough jobs to keep them busy. */
+function parallelismOf({ engine }: SuiteFlags, { jobs }: Suite): number {
+  if (engine === "bullmq") return MAX_QUEUED_JOBS;
   return jobs ?? Math.max(1, Math.floor(cpus().length / 2));
 }
 
-/** The night that this machine has begun and not finished. */
-function openNight(folder: SuiteFolder, { night, shard }: SuiteFlags, now: Date): NightPlan | null {
+/** Returns the plan of the suite run that this shard has started but not finished. */
+function unfinishedRun(
+  folder: SuiteFolder,
+  { night, shard }: SuiteFlags,
+  now: Date,
+): NightPlan | null {
   if (night !== undefined) {
     if (!folder.isFinished(night, shard)) return folder.plan(night, shard);
-    throw new UsageError(`The night ${night} is over`, {
-      hint: "Leave --night out to begin the next one.",
+    throw new UsageError(`The suite run ${night} has already finished`, {
+      hint: "Omit --night to start a new suite run.",
     });
   }
-  const begun = folder.nights().filter((each) => folder.plan(each, shard) !== null);
-  const last = begun.toSorted(compareNights).at(-1);
+  const started = folder.nights().filter((each) => folder.plan(each, shard) !== null);
+  const last = started.toSorted(compareNights).at(-1);
   if (last === undefined || folder.isFinished(last, shard)) return null;
   const plan = folder.plan(last, shard);
   const isRecent = plan && now.getTime() - Date.parse(plan.startedAt) < RESUME_WITHIN_MS;
   return isRecent ? plan : null;
 }
 
-/** Today's, with the number that comes after those that this machine has had. */
-function newNight(folder: SuiteFolder, { shard }: SuiteFlags, now: Date): string {
-  let night = now.toISOString().slice(0, "2026-11-20".length);
-  while (folder.plan(night, shard) !== null) night = nextNight(night);
-  return night;
+/** Names a new suite run: today's date, with a sequence number if this shard has already used that name. */
+function newRunName(folder: SuiteFolder, { shard }: SuiteFlags, now: Date): string {
+  let runName = now.toISOString().slice(0, "2026-11-20".length);
+  while (folder.plan(runName, shard) !== null) runName = nextNight(runName);
+  return runName;
 }

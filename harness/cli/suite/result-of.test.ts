@@ -3,7 +3,7 @@ import { resultOf } from "./result-of.ts";
 
 const JOB = { suite: "s", night: "n", cell: "c", args: ["run"], seed: 1, attempt: 1, limitMs: 1 };
 
-/** Of a cell with a run for each list of checkers that say unknown. */
+/** Returns the result of a job that has one run per list of undecided checkers. */
 function resultWithDoubts(...runs) {
   const verdicts = runs.map((doubting) => ({
     valid: "unknown",
@@ -24,11 +24,11 @@ function resultWithDoubts(...runs) {
   return resultOf(JOB, { ...ended, folder: null, stdout: JSON.stringify(verdicts) });
 }
 
-test("tutorial: a run of which nothing is in doubt but its faults was too thin", () => {
+test("tutorial: a run with only the nemesis checker undecided lacks fault coverage", () => {
   expect(resultWithDoubts(["nemesis"])).toMatchObject({ outcome: "unknown", isTooThin: true });
 });
 
-test("any other doubt, in any run of the cell, is the one that counts", () => {
+test("any other undecided checker, in any run of the job, takes precedence", () => {
   expect(resultWithDoubts(["nemesis", "nodes"]).isTooThin).toBeUndefined();
   const { isTooThin, reason } = resultWithDoubts(["nemesis"], ["linearizable"]);
   expect([isTooThin, reason]).toEqual([undefined, "linearizable cannot say"]);

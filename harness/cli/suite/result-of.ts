@@ -5,14 +5,14 @@ import { fingerprintOf } from "../../hunt/fingerprint.ts";
 import { shellWord } from "../../lab/run-arguments.ts";
 import type { CellJob, CellResult } from "../../suite/cell-result.ts";
 
-/** A process that ran a cell, when it has ended. */
+/** The exit status and output of a job's process. */
 export interface EndedCell {
   readonly exitCode: number | null;
   readonly signal: string | null;
-  /** It was ended because it went on for too long. */
+  /** Whether the process was stopped for exceeding its time limit. */
   readonly isLate: boolean;
   readonly stdout: string;
-  /** The end of it. */
+  /** Only the end of stderr. */
   readonly stderr: string;
 }
 
@@ -39,9 +39,9 @@ const verdictSchema = z.looseObject({
 });
 type Verdict = z.infer<typeof verdictSchema>;
 
-const LAST_WORDS = 6;
+const STDERR_LINES = 6;
 
-/** What the end of a process says of its cell: a proof counts whatever came after it. */
+/** Derives a job's result from its process's output. A violation counts even if the process failed later. */
 export function resultOf(
   job: CellJob,
   ended: EndedCell & Pick<CellResult, "durationMs" | "folder">,
@@ -70,20 +70,26 @@ export function resultOf(
   if (last?.valid === false)
     return { ...facts, outcome: "violation", reason: last.reason, violation: violationIn(last) };
   if (isLate)
-    return { ...facts, outcome: "infrastructure", reason: `it hung: ${lastWords(stderr)}` };
+    return {
+      ...facts,
+      outcome: "infrastructure",
+      reason: `the job timed out: ${stderrTail(stderr)}`,
+    };
   if (last === undefined || ![0, 2].includes(ended.exitCode ?? -1))
-    return { ...facts, outcome: "infrastructure", reason: troubleOf(ended, last) };
+    return { ...facts, outcome: "infrastructure", reason: failureReason(ended, last) };
   const unknown = verdicts.find(({ valid }) => valid === "unknown");
   if (unknown === undefined) return { ...facts, outcome: "passed", reason: last.reason };
-  const trouble = unknown.incidents.find(({ kind }) => kind === "infrastructure");
-  if (trouble) return { ...facts, outcome: "infrastructure", reason: trouble.message };
-  const doubt = verdicts.find((verdict) => verdict.valid === "unknown" && !isTooThin(verdict));
-  return doubt
-    ? { ...facts, outcome: "unknown", reason: doubt.reason }
+  const incident = unknown.incidents.find(({ kind }) => kind === "infrastructure");
+  if (incident) return { ...facts, outcome: "infrastructure", reason: incident.message };
+  const inconclusive = verdicts.find(
+    (verdict) => verdict.valid === "unknown" && !lacksFaultCoverage(verdict),
+  );
+  return inconclusive
+    ? { ...facts, outcome: "unknown", reason: inconclusive.reason }
     : { ...facts, outcome: "unknown", reason: unknown.reason, isTooThin: true };
 }
 
-/** None where the process ended before it printed any. */
+/** Returns an empty list if the process exited before printing a verdict. */
 function verdictsIn(stdout: string): readonly Verdict[] {
   try {
     const document: unknown = JSON.parse(stdout);
@@ -95,22 +101,23 @@ function verdictsIn(stdout: string): readonly Verdict[] {
 
 function violationIn(verdict: Verdict): CellResult["violation"] {
   const [checker = "", anomaly = "invalid"] = (fingerprintOf(verdict) ?? "").split("/");
-  const [proof] = transactionProofsIn(verdict.checkers[checker]?.details);
-  const shape = proof === undefined ? "" : proof.edges.map(({ kind }) => kind).join("-");
+  const [counterexample] = transactionProofsIn(verdict.checkers[checker]?.details);
+  const shape =
+    counterexample === undefined ? "" : counterexample.edges.map(({ kind }) => kind).join("-");
   return { checker, anomaly, shape, workload: verdict.workload };
 }
 
-function troubleOf({ exitCode, signal, stderr }: EndedCell, last: Verdict | undefined): string {
+function failureReason({ exitCode, signal, stderr }: EndedCell, last: Verdict | undefined): string {
   const [problem] = last?.problems ?? [];
   if (problem !== undefined) return problem;
-  return `it ended with ${signal ?? `exit code ${exitCode}`}: ${lastWords(stderr)}`;
+  return `the job exited with ${signal ?? `exit code ${exitCode}`}: ${stderrTail(stderr)}`;
 }
 
-function isTooThin({ checkers, problems }: Verdict): boolean {
-  const doubting = Object.keys(checkers).filter((name) => checkers[name]?.valid !== true);
-  return problems.length === 0 && doubting.join() === "nemesis";
+function lacksFaultCoverage({ checkers, problems }: Verdict): boolean {
+  const undecided = Object.keys(checkers).filter((name) => checkers[name]?.valid !== true);
+  return problems.length === 0 && undecided.join() === "nemesis";
 }
 
-function lastWords(stderr: string): string {
-  return stderr.trim().split("\n").slice(-LAST_WORDS).join("\n");
+function stderrTail(stderr: string): string {
+  return stderr.trim().split("\n").slice(-STDERR_LINES).join("\n");
 }

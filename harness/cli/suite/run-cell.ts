@@ -6,16 +6,17 @@ import { makeFolder } from "../../store/files.ts";
 import type { CellJob, CellRunner } from "../../suite/cell-result.ts";
 import { type EndedCell, resultOf } from "./result-of.ts";
 
-/** How much of what a cell says on stderr is kept, to tell why it failed. */
+/** Number of characters kept from the end of a job's stderr, to explain a failure. */
 const TAIL_CHARS = 4_000;
-/** Node.js takes a longer time for none. */
+/** Node.js fires a timer with a longer delay immediately. */
 const MAX_TIMER_MS = 2 ** 31 - 1;
-/** Time for a cell that was asked to end to heal and to judge. */
+/** Time for an interrupted job to heal its faults and check its history. */
 const GRACE_MS = 30_000;
 
 /**
- * Runs each cell as a process of its own, in a folder of its own below `root`, the folder of the suite: one that crashes, hangs or eats all memory takes
- * nothing with it. `config` is where systems stand that are not built in. The process ends when this one does, in whatever way.
+ * Runs each job in a separate process, with its own folder under the suite folder `root`. A job that crashes, hangs or
+ * runs out of memory therefore affects no other job. `config` is the file that defines the user's systems. The child
+ * process exits whenever this process does, even after a kill.
  */
 export function cellsInProcesses(root: string, config: string): CellRunner {
   return async (job, abort) => {
@@ -69,7 +70,7 @@ function runToEnd(job: CellJob, out: string, abort: AbortSignal): Promise<EndedC
   });
 }
 
-/** Asks it to end, and ends it when it has not. */
+/** Returns a function that interrupts the child, and kills it after a grace period. */
 function stopper(child: ChildProcess): () => void {
   return () => {
     child.kill("SIGINT");
@@ -78,7 +79,7 @@ function stopper(child: ChildProcess): () => void {
   };
 }
 
-/** The newest run, as seen from the root. */
+/** Returns the path of the latest run, relative to `root`. */
 function latestIn(out: string, root: string): string | null {
   try {
     return relative(realpathSync(root), realpathSync(join(out, "latest")));
@@ -87,7 +88,7 @@ function latestIn(out: string, root: string): string | null {
   }
 }
 
-/** Attempts of a cell never share one. */
+/** Each attempt at a job gets its own folder. */
 function folderOf({ attempt, cell, night, seed }: CellJob): string {
   const name = cell.replace(/[^A-Za-z0-9._=+-]+/g, "_");
   return join("nights", night, "cells", name, `seed${seed}-attempt${attempt}`);

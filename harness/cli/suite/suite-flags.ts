@@ -6,34 +6,38 @@ import { CONFIG_FILE } from "../../lab/load-config.ts";
 import { checkedNight } from "../../suite/nights.ts";
 import type { Shard } from "../../suite/order.ts";
 
-/** Declares what the subcommands of `suite` share. Values are checked by {@link parseSuiteFlags}. */
+/** Declares the flags shared by the `suite` subcommands. {@link parseSuiteFlags} validates their values. */
 export function declareSuiteFlags(yargs: Argv): Argv {
   return yargs
-    .positional("name", { describe: "a suite of the configuration", type: "string" })
-    .option("config", { describe: "the configuration", default: CONFIG_FILE, requiresArg: true })
+    .positional("name", { describe: "name of a suite in the configuration file", type: "string" })
+    .option("config", { describe: "configuration file", default: CONFIG_FILE, requiresArg: true })
     .option("out", {
-      describe: "where suites keep their nights",
+      describe: "folder for the suite results",
       default: "results/suites",
       requiresArg: true,
     })
     .option("night", {
-      describe: "the name of the night [default: today's, or the one that was broken off]",
+      describe:
+        "name of the suite run, a date such as 2026-11-20 [default: the interrupted run, or today]",
       requiresArg: true,
       type: "string",
     })
-    .option("budget", { describe: "seconds, instead of the suite's own", requiresArg: true })
-    .option("shard", { describe: "do part 2 of 8: 2/8", requiresArg: true, type: "string" })
+    .option("budget", {
+      describe: "time budget in seconds [default: the suite's]",
+      requiresArg: true,
+    })
+    .option("shard", { describe: "run one shard, such as 2/8", requiresArg: true, type: "string" })
     .option("json", { type: "boolean", default: false, describe: "print JSON on stdout" });
 }
 
 const shard = z
   .string()
-  .regex(/^[1-9]\d*\/[1-9]\d*$/, "expected a part and how many there are: 2/8")
+  .regex(/^[1-9]\d*\/[1-9]\d*$/, "expected a shard number and a shard count, such as 2/8")
   .transform((text): Shard => {
     const [index = 1, count = 1] = text.split("/").map(Number);
     return { index, count };
   })
-  .refine(({ count, index }) => index <= count, "there is no such part");
+  .refine(({ count, index }) => index <= count, "the shard number exceeds the shard count");
 
 const suiteFlagsSchema = z.object({
   name: z.string(),

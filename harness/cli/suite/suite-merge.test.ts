@@ -42,7 +42,7 @@ async function runShard(config: string, out: string, shard: string): Promise<voi
   folder.conclude(plan.night, plan.shard, []);
 }
 
-test("two shards, merged: each cell once; without one of them, the night is not green", async () => {
+test("merging two shards gives each job once, and a missing shard fails the suite run", async () => {
   const top = mkdtempSync(join(tmpdir(), "faultline-merge-"));
   const config = join(top, "faultline.config.ts");
   writeFileSync(config, CONFIG);
@@ -68,7 +68,7 @@ test("two shards, merged: each cell once; without one of them, the night is not 
   expect(whole.counts).toMatchObject({ passed: 6, notRun: 0 });
   const ledger = join(top, "all", "small", "ledger.jsonl");
   expect(readFileSync(ledger, "utf8").trim().split("\n")).toHaveLength(6);
-  // One behind the other is a ledger too, also when something is in it twice.
+  // Concatenated logs form a valid results log, even with duplicate lines.
   const files = [first, second, first].map((out) =>
     readFileSync(join(out, "small", "ledger.jsonl")),
   );
@@ -76,7 +76,7 @@ test("two shards, merged: each cell once; without one of them, the night is not 
   expect(readLedger(ledger)).toHaveLength(6);
 });
 
-test("machines that failed early leave a part, or nothing: what is there is judged, the rest is missed", async () => {
+test("merges the partial output of failed shards and reports what is missing", async () => {
   const top = mkdtempSync(join(tmpdir(), "faultline-merge-"));
   const config = join(top, "faultline.config.ts");
   writeFileSync(config, CONFIG);
@@ -101,9 +101,9 @@ test("machines that failed early leave a part, or nothing: what is there is judg
   printed.mockRestore();
   told.mockRestore();
   expect(code).toBe(255);
-  expect(said).toBe(`${lost} has nothing of small: that machine failed before it began\n`);
+  expect(said).toBe(`${lost} has no results for small: that shard failed before it started\n`);
   expect(night.objections.map(({ message }) => message).join()).toContain("shard 3/4 is missing");
   expect(night.counts.passed).toBeGreaterThan(0);
   expect(night.counts.notRun).toBeGreaterThan(0);
-  await expect(merge(lost)).rejects.toThrow("No night of small");
+  await expect(merge(lost)).rejects.toThrow("No run of the suite small");
 });

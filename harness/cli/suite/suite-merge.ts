@@ -12,8 +12,8 @@ import type { SuiteFlags } from "./suite-flags.ts";
 import { exitCodeOf, report } from "./suite-run.ts";
 
 /**
- * Puts what several machines did of a suite into one folder, and judges the newest night as a whole. Parts that are missing are
- * said to be; merging the same part twice changes nothing.
+ * Merges the results of several shards into one folder and evaluates the latest suite run as a whole. Missing shards
+ * are reported. Merging the same shard twice has no further effect.
  */
 export async function mergeSuites(flags: SuiteFlags, from: readonly string[]): Promise<ExitCode> {
   const suite = suiteNamed(await loadConfig(flags.config), flags.name);
@@ -21,31 +21,35 @@ export async function mergeSuites(flags: SuiteFlags, from: readonly string[]): P
   makeFolder(folder.path);
   const found = from.filter((out) => {
     const isThere = mergeOne(new SuiteFolder(out, flags.name), folder);
-    if (!isThere) say(`${out} has nothing of ${flags.name}: that machine failed before it began`);
+    if (!isThere)
+      say(`${out} has no results for ${flags.name}: that shard failed before it started`);
     return isThere;
   });
-  const night = flags.night ?? folder.nights().at(-1);
-  if (found.length === 0 || night === undefined || folder.plans(night).length === 0)
-    throw new UsageError(`No night of ${flags.name} is in ${[flags.out, ...from].join(", ")}`, {
-      hint: "Give the folders that were --out of each shard.",
-    });
-  const judged = concludeSuite(folder, night, null, suite.quarantine);
-  report(judged, flags);
-  return exitCodeOf(judged);
+  const runName = flags.night ?? folder.nights().at(-1);
+  if (found.length === 0 || runName === undefined || folder.plans(runName).length === 0)
+    throw new UsageError(
+      `No run of the suite ${flags.name} was found in ${[flags.out, ...from].join(", ")}`,
+      {
+        hint: "Pass the --out folder of each shard.",
+      },
+    );
+  const suiteRun = concludeSuite(folder, runName, null, suite.quarantine);
+  report(suiteRun, flags);
+  return exitCodeOf(suiteRun);
 }
 
 /**
- * False: there is nothing. A machine that failed early has left a plan without a ledger, or the ledger that it was to go on from
- * without a plan: what it has counts, and what it has not is missed when the night is judged.
+ * Returns false if the shard has no files. A shard that failed early can have a plan but no results log, or an
+ * inherited results log but no plan. Existing files are merged, and the evaluation reports what is missing.
  */
 function mergeOne(part: SuiteFolder, whole: SuiteFolder): boolean {
-  const nights = join(part.path, "nights");
-  if (!existsSync(part.ledger) && !existsSync(nights)) return false;
+  const runsFolder = join(part.path, "nights");
+  if (!existsSync(part.ledger) && !existsSync(runsFolder)) return false;
   if (realpathSync(part.path) === realpathSync(whole.path)) return true;
   const known = new Set(readLedger(whole.ledger).map(keyOf));
   for (const line of readLedger(part.ledger))
     if (!known.has(keyOf(line))) appendToLedger(whole.ledger, line);
-  if (existsSync(nights)) cpSync(nights, join(whole.path, "nights"), { recursive: true });
+  if (existsSync(runsFolder)) cpSync(runsFolder, join(whole.path, "nights"), { recursive: true });
   return true;
 }
 

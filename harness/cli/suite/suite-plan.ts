@@ -1,7 +1,7 @@
 import { cellCommand } from "../../suite/cell-command.ts";
 import type { Task } from "../../suite/order.ts";
 
-/** What a night would do, and how far its budget would come, before a machine is spent on it. */
+/** The tasks and budget of a suite run that has not started. */
 export interface PlannedNight {
   readonly suite: string;
   readonly night: string;
@@ -10,7 +10,7 @@ export interface PlannedNight {
   readonly tasks: readonly Task[];
 }
 
-/** The tasks that will fit, if they take as long as they are said to. */
+/** Returns the tasks that fit into the budget, according to their estimated durations. */
 export function fitting({ budgetMs, jobs, tasks }: PlannedNight): ReadonlySet<Task> {
   const busyMs = new Array<number>(jobs).fill(0);
   const fit = new Set<Task>();
@@ -24,7 +24,7 @@ export function fitting({ budgetMs, jobs, tasks }: PlannedNight): ReadonlySet<Ta
   return fit;
 }
 
-/** `suite plan --json`. */
+/** The output of `suite plan --json`. */
 export function plannedDocument(planned: PlannedNight): object {
   const { budgetMs, jobs, night, suite, tasks } = planned;
   const fit = fitting(planned);
@@ -46,7 +46,7 @@ export function plannedDocument(planned: PlannedNight): object {
   };
 }
 
-/** The same for people. */
+/** The text output of `suite plan`. */
 export function plannedText(planned: PlannedNight): string {
   const { budgetMs, jobs, night, suite, tasks } = planned;
   const fit = fitting(planned);
@@ -57,9 +57,9 @@ export function plannedText(planned: PlannedNight): string {
   );
   const left = tasks.length - fit.size;
   return [
-    `${suite}, night ${night}: ${tasks.length} cells, about ${Math.round(totalMs / 1_000)} s of work on ${jobs} at a time, budget ${budgetMs / 1_000} s`,
+    `${suite}, run ${night}: ${tasks.length} jobs, about ${Math.round(totalMs / 1_000)} s of work, ${jobs} at a time, budget ${budgetMs / 1_000} s`,
     ...rows,
-    left === 0 ? "All of it fits." : `${left} cells (-) will not fit.`,
+    left === 0 ? "All jobs fit into the budget." : `${left} jobs (-) will not fit into the budget.`,
     "",
   ].join("\n");
 }

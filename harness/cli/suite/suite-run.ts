@@ -20,23 +20,23 @@ import { type CellsElsewhere, cellsThroughRedis } from "./redis/cells-through-re
 import { cellsInProcesses } from "./run-cell.ts";
 import type { SuiteFlags } from "./suite-flags.ts";
 
-/** GitHub drops a summary that is larger. */
+/** GitHub discards a larger job summary. */
 const SUMMARY_LIMIT_BYTES = 1_000 * 1_024;
 
-/** Runs a night, or the rest of one, judges it and tells everybody. */
+/** Starts or resumes a suite run, then evaluates it and reports the result. */
 export async function runSuite(flags: SuiteFlags): Promise<ExitCode> {
   const prepared = await prepareNight(flags, new Date());
   const { folder, plan, suite } = prepared;
   folder.writePlan(plan);
   const interrupts = listenForInterrupts(
     say,
-    "Stopping: cells under way are broken off; the next start goes on with them.",
+    "Stopping. Running jobs are aborted, and will run again when you resume the suite run.",
   );
   try {
-    if (flags.engine === "local" && needsEngine(prepared)) await prepareEngine(say);
-    const engine = await openEngine(flags, prepared, say);
+    if (flags.engine === "local" && needsDocker(prepared)) await prepareEngine(say);
+    const engine = await openExecutor(flags, prepared, say);
     try {
-      await workThrough(prepared, engine.runCell, interrupts.signal, say);
+      await runJobs(prepared, engine.runCell, interrupts.signal, say);
     } finally {
       await engine.close();
     }
@@ -44,35 +44,35 @@ export async function runSuite(flags: SuiteFlags): Promise<ExitCode> {
     interrupts.stop();
   }
   if (interrupts.signal.aborted) return 130;
-  const judged = concludeSuite(folder, plan.night, plan.shard, suite.quarantine);
-  report(judged, flags);
-  return exitCodeOf(judged);
+  const suiteRun = concludeSuite(folder, plan.night, plan.shard, suite.quarantine);
+  report(suiteRun, flags);
+  return exitCodeOf(suiteRun);
 }
 
-/** Prints a night, and writes what GitHub shows of it. */
-export function report(judged: NightJudgement, { json, out, name }: SuiteFlags): void {
-  const { records: _, ...document } = judged;
+/** Prints the result of a suite run. In GitHub Actions, also writes annotations and the job summary. */
+export function report(suiteRun: NightJudgement, { json, out, name }: SuiteFlags): void {
+  const { records: _, ...document } = suiteRun;
   if (json) print(asJson(document));
-  else print(`${renderNightText(judged)}trend: ${out}/${name}/index.html\n`);
-  if (process.env.GITHUB_ACTIONS) annotate(annotations(judged));
+  else print(`${renderNightText(suiteRun)}trend: ${out}/${name}/index.html\n`);
+  if (process.env.GITHUB_ACTIONS) annotate(annotations(suiteRun));
   const summary = process.env.GITHUB_STEP_SUMMARY;
   if (!summary) return;
   const used = existsSync(summary) ? statSync(summary).size : 0;
-  appendTo(summary, renderNightSummary(judged, Math.max(0, SUMMARY_LIMIT_BYTES - used)));
+  appendTo(summary, renderNightSummary(suiteRun, Math.max(0, SUMMARY_LIMIT_BYTES - used)));
 }
 
 export function exitCodeOf({ objections }: NightJudgement): ExitCode {
   return worstExitCode(objections.map(({ exitCode }) => exitCode));
 }
 
-/** Images are built once, before cells look for them side by side. */
-function needsEngine({ plan }: PreparedNight): boolean {
+/** If any job uses Docker, images are built once up front, before parallel jobs need them. */
+function needsDocker({ plan }: PreparedNight): boolean {
   return plan.tasks.some(({ cell }) => cell.driver === "docker");
 }
 
-async function workThrough(
+async function runJobs(
   { budgetMs, folder, isResumed, jobs, plan, suite }: PreparedNight,
-  runCell: CellRunner,
+  runJob: CellRunner,
   interrupt: AbortSignal,
   say: (message: string) => void,
 ): Promise<void> {
@@ -80,8 +80,8 @@ async function workThrough(
   const finished = readLedger(folder.ledger).filter(
     (line) => line.night === night && tasks.some(({ id }) => id === line.task),
   );
-  const goesOn = isResumed ? `, going on behind ${finished.length} that are finished` : "";
-  say(`${plan.suite}, night ${night}: ${tasks.length} cells, ${jobs} at a time${goesOn}`);
+  const resumed = isResumed ? `, resuming after ${finished.length} finished jobs` : "";
+  say(`${plan.suite}, run ${night}: ${tasks.length} jobs, ${jobs} at a time${resumed}`);
   let count = finished.length;
   await runNight({
     suite: plan.suite,
@@ -92,11 +92,11 @@ async function workThrough(
     jobs,
     interrupt,
     remeasure: suite.remeasure,
-    commit: commitHere(),
-    runCell,
+    commit: currentCommit(),
+    runCell: runJob,
     clock: createRealClock(),
     timestamp: () => new Date().toISOString(),
-    onStart: ({ id, why }) => say(`  begun: ${id} (${why})`),
+    onStart: ({ id, why }) => say(`  started: ${id} (${why})`),
     onLine: (line) => {
       appendToLedger(folder.ledger, line);
       const seconds = (line.result.durationMs / 1_000).toFixed(1);
@@ -105,7 +105,7 @@ async function workThrough(
   });
 }
 
-async function openEngine(
+async function openExecutor(
   { config, engine, redis }: SuiteFlags,
   { budgetMs, folder }: PreparedNight,
   say: (message: string) => void,
@@ -120,8 +120,8 @@ async function openEngine(
   }
 }
 
-/** What is checked out here; null where nothing is. */
-function commitHere(): string | null {
+/** Returns the current Git commit, or null outside a repository. */
+function currentCommit(): string | null {
   if (process.env.GITHUB_SHA) return process.env.GITHUB_SHA;
   try {
     return execFileSync("git", ["rev-parse", "HEAD"], {

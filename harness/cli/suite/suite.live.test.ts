@@ -20,7 +20,7 @@ const timeLimit: number = 2;
 export default defineConfig({
   suites: {
     small: {
-      // Enough for all of it on a busy machine, too.
+  // Enough for all jobs, even on a busy machine.
       budget: 600,
       jobs: 1,
       axes: { system: ["raft-kv"], workload: ["register"], nemesis: ["none"], driver: ["sim"], nodeCount: [1, 3, 5] },
@@ -31,7 +31,7 @@ export default defineConfig({
 });
 `;
 
-/** A folder with a configuration, outside of any package. */
+/** Creates a folder with a configuration, outside any package. */
 function project(config = CONFIG): string {
   const cwd = realpathSync(mkdtempSync(join(tmpdir(), "faultline-suite-")));
   writeFileSync(join(cwd, "faultline.config.ts"), config);
@@ -50,7 +50,7 @@ function faultline(cwd: string, ...args: readonly string[]) {
 
 const ledgerOf = (cwd: string) => join(cwd, "results", "suites", "small", "ledger.jsonl");
 
-test("tutorial: the plan, the night, and what it leaves", async () => {
+test("tutorial: plan a suite, run it, and inspect its output", async () => {
   const cwd = project();
   const plan = JSON.parse((await faultline(cwd, "plan", "small", "--json")).stdout);
   expect(plan.cells).toHaveLength(4);
@@ -71,17 +71,17 @@ test("tutorial: the plan, the night, and what it leaves", async () => {
   });
   const folder = join(cwd, "results", "suites", "small");
   expect(readFileSync(join(folder, "junit.xml"), "utf8")).toContain('tests="4" failures="0"');
-  expect(readFileSync(join(folder, "index.html"), "utf8")).toContain("PASS: small, night ");
+  expect(readFileSync(join(folder, "index.html"), "utf8")).toContain("PASS: small, run ");
   for (const { result } of readLedger(ledgerOf(cwd)))
     expect(existsSync(join(folder, result.folder ?? "", "report.html"))).toBe(true);
 });
 
-test("kill -9 or Ctrl-C at any moment: the next start goes on, and nothing that was finished runs again", async () => {
+test("resumes after kill -9 or Ctrl-C without rerunning finished jobs", async () => {
   const cwd = project();
   const night = ["run", "small", "--night", "2026-11-20"] as const;
   const folder = join(cwd, "results", "suites", "small");
   const isFinished = (count: number) => () => readLedger(ledgerOf(cwd)).length >= count;
-  // In the middle of the first cell, and when some are finished.
+  // Interrupt during the first job, and again after some jobs have finished.
   await endWhen(() => existsSync(join(folder, "nights")), "SIGKILL", faultline(cwd, ...night));
   expect(readLedger(ledgerOf(cwd))).toEqual([]);
   const stopped = await endWhen(isFinished(1), "SIGINT", faultline(cwd, ...night));
@@ -93,18 +93,18 @@ test("kill -9 or Ctrl-C at any moment: the next start goes on, and nothing that 
 
   const last = await faultline(cwd, ...night);
   expect(last.exitCode, last.stderr).toBe(0);
-  expect(last.stderr).toContain(`going on behind ${before.length} that are finished`);
+  expect(last.stderr).toContain(`resuming after ${before.length} finished jobs`);
   const lines = readFileSync(ledgerOf(cwd), "utf8").trim().split("\n");
   expect(lines).toHaveLength(4);
   expect(readLedger(ledgerOf(cwd)).slice(0, before.length)).toEqual(before);
-  // What was finished has not run again: a folder more would be there.
+  // A job that ran again would have a second folder.
   const cells = join(folder, "nights", "2026-11-20", "cells");
   for (const { cell } of before.slice(1))
     expect(readdirSync(join(cells, cell.replace(/[^A-Za-z0-9._=+-]+/g, "_")))).toHaveLength(1);
 
   const over = await faultline(cwd, ...night);
   expect(over.exitCode).toBe(254);
-  expect(over.stderr).toContain("The night 2026-11-20 is over");
+  expect(over.stderr).toContain("2026-11-20 has already finished");
 });
 
 async function endWhen(

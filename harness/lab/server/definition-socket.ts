@@ -9,24 +9,24 @@ import type { Message } from "../../node/message.ts";
 import { type Beginning, type Definition, OwnDefinition, type Reach } from "./definition.ts";
 import { openTunnels } from "./tunnels.ts";
 
-/** Functions do not travel: a process that has no definition asks another one for what it gives. */
-type Question = { readonly begin: ServerNode } | { readonly answer: Message };
+/** Functions cannot be sent between processes, so a node process calls the definition remotely. */
+type Request = { readonly begin: ServerNode } | { readonly answer: Message };
 type Reply = { readonly given: unknown } | { readonly failed: string };
 
 /**
- * Answers for a server that only this process can have been told of, as tests do. Each connection is one life of a node, and nobody
- * but this user can connect.
+ * Serves a server definition that exists only in this process, such as one defined in a test. Each connection belongs
+ * to one incarnation of a node. Only the current user can connect.
  *
- * @param isApart whether its nodes are in networks that this process is not in.
+ * @param isIsolated Whether the nodes run in network namespaces that this process cannot reach directly.
  */
 export function serveDefinition(
   server: Server,
-  isApart: boolean,
+  isIsolated: boolean,
 ): { readonly path: string; close(): void } {
   const folder = mkdtempSync(join(tmpdir(), "faultline-"));
   const path = join(folder, "definition");
   const sockets = new Set<Socket>();
-  const tunnels = isApart ? openTunnels(folder) : null;
+  const tunnels = isIsolated ? openTunnels(folder) : null;
   const reach: Reach = async (node) =>
     tunnels ? { host: "127.0.0.1", port: await tunnels.portOf(node) } : node;
   const listener = createServer((socket) => {
@@ -37,9 +37,9 @@ export function serveDefinition(
       sockets.delete(socket);
       definition.close();
     });
-    onLines<Question & { readonly id: number }>(socket, async (question) => {
-      const reply = await replyTo(definition, question);
-      if (socket.writable) socket.write(`${JSON.stringify({ id: question.id, ...reply })}\n`);
+    onLines<Request & { readonly id: number }>(socket, async (request) => {
+      const reply = await replyTo(definition, request);
+      if (socket.writable) socket.write(`${JSON.stringify({ id: request.id, ...reply })}\n`);
     });
   });
   listener.listen(path);
@@ -54,19 +54,19 @@ export function serveDefinition(
   };
 }
 
-async function replyTo(definition: Definition, question: Question): Promise<Reply> {
+async function replyTo(definition: Definition, request: Request): Promise<Reply> {
   try {
     const given =
-      "begin" in question
-        ? await definition.begin(question.begin)
-        : await definition.answer(question.answer);
+      "begin" in request
+        ? await definition.begin(request.begin)
+        : await definition.answer(request.answer);
     return { given };
   } catch (thrown) {
     return { failed: messageOf(thrown) };
   }
 }
 
-/** The definition that is served there. */
+/** A client for a definition that another process serves with {@link serveDefinition}. */
 export class DistantDefinition implements Definition {
   readonly #socket: Socket;
   readonly #waiting = new Map<number, (reply: Reply) => void>();
@@ -81,18 +81,18 @@ export class DistantDefinition implements Definition {
   }
 
   begin(node: ServerNode): Promise<Beginning> {
-    return this.#ask({ begin: node });
+    return this.#call({ begin: node });
   }
 
   answer(message: Message): Promise<Message> {
-    return this.#ask({ answer: message });
+    return this.#call({ answer: message });
   }
 
-  async #ask<T>(question: Question): Promise<T> {
+  async #call<T>(request: Request): Promise<T> {
     const id = ++this.#lastId;
     const reply = await new Promise<Reply>((resolve) => {
       this.#waiting.set(id, resolve);
-      this.#socket.write(`${JSON.stringify({ id, ...question })}\n`);
+      this.#socket.write(`${JSON.stringify({ id, ...request })}\n`);
     });
     if ("failed" in reply) throw new Error(reply.failed);
     return reply.given as T;

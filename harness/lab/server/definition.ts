@@ -12,32 +12,32 @@ import type { Message } from "../../node/message.ts";
 import { createRealClock } from "../../runner/real-clock.ts";
 import { folderOf } from "./versions.ts";
 
-/** How the process of a node is started. */
+/** Describes how to start a node's server process. */
 export interface Beginning {
   /** A program and its arguments. */
   readonly command: readonly string[];
-  /** Where it is started. */
+  /** The working directory. */
   readonly folder: string;
   readonly env: Readonly<Record<string, string>>;
-  /** What stands in its data folder before the first start, by path in it. */
+  /** Files to create before the first start, keyed by their path in the data folder. */
   readonly files: Readonly<Record<string, string>>;
 }
 
-/** What is asked of a server's definition by the process that runs one life of a node. */
+/** The view of a server definition that the process running one incarnation of a node needs. */
 export interface Definition {
-  /** Comes once, and first. */
+  /** Called once, before any message. */
   begin(node: ServerNode): Promise<Beginning>;
   answer(message: Message): Promise<Message>;
 }
 
-/** At which port this process reaches the clients' port of a node. */
+/** Returns the address at which this process can reach a node's client port. */
 export type Reach = (
   node: ServerAddress,
 ) => Promise<{ readonly host: string; readonly port: number }>;
 
 /**
- * @param folder where all nodes are started; null: each where its data is.
- * @param reach left out: where nodes reach each other.
+ * @param folder The working directory of all nodes, or null to use each node's data folder.
+ * @param reach Default: the addresses that the nodes use to reach each other.
  */
 export class OwnDefinition implements Definition {
   readonly #server: Server;
@@ -53,7 +53,7 @@ export class OwnDefinition implements Definition {
 
   async begin(node: ServerNode): Promise<Beginning> {
     const { command, env, files } = this.#server;
-    const beginning = {
+    const launch = {
       command: command?.(node) ?? [],
       folder: this.#folder ?? node.dataFolder,
       env: { ...pathTo(folderOf(this.#server, node.settings)), ...env?.(node) },
@@ -64,7 +64,7 @@ export class OwnDefinition implements Definition {
       this.#server,
       await this.#endpointOf(node),
     );
-    return beginning;
+    return launch;
   }
 
   answer(message: Message): Promise<Message> {
@@ -88,13 +88,13 @@ export class OwnDefinition implements Definition {
   }
 }
 
-/** Programs of this folder are found first. */
+/** Puts the folder's `bin` directory first in PATH. */
 function pathTo(folder: string | null): Readonly<Record<string, string>> {
   return folder === null ? {} : { PATH: `${folder}/bin${delimiter}${process.env.PATH}` };
 }
 
-/** Clients of an earlier life of the node may be ahead of its `init`. */
+/** The error reply for requests that arrive before `init`, from clients of the node's previous incarnation. */
 export function notStarted({ body, dest, src }: Message): Message {
-  const error = { type: "error", code: 11, text: "it has not been started yet" };
+  const error = { type: "error", code: 11, text: "the node has not started yet" };
   return { src: dest, dest: src, body: { ...error, in_reply_to: body.msg_id ?? null } };
 }

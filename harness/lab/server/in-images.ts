@@ -13,11 +13,11 @@ import { folderOf, inVersion, upgraded } from "./versions.ts";
 type Settings = ServerNode["settings"];
 
 /**
- * A server with the image of its version, and that of the version which nodes get by the fault `upgrade`, if one is named. They are
- * built where they can be.
+ * Resolves the image for the server's version and, if `upgrade` is set, for the version that the `upgrade` fault
+ * installs. Builds the images where possible.
  *
- * @param base what images of packages stand on.
- * @throws UsageError where an image or a version is not here, HarnessError when a build fails.
+ * @param base The base image on which packages are installed.
+ * @throws UsageError if an image or version is unavailable, or HarnessError if a build fails.
  */
 export async function inImages(
   building: ImageOptions,
@@ -26,7 +26,7 @@ export async function inImages(
   settings: Settings,
 ): Promise<ServersInImages> {
   const next = settings.upgrade === undefined ? null : upgraded(settings);
-  // What is not here is told before anything is built.
+  // Report a missing version before building anything.
   if (next && server.image === undefined) folderOf(server, next);
   const image = await imageOf(building, base, server, settings);
   const first = { server: { ...server, image } };
@@ -46,7 +46,7 @@ async function imageOf(
     await assertImage(building.engine, image);
     return image;
   }
-  assert(packages !== undefined, "whether a server can be had in containers is asked before");
+  assert(packages !== undefined, "the caller has checked that the server can run in containers");
   const folder = folderOf(server, settings);
   const installed = await ensureServerImage(building, base, packages);
   return folder === null ? installed : ensureImageWithFolder(building, installed, folder);
@@ -54,7 +54,7 @@ async function imageOf(
 
 async function assertImage({ docker }: Engine, image: string): Promise<void> {
   if ((await imageId(docker, image)) !== null) return;
-  throw new UsageError(`The engine has no image '${image}'.`, {
-    hint: `\`docker build -t ${image} .\` or \`docker pull ${image}\` makes it.`,
+  throw new UsageError(`Docker has no image '${image}'.`, {
+    hint: `Run \`docker build -t ${image} .\` or \`docker pull ${image}\`.`,
   });
 }

@@ -13,19 +13,19 @@ import { freePorts } from "./free-ports.ts";
 import { missingProgram } from "./missing-program.ts";
 import { SERVER_VARIABLE, type ServerNodeSpec } from "./server-node-spec.ts";
 
-/** A server that is to run as processes here. */
+/** A server whose nodes run as local processes. */
 export interface LocalServer {
   readonly system: System;
   readonly server: Server;
-  /** What can be done to its network. */
+  /** The network faults that are available. */
   readonly network: TrafficAbilities;
-  /** Where nodes share the network of this machine: free ones, enough for all. Null: each has its own. */
+  /** Free ports for all nodes if they share this machine's network. Null if each has its own namespace. */
   readonly ports: readonly number[] | null;
-  /** Whether its definition is a value of this process, and no other one can find it. */
+  /** Whether the definition exists only in this process, so that node processes cannot load it. */
   readonly isOnlyHere: boolean;
 }
 
-/** @throws UsageError where a server that comes in packages is not installed. */
+/** @throws UsageError if the server's packages are not installed. */
 export async function localServer(
   system: System,
   server: Server,
@@ -33,9 +33,12 @@ export async function localServer(
 ): Promise<LocalServer> {
   const missing = missingProgram(server);
   if (missing !== null)
-    throw new UsageError(`${system.name} is not installed: there is no program '${missing}'`, {
-      hint: "`faultline doctor --fix` installs it, or run with --on docker.",
-    });
+    throw new UsageError(
+      `${system.name} is not installed: the program '${missing}' was not found`,
+      {
+        hint: "Install it with `faultline doctor --fix`, or run with --on docker.",
+      },
+    );
   const network = server.sharesNetwork ? SHARED : await probeNetworks();
   const count = Object.keys(server.ports).length * nodeCount;
   const ports = network.partition === null ? null : await freePorts(count);
@@ -43,7 +46,7 @@ export async function localServer(
 }
 
 const WHY_SHARED =
-  "needs containers: the nodes of this server share the network of this machine; --on docker has it in hand";
+  "needs containers: this server's nodes share this machine's network; use --on docker";
 const SHARED: TrafficAbilities = {
   partition: WHY_SHARED,
   reset: WHY_SHARED,
@@ -57,9 +60,9 @@ type ServerNodes = Pick<
 >;
 
 /**
- * How the local driver starts the nodes of a server: each is a `server-node-main.ts`.
+ * Returns the options with which the local driver starts a server's nodes. Each runs `server-node-main.ts`.
  *
- * @param socket where its definition is served, if no other process can find it.
+ * @param socket The socket that serves the definition, if node processes cannot load it themselves.
  */
 export function serverNodes(
   { ports, server, system }: LocalServer,

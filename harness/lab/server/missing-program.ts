@@ -1,7 +1,7 @@
 import { addressOf, type Server } from "../../client/server.ts";
 import { isProgramHere } from "../../cluster/local/program-in-path.ts";
 
-/** The program of a server that comes in packages, where this machine has none; null: it is here, or the user cares for it. */
+/** Returns the server's program if it is missing. Null if it is installed, or the server lists no packages. */
 export function missingProgram(server: Server): string | null {
   if (server.command === undefined || server.packages === undefined) return null;
   const program = server.program ?? firstOf(server);

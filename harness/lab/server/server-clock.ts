@@ -5,13 +5,13 @@ import type { Body } from "../../node/message.ts";
 import { type ClockSkew, RIGHT } from "../../node/skewed-clock.ts";
 
 /**
- * Answers `faultline.clock` as hosts of our own nodes do: with a number it is first set how wrong the server's wall clock is. The
- * server itself is not asked. What counts is what stands in the memory of its processes, and of those the one that is furthest
- * from what was wanted.
+ * Handles `faultline.clock` as the hosts of built-in nodes do: if the request has an offset, the server's wall clock is
+ * skewed first. The server is not queried. Instead, the skew is read from the memory of its processes, and the reply
+ * reports the one that is furthest from the requested offset.
  */
-export function answerForClock(question: Body): Body {
+export function answerForClock(request: Body): Body {
   try {
-    return answer(question);
+    return answer(request);
   } catch (thrown) {
     return { type: "error", code: 11, text: messageOf(thrown) };
   }
@@ -23,11 +23,11 @@ function answer({ driftPpm = 0, offsetMs }: Body): Body {
   const wantedMs = Number(offsetMs ?? 0);
   const skews = eachProcess((pid) => skewOf(pid).offsetMs);
   const [furthest] = skews.toSorted((a, b) => Math.abs(b - wantedMs) - Math.abs(a - wantedMs));
-  if (furthest === undefined) return { type: "error", code: 11, text: "no process of it is there" };
+  if (furthest === undefined) return { type: "error", code: 11, text: "the server is not running" };
   return { type: "faultline.clock_ok", realtimeMs: Date.now() + furthest };
 }
 
-/** With what a restarted server goes on, once it is ready: a program that has just begun has the right time. */
+/** Reapplies the skew once a restarted server is ready, because a new process starts with the correct time. */
 export function goOnWithClock(skew: ClockSkew): void {
   if (skew.offsetMs !== RIGHT.offsetMs || skew.driftPpm !== RIGHT.driftPpm) skewProcesses(skew);
 }
@@ -36,7 +36,7 @@ function skewProcesses(skew: ClockSkew): void {
   eachProcess((pid) => setSkew(pid, skew));
 }
 
-/** Of the server; without those that end meanwhile. */
+/** Calls `work` for each of the server's processes, skipping any that exit in the meantime. */
 function eachProcess<T>(work: (pid: number) => T): readonly T[] {
   return processesBelow(process.pid).flatMap((pid) => {
     try {

@@ -20,22 +20,22 @@ import { letIn } from "./tunnels.ts";
 import { upgraded } from "./versions.ts";
 
 /**
- * A Maelstrom node that is a process of somebody's server: it starts the server in its own process group, so that both are
- * killed and stopped together, and speaks to it in its words. It ends when the server does.
+ * A Maelstrom node that wraps one node of a third-party server and translates requests into its protocol. The server
+ * shares this process group, so both are killed and paused together. This process exits when the server does.
  */
 const spec = serverNodeSpecSchema.parse(JSON.parse(process.env[SERVER_VARIABLE] ?? "null"));
 const definition = await findDefinition();
 const NODE = parseNodeSettings(process.env[NODE_SETTINGS_VARIABLE]);
 const LOOPBACK = "127.0.0.1";
-const LOOK_EVERY_MS = 20;
-const PATIENCE_MS = 5_000;
-let begun: Promise<void> | null = null;
+const POLL_MS = 20;
+const WARN_AFTER_MS = 5_000;
+let started: Promise<void> | null = null;
 
 eachLine(process.stdin, (line) => void onMessage(JSON.parse(line)));
 process.stdin.once("end", () => process.exit(0));
-// The server has got it too, and this process ends after it.
+// The server receives the same signal, and this process exits after the server does.
 process.on("SIGTERM", () => {});
-// What a client's library throws on its own account is no end of the server.
+// An uncaught error in a client library must not take the server down.
 for (const event of ["uncaughtException", "unhandledRejection"])
   process.on(event, (thrown) => process.stderr.write(`a client threw ${String(thrown)}\n`));
 
@@ -49,9 +49,9 @@ async function findDefinition(): Promise<Definition> {
 }
 
 async function onMessage(message: Message): Promise<void> {
-  if (message.body.type === "init") begun ??= begin(z.string().parse(message.body.node_id));
-  await begun;
-  const reply = begun ? await answer(message) : notStarted(message);
+  if (message.body.type === "init") started ??= begin(z.string().parse(message.body.node_id));
+  await started;
+  const reply = started ? await answer(message) : notStarted(message);
   process.stdout.write(`${JSON.stringify(reply)}\n`);
 }
 
@@ -78,20 +78,20 @@ async function begin(name: string): Promise<void> {
   if (spec.socket !== null) await untilListening(own);
 }
 
-/** Whoever asks from outside is let in before the server is there, and would take that for an answer of its own. */
+/** The tunnel accepts connections before the server listens, so clients could mistake it for the server. */
 async function untilListening({ host, port }: ServerAddress): Promise<void> {
-  const patience = setTimeout(
-    () => process.stderr.write(`nobody listens on port ${port} yet\n`),
-    PATIENCE_MS,
+  const warning = setTimeout(
+    () => process.stderr.write(`the server is not listening on port ${port} yet\n`),
+    WARN_AFTER_MS,
   );
-  while (!(await listens({ host, port }))) await sleep(LOOK_EVERY_MS);
-  clearTimeout(patience);
+  while (!(await listens({ host, port }))) await sleep(POLL_MS);
+  clearTimeout(warning);
 }
 
 function start({ command, env: own, files, folder }: Beginning, dataFolder: string): void {
   writeFiles(files, dataFolder);
   const [file, ...args] = command;
-  if (file === undefined) fail("its command is empty");
+  if (file === undefined) fail("the server's command is empty");
   const { [SERVER_VARIABLE]: _, ...env } = process.env;
   const child = spawn(file, args, {
     cwd: folder,
@@ -104,7 +104,7 @@ function start({ command, env: own, files, folder }: Beginning, dataFolder: stri
   );
 }
 
-/** Those that are there were written before an earlier start, and are the server's. */
+/** Skips existing files: they were written before an earlier start, and the server may have changed them. */
 function writeFiles(files: Beginning["files"], dataFolder: string): void {
   for (const [path, content] of Object.entries(files)) {
     const file = join(dataFolder, path);

@@ -1,6 +1,6 @@
 import { z } from "zod";
 
-/** The environment variable by which a node process learns what to start. */
+/** The environment variable that specifies which server a node process starts. */
 export const SERVER_VARIABLE = "FAULTLINE_SERVER";
 
 const port = z.number().int().positive();
@@ -8,11 +8,11 @@ const listenerSchema = z
   .object({ name: z.string(), host: z.string(), ports: z.record(z.string(), port).readonly() })
   .readonly();
 
-/** What {@link SERVER_VARIABLE} holds, as JSON. */
+/** The JSON content of {@link SERVER_VARIABLE}. */
 export const serverNodeSpecSchema = z.object({
-  /** The file that the system stands in, absolute; null: it is built in. */
+  /** Absolute path of the configuration file that defines the system, or null for a built-in system. */
   config: z.string().nullable(),
-  /** Where somebody answers for the system who alone knows its definition; null: it is found here. */
+  /** The socket on which the controller serves the definition, or null if the node process can load it. */
   socket: z.string().nullable(),
   system: z.string(),
   nodes: z.array(listenerSchema).readonly(),

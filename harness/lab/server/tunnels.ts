@@ -4,8 +4,8 @@ import { join } from "node:path";
 import type { ServerAddress } from "../../client/server.ts";
 
 /**
- * Connections into networks that only nodes are in: a port of this machine for each node, and behind it a socket in `folder`, where the
- * node's process lets them in ({@link letIn}).
+ * Tunnels into the nodes' network namespaces. Each node gets a loopback port that forwards to a Unix socket in
+ * `folder`, on which the node's process accepts connections ({@link letIn}).
  */
 export interface Tunnels {
   portOf(node: ServerAddress): Promise<number>;
@@ -34,15 +34,15 @@ export function openTunnels(folder: string): Tunnels {
   };
 }
 
-/** To be called in the network of the node: connections that come through `folder` end at its port for clients. */
+/** Forwards connections from the socket in `folder` to the node's client port. Call it in the node's namespace. */
 export function letIn(folder: string, { host, name, port }: ServerAddress): void {
   const path = join(folder, name);
-  // An earlier life of the node has left it.
+  // A previous incarnation of the node may have left the socket behind.
   rmSync(path, { force: true });
   createServer((socket) => splice(socket, connect(port, host))).listen(path);
 }
 
-/** What one end says comes out of the other, and both end together. */
+/** Pipes two sockets into each other, and closes each when the other closes. */
 function splice(one: Socket, other: Socket): void {
   for (const [from, to] of [
     [one, other],

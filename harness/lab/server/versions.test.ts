@@ -11,7 +11,7 @@ afterAll(() => {
   rmSync(home, { recursive: true });
 });
 
-test("tutorial: a version picks an image, or a package", () => {
+test("tutorial: a version selects an image tag or a package version", () => {
   const image = "registry.example:5000/consul:1.20";
   expect(inVersion({ image }, { version: "1.19" }).image).toBe("registry.example:5000/consul:1.19");
   expect(inVersion({ image: "mongo" }, { version: "7" }).image).toBe("mongo:7");
@@ -19,22 +19,22 @@ test("tutorial: a version picks an image, or a package", () => {
   const pinned = inVersion({ packages }, { version: "3.4.23" }).packages;
   expect(pinned).toEqual(["etcd-server=3.4.23*", "etcd-client"]);
   expect(inVersion({ packages }, {}).packages).toBe(packages);
-  // It comes out of a folder, on top of what is installed.
+  // The version comes from a folder that is added on top of the installed packages.
   const versioned = { packages, versionedPackage: "etcd" };
   expect(inVersion(versioned, { version: "3.4.16" }).packages).toBe(packages);
 });
 
-test("a version of a package is a folder, and one that is not here is told with what brings it", () => {
+test("a missing version gives an error with the install command", () => {
   const server = { versionedPackage: "etcd" };
   const folder = join(home, ".cache/faultline/etcd-0.0.1");
-  expect(() => assertVersions(server, { upgrade: "0.0.1" })).toThrow(/etcd 0\.0\.1 is not here/);
+  expect(() => assertVersions(server, { upgrade: "0.0.1" })).toThrow(/0\.0\.1 is not installed/);
   mkdirSync(folder, { recursive: true });
   assertVersions(server, { upgrade: "0.0.1" });
   expect(folderOf(server, { version: "0.0.1" })).toBe(folder);
   expect(folderOf(server, { version: "installed" })).toBeNull();
 });
 
-test("after an upgrade, its version is the version", () => {
+test("an upgraded node uses the version in the upgrade setting", () => {
   const settings = { reads: "serializable", version: "1", upgrade: "2" };
   expect(upgraded(settings)).toEqual({ reads: "serializable", version: "2" });
 });

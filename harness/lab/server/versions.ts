@@ -7,13 +7,13 @@ import { UsageError } from "../../core/errors.ts";
 
 type Settings = ServerNode["settings"];
 
-/** The value of the settings `version` and `upgrade` for the version that is installed, or that the image is of. */
+/** The value of the `version` and `upgrade` settings that selects the installed version or default image. */
 export const INSTALLED = "installed";
 
 /**
- * Where the programs of this version are, in `bin`; null: those that are installed are meant.
+ * Returns the folder whose `bin` holds this version's programs, or null for the installed version.
  *
- * @throws UsageError where they are not here, with the command that brings them.
+ * @throws UsageError with the install command if the version is missing.
  */
 export function folderOf(
   { versionedPackage: name }: Pick<Server, "versionedPackage">,
@@ -22,32 +22,33 @@ export function folderOf(
   if (name === undefined || version === INSTALLED) return null;
   const folder = join(homedir(), ".cache", "faultline", `${name}-${version}`);
   if (existsSync(folder)) return folder;
-  throw new UsageError(`${name} ${version} is not here: there is no ${folder}`, {
-    hint: `conda-forge may have it: micromamba create -y -p ${folder} -c conda-forge ${name}=${version}`,
+  throw new UsageError(`${name} ${version} is not installed: ${folder} does not exist`, {
+    hint: `Try to install it from conda-forge: micromamba create -y -p ${folder} -c conda-forge ${name}=${version}`,
   });
 }
 
-/** The settings of nodes that have got the version of the setting `upgrade`. */
+/** Returns the settings of a node that has been upgraded to the version in the `upgrade` setting. */
 export function upgraded({ upgrade = INSTALLED, ...others }: Settings): Settings {
   return { ...others, version: upgrade };
 }
 
-/** @throws UsageError where processes are to run in a version that is not here. */
+/** @throws UsageError if a version that local processes need is not installed. */
 export function assertVersions(server: Server, settings: Settings): void {
   const { image, packages, program, versionedPackage } = server;
   const isAsked = (settings.version ?? INSTALLED) === INSTALLED && packages === undefined;
   if (isAsked && image !== undefined && program !== undefined && !isProgramHere(program)) {
-    const others = "--set version=VERSION runs one of conda-forge, and says how to fetch it. ";
-    throw new UsageError(`There is no program '${program}' here`, {
-      hint: `${versionedPackage ? others : ""}--on docker takes the public image.`,
+    const others =
+      "Use --set version=VERSION to run a conda-forge build; the run prints the install command. ";
+    throw new UsageError(`The program '${program}' is not installed`, {
+      hint: `${versionedPackage ? others : ""}Use --on docker to run the public image.`,
     });
   }
   for (const wanted of [settings, upgraded(settings)]) folderOf(server, wanted);
 }
 
 /**
- * With what an image is made for this version: another tag, or packages of which the first is of this version. Where the version has
- * a folder, that comes on top.
+ * Adapts the image source to a version, by changing the image tag or pinning the first package. A server with a
+ * `versionedPackage` keeps its packages, because the version's folder is added on top of them.
  */
 export function inVersion<S extends Pick<Server, "image" | "packages" | "versionedPackage">>(
   server: S,

@@ -10,7 +10,7 @@ import { reportHref } from "./report-href.ts";
 
 type Outcome = TrendMark["outcome"];
 
-/** By sign too, never by colour alone. */
+/** Each outcome has a symbol, so that color is never the only cue. */
 const LOOKS = {
   violation: { tone: "invalid", sign: "✗" },
   quarantined: { tone: "quarantined", sign: "q" },
@@ -20,19 +20,19 @@ const LOOKS = {
   passed: { tone: "valid", sign: "✓" },
 } as const satisfies Record<Outcome, object>;
 
-interface CellsSectionProps {
+interface JobsSectionProps {
   readonly night: NightJudgement;
   readonly trend: Trend;
 }
 
-/** Each cell over the last nights, what is bad first; those that no night has run are folded away. */
-export function CellsSection({ night, trend }: CellsSectionProps) {
+/** Shows each job over the recent suite runs, failures first. Jobs that never ran are collapsed. */
+export function CellsSection({ night, trend }: JobsSectionProps) {
   const { nights, rows } = trend;
   const run = rows.filter((row) => row.nights.some((mark) => mark !== null));
   const never = rows.filter((row) => !run.includes(row));
-  const span = nights.length === 1 ? "Night" : `${nights.length} nights, the last one at the right`;
+  const span = nights.length === 1 ? "Suite run" : `${nights.length} suite runs, oldest first`;
   return (
-    <Section id="cells" title="Cells by nights">
+    <Section id="cells" title="Jobs by suite run">
       <ul class="legend">
         {Object.entries(LOOKS).map(([outcome, { sign, tone }]) => (
           <li key={outcome}>
@@ -41,14 +41,14 @@ export function CellsSection({ night, trend }: CellsSectionProps) {
         ))}
       </ul>
       {run.length === 0 ? (
-        <p>No cell was run.</p>
+        <p>No job was run.</p>
       ) : (
         <Table
           caption={nights.length === 1 ? `${nights[0]}` : `${nights[0]} to ${nights.at(-1)}`}
-          columns={["Cell", span, "Tonight", "#Violations", "Why"]}
+          columns={["Job", span, "Latest", "#Violations", "Details"]}
         >
           {run.map((row) => (
-            <CellRow
+            <JobRow
               key={row.cell}
               row={row}
               cells={night.cells.filter(({ task }) => task.cell.id === row.cell)}
@@ -58,11 +58,11 @@ export function CellsSection({ night, trend }: CellsSectionProps) {
       )}
       {never.length === 0 ? null : (
         <details>
-          <summary>{countOf(never.length, "cell")} not run in any of these nights</summary>
+          <summary>{countOf(never.length, "job")} not run in any of these suite runs</summary>
           <ul class="cell-names">
             {never.map(({ cell }) => (
               <li key={cell}>
-                <CellName name={cell} />
+                <JobName name={cell} />
               </li>
             ))}
           </ul>
@@ -72,13 +72,13 @@ export function CellsSection({ night, trend }: CellsSectionProps) {
   );
 }
 
-interface CellRowProps {
+interface JobRowProps {
   readonly row: TrendRow;
-  /** Of the last night: a cell may have been run with several seeds. */
+  /** The job's results in the latest suite run, one per seed. */
   readonly cells: readonly NightCell[];
 }
 
-function CellRow({ cells, row }: CellRowProps) {
+function JobRow({ cells, row }: JobRowProps) {
   const worst =
     cells.find(({ line }) => line !== null && line.outcome !== "passed") ?? cells.at(-1) ?? null;
   const folder = worst?.line?.result.folder ?? null;
@@ -89,7 +89,7 @@ function CellRow({ cells, row }: CellRowProps) {
   return (
     <tr>
       <th scope="row">
-        <CellName name={row.cell} />
+        <JobName name={row.cell} />
       </th>
       <td class="squares">
         {row.nights.map((mark, at) => (
@@ -107,7 +107,7 @@ function CellRow({ cells, row }: CellRowProps) {
   );
 }
 
-/** What is as it should be is told by how much was done. */
+/** For an ordinary pass, shows the number of operations instead of a reason. */
 function reasonOf({ line, task }: NightCell): string {
   if (line === null) return "";
   const isPlain = line.outcome === "passed" && task.why !== "canary" && !line.isExpected;
@@ -124,8 +124,8 @@ function Mark({ mark }: { readonly mark: TrendMark | null }) {
   );
 }
 
-/** `raft-kv/register/partition,kill/local/5n`, which may break behind each of its parts. */
-function CellName({ name }: { readonly name: string }) {
+/** Renders a job ID such as `raft-kv/register/partition,kill/local/5n`, with line breaks only between parts. */
+function JobName({ name }: { readonly name: string }) {
   return (
     <span class="cell-name">
       {oneLine(name, 200)

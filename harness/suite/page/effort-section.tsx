@@ -2,18 +2,18 @@ import { Section, Tiles } from "../../report/html/parts.tsx";
 import { countText, shareText } from "../../report/text/numbers.ts";
 import type { Trend } from "../trend.ts";
 
-/** What drops from night to night without a word has made the test weaker. */
+/** Shows how much was tested. A silent drop between suite runs means that the test has become weaker. */
 export function EffortSection({ trend: { effort, medianOps } }: { readonly trend: Trend }) {
-  const tonight = effort.at(-1);
-  if (!tonight) return null;
-  const { faultsVerified, indeterminate, ops } = tonight;
+  const latest = effort.at(-1);
+  if (!latest) return null;
+  const { faultsVerified, indeterminate, ops } = latest;
   const median = medianOps === null ? null : countText(medianOps);
   return (
-    <Section id="effort" title="How hard was it tested?">
+    <Section id="effort" title="Test effort">
       <Tiles
         tiles={[
           ["operations", countText(ops)],
-          ...(median === null ? [] : [["in the median of the nights before", median] as const]),
+          ...(median === null ? [] : [["median of earlier suite runs", median] as const]),
           ["indeterminate", shareText((indeterminate ?? 0) * ops, ops)],
           ["faults verified", countText(faultsVerified)],
         ]}

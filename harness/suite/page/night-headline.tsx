@@ -4,24 +4,24 @@ import type { NightJudgement } from "../judge-night.ts";
 import { countsText, coverageText, type NightWord, wordOf } from "../words.ts";
 import { reportHref } from "./report-href.ts";
 
-/** The list of all runs, beside this page. */
+/** The page that lists all runs, in the same folder as the trend page. */
 export const RUNS_PAGE = "runs.html";
-const MOST_OBJECTIONS = 20;
+const MAX_OBJECTIONS = 20;
 const LOOKS = {
   PASS: { tone: "valid", sign: "✓" },
   FAIL: { tone: "invalid", sign: "✗" },
   UNKNOWN: { tone: "unknown", sign: "?" },
-  TROUBLE: { tone: "trouble", sign: "!" },
+  ERROR: { tone: "trouble", sign: "!" },
 } as const satisfies Record<NightWord, object>;
-/** Of a pass that speaks for a part of the plan: green is for all of it. */
+/** The style of a pass in which some jobs did not run. Green is reserved for a complete pass. */
 const PART = { tone: "none", sign: "◐" } as const;
 
-interface NightHeadlineProps {
+interface SuiteHeadlineProps {
   readonly night: NightJudgement;
 }
 
-/** How much was run, what it says, and what is wrong. */
-export function NightHeadline({ night }: NightHeadlineProps) {
+/** Shows how many jobs ran, the verdict, and any problems. */
+export function NightHeadline({ night }: SuiteHeadlineProps) {
   const word = wordOf(night);
   const coverage = coverageText(night);
   const isPart = word === "PASS" && coverage !== null;
@@ -29,31 +29,28 @@ export function NightHeadline({ night }: NightHeadlineProps) {
     <Headline {...(isPart ? PART : LOOKS[word])}>
       <h1>
         {coverage === null ? null : `${coverage}. `}
-        {word}: {night.suite}, night {night.night}
+        {word}: {night.suite}, run {night.night}
       </h1>
       <p class="reason">{countsText(night)}.</p>
       {coverage === null ? null : (
-        <p>
-          What was not run did not fit into the budget, and says nothing. The next night begins with
-          it.
-        </p>
+        <p>The other jobs did not fit into the budget. The next suite run gives them priority.</p>
       )}
       <Objections night={night} />
       <p>
-        <a href={RUNS_PAGE}>All runs</a>, to filter and to compare.
+        <a href={RUNS_PAGE}>All runs</a>, with filters and comparisons.
       </p>
     </Headline>
   );
 }
 
-function Objections({ night: { cells, objections } }: NightHeadlineProps) {
+function Objections({ night: { cells, objections } }: SuiteHeadlineProps) {
   if (objections.length === 0) return null;
   const folderOf = (id: string | null) =>
     cells.find(({ task }) => task.id === id)?.line?.result.folder ?? null;
-  const more = objections.length - MOST_OBJECTIONS;
+  const more = objections.length - MAX_OBJECTIONS;
   return (
     <ul class="objections">
-      {objections.slice(0, MOST_OBJECTIONS).map(({ cell, message }) => {
+      {objections.slice(0, MAX_OBJECTIONS).map(({ cell, message }) => {
         const folder = folderOf(cell);
         const name = <b>{cell ?? "The suite"}</b>;
         return (

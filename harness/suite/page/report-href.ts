@@ -1,4 +1,4 @@
-/** The report of a run, by its folder below that of the suite. */
+/** Returns the link to a run's report, given the run's folder relative to the suite folder. */
 export function reportHref(folder: string): string {
   return `${folder.split("/").map(encodeURIComponent).join("/")}/report.html`;
 }

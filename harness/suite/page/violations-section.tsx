@@ -7,12 +7,12 @@ import { anomalyText, hitText } from "../words.ts";
 
 const COMMAND_CHARS = 2_000;
 
-/** Every violation by its fingerprint, the one seen last first, with the command that shows it again. */
+/** Lists violations by fingerprint, most recently seen first, each with a command to reproduce it. */
 export function ViolationsSection({ night }: { readonly night: NightJudgement }) {
   const { quarantine, records } = night;
   return (
     <Section id="violations" title="Violations by fingerprint">
-      {records.length === 0 ? <p>No violation was ever seen.</p> : null}
+      {records.length === 0 ? <p>No violations have been found.</p> : null}
       {records.map((record) => (
         <Violation
           key={record.fingerprint}
@@ -35,7 +35,7 @@ function Violation({ entry, record }: ViolationProps) {
     ["Fingerprint", fingerprint],
     ["First seen", seenText(firstSeen)],
     ["Last seen", `${seenText(lastSeen)}${quietText(quietNights)}`],
-    ["Shows in", hitText(record)],
+    ["Reproduced in", hitText(record)],
   ];
   return (
     <article class="proof" id={fingerprint}>
@@ -58,7 +58,7 @@ function Violation({ entry, record }: ViolationProps) {
             <dt>Quarantine</dt>
             <dd>
               <a href={safeLink(entry.link)}>
-                {entry.owner}, {entry.isExpired ? "ended" : "until"} {entry.until}
+                {entry.owner}, {entry.isExpired ? "expired" : "until"} {entry.until}
               </a>
             </dd>
           </div>
@@ -69,15 +69,15 @@ function Violation({ entry, record }: ViolationProps) {
   );
 }
 
-function quietText(nights: number): string {
-  return nights === 0 ? "" : `, quiet for ${countOf(nights, "night")}`;
+function quietText(count: number): string {
+  return count === 0 ? "" : `, not seen for ${countOf(count, "suite run")}`;
 }
 
 function seenText({ commit, night }: TrackRecord["firstSeen"]): string {
   return commit === null ? night : `${night} (${commit.slice(0, 7)})`;
 }
 
-/** A link is not to run anything. */
+/** Allows only HTTP links, so that a link cannot run a script. */
 function safeLink(link: string): string {
   return /^https?:/i.test(link) ? link : "#";
 }

@@ -36,12 +36,12 @@ function line(n: number, cell: string, more: Partial<LedgerLine> = {}): LedgerLi
   };
 }
 
-/** The page of a third night: a violation, whose reason would like to be more than text, a cell that passed, and one that was not run. */
+/** Renders the page of a third suite run: a violation with HTML in its reason, a pass, and a job that did not run. */
 export function pageOfBadNight(): string {
   const bad = { outcome: "violation", reason: HOSTILE, fingerprint: "0123456789ab" } as const;
   const job = { suite: "s", night: "", cell: "", args: [], seed: 1, attempt: 1, limitMs: 1 };
   const result = { ...violating(job, "G2-item"), folder: "nights/2026-11-13/cells/a b" };
-  const ledger = [
+  const log = [
     ...[1, 2, 3].map((n) => line(n, "a/good")),
     line(2, "b/bad"),
     line(3, "b/bad", { ...bad, result, hits: 2, tries: 4 }),
@@ -50,6 +50,6 @@ export function pageOfBadNight(): string {
     ...({ id, why: "fill", seed: 1, estimateMs: 1 } as const),
     cell: { id, system: "x", workload: null, nemesis: null, driver: "sim", bug: null } as const,
   }));
-  const night = judgeNight({ suite: "s", night: "2026-11-13", tasks, ledger, quarantine: [] });
-  return renderTrendPage(night, trendOf(night, ledger));
+  const night = judgeNight({ suite: "s", night: "2026-11-13", tasks, ledger: log, quarantine: [] });
+  return renderTrendPage(night, trendOf(night, log));
 }

@@ -7,25 +7,25 @@ import { PageOpener } from "../../report/testing/browser.ts";
 import { type LedgerLine, readLedger } from "../ledger.ts";
 
 /**
- * Looks at what a suite has left after its first night, a green one with canaries, as who opens it: JUnit, the trend, the list
- * of runs, the report of a bug that was found. No link leads nowhere, and no page complains.
+ * Browses the output of a first, passing suite run with canaries: the JUnit file, the trend page, the list of runs and
+ * a canary's report. Checks that no link is broken and that no page logs an error.
  */
 export async function lookAround(folder: string, suite: string): Promise<void> {
-  const ledger = readLedger(join(folder, "ledger.jsonl"));
+  const log = readLedger(join(folder, "ledger.jsonl"));
   const junit = readFileSync(join(folder, "junit.xml"), "utf8");
-  expect(junit).toContain(`tests="${ledger.length}" failures="0"`);
+  expect(junit).toContain(`tests="${log.length}" failures="0"`);
   const opener = await PageOpener.launch();
   try {
     const { page, complaints } = await opener.open(pathToFileURL(join(folder, "index.html")).href);
-    expect(await page.innerText("h1")).toMatch(new RegExp(`^PASS: ${suite}, night `));
-    expect(await page.locator("td.squares").count()).toBe(ledger.length);
+    expect(await page.innerText("h1")).toMatch(new RegExp(`^PASS: ${suite}, run `));
+    expect(await page.locator("td.squares").count()).toBe(log.length);
     for (const link of await page.locator("a").evaluateAll((all) => all.map(String)))
       expect(existsSync(fileURLToPath(link)), link).toBe(true);
     expect(await seriousIssues(page)).toEqual([]);
 
     await page.getByRole("link", { name: "All runs" }).click();
     await page.locator(".explorable").waitFor();
-    const found = ledger.filter(({ bug }) => bug !== null);
+    const found = log.filter(({ bug }) => bug !== null);
     await page.getByRole("button", { name: `${found.length} invalid` }).click();
     const rows = page.locator(".runs-table tbody tr");
     expect(await rows.count()).toBe(found.length);

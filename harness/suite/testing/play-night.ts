@@ -10,7 +10,7 @@ import { scriptedClock } from "./scripted.ts";
 
 const SHARD = { index: 1, count: 1 } as const;
 
-/** Of November. */
+/** Returns the name of the suite run on day `n` of November. */
 export function nightName(n: number): string {
   return `2026-11-${String(n).padStart(2, "0")}`;
 }
@@ -21,19 +21,19 @@ export interface Night {
   readonly jobs: readonly CellJob[];
 }
 
-/** Night `n` of the suite `nightly`, on the files that the nights before it have left; cells show what the script says. */
+/** Executes run `n` of the suite `nightly` on top of the earlier runs' files. `script` supplies the job results. */
 export async function playNight(
   folder: SuiteFolder,
   config: Config,
   n: number,
   script: (job: CellJob) => CellResult,
   quarantine: readonly Quarantine[] = [],
-  catalogue?: Catalogue,
+  catalog?: Catalogue,
 ): Promise<Night> {
   const suite = parseConfig(config, "faultline.config.ts").suites.nightly;
-  if (!suite) throw new Error("the suite is there");
+  if (!suite) throw new Error("the configuration has no suite named nightly");
   const name = nightName(n);
-  const tasks = orderOf(cellsOf(suite, catalogue), readLedger(folder.ledger), name);
+  const tasks = orderOf(cellsOf(suite, catalog), readLedger(folder.ledger), name);
   const plan = { suite: "nightly", night: name, shard: SHARD, startedAt: `${name}T02:00:00Z` };
   folder.writePlan({ schema: 1, ...plan, tasks });
   const { clock, runCell, jobs } = scriptedClock(script);

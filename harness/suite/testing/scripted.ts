@@ -1,7 +1,7 @@
 import type { Clock } from "../../core/clock.ts";
 import type { CellJob, CellResult, CellRunner } from "../cell-result.ts";
 
-/** What a scripted cell shows, unless the script says otherwise. */
+/** The default result of a scripted job. */
 export function passing(job: CellJob, more: Partial<CellResult> = {}): CellResult {
   return {
     outcome: "passed",
@@ -27,7 +27,7 @@ export function violating(job: CellJob, anomaly: string, seed = job.seed): CellR
   });
 }
 
-/** A clock that a scripted run advances by what it says it took. */
+/** Returns a job runner and a fake clock that advances by the reported duration of each job. */
 export function scriptedClock(script: (job: CellJob) => CellResult): {
   readonly clock: Clock;
   readonly runCell: CellRunner;

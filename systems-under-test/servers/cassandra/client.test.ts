@@ -4,7 +4,7 @@ import { afterAll, expect, test } from "vitest";
 import { addressOf, reachedAt } from "../../../harness/client/server.ts";
 import { CassandraClient } from "./client.ts";
 
-/** Speaks as much of version 4 of Cassandra's protocol as the client uses, of one table in memory. */
+/** A mock server with one in-memory table. It implements the part of protocol v4 that the client uses. */
 const rows = new Map();
 let refusal = null;
 const server = createServer((socket) => {
@@ -65,7 +65,7 @@ function carryOut(text, values) {
   return found({ "[applied]": isApplied, ...(!isApplied && before && { value: before }) });
 }
 
-/** A result of one row, or of none. */
+/** Encodes a result with zero or one rows. */
 function found(row) {
   const columns = Object.entries(row ?? {});
   const bytes = (value) => (value === true || value === false ? [Number(value)] : value);
@@ -101,19 +101,19 @@ test("tutorial: a key is written, swapped and read", async () => {
   expect(await client.read("a")).toBe(3);
 });
 
-test("a key that is missing is set where that is asked for", async () => {
+test("cas creates a missing key on request", async () => {
   expect(await client.cas("b", 1, 2, false)).toBe(false);
   expect(await client.cas("b", 1, 2, true)).toBe(true);
   expect(await client.read("b")).toBe(2);
 });
 
-test("elements are added to what is there", async () => {
+test("add appends to the existing elements", async () => {
   await client.add("set", 1);
   await client.add("set", 2);
   expect(await client.read("set")).toEqual([1, 2]);
 });
 
-test("only where replicas were missing from the start, nothing has happened for certain", async () => {
+test("only an UNAVAILABLE error is a definite failure", async () => {
   refusal = errorOf(0x1000, "Cannot achieve consistency level QUORUM");
   refusal[1] = Buffer.concat([refusal[1], short(4), int(2), int(1)]);
   await expect(client.write("a", 4)).rejects.toMatchObject({ definite: true });

@@ -8,11 +8,11 @@ import type { Json } from "../../../harness/core/json.ts";
 import { connectTo } from "./connection.ts";
 import { SETTINGS } from "./settings.ts";
 
-/** So often somebody else may come first. */
-const MOST_TRIES = 5;
-/** Too few replicas are there to begin with it. */
+/** Maximum number of attempts when concurrent writes conflict. */
+const MAX_TRIES = 5;
+/** The error code for too few live replicas to start the operation. */
 const UNAVAILABLE = 0x1000;
-/** A read that ends all lightweight transactions of its key first. */
+/** A read at this level first completes any lightweight transactions in progress on its key. */
 const SERIAL = 0x0008;
 const QUORUM = 0x0004;
 
@@ -21,7 +21,7 @@ const WRITE = "UPDATE faultline.kv SET value = ? WHERE k = ?";
 const REPLACE = `${WRITE} IF value = ?`;
 const CREATE = "INSERT INTO faultline.kv (value, k) VALUES (?, ?) IF NOT EXISTS";
 
-/** A row for each key, with JSON in it. What depends on a value is a lightweight transaction. */
+/** Stores each key as a row with a JSON value. Conditional updates use lightweight transactions. */
 export class CassandraClient implements ServerClient {
   readonly #endpoint: ServerEndpoint;
   readonly #isConditional: boolean;
@@ -39,18 +39,18 @@ export class CassandraClient implements ServerClient {
 
   async write(key: string, value: Json): Promise<void> {
     const text = JSON.stringify(value);
-    // Beside lightweight transactions, a plain write may count as earlier than what it followed.
+    // Mixed with lightweight transactions, a plain write can be ordered before a write that it followed.
     if (this.#isConditional) await this.#change(key, () => text);
-    else await this.#ask(WRITE, [text, key]);
+    else await this.#execute(WRITE, [text, key]);
   }
 
   async cas(key: string, from: Json, to: Json, createIfMissing: boolean): Promise<boolean> {
     const text = JSON.stringify(to);
-    const swapped = await this.#ask(REPLACE, [text, key, JSON.stringify(from)]);
+    const swapped = await this.#execute(REPLACE, [text, key, JSON.stringify(from)]);
     if (swapped.wasApplied()) return true;
-    // Of a row that is there, its value comes as well.
+    // If the row exists, the response includes its value.
     if (!createIfMissing || (swapped.first()?.get("value") ?? null) !== null) return false;
-    return (await this.#ask(CREATE, [text, key])).wasApplied();
+    return (await this.#execute(CREATE, [text, key])).wasApplied();
   }
 
   async add(key: string, element: Json): Promise<void> {
@@ -65,21 +65,21 @@ export class CassandraClient implements ServerClient {
   }
 
   async #change(key: string, next: (found: string | null) => string): Promise<void> {
-    for (let tries = 1; tries <= MOST_TRIES; tries++) {
+    for (let tries = 1; tries <= MAX_TRIES; tries++) {
       const found = await this.#find(key, SERIAL);
       const done = await (found === null
-        ? this.#ask(CREATE, [next(found), key])
-        : this.#ask(REPLACE, [next(found), key, found]));
+        ? this.#execute(CREATE, [next(found), key])
+        : this.#execute(REPLACE, [next(found), key, found]));
       if (done.wasApplied()) return;
     }
-    throw new DefiniteFailure("others came first");
+    throw new DefiniteFailure("too many conflicting writes");
   }
 
   async #find(key: string, consistency: number): Promise<string | null> {
-    return (await this.#ask(READ, [key], consistency)).first()?.get("value") ?? null;
+    return (await this.#execute(READ, [key], consistency)).first()?.get("value") ?? null;
   }
 
-  async #ask(
+  async #execute(
     text: string,
     values: readonly string[],
     consistency = QUORUM,
@@ -87,7 +87,7 @@ export class CassandraClient implements ServerClient {
     this.#client ??= connectTo(this.#endpoint);
     const client = await this.#client.catch((thrown) => {
       this.#client = null;
-      throw new DefiniteFailure(`nothing was asked: ${thrown}`);
+      throw new DefiniteFailure(`request not sent: ${thrown}`);
     });
     return client.execute(text, [...values], { consistency }).catch((thrown) => {
       throw thrown.code === UNAVAILABLE ? new DefiniteFailure(thrown.message) : thrown;

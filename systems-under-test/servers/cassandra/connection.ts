@@ -1,10 +1,10 @@
 import type { Client } from "cassandra-driver";
 import type { ReachedNode } from "../../../harness/client/server.ts";
 
-/** Less than a client waits for an answer. */
-const PATIENCE_MS = 900;
+/** Shorter than the client's request timeout. */
+const TIMEOUT_MS = 900;
 
-/** To this node alone, which asks the others. Nothing is tried twice. */
+/** Connects only to this node, which coordinates with the others. Retries are disabled. */
 export async function connectTo({ host, port }: ReachedNode): Promise<Client> {
   const { Client: Driver, policies, types } = await import("cassandra-driver");
   const address = `${host}:${port}`;
@@ -22,7 +22,7 @@ export async function connectTo({ host, port }: ReachedNode): Promise<Client> {
       serialConsistency: types.consistencies.serial,
       prepare: false,
     },
-    socketOptions: { connectTimeout: PATIENCE_MS, readTimeout: PATIENCE_MS },
+    socketOptions: { connectTimeout: TIMEOUT_MS, readTimeout: TIMEOUT_MS },
   });
   await client.connect().catch(async (thrown) => {
     await client.shutdown();

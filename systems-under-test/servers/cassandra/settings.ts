@@ -5,7 +5,7 @@ export const SETTINGS = defineSettings("cassandra", {
   operations: choice(
     ["conditional", "quorum"],
     "conditional",
-    "conditional: lightweight transactions, agreed on by Paxos; quorum: plain reads and writes of a majority, of which the latest time stays",
+    "conditional: lightweight transactions (Paxos); quorum: plain quorum reads and writes, where the last write wins",
   ),
   ...VERSION_SETTINGS,
 });

@@ -10,10 +10,11 @@ const SCHEMA = [
   "CREATE TABLE IF NOT EXISTS faultline.kv (k text PRIMARY KEY, value text)",
 ];
 
-/** Of the official image, with the command that it has. */
+/** Uses the official image and its default command. */
 export const cassandra: System = {
   name: "cassandra",
-  summary: "Cassandra's public image (not run yet): rows on three replicas, with Paxos or without",
+  summary:
+    "Cassandra: a replicated wide-column store with optional Paxos (public image, not run yet)",
   nodes: {
     kind: "server",
     image: "cassandra:5.0",
@@ -22,7 +23,7 @@ export const cassandra: System = {
     dataFolder: "/var/lib/cassandra",
     diskMegabytes: 1_024,
     env: ({ nodes }) => ({
-      // Seeds do not wait for others to be there before they join.
+      // Seed nodes join without waiting for other nodes.
       CASSANDRA_SEEDS: nodes.map(({ host }) => host).join(),
       MAX_HEAP_SIZE: "512M",
       HEAP_NEWSIZE: "128M",
@@ -42,7 +43,7 @@ export const cassandra: System = {
   configurations: [],
 };
 
-/** The first node makes the table as soon as it knows of all others, which wait for it: two that make one at once make two. */
+/** Only the first node creates the table, once it knows all peers. Concurrent creation would produce two tables. */
 async function ready(endpoint: ServerEndpoint): Promise<boolean> {
   const client = await connectTo(endpoint);
   try {
@@ -63,7 +64,7 @@ function claimOf(given: Settings): Claim {
     models: isConditional ? ["linearizable"] : null,
     tolerates: FAULT_NAMES.filter((name) => name !== "power-loss"),
     assumptions: isConditional
-      ? "A majority of replicas reach each other; logs are synced every ten seconds, so that a loss of power takes some."
-      : "Clocks agree: of two writes, the one with the later time stays.",
+      ? "A majority of replicas can reach each other. Logs are synced every ten seconds, so power loss can lose writes."
+      : "Clocks are synchronized: of two writes, the one with the later timestamp wins.",
   };
 }

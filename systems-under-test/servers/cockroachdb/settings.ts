@@ -5,7 +5,7 @@ export const SETTINGS = defineSettings("cockroachdb", {
   isolation: choice(
     ["serializable", "read-committed"],
     "serializable",
-    "of transactions: serializable or read-committed",
+    "transaction isolation level: serializable or read-committed",
   ),
   ...VERSION_SETTINGS,
 });

@@ -1,6 +1,6 @@
 import type { ServerNode } from "../../../harness/client/server.ts";
 
-/** The first node makes a cluster of those that wait for one; where there is one already, it is told so. */
+/** The first node initializes the cluster. If the cluster already exists, `init` reports that and the loop ends. */
 export function startScript({ dataFolder, host, name, nodes, ports }: ServerNode): string {
   const address = `${host}:${ports.sql}`;
   const join = nodes.map((node) => `${node.host}:${node.ports.sql}`).join();

@@ -7,10 +7,10 @@ import { COCKROACH_DIALECT, connectToCockroach } from "./client.ts";
 import { SETTINGS } from "./settings.ts";
 import { startScript } from "./start.ts";
 
-/** Of the makers' image, which hands `bash` and what follows to bash. */
+/** Uses the vendor's image, whose entrypoint passes a command that starts with `bash` to bash. */
 export const cockroachdb: System = {
   name: "cockroachdb",
-  summary: "CockroachDB's public image (not run yet): transactions over three nodes",
+  summary: "CockroachDB: a distributed SQL database (public image, not run yet)",
   nodes: {
     kind: "server",
     image: "cockroachdb/cockroach:v24.3.0",
@@ -29,7 +29,7 @@ export const cockroachdb: System = {
     client: sqlClient(COCKROACH_DIALECT),
   },
   nodeCount: 3,
-  // Others take over what a node has led after some seconds.
+  // Other nodes need a few seconds to take over a failed node's ranges.
   runDefaults: { nemesisInterval: 10, timeLimit: 55 },
   hasLeaders: false,
   bugs: [],
@@ -40,12 +40,15 @@ export const cockroachdb: System = {
   configurations: [],
 };
 
-/** By its documentation, no read is stale; but who sees a transaction may miss one of other keys that had ended before. */
+/**
+ * Per the documentation, reads are never stale, but a reader can see a transaction and miss an earlier one on other
+ * keys.
+ */
 function claimOf(given: Settings): Claim {
   const { isolation } = SETTINGS.read(given);
   return {
     models: [isolation, "linearizable"],
     tolerates: FAULT_NAMES.filter((name) => name !== "clock"),
-    assumptions: "A majority of nodes reach each other, and clocks differ by less than 500 ms.",
+    assumptions: "A majority of nodes can reach each other, and clocks differ by less than 500 ms.",
   };
 }

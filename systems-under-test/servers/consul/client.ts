@@ -7,11 +7,11 @@ import type { Json } from "../../../harness/core/json.ts";
 import { notAsked } from "../not-asked.ts";
 import { SETTINGS } from "./settings.ts";
 
-/** So often somebody else may come first. */
-const MOST_TRIES = 5;
-/** To be replaced only where there is no such key. */
+/** Maximum number of attempts when concurrent writes conflict. */
+const MAX_TRIES = 5;
+/** A check-and-set with this index succeeds only if the key does not exist. */
 const ABSENT = 0;
-/** What a server says that has not passed the request on. */
+/** The error from a server that has not forwarded the request. */
 const NO_LEADER = "No cluster leader";
 
 interface Found {
@@ -19,7 +19,7 @@ interface Found {
   readonly index: number;
 }
 
-/** Values are JSON. What depends on a value is written on condition that its key has the index that was read. */
+/** Stores values as JSON. A conditional update succeeds only if the key still has the index that was read. */
 export class ConsulClient implements ServerClient {
   readonly #url: string;
   readonly #reads: string;
@@ -43,16 +43,16 @@ export class ConsulClient implements ServerClient {
     const isFrom = found ? found.text === JSON.stringify(from) : createIfMissing;
     if (!isFrom) return false;
     if (await this.#put(key, to, found?.index ?? ABSENT)) return true;
-    throw new DefiniteFailure("another write came first");
+    throw new DefiniteFailure("conflict with a concurrent write");
   }
 
   async add(key: string, element: Json): Promise<void> {
-    for (let tries = 1; tries <= MOST_TRIES; tries++) {
+    for (let tries = 1; tries <= MAX_TRIES; tries++) {
       const found = await this.#find(key);
       const elements = [...(found === null ? [] : JSON.parse(found.text)), element];
       if (await this.#put(key, elements, found?.index ?? ABSENT)) return;
     }
-    throw new DefiniteFailure("others came first");
+    throw new DefiniteFailure("too many conflicting writes");
   }
 
   async #find(key: string, reads = "consistent"): Promise<Found | null> {
@@ -62,7 +62,7 @@ export class ConsulClient implements ServerClient {
     return { text: Buffer.from(entry.Value, "base64").toString(), index: entry.ModifyIndex };
   }
 
-  /** False: the key has another index. */
+  /** Returns false if the key's index has changed. */
   async #put(key: string, value: Json, index?: number): Promise<boolean> {
     const condition = index === undefined ? "" : `?cas=${index}`;
     const request = { method: "PUT", body: JSON.stringify(value) };

@@ -5,7 +5,7 @@ export const SETTINGS = defineSettings("consul", {
   reads: choice(
     ["consistent", "default", "stale"],
     "consistent",
-    "consistent: the leader asks a majority first; default: of whoever thinks that it leads; stale: of whatever the node has",
+    "consistent: the leader first confirms with a majority; default: any node that believes it is the leader responds; stale: any node responds from its local state",
   ),
   ...VERSION_SETTINGS,
 });

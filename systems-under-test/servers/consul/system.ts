@@ -6,10 +6,11 @@ import { SETTINGS } from "./settings.ts";
 
 const WORKLOADS = ["register", "set", "queue", "sessions"];
 
-/** Of conda-forge, as processes; of the makers' image, in containers. */
+/** Uses the conda-forge build for local processes, and the vendor's image for containers. */
 export const consul: System = {
   name: "consul",
-  summary: "Consul of conda-forge, or its public image (not run yet): a key-value store on Raft",
+  summary:
+    "Consul: a Raft-based key-value store (conda-forge build; the public image has not been run yet)",
   nodes: {
     kind: "server",
     image: "hashicorp/consul:1.20",
@@ -49,22 +50,22 @@ function configurationOf({ dataFolder, host, name, nodes, ports }: ServerNode): 
     bootstrap_expect: nodes.length,
     retry_join: nodes.map((node) => `${node.host}:${node.ports.serf_lan}`),
     retry_interval: "1s",
-    // Elections as fast as they are recommended for production.
+    // Use the election timing that is recommended for production.
     performance: { raft_multiplier: 1 },
-    // Who was away stays a member.
+    // Keep unreachable servers as members.
     autopilot: { cleanup_dead_servers: false },
-    // It would ask its makers.
+    // The update check would contact HashiCorp.
     disable_update_check: true,
   };
 }
 
-/** As `host:port`, by the account of this node; empty: it knows of none. */
+/** Returns the leader's `host:port` according to this node, or an empty string if the node knows no leader. */
 async function leaderOf({ url }: ServerEndpoint): Promise<string> {
   const response = await fetch(`${url}/v1/status/leader`);
   return response.ok ? ((await response.json()) as string) : "";
 }
 
-/** By its documentation, only this mode rules out that somebody answers who leads no more. */
+/** Per the documentation, only this mode prevents a deposed leader from serving reads. */
 function isSafe(given: Settings): boolean {
   return SETTINGS.read(given).reads === "consistent";
 }
@@ -74,7 +75,7 @@ function claimOf(given: Settings): Claim {
     models: isSafe(given) ? ["linearizable"] : ["convergence"],
     tolerates: FAULT_NAMES,
     assumptions: isSafe(given)
-      ? "A majority of nodes reach each other, and disks keep what they synced."
-      : "Reads may be old, and may go back when a node was away.",
+      ? "A majority of nodes can reach each other, and disks do not lose synced data."
+      : "Reads can be stale, and can go back in time after a node was unavailable.",
   };
 }

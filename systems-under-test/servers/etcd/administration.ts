@@ -12,7 +12,7 @@ interface Member {
   readonly peerURLs: readonly string[];
 }
 
-/** Members come and go one at a time, as etcd's documentation has it: first who leaves, then who comes. */
+/** Changes members one at a time, as etcd's documentation advises: removals first, then additions. */
 export const ETCD_ADMINISTRATION: ServerAdministration = {
   async members(endpoint) {
     const members = await membersOf(endpoint);
@@ -31,10 +31,10 @@ export const ETCD_ADMINISTRATION: ServerAdministration = {
   },
   async handOver(endpoint, to) {
     const targetID = (await membersOf(endpoint)).get(peerUrlOf(endpoint, to));
-    if (targetID === undefined) throw new DefiniteFailure(`${to} is no member`);
+    if (targetID === undefined) throw new DefiniteFailure(`${to} is not a member`);
     await call(endpoint.url, "maintenance/transfer-leadership", { targetID });
   },
-  /** Of all that came before now. Who was there first has done it for everybody. */
+  /** Compacts up to the current revision. A compaction through one node applies to the whole cluster. */
   async compaction({ url }) {
     const { header } = await call<{ readonly header: { readonly revision: string } }>(
       url,
@@ -46,7 +46,7 @@ export const ETCD_ADMINISTRATION: ServerAdministration = {
   defragmentation: ({ url }) => call(url, "maintenance/defragment", {}),
 };
 
-/** Numbers of members, by where they listen to each other. */
+/** Returns the member IDs, keyed by peer URL. */
 async function membersOf({ url }: ServerEndpoint): Promise<ReadonlyMap<string, string>> {
   const { members } = await call<{ readonly members: readonly Member[] }>(
     url,

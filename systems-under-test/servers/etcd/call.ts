@@ -1,7 +1,7 @@
 import { DefiniteFailure } from "../../../harness/client/server.ts";
 import { notAsked } from "../not-asked.ts";
 
-/** Asks the JSON gateway of version 3 of etcd's interface. @throws with what etcd answered instead. */
+/** Calls the JSON gateway of etcd's v3 API. @throws The error that etcd returned. */
 export async function call<Answer>(
   url: string,
   path: string,
@@ -17,9 +17,9 @@ export async function call<Answer>(
   return JSON.parse(text) as Answer;
 }
 
-/** gRPC's code for a request that does not fit the state of things: it was not carried out. */
+/** The gRPC code for a request that was rejected in the current state, and therefore not applied. */
 const FAILED_PRECONDITION = 9;
-/** What etcd says of other members while any was away in the last five seconds, under a code that may mean anything. */
+/** etcd rejects membership changes with this message, under a generic code, if a member was down in the last 5 s. */
 const UNHEALTHY = "etcdserver: unhealthy cluster";
 
 function refusal(text: string): Error {

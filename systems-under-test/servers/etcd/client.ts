@@ -20,13 +20,10 @@ interface TxnResponse {
   readonly responses?: readonly { readonly response_range: RangeResponse }[];
 }
 
-/** No such key: etcd gives the first write of one a higher revision. */
+/** The revision of a missing key. Every write has a higher revision. */
 const ABSENT = "0";
 
-/**
- * Transactions are those of Jepsen's tests: all keys are read at one revision, and written on condition that none has been
- * changed since.
- */
+/** Transactions work as in Jepsen's etcd tests: read all keys at one revision, then write only if none has changed. */
 export class EtcdClient implements ServerClient {
   readonly #url: string;
   readonly #serializable: boolean;
@@ -62,7 +59,7 @@ export class EtcdClient implements ServerClient {
     const keys = [...new Set(operations.map(([, key]) => String(key)))];
     const found = await this.#readAll(keys);
     const values = new Map(keys.map((key) => [key, valueIn(found.get(key))]));
-    const done = operations.map((operation) => carryOut(operation, values));
+    const done = operations.map((operation) => applyOperation(operation, values));
     const written = operations.filter(([f]) => f !== "r").map(([, key]) => String(key));
     if (written.length === 0) return done;
     const { succeeded = false } = await this.#call<TxnResponse>("txn", {
@@ -76,7 +73,7 @@ export class EtcdClient implements ServerClient {
       })),
     });
     if (succeeded) return done;
-    throw new DefiniteFailure("another transaction came first");
+    throw new DefiniteFailure("conflict with a concurrent transaction");
   }
 
   acquire(lock: string): Promise<LockGrant | null> {
@@ -87,7 +84,9 @@ export class EtcdClient implements ServerClient {
     return this.#locks.release(lock);
   }
 
-  /** By a watch of etcd's, which is over once it has told the latest change that there was when it was asked for. */
+  /**
+   * Opens an etcd watch, and closes it once it has delivered the change that was the latest at the time of the call.
+   */
   async watch(
     key: string,
     after: number | null,
@@ -124,8 +123,11 @@ export class EtcdClient implements ServerClient {
   }
 }
 
-/** What the operation gives back; what it writes stands in `values` from then on. */
-function carryOut([f, key, value]: MicroOperation, values: Map<string, Json>): MicroOperation {
+/** Applies a micro-operation to `values` and returns its result. */
+function applyOperation(
+  [f, key, value]: MicroOperation,
+  values: Map<string, Json>,
+): MicroOperation {
   const name = String(key);
   const before = values.get(name) ?? null;
   if (f === "r") return [f, key, before];

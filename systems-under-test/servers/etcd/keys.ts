@@ -1,6 +1,6 @@
 import type { Json } from "../../../harness/core/json.ts";
 
-/** As etcd's gateway writes them: 64-bit numbers are texts, and what is zero or empty is left out. */
+/** The gateway's format: 64-bit numbers are strings, and zero or empty fields are omitted. */
 export interface KeyValue {
   readonly value: string;
   readonly mod_revision: string;

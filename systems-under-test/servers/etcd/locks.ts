@@ -3,16 +3,16 @@ import { DefiniteFailure, type LockGrant } from "../../../harness/client/server.
 import { call } from "./call.ts";
 import { encoded } from "./keys.ts";
 
-/** The shortest that etcd gives. */
+/** The shortest lease that etcd grants. */
 const LEASE_S = 2;
 const RENEW_EACH_MS = 500;
 /**
- * So often a session is renewed for a client that asks for nothing, which is longer than any of them keeps a lock. One that was
- * given up is told so by nobody, and would keep its lock for ever.
+ * Maximum number of lease renewals for an idle client, which covers more time than any client holds a lock. An
+ * abandoned client is not notified, so without this limit it would hold its lock forever.
  */
-const MOST_IDLE_RENEWALS = 12;
-/** Who waits longer for a lock gives up, before its own client does. */
-const PATIENCE_MS = 600;
+const MAX_IDLE_RENEWALS = 12;
+/** Maximum wait for a lock. Shorter than the client's request timeout. */
+const TIMEOUT_MS = 600;
 
 interface Locked {
   readonly key: string;
@@ -20,12 +20,12 @@ interface Locked {
 }
 
 /**
- * Locks of etcd's own lock service, used as its clients do: behind them is a session, a lease that is renewed for as long as
- * the client lives.
+ * Uses etcd's lock service as etcd's own clients do. Each lock belongs to a session: a lease that is renewed while the
+ * client is alive.
  */
 export class EtcdLocks {
   readonly #url: string;
-  /** By lock, what etcd keeps for as long as it is held. */
+  /** Maps each held lock to the key that etcd stores for it. */
   readonly #keys = new Map<string, string>();
   #session: Session | null = null;
 
@@ -33,19 +33,19 @@ export class EtcdLocks {
     this.#url = url;
   }
 
-  /** The token is the revision at which the lock was had: whoever has it later has a higher one. */
+  /** The fencing token is the revision at which the lock was acquired, so later holders have higher tokens. */
   async acquire(lock: string): Promise<LockGrant | null> {
-    const patience = AbortSignal.timeout(PATIENCE_MS);
+    const timeout = AbortSignal.timeout(TIMEOUT_MS);
     try {
-      const session = await this.#use(patience);
+      const session = await this.#use(timeout);
       const request = { name: encoded(`lock ${lock}`), lease: session.id };
-      const { header, key } = await call<Locked>(this.#url, "lock/lock", request, patience);
+      const { header, key } = await call<Locked>(this.#url, "lock/lock", request, timeout);
       this.#keys.set(lock, key);
       return { token: Number(header.revision) };
     } catch (thrown) {
-      // Without its session, nothing is left of the request: it waits for the lock no more, and does not have it.
+      // Ending the session cancels the request: the client neither waits for the lock nor holds it.
       const session = this.#forget();
-      if (session === null) throw new DefiniteFailure("etcd gave no session");
+      if (session === null) throw new DefiniteFailure("etcd did not grant a lease");
       await session.end();
       if ((thrown as Error).name === "TimeoutError") return null;
       throw thrown;
@@ -68,8 +68,8 @@ export class EtcdLocks {
     this.#forget()?.abandon();
   }
 
-  async #use(patience: AbortSignal): Promise<Session> {
-    if (this.#session?.isOpen !== true) this.#session = await Session.open(this.#url, patience);
+  async #use(timeout: AbortSignal): Promise<Session> {
+    if (this.#session?.isOpen !== true) this.#session = await Session.open(this.#url, timeout);
     this.#session.idleRenewals = 0;
     return this.#session;
   }
@@ -81,16 +81,16 @@ export class EtcdLocks {
   }
 }
 
-/** All that a client has in etcd for as long as it is heard of. */
+/** A client's lease. etcd keeps the client's locks as long as the lease is renewed. */
 class Session {
   readonly id: string;
   readonly #url: string;
   isOpen = true;
   idleRenewals = 0;
 
-  static async open(url: string, patience: AbortSignal): Promise<Session> {
+  static async open(url: string, timeout: AbortSignal): Promise<Session> {
     const request = { TTL: LEASE_S };
-    const { ID } = await call<{ readonly ID: string }>(url, "lease/grant", request, patience);
+    const { ID } = await call<{ readonly ID: string }>(url, "lease/grant", request, timeout);
     return new Session(url, ID);
   }
 
@@ -100,7 +100,7 @@ class Session {
     this.#renew().catch(() => {});
   }
 
-  /** It ends by itself, once etcd has heard nothing for long enough. */
+  /** Stops renewing the lease, so that it expires. */
   abandon(): void {
     this.isOpen = false;
   }
@@ -111,9 +111,9 @@ class Session {
   }
 
   async #renew(): Promise<void> {
-    for (; this.isOpen && this.idleRenewals < MOST_IDLE_RENEWALS; this.idleRenewals++) {
+    for (; this.isOpen && this.idleRenewals < MAX_IDLE_RENEWALS; this.idleRenewals++) {
       const moment = AbortSignal.timeout(RENEW_EACH_MS);
-      // One that fails is followed by the next: what counts is what etcd hears in time.
+      // Ignore a failed renewal: the next one may still reach etcd in time.
       await call(this.#url, "lease/keepalive", { ID: this.id }, moment).catch(() => {});
       if (!moment.aborted) await once(moment, "abort");
     }

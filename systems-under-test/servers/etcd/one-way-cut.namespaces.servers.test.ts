@@ -11,11 +11,11 @@ import { RUN_DEFAULTS, runFlagsSchema } from "../../../harness/lab/run-request.t
 import { createRunFolder } from "../../../harness/store/run-folder.ts";
 import { etcd } from "./system.ts";
 
-/** Longer than etcd waits before it gives a silent connection up. */
+/** Longer than etcd's timeout for a silent connection. */
 const CUT_MS = 8_000;
 const LINKS = ["n1->n2", "n1->n3", "n2->n1", "n2->n3", "n3->n1", "n3->n2"];
 
-test("a node that does not hear another one gets no byte of it, whoever dialled, and says so", async () => {
+test("a one-way partition blocks all bytes in that direction, whichever node connected, and etcd logs it", async () => {
   const out = realpathSync(mkdtempSync(join(tmpdir(), "faultline-one-way-")));
   const driver = await openLocalDriver(etcd, 3, {});
   const flags = runFlagsSchema.parse({
@@ -40,7 +40,7 @@ test("a node that does not hear another one gets no byte of it, whoever dialled,
         if (bytes > (before.get(connection) ?? 0)) grown.add(connection.split(" ")[0]);
       await sleep(200);
     }
-    // A node may ask itself, too.
+    // A node can also connect to itself.
     const linked = [...grown].filter((link) => LINKS.includes(link)).sort();
     expect(linked).toEqual(LINKS.filter((link) => link !== "n2->n1"));
     const lost = "lost the TCP streaming connection with peer";
@@ -53,7 +53,7 @@ test("a node that does not hear another one gets no byte of it, whoever dialled,
   }
 });
 
-/** By link and connection, what the kernel of the node that got it has counted. */
+/** Returns the bytes received per link and connection, as counted by the receiver's kernel. */
 async function bytesReceived(folder) {
   const received = new Map();
   for (const [node, pid] of processesIn(folder)) {
@@ -68,7 +68,7 @@ async function bytesReceived(folder) {
   return received;
 }
 
-/** The etcd of each node whose data lie in there. */
+/** Finds the etcd process of each node whose data is in the folder. */
 function processesIn(folder) {
   const found = new Map();
   for (const pid of readdirSync("/proc").filter((name) => /^\d+$/.test(name))) {
@@ -78,7 +78,7 @@ function processesIn(folder) {
       const isHere = env.some((it) => it.startsWith(`ETCD_DATA_DIR=${folder}`));
       if (node && isHere) found.set(node.slice("ETCD_NAME=".length), pid);
     } catch {
-      // It has ended meanwhile.
+      // The process has exited in the meantime.
     }
   }
   return found;

@@ -1,7 +1,7 @@
 /**
- * Starts etcd. A member that was sent away ends, and its data are of no use to it any more: it waits until somebody has put it on
- * the list again, and begins anew as one that joins. What it is to do stands on disk before it does it, as it may be killed
- * at any moment. In containers, whoever ends the node in good order speaks to this shell alone.
+ * Starts etcd. A removed member exits and cannot reuse its data, so the script waits until the member is added again
+ * and then joins with an empty data folder. The script can be killed at any time, so it records each step on disk
+ * first. It also forwards SIGTERM, because in a container a graceful stop signals only this shell.
  */
 export const START_SCRIPT = `
 cd "$(dirname "$0")"

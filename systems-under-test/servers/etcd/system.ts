@@ -11,15 +11,15 @@ const SETTINGS = defineSettings("etcd", {
   reads: choice(
     ["linearizable", "serializable"],
     "linearizable",
-    "linearizable: agreed on with the leader; serializable: of whatever the node has",
+    "linearizable: reads are confirmed with the leader; serializable: reads use the node's local state",
   ),
   ...VERSION_SETTINGS,
 });
 
-/** Of Debian, as `etcd` alone. */
+/** Uses Debian's packages, and runs `etcd` without arguments. */
 export const etcd: System = {
   name: "etcd",
-  summary: "etcd of Debian: a key-value store on Raft, the memory of Kubernetes",
+  summary: "etcd: a Raft-based key-value store",
   nodes: {
     kind: "server",
     packages: ["etcd-server", "etcd-client"],
@@ -29,7 +29,7 @@ export const etcd: System = {
     files: () => ({ start: START_SCRIPT }),
     ports: { client: 2379, peer: 2380 },
     dataFolder: "/data",
-    // Its log is made of files of 64 MB, which are there before they are needed.
+    // etcd preallocates its log in files of 64 MB.
     diskMegabytes: 512,
     env: ({ dataFolder, host, name, nodes, ports }) => ({
       ETCD_NAME: name,
@@ -70,48 +70,51 @@ export const etcd: System = {
       settings: {},
       workload: "register",
       breaks: [],
-      theory: "linearizable: a node asks the leader how far it must be before it answers",
+      theory:
+        "linearizable: a node gets the commit index from the leader and catches up before it responds",
     },
     {
       name: "transactions",
       settings: {},
       workload: "list-append",
       breaks: [],
-      theory: "strict serializable: all is read at one revision, and written if none came since",
+      theory:
+        "strict serializable: all keys are read at one revision and written only if unchanged",
     },
     {
       name: "serializable reads",
       settings: { reads: "serializable" },
       workload: "register",
       breaks: ["linearizable", "regular"],
-      theory: "sequential: a node answers of what it has, which may be old",
+      theory: "sequential: a node responds from its local state, which can be stale",
     },
   ],
 };
 
-/** Its status would say so too, but to ask a member for that which is just being sent away ends it (version 3.4). */
+/** Reads the metrics, because a status request crashes an etcd 3.4 member that is being removed. */
 async function leads({ url }: ServerEndpoint): Promise<boolean> {
   const metrics = await (await fetch(`${url}/metrics`)).text();
   return /^etcd_server_is_leader 1$/m.test(metrics);
 }
 
 /**
- * A serializable read is one of the node that is asked, which may be behind. A lock goes with its lease, which its holder may not
- * know: what is promised is that tokens go up.
+ * A serializable read uses the local state of a node, which can lag behind. A lock is lost when its lease expires,
+ * possibly without the holder knowing, so the only guarantee is that fencing tokens increase.
  */
 function claimOf(given: Settings, workload?: string): Claim {
   if (workload === "lock")
     return {
       models: ["sequential"],
       tolerates: FAULT_NAMES,
-      assumptions: "What locks guard looks at their tokens: two clients may hold one lock at once.",
+      assumptions:
+        "Protected resources check fencing tokens, because two clients can hold a lock at once.",
     };
   const isStale = SETTINGS.read(given).reads === "serializable";
   return {
     models: isStale ? ["sequential"] : ["linearizable", "strict-serializable"],
     tolerates: FAULT_NAMES,
     assumptions: isStale
-      ? "Reads may be old; each client asks one node, which never goes back."
-      : "A majority of nodes reach each other, and disks keep what they synced.",
+      ? "Reads can be stale. Each client uses one node, whose state never goes back in time."
+      : "A majority of nodes can reach each other, and disks do not lose synced data.",
   };
 }

@@ -2,7 +2,7 @@ import type { ServerNode } from "../../../harness/client/server.ts";
 import { MAKE_DATABASE } from "../mariadb/start.ts";
 import { SETTINGS } from "./settings.ts";
 
-/** Otherwise it would be five seconds until a node is missed, and fifteen until it is given up. */
+/** Speeds up failure detection. By default, a node is suspected after 5 seconds and evicted after 15. */
 const PROVIDER_OPTIONS = [
   "evs.keepalive_period=PT0.3S",
   "evs.inactive_check_period=PT0.2S",
@@ -12,7 +12,10 @@ const PROVIDER_OPTIONS = [
   "gcache.size=32M",
 ];
 
-/** The first node begins the cluster, once, and others get a copy of it. Who was killed asks its own log how far it had come, as Debian's service does. */
+/**
+ * On its first start, the first node bootstraps the cluster and the others copy its state. A killed node recovers its
+ * position from its own log, as Debian's service does.
+ */
 function startScript({ name, nodes }: ServerNode): string {
   const isFirst = nodes[0]?.name === name;
   return `

@@ -7,10 +7,10 @@ import { SQL_WORKLOADS } from "../sql/workloads.ts";
 import { filesOf } from "./files.ts";
 import { SETTINGS } from "./settings.ts";
 
-/** Of Debian: each node takes reads and writes, and all certify each transaction. */
+/** Uses Debian's packages. Every node accepts reads and writes, and certifies every transaction. */
 export const galera: System = {
   name: "galera",
-  summary: "MariaDB of Debian with Galera: a cluster in which every node takes writes",
+  summary: "MariaDB with Galera: a multi-primary SQL cluster",
   nodes: {
     kind: "server",
     packages: ["mariadb-server", "galera-4"],
@@ -26,7 +26,7 @@ export const galera: System = {
     client: sqlClient({ ...DIALECT, begin: () => ["START TRANSACTION"] }),
   },
   nodeCount: 3,
-  // Nodes miss each other after a second and a half.
+  // Nodes detect a failed peer after 1.5 seconds.
   runDefaults: { nemesisInterval: 10, concurrency: "8n", timeLimit: 40 },
   hasLeaders: false,
   bugs: [],
@@ -41,7 +41,8 @@ export const galera: System = {
       workload: "list-append",
       breaks: [],
       shows: "G-single",
-      theory: "as on one node, a write goes to the latest version, whatever was read before",
+      theory:
+        "as on a single node, a write applies to the latest version, regardless of earlier reads",
     },
   ],
 };
@@ -50,6 +51,6 @@ function claimOf(_: Settings): Claim {
   return {
     models: ["repeatable-read", "no-lost-writes"],
     tolerates: FAULT_NAMES,
-    assumptions: "A majority of nodes reach each other.",
+    assumptions: "A majority of nodes can reach each other.",
   };
 }

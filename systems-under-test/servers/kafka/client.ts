@@ -7,14 +7,14 @@ import {
 import type { Json } from "../../../harness/core/json.ts";
 import { SETTINGS } from "./settings.ts";
 
-/** Less than a client waits for an answer. */
-const PATIENCE_MS = 900;
+/** Shorter than the client's request timeout. */
+const TIMEOUT_MS = 900;
 const LEADER_ALONE = 1;
 const ALL_IN_SYNC = -1;
 const PARTITION = 0;
-/** What is said of a place that nobody has committed. */
-const NOWHERE = -1n;
-const MOST_BYTES = 1_048_576;
+/** The offset that Kafka reports if none has been committed. */
+const NO_OFFSET = -1n;
+const MAX_BYTES = 1_048_576;
 
 interface Opened {
   readonly consumer: Consumer;
@@ -22,8 +22,8 @@ interface Opened {
 }
 
 /**
- * A topic with one partition for each queue. All clients share one place in it, which is committed after a message was read: who
- * comes between gets it as well.
+ * Each queue is a topic with one partition. All clients share one offset, which is committed after a message is read. A
+ * client that reads before that commit receives the same message.
  */
 export class KafkaClient implements ServerClient {
   readonly #endpoint: ServerEndpoint;
@@ -51,9 +51,9 @@ export class KafkaClient implements ServerClient {
   async dequeue(key: string): Promise<Json> {
     const { consumer } = await this.#open();
     const topic = topicOf(key);
-    const place = await placeIn(consumer, topic).catch(nothingTaken);
-    if (place === null) return null;
-    const found = await messageAt(consumer, topic, place).catch(nothingTaken);
+    const position = await nextOffset(consumer, topic).catch(notConsumed);
+    if (position === null) return null;
+    const found = await messageAt(consumer, topic, position).catch(notConsumed);
     const next = { topic, partition: PARTITION, offset: found.offset + 1n, leaderEpoch: -1 };
     await consumer.commit({ offsets: [next] });
     return JSON.parse(found.text);
@@ -77,43 +77,43 @@ async function open({ host, name, port }: ServerEndpoint): Promise<Opened> {
   const options = {
     clientId: name,
     bootstrapBrokers: [{ host, port }],
-    connectTimeout: PATIENCE_MS,
-    timeout: PATIENCE_MS,
+    connectTimeout: TIMEOUT_MS,
+    timeout: TIMEOUT_MS,
     retries: 0,
-    metadataMaxAge: PATIENCE_MS,
+    metadataMaxAge: TIMEOUT_MS,
     autocreateTopics: true,
   };
   const consumer = new Consumer({ ...options, groupId: "faultline", maxWaitTime: 100 });
-  // Whoever commits without being a member of the group says so.
+  // These values identify a client that commits offsets without joining the consumer group.
   consumer.generationId = -1;
   consumer.memberId = "";
   return { consumer, producer: new Producer(options) };
 }
 
-/** Of the next message that nobody has taken; null: there is none. */
-async function placeIn(consumer: Consumer, topic: string): Promise<bigint | null> {
+/** Returns the offset of the next unconsumed message, or null if there is none. */
+async function nextOffset(consumer: Consumer, topic: string): Promise<bigint | null> {
   const ends = await consumer.listOffsets({ topics: [topic] });
   const asked = [{ topic, partitions: [PARTITION] }];
   const committed = await consumer.listCommittedOffsets({ topics: asked });
-  const place = committed.get(topic)?.[PARTITION] ?? NOWHERE;
+  const position = committed.get(topic)?.[PARTITION] ?? NO_OFFSET;
   const end = ends.get(topic)?.[PARTITION] ?? 0n;
-  const next = place === NOWHERE ? 0n : place;
+  const next = position === NO_OFFSET ? 0n : position;
   return next < end ? next : null;
 }
 
 async function messageAt(
   consumer: Consumer,
   topic: string,
-  place: bigint,
+  position: bigint,
 ): Promise<{ readonly offset: bigint; readonly text: string }> {
   const { topics } = await consumer.metadata({ topics: [topic] });
   const { id: topicId = "", partitions: [{ leader = -1 } = {}] = [] } = topics.get(topic) ?? {};
   const wanted = {
     partition: PARTITION,
-    fetchOffset: place,
+    fetchOffset: position,
     currentLeaderEpoch: -1,
     lastFetchedEpoch: -1,
-    partitionMaxBytes: MOST_BYTES,
+    partitionMaxBytes: MAX_BYTES,
   };
   const { responses } = await consumer.fetch({
     node: leader,
@@ -122,15 +122,15 @@ async function messageAt(
   for (const { firstOffset, records } of responses[0]?.partitions[0]?.records ?? [])
     for (const { offsetDelta, value } of records) {
       const offset = firstOffset + BigInt(offsetDelta);
-      if (offset >= place) return { offset, text: String(value) };
+      if (offset >= position) return { offset, text: String(value) };
     }
-  throw new Error(`nothing came from place ${place}`);
+  throw new Error(`no message was returned for offset ${position}`);
 }
 
 function topicOf(key: string): string {
   return `queue-${key}`;
 }
 
-function nothingTaken(thrown: unknown): never {
-  throw new DefiniteFailure(`nothing was taken: ${thrown}`);
+function notConsumed(thrown: unknown): never {
+  throw new DefiniteFailure(`no message was consumed: ${thrown}`);
 }

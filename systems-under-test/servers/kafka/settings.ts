@@ -5,7 +5,7 @@ export const SETTINGS = defineSettings("kafka", {
   acks: choice(
     ["all", "1"],
     "all",
-    "who must have a message: all replicas that are in sync, two at least, or its leader alone",
+    "replicas that must acknowledge a message: all in-sync replicas (at least two), or only the leader",
   ),
   ...VERSION_SETTINGS,
 });

@@ -4,10 +4,10 @@ import type { Claim, Settings, System } from "../../system.ts";
 import { KafkaClient } from "./client.ts";
 import { SETTINGS } from "./settings.ts";
 
-/** Of the makers' image, with the command that it has. */
+/** Uses the vendor's image and its default command. */
 export const kafka: System = {
   name: "kafka",
-  summary: "Kafka's public image (not run yet): logs with three replicas, without ZooKeeper",
+  summary: "Kafka: a replicated log, without ZooKeeper (public image, not run yet)",
   nodes: {
     kind: "server",
     image: "apache/kafka:3.9.0",
@@ -39,7 +39,7 @@ export const kafka: System = {
   configurations: [],
 };
 
-/** The image makes a property of each: `KAFKA_NODE_ID` is `node.id`. */
+/** The image turns each variable into a property: `KAFKA_NODE_ID` becomes `node.id`. */
 function environmentOf({
   dataFolder,
   host,
@@ -62,7 +62,7 @@ function environmentOf({
     KAFKA_DEFAULT_REPLICATION_FACTOR: "3",
     KAFKA_MIN_INSYNC_REPLICAS: "2",
     KAFKA_OFFSETS_TOPIC_NUM_PARTITIONS: "1",
-    // Who is away is missed after three seconds, not after nine or thirty.
+    // Detect a failed broker after 3 seconds, instead of the default 9 or 30.
     KAFKA_BROKER_SESSION_TIMEOUT_MS: "3000",
     KAFKA_BROKER_HEARTBEAT_INTERVAL_MS: "500",
     KAFKA_REPLICA_LAG_TIME_MAX_MS: "3000",
@@ -70,14 +70,14 @@ function environmentOf({
   };
 }
 
-/** Files are synced when the operating system likes: a loss of power may take what all replicas had. */
+/** Kafka leaves syncing to the operating system, so power loss can lose messages that all replicas had. */
 function claimOf(given: Settings): Claim {
   const isSafe = SETTINGS.read(given).acks === "all";
   return {
     models: isSafe ? ["no-lost-writes"] : null,
     tolerates: FAULT_NAMES.filter((name) => name !== "power-loss"),
     assumptions: isSafe
-      ? "What two replicas have comes out at least once."
+      ? "A message that two replicas have is delivered at least once."
       : "No other replica becomes the leader.",
   };
 }

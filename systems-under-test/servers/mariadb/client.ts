@@ -14,6 +14,6 @@ export const DIALECT: SqlDialect = {
     "INSERT INTO kv VALUES (?, ?) ON DUPLICATE KEY UPDATE value = CONCAT(value, VALUES(value))",
   create: "INSERT IGNORE INTO kv VALUES (?, ?)",
   swap: "UPDATE kv SET value = ? WHERE k = ? AND value = ?",
-  // Deadlocks, in Galera also conflicts with other nodes; and locks that were waited for too long.
+  // Deadlocks (in Galera, also conflicts with other nodes) and lock wait timeouts.
   refusals: [1213, 1205],
 };

@@ -1,8 +1,8 @@
 import type { ReachedNode } from "../../../harness/client/server.ts";
 import { asked, type SqlAnswer, type SqlConnection } from "../sql/client.ts";
 
-/** Less than a client waits for an answer. */
-const PATIENCE_MS = 900;
+/** Shorter than the client's request timeout. */
+const TIMEOUT_MS = 900;
 
 export async function connectTo({ host, port }: ReachedNode): Promise<SqlConnection> {
   const { default: mysql } = await import("mysql2/promise");
@@ -11,13 +11,13 @@ export async function connectTo({ host, port }: ReachedNode): Promise<SqlConnect
     port,
     user: "root",
     database: "test",
-    connectTimeout: PATIENCE_MS,
+    connectTimeout: TIMEOUT_MS,
   });
-  // Whoever asks hears of it as well.
+  // The pending request receives the same error.
   connection.on("error", () => {});
   return {
     async query(sql, values = []) {
-      const [answer] = await connection.query({ sql, values: [...values], timeout: PATIENCE_MS });
+      const [answer] = await connection.query({ sql, values: [...values], timeout: TIMEOUT_MS });
       const isList = Array.isArray(answer);
       return {
         rows: isList ? (answer as unknown as SqlAnswer["rows"]) : [],

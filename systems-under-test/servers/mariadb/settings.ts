@@ -5,13 +5,13 @@ export const SETTINGS = defineSettings("mariadb", {
   isolation: choice(
     ["repeatable-read", "serializable", "read-committed"],
     "repeatable-read",
-    "of transactions: repeatable-read, serializable or read-committed",
+    "transaction isolation level: repeatable-read, serializable or read-committed",
   ),
 });
 
 type Isolation = ReturnType<typeof SETTINGS.read>["isolation"];
 
-/** What each level is called by the documentation, in the words of Adya. */
+/** Maps each documented isolation level to the model with that name in Adya's terminology. */
 export const ISOLATION_MODELS: Readonly<Record<Isolation, readonly PromisedModel[]>> = {
   serializable: ["strict-serializable", "linearizable"],
   "repeatable-read": ["repeatable-read", "linearizable"],

@@ -1,6 +1,9 @@
 import { notAsRoot } from "../not-as-root.ts";
 
-/** What was not made to its end is made anew. Temporary files are named by the number of the process, which others have too. */
+/**
+ * Redoes an incomplete initialization. Each node has its own TMPDIR, because temporary files are named by PID and nodes
+ * can have equal PIDs.
+ */
 export const MAKE_DATABASE = `
 ${notAsRoot("mysql")}
 export TMPDIR="$PWD/temporary"
@@ -13,7 +16,7 @@ if [ ! -e whole ]; then
 fi
 `;
 
-/** Locks are not waited for longer than clients wait. The socket is named from where the data are: whole paths may be too long. */
+/** Lock waits time out with the clients. The socket path is relative, because an absolute one can be too long. */
 export const START_SCRIPT = `
 cd "$(dirname "$0")"
 ${MAKE_DATABASE}

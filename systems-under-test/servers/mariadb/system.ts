@@ -7,10 +7,10 @@ import { isReady } from "./connection.ts";
 import { ISOLATION_MODELS, SETTINGS } from "./settings.ts";
 import { START_SCRIPT } from "./start.ts";
 
-/** Of Debian: one node, with the isolation that is set. */
+/** Uses Debian's package: a single node with a configurable isolation level. */
 export const mariadb: System = {
   name: "mariadb",
-  summary: "MariaDB of Debian: transactions, at each level of isolation",
+  summary: "MariaDB: a single-node SQL database with a choice of isolation levels",
   nodes: {
     kind: "server",
     packages: ["mariadb-server"],
@@ -40,14 +40,15 @@ export const mariadb: System = {
       workload: "list-append",
       breaks: [],
       shows: "G-single",
-      theory: "a write goes to the latest version, whatever the transaction has read before",
+      theory:
+        "a write applies to the latest version, regardless of what the transaction read earlier",
     },
     {
       name: "serializable",
       settings: { isolation: "serializable" },
       workload: "list-append",
       breaks: [],
-      theory: "each read takes a lock that is held until the end",
+      theory: "each read takes a lock that is held until the transaction ends",
     },
   ],
 };
@@ -56,6 +57,6 @@ function claimOf(given: Settings): Claim {
   return {
     models: ISOLATION_MODELS[SETTINGS.read(given).isolation],
     tolerates: FAULT_NAMES,
-    assumptions: "There is one node, and nothing is served without it.",
+    assumptions: "There is a single node, so the system is unavailable while that node is down.",
   };
 }

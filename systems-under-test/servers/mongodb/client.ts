@@ -13,10 +13,10 @@ interface Entry {
   readonly value: Json;
 }
 
-/** Codes with which a node refuses what it has not done: it is no primary, or somebody else made the key. */
+/** Error codes of definite failures: the node is not the primary, or another client created the key. */
 const REFUSALS: readonly unknown[] = [10107, 13435, 11000];
 
-/** Asks the primary, whichever node that is. */
+/** Sends all requests to the current primary. */
 export class MongodbClient implements ServerClient {
   readonly #endpoint: ServerEndpoint;
   #client: Promise<MongoClient> | null = null;
@@ -26,31 +26,31 @@ export class MongodbClient implements ServerClient {
   }
 
   async read(key: string): Promise<Json> {
-    const found = await this.#ask((entries) =>
+    const found = await this.#request((entries) =>
       entries.findOne({ _id: key }, { maxTimeMS: PATIENCE_MS }),
     );
     return found?.value ?? null;
   }
 
   async write(key: string, value: Json): Promise<void> {
-    await this.#ask((entries) =>
+    await this.#request((entries) =>
       entries.updateOne({ _id: key }, { $set: { value } }, { upsert: true }),
     );
   }
 
   async cas(key: string, from: Json, to: Json, createIfMissing: boolean): Promise<boolean> {
-    const { matchedCount } = await this.#ask((entries) =>
+    const { matchedCount } = await this.#request((entries) =>
       entries.updateOne({ _id: key, value: from }, { $set: { value: to } }),
     );
     if (matchedCount === 1 || !createIfMissing) return matchedCount === 1;
-    const { upsertedCount } = await this.#ask((entries) =>
+    const { upsertedCount } = await this.#request((entries) =>
       entries.updateOne({ _id: key }, { $setOnInsert: { value: to } }, { upsert: true }),
     );
     return upsertedCount === 1;
   }
 
   async add(key: string, element: Json): Promise<void> {
-    await this.#ask((entries) =>
+    await this.#request((entries) =>
       entries.updateOne({ _id: key }, { $push: { value: element } as never }, { upsert: true }),
     );
   }
@@ -60,7 +60,7 @@ export class MongodbClient implements ServerClient {
     this.#client = null;
   }
 
-  async #ask<T>(work: (entries: Collection<Entry>) => Promise<T>): Promise<T> {
+  async #request<T>(work: (entries: Collection<Entry>) => Promise<T>): Promise<T> {
     const { reads, writes } = SETTINGS.read(this.#endpoint.settings);
     this.#client ??= connectToPrimary(this.#endpoint);
     try {
@@ -70,7 +70,7 @@ export class MongodbClient implements ServerClient {
       });
       return await work(entries);
     } catch (thrown) {
-      // Whoever is the primary then is looked for by the next request.
+      // The next request looks up the primary again.
       this.close();
       const { code } = thrown as { readonly code?: unknown };
       throw REFUSALS.includes(code) ? new DefiniteFailure(String(thrown)) : thrown;

@@ -5,10 +5,10 @@ import {
   type ServerEndpoint,
 } from "../../../harness/client/server.ts";
 
-/** Less than a client waits for an answer. */
+/** Shorter than the client's request timeout. */
 export const PATIENCE_MS = 800;
 
-/** To this node alone, whatever it is. */
+/** Connects directly to this node, regardless of its role. */
 export async function connectTo({ host, port }: ReachedNode): Promise<MongoClient> {
   const { MongoClient: Client } = await import("mongodb");
   const client = new Client(`mongodb://${host}:${port}`, {
@@ -25,7 +25,7 @@ export async function connectTo({ host, port }: ReachedNode): Promise<MongoClien
 export interface Role {
   readonly isWritablePrimary: boolean;
   readonly secondary: boolean;
-  /** By `host:port`, as nodes reach each other; null: it knows of none. */
+  /** The primary's `host:port` inside the cluster, or null if the node knows no primary. */
   readonly primary: string | null;
 }
 
@@ -36,9 +36,9 @@ export async function roleOf(client: MongoClient): Promise<Role> {
 }
 
 /**
- * To the primary that this node names: whom its side of a cut can reach.
+ * Connects to the primary that this node reports, so a client stays on its node's side of a partition.
  *
- * @throws DefiniteFailure when it names none.
+ * @throws DefiniteFailure if the node knows no primary.
  */
 export async function connectToPrimary(endpoint: ServerEndpoint): Promise<MongoClient> {
   const own = await connectTo(endpoint);

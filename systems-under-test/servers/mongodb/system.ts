@@ -5,10 +5,11 @@ import { MongodbClient } from "./client.ts";
 import { connectTo, roleOf } from "./connection.ts";
 import { SETTINGS } from "./settings.ts";
 
-/** Of conda-forge, as processes; of the makers' image, in containers. */
+/** Uses the conda-forge build for local processes, and the vendor's image for containers. */
 export const mongodb: System = {
   name: "mongodb",
-  summary: "MongoDB of conda-forge, or its public image (not run yet): a replica set",
+  summary:
+    "MongoDB: a replicated document store (conda-forge build; the public image has not been run yet)",
   nodes: {
     kind: "server",
     image: "mongo:7.0",
@@ -25,7 +26,7 @@ export const mongodb: System = {
     ],
     ports: { client: 27017 },
     dataFolder: "/data/db",
-    // Its journal alone keeps 200.
+    // The journal alone takes 200 MB.
     diskMegabytes: 1_024,
     ready,
     readyTimeoutMs: 40_000,
@@ -46,7 +47,7 @@ export const mongodb: System = {
   configurations: [],
 };
 
-/** The first node makes a replica set of all, as soon as they are there; one that there is already stays as it is. */
+/** The first node initiates the replica set once all nodes are up. An existing replica set is left unchanged. */
 async function ready(endpoint: ServerEndpoint): Promise<boolean> {
   const client = await connectTo(endpoint);
   try {
@@ -69,7 +70,7 @@ async function ready(endpoint: ServerEndpoint): Promise<boolean> {
   }
 }
 
-/** Whoever waits for no majority may lose what was acknowledged when another primary is elected. */
+/** Without a majority write concern, acknowledged writes can be lost when a new primary is elected. */
 function claimOf(given: Settings): Claim {
   const { reads, writes } = SETTINGS.read(given);
   const isSafe = reads === "linearizable" && writes === "majority";
@@ -77,7 +78,7 @@ function claimOf(given: Settings): Claim {
     models: isSafe ? ["linearizable"] : null,
     tolerates: FAULT_NAMES,
     assumptions: isSafe
-      ? "A majority of nodes reach each other, and disks keep what they synced."
+      ? "A majority of nodes can reach each other, and disks do not lose synced data."
       : "No other primary is elected.",
   };
 }

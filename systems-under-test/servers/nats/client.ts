@@ -10,9 +10,9 @@ import { type Entry, lastEntry } from "./last-entry.ts";
 import { Queues } from "./queues.ts";
 import { SETTINGS } from "./settings.ts";
 
-/** So often somebody else may come first. */
-const MOST_TRIES = 5;
-/** JetStream's number for a write that expected another revision of its key. */
+/** Maximum number of attempts when concurrent writes conflict. */
+const MAX_TRIES = 5;
+/** JetStream's error code for a write that expected a different revision of its key. */
 const WRONG_LAST_SEQUENCE = 10_071;
 
 interface Opened {
@@ -21,7 +21,7 @@ interface Opened {
   readonly queues: Queues;
 }
 
-/** Values are JSON. What depends on a value is written on condition that its key has the revision that was read. */
+/** Stores values as JSON. A conditional update succeeds only if the key still has the revision that was read. */
 export class NatsClient implements ServerClient {
   readonly #endpoint: ServerEndpoint;
   #opened: Promise<Opened> | null = null;
@@ -41,7 +41,7 @@ export class NatsClient implements ServerClient {
 
   async cas(key: string, from: Json, to: Json, createIfMissing: boolean): Promise<boolean> {
     const { bucket } = await this.#open();
-    const found = await this.#get(key).catch(notBegun);
+    const found = await this.#get(key).catch(notWritten);
     const isFrom = found ? found.string() === JSON.stringify(from) : createIfMissing;
     if (isFrom) await replace(bucket, key, found, to);
     return isFrom;
@@ -50,12 +50,12 @@ export class NatsClient implements ServerClient {
   async add(key: string, element: Json): Promise<void> {
     const { bucket } = await this.#open();
     for (let tries = 1; ; tries++) {
-      const found = await this.#get(key).catch(notBegun);
+      const found = await this.#get(key).catch(notWritten);
       const elements = (valueIn(found) ?? []) as readonly Json[];
       try {
         return await replace(bucket, key, found, [...elements, element]);
       } catch (thrown) {
-        if (!(thrown instanceof DefiniteFailure) || tries === MOST_TRIES) throw thrown;
+        if (!(thrown instanceof DefiniteFailure) || tries === MAX_TRIES) throw thrown;
       }
     }
   }
@@ -84,7 +84,7 @@ export class NatsClient implements ServerClient {
     this.#opened ??= open(this.#endpoint);
     return this.#opened.catch((thrown) => {
       this.#opened = null;
-      return notBegun(thrown);
+      return notWritten(thrown);
     });
   }
 }
@@ -100,19 +100,19 @@ async function open(endpoint: ServerEndpoint): Promise<Opened> {
   }
 }
 
-/** Writes if the key is as it was found: nobody may have come in between. */
+/** Writes the value only if the key has not changed since it was read. */
 async function replace(bucket: KV, key: string, found: Entry | null, value: Json): Promise<void> {
   const text = JSON.stringify(value);
   await (found ? bucket.update(key, text, found.revision) : bucket.create(key, text)).catch(failed);
 }
 
-/** What a write that was not acknowledged has done nobody knows, unless the server says that it came too late. */
+/** An unacknowledged write has an unknown outcome, unless the server reports a revision conflict. */
 function failed(thrown: Error & { readonly api_error?: { readonly err_code?: number } }): never {
   if (thrown.api_error?.err_code !== WRONG_LAST_SEQUENCE) throw thrown;
-  throw new DefiniteFailure("another write came first");
+  throw new DefiniteFailure("conflict with a concurrent write");
 }
 
-function notBegun(thrown: unknown): never {
+function notWritten(thrown: unknown): never {
   throw new DefiniteFailure(`nothing was written: ${thrown}`);
 }
 

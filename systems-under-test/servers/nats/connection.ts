@@ -2,11 +2,11 @@ import type { KV, NatsConnection } from "nats";
 import type { ReachedNode, ServerEndpoint } from "../../../harness/client/server.ts";
 import { SETTINGS } from "./settings.ts";
 
-/** Less than a client waits for an answer. */
+/** Shorter than the client's request timeout. */
 export const PATIENCE_MS = 900;
 export const BUCKET = "faultline";
 
-/** To this node alone, and anew when it was away. */
+/** Connects only to this node, and reconnects after an outage. */
 export async function connectTo({ host, port }: ReachedNode): Promise<NatsConnection> {
   const { connect } = await import("nats");
   return connect({

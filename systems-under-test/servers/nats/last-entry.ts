@@ -6,8 +6,8 @@ export type Entry = Pick<KvEntry, "revision" | "string">;
 const NO_MESSAGE_FOUND = 10_037;
 
 /**
- * What the leader has under a key; null: nothing. The library's `get` says null for "stream not found" too, which a node
- * may answer that has just been elected after a restart.
+ * Reads a key from the leader, and returns null if it is missing. The library's `get` also returns null for "stream not
+ * found", which a node can report just after it restarts and is elected.
  */
 export async function lastEntry(connection: NatsConnection, key: string): Promise<Entry | null> {
   const { streams } = await connection.jetstreamManager({ timeout: PATIENCE_MS, checkAPI: false });

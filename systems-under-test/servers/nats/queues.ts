@@ -3,12 +3,12 @@ import { DefiniteFailure } from "../../../harness/client/server.ts";
 import type { Json } from "../../../harness/core/json.ts";
 import { PATIENCE_MS } from "./connection.ts";
 
-/** After so long without an acknowledgement, an element may come out again. */
+/** An element that is not acknowledged within this time can be redelivered. */
 const REDELIVERY_NS = 2_000_000_000;
 const CONSUMER = "all";
 const NO_MESSAGES = "404";
 
-/** A stream for each queue, which forgets what was taken, with one consumer that all clients share. */
+/** Each queue is a stream that deletes consumed messages, with one consumer shared by all clients. */
 export class Queues {
   readonly #connection: NatsConnection;
   readonly #replicas: number;
@@ -19,7 +19,7 @@ export class Queues {
     this.#replicas = replicas;
   }
 
-  /** Done when the stream has it. */
+  /** Resolves once the stream has acknowledged the element. */
   async put(key: string, element: Json): Promise<void> {
     const stream = await this.#streamOf(key);
     const jetstream = this.#connection.jetstream({ timeout: PATIENCE_MS });
@@ -57,7 +57,7 @@ export class Queues {
         ack_wait: REDELIVERY_NS,
       });
     } catch (thrown) {
-      throw new DefiniteFailure(`nothing was asked: ${thrown}`);
+      throw new DefiniteFailure(`request not sent: ${thrown}`);
     }
     this.#known.add(name);
     return name;

@@ -4,7 +4,7 @@ export const SETTINGS = defineSettings("nats", {
   reads: choice(
     ["leader", "direct"],
     "leader",
-    "who answers them: the leader of the bucket, or whichever replica is asked first",
+    "leader: the bucket's leader serves reads; direct: any replica serves them",
   ),
-  replicas: countOrAll("how many nodes hold the bucket"),
+  replicas: countOrAll("number of nodes that store the bucket"),
 });

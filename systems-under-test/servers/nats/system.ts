@@ -7,10 +7,10 @@ import { SETTINGS } from "./settings.ts";
 
 const WORKLOADS = ["set", "register", "queue", "sessions", "messages"];
 
-/** Of Debian. JetStream's key-value buckets are streams, which a Raft group of nodes holds. */
+/** Uses Debian's package. A JetStream key-value bucket is a stream that a Raft group replicates. */
 export const nats: System = {
   name: "nats",
-  summary: "NATS of Debian: a key-value bucket of JetStream, with a replica on each node",
+  summary: "NATS JetStream: a replicated key-value bucket and message streams",
   nodes: {
     kind: "server",
     packages: ["nats-server"],
@@ -35,7 +35,7 @@ export const nats: System = {
     client: NatsClient,
   },
   nodeCount: 3,
-  // Its Raft groups wait for 4 to 9 seconds before they elect another leader.
+  // JetStream's election timeout is 4 to 9 seconds.
   failoverMs: 10_000,
   runDefaults: { timeLimit: 40 },
   bugs: [],
@@ -52,21 +52,22 @@ export const nats: System = {
       breaks: [],
       shows: "lost-write",
       theory:
-        "two updates of one revision may both succeed (github.com/nats-io/nats-server/issues/4320)",
+        "two updates of the same revision can both succeed (github.com/nats-io/nats-server/issues/4320)",
     },
     {
       name: "one replica",
       settings: { replicas: "1" },
       workload: "register",
       breaks: [],
-      theory: "linearizable: one node answers, and loses nothing but power",
+      theory: "linearizable: a single node serves all requests, and loses data only on power loss",
     },
     {
       name: "streams",
       settings: {},
       workload: "messages",
       breaks: [],
-      theory: "what is acknowledged is on a majority of replicas, and comes out at least once",
+      theory:
+        "an acknowledged message is on a majority of replicas, and is delivered at least once",
     },
   ],
 };
@@ -75,13 +76,13 @@ function isStale(given: Settings): boolean {
   return SETTINGS.read(given).reads === "direct";
 }
 
-/** What JetStream's documentation promises: linearizable writes, and reads that any replica may answer where they are direct. */
+/** JetStream's documentation guarantees linearizable writes. Any replica can serve a direct read. */
 function claimOf(given: Settings): Claim {
   return {
     models: isStale(given) ? ["convergence"] : ["linearizable"],
     tolerates: FAULT_NAMES,
     assumptions:
-      "A majority of replicas reach each other, and no power is lost: files are synced every two minutes.",
+      "A majority of replicas can reach each other, and there is no power loss: files are synced only every two minutes.",
   };
 }
 
@@ -95,7 +96,7 @@ async function leads(endpoint: ServerEndpoint): Promise<boolean> {
   }
 }
 
-/** The bucket is there when a majority of the nodes has it. */
+/** The bucket opens once a majority of the nodes has it. */
 async function ready(endpoint: ServerEndpoint): Promise<boolean> {
   const connection = await connectTo(endpoint);
   try {

@@ -2,7 +2,7 @@ import type { ServerAddress, ServerNode } from "../../../harness/client/server.t
 import { AS_POSTGRES } from "../postgresql/start.ts";
 import { SETTINGS } from "./settings.ts";
 
-/** Each node is one of etcd as well, which ends with it. */
+/** Each node also runs an etcd member, which stops together with the node. */
 function startScript(node: ServerNode): string {
   const { host, name, nodes, ports } = node;
   const client = `http://${host}:${ports.etcd}`;
@@ -23,7 +23,7 @@ export function filesOf(node: ServerNode): Readonly<Record<string, string>> {
   return { start: startScript(node), "patroni.json": JSON.stringify(configurationOf(node)) };
 }
 
-/** A primary that does not reach etcd for `ttl` seconds has lost its place, and gives it up before that. */
+/** A primary that cannot reach etcd loses the leader lock after `ttl` seconds, and demotes itself before then. */
 function configurationOf({ dataFolder, host, name, nodes, ports, settings }: ServerNode): object {
   const isSynchronous = SETTINGS.read(settings).replication === "synchronous";
   const restAddress = `${host}:${ports.patroni}`;
@@ -39,7 +39,7 @@ function configurationOf({ dataFolder, host, name, nodes, ports, settings }: Ser
         loop_wait: 1,
         retry_timeout: 2,
         synchronous_mode: isSynchronous,
-        // Otherwise a primary without replicas goes on alone, and loses what it then answers.
+        // Without strict mode, a primary with no replicas keeps acknowledging writes, which can then be lost.
         synchronous_mode_strict: isSynchronous,
         postgresql: { use_pg_rewind: true },
       },

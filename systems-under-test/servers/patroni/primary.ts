@@ -2,7 +2,7 @@ import type { ReachedNode, ServerEndpoint } from "../../../harness/client/server
 import { connectTo } from "../postgresql/connection.ts";
 import { asked, type SqlConnection } from "../sql/client.ts";
 
-/** To the primary that this node names, itself perhaps. @throws where it names none, or one that is a replica by now. */
+/** Connects to the primary that this node reports. @throws if there is none, or it has since become a replica. */
 export async function connectToPrimary(node: ServerEndpoint): Promise<SqlConnection> {
   const followed = await followedBy(node);
   const primary = followed === null ? node : node.nodes.find(({ address }) => followed(address));
@@ -14,7 +14,7 @@ export async function connectToPrimary(node: ServerEndpoint): Promise<SqlConnect
 
 type IsFollowed = (address: ReachedNode["address"]) => boolean;
 
-/** Whom this replica streams from; null: it is a primary. */
+/** Returns a test for the address that this replica streams from, or null if the node is a primary. */
 export async function followedBy(node: ReachedNode): Promise<IsFollowed | null> {
   const { rows } = await asked(connectTo(node), ({ query }) =>
     query("SELECT current_setting('primary_conninfo') AS value WHERE pg_is_in_recovery()"),

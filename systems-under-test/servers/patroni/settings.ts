@@ -4,6 +4,6 @@ export const SETTINGS = defineSettings("patroni", {
   replication: choice(
     ["asynchronous", "synchronous"],
     "asynchronous",
-    "whether a primary waits for a replica before it answers a commit, and no other replica takes its place",
+    "synchronous: a commit waits for a replica, and only that replica can be promoted; asynchronous: commits do not wait",
   ),
 });

@@ -9,10 +9,10 @@ import { filesOf } from "./files.ts";
 import { connectToPrimary, followedBy } from "./primary.ts";
 import { SETTINGS } from "./settings.ts";
 
-/** Of Debian: a primary, replicas that stream from it, and etcd, which Patroni asks who is what. */
+/** Uses Debian's packages: a primary, streaming replicas, and etcd, in which Patroni stores the nodes' roles. */
 export const patroni: System = {
   name: "patroni",
-  summary: "PostgreSQL of Debian: a primary with replicas, which Patroni fails over by etcd",
+  summary: "PostgreSQL with Patroni: a primary and replicas, with failover through etcd",
   nodes: {
     kind: "server",
     packages: ["postgresql", "patroni", "python3-etcd", "etcd-server"],
@@ -33,7 +33,7 @@ export const patroni: System = {
     }),
   },
   nodeCount: 3,
-  // A primary that is cut off has 5 s until another one takes its place, which has to start anew.
+  // A partitioned primary is replaced after 5 s, and the new primary then has to restart.
   failoverMs: 10_000,
   runDefaults: { nemesisInterval: 40, timeLimit: 60 },
   bugs: [],
@@ -51,14 +51,14 @@ export const patroni: System = {
       faults: ["partition"],
       timeLimit: 40,
       theory:
-        "a primary that is cut off answers until it gives up its place, and the next one never gets what it wrote",
+        "a partitioned primary acknowledges writes until it demotes itself, and the new primary never receives them",
     },
     {
       name: "synchronous replication",
       settings: { replication: "synchronous" },
       workload: "set",
       breaks: [],
-      theory: "what is answered is on a replica, and only that one may take the primary's place",
+      theory: "an acknowledged write is on a replica, and only that replica can be promoted",
     },
   ],
 };
@@ -67,7 +67,7 @@ async function isPrimary(endpoint: ReachedNode): Promise<boolean> {
   return (await followedBy(endpoint)) === null;
 }
 
-/** A replica serves when it has what the primary made. */
+/** A replica is ready once it has the table that the primary created. */
 async function ready(endpoint: ServerEndpoint): Promise<boolean> {
   const isFirst = await isPrimary(endpoint);
   await asked(connectTo(endpoint), ({ query }) =>
@@ -82,7 +82,7 @@ function claimOf(given: Settings): Claim {
     models: isSynchronous ? ["no-lost-writes"] : null,
     tolerates: FAULT_NAMES,
     assumptions: isSynchronous
-      ? "What a primary has answered is on the replica that may take its place."
-      : "What the next primary has not got is gone, acknowledged or not.",
+      ? "Every acknowledged write is on the replica that can be promoted."
+      : "Writes that the new primary has not received are lost, even if they were acknowledged.",
   };
 }

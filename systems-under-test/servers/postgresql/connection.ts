@@ -1,8 +1,8 @@
 import type { ReachedNode } from "../../../harness/client/server.ts";
 import type { SqlConnection } from "../sql/client.ts";
 
-/** Less than a client waits for an answer. */
-const PATIENCE_MS = 900;
+/** Shorter than the client's request timeout. */
+const TIMEOUT_MS = 900;
 
 export const CREATE_TABLE = "CREATE TABLE IF NOT EXISTS kv (k text PRIMARY KEY, value text)";
 
@@ -18,10 +18,10 @@ export async function connectTo(
     port,
     user,
     database,
-    connectionTimeoutMillis: PATIENCE_MS,
-    query_timeout: PATIENCE_MS,
+    connectionTimeoutMillis: TIMEOUT_MS,
+    query_timeout: TIMEOUT_MS,
   });
-  // Whoever asks hears of it as well.
+  // The pending request receives the same error.
   connection.on("error", () => {});
   await connection.connect();
   return {

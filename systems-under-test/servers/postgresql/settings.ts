@@ -5,13 +5,13 @@ export const SETTINGS = defineSettings("postgresql", {
   isolation: choice(
     ["serializable", "repeatable-read", "read-committed"],
     "serializable",
-    "of transactions: serializable, repeatable-read or read-committed",
+    "transaction isolation level: serializable, repeatable-read or read-committed",
   ),
 });
 
 type Isolation = ReturnType<typeof SETTINGS.read>["isolation"];
 
-/** What each level is, by the documentation: what comes back at once is also the latest, as there is one node. */
+/** The documented isolation levels, plus real-time order, which this definition infers from having a single node. */
 export const ISOLATION_MODELS: Readonly<Record<Isolation, readonly PromisedModel[]>> = {
   serializable: ["strict-serializable", "linearizable"],
   "repeatable-read": ["strong-snapshot-isolation", "linearizable"],

@@ -3,11 +3,11 @@ import { notAsRoot } from "../not-as-root.ts";
 export const AS_POSTGRES = `
 ${notAsRoot("postgres")}
 bin=$(ls -d /usr/lib/postgresql/*/bin | tail -n 1)
-# Who held it is gone with its node.
+# The process that held this lock file died with its node.
 rm -f database/postmaster.pid
 `;
 
-/** Locks are not waited for longer than clients wait. */
+/** Lock waits time out before the clients do. */
 export const START_SCRIPT = `
 cd "$(dirname "$0")"
 ${AS_POSTGRES}

@@ -7,10 +7,10 @@ import { CREATE_TABLE, connectTo } from "./connection.ts";
 import { ISOLATION_MODELS, SETTINGS } from "./settings.ts";
 import { START_SCRIPT } from "./start.ts";
 
-/** Of Debian: one node, with the isolation that is set. */
+/** Uses Debian's package: a single node with a configurable isolation level. */
 export const postgresql: System = {
   name: "postgresql",
-  summary: "PostgreSQL of Debian: transactions, at each level of isolation",
+  summary: "PostgreSQL: a single-node SQL database with a choice of isolation levels",
   nodes: {
     kind: "server",
     packages: ["postgresql"],
@@ -47,14 +47,14 @@ export const postgresql: System = {
       settings: { isolation: "repeatable-read" },
       workload: "write-skew",
       breaks: ["serializable"],
-      theory: "snapshot isolation: two transactions may each write what the other has read",
+      theory: "snapshot isolation: two transactions can each write what the other has read",
     },
     {
       name: "read committed",
       settings: { isolation: "read-committed" },
       workload: "list-append",
       breaks: ["repeatable-read"],
-      theory: "each statement sees what was committed when it began",
+      theory: "each statement sees the data that was committed when the statement started",
     },
     {
       name: "serializable",
@@ -62,7 +62,7 @@ export const postgresql: System = {
       workload: "list-append",
       breaks: [],
       theory:
-        "serializable snapshot isolation ends one of those whose reads and writes cross (Ports and Grittner 2012)",
+        "serializable snapshot isolation aborts one of the transactions whose reads and writes conflict (Ports and Grittner 2012)",
     },
   ],
 };
@@ -71,6 +71,6 @@ function claimOf(given: Settings): Claim {
   return {
     models: ISOLATION_MODELS[SETTINGS.read(given).isolation],
     tolerates: FAULT_NAMES,
-    assumptions: "There is one node, and nothing is served without it.",
+    assumptions: "There is a single node, so the system is unavailable while that node is down.",
   };
 }

@@ -7,15 +7,15 @@ import {
 import type { Json } from "../../../harness/core/json.ts";
 import { SETTINGS } from "./settings.ts";
 
-/** Less than a client waits for an answer. */
-const PATIENCE_MS = 900;
+/** Shorter than the client's request timeout. */
+const TIMEOUT_MS = 900;
 
 interface Opened {
   readonly connection: ChannelModel;
   readonly channel: ConfirmChannel;
 }
 
-/** Elements are persistent messages: an enqueue ends when the server has confirmed it, a dequeue acknowledges what it got. */
+/** Uses persistent messages. An enqueue waits for the publisher confirm, and a dequeue acknowledges its message. */
 export class RabbitmqClient implements ServerClient {
   readonly #endpoint: ServerEndpoint;
   readonly #kind: string;
@@ -67,15 +67,15 @@ export class RabbitmqClient implements ServerClient {
       return { channel, queue };
     } catch (thrown) {
       this.close();
-      throw new DefiniteFailure(`nothing was asked: ${thrown}`);
+      throw new DefiniteFailure(`request not sent: ${thrown}`);
     }
   }
 }
 
 async function open({ host, port }: ServerEndpoint): Promise<Opened> {
   const { connect } = await import("amqplib");
-  const connection = await connect(`amqp://guest:guest@${host}:${port}`, { timeout: PATIENCE_MS });
-  // Whoever asks hears of it as well.
+  const connection = await connect(`amqp://guest:guest@${host}:${port}`, { timeout: TIMEOUT_MS });
+  // The pending request receives the same error.
   connection.on("error", () => {});
   const channel = await connection.createConfirmChannel();
   channel.on("error", () => {});

@@ -2,12 +2,12 @@ import { createHash } from "node:crypto";
 import type { ServerNode } from "../../../harness/client/server.ts";
 import { SETTINGS } from "./settings.ts";
 
-/** What nodes know each other by. */
+/** The Erlang cookie with which the nodes authenticate each other. */
 const COOKIE = "faultline";
-/** Seconds after which a node is missed that says nothing; otherwise it would be a minute. */
+/** Seconds after which a silent node is considered down. The default is 60. */
 const TICK_TIME_S = 1;
 
-/** The daemon that knows the ports of nodes leaves their process group: it ends with them in a namespace of its own. */
+/** Erlang's port mapper (epmd) leaves the node's process group, so a PID namespace makes it exit with the node. */
 function startScript({ host, name, nodes, ports }: ServerNode): string {
   const [first] = nodes;
   return `
@@ -19,7 +19,7 @@ export RABBITMQ_USE_LONGNAME=true RABBITMQ_NODENAME="${name}@${host}" RABBITMQ_D
 export ERL_EPMD_PORT=${ports.epmd} RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS="-kernel net_ticktime ${TICK_TIME_S}"
 export RABBITMQ_MNESIA_BASE="$HOME" RABBITMQ_LOG_BASE="$HOME" RABBITMQ_LOGS=- RABBITMQ_PID_FILE="$HOME/pid"
 export RABBITMQ_CONFIG_FILE="$PWD/rabbitmq.conf" RABBITMQ_ENABLED_PLUGINS_FILE="$PWD/plugins" RABBITMQ_CONF_ENV_FILE=/dev/null
-# Nodes that begin a cluster at the same time trip over each other: the first one begins it, and the others join.
+# Forming a cluster from several nodes at once is racy, so the first node forms it and the others join.
 [ ${name} = ${first?.name} ] || [ -d "$HOME/$RABBITMQ_NODENAME" ] ||
   timeout 60 bash -c 'until (: </dev/tcp/${first?.host}/${first?.port}) 2>/dev/null; do sleep 0.2; done'
 alone="unshare --pid --fork --kill-child"
@@ -50,7 +50,7 @@ function configurationOf({ dataFolder, name: own, nodes, ports, settings }: Serv
     ),
     ...(own === nodes[0]?.name ? ["cluster_formation.discovery_retry_limit = 1"] : []),
     "disk_free_limit.absolute = 1MB",
-    // Other ways look for the number of the process, which is another one in its namespace.
+    // The other strategies look up the process by its PID, which is different inside the namespace.
     "vm_memory_calculation_strategy = erlang",
   ];
   return `${lines.join("\n")}\n`;
@@ -60,7 +60,7 @@ const SALT = Buffer.from("salt");
 const HASH = createHash("sha256").update(SALT).update("guest").digest();
 const EVERYTHING = { configure: ".*", read: ".*", write: ".*" };
 
-/** Whoever may come in, and that classic queues have mirrors on all nodes. */
+/** Defines the user, and a policy that mirrors classic queues to all nodes. */
 const DEFINITIONS = {
   vhosts: [{ name: "/" }],
   users: [

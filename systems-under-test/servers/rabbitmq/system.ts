@@ -4,10 +4,10 @@ import { RabbitmqClient } from "./client.ts";
 import { filesOf } from "./files.ts";
 import { SETTINGS } from "./settings.ts";
 
-/** Of Debian. */
+/** Uses Debian's package. */
 export const rabbitmq: System = {
   name: "rabbitmq",
-  summary: "RabbitMQ of Debian: queues with a copy on each node, mirrored or agreed on by Raft",
+  summary: "RabbitMQ: a message broker with quorum (Raft) or mirrored queues",
   nodes: {
     kind: "server",
     packages: ["rabbitmq-server"],
@@ -31,11 +31,11 @@ export const rabbitmq: System = {
     client: RabbitmqClient,
   },
   nodeCount: 3,
-  // Nodes miss each other after a second, and take some more to begin anew.
+  // Nodes detect a failed peer after one second, and need several more to restart.
   runDefaults: { nemesisInterval: 10, timeLimit: 45 },
-  // Each queue has a leader, whose silence the others notice only after some seconds.
+  // Each queue has a leader, and the other nodes need several seconds to detect its failure.
   failoverMs: 10_000,
-  // A node that was in a minority has stopped itself, and begins anew.
+  // A node on the minority side of a partition stops itself, and has to restart.
   rejoinMs: 5_000,
   hasLeaders: false,
   bugs: [],
@@ -49,7 +49,7 @@ export const rabbitmq: System = {
       settings: {},
       workload: "messages",
       breaks: [],
-      theory: "what is confirmed is on a majority of nodes",
+      theory: "a confirmed message is on a majority of nodes",
     },
     {
       name: "mirrored queues, autoheal",
@@ -59,7 +59,7 @@ export const rabbitmq: System = {
       shows: "lost-write",
       faults: ["partition"],
       timeLimit: 30,
-      theory: "after a cut one side forgets what it has, confirmed or not",
+      theory: "after a partition, one side discards its messages, even confirmed ones",
     },
   ],
 };
@@ -70,7 +70,7 @@ function claimOf(given: Settings): Claim {
     models: isSafe ? ["no-lost-writes"] : null,
     tolerates: FAULT_NAMES,
     assumptions: isSafe
-      ? "What is confirmed comes out at least once."
-      : "Mirrors follow the leader of their queue, and one that has less may take its place.",
+      ? "A confirmed message is delivered at least once."
+      : "Mirrors follow their queue's leader, and a mirror that lags behind can replace the leader.",
   };
 }

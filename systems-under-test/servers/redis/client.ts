@@ -22,8 +22,8 @@ const WAIT_MS = 500;
 type Commands = (transaction: ChainableCommander) => ChainableCommander;
 
 /**
- * Asks the primary that the node beside it names, and asks that node again when the primary is gone. Each request is a `MULTI`
- * in which the server says its role: a replica's answers do not count.
+ * Sends requests to the primary that the client's own node reports, and looks it up again after a failure. Each request
+ * is a `MULTI` that includes `ROLE`, so that responses from a replica can be rejected.
  */
 export class RedisClient implements ServerClient {
   readonly #endpoint: ServerEndpoint;
@@ -36,17 +36,17 @@ export class RedisClient implements ServerClient {
   }
 
   async read(key: string): Promise<Json> {
-    const [found] = await this.#ask((all) => all.get(key));
+    const [found] = await this.#request((all) => all.get(key));
     return valueOfText(found);
   }
 
   async write(key: string, value: Json): Promise<void> {
-    await this.#ask((all) => all.set(key, JSON.stringify(value)));
+    await this.#request((all) => all.set(key, JSON.stringify(value)));
     await this.#waitForReplicas();
   }
 
   async cas(key: string, from: Json, to: Json, createIfMissing: boolean): Promise<boolean> {
-    const [isSet] = await this.#ask((all) =>
+    const [isSet] = await this.#request((all) =>
       all.eval(SWAP, 1, key, JSON.stringify(from), JSON.stringify(to), String(createIfMissing)),
     );
     if (Number(isSet) === 0) return false;
@@ -59,7 +59,7 @@ export class RedisClient implements ServerClient {
   }
 
   async txn(operations: readonly MicroOperation[]): Promise<readonly MicroOperation[]> {
-    const found = await this.#ask((all) => operations.reduce(queued, all));
+    const found = await this.#request((all) => operations.reduce(queued, all));
     if (operations.some(([f]) => f !== "r")) await this.#waitForReplicas();
     return operations.map(([f, key, value], at) => [
       f,
@@ -73,13 +73,13 @@ export class RedisClient implements ServerClient {
     this.#connection = null;
   }
 
-  async #ask(commands: Commands): Promise<readonly string[]> {
+  async #request(commands: Commands): Promise<readonly string[]> {
     const connection = await this.#connected();
     const results = await commands(connection.multi().role()).exec().catch(this.#failed);
     const [[, role] = [], ...answers] = results ?? [];
     if ((role as Role)[0] !== "master") {
       this.close();
-      throw new DefiniteFailure("a replica");
+      throw new DefiniteFailure("the node is a replica");
     }
     const refusal = answers.find(([error]) => error !== null)?.[0];
     if (refusal) throw new DefiniteFailure(refusal.message);
@@ -96,18 +96,19 @@ export class RedisClient implements ServerClient {
     }
   }
 
-  /** What the server refuses it has not begun; what it does not answer, it may have done. */
+  /** A rejected command was not executed. A command without a response may have been executed. */
   readonly #failed = (thrown: Error): never => {
     this.close();
     throw thrown.name === "ReplyError" ? new DefiniteFailure(thrown.message) : thrown;
   };
 
-  /** On the same connection: it is for what that one wrote. */
+  /** Uses the same connection, because `WAIT` covers only that connection's writes. */
   async #waitForReplicas(): Promise<void> {
     if (this.#replicas === 0) return;
     const connection = await this.#connection;
     const reached = (await connection?.wait(this.#replicas, WAIT_MS)) ?? 0;
-    if (reached < this.#replicas) throw new Error(`only ${reached} replicas have it`);
+    if (reached < this.#replicas)
+      throw new Error(`only ${reached} replicas acknowledged the write`);
   }
 }
 

@@ -2,8 +2,8 @@ import type { ServerNode } from "../../../harness/client/server.ts";
 import { SETTINGS } from "./settings.ts";
 
 /**
- * The Sentinel ends with its server: they are one node. A primary that was away is one until it has heard of the other for four
- * times as long as Sentinels take to speak again, which would be eight seconds.
+ * A server and its Sentinel form one node and stop together. Sentinels wait four publish periods before they demote an
+ * old primary, which is eight seconds by default, so the script shortens the period.
  */
 function startScript({ host, ports }: ServerNode): string {
   return `
@@ -16,7 +16,7 @@ exec redis-server redis.conf
 `;
 }
 
-/** Both programs write their configuration anew when roles change. */
+/** Redis and Sentinel both rewrite their configuration files when roles change. */
 export function filesOf(node: ServerNode): Readonly<Record<string, string>> {
   const { failover } = SETTINGS.read(node.settings);
   const server = { start: startScript(node), "redis.conf": textOf(serverLines(node)) };

@@ -1,31 +1,31 @@
 import type { Redis } from "ioredis";
 import type { ReachedNode, ServerEndpoint } from "../../../harness/client/server.ts";
 
-/** Less than a client waits for an answer. */
-const PATIENCE_MS = 900;
+/** Shorter than the client's request timeout. */
+const TIMEOUT_MS = 900;
 
-/** What `ROLE` says. */
+/** The reply to `ROLE`. */
 export type Role =
   | readonly ["master", ...unknown[]]
   | readonly ["slave", host: string, port: number, link: string, ...unknown[]];
 
-/** A connection that neither comes back by itself nor asks anything twice. */
+/** Opens a connection that never reconnects or retries. */
 async function connect({ host, port }: Pick<ReachedNode, "host" | "port">): Promise<Redis> {
   const { Redis } = await import("ioredis");
   const connection = new Redis(port, host, {
     lazyConnect: true,
-    connectTimeout: PATIENCE_MS,
-    commandTimeout: PATIENCE_MS,
+    connectTimeout: TIMEOUT_MS,
+    commandTimeout: TIMEOUT_MS,
     maxRetriesPerRequest: 0,
     retryStrategy: () => null,
   });
-  // Whoever asks hears of it as well.
+  // The pending request receives the same error.
   connection.on("error", () => {});
   await connection.connect();
   return connection;
 }
 
-/** To the primary that this node names, itself perhaps. */
+/** Connects to the primary that this node reports, which can be the node itself. */
 export async function connectToPrimary(node: ServerEndpoint): Promise<Redis> {
   const connection = await connect(node);
   const [role, host, port] = await askRole(connection);

@@ -1,18 +1,18 @@
 import { choice, defineSettings, whole } from "../../kit/settings.ts";
 import { VERSION_SETTINGS } from "../version-settings.ts";
 
-/** Those of `redis.conf` have its names, and its values where nothing is set. */
+/** Settings that come from `redis.conf` have the same names and defaults. */
 export const SETTINGS = defineSettings("redis", {
-  appendonly: choice(["yes", "no"], "no", "whether writes go to a file as they come"),
+  appendonly: choice(["yes", "no"], "no", "whether writes are logged to an append-only file"),
   appendfsync: choice(
     ["always", "everysec", "no"],
     "everysec",
-    "when that file is synced: before each answer, every second, or by the system",
+    "when the append-only file is synced: before each reply, every second, or by the operating system",
   ),
-  "min-replicas-to-write": whole(0, "replicas without which a primary refuses writes", {
+  "min-replicas-to-write": whole(0, "number of replicas that a primary needs to accept writes", {
     least: 0,
   }),
   wait: whole(0, "replicas that a client waits for after a write (WAIT)", { least: 0 }),
-  failover: choice(["yes", "no"], "yes", "whether there are Sentinels, which appoint primaries"),
+  failover: choice(["yes", "no"], "yes", "whether Sentinels run and promote a new primary"),
   ...VERSION_SETTINGS,
 });

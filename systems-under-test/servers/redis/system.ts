@@ -5,10 +5,10 @@ import { filesOf } from "./files.ts";
 import { roleOf } from "./role.ts";
 import { SETTINGS } from "./settings.ts";
 
-/** Of Debian: a primary, replicas, and a Sentinel beside each. */
+/** Uses Debian's package: a primary and replicas, with a Sentinel on each node. */
 export const redis: System = {
   name: "redis",
-  summary: "Redis of Debian: a primary with replicas, which Sentinels fail over",
+  summary: "Redis: a primary and replicas, with Sentinel failover",
   nodes: {
     kind: "server",
     packages: ["redis-server"],
@@ -41,19 +41,19 @@ export const redis: System = {
       breaks: [],
       shows: "lost-write",
       theory:
-        "what a new primary has not got is gone, and all that one had in memory which is back first",
+        "writes are lost if the new primary has not received them, or if a primary restarts empty before a failover",
     },
     {
       name: "no failover",
       settings: { failover: "no", appendonly: "yes", appendfsync: "always" },
       workload: "register",
       breaks: [],
-      theory: "linearizable: one node answers, and syncs before it does",
+      theory: "linearizable: a single node serves all requests, and syncs before it replies",
     },
   ],
 };
 
-/** Where Sentinels are, Redis promises nothing: each workload asks for what it is about. */
+/** With Sentinel failover, Redis guarantees nothing, so each workload is checked against its default model. */
 function claimOf(given: Settings): Claim {
   const { appendfsync, appendonly, failover } = SETTINGS.read(given);
   const isOneNode = failover === "no" && appendonly === "yes" && appendfsync === "always";
@@ -61,7 +61,7 @@ function claimOf(given: Settings): Claim {
     models: isOneNode ? ["linearizable", "strict-serializable"] : null,
     tolerates: FAULT_NAMES,
     assumptions: isOneNode
-      ? "The first node is the primary for ever, and nothing is served without it."
-      : "The last failover wins, and what it has not got is gone, acknowledged or not.",
+      ? "The first node is always the primary, so the system is unavailable while that node is down."
+      : "The last failover wins. Writes that the new primary lacks are lost, even if they were acknowledged.",
   };
 }

@@ -7,9 +7,9 @@ import {
 import type { Json } from "../../../harness/core/json.ts";
 import { elementText, valueOfText } from "../text-values.ts";
 
-/** One connection, and what it needs to know of its server. */
+/** A connection to a SQL server. */
 export interface SqlConnection {
-  /** What the statement found, or how many rows it changed. @throws what the server, or the connection, says. */
+  /** Returns the rows found or the number of rows changed. @throws The server's or the connection's error. */
   query(text: string, values?: readonly string[]): Promise<SqlAnswer>;
   end(): void;
 }
@@ -19,23 +19,23 @@ export interface SqlAnswer {
   readonly changed: number;
 }
 
-/** How a server says it, of a table `kv` with the columns `k` and `value`. */
+/** A server's SQL statements for a table `kv` with the columns `k` and `value`. */
 export interface SqlDialect {
   readonly connect: (endpoint: ServerEndpoint) => Promise<SqlConnection>;
   readonly begin: (endpoint: ServerEndpoint) => readonly string[];
-  /** Of a key. */
+  /** Parameter: the key. */
   readonly read: string;
-  /** Of a key and a text: sets it, puts it to the end of what is there, or sets it where there is nothing. */
+  /** Parameters: key and text. `write` sets the value, `append` extends it, and `create` sets it only if absent. */
   readonly write: string;
   readonly append: string;
   readonly create: string;
-  /** Of the new text, the key and the old text. */
+  /** Parameters: the new text, the key and the old text. */
   readonly swap: string;
-  /** Codes under which it refuses a `COMMIT` for certain. */
+  /** Error codes that mean that a `COMMIT` definitely failed. */
   readonly refusals: readonly (string | number)[];
 }
 
-/** Whoever is asked by clients of this dialect. */
+/** Returns a client class for the dialect. */
 export function sqlClient(dialect: SqlDialect): new (endpoint: ServerEndpoint) => ServerClient {
   return class extends SqlClient {
     constructor(endpoint: ServerEndpoint) {
@@ -44,20 +44,20 @@ export function sqlClient(dialect: SqlDialect): new (endpoint: ServerEndpoint) =
   };
 }
 
-/** What `ask` is told over a connection that is there for it alone. */
+/** Calls `ask` with a dedicated connection, and closes the connection afterwards. */
 export async function asked<T>(
   connecting: Promise<SqlConnection>,
-  ask: (connection: SqlConnection) => Promise<T>,
+  work: (connection: SqlConnection) => Promise<T>,
 ): Promise<T> {
   const connection = await connecting;
   try {
-    return await ask(connection);
+    return await work(connection);
   } finally {
     connection.end();
   }
 }
 
-/** Transactions on a table of keys and texts. */
+/** Runs transactions on a key-value table. */
 class SqlClient implements ServerClient {
   readonly #dialect: SqlDialect;
   readonly #endpoint: ServerEndpoint;
@@ -94,7 +94,7 @@ class SqlClient implements ServerClient {
   txn(operations: readonly MicroOperation[]): Promise<readonly MicroOperation[]> {
     return this.#transact(async (connection) => {
       const done: MicroOperation[] = [];
-      for (const operation of operations) done.push(await this.#carryOut(connection, operation));
+      for (const operation of operations) done.push(await this.#execute(connection, operation));
       return done;
     });
   }
@@ -118,12 +118,12 @@ class SqlClient implements ServerClient {
       const isRefused = this.#isRefusal(thrown);
       if (isRefused) await this.#connection?.then((it) => it.query("ROLLBACK")).catch(() => {});
       else this.close();
-      // Before COMMIT nothing has happened, and what the server refuses then has not either.
+      // An error before COMMIT is a definite failure, and so is a COMMIT that the server rejects.
       throw isCommitting && !isRefused ? thrown : new DefiniteFailure(`not committed: ${thrown}`);
     }
   }
 
-  async #carryOut(
+  async #execute(
     connection: SqlConnection,
     [f, key, value]: MicroOperation,
   ): Promise<MicroOperation> {

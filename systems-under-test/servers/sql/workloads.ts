@@ -1,4 +1,4 @@
-/** What databases can be asked that speak SQL. */
+/** The workloads that SQL databases support. */
 export const SQL_WORKLOADS = [
   "list-append",
   "rw-register",

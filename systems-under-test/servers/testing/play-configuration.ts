@@ -5,7 +5,7 @@ import type { Configuration, System } from "../../system.ts";
 
 const MAIN = compiledEntry("harness/cli/main.js");
 
-/** What somebody types to run a system in one of its configurations. */
+/** Returns the command-line arguments that run a system in one of its configurations. */
 export function argumentsOf(
   { name, workloads }: System,
   { faults, settings, timeLimit, workload }: Configuration,
@@ -20,7 +20,7 @@ export function argumentsOf(
   ];
 }
 
-/** @throws Error with what the command said, where there is no verdict. */
+/** @throws Error with the command's stderr if the command printed no verdict. */
 export async function playConfiguration(args: readonly string[]): Promise<VerdictDocument> {
   const { stderr, stdout } = await execa(process.execPath, [MAIN, ...args, "--json"], {
     reject: false,
@@ -29,7 +29,7 @@ export async function playConfiguration(args: readonly string[]): Promise<Verdic
   return JSON.parse(stdout);
 }
 
-/** The kinds of what was found, each once. */
+/** Returns the distinct anomalies that the checkers found. */
 export function anomaliesIn({ checkers }: Pick<VerdictDocument, "checkers">): readonly string[] {
   const findings = Object.values(checkers).flatMap((result) => result.findings ?? []);
   return [...new Set(findings.map(({ anomaly }) => anomaly))];

@@ -12,9 +12,9 @@ const NO_NODE = -101;
 const BAD_VERSION = -103;
 const NODE_EXISTS = -110;
 const ANY_VERSION = -1;
-/** So often somebody else may come first. */
-const MOST_TRIES = 5;
-/** Everybody may do anything. */
+/** Maximum number of attempts when concurrent writes conflict. */
+const MAX_TRIES = 5;
+/** An ACL that grants all permissions to every client. */
 const OPEN_TO_ALL = (to: JuteWriter) => to.int(1).int(31).text("world").text("anyone");
 
 interface Found {
@@ -22,7 +22,7 @@ interface Found {
   readonly version: number;
 }
 
-/** A node of ZooKeeper's tree for each key, with JSON in it. */
+/** Stores each key as a znode with a JSON value. */
 export class ZookeeperClient implements ServerClient {
   readonly #endpoint: ServerEndpoint;
   readonly #isSynced: boolean;
@@ -40,11 +40,11 @@ export class ZookeeperClient implements ServerClient {
   }
 
   async write(key: string, value: Json): Promise<void> {
-    for (let tries = 1; tries <= MOST_TRIES; tries++) {
+    for (let tries = 1; tries <= MAX_TRIES; tries++) {
       if (await this.#set(key, value, ANY_VERSION)) return;
       if (await this.#create(key, value)) return;
     }
-    throw new DefiniteFailure("others came first");
+    throw new DefiniteFailure("too many conflicting writes");
   }
 
   async cas(key: string, from: Json, to: Json, createIfMissing: boolean): Promise<boolean> {
@@ -52,11 +52,11 @@ export class ZookeeperClient implements ServerClient {
     if (found === null) return createIfMissing && this.#create(key, to);
     if (found.text !== JSON.stringify(from)) return false;
     if (await this.#set(key, to, found.version)) return true;
-    throw new DefiniteFailure("another write came first");
+    throw new DefiniteFailure("conflict with a concurrent write");
   }
 
   async add(key: string, element: Json): Promise<void> {
-    for (let tries = 1; tries <= MOST_TRIES; tries++) {
+    for (let tries = 1; tries <= MAX_TRIES; tries++) {
       const found = await this.#find(key);
       const elements = [...(found === null ? [] : JSON.parse(found.text)), element];
       const isDone = found
@@ -64,7 +64,7 @@ export class ZookeeperClient implements ServerClient {
         : await this.#create(key, elements);
       if (isDone) return;
     }
-    throw new DefiniteFailure("others came first");
+    throw new DefiniteFailure("too many conflicting writes");
   }
 
   close(): void {
@@ -87,7 +87,7 @@ export class ZookeeperClient implements ServerClient {
     }
   }
 
-  /** False: there is no such node, or it has another version. */
+  /** Returns false if the znode does not exist or has a different version. */
   async #set(key: string, value: Json, version: number): Promise<boolean> {
     const connection = await this.#connected();
     const text = JSON.stringify(value);
@@ -97,7 +97,7 @@ export class ZookeeperClient implements ServerClient {
     );
   }
 
-  /** False: there is one already. */
+  /** Returns false if the znode already exists. */
   async #create(key: string, value: Json): Promise<boolean> {
     const connection = await this.#connected();
     const text = JSON.stringify(value);
@@ -119,9 +119,9 @@ export class ZookeeperClient implements ServerClient {
   }
 }
 
-async function isDone(asked: Promise<unknown>, refusals: readonly number[]): Promise<boolean> {
+async function isDone(request: Promise<unknown>, refusals: readonly number[]): Promise<boolean> {
   try {
-    await asked;
+    await request;
     return true;
   } catch (thrown) {
     if (refusals.includes(codeOf(thrown))) return false;

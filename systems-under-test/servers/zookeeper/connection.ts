@@ -3,20 +3,20 @@ import { createConnection, type Socket } from "node:net";
 import type { ReachedNode } from "../../../harness/client/server.ts";
 import { JuteReader, JuteWriter } from "./jute.ts";
 
-/** Less than a client waits for an answer. */
-const PATIENCE_MS = 900;
-/** After so long without a word, the server forgets the client. */
+/** Shorter than the client's request timeout. */
+const TIMEOUT_MS = 900;
+/** The server expires a session that is silent for this long. */
 const SESSION_MS = 4_000;
-/** The requests of the protocol that are asked here. */
+/** The subset of ZooKeeper's request types that this client uses. */
 const OPCODES = { create: 1, getData: 4, setData: 5, sync: 9 } as const;
 type Request = keyof typeof OPCODES;
 
-/** What the server answered instead; by these codes it has done nothing. */
+/** An error response, which means that the server did not apply the request. */
 export class ZookeeperError extends Error {
   readonly code: number;
 
   constructor(code: number) {
-    super(`ZooKeeper says ${code}`);
+    super(`ZooKeeper returned error ${code}`);
     this.code = code;
   }
 }
@@ -26,32 +26,32 @@ interface Waiting {
   readonly reject: (why: Error) => void;
 }
 
-/** A session on one connection: it ends with it. Answers come in the order of their requests. */
+/** A session that lasts as long as its connection. Responses arrive in request order. */
 export class ZookeeperConnection {
   readonly #socket: Socket;
   #received = Buffer.alloc(0);
   #waiting: Waiting[] = [];
   #nextId = 1;
-  /** The last change that the client has heard of: a server that is behind it does not serve it. */
+  /** The last zxid that the client has seen. A server that is behind it refuses the connection. */
   #lastChange: bigint;
 
-  /** @throws when nobody answers in time, or the server is behind. */
+  /** @throws if the server does not respond in time or is behind `lastChange`. */
   static async open(node: ReachedNode, lastChange: bigint): Promise<ZookeeperConnection> {
     const socket = createConnection({ host: node.host, port: node.port, noDelay: true });
     try {
-      await once(socket, "connect", { signal: AbortSignal.timeout(PATIENCE_MS) });
+      await once(socket, "connect", { signal: AbortSignal.timeout(TIMEOUT_MS) });
     } catch (thrown) {
       socket.destroy();
       throw thrown;
     }
     const connection = new ZookeeperConnection(socket, lastChange);
-    const greeting = new JuteWriter()
+    const handshake = new JuteWriter()
       .int(0)
       .long(lastChange)
       .int(SESSION_MS)
       .long(0n)
       .text("\0".repeat(16));
-    await connection.#send(greeting);
+    await connection.#send(handshake);
     return connection;
   }
 
@@ -60,7 +60,7 @@ export class ZookeeperConnection {
     this.#lastChange = lastChange;
     socket.on("data", (bytes) => this.#receive(bytes));
     socket.on("error", () => {});
-    socket.once("close", () => this.#giveUp(new Error("the connection was closed")));
+    socket.once("close", () => this.#rejectPending(new Error("the connection was closed")));
   }
 
   get lastChange(): bigint {
@@ -71,7 +71,7 @@ export class ZookeeperConnection {
     return !this.#socket.destroyed;
   }
 
-  /** @throws ZookeeperError for what the server refuses. */
+  /** @throws ZookeeperError if the server rejects the request. */
   async ask(request: Request, write: (to: JuteWriter) => JuteWriter): Promise<JuteReader> {
     const answer = await this.#send(
       write(new JuteWriter().int(this.#nextId++).int(OPCODES[request])),
@@ -92,11 +92,11 @@ export class ZookeeperConnection {
     return new Promise((resolve, reject) => {
       const waiting = { resolve, reject };
       this.#waiting.push(waiting);
-      AbortSignal.timeout(PATIENCE_MS).addEventListener("abort", () => {
+      AbortSignal.timeout(TIMEOUT_MS).addEventListener("abort", () => {
         if (this.#waiting.includes(waiting)) this.close();
       });
       if (this.isOpen) this.#socket.write(message.packet());
-      else this.#giveUp(new Error("the connection is closed"));
+      else this.#rejectPending(new Error("the connection is closed"));
     });
   }
 
@@ -110,7 +110,7 @@ export class ZookeeperConnection {
     }
   }
 
-  #giveUp(why: Error): void {
+  #rejectPending(why: Error): void {
     for (const { reject } of this.#waiting.splice(0)) reject(why);
   }
 }

@@ -1,4 +1,4 @@
-/** What ZooKeeper's protocol is written with: numbers in network order, and texts with their length before them. */
+/** Writes Jute, ZooKeeper's wire format: big-endian numbers and length-prefixed strings. */
 export class JuteWriter {
   readonly #parts: Buffer[] = [];
 
@@ -27,7 +27,7 @@ export class JuteWriter {
     return this;
   }
 
-  /** With its own length before it, as it goes out. */
+  /** Returns the message with its length prefix, ready to send. */
   packet(): Buffer {
     const body = Buffer.concat(this.#parts);
     return Buffer.concat([new JuteWriter().int(body.length).#parts[0] as Buffer, body]);
@@ -52,7 +52,7 @@ export class JuteReader {
     return this.#bytes.readBigInt64BE(this.#at - 8);
   }
 
-  /** Of null it is empty. */
+  /** Reads a null string as an empty string. */
   text(): string {
     const length = Math.max(0, this.int());
     this.#at += length;

@@ -2,11 +2,11 @@ import { once } from "node:events";
 import { createConnection } from "node:net";
 import type { ReachedNode } from "../../../harness/client/server.ts";
 
-const PATIENCE_MS = 900;
+const TIMEOUT_MS = 900;
 
-/** What a node says of itself: `leader`, `follower`; null where it serves nobody. */
+/** Returns the mode that a node reports (`leader` or `follower`), or null if it is not serving requests. */
 export async function modeOf({ host, port }: ReachedNode): Promise<string | null> {
-  const socket = createConnection({ host, port, signal: AbortSignal.timeout(PATIENCE_MS) });
+  const socket = createConnection({ host, port, signal: AbortSignal.timeout(TIMEOUT_MS) });
   socket.end("srvr");
   let text = "";
   socket.on("data", (bytes) => {

@@ -4,6 +4,6 @@ export const SETTINGS = defineSettings("zookeeper", {
   reads: choice(
     ["local", "synced"],
     "local",
-    "local: of what the node has; synced: the node catches up with the leader before",
+    "local: reads use the node's local state; synced: the node first catches up with the leader",
   ),
 });

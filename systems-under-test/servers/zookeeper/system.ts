@@ -8,13 +8,13 @@ import { SETTINGS } from "./settings.ts";
 const JAR = "/usr/share/java/zookeeper.jar";
 const MAIN_CLASS = "org.apache.zookeeper.server.quorum.QuorumPeerMain";
 
-/** A node of 3.8.0 that is killed while it catches up loses what was agreed on (ZOOKEEPER-4785): in one run of ten, it shows. */
-const UNHARMFUL: readonly FaultName[] = ["partition", "pause"];
+/** Excludes `kill`, under which a 3.8.0 node occasionally loses committed writes (see README.md). */
+const SAFE_FAULTS: readonly FaultName[] = ["partition", "pause"];
 
-/** Of Debian. */
+/** Uses Debian's package. */
 export const zookeeper: System = {
   name: "zookeeper",
-  summary: "ZooKeeper of Debian: a tree of small values, agreed on by Zab",
+  summary: "ZooKeeper: a coordination service replicated with Zab",
   nodes: {
     kind: "server",
     packages: ["zookeeper"],
@@ -35,7 +35,7 @@ export const zookeeper: System = {
     client: ZookeeperClient,
   },
   nodeCount: 3,
-  // Who follows notices after two seconds, and an election may wait for a connection to who is gone.
+  // Followers detect a failed leader after 2 s, and an election can block on connecting to the failed node.
   failoverMs: 8_000,
   runDefaults: { timeLimit: 40 },
   bugs: [],
@@ -48,18 +48,18 @@ export const zookeeper: System = {
       name: "local reads",
       settings: {},
       workload: "register",
-      faults: UNHARMFUL,
+      faults: SAFE_FAULTS,
       breaks: ["linearizable"],
-      theory: "sequential: a node answers of what it has, which may be old",
+      theory: "sequential: a node responds from its local state, which can be stale",
     },
     {
       name: "synced reads",
       settings: { reads: "synced" },
       workload: "register",
-      faults: UNHARMFUL,
+      faults: SAFE_FAULTS,
       breaks: ["linearizable"],
       theory:
-        "whom `sync` asks may have been deposed, and not know it (issues.apache.org/jira/browse/ZOOKEEPER-1675)",
+        "`sync` can reach a deposed leader that has not noticed yet (issues.apache.org/jira/browse/ZOOKEEPER-1675)",
     },
   ],
 };
@@ -89,7 +89,7 @@ function claimOf(given: Settings): Claim {
     models: ["sequential"],
     tolerates: FAULT_NAMES,
     assumptions: isSynced
-      ? "Reads are as old as what the leader knows, which may have been deposed."
-      : "Reads may be old; a client that changes nodes is not served by one that is behind it.",
+      ? "Reads are only as fresh as the state of the leader, which may have been deposed."
+      : "Reads can be stale. A client that switches nodes is never served by a node that is behind it.",
   };
 }

@@ -15,7 +15,7 @@ const JOB = {
 const BUDGET_MS = 600_000;
 const OPEN = { is: "open" };
 
-/** Plays a queue, a function of the second that it is asked in, until the cell has a result. */
+/** Simulates a queue, given as a function of the current second, until the job has a result. */
 async function play(look, { add = async () => {}, abortAtS = Number.POSITIVE_INFINITY } = {}) {
   const clock = manualClock();
   const second = () => clock.now() / 1e9;
@@ -45,40 +45,40 @@ async function play(look, { add = async () => {}, abortAtS = Number.POSITIVE_INF
   return { ...result, second: second(), said, added, removed };
 }
 
-it("tutorial: a cell is handed out once, and its result comes back", async () => {
+it("tutorial: a job is queued once and its result is returned", async () => {
   const result = { is: "done", result: passing(JOB) };
   const played = await play(async (s) => (s === 0 ? null : s < 30 ? OPEN : result));
   expect(played).toMatchObject({ outcome: "passed", added: [0], said: [] });
   expect(played.second).toBeLessThan(32);
 });
 
-it("hands it out again when Redis came back empty", async () => {
+it("queues the job again if Redis restarts empty", async () => {
   const result = { is: "done", result: passing(JOB) };
   const lost = [0, 20];
   const played = await play(async (s) => (lost.includes(s) ? null : s < 60 ? OPEN : result));
   expect(played).toMatchObject({ outcome: "passed", added: lost });
 });
 
-it("sits out a restart, and says so once", async () => {
+it("waits out a Redis restart and reports it once", async () => {
   const played = await play(async (s) => {
     if (s >= 10 && s < 50) throw new Error("Connection is closed.");
     return s < 60 ? OPEN : { is: "done", result: passing(JOB) };
   });
   expect(played.outcome).toBe("passed");
-  expect(played.said).toEqual(["trouble with Redis, cells wait: Connection is closed."]);
+  expect(played.said).toEqual(["Redis error, jobs are waiting: Connection is closed."]);
 });
 
-it("gives up a Redis that answers nothing for a minute", async () => {
+it("gives up after Redis has not responded for a minute", async () => {
   const played = await play(() => new Promise(() => {}));
   expect(played.outcome).toBe("infrastructure");
-  expect(played.reason).toContain("no answer within 5 s");
+  expect(played.reason).toContain("no response within 5 s");
   expect(played.second).toBeLessThan(75);
 });
 
-it("ends with the budget when no worker comes, or Redis takes nothing", async () => {
+it("stops when the budget runs out, if there is no worker or Redis rejects the job", async () => {
   const alone = await play(async () => OPEN);
   expect(alone).toMatchObject({ outcome: "infrastructure", removed: [700] });
-  expect(alone.reason).toContain("the budget is spent");
+  expect(alone.reason).toContain("budget ran out");
   const refuse = async () => {
     throw new Error("OOM command not allowed when used memory > 'maxmemory'.");
   };
@@ -86,13 +86,13 @@ it("ends with the budget when no worker comes, or Redis takes nothing", async ()
   expect(full.reason).toContain("OOM command not allowed");
 });
 
-it("takes the cell back when it is interrupted", async () => {
+it("removes the job from the queue when interrupted", async () => {
   const played = await play(async () => OPEN, { abortAtS: 7 });
   expect(played.second).toBeLessThan(9);
   expect(played.removed).toHaveLength(1);
 });
 
-it("takes no result that is none", async () => {
+it("rejects a malformed result", async () => {
   const odd = await play(async () => ({ is: "done", result: { outcome: "fine" } }));
-  expect(odd.reason).toContain("its result cannot be read");
+  expect(odd.reason).toContain("result is malformed");
 });

@@ -14,48 +14,48 @@ export type CellState =
   | { readonly is: "done"; readonly result: unknown }
   | { readonly is: "failed"; readonly reason: string };
 
-/** A queue on another machine: whatever it is asked may be refused, or never answered. */
+/** A remote job queue. Any call can fail or hang. */
 export interface CellQueue {
-  /** The same job twice is one. */
+  /** Adding the same job twice has no further effect. */
   add(job: CellJob): Promise<void>;
-  /** Null: it knows no such job. */
+  /** Returns null if the queue does not know the job. */
   look(job: CellJob): Promise<CellState | null>;
-  /** Takes back what no worker has begun. */
+  /** Removes the job unless a worker has started it. */
   remove(job: CellJob): Promise<void>;
 }
 
 export interface AwaitOptions {
   readonly queue: CellQueue;
   readonly clock: Clock;
-  /** Of the night, from now on. */
+  /** The time budget of the suite run, counted from now. */
   readonly budgetMs: number;
   readonly say: (message: string) => void;
 }
 
-const LOOK_EVERY_MS = 1_000;
-const ANSWER_MS = 5_000;
-/** Restarts and failovers take less. */
+const POLL_MS = 1_000;
+const RESPONSE_TIMEOUT_MS = 5_000;
+/** Long enough to outlast a Redis restart or failover. */
 const SILENCE_MS = 60_000;
 
 /**
- * Runs cells by handing them to a queue, and looks again and again what came of them. A job that the queue has lost is handed
- * out anew. No cell is waited for when the budget is spent and its own limit is over, nor while the queue has been silent
- * for a minute: then that is its result.
+ * Runs jobs by adding them to a queue and polling for their results. A job that the queue has lost is added again. A
+ * job ends with an infrastructure error once both the budget and its own time limit have passed, or once the queue has
+ * not responded for a minute.
  */
 export function awaitCells({ budgetMs, clock, queue, say }: AwaitOptions): CellRunner {
   const startedNs = clock.now();
   let answeredNs = startedNs;
-  let trouble: string | null = null;
+  let lastError: string | null = null;
 
-  async function ask(job: CellJob): Promise<CellState> {
+  async function poll(job: CellJob): Promise<CellState> {
     try {
-      const state = await answer(clock, handOut(queue, job));
+      const state = await withTimeout(clock, ensureQueued(queue, job));
       answeredNs = clock.now();
-      trouble = null;
+      lastError = null;
       return state;
     } catch (thrown) {
-      if (trouble === null) say(`trouble with Redis, cells wait: ${messageOf(thrown)}`);
-      trouble = messageOf(thrown);
+      if (lastError === null) say(`Redis error, jobs are waiting: ${messageOf(thrown)}`);
+      lastError = messageOf(thrown);
       return { is: "open" };
     }
   }
@@ -63,42 +63,42 @@ export function awaitCells({ budgetMs, clock, queue, say }: AwaitOptions): CellR
   return async (job, abort) => {
     const untilNs = startedNs + (budgetMs + job.limitMs) * NS_PER_MS;
     for (;;) {
-      const state = await ask(job);
+      const state = await poll(job);
       if (state.is === "done") return resultOf(job, state.result);
-      if (state.is === "failed") return nobodyDid(job, state.reason);
-      const isSilent = trouble !== null && clock.now() - answeredNs >= SILENCE_MS * NS_PER_MS;
+      if (state.is === "failed") return notCompleted(job, state.reason);
+      const isSilent = lastError !== null && clock.now() - answeredNs >= SILENCE_MS * NS_PER_MS;
       if (abort.aborted || isSilent || clock.now() >= untilNs) {
-        // What has begun is left to its worker, and found by the next start.
-        if (!isSilent) await answer(clock, queue.remove(job)).catch(() => {});
-        return nobodyDid(job, trouble ?? "the budget is spent");
+        // A job that has started stays with its worker. Resuming the suite run collects its result.
+        if (!isSilent) await withTimeout(clock, queue.remove(job)).catch(() => {});
+        return notCompleted(job, lastError ?? "the time budget ran out");
       }
-      await sleep(clock, LOOK_EVERY_MS, abort);
+      await sleep(clock, POLL_MS, abort);
     }
   };
 }
 
-async function handOut(queue: CellQueue, job: CellJob): Promise<CellState> {
+async function ensureQueued(queue: CellQueue, job: CellJob): Promise<CellState> {
   const found = await queue.look(job);
   if (found !== null) return found;
   await queue.add(job);
   return { is: "open" };
 }
 
-function answer<T>(clock: Clock, question: Promise<T>): Promise<T> {
-  return withDeadline(clock, ANSWER_MS, question, () => {
-    throw new Error(`no answer within ${ANSWER_MS / 1_000} s`);
+function withTimeout<T>(clock: Clock, request: Promise<T>): Promise<T> {
+  return withDeadline(clock, RESPONSE_TIMEOUT_MS, request, () => {
+    throw new Error(`no response within ${RESPONSE_TIMEOUT_MS / 1_000} s`);
   });
 }
 
 function resultOf(job: CellJob, result: unknown): CellResult {
   const { data, error } = cellResultSchema.safeParse(result);
-  return data ?? nobodyDid(job, `its result cannot be read: ${error?.issues[0]?.message}`);
+  return data ?? notCompleted(job, `the job's result is malformed: ${error?.issues[0]?.message}`);
 }
 
-function nobodyDid(job: CellJob, why: string): CellResult {
+function notCompleted(job: CellJob, why: string): CellResult {
   return {
     outcome: "infrastructure",
-    reason: `no worker came to its end with it: ${why}`,
+    reason: `no worker completed the job: ${why}`,
     seed: job.seed,
     violation: null,
     runs: 0,

@@ -12,15 +12,15 @@ export interface CellsElsewhere {
   close(): Promise<void>;
 }
 
-/** Tries of one job, when workers are stopped in the middle of it. */
-const MOST_TRIES = 5;
-const LOOK_FOR_WORKERS_MS = 30_000;
+/** Maximum number of times that a job is started, if its workers are stopped while running it. */
+const MAX_TRIES = 5;
+const WORKER_CHECK_MS = 30_000;
 
 /**
- * Hands cells to workers through Redis, and waits for what comes of them, within the budget of the night. A job that was handed
- * out by an earlier start, which was killed, is found again under its name.
+ * Queues jobs for workers in Redis and waits for the results, within the budget of the suite run. If an earlier
+ * controller queued a job and was then killed, the job is found again by its ID.
  *
- * @throws UsageError, HarnessError as `connectRedis`.
+ * @throws UsageError or HarnessError, as `connectRedis` does.
  */
 export async function cellsThroughRedis(
   url: string | undefined,
@@ -30,14 +30,14 @@ export async function cellsThroughRedis(
   const connection = await connectRedis(url);
   const { Queue } = await redisLibraries();
   const queue = new Queue(QUEUE, { connection });
-  // Each question says itself what became of it.
+  // Each call reports its own errors.
   queue.on("error", () => {});
   const clock = createRealClock();
-  const look = () => sayWhenAlone(queue, say);
-  void look();
-  const timer = setInterval(() => void look(), LOOK_FOR_WORKERS_MS);
+  const checkWorkers = () => warnIfNoWorkers(queue, say);
+  void checkWorkers();
+  const timer = setInterval(() => void checkWorkers(), WORKER_CHECK_MS);
   return {
-    runCell: awaitCells({ queue: cellQueueOn(queue, connection), clock, budgetMs, say }),
+    runCell: awaitCells({ queue: jobQueueOn(queue, connection), clock, budgetMs, say }),
     async close() {
       clearInterval(timer);
       await withDeadline(
@@ -51,10 +51,10 @@ export async function cellsThroughRedis(
   };
 }
 
-function cellQueueOn(queue: Queue, redis: Redis): CellQueue {
+function jobQueueOn(queue: Queue, redis: Redis): CellQueue {
   return {
     async add(job) {
-      await queue.add("cell", job, { jobId: jobIdOf(job), attempts: MOST_TRIES });
+      await queue.add("cell", job, { jobId: jobIdOf(job), attempts: MAX_TRIES });
     },
     look: (job) => stateOf(job, queue, redis),
     async remove(job) {
@@ -63,8 +63,8 @@ function cellQueueOn(queue: Queue, redis: Redis): CellQueue {
   };
 }
 
-async function stateOf(cell: CellJob, queue: Queue, redis: Redis): Promise<CellState | null> {
-  const id = jobIdOf(cell);
+async function stateOf(attempt: CellJob, queue: Queue, redis: Redis): Promise<CellState | null> {
+  const id = jobIdOf(attempt);
   const state = await queue.getJobState(id);
   if (state === "completed" || state === "failed") {
     const job = await queue.getJob(id);
@@ -73,12 +73,12 @@ async function stateOf(cell: CellJob, queue: Queue, redis: Redis): Promise<CellS
         ? { is: "done", result: job.returnvalue }
         : { is: "failed", reason: job.failedReason };
   } else if (state !== "unknown") return { is: "open" };
-  // The job is gone. Its result has a life of its own.
+  // The job is no longer in the queue, but its result is stored under a separate key.
   const result = await redis.get(resultKey(id));
   return result === null ? null : { is: "done", result: JSON.parse(result) };
 }
 
-async function sayWhenAlone(queue: Queue, say: (message: string) => void): Promise<void> {
+async function warnIfNoWorkers(queue: Queue, say: (message: string) => void): Promise<void> {
   const count = await queue.getWorkersCount().catch(() => null);
-  if (count === 0) say("No worker is there. Start some: faultline suite work --redis <url>");
+  if (count === 0) say("No workers are connected. Start one: faultline suite work --redis <url>");
 }

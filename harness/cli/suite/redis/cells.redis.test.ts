@@ -26,7 +26,7 @@ export default defineConfig({
 
 const CANARY = "quorum-kv[conflict=abd]+first-reply-wins/sessions/default/sim/5n";
 
-describe("cells through Redis", () => {
+describe("jobs through Redis", () => {
   const cwd = realpathSync(mkdtempSync(join(tmpdir(), "faultline-redis-")));
   const mark = `${process.pid}-${Date.now()}`;
   let server: PromiseLike<unknown> & { kill(signal: "SIGKILL"): unknown };
@@ -54,11 +54,11 @@ describe("cells through Redis", () => {
     });
   }
 
-  test("two workers, one killed in the middle of a cell: each cell has one result, and nothing is left", async () => {
+  test("with one of two workers killed mid-job, each job has one result and no process is left", async () => {
     const doomed = faultline("work", "--out", "results/doomed");
-    await saysLine(doomed, "waiting for cells");
+    await saysLine(doomed, "waiting for jobs");
     const run = faultline("run", "small", "--engine", "bullmq", "--night", "2026-11-20", "--json");
-    const lost = /begun: (\S+)/.exec(await saysLine(doomed, "begun: "))?.[1] ?? "";
+    const lost = /started: (\S+)/.exec(await saysLine(doomed, "started: "))?.[1] ?? "";
     await waitUntil(() => marked(mark).length >= 3);
     doomed.kill("SIGKILL");
     await doomed;
@@ -68,7 +68,7 @@ describe("cells through Redis", () => {
     const end = await survivor;
     expect(exitCode, stderr).toBe(0);
     expect(end.exitCode).toBe(130);
-    expect(end.stderr).toContain(`begun: ${lost} `);
+    expect(end.stderr).toContain(`started: ${lost} `);
 
     const ledger = readFileSync(join(cwd, "results/suites/small/ledger.jsonl"), "utf8");
     const lines = ledger
@@ -82,7 +82,7 @@ describe("cells through Redis", () => {
     expect(lines.every(({ outcome, attempts }) => outcome === "passed" && attempts === 1)).toBe(
       true,
     );
-    // A violation is a result like any other, and no error of a job.
+    // A violation is an ordinary result, not a failed queue job.
     expect(lines.find(({ cell }) => cell === CANARY).result.outcome).toBe("violation");
     expect(JSON.parse(stdout).counts).toMatchObject({ passed: 6, notRun: 0 });
 
@@ -94,9 +94,9 @@ describe("cells through Redis", () => {
     expect(marked(mark)).toEqual([]);
   });
 
-  test("Redis comes back empty in the middle of a night: its cells are handed out again", async () => {
+  test("jobs are queued again if Redis restarts empty during a suite run", async () => {
     const worker = faultline("work", "--out", "results/again");
-    await saysLine(worker, "waiting for cells");
+    await saysLine(worker, "waiting for jobs");
     const run = faultline(
       "run",
       "small",
@@ -106,7 +106,7 @@ describe("cells through Redis", () => {
       "results/emptied",
       "--json",
     );
-    await saysLine(worker, "begun: ");
+    await saysLine(worker, "started: ");
     const redis = new Redis(port, "127.0.0.1");
     await redis.flushall();
     redis.disconnect();
@@ -117,9 +117,9 @@ describe("cells through Redis", () => {
     expect(JSON.parse(stdout).counts).toMatchObject({ passed: 6, notRun: 0 });
   });
 
-  test("a worker whose Redis is gone can be stopped", async () => {
+  test("a worker can be stopped while Redis is down", async () => {
     const worker = faultline("work");
-    await saysLine(worker, "waiting for cells");
+    await saysLine(worker, "waiting for jobs");
     server.kill("SIGKILL");
     await server;
     worker.kill("SIGINT");
@@ -128,19 +128,19 @@ describe("cells through Redis", () => {
   });
 });
 
-test("no Redis: what is wrong, and what to do", async () => {
+test("an unreachable Redis gives an error with a hint", async () => {
   const cwd = mkdtempSync(join(tmpdir(), "faultline-redis-"));
   const work = (...args: readonly string[]) =>
     execa(process.execPath, [MAIN, "suite", "work", ...args], { cwd, reject: false });
   const [port] = await freePorts(1);
   const nobody = await work("--redis", `redis://:secret@127.0.0.1:${port}`);
   expect(nobody.exitCode).toBe(255);
-  expect(nobody.stderr).toContain(`No Redis answers at redis://...@127.0.0.1:${port}`);
-  expect(nobody.stderr).toContain("Hint: Start one");
+  expect(nobody.stderr).toContain(`Cannot connect to Redis at redis://...@127.0.0.1:${port}`);
+  expect(nobody.stderr).toContain("Hint: Start Redis");
   expect((await work("--redis", `127.0.0.1:${port}`)).exitCode).toBe(254);
 });
 
-test("a Redis that takes connections and says nothing is not waited for", async () => {
+test("times out if Redis accepts the connection but never responds", async () => {
   const server = createServer(() => {});
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   const address = server.address();
@@ -149,14 +149,14 @@ test("a Redis that takes connections and says nothing is not waited for", async 
   const { exitCode, stderr } = await execa(process.execPath, [MAIN, ...args], { reject: false });
   server.close();
   expect(exitCode).toBe(255);
-  expect(stderr).toContain("no answer within 10 s");
+  expect(stderr).toContain("no response within 10 s");
 });
 
 interface Started {
   readonly stderr: NodeJS.ReadableStream;
 }
 
-/** Resolves with the first line on stderr that has `text`. */
+/** Resolves with the first line on stderr that contains `text`. */
 function saysLine({ stderr }: Started, text: string): Promise<string> {
   return new Promise((resolve, reject) => {
     let all = "";
@@ -174,7 +174,7 @@ async function waitUntil(holds: () => boolean): Promise<void> {
     await new Promise((resolve) => setTimeout(resolve, 20));
 }
 
-/** Processes that carry our mark in their environment. */
+/** Returns the processes that have this test's marker in their environment. */
 function marked(mark: string): readonly string[] {
   return readdirSync("/proc")
     .filter((pid) => /^\d+$/.test(pid))

@@ -1,9 +1,9 @@
 import { UsageError } from "../../../core/errors.ts";
 
 /**
- * Loads what speaks with Redis. Few need it, so a project that installs Faultline gets it only when it asks.
+ * Loads the Redis client libraries. Few users need them, so they are not installed with Faultline.
  *
- * @throws UsageError with the command that installs it, where it is missing.
+ * @throws UsageError with the install command if they are missing.
  */
 export async function redisLibraries() {
   try {
@@ -14,8 +14,8 @@ export async function redisLibraries() {
     return { Queue, QueueEvents, Worker, Redis };
   } catch (cause) {
     if (!isMissing(cause)) throw cause;
-    throw new UsageError("Cells go through Redis with the packages bullmq and ioredis", {
-      hint: "Install them beside Faultline: npm install bullmq ioredis",
+    throw new UsageError("Running jobs through Redis requires the packages bullmq and ioredis", {
+      hint: "Install them in your project: npm install bullmq ioredis",
       cause,
     });
   }

@@ -26,29 +26,29 @@ export interface WorkFlags {
   readonly jobs: number;
 }
 
-/** How often a cell may lose its worker. */
-const MOST_DEATHS = 3;
-/** Results are fetched at once; a coordinator that was killed comes back within days. */
+/** Maximum number of times that a job is reassigned after its worker dies. */
+const MAX_STALLS = 3;
+/** Results are normally fetched immediately. A week leaves time to restart a controller that was killed. */
 const KEEP_RESULT_S = 7 * 86_400;
 
 /**
- * Runs cells that others hand out, until it is stopped. Run folders stay on this machine's disk, below `out`; Redis gets what
- * is small. This process only waits while cells run in processes of their own, so a busy checker never costs its lock.
+ * Runs jobs from the queue until stopped. Run folders stay on this machine under `out`, and only a small result goes to
+ * Redis. Jobs run in child processes, so a busy checker cannot keep this process from renewing its locks.
  */
 export async function workOnCells({ jobs, out, redis: url }: WorkFlags): Promise<ExitCode> {
   const connection = await connectRedis(url);
   const store = await connectRedis(url);
   const { Worker } = await redisLibraries();
-  const interrupts = listenForInterrupts(say, "Stopping: cells under way go back to the queue.");
+  const interrupts = listenForInterrupts(say, "Stopping. Running jobs return to the queue.");
   const processor = async (job: Job): Promise<CellResult> => {
-    const cell = cellJobSchema.parse(job.data);
-    say(`begun: ${cell.cell} (attempt ${cell.attempt})`);
-    const result = await cellsInProcesses(join(out, cell.suite), CONFIG_FILE)(
-      cell,
+    const attempt = cellJobSchema.parse(job.data);
+    say(`started: ${attempt.cell} (attempt ${attempt.attempt})`);
+    const result = await cellsInProcesses(join(out, attempt.suite), CONFIG_FILE)(
+      attempt,
       interrupts.signal,
     );
     if (interrupts.signal.aborted) throw new Error("the worker was stopped");
-    say(`${result.outcome}: ${cell.cell}`);
+    say(`${result.outcome}: ${attempt.cell}`);
     return firstOf(store, job.id ?? "", result);
   };
   const worker = new Worker(QUEUE, processor, {
@@ -56,15 +56,15 @@ export async function workOnCells({ jobs, out, redis: url }: WorkFlags): Promise
     concurrency: jobs,
     lockDuration: LOCK_MS,
     stalledInterval: LOOK_FOR_DEAD_MS,
-    maxStalledCount: MOST_DEATHS,
+    maxStalledCount: MAX_STALLS,
   });
-  worker.on("error", (error) => say(`trouble with Redis: ${error.message}`));
+  worker.on("error", (error) => say(`Redis error: ${error.message}`));
   await worker.waitUntilReady();
-  say(`waiting for cells, ${jobs} at a time`);
+  say(`waiting for jobs, ${jobs} at a time`);
   await new Promise<void>((resolve) => {
     interrupts.signal.addEventListener("abort", () => resolve(), { once: true });
   });
-  // A Redis that is gone answers nothing: then the queue finds out by itself, when the locks run out.
+  // If Redis is unreachable, closing hangs. The queue then reclaims the jobs when their locks expire.
   const closed = worker.close().catch(() => {});
   await withDeadline(createRealClock(), CLOSE_MS, closed, () => {});
   interrupts.stop();
@@ -73,7 +73,7 @@ export async function workOnCells({ jobs, out, redis: url }: WorkFlags): Promise
   return 130;
 }
 
-/** A worker that was taken for dead may come to an end after all: the result that was there first is the one that counts. */
+/** A worker that was presumed dead can still finish its job. The first result stored wins. */
 async function firstOf(store: Redis, jobId: string, result: CellResult): Promise<CellResult> {
   const key = resultKey(jobId);
   await store.set(key, JSON.stringify(result), "EX", KEEP_RESULT_S, "NX");
