@@ -5,25 +5,25 @@ import { HOSTILE_TEXTS, hostileRun } from "./testing/hostile.ts";
 import { runData } from "./testing/run-around.ts";
 
 describe("renderGithubSummary", () => {
-  it("sums up a failed run in Markdown", () => {
+  it("summarizes a failed run in Markdown", () => {
     expect(renderGithubSummary(failingRun())).toMatchInlineSnapshot(`
       "### ❌ INVALID: \`raft-kv\` / \`register\` on \`local\`, seed 42
 
       \`Key k9 is not linearizable: 4 operations cannot be ordered.\`
 
-      - \`nonlinearizable\`: \`Nothing wrote 70 after 71: no order of these operations allows it.\`
+      - \`nonlinearizable\`: \`No operation wrote 70 after 71, so these operations have no valid order.\`
         - \`line 1810: p10@n2 write k9 70 → ok\`
         - \`line 2116: p11@n3 write k9 71 → ok\`
         - \`line 2218: p12@n5 read k9 → 71\`
         - \`line 2281: p13@n2 read k9 → 70\`
-        - \`The last of them began 1.91 s into partition ({n2} | {n1 n3 n4 n5}).\`
+        - \`The last operation started 1.91 s into partition ({n2} | {n1 n3 n4 n5}).\`
       - 2,004 operations, 81.3% ok, 4.9% indeterminate; \`partition\` 3 of 3 verified, \`pause\` 2 of 2 verified, \`kill\` 2 of 2 verified
-      - again: \`npx faultline run raft-kv --bug stale-read --seed 42\`
+      - reproduce: \`npx faultline run raft-kv --bug stale-read --seed 42\`
       "
     `);
   });
 
-  it("tells the other verdicts apart by sign and word", () => {
+  it("distinguishes the other verdicts by symbol and word", () => {
     const heads = [passingRun(), unknownRun(), interruptedRun()].map(
       (data) => renderGithubSummary(data).split("\n")[0],
     );
@@ -35,7 +35,7 @@ describe("renderGithubSummary", () => {
   });
 
   it.each(HOSTILE_TEXTS)(
-    "keeps values inside code spans, and lines from being commands: %j",
+    "keeps values inside code spans and emits no workflow commands: %j",
     (text) => {
       const summary = renderGithubSummary(hostileRun(text));
       const lines = summary.trimEnd().split("\n");

@@ -16,27 +16,27 @@ const MAX_FAULTS = 6;
 const EMOJI = { valid: "✅", invalid: "❌", unknown: "❔" } as const;
 
 /**
- * Markdown for a job summary, less than 20 lines. Data stands in code spans, where Markdown, mentions and links mean
- * nothing, and no line begins with the `::` of a workflow command.
+ * Markdown for a GitHub Actions job summary, under 20 lines. Run data goes in code spans, which disable Markdown,
+ * mentions and links. No line starts with the `::` of a workflow command.
  */
 export function renderGithubSummary(data: RunData): string {
   const { verdict } = data;
   const { tone, word } = headlineOf(verdict.valid);
   const interrupted = verdict.interrupted ? " (interrupted)" : "";
   const subject = `${code(verdict.system)} / ${code(verdict.workload)} on ${code(verdict.driver)}, seed ${verdict.seed}`;
-  const proofs = proofsOf(data);
-  const happening = happeningIn(proofs);
+  const findings = proofsOf(data);
+  const anomaly = happeningIn(findings);
   const lines = [
     `### ${EMOJI[tone]} ${word}${interrupted}: ${subject}`,
     "",
-    ...(happening === null ? [] : [`**${happeningText(happening)}**`, ""]),
+    ...(anomaly === null ? [] : [`**${happeningText(anomaly)}**`, ""]),
     code(verdict.reason, 1_000),
     "",
     ...objectionLines(data),
-    ...setAsideTexts(data).map((text) => `- not judged: ${code(text)}`),
-    ...proofLines(proofs),
-    effortLine(data),
-    `- again: ${code(commandsOf(data).reproduce, 2_000)}`,
+    ...setAsideTexts(data).map((text) => `- not checked: ${code(text)}`),
+    ...counterexampleLines(findings),
+    coverageLine(data),
+    `- reproduce: ${code(commandsOf(data).reproduce, 2_000)}`,
   ];
   return `${lines.join("\n")}\n`;
 }
@@ -51,27 +51,27 @@ function objectionLines({ verdict }: RunData): readonly string[] {
     );
 }
 
-function proofLines(proofs: readonly Proof[]): readonly string[] {
-  const proof = proofs.find(({ valid }) => valid === false);
-  if (!proof) return [];
-  const operations = proof.operations.slice(0, MAX_OPERATIONS).map((operation) => {
+function counterexampleLines(findings: readonly Proof[]): readonly string[] {
+  const finding = findings.find(({ valid }) => valid === false);
+  if (!finding) return [];
+  const operations = finding.operations.slice(0, MAX_OPERATIONS).map((operation) => {
     const text = `${positionText(operation.invoke)}: ${whereText(operation)} ${callText(operation.invoke, 60)} → ${resultText(operation, 60)}`;
     return `  - ${code(text)}`;
   });
-  const conclusion = proof.steps.at(-1) ?? "";
-  const context = proof.faultContext === null ? [] : [`  - ${code(proof.faultContext)}`];
-  const happened = happeningText(happeningOf(proof));
-  return [`- ${code(happened)}: ${code(conclusion)}`, ...operations, ...context];
+  const conclusion = finding.steps.at(-1) ?? "";
+  const context = finding.faultContext === null ? [] : [`  - ${code(finding.faultContext)}`];
+  const anomalyName = happeningText(happeningOf(finding));
+  return [`- ${code(anomalyName)}: ${code(conclusion)}`, ...operations, ...context];
 }
 
-function effortLine({ verdict }: RunData): string {
+function coverageLine({ verdict }: RunData): string {
   const { invoked, ok } = verdict.ops.total;
-  const unclear = indeterminateCount(verdict.ops.total);
+  const indeterminate = indeterminateCount(verdict.ops.total);
   const all = Object.entries(verdict.nemesis);
   const shown = all
     .slice(0, MAX_FAULTS)
     .map(([fault, { planned, verified }]) => `${code(fault)} ${verified} of ${planned} verified`);
   const more = all.length > shown.length ? [`${all.length - shown.length} more`] : [];
   const faults = all.length === 0 ? "no faults" : [...shown, ...more].join(", ");
-  return `- ${countText(invoked)} operations, ${shareText(ok, invoked)} ok, ${shareText(unclear, invoked)} indeterminate; ${faults}`;
+  return `- ${countText(invoked)} operations, ${shareText(ok, invoked)} ok, ${shareText(indeterminate, invoked)} indeterminate; ${faults}`;
 }

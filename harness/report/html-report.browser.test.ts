@@ -14,9 +14,13 @@ describe("a report in a browser", () => {
   });
   afterAll(() => opener.close());
 
-  it("shows verdict, proof and command of a failed run on the first screen", async () => {
+  it("shows a failed run's verdict, counterexample and command on the first screen", async () => {
     const { page, complaints } = await opener.openHtml(renderHtmlReport(failingRun()));
-    for (const text of ["INVALID", "Key k9 is not linearizable", "Nothing wrote 70 after 71"]) {
+    for (const text of [
+      "INVALID",
+      "Key k9 is not linearizable",
+      "No operation wrote 70 after 71",
+    ]) {
       const box = await page.getByText(text).first().boundingBox();
       expect(box && box.y + box.height, text).toBeLessThan(800);
     }
@@ -25,17 +29,17 @@ describe("a report in a browser", () => {
     expect(complaints).toEqual([]);
   });
 
-  it("says the same without scripts", async () => {
+  it("shows the same without JavaScript", async () => {
     const screen = { javaScriptEnabled: false };
     const { page } = await opener.openHtml(renderHtmlReport(failingRun()), screen);
     const words = await page.innerText("body");
     expect(words).toContain("INVALID");
-    expect(words).toContain("no order of these operations allows it");
+    expect(words).toContain("these operations have no valid order");
     expect(words).toContain("npx faultline run raft-kv --bug stale-read --seed 42");
-    expect(words).toContain("need a browser that runs scripts");
+    expect(words).toContain("require JavaScript");
   });
 
-  it("walks through the proof, and the timeline follows", async () => {
+  it("steps through the counterexample, and the timeline follows", async () => {
     const { page, complaints } = await opener.openHtml(renderHtmlReport(failingRun()));
     const selection = page.locator(".selection");
     await page.getByRole("button", { name: "next ›" }).click();
@@ -48,7 +52,7 @@ describe("a report in a browser", () => {
     expect(complaints).toEqual([]);
   });
 
-  it("filters and lists operations, and keeps it in the address", async () => {
+  it("filters and lists operations, and stores the filter in the URL", async () => {
     const { page, complaints } = await opener.openHtml(renderHtmlReport(failingRun()));
     await page.getByLabel("Filter operations").fill("key:k9");
     await expect
@@ -59,7 +63,7 @@ describe("a report in a browser", () => {
       .poll(() => page.locator(".search output").innerText())
       .toBe("0 of 2,004 operations");
     await page.getByRole("button", { name: "indeterminate" }).click();
-    await page.getByText("Operations as a list").click();
+    await page.getByText("Operation list").click();
     await expect.poll(() => page.locator(".operations tbody tr[aria-rowindex]").count()).toBe(4);
     await page.locator(".operations button", { hasText: "read k9 → 70" }).click();
     await expect.poll(() => page.locator(".selection").innerText()).toMatch(/^D read k9 → 70/);
@@ -67,7 +71,7 @@ describe("a report in a browser", () => {
     expect(complaints).toEqual([]);
   });
 
-  it("is driven by keys", async () => {
+  it("supports keyboard navigation", async () => {
     const { page, complaints } = await opener.openHtml(renderHtmlReport(passingRun()));
     const span = page.locator(".span-text");
     const whole = await span.innerText();
@@ -87,7 +91,7 @@ describe("a report in a browser", () => {
     expect(complaints).toEqual([]);
   });
 
-  it("draws other lanes, and answers the pointer", async () => {
+  it("switches lane modes and responds to the pointer", async () => {
     const { page } = await opener.openHtml(renderHtmlReport(failingRun()));
     const canvas = page.locator("canvas.timeline");
     const picture = () => canvas.evaluate((element) => (element as HTMLCanvasElement).toDataURL());
@@ -105,13 +109,13 @@ describe("a report in a browser", () => {
     ["failed", "dark", failingRun],
     ["passed", "light", passingRun],
     ["unknown", "dark", unknownRun],
-  ] as const)("has nothing serious in the way of anybody: %s, %s", async (_, colorScheme, run) => {
+  ] as const)("has no serious accessibility violations: %s, %s", async (_, colorScheme, run) => {
     const { page, complaints } = await opener.openHtml(renderHtmlReport(run()), { colorScheme });
     expect(await seriousIssues(page)).toEqual([]);
     expect(complaints).toEqual([]);
   });
 
-  it("lets everything that scrolls be reached by keys, once it is unfolded", async () => {
+  it("makes expanded scrollable regions keyboard-accessible", async () => {
     const { page } = await opener.openHtml(renderHtmlReport(failingRun()), { width: 800 });
     await page.locator(".explorable").waitFor();
     await page.evaluate(
@@ -124,7 +128,7 @@ describe("a report in a browser", () => {
     expect(await seriousIssues(page, "scrollable-region-focusable")).toEqual([]);
   });
 
-  it("shows the whole run in its charts, and in the timeline what broke it", async () => {
+  it("shows the entire run in the charts and zooms the timeline to the violation", async () => {
     const { page } = await opener.openHtml(renderHtmlReport(failingRun()));
     await expect.poll(() => page.locator(".span-text").innerText()).toMatch(/^3\.\d+ s$/);
     const chart = page.locator(".chart .u-over").first();
@@ -143,7 +147,7 @@ describe("a report in a browser", () => {
       expect(await rightmostOf(parts)).toBeLessThanOrEqual(390);
   });
 
-  it("keeps plan, logs and evidence folded on paper, and all else on it", async () => {
+  it("prints with the plan, logs and evidence collapsed, and everything else within the page", async () => {
     const { page } = await opener.openHtml(renderHtmlReport(failingRun()));
     await page.locator(".chart canvas").first().waitFor();
     await page.setViewportSize({ width: 794, height: 1123 });
@@ -154,7 +158,7 @@ describe("a report in a browser", () => {
     expect(await rightmostOf(parts)).toBeLessThanOrEqual(794);
   });
 
-  it("runs nothing that a system under test wrote, and shows it as text", async () => {
+  it("never executes output of the system under test", async () => {
     for (const text of [HOSTILE_TEXTS.join(" "), "x".repeat(100_000)]) {
       const { page, complaints } = await opener.openHtml(renderHtmlReport(hostileRun(text)));
       expect(complaints).toEqual([]);
@@ -165,7 +169,7 @@ describe("a report in a browser", () => {
   });
 });
 
-/** How far those that are seen reach from the left edge of the screen. */
+/** The largest right edge, in pixels, of the visible elements. */
 async function rightmostOf(parts: Locator): Promise<number> {
   const edges = await parts
     .filter({ visible: true })

@@ -13,7 +13,7 @@ const VOIDS = ["meta"];
 const KNOWN_ATTRIBUTES =
   /^(aria-hidden|aria-label|aria-labelledby|aria-live|charset|class|colspan|content|cx|cy|d|data-at|data-name|data-proof|height|href|http-equiv|id|lang|name|pattern[A-Z]\w+|r|role|rx|scope|tabindex|text-anchor|title|type|viewBox|width|x|x1|x2|y|y1|y2)$/;
 
-/** The words of a page, without tags, style and script. */
+/** The text of a page, without tags, styles and scripts. */
 function wordsOf(html: string): string {
   return html
     .replace(/<(style|script)[^>]*>[\s\S]*?<\/\1>/g, "")
@@ -32,23 +32,23 @@ describe("the report of a failed run", () => {
   const html = renderHtmlReport(failingRun());
   const words = wordsOf(html);
 
-  it("says the verdict and its reason first", () => {
+  it("starts with the verdict and its reason", () => {
     expect(words).toMatch(
       /^ ?INVALID · raft-kv \/ register · seed 42 ✗ INVALID Key k9 is not linearizable: 4 operations/,
     );
     expect(html).toContain('<header class="headline tone-invalid">');
   });
 
-  it("shows the operations that contradict, why, and how they lie to the faults", () => {
+  it("shows the conflicting operations, the explanation and the fault timing", () => {
     const proof = sectionOf(html, "proof");
-    expect(proof).toContain("nonlinearizable on key k9 found by linearizable");
-    expect(proof).toContain("Nothing wrote 70 after 71: no order of these operations allows it.");
-    expect(proof).toContain("began 1.91 s into partition ({n2} | {n1 n3 n4 n5})");
+    expect(proof).toContain("nonlinearizable on key k9 found by the linearizable checker");
+    expect(proof).toContain("No operation wrote 70 after 71");
+    expect(proof).toContain("started 1.91 s into partition ({n2} | {n1 n3 n4 n5})");
     expect(proof).toMatch(/B 2116 p11 n3 write k9 71 ok 10\.402 s 10\.481 s 79 ms/);
     expect(proof).toMatch(/D 2281 p13 n2 read k9 70 11\.212 s 11\.215 s 3 ms/);
   });
 
-  it("shows by cut what each side served", () => {
+  it("shows availability on each side of each partition", () => {
     const run = failingRun();
     const sides = [
       { nodes: ["n2"], asked: 213, ok: 0, okByF: {} },
@@ -64,13 +64,13 @@ describe("the report of a failed run", () => {
     const checkers = { "partition-sides": { valid: true, details } } as const;
     const page = renderHtmlReport({ ...run, verdict: { ...run.verdict, checkers } });
     const section = sectionOf(page, "checkers");
-    expect(section).toContain("minority served 0 of 213 (0%)");
-    expect(section).toContain("Without a cut, median read 4 ms");
+    expect(section).toContain("minority 0 of 213 (0%) ok");
+    expect(section).toContain("without partitions: median read 4 ms");
     expect(section).toMatch(/1\.200 s – 4\.100 s \{n2\} \| \{n1 n3\} n2 213 0 0%/);
     expect(section).toContain("n1 n3 530 512 96.6% read 500, write 12");
   });
 
-  it("keeps the order that a reader needs", () => {
+  it("puts the sections in reading order", () => {
     const ids = tagsOf(html).filter(({ name, closing }) => name === "section" && !closing);
     expect(ids.map(({ attributes }) => attributes.get("id"))).toEqual([
       "proof",
@@ -85,19 +85,19 @@ describe("the report of a failed run", () => {
     ]);
   });
 
-  it("gives the commands to repeat and to check again", () => {
+  it("gives the commands to rerun, replay and recheck", () => {
     const reproduce = sectionOf(html, "reproduce");
     expect(reproduce).toContain("npx faultline run raft-kv --bug stale-read --seed 42");
     expect(reproduce).toContain("npx faultline replay .");
     expect(reproduce).toContain("npx faultline check .");
   });
 
-  it("tells what happened unasked, and what the nodes wrote last", () => {
+  it("shows incidents and the tails of node logs", () => {
     expect(sectionOf(html, "incidents")).toContain("n3 bad-output line 12: not JSON: 'hello'");
-    expect(sectionOf(html, "logs")).toMatch(/n1 stderr 30 lines Only the last 30 lines\./);
+    expect(sectionOf(html, "logs")).toMatch(/n1 stderr 30 lines Showing the last 30 lines\./);
   });
 
-  it("leads to each of its parts", () => {
+  it("links to each section", () => {
     const tags = tagsOf(html);
     const ids = new Set(tags.map(({ attributes }) => attributes.get("id")));
     const links = tags.flatMap(({ attributes }) => attributes.get("href") ?? []);
@@ -107,7 +107,7 @@ describe("the report of a failed run", () => {
 });
 
 describe("the report of other runs", () => {
-  it("shows how hard a passing run was tested", () => {
+  it("shows the coverage of a passing run", () => {
     const html = renderHtmlReport(passingRun());
     const effort = sectionOf(html, "effort");
     expect(html).toContain('<header class="headline tone-valid">');
@@ -117,32 +117,34 @@ describe("the report of other runs", () => {
     expect(sectionOf(html, "checkers")).toContain("partition verified 3 · ok during 301");
   });
 
-  it("gives unknown its own colour, and every reason", () => {
+  it("gives unknown its own color and shows every reason", () => {
     const html = renderHtmlReport(unknownRun());
     expect(html).toContain('<header class="headline tone-unknown">');
     const classes = tagsOf(html).map(({ attributes }) => attributes.get("class") ?? "");
     expect(classes.filter((name) => name.includes("tone-invalid"))).toEqual([]);
     const words = wordsOf(html);
-    expect(words).toContain("? UNKNOWN linearizable : Spent its 60 s on key k2");
-    expect(words).toContain("kill: never seen to be in place, so untested (2 failed, 0 skipped).");
+    expect(words).toContain("? UNKNOWN linearizable : Timed out after 60 s on key k2");
+    expect(words).toContain(
+      "kill: not tested, because no injection was verified (2 failed, 0 skipped).",
+    );
     expect(sectionOf(html, "incidents")).toContain("stopping n2 took longer than 5 s");
   });
 
-  it("has something to say of a run without anything in it", () => {
+  it("shows empty states for an empty run", () => {
     const words = wordsOf(renderHtmlReport(interruptedRun()));
     expect(words).toContain("UNKNOWN INTERRUPTED Interrupted before any operation was recorded.");
     expect(words).toContain("No client operation was recorded.");
     expect(words).toContain("No checker ran.");
-    expect(words).toContain("No node left a log.");
+    expect(words).toContain("No node logs were recorded.");
   });
 
-  it("does without a plan, without operations behind a violation and with an odd history", () => {
+  it("handles a missing plan, a violation without operations, and unknown history lines", () => {
     const bare = runData(new History([]), {
       valid: false,
       checkers: { sets: { valid: false }, queue: { valid: false, findings: [] } },
     });
     expect(wordsOf(renderHtmlReport({ ...bare, plan: null, nodeLogs: [] }))).toContain(
-      "No checker named the operations.",
+      "No checker identified the operations",
     );
     const unfinished = new History([
       { index: 0, time: 0, process: 0, type: "invoke", f: "read", value: null },
@@ -152,12 +154,10 @@ describe("the report of other runs", () => {
       valid: false,
       checkers: { sets: { valid: false, findings: [finding] } },
     });
-    expect(wordsOf(renderHtmlReport(odd))).toContain(
-      "The finding also names 1 line that this history does not have: 8.",
-    );
+    expect(wordsOf(renderHtmlReport(odd))).toContain("1 line missing from this history: 8.");
   });
 
-  it("folds away all but the first three findings", () => {
+  it("collapses all but the first three findings", () => {
     const { history, verdict } = failingRun();
     const finding = verdict.checkers.linearizable?.findings?.[0];
     const findings = Array.from({ length: 40 }, () => finding).filter((one) => one !== undefined);
@@ -167,7 +167,7 @@ describe("the report of other runs", () => {
     });
     const proof = sectionOf(renderHtmlReport(data), "proof");
     expect(proof).toContain("27 more findings");
-    expect(proof).toContain("10 further findings in verdict.json only.");
+    expect(proof).toContain("See verdict.json for 10 further findings.");
   });
 });
 
@@ -179,28 +179,25 @@ describe("the file", () => {
     ...HOSTILE_TEXTS.map((text) => [JSON.stringify(text), hostileRun(text)] as const),
   ];
 
-  it.each(runs)(
-    "is well-formed, without a way out to the network or into a script: %s",
-    (_, data) => {
-      const html = renderHtmlReport(data);
-      expect(showHidden(withoutScripts(html))).toBe(withoutScripts(html));
-      const tags = tagsOf(withoutScripts(html));
-      assertNested(tags, VOIDS);
-      const scripts = tags.filter(({ name, closing }) => name === "script" && !closing);
-      expect(scripts.filter(({ attributes }) => !attributes.has("type"))).toHaveLength(1);
-      expect(tags.filter(({ name, closing }) => name === "style" && !closing)).toHaveLength(1);
-      for (const { attributes } of tags) {
-        for (const [name, value] of attributes) {
-          expect(name).toMatch(KNOWN_ATTRIBUTES);
-          if (name === "href") expect(value).toMatch(/^#[a-z]+$/);
-          if (name === "id") expect(value).toMatch(/^[a-z-]+$/);
-        }
+  it.each(runs)("is well-formed, with no network access or script injection: %s", (_, data) => {
+    const html = renderHtmlReport(data);
+    expect(showHidden(withoutScripts(html))).toBe(withoutScripts(html));
+    const tags = tagsOf(withoutScripts(html));
+    assertNested(tags, VOIDS);
+    const scripts = tags.filter(({ name, closing }) => name === "script" && !closing);
+    expect(scripts.filter(({ attributes }) => !attributes.has("type"))).toHaveLength(1);
+    expect(tags.filter(({ name, closing }) => name === "style" && !closing)).toHaveLength(1);
+    for (const { attributes } of tags) {
+      for (const [name, value] of attributes) {
+        expect(name).toMatch(KNOWN_ATTRIBUTES);
+        if (name === "href") expect(value).toMatch(/^#[a-z]+$/);
+        if (name === "id") expect(value).toMatch(/^[a-z-]+$/);
       }
-      expect(new Set(tags.map(({ name }) => name))).not.toContain("img");
-    },
-  );
+    }
+    expect(new Set(tags.map(({ name }) => name))).not.toContain("img");
+  });
 
-  it("names its own style and script by hash, and allows nothing else", () => {
+  it("allows only its own style sheet and script, by hash", () => {
     const html = renderHtmlReport(hostileRun("</script><script>alert(1)</script>"));
     const policy = /Content-Security-Policy" content="([^"]*)"/.exec(html)?.[1];
     const hash = (element: string): string => {
@@ -219,7 +216,7 @@ describe("the file", () => {
     expect(renderHtmlReport(hostileRun("\u202eabc"))).toContain("⟨U+202E⟩abc");
   });
 
-  it("stays small when every value is huge, and says what was cut", () => {
+  it("stays small when every value is huge, and marks truncation", () => {
     const html = renderHtmlReport(hostileRun("x".repeat(100_000)));
     expect(html.length).toBeLessThan(400_000);
     expect(html).toContain("… (100000 characters)");
@@ -231,7 +228,7 @@ describe("the file", () => {
     expect(renderHtmlReport(data).length).toBeLessThan(1_000_000);
   });
 
-  it("is the same for the same data", () => {
+  it("is deterministic", () => {
     expect(renderHtmlReport(failingRun())).toBe(renderHtmlReport(failingRun()));
   });
 });

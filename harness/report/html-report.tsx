@@ -21,43 +21,43 @@ import type { RunData } from "./run-data.ts";
 import { oneLine, showHidden } from "./text/visible.ts";
 
 /**
- * report.html: one file that needs no network, and no script for its verdict, its proof and its commands. Whatever a
- * system under test wrote appears as text: escaped, with hidden characters made visible, cut where it is long.
+ * Renders report.html, a self-contained file. The verdict, counterexample and commands work without JavaScript. Output
+ * of the system under test is escaped and truncated, and its hidden characters are made visible.
  */
 export function renderHtmlReport(data: RunData, options: PageOptions = {}): string {
   const { verdict, history } = data;
   const { word } = headlineOf(verdict.valid, data.unjudged);
   const title = `${word} · ${verdict.system} / ${verdict.workload} · seed ${verdict.seed}`;
   const windows = faultWindows(history);
-  const proofs = proofsOf(data);
-  const body = renderToString(<Report data={data} proofs={proofs} windows={windows} />);
-  const blocks = history.operations.length === 0 ? "" : pageBlocks(data, proofs, windows);
+  const findings = proofsOf(data);
+  const body = renderToString(<Report data={data} findings={findings} windows={windows} />);
+  const blocks = history.operations.length === 0 ? "" : pageBlocks(data, findings, windows);
   const titleElement = renderToString(<title>{oneLine(title, 200)}</title>);
   return htmlDocument(showHidden(titleElement), showHidden(body), blocks, options);
 }
 
 interface ReportProps {
   readonly data: RunData;
-  readonly proofs: readonly Proof[];
+  readonly findings: readonly Proof[];
   readonly windows: readonly FaultWindow[];
 }
 
-function Report({ data, proofs, windows }: ReportProps) {
+function Report({ data, findings, windows }: ReportProps) {
   const exposures = faultExposures(data, windows);
   const isInvalid = data.verdict.valid === false;
-  const isEffortLast = isInvalid || data.unjudged !== undefined;
-  const effort = <EffortSection data={data} exposures={exposures} />;
+  const isCoverageLast = isInvalid || data.unjudged !== undefined;
+  const coverage = <EffortSection data={data} exposures={exposures} />;
   return (
     <main>
-      <HeadlineSection data={data} proofs={proofs} />
-      <Contents data={data} hasProof={proofs.length > 0 || isInvalid} />
-      {isEffortLast ? null : effort}
-      <ProofSection proofs={proofs} windows={windows} invalid={isInvalid} />
+      <HeadlineSection data={data} findings={findings} />
+      <Contents data={data} hasFinding={findings.length > 0 || isInvalid} />
+      {isCoverageLast ? null : coverage}
+      <ProofSection findings={findings} windows={windows} invalid={isInvalid} />
       <ExplorerSection data={data} />
       {data.trace && isInvalid ? <CausesSection data={data} trace={data.trace} /> : null}
       {data.messages ? <MessagesSection data={data} messages={data.messages} /> : null}
       <ReproduceSection data={data} />
-      {isEffortLast ? effort : null}
+      {isCoverageLast ? coverage : null}
       <CheckersSection data={data} />
       <FaultLogSection data={data} />
       <IncidentsSection data={data} />
@@ -68,19 +68,19 @@ function Report({ data, proofs, windows }: ReportProps) {
   );
 }
 
-/** In the order of the page: what people look for first depends on the verdict. */
-function Contents({ data, hasProof }: { readonly data: RunData; readonly hasProof: boolean }) {
-  const effort = ["effort", "How hard was it tested?"] as const;
+/** The table of contents, in page order. The verdict determines which section comes first. */
+function Contents({ data, hasFinding }: { readonly data: RunData; readonly hasFinding: boolean }) {
+  const coverage = ["effort", "Test coverage"] as const;
   const isInvalid = data.verdict.valid === false;
-  const isEffortLast = isInvalid || data.unjudged !== undefined;
+  const isCoverageLast = isInvalid || data.unjudged !== undefined;
   const sections: readonly (readonly [string, string])[] = [
-    ...(isEffortLast ? [] : [effort]),
-    ...(hasProof ? [["proof", isInvalid ? "Proof" : "Findings"] as const] : []),
+    ...(isCoverageLast ? [] : [coverage]),
+    ...(hasFinding ? [["proof", isInvalid ? "Counterexample" : "Findings"] as const] : []),
     ["timeline", "Timeline"],
-    ...(data.trace && isInvalid ? [["causes", "How it came about"] as const] : []),
+    ...(data.trace && isInvalid ? [["causes", "Causal trace"] as const] : []),
     ...(data.messages ? [["messages", "Messages"] as const] : []),
     ["reproduce", "Reproduce"],
-    ...(isEffortLast ? [effort] : []),
+    ...(isCoverageLast ? [coverage] : []),
     ["checkers", "Checkers"],
     ["faults", "Fault log"],
     ["incidents", "Incidents"],
@@ -100,7 +100,7 @@ function Contents({ data, hasProof }: { readonly data: RunData; readonly hasProo
   );
 }
 
-/** The pattern of failed operations, shared by all drawings: they differ in more than colour. */
+/** The hatch pattern for failed operations in all diagrams, so that they differ by more than color. */
 function Hatch() {
   return (
     <svg width="0" height="0" aria-hidden="true" class="defs">

@@ -10,7 +10,7 @@ function elements(xml: string, name: string) {
 }
 
 describe("renderJunit", () => {
-  it("makes a test case of each checker and a failure of each violation", () => {
+  it("emits a test case per checker and a failure per violation", () => {
     const xml = renderJunit(failingRun());
     expect(xml).toMatch(/^<\?xml version="1\.0" encoding="UTF-8"\?>\n<testsuites /);
     const [suite] = elements(xml, "testsuite");
@@ -28,14 +28,14 @@ describe("renderJunit", () => {
     expect(failure?.attributes.get("message")).toBe(
       "Key k9 is not linearizable: 4 operations cannot be ordered.",
     );
-    expect(xml).toContain("no order of these operations allows it");
+    expect(xml).toContain("these operations have no valid order");
     expect(xml).toContain('<property name="seed" value="42"/>');
     expect(xml).toContain(
       '<property name="reproduce" value="npx faultline run raft-kv --bug stale-read --seed 42"/>',
     );
   });
 
-  it("makes an error, not a skip, of unknown", () => {
+  it("reports unknown as an error, not a skip", () => {
     const xml = renderJunit(unknownRun());
     expect(elements(xml, "error").map(({ attributes }) => attributes.get("type"))).toEqual([
       "unknown",
@@ -50,16 +50,18 @@ describe("renderJunit", () => {
     expect([...elements(xml, "failure"), ...elements(xml, "error")]).toEqual([]);
   });
 
-  it("shows a verdict that no checker accounts for", () => {
+  it("adds a test case if no checker has the overall result", () => {
     expect(elements(renderJunit(interruptedRun()), "error")).toHaveLength(1);
     const { history } = passingRun();
-    const doubtful = runData(history, {
+    const inconclusive = runData(history, {
       valid: "unknown",
       reason: "interrupted",
       checkers: { stats: { valid: true } },
     });
     expect(
-      elements(renderJunit(doubtful), "testcase").map(({ attributes }) => attributes.get("name")),
+      elements(renderJunit(inconclusive), "testcase").map(({ attributes }) =>
+        attributes.get("name"),
+      ),
     ).toEqual(["stats", "verdict"]);
   });
 

@@ -14,8 +14,8 @@ const TEXT_CHARS = 20_000;
 const MAX_FINDINGS = 20;
 
 /**
- * The verdict as JUnit XML: a test case for each checker. A violation is a failure, named after its anomaly.
- * "Unknown" is an error and not a skip, because continuous integration shows skips as green.
+ * The verdict as JUnit XML, with one test case per checker. A violation is a failure named after its anomaly. An
+ * unknown result is an error rather than a skip, because CI systems show skipped tests as green.
  */
 export function renderJunit(data: RunData): string {
   const { verdict } = data;
@@ -30,20 +30,20 @@ export function renderJunit(data: RunData): string {
     ["skipped", "0"],
     ["time", (verdict.durationMs / 1000).toFixed(3)],
   ];
-  const proofs = proofsOf(data);
+  const findings = proofsOf(data);
   const suite = element(
     "testsuite",
     [...totals, ["timestamp", verdict.startedAt]],
     [
       properties(data),
-      ...results.map(([name, result]) => testCase(data, proofs, name, result)),
+      ...results.map(([name, result]) => testCase(data, findings, name, result)),
       ...problemOutput(data),
     ],
   );
   return `<?xml version="1.0" encoding="UTF-8"?>\n${element("testsuites", totals, [suite])}\n`;
 }
 
-/** The checkers, and the verdict itself where no checker accounts for it: it must not look better than it is. */
+/** One case per checker. If no checker has the overall result, adds a `verdict` case so that CI shows it. */
 function testCases({ verdict }: RunData): readonly (readonly [string, CheckerResult])[] {
   const checkers = Object.entries(verdict.checkers);
   const accounted = checkers.some(([, { valid }]) => valid === verdict.valid);
@@ -78,7 +78,7 @@ function properties(data: RunData): string {
 
 function testCase(
   { verdict }: RunData,
-  proofs: readonly Proof[],
+  findings: readonly Proof[],
   name: string,
   result: CheckerResult,
 ): string {
@@ -87,17 +87,17 @@ function testCase(
     ["name", name],
     ["time", "0"],
   ];
-  const happening = happeningIn(proofs.filter(({ checker }) => checker === name));
-  return element("testcase", attributes, outcome(result, happening));
+  const anomaly = happeningIn(findings.filter(({ checker }) => checker === name));
+  return element("testcase", attributes, outcome(result, anomaly));
 }
 
 function outcome(
   { valid, reason, findings = [] }: CheckerResult,
-  happening: Happening | null,
+  anomaly: Happening | null,
 ): readonly string[] {
   const first = findings[0];
-  const said = reason ?? first?.message ?? "No reason given.";
-  const message = happening === null ? said : `${happeningText(happening)}: ${said}`;
+  const reasonText = reason ?? first?.message ?? "No reason given.";
+  const message = anomaly === null ? reasonText : `${happeningText(anomaly)}: ${reasonText}`;
   switch (valid) {
     case true:
       return [];
@@ -128,7 +128,7 @@ function outcomeElement(name: string, type: string, message: string, text: strin
 function problemOutput(data: RunData): readonly string[] {
   const { incidents, problems } = data.verdict;
   const lines = [
-    ...setAsideTexts(data).map((text) => `not judged: ${text}`),
+    ...setAsideTexts(data).map((text) => `not checked: ${text}`),
     ...problems.map((problem) => `harness: ${problem}`),
     ...incidents.map(({ node, kind, message }) => `${node}: ${kind}: ${message}`),
   ];

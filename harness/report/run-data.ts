@@ -3,47 +3,47 @@ import type { Plan } from "../core/plan.ts";
 import type { Trace } from "../core/trace.ts";
 import type { VerdictDocument } from "../core/verdict-document.ts";
 
-/** All that a report is made from: the files of a run folder, already read and checked. */
+/** The input of a report: the parsed and validated files of a run folder. */
 export interface RunData {
-  /** Null when only a history is known. */
+  /** Null if only a history is available. */
   readonly plan: Plan | null;
   readonly verdict: VerdictDocument;
   readonly history: History;
   readonly nodeLogs: readonly NodeLog[];
-  /** What happened inside the cluster; null unless the simulator was asked to write it down. */
+  /** Events inside the cluster. Null unless the simulator recorded a trace. */
   readonly trace: Trace | null;
-  /** The messages of real nodes, as they passed; null or left out: nobody saw them. */
+  /** Messages captured between real nodes. Null or undefined if none were captured. */
   readonly messages?: Trace | null;
-  /** What has become of a run of which nothing was judged; left out: it was. */
+  /** The state of a run that has not been checked. Undefined for a checked run. */
   readonly unjudged?: Unjudged;
-  /** How earlier runs with planted bugs went, under the same faults on the same driver; left out: nobody looked. */
+  /** Detection rates of planted bugs in earlier runs with the same faults and driver, if available. */
   readonly plantedBugs?: readonly PlantedBug[];
-  /** How the user names the run folder on the command line; left out, commands are given for inside it. */
+  /** The run folder as the user would type it. Default: commands assume that they run inside the folder. */
   readonly runFolder?: string;
 }
 
-/** `running`: what it has recorded so far. `stopped`: it ended, and nobody judged it. */
+/** `running`: the run is in progress. `stopped`: the run ended without being checked. */
 export type Unjudged = "running" | "stopped";
 
-/** The end of what a node wrote. */
+/** The tail of a node's log. */
 export interface NodeLog {
   readonly node: string;
   /** The stream or file: `stderr`. */
   readonly name: string;
   readonly tail: string;
-  /** How much stood before `tail`. */
+  /** The number of bytes omitted before `tail`. */
   readonly truncatedBytes: number;
 }
 
-/** Whether runs like this one catch a bug: what its own verdict is worth. */
+/** How often similar runs detect a planted bug. This indicates how much a valid verdict means. */
 export interface PlantedBug {
   readonly name: string;
   readonly runs: number;
   readonly caught: number;
-  /** From the beginning of a run until clients had seen it, where that was measured. */
+  /** Median time from the start of a run until clients observed the bug. Null if not measured. */
   readonly medianMs: number | null;
-  /** What those runs had that this one has not, as on the command line: `-w bank --set protocol=three-phase`; empty: nothing. */
+  /** Extra flags that those runs used, such as `-w bank --set protocol=three-phase`. Empty if none. */
   readonly setup: string;
-  /** Whether it was measured in virtual time, though this run was not in it; left out: no. */
+  /** True if the rate was measured in the simulator but this run was not simulated. Default: false. */
   readonly isSimulated?: boolean;
 }

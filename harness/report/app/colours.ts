@@ -1,4 +1,4 @@
-/** What the canvases draw with: the page's own colours, in the scheme that is on now. */
+/** The page's CSS colors in the current color scheme, for drawing on canvases. */
 export interface Colours {
   readonly text: string;
   readonly muted: string;
@@ -13,27 +13,27 @@ export interface Colours {
   fault(name: string): string;
 }
 
-const OWN_FAULT_COLOURS = ["partition", "kill", "pause"];
+const COLORED_FAULTS = ["partition", "kill", "pause"];
 
 export function currentColours(): Colours {
   const style = getComputedStyle(document.documentElement);
-  const colour = (name: string): string => style.getPropertyValue(`--${name}`).trim();
+  const color = (name: string): string => style.getPropertyValue(`--${name}`).trim();
   return {
-    text: colour("text"),
-    muted: colour("muted"),
-    line: colour("line"),
-    card: colour("card"),
-    sunken: colour("sunken"),
-    ok: colour("ok"),
-    fail: colour("fail"),
-    info: colour("info"),
-    invalid: colour("invalid"),
-    link: colour("link"),
-    fault: (name) => colour(OWN_FAULT_COLOURS.includes(name) ? name : "other"),
+    text: color("text"),
+    muted: color("muted"),
+    line: color("line"),
+    card: color("card"),
+    sunken: color("sunken"),
+    ok: color("ok"),
+    fail: color("fail"),
+    info: color("info"),
+    invalid: color("invalid"),
+    link: color("link"),
+    fault: (name) => color(COLORED_FAULTS.includes(name) ? name : "other"),
   };
 }
 
-/** Calls `listener` when the reader's system changes between light and dark. The answer stops that. */
+/** Calls `listener` when the system switches between light and dark mode. Returns an unsubscribe function. */
 export function onSchemeChange(listener: () => void): () => void {
   const dark = matchMedia("(prefers-color-scheme: dark)");
   dark.addEventListener("change", listener);

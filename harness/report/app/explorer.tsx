@@ -7,15 +7,15 @@ import type { Store } from "./store.ts";
 import { Timeline } from "./timeline/timeline.tsx";
 import { Toolbar } from "./toolbar.tsx";
 
-/** The part of the report that moves: timeline, operations, nodes and charts around one view, one cursor, one choice. */
+/** The interactive part of the report. Its panels share one view, cursor and selection. */
 export function Explorer({ store }: { readonly store: Store }) {
   const search = useRef<HTMLInputElement>(null);
-  const { cuts } = store.facts;
+  const { omissions } = store.facts;
   return (
     <div class="explorer">
       <Toolbar store={store} searchRef={search} />
       <Timeline store={store} onSearch={() => search.current?.focus()} />
-      {cuts.length > 0 ? <p class="note">{cuts.join(" ")}</p> : null}
+      {omissions.length > 0 ? <p class="note">{omissions.join(" ")}</p> : null}
       <OperationPanel store={store} />
       <MomentPanel store={store} />
       <OperationList store={store} />

@@ -4,7 +4,6 @@ import { decodeTable } from "../page/decode-table.ts";
 import type { PageFacts } from "../page/page-facts.ts";
 import "./style.css";
 import { showProof } from "./actions.ts";
-import { readBlock, readJsonBlock } from "./blocks.ts";
 import { Explorer } from "./explorer.tsx";
 import { readHash, writeHash } from "./hash.ts";
 import { followServer } from "./live.ts";
@@ -17,7 +16,7 @@ import { Store } from "./store.ts";
 enlivenPage();
 void start();
 
-/** A page has a run to explore, or a list of runs, or nothing that moves. */
+/** Starts the run explorer or the run index, if the page has one. */
 async function start(): Promise<void> {
   const explorer = document.getElementById("explorer");
   const runs = document.getElementById("runs-app");
@@ -33,7 +32,7 @@ async function showRuns(host: HTMLElement, page: Document): Promise<void> {
   render(<RunsApp runs={runs} />, host);
 }
 
-/** The page of a run that had recorded nothing yet has no place for an explorer. */
+/** A run with no operations yet has no explorer container, so reload the page once it has one. */
 async function waitForOperations(page: Document): Promise<void> {
   if (page.getElementById("explorer")) location.reload();
   else refreshStatic(page);
@@ -43,10 +42,10 @@ async function startExplorer(host: HTMLElement): Promise<void> {
   const store = await storeOf(document);
   showProof(store, 0);
   store.set(readHash(store.facts));
-  const { proofs } = store.facts;
-  const row = proofs[0]?.stuck ?? proofs[0]?.rows.at(-1);
+  const { findings } = store.facts;
+  const row = findings[0]?.stuck ?? findings[0]?.rows.at(-1);
   if (row !== undefined) store.set({ cursorUs: store.table.startUs[row] ?? 0 });
-  else store.set({ cursorUs: proofs[0]?.atUs ?? null });
+  else store.set({ cursorUs: findings[0]?.atUs ?? null });
   document.documentElement.classList.add("explorable");
   render(<Explorer store={store} />, host);
   performance.mark("interactive");
@@ -55,7 +54,7 @@ async function startExplorer(host: HTMLElement): Promise<void> {
   let shown = store;
   followServer(async (page) => {
     const next = await storeOf(page);
-    next.set(lookAfter(shown, next));
+    next.set(carriedOverState(shown, next));
     shown = next;
     writeHash(next);
     render(<Explorer store={next} />, host);
@@ -74,12 +73,24 @@ async function storeOf(page: Document): Promise<Store> {
     query: "",
     selected: null,
     cursorUs: null,
-    proof: 0,
+    finding: 0,
   });
 }
 
-/** The same look at a longer run; who looked at all of it goes on to do so. */
-function lookAfter({ look, facts }: Store, next: Store): Store["look"] {
-  const isAll = look.view.fromUs === 0 && look.view.toUs === facts.endUs;
-  return { ...look, view: isAll ? next.whole : look.view, chartSpan: next.whole };
+/** Carries the view state over to a run that has grown. A view of the entire run grows with it. */
+function carriedOverState({ state, facts }: Store, next: Store): Store["state"] {
+  const isAll = state.view.fromUs === 0 && state.view.toUs === facts.endUs;
+  return { ...state, view: isAll ? next.whole : state.view, chartSpan: next.whole };
+}
+
+/** Decodes one of the page's data blocks, which are deflated and base64-encoded. */
+async function readBlock(id: string, page: Document): Promise<Uint8Array> {
+  const base64 = page.getElementById(id)?.textContent ?? "";
+  const packed = Uint8Array.from(atob(base64.trim()), (character) => character.charCodeAt(0));
+  const stream = new Blob([packed]).stream().pipeThrough(new DecompressionStream("deflate"));
+  return new Uint8Array(await new Response(stream).arrayBuffer());
+}
+
+async function readJsonBlock<T>(id: string, page: Document): Promise<T> {
+  return JSON.parse(new TextDecoder().decode(await readBlock(id, page))) as T;
 }

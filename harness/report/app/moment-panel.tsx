@@ -4,16 +4,16 @@ import { type Store, useLook } from "./store.ts";
 const LINES_BEFORE = 4;
 const LINES_AFTER = 3;
 
-/** What every node was and wrote around the cursor; before there is one, at the end of the run. */
+/** Each node's state and log lines around the cursor, or at the end of the run if there is no cursor. */
 export function MomentPanel({ store }: { readonly store: Store }) {
-  const cursorUs = useLook(store, (look) => look.cursorUs);
+  const cursorUs = useLook(store, (state) => state.cursorUs);
   const { facts } = store;
   if (facts.logs.length === 0 && facts.moments.length === 0) return null;
   const atUs = cursorUs ?? facts.endUs;
   return (
     <div class="moment">
       <h3>
-        The nodes at {cursorUs === null ? "the end, " : ""}
+        Node state at {cursorUs === null ? "the end of the run, " : ""}
         {(atUs / 1e6).toFixed(3)} s
       </h3>
       <div class="moment-nodes">
@@ -80,12 +80,12 @@ function classOf(moment: NodeMoment | undefined): string {
 }
 
 function roleText(moment: NodeMoment | undefined): string {
-  // All nodes are up when a run begins, and what they write may tell nothing of roles.
+  // All nodes are up at the start of a run, and their logs may never mention a role.
   if (!moment) return "running";
   return moment.term === null ? moment.role : `${moment.role}, term ${moment.term}`;
 }
 
-/** Moments are in the order of time. */
+/** `moments` must be sorted by time. */
 function latest(
   moments: readonly NodeMoment[],
   node: string,

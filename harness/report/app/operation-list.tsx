@@ -10,10 +10,10 @@ import { shortText } from "./timeline/operation-text.ts";
 const ROW_HEIGHT = 26;
 const VISIBLE_ROWS = 10;
 
-/** The timeline for those who read: the operations that the filter lets through, as a table that holds only what is seen. */
+/** A text alternative to the timeline: a virtualized table of the operations that match the filter. */
 export function OperationList({ store }: { readonly store: Store }) {
-  const query = useLook(store, (look) => look.query);
-  const selected = useLook(store, (look) => look.selected);
+  const query = useLook(store, (state) => state.query);
+  const selected = useLook(store, (state) => state.selected);
   const rows = useMemo(() => shownRows(store, query), [store, query]);
   const [top, setTop] = useState(0);
   const box = useRef<HTMLElement>(null);
@@ -29,11 +29,11 @@ export function OperationList({ store }: { readonly store: Store }) {
   const shown = rows.slice(first, first + VISIBLE_ROWS + 10);
   return (
     <details class="operations">
-      <summary>Operations as a list</summary>
+      <summary>Operation list</summary>
       <section
         ref={box}
         class="operations-box"
-        // biome-ignore lint/a11y/noNoninteractiveTabindex: what scrolls must be reachable by keys
+        // biome-ignore lint/a11y/noNoninteractiveTabindex: scrollable regions must be keyboard-accessible
         tabIndex={0}
         aria-label="Operations"
         style={{ height: `${(VISIBLE_ROWS + 1) * ROW_HEIGHT}px` }}
@@ -49,10 +49,10 @@ export function OperationList({ store }: { readonly store: Store }) {
                 Line
               </th>
               <th scope="col" class="figure">
-                Began
+                Invoked
               </th>
               <th scope="col" class="figure">
-                Took
+                Latency
               </th>
               <th scope="col">Process</th>
               <th scope="col">Node</th>
@@ -119,7 +119,7 @@ function shownRows({ table }: Store, query: string): Uint32Array {
   return mask === null ? all : all.filter((row) => mask[row] === 1);
 }
 
-/** Where a row is among ascending ones; -1: it is not. */
+/** The index of `row` in the sorted `rows`, or -1 if it is missing. */
 function indexIn(rows: Uint32Array, row: number): number {
   let [from, to] = [0, rows.length];
   while (from < to) {

@@ -5,29 +5,29 @@ import { letterOf } from "../text/letters.ts";
 import { type Store, useLook } from "./store.ts";
 import { shortText, spanText } from "./timeline/operation-text.ts";
 
-/** The operation that was chosen, in words, and how the proof speaks of it. */
+/** Details of the selected operation and its role in the counterexample. */
 export function OperationPanel({ store }: { readonly store: Store }) {
-  const { selected, proof } = useLook(store, (look) => look);
+  const { selected, finding } = useLook(store, (state) => state);
   return (
     <div class="selection" aria-live="polite">
       {selected === null ? (
-        <p class="muted">Choose an operation in the timeline or in the list to read it.</p>
+        <p class="muted">Select an operation in the timeline or the list to see its details.</p>
       ) : (
-        <Chosen store={store} row={selected} proof={proof} />
+        <SelectedOperation store={store} row={selected} finding={finding} />
       )}
     </div>
   );
 }
 
-interface ChosenProps {
+interface SelectedOperationProps {
   readonly store: Store;
   readonly row: number;
-  readonly proof: number;
+  readonly finding: number;
 }
 
-function Chosen({ store: { table, facts }, row, proof }: ChosenProps) {
+function SelectedOperation({ store: { table, facts }, row, finding }: SelectedOperationProps) {
   const { names } = table;
-  const own = facts.proofs[proof];
+  const own = facts.findings[finding];
   const place = own?.rows.indexOf(row) ?? -1;
   const during = facts.windows.filter((window) =>
     overlaps(window, table.startUs[row] ?? 0, table.endUs[row] ?? 0),
@@ -46,9 +46,7 @@ function Chosen({ store: { table, facts }, row, proof }: ChosenProps) {
         {spanText(table, row)} · line {lineOf({ index: table.index[row] ?? 0 })}
       </p>
       {place >= 0 && own?.stuck === row ? (
-        <p class="stuck">
-          No order of the operations of this proof has room for it: {own.steps.at(-1)}
-        </p>
+        <p class="stuck">This operation has no valid position in the order: {own.steps.at(-1)}</p>
       ) : null}
       {during.length > 0 ? (
         <p class="muted">

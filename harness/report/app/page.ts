@@ -1,6 +1,6 @@
 import { enlivenScrollers } from "./scrollers.ts";
 
-/** What every page does: copies commands, shows the end of a story first, and unfolds the arguments of proofs for print. */
+/** Sets up copy buttons, scrolls causal diagrams to their key events, and expands explanations for printing. */
 export function enlivenPage(): void {
   document.documentElement.classList.add("scripted");
   enlivenScrollers();
@@ -12,7 +12,7 @@ export function enlivenPage(): void {
     drawing.scrollLeft = startOf(drawing);
   let folded: HTMLDetailsElement[] = [];
   addEventListener("beforeprint", () => {
-    // Plan, logs and evidence fill dozens of pages: who wants them on paper opens them first.
+    // The plan, logs and evidence fill dozens of pages, so they print only if the reader expanded them.
     folded = [...document.querySelectorAll<HTMLDetailsElement>(".proof details:not([open])")];
     for (const details of folded) details.open = true;
   });
@@ -36,12 +36,12 @@ async function copy(button: Element): Promise<void> {
   }, 1500);
 }
 
-/** Room beside a bar that is wider than what can be seen: its words stand at its beginning. */
+/** Space to leave before a bar that is wider than the viewport, because its label is at its left end. */
 const MARGIN_PX = 40;
 
 /**
- * Where most messages were lost beside something that stands out, and the last such place where none were; a story ends with what it
- * explains, and a picture of the first messages begins with them.
+ * The initial scroll position: the highlighted operation with the most lost messages nearby, or the last one in a tie.
+ * Without highlights, a causal trace opens at its end (the violation) and a message diagram at its start.
  */
 function startOf(drawing: Element): number {
   const marks = spansIn(drawing, ".causal-marked");

@@ -1,11 +1,11 @@
 import { reachLike, SCROLLERS } from "./scrollers.ts";
 
-/** What a reader may have opened or scrolled. */
+/** Elements that the reader can expand or scroll. */
 const PLACES = `details, ${SCROLLERS}`;
 
 /**
- * Puts the newer parts of a page in the place of those that are shown, but for the timeline, which the application draws.
- * What was unfolded stays so, and what was scrolled stays where it was.
+ * Replaces the page's static sections with newer versions, preserving expanded state and scroll positions. Skips the
+ * timeline, which the app renders.
  */
 export function refreshStatic(page: Document): void {
   document.title = page.title;

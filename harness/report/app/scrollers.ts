@@ -1,18 +1,18 @@
-/** What may have more in it than is seen. */
+/** Elements whose content can overflow. */
 export const SCROLLERS = "pre, .table-box, .drawing";
-const MARKS = ["tabindex", "role", "aria-label"];
+const FOCUS_ATTRIBUTES = ["tabindex", "role", "aria-label"];
 
 /**
- * What scrolls can be reached by keys, now and when something is unfolded or the window changes. What does not scroll stays out
- * of the way of those who go by keys.
+ * Makes overflowing elements keyboard-focusable, now and after each toggle or window resize. Elements that do not
+ * overflow stay out of the tab order.
  */
 export function enlivenScrollers(): void {
-  reachScrollers();
-  document.addEventListener("toggle", reachScrollers, true);
-  addEventListener("resize", reachScrollers);
+  makeScrollersFocusable();
+  document.addEventListener("toggle", makeScrollersFocusable, true);
+  addEventListener("resize", makeScrollersFocusable);
 }
 
-function reachScrollers(): void {
+function makeScrollersFocusable(): void {
   for (const box of document.querySelectorAll<HTMLElement>(SCROLLERS)) {
     const isWider = box.scrollWidth > box.clientWidth + 1;
     const isHigher = box.scrollHeight > box.clientHeight + 1;
@@ -23,15 +23,15 @@ function reachScrollers(): void {
   }
 }
 
-/** Makes `next`, which takes the place of `shown`, as reachable: who stands in it by key stays there. */
+/** Copies focus attributes from `shown` to its replacement `next`, so that keyboard users keep their place. */
 export function reachLike(shown: Element, next: Element): void {
-  for (const name of MARKS) {
+  for (const name of FOCUS_ATTRIBUTES) {
     const value = shown.getAttribute(name);
     if (value !== null) next.setAttribute(name, value);
   }
 }
 
-/** What stands above it. */
+/** An accessible name, taken from the nearest caption, summary or heading. */
 function nameOf(box: HTMLElement): string {
   const named =
     box.querySelector("caption") ??

@@ -16,14 +16,14 @@ function found(query: string): readonly number[] {
   return [...(matches(table, query) ?? [])].flatMap((bit, row) => (bit === 1 ? [row] : []));
 }
 
-describe("the filter of operations", () => {
-  it("takes words that stand anywhere, all of them", () => {
+describe("the operation filter", () => {
+  it("requires every free-text term to match", () => {
     expect(found("write")).toEqual([0, 3]);
     expect(found("WRITE seven")).toEqual([3]);
     expect(found("k1")).toEqual([0, 1, 2]);
   });
 
-  it("takes fields as they are, and outcomes", () => {
+  it("matches fields and outcomes exactly", () => {
     expect(found("key:k1")).toEqual([0, 1]);
     expect(found("f:read node:n2 process:3")).toEqual([1]);
     expect(found("is:fail")).toEqual([2]);
@@ -31,12 +31,12 @@ describe("the filter of operations", () => {
     expect(found("is:nonsense")).toEqual([]);
   });
 
-  it("takes words that must not be there", () => {
+  it("supports negated terms", () => {
     expect(found("-f:read")).toEqual([0, 3]);
     expect(found("key:k1 -read")).toEqual([0]);
   });
 
-  it("asks for nothing when nothing is written, or only half of something", () => {
+  it("returns null for an empty or incomplete query", () => {
     expect(matches(table, "  ")).toBeNull();
     expect(matches(table, "-")).toBeNull();
   });

@@ -1,8 +1,8 @@
 import { type OperationTable, OUTCOME_NAMES } from "../page/operation-table.ts";
 
 /**
- * Which operations a query means: words that must all be in the text of an operation, and `f:read`, `key:k1`, `node:n2`,
- * `process:3`, `is:ok`. `-` before a word means all others. Null: the query asks for nothing.
+ * Returns a mask of the operations that match all terms of a query, or null for an empty query. A term is free text or
+ * a field filter: `f:read`, `key:k1`, `node:n2`, `process:3`, `is:ok`. A leading `-` negates a term.
  */
 export function matches(table: OperationTable, query: string): Uint8Array | null {
   const words = query
@@ -48,12 +48,12 @@ function anywhere({ names, ...table }: OperationTable, word: string): (row: numb
   return (row) => tests.some((test) => test(row));
 }
 
-/** Looks at each name once, not at each row. */
+/** Tests each distinct name once instead of testing every row. */
 function among(
   column: Uint32Array,
   names: readonly string[],
-  isMeant: (name: string) => boolean,
+  isMatch: (name: string) => boolean,
 ): (row: number) => boolean {
-  const meant = Uint8Array.from(names, (name) => (isMeant(name.toLowerCase()) ? 1 : 0));
-  return (row) => meant[column[row] ?? 0] === 1;
+  const matching = Uint8Array.from(names, (name) => (isMatch(name.toLowerCase()) ? 1 : 0));
+  return (row) => matching[column[row] ?? 0] === 1;
 }

@@ -4,64 +4,64 @@ import type { PageFacts } from "../page/page-facts.ts";
 import type { LaneMode } from "./timeline/lanes.ts";
 import { isWithin, type Span } from "./timeline/view.ts";
 
-/** What the reader looks at; all parts of the page follow it. */
+/** The view state, shared by all components of the page. */
 export interface Look {
   readonly view: Span;
-  /** What the charts show: the whole run, or what was chosen in one of them. It always holds the view. */
+  /** The range that the charts show: the entire run or a zoomed range. It always contains `view`. */
   readonly chartSpan: Span;
   readonly laneMode: LaneMode;
   readonly query: string;
-  /** A row of the table. */
+  /** The selected row of the operation table. */
   readonly selected: number | null;
-  /** Where the shared cursor is. */
+  /** The time of the shared cursor. */
   readonly cursorUs: number | null;
-  /** The proof that is walked through. */
-  readonly proof: number;
+  /** The index of the current finding. */
+  readonly finding: number;
 }
 
-/** The data of the page, and the one place that holds what the reader looks at. */
+/** Holds the page's data and its view state. */
 export class Store {
   readonly table: OperationTable;
   readonly facts: PageFacts;
-  #look: Look;
+  #state: Look;
   readonly #listeners = new Set<() => void>();
 
-  constructor(table: OperationTable, facts: PageFacts, look: Look) {
+  constructor(table: OperationTable, facts: PageFacts, state: Look) {
     this.table = table;
     this.facts = facts;
-    this.#look = look;
+    this.#state = state;
   }
 
-  /** From the beginning of the run to its end. */
+  /** The time span of the entire run. */
   get whole(): Span {
     return { fromUs: 0, toUs: this.facts.endUs };
   }
 
-  get look(): Look {
-    return this.#look;
+  get state(): Look {
+    return this.#state;
   }
 
   set(change: Partial<Look>): void {
     const aspects = Object.keys(change) as (keyof Look)[];
-    if (aspects.every((aspect) => change[aspect] === this.#look[aspect])) return;
-    const look = { ...this.#look, ...change };
-    const chartSpan = isWithin(look.view, look.chartSpan) ? look.chartSpan : this.whole;
-    this.#look = { ...look, chartSpan };
+    if (aspects.every((aspect) => change[aspect] === this.#state[aspect])) return;
+    const state = { ...this.#state, ...change };
+    const chartSpan = isWithin(state.view, state.chartSpan) ? state.chartSpan : this.whole;
+    this.#state = { ...state, chartSpan };
     for (const listener of this.#listeners) listener();
   }
 
-  /** Calls `listener` after each change, until the answer is called. */
+  /** Calls `listener` after each change. Returns an unsubscribe function. */
   subscribe(listener: () => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
   }
 }
 
-/** One aspect of the look; the component is drawn again when it changes, and not otherwise. */
-export function useLook<T>(store: Store, pick: (look: Look) => T): T {
-  const [value, setValue] = useState(() => pick(store.look));
+/** Selects part of the view state. The component re-renders only when that part changes. */
+export function useLook<T>(store: Store, pick: (state: Look) => T): T {
+  const [value, setValue] = useState(() => pick(store.state));
   useEffect(() => {
-    const follow = (): void => setValue(() => pick(store.look));
+    const follow = (): void => setValue(() => pick(store.state));
     follow();
     return store.subscribe(follow);
   }, [store]);

@@ -11,7 +11,7 @@ const OUTCOMES = [
   ["ok", "ok"],
   ["fail", "failed"],
   ["info", "indeterminate"],
-  ["open", "never ended"],
+  ["open", "never completed"],
 ] as const;
 
 interface ToolbarProps {
@@ -19,7 +19,7 @@ interface ToolbarProps {
   readonly searchRef: Ref<HTMLInputElement>;
 }
 
-/** Search, lanes and zoom. */
+/** Controls for filtering, lane grouping and zoom. */
 export function Toolbar({ store, searchRef }: ToolbarProps) {
   return (
     <div class="toolbar">
@@ -27,7 +27,7 @@ export function Toolbar({ store, searchRef }: ToolbarProps) {
       <LaneChoice store={store} />
       <ZoomButtons store={store} />
       <details class="keys">
-        <summary>Keys</summary>
+        <summary>Keyboard shortcuts</summary>
         <dl>
           {KEYS.map(([keys, does]) => (
             <div key={keys}>
@@ -38,14 +38,14 @@ export function Toolbar({ store, searchRef }: ToolbarProps) {
             </div>
           ))}
         </dl>
-        <p>While the timeline has the focus. The wheel zooms, a drag pans.</p>
+        <p>Shortcuts work while the timeline has focus. Scroll to zoom and drag to pan.</p>
       </details>
     </div>
   );
 }
 
 function Search({ store, searchRef }: ToolbarProps) {
-  const query = useLook(store, (look) => look.query);
+  const query = useLook(store, (state) => state.query);
   const mask = useMemo(() => matches(store.table, query), [store, query]);
   const count = useMemo(() => mask?.reduce((sum, bit) => sum + bit, 0) ?? null, [mask]);
   return (
@@ -88,7 +88,7 @@ function words(query: string): readonly string[] {
   return query.split(/\s+/).filter((word) => word !== "");
 }
 
-/** One outcome at a time: two would let nothing through. */
+/** Keeps at most one outcome filter, because no operation matches two. */
 function toggled(query: string, outcome: string): string {
   const word = `is:${outcome}`;
   const others = words(query).filter((each) => !each.startsWith("is:"));
@@ -115,8 +115,8 @@ function LaneChoice({ store }: { readonly store: Store }) {
 }
 
 function ZoomButtons({ store }: { readonly store: Store }) {
-  const { view, proof } = useLook(store, (look) => look);
-  const hasProof = (store.facts.proofs[proof]?.atUs ?? null) !== null;
+  const { view, finding } = useLook(store, (state) => state);
+  const hasFinding = (store.facts.findings[finding]?.atUs ?? null) !== null;
   return (
     <fieldset class="segments" aria-label="View">
       <span class="span-text muted">{durationText(1_000 * (view.toUs - view.fromUs))}</span>
@@ -133,10 +133,10 @@ function ZoomButtons({ store }: { readonly store: Store }) {
         −
       </button>
       <button type="button" onClick={() => showAll(store)}>
-        whole run
+        entire run
       </button>
-      {hasProof ? (
-        <button type="button" onClick={() => showProof(store, proof)}>
+      {hasFinding ? (
+        <button type="button" onClick={() => showProof(store, finding)}>
           violation
         </button>
       ) : null}

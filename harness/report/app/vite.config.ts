@@ -4,7 +4,7 @@ import { defineConfig } from "vite";
 const folder = fileURLToPath(new URL(".", import.meta.url));
 const outDir = fileURLToPath(new URL("../../../dist/harness/report/app", import.meta.url));
 
-/** One script and one style sheet, which reports carry inside them. */
+/** Builds one script and one style sheet, which are inlined into each report. */
 export default defineConfig({
   root: folder,
   logLevel: "warn",

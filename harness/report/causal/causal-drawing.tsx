@@ -8,29 +8,29 @@ import { MessageArrows } from "./message-arrows.tsx";
 import { NodeLane } from "./node-lane.tsx";
 
 const AXIS_HEIGHT = 26;
-/** Columns from one time on the axis to the next: as many as its digits need. */
-const COLUMNS_A_TICK = 4;
-const COLUMNS_A_NAME = 10;
+/** Columns between axis labels, enough to fit a timestamp. */
+const COLUMNS_PER_TICK = 4;
+const COLUMNS_PER_NAME = 10;
 
 interface CausalDrawingProps {
   readonly trace: Trace;
   readonly names: ReadonlyMap<string, string>;
   readonly maxColumns: number;
-  /** Calls or returns whose operations stand out; left out: none. */
+  /** IDs of invocation or completion events whose operations are highlighted. Default: none. */
   readonly marked?: ReadonlySet<number>;
 }
 
 const NONE: ReadonlySet<number> = new Set();
 
-/** Nodes and clients as lanes, messages as arrows between them, in the order in which things happened. */
+/** A Lamport diagram: one lane per node and client, with messages as arrows, in event order. */
 export function CausalDrawing({ trace, names, maxColumns, marked = NONE }: CausalDrawingProps) {
   const frame = causalFrame(trace, maxColumns);
   const byId = eventsById(trace);
   const height = frame.bottom + AXIS_HEIGHT;
-  const label = `${frame.nodes.length} nodes and ${frame.clients.length} clients over ${frame.columns.length} events; the log below says the same in words`;
+  const label = `${frame.nodes.length} nodes and ${frame.clients.length} clients over ${frame.columns.length} events. The event log below has the same data.`;
   return (
-    // biome-ignore lint/a11y/noNoninteractiveTabindex: it scrolls, also by keys
-    <section class="drawing causal" tabIndex={0} aria-label="Drawing">
+    // biome-ignore lint/a11y/noNoninteractiveTabindex: scrollable regions must be keyboard-accessible
+    <section class="drawing causal" tabIndex={0} aria-label="Lamport diagram">
       <svg
         viewBox={`0 0 ${frame.width} ${height}`}
         width={frame.width}
@@ -63,7 +63,12 @@ export function CausalDrawing({ trace, names, maxColumns, marked = NONE }: Causa
         <MessageArrows trace={trace} frame={frame} names={names} byId={byId} />
         {trace.events.map((event) =>
           event.kind === "violation" ? (
-            <Breach key={event.id} frame={frame} event={event} what={eventText(event, byId)} />
+            <ViolationMarker
+              key={event.id}
+              frame={frame}
+              event={event}
+              what={eventText(event, byId)}
+            />
           ) : null,
         )}
       </svg>
@@ -71,7 +76,7 @@ export function CausalDrawing({ trace, names, maxColumns, marked = NONE }: Causa
   );
 }
 
-/** At both ends: who looks at one does not see the other. */
+/** Labels a lane at both ends, because the diagram is usually wider than the screen. */
 function LaneName({ frame, lane }: { readonly frame: CausalFrame; readonly lane: string }) {
   const y = (frame.y(lane) ?? 0) + 4;
   const name = oneLine(lane, 9);
@@ -87,10 +92,10 @@ function LaneName({ frame, lane }: { readonly frame: CausalFrame; readonly lane:
   );
 }
 
-/** On a phone, neither end may be in sight. */
+/** Repeats the label along the lane, because on a phone both ends can be off screen. */
 function NamesBetween({ frame, lane }: { readonly frame: CausalFrame; readonly lane: string }) {
   const y = (frame.y(lane) ?? 0) + 4;
-  const places = frame.columns.filter((_, i) => i % COLUMNS_A_NAME === COLUMNS_A_NAME - 1);
+  const places = frame.columns.filter((_, i) => i % COLUMNS_PER_NAME === COLUMNS_PER_NAME - 1);
   return (
     <>
       {places.map((event) => (
@@ -103,7 +108,7 @@ function NamesBetween({ frame, lane }: { readonly frame: CausalFrame; readonly l
 }
 
 function OrderAxis({ frame }: { readonly frame: CausalFrame }) {
-  const ticks = frame.columns.filter((_, i) => i % COLUMNS_A_TICK === 0);
+  const ticks = frame.columns.filter((_, i) => i % COLUMNS_PER_TICK === 0);
   return (
     <g>
       <line class="axis" x1={frame.left} x2={frame.right} y1={frame.bottom} y2={frame.bottom} />
@@ -125,14 +130,14 @@ function OrderAxis({ frame }: { readonly frame: CausalFrame }) {
   );
 }
 
-interface BreachProps {
+interface ViolationMarkerProps {
   readonly frame: CausalFrame;
   readonly event: TraceEvent;
   readonly what: string;
 }
 
-/** A line through all lanes where an invariant broke, with a ring on the node that broke it. */
-function Breach({ frame, event, what }: BreachProps) {
+/** Marks an invariant violation with a line across all lanes and a ring on the violating node. */
+function ViolationMarker({ frame, event, what }: ViolationMarkerProps) {
   const x = frame.x(event);
   const y = frame.y(event.lane);
   return (

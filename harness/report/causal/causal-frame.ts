@@ -8,7 +8,7 @@ const FAULT_ROW = 20;
 const CLIENT_ROW = 34;
 const NODE_ROW = 62;
 
-/** Where things are in a causal drawing. */
+/** The layout of a Lamport diagram. */
 export interface CausalFrame {
   readonly width: number;
   readonly left: number;
@@ -19,20 +19,20 @@ export interface CausalFrame {
   readonly faults: readonly string[];
   readonly clients: readonly string[];
   readonly nodes: readonly string[];
-  /** The middle of a lane; null when it is none of the drawing. */
+  /** The vertical center of a lane, or null if the lane is not in the diagram. */
   y(lane: string): number | null;
-  /** An event's place; events that are too old to be drawn are at the left edge. */
+  /** An event's x position. Events that are too old to draw are placed at the left edge. */
   x(event: TraceEvent): number;
-  /** Too old to be drawn. */
+  /** Whether the event is too old to draw. */
   isBefore(event: TraceEvent): boolean;
   faultY(fault: string): number;
-  /** An event for each column, from the left. */
+  /** One event per column, from left to right. */
   readonly columns: readonly TraceEvent[];
 }
 
 /**
- * Lays out the newest `maxColumns` events. The axis shows order, not duration: bursts of microseconds and pauses of seconds
- * would not fit on one scale. What does not stand for itself, a sync or a change of state, shares a column with its neighbour.
+ * Lays out the newest `maxColumns` events. The axis shows order, not duration, because microsecond bursts and
+ * multi-second pauses do not fit on one scale. Syncs and state changes share the previous event's column.
  */
 export function causalFrame(trace: Trace, maxColumns: number): CausalFrame {
   const { events, nodes } = trace;
@@ -70,7 +70,7 @@ export function causalFrame(trace: Trace, maxColumns: number): CausalFrame {
   };
 }
 
-/** The column of each event, from 1; 0 is the left edge. */
+/** Maps each event to its column, starting at 1. Column 0 is the left edge. */
 function placeEvents(
   events: readonly TraceEvent[],
   columns: ReadonlySet<number>,

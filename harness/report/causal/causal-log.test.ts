@@ -7,7 +7,7 @@ import { renderCausalLog } from "./causal-log.ts";
 import { causalStory } from "./causal-story.ts";
 import { causalTargets } from "./causal-targets.ts";
 
-/** What the checker found: lines 1 and 3 of the history contradict. */
+/** The checker found that history lines 1 and 3 conflict. */
 const VERDICT = {
   checkers: {
     linearizable: {
@@ -22,15 +22,15 @@ function tableOf(log: string): readonly string[] {
 }
 
 describe("the causal log", () => {
-  it("tells how a stale read came about: who led whom when, and what never arrived", () => {
+  it("shows the leadership changes and lost messages behind a stale read", () => {
     const trace = staleRead();
-    const story = causalStory(trace, causalTargets(trace, VERDICT));
-    expect(tableOf(renderCausalLog(story))).toMatchInlineSnapshot(`
+    const slice = causalStory(trace, causalTargets(trace, VERDICT));
+    expect(tableOf(renderCausalLog(slice))).toMatchInlineSnapshot(`
       [
-        "     time s |  n1    n2    n3    | what",
-        "   0.000100 | *?     ?     ?     | start  n1 (life 1)",
-        "   0.000200 |  ?    *?     ?     | start  n2 (life 1)",
-        "   0.000300 |  ?     ?    *?     | start  n3 (life 1)",
+        "     time s |  n1    n2    n3    | event",
+        "   0.000100 | *?     ?     ?     | start  n1 (incarnation 1)",
+        "   0.000200 |  ?    *?     ?     | start  n2 (incarnation 1)",
+        "   0.000300 |  ?     ?    *?     | start  n3 (incarnation 1)",
         "   0.000400 |  ?    *f1    ?     | state  n2 role follower, term 1",
         "   0.000500 |  ?     f1   *f1    | state  n3 role follower, term 1",
         "   0.000600 | *L1    f1    f1    | state  n1 role leader, term 1",
@@ -56,13 +56,13 @@ describe("the causal log", () => {
     `);
   });
 
-  it("explains its letters, marks and words on top", () => {
+  it("starts with a legend", () => {
     const legend = renderCausalLog(staleRead()).split("\n\n")[0];
-    expect(legend).toContain("f follower, L leader, c candidate, ? not said yet, -- down");
-    expect(legend).toContain("# lost   a message never arrives");
+    expect(legend).toContain("f follower, L leader, c candidate, ? role unknown, -- down");
+    expect(legend).toContain("# lost   a message is lost");
   });
 
-  it("shows who is down, who is paused and who was hit", () => {
+  it("shows crashes, power loss, pauses and violations", () => {
     const trace = traceBuilder(["n1", "n2"]);
     trace.state("n1", "leader", 7);
     trace.add({ kind: "ended", lane: "n2", why: "its disk is full" });
@@ -73,31 +73,31 @@ describe("the causal log", () => {
     trace.add({ kind: "violation", lane: "n1", name: "one-leader-a-term", message: "two in 7" });
     expect(tableOf(renderCausalLog(trace.build()))).toMatchInlineSnapshot(`
       [
-        "     time s |  n1    n2    | what",
+        "     time s |  n1    n2    | event",
         "   0.000100 | *L7    ?     | state  n1 role leader, term 7",
         "   0.000200 |  L7   *--    | end    n2 crashed: its disk is full",
         "   0.000300 |  L7   *--    | power  n2 unsynced writes: 2 lost, 1 kept",
         "   0.000400 | *L7=   --    | pause  n1",
-        "   0.000500 |  L7=  *?     | start  n2 (life 2)",
+        "   0.000500 |  L7=  *?     | start  n2 (incarnation 2)",
         "   0.000600 | *L7    ?     | resume n1",
         "   0.000700 | *L7    ?     | BREACH n1 one-leader-a-term: two in 7",
       ]
     `);
   });
 
-  it("says what was not kept", () => {
+  it("reports dropped events", () => {
     expect(renderCausalLog({ ...staleRead(), droppedCount: 12 })).toContain(
-      "# The first 12 events were not kept.",
+      "# The first 12 events were dropped.",
     );
   });
 
-  it.each(HOSTILE_TEXTS)("keeps its columns whatever names and messages say: %j", (text) => {
+  it.each(HOSTILE_TEXTS)("keeps columns aligned for hostile names and messages: %j", (text) => {
     const { trace } = hostileRun(text);
     if (!trace) throw new Error("hostile runs have a trace");
     expectColumns(renderCausalLog(trace), trace.nodes.length);
   });
 
-  it("keeps its columns for any names, roles and numbers of nodes", () => {
+  it("keeps columns aligned for any names, roles and node counts", () => {
     const names = fc.uniqueArray(fc.string({ unit: "binary" }), { minLength: 1, maxLength: 9 });
     fc.assert(
       fc.property(names, fc.string({ unit: "binary" }), fc.nat(), (nodes, role, term) => {
@@ -109,7 +109,7 @@ describe("the causal log", () => {
   });
 });
 
-/** Every line of the table has its bars where the heading has them, and none is too wide. */
+/** Asserts that every line's separators align with the header's and that no line is too wide. */
 function expectColumns(log: string, nodeCount: number): void {
   const lines = tableOf(log);
   const second = 11 + 3 + 6 * nodeCount;

@@ -5,15 +5,15 @@ import { type LaneState, stateAfter, UNKNOWN_STATE } from "./lane-states.ts";
 
 const LINE_WIDTH = 120;
 const TIME_WIDTH = 11;
-const CELL_WIDTH = 6;
+const COLUMN_WIDTH = 6;
 const BAR = " | ";
-/** However many nodes there are. */
-const LEAST_TEXT_WIDTH = 40;
+/** Minimum width of the event column, regardless of the number of nodes. */
+const MIN_TEXT_WIDTH = 40;
 
 /**
- * A trace as text with fixed columns, in the manner of TigerBeetle's short log: when, how every node stands after it, and
- * what happened, a line each. Lines are at most 120 wide for up to nine nodes. What was sent stands where it arrives or is
- * lost; syncs are left out.
+ * Renders a trace as fixed-width text, modeled on TigerBeetle's short log. Each line has the time, every node's state
+ * after the event, and the event. Lines are at most 120 characters for up to nine nodes. A message appears when it is
+ * received or lost. Syncs are omitted.
  */
 export function renderCausalLog(trace: Trace): string {
   const byId = eventsById(trace);
@@ -27,16 +27,16 @@ export function renderCausalLog(trace: Trace): string {
     if (event.kind === "state") roles.set(roleLetter(event), event.leader ? "leader" : event.role);
     if (!hasLine(event, nodes)) continue;
     const marks = marksOf(event);
-    const cells = trace.nodes.map((node) =>
-      cellOf(marks.get(node) ?? " ", states.get(node) ?? UNKNOWN_STATE),
+    const columns = trace.nodes.map((node) =>
+      nodeColumn(marks.get(node) ?? " ", states.get(node) ?? UNKNOWN_STATE),
     );
-    lines.push(lineOf(exactSeconds(event.atUs), cells, eventText(event, byId)));
+    lines.push(lineOf(exactSeconds(event.atUs), columns, eventText(event, byId)));
   }
-  const header = lineOf("time s", trace.nodes.map(headingOf), "what");
+  const header = lineOf("time s", trace.nodes.map(headingOf), "event");
   return `${[...legend(trace, roles), "", header, ...lines].join("\n")}\n`;
 }
 
-/** An answer's arrival is what the operation's end says already. */
+/** Omits messages that clients receive, because the operation's `return` line already shows them. */
 function hasLine(event: TraceEvent, nodes: ReadonlySet<string>): boolean {
   if (event.kind === "received") return nodes.has(event.lane);
   return event.kind !== "sent" && event.kind !== "synced";
@@ -61,13 +61,13 @@ function marksOf(event: TraceEvent): ReadonlyMap<string, string> {
   }
 }
 
-function cellOf(mark: string, { process, role, leader, term }: LaneState): string {
+function nodeColumn(mark: string, { process, role, leader, term }: LaneState): string {
   if (process === "down") return `${mark}--`;
-  const stand = role === null ? "?" : `${roleLetter({ role, leader })}${term ?? ""}`;
-  return `${mark}${stand}${process === "paused" ? "=" : ""}`;
+  const roleAndTerm = role === null ? "?" : `${roleLetter({ role, leader })}${term ?? ""}`;
+  return `${mark}${roleAndTerm}${process === "paused" ? "=" : ""}`;
 }
 
-/** Only leaders are capital, so that they stand out. */
+/** Only leaders get a capital letter, so that they stand out. */
 function roleLetter({ role, leader }: { role: string; leader: boolean }): string {
   return leader ? "L" : oneLine(role, 40).slice(0, 1).toLowerCase() || "?";
 }
@@ -76,18 +76,18 @@ function headingOf(node: string): string {
   return ` ${oneLine(node, 40)}`;
 }
 
-function lineOf(time: string, cells: readonly string[], text: string): string {
-  const head = `${time.padStart(TIME_WIDTH)}${BAR}${cells.map((cell) => padded(cell, CELL_WIDTH)).join("")}${BAR}`;
-  const width = Math.max(LEAST_TEXT_WIDTH, LINE_WIDTH - head.length);
-  return `${head}${cut(text, width)}`.trimEnd();
+function lineOf(time: string, columns: readonly string[], text: string): string {
+  const head = `${time.padStart(TIME_WIDTH)}${BAR}${columns.map((column) => padded(column, COLUMN_WIDTH)).join("")}${BAR}`;
+  const width = Math.max(MIN_TEXT_WIDTH, LINE_WIDTH - head.length);
+  return `${head}${truncate(text, width)}`.trimEnd();
 }
 
-/** Exactly `width` wide, the last of it a space. */
+/** Pads or truncates to exactly `width` characters, ending with a space. */
 function padded(text: string, width: number): string {
-  return cut(text, width - 1).padEnd(width);
+  return truncate(text, width - 1).padEnd(width);
 }
 
-function cut(text: string, width: number): string {
+function truncate(text: string, width: number): string {
   if (text.length <= width) return text;
   return `${text.slice(0, width - 1).replace(/[\ud800-\udbff]$/, "?")}…`;
 }
@@ -96,11 +96,11 @@ function legend(trace: Trace, roles: ReadonlyMap<string, string>): readonly stri
   const letters = [...roles].map(([letter, role]) => `${letter} ${oneLine(role, 30)}`);
   const words = EVENT_WORDS.map(([word, meaning]) => `# ${word.padEnd(6)} ${meaning}`);
   const dropped =
-    trace.droppedCount > 0 ? [`# The first ${trace.droppedCount} events were not kept.`] : [];
+    trace.droppedCount > 0 ? [`# The first ${trace.droppedCount} events were dropped.`] : [];
   return [
-    "# A column for each node: how it stands after the line, role and term.",
-    cut(`# ${[...letters, "? not said yet", "-- down", "= paused"].join(", ")}`, LINE_WIDTH),
-    "# * it happens here, > sends, < receives, x would have received, ! hit by the fault",
+    "# Each node's column shows its role and term after the event.",
+    truncate(`# ${[...letters, "? role unknown", "-- down", "= paused"].join(", ")}`, LINE_WIDTH),
+    "# * event on this node, > sender, < receiver, x intended receiver, ! affected by the fault",
     ...words,
     ...dropped,
   ];

@@ -7,7 +7,7 @@ import { causalPast, directCauses } from "./causal-past.ts";
 
 const NODES = ["n1", "n2", "n3", "n4"];
 
-/** Sends, receipts in any order, also twice, and turns of state, as a number for each step decides. */
+/** Random traces of sends, state changes, and receives that can be reordered or duplicated. */
 const traces: fc.Arbitrary<Trace> = fc
   .array(fc.record({ what: fc.nat(2), node: fc.nat(3), other: fc.nat(3), which: fc.nat() }), {
     minLength: 1,
@@ -15,11 +15,11 @@ const traces: fc.Arbitrary<Trace> = fc
   })
   .map((steps) => {
     const trace = traceBuilder(NODES);
-    const sendings: number[] = [];
+    const sends: number[] = [];
     for (const { what, node, other, which } of steps) {
       const [from, to] = [NODES[node] ?? "n1", NODES[other] ?? "n1"];
-      const sent = sendings[which % Math.max(1, sendings.length)];
-      if (what === 0) sendings.push(trace.send(from, to, "hello"));
+      const sent = sends[which % Math.max(1, sends.length)];
+      if (what === 0) sends.push(trace.send(from, to, "hello"));
       else if (what === 1 && sent !== undefined) trace.receive(sent, { changed: which % 2 === 0 });
       else trace.state(from, which % 3 === 0 ? "leader" : "follower", which);
     }
@@ -27,18 +27,18 @@ const traces: fc.Arbitrary<Trace> = fc
   });
 
 describe("the causal past", () => {
-  it("holds what a node did and what it was told, and nothing that it could not know", () => {
+  it("contains a node's own events and received messages, but no concurrent events", () => {
     const trace = traceBuilder(["n1", "n2", "n3"]);
-    const told = trace.send("n1", "n2", "news");
+    const sent = trace.send("n1", "n2", "news");
     const unknown = trace.send("n3", "n1", "other-news");
-    const heard = trace.receive(told);
-    const turned = trace.state("n2", "leader", 1);
+    const received = trace.receive(sent);
+    const elected = trace.state("n2", "leader", 1);
     const tooLate = trace.receive(unknown);
-    expect(causalPast(trace.build(), [turned])).toEqual(new Set([told, heard, turned]));
-    expect(causalPast(trace.build(), [tooLate])).toEqual(new Set([told, unknown, tooLate]));
+    expect(causalPast(trace.build(), [elected])).toEqual(new Set([sent, received, elected]));
+    expect(causalPast(trace.build(), [tooLate])).toEqual(new Set([sent, unknown, tooLate]));
   });
 
-  it("is closed: with each event all earlier ones of its lane, and with each receipt the sending", () => {
+  it("is closed under lane order and under send-before-receive", () => {
     fc.assert(
       fc.property(traces, fc.nat(), (trace, pick) => {
         const past = causalPast(trace, [pick % trace.events.length]);
@@ -51,7 +51,7 @@ describe("the causal past", () => {
     );
   });
 
-  it("is what a search along all edges finds", () => {
+  it("equals the result of a graph search", () => {
     fc.assert(
       fc.property(traces, fc.nat(), (trace, pick) => {
         const target = pick % trace.events.length;
@@ -60,7 +60,7 @@ describe("the causal past", () => {
     );
   });
 
-  it("has all direct causes in it", () => {
+  it("contains all direct causes", () => {
     const trace = staleRead();
     for (const { id } of trace.events) {
       const past = causalPast(trace, [id]);
@@ -69,7 +69,7 @@ describe("the causal past", () => {
   });
 });
 
-/** The simple twin: from event to event, one edge at a time. */
+/** A reference implementation that follows one edge at a time. */
 function searchedPast({ events }: Trace, target: number): ReadonlySet<number> {
   const found = new Set([target]);
   for (const id of found) {

@@ -1,14 +1,14 @@
 import type { Trace, TraceEvent } from "../../core/trace.ts";
 
 /**
- * The ids of all events that happened before one of `targets`, and of the targets themselves: Lamport's relation ("Time,
- * Clocks, and the Ordering of Events in a Distributed System", 1978), from the order within each lane and from each
- * message's sending to its receipt. What is not in it cannot have had any part in them.
+ * The IDs of `targets` and of all events that happened before them, in Lamport's sense ("Time, Clocks, and the Ordering
+ * of Events in a Distributed System", 1978). The relation follows the order within each lane and each message from send
+ * to receive. No other event can have influenced the targets.
  */
 export function causalPast(trace: Trace, targets: Iterable<number>): ReadonlySet<number> {
   const wanted = new Set(targets);
   const past = new Set<number>();
-  /** Lanes of which something is in the past: all that is earlier there is in it too. */
+  /** Lanes with an event in the causal past. All earlier events on these lanes are in it too. */
   const lanes = new Set<string>();
   for (const event of trace.events.toReversed()) {
     if (!wanted.has(event.id) && !lanes.has(event.lane)) continue;
@@ -20,8 +20,8 @@ export function causalPast(trace: Trace, targets: Iterable<number>): ReadonlySet
 }
 
 /**
- * The shortest way back from `targets`: from each event to what directly led to it, over handlers and messages, until a
- * timer, a sync or a client's call began it.
+ * Follows direct causes backward from `targets`, through handlers and messages, to the timer, sync or client invocation
+ * that started each chain.
  */
 export function directCauses(trace: Trace, targets: Iterable<number>): ReadonlySet<number> {
   const found = new Set(targets);

@@ -6,8 +6,8 @@ import { causalTargets } from "./causal-targets.ts";
 
 const NO_FINDINGS = { checkers: {} };
 
-describe("a causal story", () => {
-  it("leaves out heartbeats that told nobody anything, and what came too late to matter", () => {
+describe("a causal slice", () => {
+  it("omits heartbeats that changed nothing, and events after the target", () => {
     const trace = staleRead();
     const last = trace.events.findLast(({ kind }) => kind === "returned")?.id ?? -1;
     const heartbeats = trace.events.filter((e) => e.kind === "received" && !e.changed);
@@ -18,19 +18,22 @@ describe("a causal story", () => {
     expect(Math.max(...events.map(({ id }) => id))).toBe(last);
   });
 
-  it("keeps a message that changed nothing when it is what the target waited for", () => {
+  it("keeps a message that changed nothing if it directly caused the target", () => {
     const trace = traceBuilder(["n1", "n2"]);
     const idle = trace.receive(trace.send("n1", "n2", "heartbeat"));
     const round = trace.receive(trace.send("n1", "n2", "heartbeat"));
     const confirmed = trace.receive(trace.send("n2", "n1", "heartbeat_ok", "", round));
-    const breach = trace.add({ kind: "violation", lane: "n1", name: "x", message: "" }, confirmed);
-    const ids = causalStory(trace.build(), [breach]).events.map(({ id }) => id);
+    const violation = trace.add(
+      { kind: "violation", lane: "n1", name: "x", message: "" },
+      confirmed,
+    );
+    const ids = causalStory(trace.build(), [violation]).events.map(({ id }) => id);
     expect(ids).toContain(round);
     expect(ids).toContain(confirmed);
     expect(ids).not.toContain(idle);
   });
 
-  it("counts losses of one kind on one way as one, until something gets through", () => {
+  it("merges losses with the same link and cause until a message is delivered", () => {
     const trace = traceBuilder(["n1", "n2", "n3"]);
     for (let times = 0; times < 3; times++) trace.lose(trace.send("n1", "n2", "hello"), "cut");
     trace.receive(trace.send("n1", "n2", "hello"), { changed: true });
@@ -46,7 +49,7 @@ describe("a causal story", () => {
     ]);
   });
 
-  it("keeps crashes, faults and changes of role of nodes that nobody heard from", () => {
+  it("keeps crashes and role changes of nodes outside the causal past", () => {
     const trace = traceBuilder(["n1", "n2"]);
     trace.state("n2", "follower", 1);
     trace.add({ kind: "ended", lane: "n2", why: null });
@@ -61,19 +64,22 @@ describe("a causal story", () => {
     ]);
   });
 
-  it("has the sending of every message that it shows", () => {
+  it("contains the send event of every received or lost message", () => {
     const trace = staleRead();
-    for (const { id } of trace.events) {
+    const messages = trace.events.flatMap(({ id }) => {
       const { events } = causalStory(trace, [id]);
       const ids = new Set(events.map((event) => event.id));
-      for (const event of events)
-        if (event.kind === "received" || event.kind === "lost") expect(ids).toContain(event.sent);
-    }
+      return events
+        .filter(({ kind }) => kind === "received" || kind === "lost")
+        .map((event) => ({ target: id, kind: event.kind, hasSend: ids.has(event.sent) }));
+    });
+    expect(new Set(messages.map(({ kind }) => kind))).toEqual(new Set(["received", "lost"]));
+    expect(messages.filter(({ hasSend }) => !hasSend)).toEqual([]);
   });
 });
 
-describe("the targets of a story", () => {
-  it("are the first breach, else the operations of the first finding, else the ends of all lanes", () => {
+describe("the targets of a causal slice", () => {
+  it("are the first violation, else the first finding's operations, else each lane's last event", () => {
     const finding = { anomaly: "stale", message: "", ops: [3] };
     const verdict = { checkers: { linearizable: { valid: false, findings: [finding] } } } as const;
     const trace = staleRead();
@@ -84,8 +90,8 @@ describe("the targets of a story", () => {
 
     const id = trace.events.length;
     const place = { id, atUs: 9_000_000, lane: "n1", cause: null };
-    const breach = { kind: "violation", ...place, name: "one-leader", message: "" } as const;
-    const broken = { ...trace, events: [...trace.events, breach] };
+    const violation = { kind: "violation", ...place, name: "one-leader", message: "" } as const;
+    const broken = { ...trace, events: [...trace.events, violation] };
     expect(causalTargets(broken, verdict)).toEqual([id]);
   });
 });

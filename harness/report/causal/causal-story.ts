@@ -2,14 +2,14 @@ import type { MessageLost, MessageReceived, Trace, TraceEvent } from "../../core
 import { causalPast, directCauses } from "./causal-past.ts";
 
 /**
- * The part of a trace that a reader needs to see how `targets` came about. Nothing that happened after them is in it.
+ * Reduces a trace to the events that explain `targets`. Later events are dropped. The slice keeps:
  *
- * - Of the messages in their causal past, those stay that changed what the receiver says of itself, and those on the direct
- *   way to a target: a heartbeat that found everything as it was is gone, unless just this one let the target happen.
- * - Operations stay that a target belongs to, or that have a message that stays; with them go the answers.
- * - Faults, crashes, starts, pauses and changes of role or term stay wherever they happened: an answer that does not come
- *   is a cause too, and no message tells of it. Other changes of state and syncs stay within the past.
- * - Of messages lost one after another on one way for one reason, the first stays and counts the others.
+ * - Messages in the causal past that changed the receiver's reported state or directly led to a target. A heartbeat
+ *   that changed nothing is dropped unless it triggered a target.
+ * - Operations that contain a target or sent a kept message, together with their responses.
+ * - All faults, crashes, starts, pauses and role or term changes, because a missing response is also a cause and
+ *   leaves no message. Other state changes and syncs are kept only if they are in the causal past.
+ * - The first of consecutive messages lost on the same link for the same reason, with a count of the others.
  */
 export function causalStory(trace: Trace, targets: readonly number[]): Trace {
   const last = Math.max(...targets, -1);
@@ -20,20 +20,22 @@ export function causalStory(trace: Trace, targets: readonly number[]): Trace {
   const messages = keptMessages(before, past, path);
   const calls = keptCalls(before, messages, path);
   const kept = new Set(messages);
-  for (const answer of answersTo(before, calls)) kept.add(answer.id);
+  for (const response of responsesTo(before, calls)) kept.add(response.id);
   for (const event of events) {
     if (event.kind === "received" && kept.has(event.id) && event.sent !== null)
       kept.add(event.sent);
   }
   const losses = new Map(lossRuns(events).map((loss) => [loss.id, loss]));
   for (const { sent } of losses.values()) if (sent !== null) kept.add(sent);
-  const story = events
-    .filter((event) => kept.has(event.id) || losses.has(event.id) || staysAlone(event, past, calls))
+  const slice = events
+    .filter(
+      (event) => kept.has(event.id) || losses.has(event.id) || isKeptOnItsOwn(event, past, calls),
+    )
     .map((event) => losses.get(event.id) ?? event);
-  return { ...trace, events: story };
+  return { ...trace, events: slice };
 }
 
-/** Ids of receipts by nodes that stay. */
+/** IDs of the kept events in which a node receives a message. */
 function keptMessages(
   { events, nodes }: Trace,
   past: ReadonlySet<number>,
@@ -48,13 +50,13 @@ function keptMessages(
   );
 }
 
-/** Ids of the calls of operations that stay. */
+/** IDs of the invocation events of the kept operations. */
 function keptCalls(
   { events }: Trace,
   messages: ReadonlySet<number>,
   path: ReadonlySet<number>,
 ): ReadonlySet<number> {
-  const sendings = new Set(
+  const sends = new Set(
     events.flatMap((event) =>
       event.kind === "received" && messages.has(event.id) ? [event.sent] : [],
     ),
@@ -62,7 +64,7 @@ function keptCalls(
   const calls = new Set<number>();
   for (const event of events) {
     if (event.kind === "called" && path.has(event.id)) calls.add(event.id);
-    if (event.kind === "sent" && event.cause !== null && sendings.has(event.id))
+    if (event.kind === "sent" && event.cause !== null && sends.has(event.id))
       calls.add(event.cause);
   }
   return new Set(
@@ -70,8 +72,8 @@ function keptCalls(
   );
 }
 
-/** What clients got as the answers that ended these calls. */
-function answersTo({ events }: Trace, calls: ReadonlySet<number>): readonly MessageReceived[] {
+/** The responses that completed these invocations. */
+function responsesTo({ events }: Trace, calls: ReadonlySet<number>): readonly MessageReceived[] {
   const ids = new Set(
     events.flatMap((event) =>
       event.kind === "returned" && calls.has(event.called ?? -1) ? [event.cause] : [],
@@ -82,7 +84,7 @@ function answersTo({ events }: Trace, calls: ReadonlySet<number>): readonly Mess
   );
 }
 
-function staysAlone(
+function isKeptOnItsOwn(
   event: TraceEvent,
   past: ReadonlySet<number>,
   calls: ReadonlySet<number>,
@@ -109,22 +111,22 @@ function isRoleOrTerm(name: string): boolean {
   return name === "role" || name === "term";
 }
 
-/** A run ends where something gets through on that way, or is lost for another reason. */
+/** Merges consecutive losses on a link, until a message is delivered or lost for a different reason. */
 function lossRuns(events: readonly TraceEvent[]): readonly MessageLost[] {
   const runs: MessageLost[] = [];
-  /** By way, the place of its open run in `runs`. */
+  /** For each link, the index of its open sequence of losses in `runs`. */
   const open = new Map<string, number>();
   for (const event of events) {
     if (event.kind === "received") open.delete(`${event.from}\n${event.lane}`);
     if (event.kind !== "lost") continue;
-    const way = `${event.lane}\n${event.to}`;
-    const place = open.get(way);
+    const link = `${event.lane}\n${event.to}`;
+    const place = open.get(link);
     const run = place === undefined ? undefined : runs[place];
     if (place !== undefined && run?.why === event.why) {
       const times = run.times + event.times;
       runs[place] = { ...run, times, untilUs: event.untilUs };
     } else {
-      open.set(way, runs.length);
+      open.set(link, runs.length);
       runs.push(event);
     }
   }

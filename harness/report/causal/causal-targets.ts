@@ -2,17 +2,17 @@ import type { Trace, TraceEvent } from "../../core/trace.ts";
 import type { VerdictDocument } from "../../core/verdict-document.ts";
 
 /**
- * The events whose causes explain a verdict: the first breach of an invariant; else what the first finding of a checker
- * that said invalid names; else, for a stall or a run without any finding, the last event of each lane.
+ * The events whose causes explain a verdict. In order of preference: the first invariant violation, the operations of
+ * the first invalid finding, or (for a stall or a run without findings) the last event of each lane.
  */
 export function causalTargets(
   trace: Trace,
   verdict: Pick<VerdictDocument, "checkers">,
 ): readonly number[] {
-  const breach = trace.events.find(
+  const violation = trace.events.find(
     ({ kind, lane }) => kind === "violation" && trace.nodes.includes(lane),
   );
-  if (breach) return [breach.id];
+  if (violation) return [violation.id];
   const named = namedOps(verdict);
   const ids = trace.events.filter((event) => named.has(opIndexOf(event) ?? -1)).map(({ id }) => id);
   return ids.length > 0 ? ids : lastOfEachLane(trace);

@@ -25,7 +25,7 @@ function countOf(markup: string, pattern: RegExp): number {
 }
 
 describe("the causal drawing", () => {
-  it("draws who led, what was said, what got lost and what clients saw of it", () => {
+  it("draws leaders, delivered and lost messages, and client operations", () => {
     const markup = sectionOf(staleRead());
     expect(countOf(markup, /class="causal-node causal-leader"/g)).toBe(2);
     expect(countOf(markup, /class="causal-message"/g)).toBe(8);
@@ -34,11 +34,11 @@ describe("the causal drawing", () => {
     expect(countOf(markup, /class="causal-sync"/g)).toBe(1);
     expect(markup).toContain("<title>msg    n3 -> n2 (1.300400) request_vote_reply term 2");
     expect(markup).toContain("<b>RVR</b> request_vote_reply");
-    expect(markup).toContain("4 messages without a part in it are left out.");
+    expect(markup).toContain("4 unrelated messages are omitted.");
     expect(markup).toContain('role="img" aria-label="3 nodes and 2 clients over');
   });
 
-  it("leaves a gap where a node is down, between a cross and a bar", () => {
+  it("leaves a gap while a node is down", () => {
     const trace = traceBuilder(["n1"]);
     trace.add({ kind: "started", lane: "n1", incarnation: 1 });
     trace.state("n1", "leader", 1);
@@ -55,14 +55,14 @@ describe("the causal drawing", () => {
     expect(countOf(markup, /class="causal-breach"/g)).toBe(1);
   });
 
-  it("draws the newest events of a long story, and says so", () => {
+  it("draws only the newest events of a long trace, with a note", () => {
     const trace = traceBuilder(["n1", "n2"]);
     for (let times = 0; times < 5_000; times++)
       trace.receive(trace.send("n1", "n2", "news"), { changed: true });
     trace.add({ kind: "violation", lane: "n2", name: "x", message: "y" });
     const markup = sectionOf(trace.build());
     expect(countOf(markup, /class="causal-message"/g)).toBeLessThanOrEqual(300);
-    expect(markup).toContain("The drawing shows the last 300 of 10,001 events.");
+    expect(markup).toContain("shows the last 300 of 10,001 events");
     expect(markup.length).toBeLessThan(500_000);
   });
 
@@ -75,10 +75,10 @@ describe("the causal drawing", () => {
     for (const name of ["script", "style", "img", "a"]) expect(names).not.toContain(name);
   });
 
-  it("stands in the report, after the proof, when there is a trace", () => {
+  it("follows the counterexample in the report if there is a trace", () => {
     const html = renderHtmlReport({ ...DATA, trace: staleRead() });
     expect(html.indexOf('id="proof"')).toBeLessThan(html.indexOf('id="causes"'));
-    expect(html).toContain('<a href="#causes">How it came about</a>');
+    expect(html).toContain('<a href="#causes">Causal trace</a>');
     expect(renderHtmlReport(DATA)).not.toContain("causes");
   });
 });

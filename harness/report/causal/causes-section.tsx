@@ -17,46 +17,44 @@ interface CausesSectionProps {
   readonly trace: Trace;
 }
 
-/** What led to the violation, as a drawing and as a log. */
+/** The events that led to the violation, as a Lamport diagram and as a log. */
 export function CausesSection({ data, trace }: CausesSectionProps) {
-  const story = causalStory(trace, causalTargets(trace, data.verdict));
-  const names = messageNames(story);
-  const logged = { ...story, events: story.events.slice(-MAX_LOG_EVENTS) };
+  const slice = causalStory(trace, causalTargets(trace, data.verdict));
+  const names = messageNames(slice);
+  const logged = { ...slice, events: slice.events.slice(-MAX_LOG_EVENTS) };
   return (
-    <Section id="causes" title="How it came about">
+    <Section id="causes" title="Causal trace">
       <p>
-        Only what can have led to the violation, in the order in which it happened: distances are
-        not durations. Point at anything to read it.
+        This Lamport diagram shows only the events that could have led to the violation. The axis
+        shows event order, not elapsed time. Hover over an element for details.
       </p>
       <MessageLegend names={names} />
-      <CausalDrawing trace={story} names={names} maxColumns={MAX_COLUMNS} />
-      <Notes notes={notesOf(trace, story)} />
+      <CausalDrawing trace={slice} names={names} maxColumns={MAX_COLUMNS} />
+      <Notes notes={notesOf(trace, slice)} />
       <details>
-        <summary>The same as a log, a line each</summary>
+        <summary>Event log</summary>
         <pre class="causal-log">{renderCausalLog(logged)}</pre>
       </details>
     </Section>
   );
 }
 
-function notesOf(trace: Trace, story: Trace): readonly string[] {
+function notesOf(trace: Trace, slice: Trace): readonly string[] {
   const notes = [
-    "A cross ends a lane where the node goes down and a message that is lost; small marks below a lane are finished syncs.",
+    "A cross marks a node going down or a lost message. Ticks below a lane mark completed disk syncs.",
   ];
-  const hidden = receiptCount(trace) - receiptCount(story);
+  const hidden = receiptCount(trace) - receiptCount(slice);
   if (hidden > 0)
+    notes.push(`${countOf(hidden, "unrelated message")} ${hidden === 1 ? "is" : "are"} omitted.`);
+  if (slice.events.length > MAX_LOG_EVENTS)
     notes.push(
-      `${countOf(hidden, "message")} without a part in it ${hidden === 1 ? "is" : "are"} left out.`,
+      `The log shows the last ${MAX_LOG_EVENTS} of ${countOf(slice.events.length, "event")}.`,
     );
-  if (story.events.length > MAX_LOG_EVENTS)
-    notes.push(
-      `The log shows the last ${MAX_LOG_EVENTS} of ${countOf(story.events.length, "event")}.`,
-    );
-  const columns = story.events.filter(({ kind }) => kind !== "synced" && kind !== "state").length;
+  const columns = slice.events.filter(({ kind }) => kind !== "synced" && kind !== "state").length;
   if (columns > MAX_COLUMNS)
-    notes.push(`The drawing shows the last ${MAX_COLUMNS} of ${countOf(columns, "event")}.`);
+    notes.push(`The diagram shows the last ${MAX_COLUMNS} of ${countOf(columns, "event")}.`);
   if (trace.droppedCount > 0)
-    notes.push(`The first ${countOf(trace.droppedCount, "event")} of the run were not kept.`);
+    notes.push(`The trace omits the first ${countOf(trace.droppedCount, "event")} of the run.`);
   return notes;
 }
 

@@ -14,11 +14,11 @@ interface ClientLaneProps {
   readonly frame: CausalFrame;
   readonly lane: string;
   readonly byId: ReadonlyMap<number, TraceEvent>;
-  /** Calls or returns whose operations are to be marked. */
+  /** IDs of invocation or completion events whose operations are highlighted. */
   readonly marked: ReadonlySet<number>;
 }
 
-/** The operations of a client as bars from call to return. */
+/** Draws a client's operations as bars from invocation to completion. */
 export function ClientLane({ trace, frame, lane, byId, marked }: ClientLaneProps) {
   const returns = new Map<number, Returned>();
   for (const event of trace.events)

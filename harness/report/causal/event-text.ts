@@ -6,14 +6,14 @@ import { oneLine } from "../text/visible.ts";
 const NAME_CHARS = 40;
 const DETAIL_CHARS = 200;
 
-/** Microseconds as seconds with all digits: `1.234567`. */
+/** Formats microseconds as seconds at full precision: `1.234567`. */
 export function exactSeconds(us: number): string {
   return (us / 1_000_000).toFixed(6);
 }
 
-/** An event in words that begin with its kind, for people and for grep: `start n2 (life 3)`. */
+/** Describes an event, starting with a keyword that is easy to grep for: `start n2 (incarnation 3)`. */
 export function eventText(event: TraceEvent, byId: ReadonlyMap<number, TraceEvent>): string {
-  return `${wordOf(event).padEnd(6)} ${storyOf(event, byId)}`;
+  return `${keywordOf(event).padEnd(6)} ${detailsOf(event, byId)}`;
 }
 
 /** All events of a trace by their ids. */
@@ -21,23 +21,23 @@ export function eventsById({ events }: Trace): ReadonlyMap<number, TraceEvent> {
   return new Map(events.map((event) => [event.id, event]));
 }
 
-/** The words that lines begin with, with what each means. */
+/** The keywords that start log lines, with their meanings. */
 export const EVENT_WORDS = [
-  ["call", "a client begins an operation"],
-  ["return", "a client's operation ends"],
-  ["msg", "a message arrives, when it was sent in brackets"],
-  ["lost", "a message never arrives"],
-  ["state", "what a node says of itself changes"],
+  ["call", "a client invokes an operation"],
+  ["return", "an operation completes"],
+  ["msg", "a message is received (send time in parentheses)"],
+  ["lost", "a message is lost"],
+  ["state", "a node reports a state change"],
   ["start", "a node starts"],
-  ["end", "a node's process ends, by order or by itself"],
+  ["end", "a node is stopped or crashes"],
   ["power", "a node loses power"],
-  ["pause", "a node stops for a while"],
-  ["resume", "it goes on"],
-  ["fault", "the nemesis acts"],
-  ["BREACH", "here it went wrong"],
+  ["pause", "a node is paused"],
+  ["resume", "a node resumes"],
+  ["fault", "a fault is injected or healed"],
+  ["BREACH", "an invariant is violated"],
 ] as const;
 
-function wordOf(event: TraceEvent): string {
+function keywordOf(event: TraceEvent): string {
   switch (event.kind) {
     case "called":
       return "call";
@@ -69,7 +69,7 @@ function wordOf(event: TraceEvent): string {
   }
 }
 
-function storyOf(event: TraceEvent, byId: ReadonlyMap<number, TraceEvent>): string {
+function detailsOf(event: TraceEvent, byId: ReadonlyMap<number, TraceEvent>): string {
   const lane = oneLine(event.lane, NAME_CHARS);
   switch (event.kind) {
     case "sent":
@@ -92,9 +92,9 @@ function storyOf(event: TraceEvent, byId: ReadonlyMap<number, TraceEvent>): stri
       return `${lane} ${oneLine(changes.join(", "), DETAIL_CHARS)}`;
     }
     case "started":
-      return `${lane} (life ${event.incarnation})`;
+      return `${lane} (incarnation ${event.incarnation})`;
     case "ended":
-      return `${lane} ${event.why === null ? "by order" : `crashed: ${oneLine(event.why, DETAIL_CHARS)}`}`;
+      return `${lane} ${event.why === null ? "stopped by Faultline" : `crashed: ${oneLine(event.why, DETAIL_CHARS)}`}`;
     case "power-lost":
       return `${lane} unsynced writes: ${event.lost} lost, ${event.kept} kept`;
     case "paused":

@@ -1,20 +1,20 @@
 import type { Trace, TraceEvent } from "../../core/trace.ts";
 
 /**
- * The part of a trace around `targets`: the nearest events, about `most` of them, each with its other end (a message with its
- * sending, a call with its return), and what says how nodes and faults stood before them.
+ * About `most` events nearest to `targets`. Each comes with its counterpart (send and receive, invocation and
+ * completion) and with the earlier events that establish the current node and fault states.
  */
 export function eventsAround(trace: Trace, targets: readonly number[], most: number): Trace {
   const { events } = trace;
   const chosen = nearest(events, new Set(targets), most);
   const around: TraceEvent[] = [];
-  const standing = new Standing();
+  const states = new SkippedStates();
   for (const event of events) {
-    if (!chosen.has(event.id)) standing.pass(event);
+    if (!chosen.has(event.id)) states.skip(event);
     else {
-      around.push(...standing.told());
+      around.push(...states.flush());
       around.push(event);
-      standing.tell(event);
+      states.emit(event);
     }
   }
   const seen = new Set(around.flatMap(lanesOf));
@@ -41,7 +41,7 @@ function nearest(
   return chosen;
 }
 
-/** By event, those without which it would be half a picture. */
+/** Maps each event to its counterparts: send and receive or loss, invocation and completion. */
 function partnersIn(events: readonly TraceEvent[]): ReadonlyMap<number, readonly number[]> {
   const partners = new Map<number, number[]>();
   const join = (one: number, other: number): void => {
@@ -66,29 +66,29 @@ function lanesOf(event: TraceEvent): readonly string[] {
   return event.kind === "sent" || event.kind === "lost" ? [event.lane, event.to] : [event.lane];
 }
 
-/** How nodes and faults stand, as far as it is not told yet. */
-class Standing {
-  readonly #told = new Map<string, string>();
-  readonly #passed = new Map<string, TraceEvent>();
+/** Tracks node and fault state changes in skipped events, so that they can be emitted later. */
+class SkippedStates {
+  readonly #emitted = new Map<string, string>();
+  readonly #skipped = new Map<string, TraceEvent>();
 
-  pass(event: TraceEvent): void {
+  skip(event: TraceEvent): void {
     const subject = subjectOf(event);
-    if (subject !== null) this.#passed.set(subject, event);
+    if (subject !== null) this.#skipped.set(subject, event);
   }
 
-  tell(event: TraceEvent): void {
+  emit(event: TraceEvent): void {
     const subject = subjectOf(event);
-    if (subject !== null) this.#told.set(subject, stateIn(event));
+    if (subject !== null) this.#emitted.set(subject, stateIn(event));
   }
 
-  /** In their order; what is as it was told last, or as everybody expects, is left out. */
-  told(): readonly TraceEvent[] {
-    const news = [...this.#passed].filter(
-      ([subject, event]) => (this.#told.get(subject) ?? "well") !== stateIn(event),
+  /** Skipped events, in order, whose state differs from the last emitted one (initially healthy). */
+  flush(): readonly TraceEvent[] {
+    const changes = [...this.#skipped].filter(
+      ([subject, event]) => (this.#emitted.get(subject) ?? "healthy") !== stateIn(event),
     );
-    this.#passed.clear();
-    for (const [, event] of news) this.tell(event);
-    return news.map(([, event]) => event).sort((left, right) => left.id - right.id);
+    this.#skipped.clear();
+    for (const [, event] of changes) this.emit(event);
+    return changes.map(([, event]) => event).sort((left, right) => left.id - right.id);
   }
 }
 
@@ -110,6 +110,6 @@ function subjectOf(event: TraceEvent): string | null {
 
 function stateIn(event: TraceEvent): string {
   if (event.kind === "state") return `${event.role} ${event.term}`;
-  if (event.kind === "fault") return event.outcome === "healed" ? "well" : String(event.id);
-  return event.kind === "started" || event.kind === "resumed" ? "well" : event.kind;
+  if (event.kind === "fault") return event.outcome === "healed" ? "healthy" : String(event.id);
+  return event.kind === "started" || event.kind === "resumed" ? "healthy" : event.kind;
 }

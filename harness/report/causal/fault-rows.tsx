@@ -15,7 +15,7 @@ interface FaultRowsProps {
   readonly frame: CausalFrame;
 }
 
-/** A row for each kind of fault, with a bar from where it was put in place to where it was healed. */
+/** One row per fault type, with a bar from each injection until the fault is healed. */
 export function FaultRows({ trace, frame }: FaultRowsProps) {
   return (
     <g>
@@ -66,14 +66,16 @@ function FaultBar({
   );
 }
 
-/** A fault put in place again before it was healed begins a new bar. */
+/** Injecting a fault again before it is healed starts a new bar. */
 function faultSpans({ events }: Trace): readonly FaultSpan[] {
-  const acts = events.filter(
+  const actions = events.filter(
     (event): event is Fault =>
       event.kind === "fault" && (event.outcome === "installed" || event.outcome === "healed"),
   );
-  return acts.flatMap((start, i) => {
+  return actions.flatMap((start, i) => {
     if (start.outcome !== "installed") return [];
-    return [{ start, end: acts.slice(i + 1).find(({ fault }) => fault === start.fault) ?? null }];
+    return [
+      { start, end: actions.slice(i + 1).find(({ fault }) => fault === start.fault) ?? null },
+    ];
   });
 }

@@ -1,15 +1,15 @@
 import type { TraceEvent } from "../../core/trace.ts";
 
-/** How a node stands between two events. */
+/** A node's state between two events. */
 export interface LaneState {
   readonly process: "unknown" | "running" | "paused" | "down";
-  /** Null: it has not said yet. */
+  /** Null until the node reports a role. */
   readonly role: string | null;
   readonly leader: boolean;
   readonly term: number | null;
 }
 
-/** Before the first event that tells. */
+/** The state before the node's first state or lifecycle event. */
 export const UNKNOWN_STATE: LaneState = {
   process: "unknown",
   role: null,
@@ -17,7 +17,7 @@ export const UNKNOWN_STATE: LaneState = {
   term: null,
 };
 
-/** How a node stands after `event`, which is one of its own lane. */
+/** The node's state after `event`, which must be on that node's lane. */
 export function stateAfter(state: LaneState, event: TraceEvent): LaneState {
   switch (event.kind) {
     case "state": {

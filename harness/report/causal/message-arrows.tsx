@@ -6,18 +6,18 @@ import { eventText } from "./event-text.ts";
 const HEAD_LENGTH = 8;
 const HEAD_WIDTH = 3.5;
 const CROSS = 5;
-/** How far a lost message gets. */
+/** The fraction of the distance that a lost message's arrow covers. */
 const LOST_SHARE = 0.6;
-/** Labels stand near the sender, where arrows that meet are still apart. */
+/** Labels are placed near the sender, where converging arrows are still apart. */
 const LABEL_SHARE = 0.36;
 /** Arrows begin and end at the edge of a lane. */
 const LANE_EDGE = 9;
 
-/** Beside the name of a lost message. */
+/** The label that follows a lost message's name, for each cause of loss. */
 const LOSSES: Readonly<Record<string, string>> = {
-  cut: "cut off",
+  cut: "partitioned",
   loss: "lost",
-  clogged: "stuck",
+  clogged: "clogged",
   "receiver-down": "down",
 };
 
@@ -28,7 +28,7 @@ interface MessageArrowsProps {
   readonly byId: ReadonlyMap<number, TraceEvent>;
 }
 
-/** Each message from where it was sent to where it arrived, or to a cross. */
+/** Draws each message as an arrow from sender to receiver. A lost message ends in a cross. */
 export function MessageArrows({ trace, frame, names, byId }: MessageArrowsProps) {
   const ends = trace.events.filter(
     (event): event is MessageReceived | MessageLost =>
@@ -67,7 +67,7 @@ interface Line {
   readonly y2: number;
 }
 
-/** Null when an end has no lane. */
+/** Returns null if the sender or receiver has no lane. */
 function lineOf(
   event: MessageReceived | MessageLost,
   frame: CausalFrame,
@@ -97,11 +97,11 @@ function headPath({ x1, y1, x2, y2 }: Line): string {
 
 function crossPath({ x2, y2 }: Line): string {
   const [x, y] = [tenth(x2), tenth(y2)];
-  const strokes = [
+  const segments = [
     [x - CROSS, y - CROSS, x + CROSS, y + CROSS],
     [x - CROSS, y + CROSS, x + CROSS, y - CROSS],
   ].map(
     ([ax = 0, ay = 0, zx = 0, zy = 0]) => `M${tenth(ax)} ${tenth(ay)}L${tenth(zx)} ${tenth(zy)}`,
   );
-  return strokes.join("");
+  return segments.join("");
 }

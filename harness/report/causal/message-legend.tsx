@@ -2,7 +2,7 @@ import { oneLine } from "../text/visible.ts";
 
 const MAX_NAMES = 40;
 
-/** What the short names of messages in a drawing stand for. */
+/** Explains the abbreviated message types in a diagram. */
 export function MessageLegend({ names }: { readonly names: ReadonlyMap<string, string> }) {
   return (
     <ul class="legend">

@@ -1,6 +1,6 @@
 import type { Trace } from "../../core/trace.ts";
 
-/** A short name for each type of message in a trace, unlike all others: `AE` for `append_entries`. */
+/** A unique abbreviation for each message type in a trace, such as `AE` for `append_entries`. */
 export function messageNames({ events }: Trace): ReadonlyMap<string, string> {
   const names = new Map<string, string>();
   const taken = new Set<string>();

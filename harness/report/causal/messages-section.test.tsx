@@ -20,27 +20,27 @@ const VALID = runData(new History([]), { valid: true });
 const sectionOf = (data, messages) =>
   renderToString(<MessagesSection data={data} messages={messages} />);
 
-/** So many messages from n1 to n2, of which some are lost. */
+/** A trace of `count` messages from n1 to n2. */
 function chatter(count) {
   const trace = traceBuilder(["n1", "n2", "n3"]);
   for (let at = 0; at < count; at++) trace.receive(trace.send("n1", "n2", `news${at}`));
   return trace;
 }
 
-describe("the picture of messages", () => {
-  it("marks the operations of the proof, and says why messages were lost", () => {
+describe("the message diagram", () => {
+  it("highlights the counterexample's operations and labels lost messages with the cause", () => {
     const markup = sectionOf(INVALID, staleRead());
     expect(markup.match(/causal-marked/g)).toHaveLength(2);
-    expect(markup).toMatch(/causal-lost[\s\S]*?(cut off|lost|down)\s*<\/text>/);
-    expect(markup).toContain("around the operations of the proof");
+    expect(markup).toMatch(/causal-lost[\s\S]*?partitioned\s*<\/text>/);
+    expect(markup).toContain("around the counterexample");
   });
 
-  it("stays small however long the run was, and says what is left out", () => {
+  it("stays small for a long run and reports what it omits", () => {
     const trace = { ...chatter(20_000).build(), unwrittenCount: 7 };
     const markup = sectionOf(VALID, trace);
     expect(markup.length).toBeLessThan(200_000);
-    expect(markup).toContain("120 of 20,000 messages are drawn.");
-    expect(markup).toContain("7 more messages came too fast");
+    expect(markup).toContain("Showing 120 of 20,000 messages.");
+    expect(markup).toContain("7 more messages arrived too fast");
     expect(markup).toContain("news0");
   });
 
@@ -51,14 +51,14 @@ describe("the picture of messages", () => {
     for (const name of ["script", "style", "img", "a"]) expect(names).not.toContain(name);
   });
 
-  it("stands in the report of every run whose messages were seen", () => {
+  it("appears in the report only if messages were captured", () => {
     expect(renderHtmlReport({ ...VALID, messages: staleRead() })).toContain('href="#messages"');
     expect(renderHtmlReport(VALID)).not.toContain('href="#messages"');
   });
 });
 
-describe("events around others", () => {
-  it("are the nearest, each with its other end, and how things stood before them", () => {
+describe("eventsAround", () => {
+  it("returns the nearest events with their counterparts and the preceding node states", () => {
     const trace = chatter(50);
     trace.add({ kind: "ended", lane: "n3", why: null });
     trace.receive(trace.send("n1", "n2", "middle"));

@@ -9,25 +9,24 @@ import { eventsAround } from "./events-around.ts";
 import { MessageLegend } from "./message-legend.tsx";
 import { messageNames } from "./message-names.ts";
 
-/** However long the run was: so much is drawn. */
-const MOST_EVENTS = 240;
+/** Maximum number of events to draw, regardless of the run's length. */
+const MAX_EVENTS = 240;
 
 interface MessagesSectionProps {
   readonly data: RunData;
   readonly messages: Trace;
 }
 
-/** What nodes, services and clients said to each other, around what went wrong. */
+/** Messages between nodes, services and clients around the time of the failure. */
 export function MessagesSection({ data, messages }: MessagesSectionProps) {
   const { what, targets } = focusOf(messages, data);
-  const around = eventsAround(messages, targets, MOST_EVENTS);
+  const around = eventsAround(messages, targets, MAX_EVENTS);
   const names = messageNames(around);
   const logged = { ...around, events: around.events.filter(({ kind }) => kind !== "state") };
   return (
     <Section id="messages" title="Messages">
       <p>
-        {what}, in the order in which it happened: distances are not durations. Point at anything to
-        read it.
+        {what}. The axis shows event order, not elapsed time. Hover over an element for details.
       </p>
       <MessageLegend names={names} />
       <CausalDrawing
@@ -38,7 +37,7 @@ export function MessagesSection({ data, messages }: MessagesSectionProps) {
       />
       <Notes notes={notesOf(messages, around)} />
       <details>
-        <summary>The same as a log, a line each</summary>
+        <summary>Event log</summary>
         <pre class="causal-log">{renderCausalLog(logged)}</pre>
       </details>
     </Section>
@@ -53,14 +52,13 @@ interface Focus {
 function focusOf(messages: Trace, { verdict }: RunData): Focus {
   if (verdict.valid === false)
     return {
-      what: "What was said around the operations of the proof, which stand out",
+      what: "Messages around the counterexample's operations, which are highlighted",
       targets: causalTargets(messages, verdict),
     };
   const end = messages.events.find((event) => event.kind === "ended" && event.why !== null);
-  if (end !== undefined)
-    return { what: "What was said around the end of a node", targets: [end.id] };
+  if (end !== undefined) return { what: "Messages around the first node crash", targets: [end.id] };
   return {
-    what: "What was said first",
+    what: "The first messages of the run",
     targets: messages.events.slice(0, 1).map(({ id }) => id),
   };
 }
@@ -69,14 +67,14 @@ function notesOf(messages: Trace, around: Trace): readonly string[] {
   const { droppedCount, events, unwrittenCount = 0 } = messages;
   const shown = around.events.filter(isMessage).length;
   const all = events.filter(isMessage).length;
-  const notes = ["A cross ends a message that was lost, with the reason."];
-  if (shown < all) notes.push(`${shown} of ${countOf(all, "message")} are drawn.`);
+  const notes = ["A cross marks a lost message. Its label gives the cause."];
+  if (shown < all) notes.push(`Showing ${shown} of ${countOf(all, "message")}.`);
   if (unwrittenCount > 0)
     notes.push(
-      `${countOf(unwrittenCount, "more message")} came too fast to be written down, and may be missing between these.`,
+      `${countOf(unwrittenCount, "more message")} arrived too fast to be recorded, so the diagram may have gaps.`,
     );
   if (droppedCount > 0)
-    notes.push(`The first ${countOf(droppedCount, "event")} of the run were not kept.`);
+    notes.push(`The trace omits the first ${countOf(droppedCount, "event")} of the run.`);
   return notes;
 }
 

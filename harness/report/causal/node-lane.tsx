@@ -17,7 +17,7 @@ interface NodeLaneProps {
   readonly byId: ReadonlyMap<number, TraceEvent>;
 }
 
-/** A node's life: coloured by role, with a gap where it is down, and small marks where a sync was done. */
+/** A node's lane, colored by role, with gaps while the node is down and a tick for each completed sync. */
 export function NodeLane({ trace, frame, node, byId }: NodeLaneProps) {
   const y = frame.y(node) ?? 0;
   const own = trace.events.filter((event) => event.lane === node && !frame.isBefore(event));
@@ -45,33 +45,33 @@ function Segment({ frame, segment: { state, from, to }, node, y }: SegmentProps)
   const width = (to ? frame.x(to) : frame.right) - x;
   const isUp = state.process !== "down" && to?.kind !== "started";
   if (width <= 0 || !isUp) return null;
-  const stands = standOf(state);
+  const label = stateLabel(state);
   const since = from ? ` from ${exactSeconds(from.atUs)} s` : "";
   return (
     <g class={`causal-node ${classOf(state)}`}>
-      <title>{`${oneLine(node, 40)}: ${stands}${since}`}</title>
+      <title>{`${oneLine(node, 40)}: ${label}${since}`}</title>
       <rect x={x} y={y - SEGMENT_HEIGHT / 2} width={width} height={SEGMENT_HEIGHT} />
       <text class="causal-label" x={x + 4} y={y + 4}>
-        {fitting(stands, width - 6)}
+        {fitting(label, width - 6)}
       </text>
     </g>
   );
 }
 
-function standOf({ process, role, term }: LaneState): string {
+function stateLabel({ process, role, term }: LaneState): string {
   const words = [role === null ? "starting" : oneLine(role, 30), term === null ? "" : String(term)];
   if (process === "paused") words.push("paused");
   return words.filter((word) => word !== "").join(" ");
 }
 
-/** `running` and `service` are those of whom nobody knows more. */
-const RESTING: readonly string[] = ["follower", "running", "service"];
+/** Steady-state roles. `running` and `service` are used for nodes that report no role. */
+const STEADY_ROLES: readonly string[] = ["follower", "running", "service"];
 
-/** Whoever neither leads nor follows wants to change that, or is on the way to something. */
+/** Any other non-leader role, such as candidate, is drawn as transitional. */
 function classOf({ process, role, leader }: LaneState): string {
   if (process === "paused") return "causal-paused";
   if (leader) return "causal-leader";
-  return role === null || RESTING.includes(role) ? "causal-follower" : "causal-between";
+  return role === null || STEADY_ROLES.includes(role) ? "causal-follower" : "causal-between";
 }
 
 interface MarkProps {

@@ -1,16 +1,16 @@
 import type { Trace, TraceEvent } from "../../core/trace.ts";
 import { type LaneState, stateAfter, UNKNOWN_STATE } from "./lane-states.ts";
 
-/** A time in which a node stood as it did. */
+/** An interval in which a node's state did not change. */
 export interface NodeSegment {
   readonly state: LaneState;
-  /** Null: from before the trace. */
+  /** Null if the segment starts before the trace. */
   readonly from: TraceEvent | null;
-  /** Null: to the end of the trace and beyond. */
+  /** Null if the segment continues to the end of the trace. */
   readonly to: TraceEvent | null;
 }
 
-/** The life of a node, without a gap, split where its process, role or term changes. */
+/** Splits a node's lane into contiguous segments wherever its process state, role or term changes. */
 export function nodeSegments({ events }: Trace, node: string): readonly NodeSegment[] {
   const segments: NodeSegment[] = [];
   let state = UNKNOWN_STATE;

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { MODEL_PROMISES } from "../../core/consistency.ts";
 import { ladderDetails } from "../../core/ladder.ts";
 import type { CheckerResult } from "../../core/verdict.ts";
 import { failingRun } from "../testing/fixtures.ts";
@@ -8,14 +9,14 @@ const { verdict } = failingRun();
 const of = (checkers: Readonly<Record<string, CheckerResult>>) =>
   brokenPromise({ ...verdict, checkers });
 
-test("says what a model promises that does not hold", () => {
+test("describes the violated consistency model", () => {
   expect(of({ stats: { valid: true }, linearizable: { valid: false } })).toEqual({
     name: "linearizable",
-    promise: "each operation takes effect at one moment between its call and its return",
+    promise: MODEL_PROMISES.linearizable,
   });
 });
 
-test("of a ladder, the strongest model that was claimed", () => {
+test("picks the strongest claimed model from the ladder checker", () => {
   const rung = { reason: "", proof: null, ops: [] };
   const details = ladderDetails({
     rungs: [
@@ -27,8 +28,8 @@ test("of a ladder, the strongest model that was claimed", () => {
   expect(of({ ladder: { valid: false, details } })?.name).toBe("regular");
 });
 
-test("of other checkers what they demand, and nothing of those whose reason says it", () => {
-  expect(of({ counter: { valid: false } })?.promise).toBe("each acknowledged add counts, once");
+test("describes other checkers' guarantees, or returns null if the reason is enough", () => {
+  expect(of({ counter: { valid: false } })?.promise).toContain("counted exactly once");
   expect(of({ "list-append": { valid: false } })).toBeNull();
   expect(of({ linearizable: { valid: "unknown" } })).toBeNull();
 });

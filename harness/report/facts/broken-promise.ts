@@ -3,40 +3,40 @@ import { ladderIn } from "../../core/ladder.ts";
 import type { CheckerResult } from "../../core/verdict.ts";
 import type { VerdictDocument } from "../../core/verdict-document.ts";
 
-/** What checkers hold a system to that do not judge a model by its name. */
-const DEMANDS: Readonly<Record<string, string>> = {
-  "set-full": "what was acknowledged stays, and all come to read the same",
-  counter: "each acknowledged add counts, once",
-  queue: "what was acknowledged comes out, once, and nothing else does",
-  crdt: "replicas come to one value, and it is one that the operations can have led to",
-  siblings: "no write is lost that nobody has seen",
-  bank: "transfers move money: none comes or goes, and no account is overdrawn",
-  echo: "what is sent comes back",
-  invariants: "what must always hold of the nodes' own state",
-  nodes: "nodes end when a fault ends them, and not by themselves",
-  availability: "a majority that is whole serves its clients",
+/** The guarantee that each checker tests, for checkers that are not named after a consistency model. */
+const CHECKER_GUARANTEES: Readonly<Record<string, string>> = {
+  "set-full": "acknowledged elements are never lost, and all reads eventually agree",
+  counter: "each acknowledged add is counted exactly once",
+  queue: "each acknowledged element is dequeued exactly once, and no unexpected element appears",
+  crdt: "replicas converge to a value that the operations could have produced",
+  siblings: "a write is only replaced by a later write that observed it",
+  bank: "transfers preserve the total balance, and no account is overdrawn",
+  echo: "each response contains the value that was sent",
+  invariants: "the nodes' internal state always satisfies its invariants",
+  nodes: "a node exits only when a fault stops it",
+  availability: "a healthy majority of nodes stays available to clients",
 };
 
-/** The promise that a run broke. */
+/** The guarantee that a run violated. */
 export interface BrokenPromise {
-  /** The model, where it has a name. */
+  /** The name of the consistency model, if the guarantee is one. */
   readonly name: string | null;
   readonly promise: string;
 }
 
-/** Of the checker whose reason the verdict gives; null where its reason says all. */
+/** The guarantee of the first checker that reported invalid. Null if that checker's reason is enough. */
 export function brokenPromise(verdict: VerdictDocument): BrokenPromise | null {
   const [found] = Object.entries(verdict.checkers).filter(([, { valid }]) => valid === false);
   if (!found) return null;
   const [checker, result] = found;
-  const model = brokenRung(result) ?? CONSISTENCY_MODELS.find((name) => name === checker);
+  const model = violatedModel(result) ?? CONSISTENCY_MODELS.find((name) => name === checker);
   if (model) return { name: model, promise: MODEL_PROMISES[model] };
-  const promise = DEMANDS[checker];
+  const promise = CHECKER_GUARANTEES[checker];
   return promise === undefined ? null : { name: null, promise };
 }
 
 /** The strongest model that was claimed and does not hold. */
-function brokenRung({ details }: CheckerResult) {
+function violatedModel({ details }: CheckerResult) {
   const rungs = ladderIn(details)?.rungs ?? [];
   return rungs.find(({ holds, isClaimed }) => isClaimed && holds === false)?.model;
 }

@@ -4,13 +4,13 @@ import { PLAN } from "../testing/run-around.ts";
 import { commandsOf } from "./commands.ts";
 
 describe("commandsOf", () => {
-  it("checks the folder that the report lies in, in the words of the run's own command", () => {
+  it("checks the report's folder, using the same launcher as the original command", () => {
     const commands = commandsOf(passingRun());
     expect(commands.reproduce).toBe("npx faultline run raft-kv --seed 42");
     expect(commands.check).toBe("npx faultline check .");
   });
 
-  it("quotes a folder that a shell would take apart", () => {
+  it("quotes a folder name with shell metacharacters", () => {
     const check = (runFolder: string) => commandsOf({ ...passingRun(), runFolder }).check;
     expect(check("results/raft-kv-register/latest")).toBe(
       "npx faultline check results/raft-kv-register/latest",
@@ -19,7 +19,7 @@ describe("commandsOf", () => {
     expect(check("")).toBe("npx faultline check ''");
   });
 
-  it("replays a run whose plan is known, other programs where they can run", () => {
+  it("replays only runs with a plan, and external programs on their original driver", () => {
     const run = { ...passingRun(), runFolder: "results/latest" };
     expect(commandsOf(run).replay).toBe("npx faultline replay results/latest");
     expect(commandsOf({ ...run, plan: null }).replay).toBeNull();

@@ -5,15 +5,15 @@ import { oneLine } from "../text/visible.ts";
 /** Far beyond what a shell is given in practice. */
 const COMMAND_CHARS = 8_000;
 
-/** What to type next. None holds a hidden character or a line break. */
+/** Follow-up commands for a run. They contain no hidden characters or line breaks. */
 export interface Commands {
-  /** Runs everything once more. */
+  /** Starts a new run with the same options and seed. */
   readonly reproduce: string;
-  /** Does again what this run did: the same operations and faults at their times. Null without the plan of the run. */
+  /** Replays the same operations and faults at the same times. Null if the run has no plan. */
   readonly replay: string | null;
-  /** Judges the recorded history once more, without a cluster. */
+  /** Checks the recorded history again, without a cluster. */
   readonly check: string;
-  /** False when `replay` and `check` are meant for a shell inside the run folder. */
+  /** False if `replay` and `check` must be run inside the run folder. */
   readonly fromAnywhere: boolean;
 }
 
@@ -23,14 +23,14 @@ export function commandsOf({ verdict, plan, runFolder }: RunData): Commands {
   const folder = runFolder === undefined ? "." : shellQuoted(oneLine(runFolder, COMMAND_CHARS));
   return {
     reproduce,
-    replay: plan === null ? null : `${program} replay ${folder}${whereOf(plan)}`,
+    replay: plan === null ? null : `${program} replay ${folder}${driverFlag(plan)}`,
     check: `${program} check ${folder}`,
     fromAnywhere: runFolder !== undefined,
   };
 }
 
-/** Where a replay goes by itself, in the simulator, no other programs run. */
-function whereOf({ binary, driver }: Plan): string {
+/** Replay uses the simulator by default, which cannot run external programs, so they need `--on`. */
+function driverFlag({ binary, driver }: Plan): string {
   return binary === null ? "" : ` --on ${driver}`;
 }
 

@@ -11,7 +11,7 @@ function exposuresOf(data: RunData) {
 }
 
 describe("faultExposures", () => {
-  it("counts operations that were open during a window, and successes only when they fell into it", () => {
+  it("counts operations that overlap a window, and successes only if they complete inside it", () => {
     const fault = {
       fault: "kill",
       target: "one",
@@ -39,7 +39,7 @@ describe("faultExposures", () => {
     expect(kill).toMatchObject({
       fault: "kill",
       requested: true,
-      inPlaceNs: at(1),
+      activeNs: at(1),
       operationCount: 4,
     });
     expect([...(kill?.okByF ?? [])]).toEqual([
@@ -50,25 +50,25 @@ describe("faultExposures", () => {
 });
 
 describe("gapsOf", () => {
-  it("has nothing to say of a thorough run", () => {
+  it("finds no gaps in a thorough run", () => {
     const data = passingRun();
     expect(gapsOf(data, exposuresOf(data))).toEqual([]);
   });
 
-  it("names a fault that never bit", () => {
+  it("reports a fault that never took effect", () => {
     const data = unknownRun();
     expect(gapsOf(data, exposuresOf(data))).toContain(
-      "kill: never seen to be in place, so untested (2 failed, 0 skipped).",
+      "kill: not tested, because no injection was verified (2 failed, 0 skipped).",
     );
   });
 
-  it("names each kind of operation that never succeeded, and a run without faults", () => {
+  it("reports a run without faults, and operation types that never succeeded", () => {
     const { history } = interruptedRun();
     const none = { invoked: 3, ok: 0, fail: 3, info: 0 };
     const data = { ...runData(history, { ops: { total: none, byF: { cas: none } } }), plan: null };
     expect(gapsOf(data, exposuresOf(data))).toEqual([
-      "No fault was injected: nothing is shown about behaviour under faults.",
-      "No cas ever succeeded.",
+      expect.stringContaining("No faults were injected"),
+      "No cas operation succeeded.",
     ]);
   });
 });

@@ -6,21 +6,21 @@ import type { RunData } from "../run-data.ts";
 import { countOf } from "../text/numbers.ts";
 import { oneLine } from "../text/visible.ts";
 
-/** How much the clients did while a kind of fault was in place. */
+/** Client activity while one fault type was active. */
 export interface FaultExposure {
   readonly fault: string;
-  /** Null for a fault that the verdict does not speak of. */
+  /** Null if the verdict has no counts for this fault. */
   readonly counts: FaultCounts | null;
   readonly requested: boolean;
   readonly windows: readonly FaultWindow[];
-  readonly inPlaceNs: number;
-  /** Operations that were open at some time during a window. */
+  readonly activeNs: number;
+  /** The number of operations that overlapped a fault window. */
   readonly operationCount: number;
-  /** Those that ended ok during a window, by f. An answer after the cure shows only that the system recovers. */
+  /** Operations that completed ok inside a window, by `f`. A response after healing only shows recovery. */
   readonly okByF: ReadonlyMap<string, number>;
 }
 
-/** One entry for each fault that was asked for, counted or seen, in the order of the plan. */
+/** One entry for each fault that the plan, the verdict or the history mentions, in plan order. */
 export function faultExposures(
   { plan, verdict, history }: RunData,
   windows: readonly FaultWindow[],
@@ -40,25 +40,25 @@ export function faultExposures(
       counts: counts.get(fault) ?? null,
       requested: requested.has(fault),
       windows: own,
-      inPlaceNs: own.reduce((sum, { fromNs, toNs }) => sum + (toNs ?? endNs) - fromNs, 0),
+      activeNs: own.reduce((sum, { fromNs, toNs }) => sum + (toNs ?? endNs) - fromNs, 0),
       operationCount: overlapping.length,
       okByF: okCounts(overlapping, isCovered),
     };
   });
 }
 
-/** What the run leaves untested, a sentence each. */
+/** One sentence for each coverage gap of the run. */
 export function gapsOf(data: RunData, exposures: readonly FaultExposure[]): readonly string[] {
   const { verdict } = data;
   const gaps: string[] = [];
   if (exposures.length === 0)
-    gaps.push("No fault was injected: nothing is shown about behaviour under faults.");
+    gaps.push("No faults were injected, so behavior under faults was not tested.");
   for (const [f, { invoked, ok }] of Object.entries(verdict.ops.byF))
-    if (invoked > 0 && ok === 0) gaps.push(`No ${oneLine(f, 60)} ever succeeded.`);
+    if (invoked > 0 && ok === 0) gaps.push(`No ${oneLine(f, 60)} operation succeeded.`);
   if (verdict.ops.total.invoked === 0) gaps.push("No client operation was recorded.");
   for (const exposure of exposures) gaps.push(...gapsOfFault(exposure, data));
   for (const { fault, why } of data.plan?.leftOutFaults ?? [])
-    gaps.push(`${oneLine(fault, 60)}: left out (${oneLine(why, 200)}).`);
+    gaps.push(`${oneLine(fault, 60)}: not used (${oneLine(why, 200)}).`);
   return gaps;
 }
 
@@ -69,17 +69,17 @@ function gapsOfFault(exposure: FaultExposure, { verdict }: RunData): readonly st
   const failed = counts?.failed ?? 0;
   if (windows.length === 0 && (counts?.verified ?? 0) === 0)
     return [
-      `${fault}: never seen to be in place, so untested (${failed} failed, ${skipped} skipped).`,
+      `${fault}: not tested, because no injection was verified (${failed} failed, ${skipped} skipped).`,
     ];
   const gaps: string[] = [];
-  if (skipped > 0) gaps.push(`${fault}: ${countOf(skipped, "act")} skipped.`);
-  if (failed > 0) gaps.push(`${fault}: ${countOf(failed, "act")} failed to show an effect.`);
+  if (skipped > 0) gaps.push(`${fault}: ${countOf(skipped, "fault action")} skipped.`);
+  if (failed > 0) gaps.push(`${fault}: ${countOf(failed, "fault action")} had no verified effect.`);
   const unhealed = windows.filter(({ toNs }) => toNs === null).length;
-  if (unhealed > 0) gaps.push(`${fault}: not seen to be healed before the record ends.`);
+  if (unhealed > 0) gaps.push(`${fault}: not healed by the end of the history.`);
   const without = Object.keys(verdict.ops.byF).filter((f) => !okByF.get(f));
   if (without.length > 0) {
     const names = without.map((f) => oneLine(f, 60)).join(", ");
-    gaps.push(`${fault}: no ok ${names} while it was in place.`);
+    gaps.push(`${fault}: no ${names} operation succeeded while the fault was active.`);
   }
   return gaps;
 }

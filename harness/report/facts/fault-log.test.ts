@@ -7,7 +7,7 @@ import { faultLog } from "./fault-log.ts";
 const nemesis = { process: "nemesis", value: { target: "one" } } as const;
 
 describe("faultLog", () => {
-  it("lists each act with its outcome", () => {
+  it("lists each nemesis action with its outcome", () => {
     const log = faultLog(passingRun().history);
     expect(log).toHaveLength(14);
     expect(log[0]).toMatchObject({
@@ -20,7 +20,7 @@ describe("faultLog", () => {
     expect(log.filter(({ outcome }) => outcome === "healed")).toHaveLength(7);
   });
 
-  it("keeps acts that crashed, that the record does not see end, and lines of unknown shape", () => {
+  it("keeps actions that crashed, never completed, or have an unknown format", () => {
     const history = historyOf([
       { ...nemesis, type: "info", f: "kill", time: 1 },
       { ...nemesis, type: "info", f: "kill", time: 2, error: ["nemesis-failed", "boom"] },
@@ -43,7 +43,7 @@ describe("faultLog", () => {
     ]);
   });
 
-  it("leaves out what the harness noted on the same process", () => {
+  it("skips harness notes on the nemesis process", () => {
     const history = historyOf([
       { ...noteOp({ note: "began", realtimeMs: 1 }), time: 0 },
       { ...noteOp({ note: "finished", messages: null }), time: 9 },

@@ -6,11 +6,11 @@ import { notedLines } from "../../core/notes.ts";
 import type { Op } from "../../core/op.ts";
 import { errorText } from "../text/operations.ts";
 
-/** One act of the nemesis and what came of it. */
+/** One nemesis action (injecting or healing a fault) and its outcome. */
 export interface FaultLogEntry {
   readonly time: TimeNs;
   readonly f: string;
-  /** `recorded` for an end of unknown shape, `unfinished` for an act that the record does not see end. */
+  /** `recorded`: the completion has an unrecognized format. `unfinished`: the history has no completion. */
   readonly outcome: FaultOutcome | "recorded" | "unfinished";
   readonly target: string;
   readonly nodes: readonly string[];
@@ -19,9 +19,8 @@ export interface FaultLogEntry {
 }
 
 /**
- * The acts in order. A nemesis writes two lines for each, as in Jepsen both of type `info`: what is asked for, then
- * what came of it. Acts run side by side, so the lines are paired by `f`. What the harness noted on the same process is
- * no act.
+ * Nemesis actions in time order. As in Jepsen, each action has two `info` lines: the request, then the result. Actions
+ * can overlap, so lines are paired by `f`. Harness notes, which use the same process, are skipped.
  */
 export function faultLog(history: History): readonly FaultLogEntry[] {
   const records = new Map(faultRecords(history).map(({ op, record }) => [op, record]));

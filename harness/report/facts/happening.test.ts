@@ -7,10 +7,10 @@ it.each([
   ["read skew (G-single-realtime)", { anomaly: "G-single-realtime" }],
   ["lost update", { anomaly: "lost-update", meaning: "Transactions ..." }],
   ["one-leader-a-term", { anomaly: "one-leader-a-term" }],
-])("calls it %s", (text, proof) => {
-  expect(happeningText(happeningOf(proof))).toBe(text);
+])("labels the anomaly as %s", (text, finding) => {
+  expect(happeningText(happeningOf(finding))).toBe(text);
 });
 
-it("opens a verdict only where transactions broke a promise", () => {
+it("returns no anomaly without a transaction counterexample", () => {
   expect(happeningIn([])).toBeNull();
 });

@@ -2,28 +2,28 @@ import { plainNameOf } from "../../core/anomaly-names.ts";
 import { oneLine } from "../text/visible.ts";
 import type { Proof } from "./proof.ts";
 
-/** What happened, as people say it. */
+/** An anomaly's common name, formal name and definition. */
 export interface Happening {
-  /** `write skew` */
+  /** The common name, such as `write skew`. */
   readonly name: string;
-  /** What the literature calls it, `G2-item`; null where that is the same. */
+  /** The formal name, such as `G2-item`. Null if it is the same as the common name. */
   readonly code: string | null;
-  /** In a sentence; null for an anomaly that only its system knows. */
+  /** A one-sentence definition. Null for a system-specific anomaly. */
   readonly meaning: string | null;
 }
 
-/** What a finding is called. */
-export function happeningOf(proof: Pick<Proof, "anomaly" | "called" | "meaning">): Happening {
-  const { anomaly, called = plainNameOf(anomaly), meaning = null } = proof;
+/** Names the anomaly of a finding. */
+export function happeningOf(finding: Pick<Proof, "anomaly" | "called" | "meaning">): Happening {
+  const { anomaly, called = plainNameOf(anomaly), meaning = null } = finding;
   const isSame = called === anomaly;
-  // Rules that only a system knows stand under their names in its source.
+  // System-specific invariants keep the hyphenated names that they have in the system's source.
   const name = isSame && meaning !== null ? called.replaceAll("-", " ") : called;
   return { name: oneLine(name, 80), meaning, code: isSame ? null : oneLine(anomaly, 80) };
 }
 
-/** What happened in the proof of a broken promise about transactions; null: there is none, and the verdict says it all. */
-export function happeningIn(proofs: readonly Proof[]): Happening | null {
-  const first = proofs.find(({ graph, valid }) => valid === false && graph !== undefined);
+/** The anomaly of the first transaction counterexample. Null if there is none. */
+export function happeningIn(findings: readonly Proof[]): Happening | null {
+  const first = findings.find(({ graph, valid }) => valid === false && graph !== undefined);
   return first === undefined ? null : happeningOf(first);
 }
 

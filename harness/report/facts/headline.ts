@@ -5,7 +5,7 @@ import type { Unjudged } from "../run-data.ts";
 
 export type Tone = "valid" | "invalid" | "unknown";
 
-/** A verdict as people read it; never by colour alone. */
+/** How a verdict is displayed: a word and a symbol, so that it does not depend on color alone. */
 export interface Headline {
   readonly tone: Tone;
   readonly word: "VALID" | "INVALID" | "UNKNOWN" | "RUNNING" | "STOPPED";
@@ -27,7 +27,7 @@ export function headlineOf(valid: Validity, unjudged?: Unjudged): Headline {
   }
 }
 
-/** The checkers that did not say valid, the worst first, with their reasons. */
+/** The checkers that reported invalid or unknown, with their reasons. Invalid results come first. */
 export function objections(
   verdict: VerdictDocument,
 ): readonly { checker: string; valid: false | "unknown"; reason: string }[] {

@@ -5,7 +5,7 @@ import { at, historyOf } from "../testing/synthetic-run.ts";
 import { letterOf } from "../text/letters.ts";
 import { proofsOf } from "./proof.ts";
 
-/** A write at 1 s, a read at `readAt`; a partition from 2 s to 4 s. */
+/** Reads at 1 s and at `readAt`, with a partition from 2 s to 4 s. */
 function readAround(readAt: number, healed = true) {
   const value = {
     fault: "partition",
@@ -46,7 +46,7 @@ function readAround(readAt: number, healed = true) {
 }
 
 describe("proofsOf", () => {
-  it("gathers the operations behind the indexes of a finding, each once", () => {
+  it("resolves a finding's indexes to operations, without duplicates", () => {
     const [proof] = proofsOf(failingRun());
     expect(
       proof?.operations.map(({ invoke, completion }) => [invoke.f, completion?.value]),
@@ -58,22 +58,22 @@ describe("proofsOf", () => {
     ]);
     expect(proof?.missingIndexes).toEqual([]);
     expect(proof?.faultContext).toBe(
-      "The last of them began 1.91 s into partition ({n2} | {n1 n3 n4 n5}).",
+      "The last operation started 1.91 s into partition ({n2} | {n1 n3 n4 n5}).",
     );
   });
 
-  it("says how the last operation lies to the faults", () => {
-    expect(readAround(3)?.faultContext).toContain("began 1 s into partition ({n1} | {n2})");
+  it("relates the last operation to the faults", () => {
+    expect(readAround(3)?.faultContext).toContain("started 1 s into partition ({n1} | {n2})");
     expect(readAround(4.41)?.faultContext).toContain(
-      "began 410 ms after partition ({n1} | {n2}) was healed",
+      "started 410 ms after partition ({n1} | {n2}) was healed",
     );
-    expect(readAround(9, false)?.faultContext).toContain("began 7 s into partition");
+    expect(readAround(9, false)?.faultContext).toContain("started 7 s into partition");
     expect(readAround(1.2)?.faultContext).toBe(
-      "The last of them began before any fault was in place.",
+      "The last operation started before any fault was injected.",
     );
   });
 
-  it("says nothing of faults where there were none", () => {
+  it("has no fault context for a run without faults", () => {
     const { history } = failingRun();
     const ops = history.ops.filter(({ process }) => process !== "nemesis");
     const finding = { anomaly: "lost", message: "", ops: [ops[0]?.index ?? 0] };
@@ -85,7 +85,7 @@ describe("proofsOf", () => {
     expect(readAround(3)?.steps).toEqual(["first", "second"]);
   });
 
-  it("puts what proves a violation before other findings, and owns up to unknown indexes", () => {
+  it("puts violations before other findings and reports unknown indexes", () => {
     const { history } = failingRun();
     const restart = history.nemesisOps.at(-1)?.index ?? 0;
     const finding = (anomaly: string) => ({ anomaly, message: "", ops: [0, restart, 999_999] });
@@ -102,7 +102,7 @@ describe("proofsOf", () => {
     expect(proofs[0]?.missingIndexes).toEqual([999_999]);
   });
 
-  it("letters the operations", () => {
+  it("labels operations with letters", () => {
     expect([0, 25, 26, 53].map(letterOf)).toEqual(["A", "Z", "A2", "B3"]);
   });
 });

@@ -16,36 +16,36 @@ import type { RunData } from "../run-data.ts";
 import { durationText } from "../text/numbers.ts";
 import { oneLine } from "../text/visible.ts";
 
-/** A finding with the operations that it speaks of. */
+/** A checker's finding, together with the operations that it refers to. */
 export interface Proof {
   readonly checker: string;
   readonly valid: Validity;
   readonly anomaly: string;
-  /** As its checker says; see `Finding`. */
+  /** The anomaly's common name, as reported by the checker. See `Finding`. */
   readonly called: string | undefined;
   readonly meaning: string | undefined;
   readonly key: Json | undefined;
-  /** How far an order comes, where the checker says. */
+  /** A valid partial order and the operation that cannot extend it, if the checker reports them. */
   readonly placement: Placement | undefined;
-  /** The same as a graph, where the checker is one of transactions. */
+  /** The dependency graph, for findings of transaction checkers. */
   readonly graph: TransactionProof | undefined;
-  /** The steps of the argument, in order. */
+  /** The steps of the explanation, in order. */
   readonly steps: readonly string[];
   /** The same steps with their references to operations. */
   readonly stepParts: readonly (readonly MessagePart[])[];
-  /** In the order of their invocations. */
+  /** In invocation order. */
   readonly operations: readonly Operation[];
-  /** Acts of the nemesis that the finding names. */
+  /** Nemesis operations that the finding refers to. */
   readonly nemesisOps: readonly Op[];
-  /** Indexes in the finding that no line of the history has. */
+  /** Indexes in the finding that do not exist in the history. */
   readonly missingIndexes: readonly number[];
-  /** When the last of its operations began, or when it was seen where it has none; null when nobody knows. */
+  /** The last operation's invocation time, or else the last nemesis operation's time. Null without either. */
   readonly atNs: TimeNs | null;
-  /** How that lies to the faults, in words; null when nobody knows. */
+  /** A sentence that relates `atNs` to the faults. Null if `atNs` is null or the run had no faults. */
   readonly faultContext: string | null;
 }
 
-/** All findings, those of checkers that said invalid first. */
+/** All findings, starting with those of checkers that reported invalid. */
 export function proofsOf({ verdict, history }: RunData): readonly Proof[] {
   const results = Object.entries(verdict.checkers);
   const ordered = [
@@ -67,7 +67,7 @@ export function proofsOf({ verdict, history }: RunData): readonly Proof[] {
     const stepParts = stepsOf(finding);
     const began = operations.at(-1)?.invoke.time;
     const atNs = began ?? nemesisOps.at(-1)?.time ?? null;
-    const what = began === undefined ? "It was seen" : "The last of them began";
+    const what = began === undefined ? "The violation was detected" : "The last operation started";
     return {
       checker,
       valid,
@@ -105,7 +105,7 @@ function stepsOf({
   return steps.filter((step) => plainText(step).trim() !== "");
 }
 
-/** The proof in a checker's details that is about the same lines as the finding. */
+/** Finds the dependency graph in a checker's details that covers the same history lines as the finding. */
 function graphOf(
   { anomaly, ops }: Finding,
   details: CheckerResult["details"],
@@ -128,19 +128,19 @@ function operationsByIndex(operations: readonly Operation[]): ReadonlyMap<number
   return byIndex;
 }
 
-/** How a moment lies to the faults: the one in place, else the one healed last. */
+/** Relates a time to the faults that were active then, or else to the most recently healed fault. */
 function contextOf(time: TimeNs, windows: readonly FaultWindow[]): string {
   const began = windows.filter(({ fromNs }) => fromNs <= time);
-  const inPlace = began.filter(({ toNs }) => toNs === null || toNs > time);
-  if (inPlace.length > 0)
-    return `${inPlace.map((w) => `${durationText(time - w.fromNs)} into ${nameOf(w)}`).join(", ")}.`;
+  const active = began.filter(({ toNs }) => toNs === null || toNs > time);
+  if (active.length > 0)
+    return `${active.map((w) => `${durationText(time - w.fromNs)} into ${nameOf(w)}`).join(", ")}.`;
   const latest = began.reduce<FaultWindow | null>(
     (last, window) => ((window.toNs ?? 0) > (last?.toNs ?? -1) ? window : last),
     null,
   );
   if (latest?.toNs != null)
     return `${durationText(time - latest.toNs)} after ${nameOf(latest)} was healed.`;
-  return "before any fault was in place.";
+  return "before any fault was injected.";
 }
 
 function nameOf({ fault, description }: FaultWindow): string {

@@ -2,8 +2,8 @@ import { LADDER_CHECKER, type Ladder, ladderIn } from "../../core/ladder.ts";
 import type { VerdictDocument } from "../../core/verdict-document.ts";
 
 /**
- * What a run says of each consistency model; null where nobody looked. A model that a checker of its own has judged is
- * promised too: the ladder is not asked for the same verdict again.
+ * The run's result for each consistency model, or null if the `ladder` checker did not run. A model with its own
+ * checker also counts as claimed, although the `ladder` checker is not asked to enforce it a second time.
  */
 export function ladderOfRun({ checkers }: Pick<VerdictDocument, "checkers">): Ladder | null {
   const ladder = ladderIn(checkers[LADDER_CHECKER]?.details);

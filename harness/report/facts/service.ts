@@ -1,20 +1,20 @@
 import type { Json } from "../../core/json.ts";
 import type { OutcomeCounts, VerdictDocument } from "../../core/verdict-document.ts";
 
-/** What the availability checker measures that everyone wants to see, in this order. */
+/** The availability statistics that summaries show, in display order. */
 const HEADLINE_FIGURES = ["longestOutageMs", "recoveryMedianMs", "recoveryMaxMs"];
 
-/** Operations that had not ended when the record did. */
+/** The number of operations that were still open at the end of the history. */
 export function openCount({ invoked, ok, fail, info }: OutcomeCounts): number {
   return Math.max(0, invoked - ok - fail - info);
 }
 
-/** Operations of which nobody knows whether they happened. */
+/** The number of operations that may or may not have taken effect. */
 export function indeterminateCount(counts: OutcomeCounts): number {
   return counts.info + openCount(counts);
 }
 
-/** Outage and recovery, as far as they were measured. */
+/** The outage and recovery times that were measured. */
 export function availabilityFigures(
   verdict: VerdictDocument,
 ): readonly (readonly [string, Json])[] {

@@ -15,7 +15,7 @@ const ASIDE = {
   mayHide: false,
 };
 
-it("tells once what was not judged, beside the verdict everywhere", () => {
+it("lists skipped operations once, next to the verdict, in every format", () => {
   const read = new History([]);
   const history = new History([], { ...read.facts, setAside: [ASIDE] });
   const data = runData(history, { checkers: { linearizable: { valid: true, setAside: [ASIDE] } } });

@@ -1,7 +1,7 @@
 import { type SetAside, setAsideText } from "../../core/set-aside.ts";
 import type { RunData } from "../run-data.ts";
 
-/** What of the history nobody judged, a sentence each: what its reader left out, and what checkers did. */
+/** One sentence for each group of operations that the history reader or a checker skipped. */
 export function setAsideTexts({ history, verdict }: RunData): readonly string[] {
   const byCheckers = Object.values(verdict.checkers).flatMap(({ setAside = [] }) => setAside);
   const byWhat = new Map<string, SetAside>();

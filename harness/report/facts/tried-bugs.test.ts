@@ -10,7 +10,7 @@ const BUGS = [
 ];
 const PLAIN = { color: false, width: 120 };
 
-it("says what a valid run is worth, as far as it was measured", () => {
+it("shows measured detection rates for a valid run", () => {
   const data = { ...passingRun(), plantedBugs: BUGS };
   const page = renderHtmlReport(data).replace(/<[^>]*>/g, " ");
   expect(page.replace(/\s+/g, " ")).toMatch(
@@ -18,13 +18,13 @@ it("says what a valid run is worth, as far as it was measured", () => {
   );
   const summary = renderTerminalSummary(data, PLAIN);
   expect(summary.replace(/\s+/g, " ")).toContain(
-    "1 of 2 planted bugs in at least half of the runs like this one: stale-read 9 of 10, forget-vote 0 of 10",
+    "1 of 2 planted bugs detected in at least half of the runs like this one: stale-read 9 of 10, forget-vote 0 of 10",
   );
   expect(page + summary).not.toContain("never-tried");
 });
 
-it("says nothing where nobody measured", () => {
+it("omits detection rates if none were measured", () => {
   const data = { ...passingRun(), plantedBugs: BUGS.slice(2) };
-  expect(renderHtmlReport(data)).not.toContain("What runs like this one catch");
-  expect(renderTerminalSummary(data, PLAIN)).not.toContain("catches");
+  expect(renderHtmlReport(data)).not.toContain("Bug detection");
+  expect(renderTerminalSummary(data, PLAIN)).not.toContain("detection");
 });

@@ -2,24 +2,24 @@ import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { compiledEntry } from "../../node/compiled-entry.ts";
 
-/** The browser side of reports, as `npm run build` leaves it. */
+/** The report's browser app, as built by `npm run build`. */
 export interface AppAssets {
   readonly script: string;
   readonly style: string;
-  /** Names script and style by hash: the browser runs nothing else. */
+  /** A Content Security Policy that allows only this script and style sheet, by hash. */
   readonly policy: string;
 }
 
-let known: AppAssets | null = null;
+let cached: AppAssets | null = null;
 
 /**
- * Reads the built application, once.
+ * Reads the built app and caches it.
  *
- * @throws HarnessError when it was not built.
+ * @throws HarnessError if the app has not been built.
  */
 export function appAssets(): AppAssets {
-  known ??= read();
-  return known;
+  cached ??= read();
+  return cached;
 }
 
 function read(): AppAssets {

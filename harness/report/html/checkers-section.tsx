@@ -11,10 +11,10 @@ import { LadderTable } from "./ladder-table.tsx";
 import { PartitionSidesTable } from "./partition-sides-table.tsx";
 import { LongText, Section, ValidityBadge } from "./parts.tsx";
 
-/** They accuse nobody: "valid" beside reads that were stale would be read as its opposite. */
-const ONLY_MEASURE: readonly string[] = ["staleness"];
+/** Checkers that never report a violation. A "valid" badge next to stale reads would be misleading. */
+const MEASUREMENT_CHECKERS: readonly string[] = ["staleness"];
 
-/** What each checker said, with its own figures. */
+/** Each checker's result and statistics. */
 export function CheckersSection({ data: { verdict } }: { readonly data: RunData }) {
   const results = Object.entries(verdict.checkers);
   const ladder = ladderOfRun(verdict);
@@ -42,16 +42,16 @@ function CheckerCard({ name, result, runLadder }: CheckerCardProps) {
   const sides = partitionSidesIn(details);
   const blocked = blockingIn(details);
   const isTable = ladder !== null || sides !== null || blocked !== null;
-  // It holds the system to nothing, so that its own verdict says nothing.
+  // If no model is claimed, the checker enforces nothing and its result is meaningless.
   const onlyMeasures =
-    ONLY_MEASURE.includes(name) ||
+    MEASUREMENT_CHECKERS.includes(name) ||
     (ladderIn(details)?.rungs.every(({ isClaimed }) => !isClaimed) ?? false);
   return (
     <article class={isTable ? "card wide" : "card"}>
       <h3>
         {oneLine(name, 60)}{" "}
         {valid === true && onlyMeasures ? (
-          <span class="muted">only measures</span>
+          <span class="muted">measurement only</span>
         ) : (
           <ValidityBadge valid={valid} />
         )}

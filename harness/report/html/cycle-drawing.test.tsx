@@ -33,8 +33,8 @@ const PROOF: TransactionProof = {
   dot: "",
 };
 
-describe("the drawing of a cycle", () => {
-  it("shows each transaction, each reason and the contradiction, with the letters of the proof", () => {
+describe("the cycle diagram", () => {
+  it("shows each transaction with its letter, each dependency, and the contradiction", () => {
     const lines = [0, 1, 2, 3].map((n) => ({
       process: n < 2 ? 7 : 3,
       f: "txn",
@@ -43,7 +43,7 @@ describe("the drawing of a cycle", () => {
       type: n % 2 === 0 ? ("invoke" as const) : ("ok" as const),
     }));
     const { operations } = historyOf(lines);
-    const html = renderToString(<CycleDrawing proof={PROOF} operations={operations} />);
+    const html = renderToString(<CycleDrawing graph={PROOF} operations={operations} />);
     for (const text of [
       "T1 (A) · p7",
       "append x 2",
@@ -56,7 +56,7 @@ describe("the drawing of a cycle", () => {
     expect(html.match(/class="cycle-line"/g)).toHaveLength(2);
   });
 
-  it("places boxes so that none covers another", () => {
+  it("places boxes without overlap", () => {
     for (let count = 2; count <= 10; count++) {
       const { boxes, width, height } = ringOf(Array(count).fill({ width: 240, height: 90 }));
       for (const [i, box] of boxes.entries()) {

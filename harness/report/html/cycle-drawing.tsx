@@ -10,24 +10,26 @@ const CHAR_WIDTH = 6.9;
 const LINE_HEIGHT = 16;
 const PADDING = 9;
 const LINE_CHARS = 34;
-const MOST_LINES = 7;
-/** More than this is no drawing but a tangle; the steps say the same in words. */
-const MOST_NODES = 10;
+const MAX_LINES = 7;
+/** A larger cycle is unreadable as a diagram. The explanation steps describe it instead. */
+const MAX_NODES = 10;
 
 interface CycleDrawingProps {
-  readonly proof: TransactionProof;
-  /** Of the proof, whose letters the nodes get. */
+  readonly graph: TransactionProof;
+  /** The counterexample's operations, which determine the letter of each graph node. */
   readonly operations: readonly Operation[];
 }
 
-/** The transactions of a proof, and why each had to come before the next. */
-export function CycleDrawing({ proof, operations }: CycleDrawingProps) {
-  const { nodes, edges } = proof;
-  if (nodes.length > MOST_NODES)
+/** Draws a dependency cycle: the transactions, and why each must precede the next. */
+export function CycleDrawing({ graph, operations }: CycleDrawingProps) {
+  const { nodes, edges } = graph;
+  if (nodes.length > MAX_NODES)
     return (
-      <p class="note">A cycle of {nodes.length} transactions is not drawn; the steps tell it.</p>
+      <p class="note">
+        This cycle of {nodes.length} transactions is too large to draw. See the explanation.
+      </p>
     );
-  const { boxes, texts, width, height } = placed(proof, operations);
+  const { boxes, texts, width, height } = placed(graph, operations);
   const label = `Cycle of ${nodes.length} transactions: ${edges.map(edgeWords).join(", ")}`;
   return (
     <div class="drawing cycle">
@@ -66,13 +68,13 @@ export function CycleDrawing({ proof, operations }: CycleDrawingProps) {
             <b class={`edge-${edge.kind}`}>{edgeWords(edge)}</b>: {oneLine(edge.reason, 400)}
           </li>
         ))}
-        <li class="contradiction">{oneLine(proof.contradiction, 400)}</li>
+        <li class="contradiction">{oneLine(graph.contradiction, 400)}</li>
       </ul>
     </div>
   );
 }
 
-/** The circle, and beneath it those who saw something of it. */
+/** Lays out the cycle as a ring, with the transactions that only observed it in rows below. */
 function placed({ nodes, edges }: TransactionProof, operations: readonly Operation[]) {
   const texts = new Map(nodes.map((node) => [node.name, textOf(node, operations)]));
   const sizeBy = ({ name }: ProofNode) => sizeOf(texts.get(name) ?? []);
@@ -97,24 +99,24 @@ function kindText(kind: ProofEdge["kind"], key: ProofEdge["key"]): string {
   return key === null ? kind : `${kind} ${nameText(key, 24)}`;
 }
 
-/** The name and who did it, then the micro-operations. */
+/** The lines of a box: the transaction's name and process, then its micro-operations. */
 function textOf(
   { name, process, index, outcome, ops }: ProofNode,
   operations: readonly Operation[],
 ): readonly string[] {
   const at = operations.findIndex(({ invoke }) => invoke.index === index);
   const letter = at < 0 ? "" : ` (${letterOf(at)})`;
-  const who = process === null ? "the beginning" : `p${process}`;
+  const who = process === null ? "initial state" : `p${process}`;
   const lines = ops.map((op) => oneLine(lineOf(op), LINE_CHARS));
-  const cut = lines.length - MOST_LINES;
+  const cut = lines.length - MAX_LINES;
   return [
     `${name}${letter} · ${who}${outcome === "ok" ? "" : ` · ${outcome}`}`,
-    ...lines.slice(0, cut > 0 ? MOST_LINES - 1 : MOST_LINES),
+    ...lines.slice(0, cut > 0 ? MAX_LINES - 1 : MAX_LINES),
     ...(cut > 0 ? [`… ${cut + 1} more`] : []),
   ];
 }
 
-/** Whatever a proof has instead of a micro-operation is shown as it is. */
+/** Values that are not micro-operations are shown as JSON. */
 function lineOf(op: ProofNode["ops"][number]): string {
   const [micro] = microOperationsIn([op]) ?? [];
   return micro ? microText(micro) : valueText(op, LINE_CHARS);
@@ -158,11 +160,11 @@ interface EdgeDrawingProps {
   readonly edge: ProofEdge;
   readonly from: Box | undefined;
   readonly to: Box | undefined;
-  /** The one that closes the circle. */
+  /** True for the edge that closes the cycle. */
   readonly isLast: boolean;
 }
 
-/** A bow from box to box: two edges between the same two do not cover one another. */
+/** Edges are curved so that two edges between the same boxes do not overlap. */
 function EdgeDrawing({ edge, from, to, isLast }: EdgeDrawingProps) {
   if (!from || !to) return null;
   const { bow } = bowBetween(from, to);
@@ -186,7 +188,7 @@ function EdgeDrawing({ edge, from, to, isLast }: EdgeDrawingProps) {
   );
 }
 
-/** Drawn after all boxes: it may reach over the edge of one. */
+/** Labels are drawn after the boxes because a label can overlap a box. */
 function EdgeLabel({ edge, from, to }: Omit<EdgeDrawingProps, "isLast">) {
   if (!from || !to) return null;
   const { bow, middle } = bowBetween(from, to);

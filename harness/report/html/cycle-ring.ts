@@ -3,7 +3,7 @@ interface Size {
   readonly height: number;
 }
 
-/** By its middle. */
+/** `x` and `y` are the center of the box. */
 export interface Box extends Size {
   readonly x: number;
   readonly y: number;
@@ -16,20 +16,20 @@ const ROW_GAP = 16;
 const ROW_WIDTH = 480;
 
 /**
- * Boxes on an ellipse, in their order, so that a cycle through them never crosses itself: what a proof draws is always one
- * cycle, and needs no more of a layout.
+ * Places boxes in order on an ellipse, so that a cycle through them never crosses itself. A counterexample is always a
+ * single cycle, so no general graph layout is needed.
  */
 export function ringOf(sizes: readonly Size[]): Size & { readonly boxes: readonly Box[] } {
   const widest = Math.max(...sizes.map(({ width }) => width));
   const highest = Math.max(...sizes.map(({ height }) => height));
   for (let scale = 1; ; scale *= 1.1) {
     const boxes = placed(sizes, (scale * (widest + GAP)) / 2, (scale * (highest + 70)) / 2);
-    if (!boxes.some((box, at) => boxes.slice(at + 1).some((other) => cover(box, other))))
+    if (!boxes.some((box, at) => boxes.slice(at + 1).some((other) => overlap(box, other))))
       return framed(boxes, sizes.length <= 2 ? ROOM_FOR_BOWS : 0);
   }
 }
 
-/** Rows of boxes beneath a drawing: of what belongs to it and is no part of its circle. */
+/** Places boxes that are not part of the cycle in rows below the diagram. */
 export function withRows(
   above: Size,
   sizes: readonly Size[],
@@ -49,7 +49,7 @@ export function withRows(
   return { boxes, width, height: sizes.length === 0 ? above.height : top + rowHeight + ROW_GAP };
 }
 
-/** Two stand side by side; more begin at the top. */
+/** Two boxes are placed side by side. With more, the first is at the top. */
 function placed(sizes: readonly Size[], radiusX: number, radiusY: number): readonly Box[] {
   const isFlat = sizes.length <= 2;
   const first = isFlat ? Math.PI : -Math.PI / 2;
@@ -63,14 +63,14 @@ function placed(sizes: readonly Size[], radiusX: number, radiusY: number): reado
   });
 }
 
-function cover(left: Box, right: Box): boolean {
+function overlap(left: Box, right: Box): boolean {
   return (
     Math.abs(left.x - right.x) < (left.width + right.width) / 2 + 24 &&
     Math.abs(left.y - right.y) < (left.height + right.height) / 2 + 24
   );
 }
 
-/** Moved so that all is right of and below the origin, with room around it. */
+/** Translates the boxes to positive coordinates and adds a margin. */
 function framed(boxes: readonly Box[], room: number): Size & { readonly boxes: readonly Box[] } {
   const left = Math.min(...boxes.map(({ x, width }) => x - width / 2)) - MARGIN;
   const top = Math.min(...boxes.map(({ y, height }) => y - height / 2)) - MARGIN - room;
@@ -83,7 +83,7 @@ function framed(boxes: readonly Box[], room: number): Size & { readonly boxes: r
   };
 }
 
-/** Where the way from the middle of a box to a point leaves the box. */
+/** The point where a line from the box's center toward `to` leaves the box. */
 export function boundaryPoint(
   { x, y, width, height }: Box,
   to: { readonly x: number; readonly y: number },

@@ -1,13 +1,13 @@
 import { appAssets } from "./app-assets.ts";
 
 export interface PageOptions {
-  /** The page is served, and may ask its server for itself again. */
+  /** True if a server serves the page, which then polls it for updates. */
   readonly isLive?: boolean;
 }
 
 /**
- * A complete page around markup that is already escaped. The policy names our own style and script by hash, so the
- * browser runs nothing that came in with the data, should an escape ever be forgotten.
+ * Wraps escaped markup in a complete page. The Content Security Policy allows only Faultline's own style sheet and
+ * script, by hash, so a missed escape cannot make the browser execute run data.
  */
 export function htmlDocument(
   titleElement: string,

@@ -9,24 +9,24 @@ import { Section, Tiles } from "./parts.tsx";
 import { PlantedBugs } from "./planted-bugs.tsx";
 import { NumberCell, Table } from "./table.tsx";
 
-interface EffortProps {
+interface CoverageSectionProps {
   readonly data: RunData;
   readonly exposures: readonly FaultExposure[];
 }
 
-/** How much the run can have shown: a pass is a claim about effort. */
-export function EffortSection({ data, exposures }: EffortProps) {
+/** Shows what the run exercised. A valid verdict is only as strong as this coverage. */
+export function EffortSection({ data, exposures }: CoverageSectionProps) {
   const gaps = gapsOf(data, exposures);
   return (
-    <Section id="effort" title="How hard was it tested?">
+    <Section id="effort" title="Test coverage">
       <Tiles tiles={tilesOf(data)} />
       {exposures.length > 0 ? <FaultTable exposures={exposures} /> : null}
       {exposures.length > 0 ? <CoverageTable data={data} exposures={exposures} /> : null}
-      <h3>Not exercised</h3>
+      <h3>Coverage gaps</h3>
       {gaps.length === 0 ? (
         <p>
-          Every fault that was asked for was seen in place, and every kind of operation succeeded
-          during each.
+          None. Every requested fault was verified, and every operation type succeeded during each
+          fault.
         </p>
       ) : (
         <ul class="gaps">
@@ -45,7 +45,7 @@ function tilesOf({ verdict }: RunData): readonly (readonly [string, string])[] {
   const { total } = verdict.ops;
   return [
     ["operations", countText(total.invoked)],
-    ["ended ok", shareText(total.ok, total.invoked)],
+    ["completed ok", shareText(total.ok, total.invoked)],
     ["indeterminate", shareText(indeterminateCount(total), total.invoked)],
     ...availabilityFigures(verdict).map(
       ([name, value]) => [labelText(name), figureText(name, value)] as const,
@@ -53,14 +53,14 @@ function tilesOf({ verdict }: RunData): readonly (readonly [string, string])[] {
   ];
 }
 
-const COUNTS = ["invoked", "ok", "failed", "indeterminate", "never ended"] as const;
-const SHARES = ["share ok", "share indeterminate"] as const;
+const COUNTS = ["invoked", "ok", "failed", "indeterminate", "never completed"] as const;
+const SHARES = ["% ok", "% indeterminate"] as const;
 
 function OutcomeTable({ data: { verdict } }: { readonly data: RunData }) {
   const rows = [...Object.entries(verdict.ops.byF), ["all", verdict.ops.total] as const];
   return (
     <Table
-      caption="Operations by outcome: failed ones did not happen; indeterminate and never-ended ones may have"
+      caption="Operations by outcome. Failed operations had no effect; indeterminate and incomplete ones may have taken effect."
       columns={["Operation", ...[...COUNTS, ...SHARES].map((name) => `#${capitalized(name)}`)]}
     >
       {rows.map(([f, counts], row) => {

@@ -7,30 +7,30 @@ import { Notes, Section } from "./parts.tsx";
 import { NumberCell, Table } from "./table.tsx";
 
 const MAX_ENTRIES = 300;
-/** More than a run of the usual length has. */
+/** More entries than a typical run has. */
 const MANY_ENTRIES = 50;
 const EVIDENCE_CHARS = 3_000;
 
-/** What the nemesis did, what came of it and how that is known. */
+/** Each nemesis action with its outcome and evidence. */
 export function FaultLogSection({ data }: { readonly data: RunData }) {
   const entries = faultLog(data.history);
   const cut = entries.length - MAX_ENTRIES;
   return (
     <Section id="faults" title="Fault log">
       {entries.length === 0 ? (
-        <p>No fault was injected.</p>
+        <p>No faults were injected.</p>
       ) : (
         <Table
-          caption="Each act of the nemesis"
+          caption="Fault injections and heals, in time order"
           isLong={entries.length > MANY_ENTRIES}
-          columns={["#Time", "Act", "Outcome", "Target", "What was done", "Evidence"]}
+          columns={["#Time", "Action", "Outcome", "Target", "Description", "Evidence"]}
         >
           {entries.slice(0, MAX_ENTRIES).map((entry) => (
             <EntryRow key={`${entry.time} ${entry.f}`} entry={entry} />
           ))}
         </Table>
       )}
-      <Notes notes={cut > 0 ? [`${countOf(cut, "later act")} in history.jsonl only.`] : []} />
+      <Notes notes={cut > 0 ? [`See history.jsonl for ${countOf(cut, "later action")}.`] : []} />
     </Section>
   );
 }

@@ -8,22 +8,25 @@ import { NumberCell, Table } from "./table.tsx";
 
 const COUNTS = ["planned", "installed", "verified", "healed", "skipped", "failed"] as const;
 
-/** What became of each kind of fault. */
+/** Injection counts and active time for each fault type. */
 export function FaultTable({ exposures }: { readonly exposures: readonly FaultExposure[] }) {
   const columns = [
     "Fault",
     ...COUNTS.map((name) => `#${capitalized(name)}`),
-    "#In place",
-    "#Operations during",
+    "#Time active",
+    "#Overlapping operations",
   ];
   return (
-    <Table caption="Faults: verified means that evidence showed them in place" columns={columns}>
-      {exposures.map(({ fault, counts, windows, inPlaceNs, operationCount }) => (
+    <Table
+      caption="Faults by type. Verified means that Faultline confirmed that the fault took effect."
+      columns={columns}
+    >
+      {exposures.map(({ fault, counts, windows, activeNs, operationCount }) => (
         <tr key={fault}>
           <th scope="row">{oneLine(fault, 60)}</th>
           {counts ? (
             COUNTS.map((name) => (
-              <NumberCell key={name} name={name} isWarning={isDoubtful(name, counts)}>
+              <NumberCell key={name} name={name} isWarning={showsCoverageGap(name, counts)}>
                 {countText(counts[name])}
               </NumberCell>
             ))
@@ -32,18 +35,18 @@ export function FaultTable({ exposures }: { readonly exposures: readonly FaultEx
               no counts in the verdict
             </td>
           )}
-          <NumberCell name="in place">
-            {windows.length === 0 ? "never" : durationText(inPlaceNs)}
+          <NumberCell name="time active">
+            {windows.length === 0 ? "never" : durationText(activeNs)}
           </NumberCell>
-          <NumberCell name="operations during">{countText(operationCount)}</NumberCell>
+          <NumberCell name="overlapping operations">{countText(operationCount)}</NumberCell>
         </tr>
       ))}
     </Table>
   );
 }
 
-/** What makes a run prove less than it was meant to. */
-function isDoubtful(name: (typeof COUNTS)[number], counts: FaultCounts): boolean {
+/** Whether a count shows that the run tested less than planned. */
+function showsCoverageGap(name: (typeof COUNTS)[number], counts: FaultCounts): boolean {
   const { failed, healed, installed, skipped, verified } = counts;
   if (name === "verified") return verified < installed;
   if (name === "healed") return healed < verified;
@@ -55,13 +58,13 @@ interface CoverageTableProps {
   readonly exposures: readonly FaultExposure[];
 }
 
-/** Which operations succeeded during which fault; an empty cell is an untested combination. */
+/** Successful operations by fault type and operation type. A zero marks an untested combination. */
 export function CoverageTable({ data: { verdict }, exposures }: CoverageTableProps) {
   const functions = Object.keys(verdict.ops.byF);
   if (functions.length === 0) return null;
   return (
     <Table
-      caption="Operations that ended ok while a fault was in place"
+      caption="Operations that completed ok while a fault was active"
       columns={["Fault", ...functions.map((f) => `#${oneLine(f, 60)}`)]}
     >
       {exposures.map(({ fault, okByF }) => (

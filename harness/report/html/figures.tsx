@@ -5,12 +5,12 @@ import { oneLine } from "../text/visible.ts";
 
 const JSON_CHARS = 2_000;
 const MAX_ENTRIES = 40;
-/** Lists that are shorter than this are not folded away. */
+/** String lists up to this length are not collapsed. */
 const SHORT_LIST = 5;
-/** Deeper figures are shown as JSON. */
+/** Values nested more deeply are shown as JSON. */
 const MAX_DEPTH = 3;
 
-/** A checker's own figures, whatever their shape: names and units as their keys tell them. */
+/** Renders a checker's statistics of any shape. Labels and units are derived from the keys. */
 export function Figures({ figures }: { readonly figures: JsonObject }) {
   return <FigureList entries={Object.entries(figures)} depth={0} />;
 }
@@ -22,7 +22,7 @@ function FigureList({ entries, depth }: { entries: readonly Entry[]; depth: numb
   return (
     <dl class="figures">
       {entries.slice(0, MAX_ENTRIES).map(([name, value]) => (
-        <div key={name} class={isPlain(value) ? undefined : "nested"}>
+        <div key={name} class={isScalar(value) ? undefined : "nested"}>
           <dt>{labelText(name)}</dt>
           <dd>
             <Figure name={name} value={value} depth={depth} />
@@ -40,23 +40,23 @@ function FigureList({ entries, depth }: { entries: readonly Entry[]; depth: numb
 }
 
 function Figure({ name, value, depth }: { name: string; value: Json; depth: number }) {
-  if (isPlain(value)) return <>{figureText(name, value)}</>;
+  if (isScalar(value)) return <>{figureText(name, value)}</>;
   if (isObject(value)) return <Group group={value} depth={depth} />;
   const list = value as readonly Json[];
   if (list.length === 0) return <>none</>;
   if (list.length <= SHORT_LIST && list.every((item) => typeof item === "string"))
     return <>{list.map((item) => oneLine(item, 300)).join(" ")}</>;
-  return <Folded value={value} size={list.length} />;
+  return <Collapsed value={value} size={list.length} />;
 }
 
-/** What is plain in it stands on one line, to keep cards short; what is not follows below. */
+/** Scalar values share one line to keep cards short. Nested values follow below. */
 function Group({ group, depth }: { group: JsonObject; depth: number }) {
   const entries = Object.entries(group);
   if (entries.length === 0) return <>none</>;
   if (depth >= MAX_DEPTH || entries.length > MAX_ENTRIES)
-    return <Folded value={group} size={entries.length} />;
-  const plain = entries.filter(([, value]) => isPlain(value));
-  const nested = entries.filter(([, value]) => !isPlain(value));
+    return <Collapsed value={group} size={entries.length} />;
+  const plain = entries.filter(([, value]) => isScalar(value));
+  const nested = entries.filter(([, value]) => !isScalar(value));
   return (
     <>
       {plain.map(([name, value]) => `${labelText(name)} ${figureText(name, value)}`).join(" · ")}
@@ -65,8 +65,8 @@ function Group({ group, depth }: { group: JsonObject; depth: number }) {
   );
 }
 
-function Folded({ value, size }: { value: Json; size: number }) {
-  const isList = Array.isArray(value) && value.every(isPlain);
+function Collapsed({ value, size }: { value: Json; size: number }) {
+  const isList = Array.isArray(value) && value.every(isScalar);
   return (
     <details>
       <summary>{size === 1 ? "1 entry" : `${size} entries`}</summary>
@@ -75,7 +75,7 @@ function Folded({ value, size }: { value: Json; size: number }) {
   );
 }
 
-function isPlain(value: Json): boolean {
+function isScalar(value: Json): boolean {
   return typeof value !== "object" || value === null;
 }
 

@@ -11,16 +11,16 @@ import { durationText } from "../text/numbers.ts";
 import { oneLine } from "../text/visible.ts";
 import { Command, Headline, LongText, ValidityBadge } from "./parts.tsx";
 
-/** The proof has the whole argument. */
+/** The reason can be shortened because the counterexample section has the full explanation. */
 const REASON_CHARS = 400;
 
 interface HeadlineSectionProps {
   readonly data: RunData;
-  readonly proofs: readonly Proof[];
+  readonly findings: readonly Proof[];
 }
 
-/** The verdict, what happened, why, and what was tested. */
-export function HeadlineSection({ data, proofs }: HeadlineSectionProps) {
+/** The report's header: verdict, anomaly, reason and run parameters. */
+export function HeadlineSection({ data, findings }: HeadlineSectionProps) {
   const { verdict } = data;
   const { tone, word, sign } = headlineOf(verdict.valid, data.unjudged);
   const beyondClaim = beyondClaimText(data);
@@ -30,25 +30,25 @@ export function HeadlineSection({ data, proofs }: HeadlineSectionProps) {
         {word}
         {verdict.interrupted ? <span class="badge badge-interrupted">INTERRUPTED</span> : null}
       </h1>
-      <Happened proofs={proofs} />
+      <Anomaly findings={findings} />
       <div class="reason">
         <LongText text={verdict.reason} chars={REASON_CHARS} />
       </div>
-      <Promised data={data} />
+      <Guarantee data={data} />
       {beyondClaim === null ? null : <p class="beyond-claim">{oneLine(beyondClaim, 300)}</p>}
-      <Objections data={data} />
-      <SetAside data={data} />
-      <Identity data={data} />
-      <Again data={data} />
+      <OtherResults data={data} />
+      <SkippedOperations data={data} />
+      <RunParameters data={data} />
+      <NextCommand data={data} />
     </Headline>
   );
 }
 
-/** Transactions have proofs that few know by their codes. */
-function Happened({ proofs }: Pick<HeadlineSectionProps, "proofs">) {
-  const happening = happeningIn(proofs);
-  if (happening === null) return null;
-  const { code, meaning, name } = happening;
+/** Names and defines a transaction anomaly, because few readers know codes such as G2-item. */
+function Anomaly({ findings }: Pick<HeadlineSectionProps, "findings">) {
+  const anomaly = happeningIn(findings);
+  if (anomaly === null) return null;
+  const { code, meaning, name } = anomaly;
   return (
     <p class="happened">
       <b>{name}</b>
@@ -58,20 +58,20 @@ function Happened({ proofs }: Pick<HeadlineSectionProps, "proofs">) {
   );
 }
 
-function Promised({ data: { verdict } }: { readonly data: RunData }) {
+function Guarantee({ data: { verdict } }: { readonly data: RunData }) {
   const broken = brokenPromise(verdict);
   if (verdict.valid !== false || broken === null) return null;
   const { name, promise } = broken;
   return (
     <p class="promise">
-      <span class="muted">Broken promise:</span> {name === null ? null : <b>{name}</b>}
+      <span class="muted">Violated guarantee:</span> {name === null ? null : <b>{name}</b>}
       {name === null ? promise : `: ${promise}`}.
     </p>
   );
 }
 
-/** What the verdict's own sentence does not already say. */
-function Objections({ data: { verdict } }: { readonly data: RunData }) {
+/** Invalid and unknown checker results whose reason differs from the verdict's. */
+function OtherResults({ data: { verdict } }: { readonly data: RunData }) {
   const others = objections(verdict).filter(({ reason }) => reason !== verdict.reason);
   if (others.length === 0) return null;
   return (
@@ -86,30 +86,30 @@ function Objections({ data: { verdict } }: { readonly data: RunData }) {
   );
 }
 
-/** A verdict speaks for what was judged. */
-function SetAside({ data }: { readonly data: RunData }) {
+/** Lists skipped operations, because the verdict covers only those that were checked. */
+function SkippedOperations({ data }: { readonly data: RunData }) {
   const texts = setAsideTexts(data);
   if (texts.length === 0) return null;
   return (
     <ul class="objections">
       {texts.map((text) => (
         <li key={text}>
-          <b>Not judged</b>: <LongText text={text} chars={REASON_CHARS} />
+          <b>Not checked</b>: <LongText text={text} chars={REASON_CHARS} />
         </li>
       ))}
     </ul>
   );
 }
 
-/** What to type to see it again, or to have a verdict at all; all commands stand below. */
-function Again({ data }: { readonly data: RunData }) {
+/** The command that reproduces the run or checks a stopped run. The Reproduce section lists all commands. */
+function NextCommand({ data }: { readonly data: RunData }) {
   const { reproduce, check } = commandsOf(data);
   if (data.unjudged === "stopped")
-    return <Command caption="Judge what it recorded" command={check} />;
+    return <Command caption="Check the recorded history" command={check} />;
   return reproduce === "" ? null : <Command command={reproduce} />;
 }
 
-function Identity({ data: { verdict, plan } }: { readonly data: RunData }) {
+function RunParameters({ data: { verdict, plan } }: { readonly data: RunData }) {
   const facts: readonly (readonly [string, string])[] = [
     ["System", verdict.system],
     ["Workload", verdict.workload],
@@ -119,7 +119,7 @@ function Identity({ data: { verdict, plan } }: { readonly data: RunData }) {
     ["Planted bugs", verdict.bugs.join(", ")],
     ["Seed", String(verdict.seed)],
     ["Started", verdict.startedAt.replace("T", " ").replace(/(\.\d+)?Z$/, " UTC")],
-    ["Recorded", durationText(verdict.durationMs * NS_PER_MS)],
+    ["Duration", durationText(verdict.durationMs * NS_PER_MS)],
     ["Faultline", plan ? `${plan.versions.faultline} on Node.js ${plan.versions.node}` : ""],
   ];
   return (

@@ -9,19 +9,19 @@ const MAX_ROWS = 100;
 const MANY_ROWS = 12;
 const MESSAGE_CHARS = 800;
 
-/** What happened without being asked for, in the cluster and in the harness. */
+/** Unexpected node failures and harness errors. */
 export function IncidentsSection({ data: { verdict } }: { readonly data: RunData }) {
   const { incidents, problems, messages } = verdict;
   const cut = Math.max(0, incidents.length - MAX_ROWS) + Math.max(0, problems.length - MAX_ROWS);
   return (
     <Section id="incidents" title="Incidents">
       {incidents.length === 0 ? (
-        <p>No node died or misbehaved unasked.</p>
+        <p>No node crashed or misbehaved unexpectedly.</p>
       ) : (
         <Table
-          caption="Nodes that did what nobody ordered"
+          caption="Unexpected node behavior"
           isLong={incidents.length > MANY_ROWS}
-          columns={["Node", "Kind", "What happened"]}
+          columns={["Node", "Type", "Details"]}
         >
           {incidents.slice(0, MAX_ROWS).map(({ node, kind, message }) => (
             <tr key={`${node} ${kind} ${message}`}>
@@ -34,7 +34,7 @@ export function IncidentsSection({ data: { verdict } }: { readonly data: RunData
       )}
       {problems.length === 0 ? null : (
         <>
-          <h3>Problems of the harness itself</h3>
+          <h3>Harness errors</h3>
           <ul>
             {problems.slice(0, MAX_ROWS).map((problem) => (
               <li key={problem}>{oneLine(problem, MESSAGE_CHARS)}</li>
@@ -43,7 +43,11 @@ export function IncidentsSection({ data: { verdict } }: { readonly data: RunData
         </>
       )}
       <MessageCounts messages={messages} />
-      <Notes notes={cut > 0 ? [`${countOf(cut, "more line")} in verdict.json only.`] : []} />
+      <Notes
+        notes={
+          cut > 0 ? [`See verdict.json for ${countOf(cut, "more entry", "more entries")}.`] : []
+        }
+      />
     </Section>
   );
 }

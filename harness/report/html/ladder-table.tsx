@@ -7,7 +7,7 @@ import { Table } from "./table.tsx";
 /** Which consistency models the history satisfies, strongest first. */
 export function LadderTable({ ladder }: { readonly ladder: Ladder }) {
   return (
-    <Table caption="Consistency models" columns={["Model", "Verdict", "What it means, and why"]}>
+    <Table caption="Consistency models" columns={["Model", "Result", "Definition and reason"]}>
       {ladder.rungs.map(({ holds, isClaimed, model, proof, reason }) => (
         <tr key={model}>
           <th scope="row">

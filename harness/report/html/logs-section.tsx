@@ -7,16 +7,16 @@ const MAX_LINES = 200;
 const LINE_CHARS = 400;
 const MAX_LOGS = 50;
 
-/** The last lines of each node. */
+/** The tail of each node's log. */
 export function LogsSection({ data: { nodeLogs } }: { readonly data: RunData }) {
   const cut = nodeLogs.length - MAX_LOGS;
   return (
     <Section id="logs" title="Node logs">
-      {nodeLogs.length === 0 ? <p>No node left a log.</p> : null}
+      {nodeLogs.length === 0 ? <p>No node logs were recorded.</p> : null}
       {nodeLogs.slice(0, MAX_LOGS).map((log) => (
         <LogTail key={`${log.node} ${log.name}`} log={log} />
       ))}
-      <Notes notes={cut > 0 ? [`${countOf(cut, "more log")} in the run folder only.`] : []} />
+      <Notes notes={cut > 0 ? [`See the run folder for ${countOf(cut, "more log")}.`] : []} />
     </Section>
   );
 }
@@ -27,7 +27,7 @@ function LogTail({ log: { node, name, tail, truncatedBytes } }: { readonly log: 
   const notes: string[] = [];
   const before = all.length - lines.length;
   if (truncatedBytes > 0 || before > 0)
-    notes.push(`Only the last ${countOf(lines.length, "line")}.`);
+    notes.push(`Showing the last ${countOf(lines.length, "line")}.`);
   const shown = lines.join("\n");
   return (
     <details class="log">

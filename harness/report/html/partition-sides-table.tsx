@@ -7,35 +7,37 @@ import { oneLine } from "../text/visible.ts";
 import { Notes } from "./parts.tsx";
 import { NumberCell, Table } from "./table.tsx";
 
-const MOST_CUTS = 30;
-const COLUMNS = ["Cut", "Side", "#Asked", "#Served", "#Share", "What was served"];
+const MAX_PARTITIONS = 30;
+const COLUMNS = ["Partition", "Side", "#Invoked", "#Ok", "#% ok", "Ok by operation"];
 
 interface PartitionSidesTableProps {
   readonly sides: PartitionSides;
-  /** For what the system claims. */
+  /** Provides the consistency models that the system claims. */
   readonly ladder: Ladder | null;
 }
 
-/** What each side of each cut served. */
+/** Availability on each side of each partition. */
 export function PartitionSidesTable({ sides, ladder }: PartitionSidesTableProps) {
   const { cuts } = sides;
-  const withoutCut = withoutCutText(sides);
-  const hidden = cuts.length - MOST_CUTS;
+  const latency = withoutCutText(sides);
+  const hidden = cuts.length - MAX_PARTITIONS;
   return (
     <>
-      <p>Under cuts, {partitionSidesText(sides, ladder)}.</p>
-      {withoutCut === null ? null : <p>Without a cut, {withoutCut}.</p>}
-      <Table caption="What each side of a cut served" columns={COLUMNS}>
-        {cuts.slice(0, MOST_CUTS).map((cut) => (
-          <CutRows key={cut.fromMs} cut={cut} />
+      <p>During partitions: {partitionSidesText(sides, ladder)}.</p>
+      {latency === null ? null : <p>Latency without partitions: {latency}.</p>}
+      <Table caption="Availability on each side of a partition" columns={COLUMNS}>
+        {cuts.slice(0, MAX_PARTITIONS).map((cut) => (
+          <PartitionRows key={cut.fromMs} cut={cut} />
         ))}
       </Table>
-      <Notes notes={hidden > 0 ? [`${countOf(hidden, "more cut")} in verdict.json.`] : []} />
+      <Notes
+        notes={hidden > 0 ? [`See verdict.json for ${countOf(hidden, "more partition")}.`] : []}
+      />
     </>
   );
 }
 
-function CutRows({ cut }: { readonly cut: PartitionSides["cuts"][number] }) {
+function PartitionRows({ cut }: { readonly cut: PartitionSides["cuts"][number] }) {
   const { description, fromMs, sides, toMs } = cut;
   const span = `${momentText(fromMs * NS_PER_MS)} – ${momentText(toMs * NS_PER_MS)}`;
   return (
@@ -44,9 +46,9 @@ function CutRows({ cut }: { readonly cut: PartitionSides["cuts"][number] }) {
         <tr key={nodes.join()}>
           <th scope="row">{i === 0 ? `${span} ${oneLine(description, 120)}` : ""}</th>
           <td>{oneLine(nodes.join(" "), 120)}</td>
-          <NumberCell name="asked">{countText(asked)}</NumberCell>
-          <NumberCell name="served">{countText(ok)}</NumberCell>
-          <NumberCell name="share">{shareText(ok, asked)}</NumberCell>
+          <NumberCell name="invoked">{countText(asked)}</NumberCell>
+          <NumberCell name="ok">{countText(ok)}</NumberCell>
+          <NumberCell name="% ok">{shareText(ok, asked)}</NumberCell>
           <td>
             {Object.entries(okByF)
               .map(([f, count]) => `${oneLine(f, 30)} ${countText(count)}`)

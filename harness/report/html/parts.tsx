@@ -4,7 +4,7 @@ import { headlineOf } from "../facts/headline.ts";
 import { clip, oneLine, parted, plainLines } from "../text/visible.ts";
 
 interface SectionProps {
-  /** For links to it. */
+  /** The section's link target. */
   readonly id: string;
   readonly title: string;
   readonly children: ComponentChildren;
@@ -20,13 +20,13 @@ export function Section({ id, title, children }: SectionProps) {
 }
 
 interface MarkProps {
-  /** Names the colours: `valid`, `invalid`, `unknown`, `trouble`, `none`. */
+  /** Selects the colors: `valid`, `invalid`, `unknown`, `trouble` or `none`. */
   readonly tone: string;
   readonly sign: string;
   readonly children: ComponentChildren;
 }
 
-/** What a page says first of all, with its heading, under a sign and in a colour. */
+/** The banner at the top of a page, with a status symbol and color. */
 export function Headline({ tone, sign, children }: MarkProps) {
   return (
     <header class={`headline tone-${tone}`}>
@@ -38,7 +38,7 @@ export function Headline({ tone, sign, children }: MarkProps) {
   );
 }
 
-/** A word as sign and colour too. */
+/** A status label with a symbol and color. */
 export function Badge({ tone, sign, children }: MarkProps) {
   return (
     <span class={`badge tone-${tone}`}>
@@ -49,7 +49,7 @@ export function Badge({ tone, sign, children }: MarkProps) {
 
 interface ValidityBadgeProps {
   readonly valid: Validity;
-  /** What the verdict is called here instead of valid, invalid and unknown. */
+  /** Replaces the default label (VALID, INVALID or UNKNOWN). */
   readonly word?: string;
 }
 
@@ -66,7 +66,7 @@ interface TilesProps {
   readonly tiles: readonly (readonly [name: string, figure: string])[];
 }
 
-/** A few figures that everybody looks for. */
+/** A row of key statistics. */
 export function Tiles({ tiles }: TilesProps) {
   return (
     <dl class="tiles">
@@ -82,24 +82,24 @@ export function Tiles({ tiles }: TilesProps) {
 
 interface LongTextProps {
   readonly text: string;
-  /** What is shown at once. */
+  /** The number of characters that are shown before the text is expanded. */
   readonly chars?: number;
 }
 
-/** More than this of one text is for files. */
-const MOST_CHARS = 2_500;
+/** Longer text is truncated. The run's files have it in full. */
+const MAX_CHARS = 2_500;
 
-/** A text of any length on one line or a few: what is too much at first sight can be opened. Stands where a block may stand. */
+/** Shows the start of a text and lets the reader expand the rest. Use it only where a block element is valid. */
 export function LongText({ text, chars = 400 }: LongTextProps) {
   const { head, rest } = parted(text, chars);
-  const shown = oneLine(head, MOST_CHARS);
+  const shown = oneLine(head, MAX_CHARS);
   if (rest === "") return <>{shown}</>;
   return (
     <details class="long-text">
       <summary>
         {shown} <span class="more">… more</span>
       </summary>
-      {plainLines(clip(rest, MOST_CHARS), MOST_CHARS).map((line, at) => (
+      {plainLines(clip(rest, MAX_CHARS), MAX_CHARS).map((line, at) => (
         <p key={at}>{line}</p>
       ))}
     </details>
@@ -107,12 +107,12 @@ export function LongText({ text, chars = 400 }: LongTextProps) {
 }
 
 interface CommandProps {
-  /** What it does, where that is not plain. */
+  /** Describes the command if its purpose is not obvious. */
   readonly caption?: string;
   readonly command: string;
 }
 
-/** A command in a box of its own. The button works where scripts do. */
+/** A command in a box. The Copy button requires JavaScript. */
 export function Command({ caption, command }: CommandProps) {
   return (
     <figure class="command">
@@ -127,7 +127,7 @@ export function Command({ caption, command }: CommandProps) {
   );
 }
 
-/** Browsers end lines after hyphens: of `--seed`, the name would stand alone. */
+/** Prevents browsers from breaking a line after the hyphens of a flag such as `--seed`. */
 function unbroken(part: string, at: number) {
   return part.startsWith("--") ? (
     <span key={at} class="flag">
@@ -138,7 +138,7 @@ function unbroken(part: string, at: number) {
   );
 }
 
-/** Sentences on what a drawing or list leaves out. */
+/** Footnotes about what a diagram or list omits. */
 export function Notes({ notes }: { readonly notes: readonly string[] }) {
   if (notes.length === 0) return null;
   return <p class="note">{notes.join(" ")}</p>;

@@ -10,7 +10,7 @@ interface PlacementDrawingProps {
   readonly rowHeight: number;
 }
 
-/** An order of the operations that fit, as a line from the moment at which each may have taken effect to the next. */
+/** Draws a valid partial order as a line through possible linearization points. */
 export function PlacementDrawing(props: PlacementDrawingProps) {
   const { placement, operations, plot, rowHeight } = props;
   const points = momentsOf(placement, operations).map(({ row, time }) => ({
@@ -23,7 +23,7 @@ export function PlacementDrawing(props: PlacementDrawingProps) {
   const path = points.map(({ x, y }, at) => `${at === 0 ? "M" : "L"}${x} ${y}`).join("");
   return (
     <g class="placement">
-      <title>A line through the moments at which the other operations may have taken effect</title>
+      <title>Possible linearization points of the other operations</title>
       {points.length > 1 ? <path class="placement-line" d={path} /> : null}
       {points.map(({ x, y }, at) => (
         <circle key={at} cx={x} cy={y} r={4} />
@@ -35,14 +35,14 @@ export function PlacementDrawing(props: PlacementDrawingProps) {
           y={plot.top + (stuck + 0.5) * rowHeight + 4}
           text-anchor={isAtLeft ? "start" : "end"}
         >
-          fits nowhere
+          no valid order
         </text>
       )}
     </g>
   );
 }
 
-/** The earliest moments that keep the order: each at its invocation, or with the one before it where that is later. */
+/** The earliest linearization points: each operation's invocation, or the previous point if that is later. */
 export function momentsOf(
   { order }: Placement,
   operations: readonly Operation[],

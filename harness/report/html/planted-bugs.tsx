@@ -5,24 +5,24 @@ import { countOf, durationText, shareText } from "../text/numbers.ts";
 import { oneLine } from "../text/visible.ts";
 import { NumberCell, Table } from "./table.tsx";
 
-/** What the verdict is worth, as far as somebody has measured it. */
+/** Measured detection rates of planted bugs, which indicate how much a valid verdict means. */
 export function PlantedBugs({ data }: { readonly data: RunData }) {
   const bugs = triedBugs(data);
   if (bugs.length === 0) return null;
   return (
     <>
-      <h3>What runs like this one catch</h3>
+      <h3>Bug detection in similar runs</h3>
       <Table
-        caption="Planted bugs, in runs with the same faults; what else they had stands last"
-        columns={["Bug", "#Caught in", "#Share", "#Median time", "With"]}
+        caption="Planted bugs are known bugs added on purpose. These rates come from runs with the same faults."
+        columns={["Bug", "#Detected in", "#Rate", "#Median time", "Extra flags"]}
       >
         {bugs.map(({ caught, medianMs, name, runs, setup }) => (
           <tr key={name}>
             <th scope="row">{oneLine(name, 60)}</th>
-            <NumberCell name="caught in" isWarning={caught === 0}>
+            <NumberCell name="detected in" isWarning={caught === 0}>
               {caught} of {countOf(runs, "run")}
             </NumberCell>
-            <NumberCell name="share">{shareText(caught, runs)}</NumberCell>
+            <NumberCell name="rate">{shareText(caught, runs)}</NumberCell>
             <NumberCell name="median time">
               {medianMs === null ? "–" : durationText(medianMs * NS_PER_MS)}
             </NumberCell>

@@ -9,26 +9,26 @@ import { OperationBar } from "./svg/operation-bar.tsx";
 import { fitting, MONO_CHAR_WIDTH, type Plot, TimeFrame } from "./svg/time-frame.tsx";
 
 const ROW = 26;
-/** Letters at the left, then the operations in words, as wide as they need. */
+/** The left gutter holds each operation's letter, then its description, and grows to fit. */
 const LETTER_WIDTH = 26;
-const LEAST_GUTTER = 120;
-const MOST_GUTTER = 420;
-/** For letters and the names of faults. */
+const MIN_GUTTER = 120;
+const MAX_GUTTER = 420;
+/** On narrow screens, the gutter holds only letters and fault names. */
 const NARROW_GUTTER = 84;
 const CALL_CHARS = 28;
 const RESULT_CHARS = 18;
 
-interface ProofDrawingProps {
+interface CounterexampleDrawingProps {
   readonly operations: readonly Operation[];
   readonly windows: readonly FaultWindow[];
   readonly placement: Placement | undefined;
 }
 
 /**
- * The operations of a proof on their real time axis, a row each, with the faults of that time. Twice: where a phone has no
- * room for the operations in words, the table beneath has them.
+ * Draws a counterexample's operations on a time axis, one per row, with the overlapping faults. A second, narrow
+ * version for phones omits the descriptions, which the table below also has.
  */
-export function ProofDrawing(props: ProofDrawingProps) {
+export function ProofDrawing(props: CounterexampleDrawingProps) {
   return (
     <>
       <Drawing {...props} />
@@ -37,7 +37,7 @@ export function ProofDrawing(props: ProofDrawingProps) {
   );
 }
 
-interface DrawingProps extends ProofDrawingProps {
+interface DrawingProps extends CounterexampleDrawingProps {
   readonly isNarrow?: boolean;
 }
 
@@ -49,10 +49,10 @@ function Drawing({ operations, windows, placement, isNarrow = false }: DrawingPr
   const toNs = last + margin;
   const longest = Math.max(...operations.map((operation) => lineOf(operation).length));
   const wanted = LETTER_WIDTH + longest * MONO_CHAR_WIDTH + 16;
-  const gutter = isNarrow ? NARROW_GUTTER : Math.min(MOST_GUTTER, Math.max(LEAST_GUTTER, wanted));
+  const gutter = isNarrow ? NARROW_GUTTER : Math.min(MAX_GUTTER, Math.max(MIN_GUTTER, wanted));
   return (
     <TimeFrame
-      label={`The ${operations.length} operations of this proof over time; the table below says the same in words`}
+      label={`Timeline of the ${operations.length} operations in this counterexample. The table below has the same data.`}
       fromNs={fromNs}
       toNs={toNs}
       windows={windows}
@@ -63,7 +63,7 @@ function Drawing({ operations, windows, placement, isNarrow = false }: DrawingPr
       {(plot) => (
         <>
           {operations.map((operation, row) => (
-            <ProofRow
+            <OperationRow
               key={operation.invoke.index}
               operation={operation}
               row={row}
@@ -88,7 +88,7 @@ function Drawing({ operations, windows, placement, isNarrow = false }: DrawingPr
   );
 }
 
-interface ProofRowProps {
+interface OperationRowProps {
   readonly operation: Operation;
   readonly row: number;
   readonly plot: Plot;
@@ -98,7 +98,7 @@ interface ProofRowProps {
   readonly isStuck: boolean;
 }
 
-function ProofRow({ operation, row, plot, fromNs, toNs, gutter, isStuck }: ProofRowProps) {
+function OperationRow({ operation, row, plot, fromNs, toNs, gutter, isStuck }: OperationRowProps) {
   const y = plot.top + row * ROW;
   return (
     <g data-at={row}>
@@ -129,7 +129,7 @@ function lineOf(operation: Operation): string {
   return `${whereText(operation)}  ${call} → ${brief(resultText(operation), RESULT_CHARS)}`;
 }
 
-/** The table beneath has it whole. */
+/** Truncates text. The table below shows it in full. */
 function brief(text: string, chars: number): string {
   return text.length > chars ? `${text.slice(0, chars - 1)}…` : text;
 }

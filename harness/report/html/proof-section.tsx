@@ -14,86 +14,89 @@ import { LongText, Notes, Section } from "./parts.tsx";
 import { ProofDrawing } from "./proof-drawing.tsx";
 import { NumberCell, Table } from "./table.tsx";
 
-/** Shown open; the rest is folded away. */
-const OPEN_PROOFS = 3;
-const MAX_PROOFS = 30;
-/** A proof of more operations than this is not read by anyone. */
+/** The number of findings shown expanded. The rest are collapsed. */
+const EXPANDED_FINDINGS = 3;
+const MAX_FINDINGS = 30;
+/** A counterexample with more operations is too long to read. */
 const MAX_OPERATIONS = 40;
 const STEP_CHARS = 600;
 const MAX_STEPS = 60;
-/** Of a value, at first sight and at most. */
+/** Length limits for a value when collapsed and when expanded. */
 const CELL_CHARS = 160;
 const VALUE_CHARS = 1_000;
 
-interface ProofSectionProps {
-  readonly proofs: readonly Proof[];
+interface CounterexampleSectionProps {
+  readonly findings: readonly Proof[];
   readonly invalid: boolean;
   readonly windows: readonly FaultWindow[];
 }
 
-/** The operations that contradict, and why. */
-export function ProofSection({ proofs, invalid, windows }: ProofSectionProps) {
-  if (proofs.length === 0) {
+/** Each finding's conflicting operations, with an explanation. */
+export function ProofSection({ findings, invalid, windows }: CounterexampleSectionProps) {
+  if (findings.length === 0) {
     if (!invalid) return null;
     return (
-      <Section id="proof" title="Proof">
-        <p>No checker named the operations. See its reason above and its details below.</p>
+      <Section id="proof" title="Counterexample">
+        <p>
+          No checker identified the operations involved. See the reason above and the checker
+          details below.
+        </p>
       </Section>
     );
   }
-  const shown = proofs.slice(0, MAX_PROOFS);
-  const folded = shown.slice(OPEN_PROOFS);
-  const cut = proofs.length - shown.length;
+  const shown = findings.slice(0, MAX_FINDINGS);
+  const folded = shown.slice(EXPANDED_FINDINGS);
+  const cut = findings.length - shown.length;
   return (
-    <Section id="proof" title={invalid ? "Proof" : "Findings"}>
-      {shown.slice(0, OPEN_PROOFS).map((proof, i) => (
-        <ProofCard key={i} proof={proof} windows={windows} at={i} />
+    <Section id="proof" title={invalid ? "Counterexample" : "Findings"}>
+      {shown.slice(0, EXPANDED_FINDINGS).map((finding, i) => (
+        <FindingCard key={i} finding={finding} windows={windows} at={i} />
       ))}
       {folded.length > 0 ? (
         <details>
           <summary>{countOf(folded.length, "more finding")}</summary>
-          {folded.map((proof, i) => (
-            <ProofCard key={i} proof={proof} windows={windows} at={OPEN_PROOFS + i} />
+          {folded.map((finding, i) => (
+            <FindingCard key={i} finding={finding} windows={windows} at={EXPANDED_FINDINGS + i} />
           ))}
         </details>
       ) : null}
-      <Notes notes={cut > 0 ? [`${countOf(cut, "further finding")} in verdict.json only.`] : []} />
+      <Notes notes={cut > 0 ? [`See verdict.json for ${countOf(cut, "further finding")}.`] : []} />
     </Section>
   );
 }
 
-interface ProofCardProps {
-  readonly proof: Proof;
-  /** Its place among the proofs. */
+interface FindingCardProps {
+  readonly finding: Proof;
+  /** The index of this finding. */
   readonly at: number;
   readonly windows: readonly FaultWindow[];
 }
 
-function ProofCard({ proof, at, windows }: ProofCardProps) {
-  const operations = proof.operations.slice(0, MAX_OPERATIONS);
-  const steps = proof.stepParts.slice(0, MAX_STEPS);
-  const hasCycle = (proof.graph?.edges.length ?? 0) > 0;
-  const { code, meaning, name } = happeningOf(proof);
+function FindingCard({ finding, at, windows }: FindingCardProps) {
+  const operations = finding.operations.slice(0, MAX_OPERATIONS);
+  const steps = finding.stepParts.slice(0, MAX_STEPS);
+  const hasCycle = (finding.graph?.edges.length ?? 0) > 0;
+  const { code, meaning, name } = happeningOf(finding);
   return (
     <article class="card proof" data-proof={at}>
       <h3>
         <span class="muted">{at + 1}.</span> {name}
         {code === null ? null : <span class="muted"> ({code})</span>}
-        {proof.key === undefined ? null : (
+        {finding.key === undefined ? null : (
           <>
             {" "}
-            on key <code>{nameText(proof.key)}</code>
+            on key <code>{nameText(finding.key)}</code>
           </>
         )}
-        <span class="muted"> found by {oneLine(proof.checker, 60)}</span>
+        <span class="muted"> found by the {oneLine(finding.checker, 60)} checker</span>
       </h3>
       {meaning === null ? null : <p class="meaning">{meaning}</p>}
-      {proof.graph && hasCycle ? (
-        <CycleDrawing proof={proof.graph} operations={operations} />
+      {finding.graph && hasCycle ? (
+        <CycleDrawing graph={finding.graph} operations={operations} />
       ) : null}
       <Steps steps={steps} operations={operations} isFolded={hasCycle} />
-      {proof.faultContext ? <p class="context">{proof.faultContext}</p> : null}
-      {proof.atNs === null ? null : (
+      {finding.faultContext ? <p class="context">{finding.faultContext}</p> : null}
+      {finding.atNs === null ? null : (
         <div class="proof-bar">
           <span class="proof-walk" />
           <span class="proof-said muted" aria-live="polite" />
@@ -101,11 +104,11 @@ function ProofCard({ proof, at, windows }: ProofCardProps) {
       )}
       {operations.length > 0 ? (
         <>
-          <ProofDrawing operations={operations} windows={windows} placement={proof.placement} />
+          <ProofDrawing operations={operations} windows={windows} placement={finding.placement} />
           <OperationTable operations={operations} />
         </>
       ) : null}
-      <Notes notes={omissions(proof, operations.length, steps.length)} />
+      <Notes notes={omissions(finding, operations.length, steps.length)} />
     </article>
   );
 }
@@ -113,7 +116,7 @@ function ProofCard({ proof, at, windows }: ProofCardProps) {
 interface StepsProps {
   readonly steps: Proof["stepParts"];
   readonly operations: readonly Operation[];
-  /** A drawing beside them tells the same. */
+  /** Collapse the steps, because a cycle diagram shows the same information. */
   readonly isFolded: boolean;
 }
 
@@ -140,7 +143,7 @@ function Steps({ steps, operations, isFolded }: StepsProps) {
   if (!isFolded) return list;
   return (
     <details>
-      <summary>The whole argument in words</summary>
+      <summary>Full explanation</summary>
       {list}
     </details>
   );
@@ -154,12 +157,12 @@ function OperationTable({ operations }: { readonly operations: readonly Operatio
     "Node",
     "Operation",
     "Result",
-    "#Began",
-    "#Ended",
-    "#Took",
+    "#Invoked",
+    "#Completed",
+    "#Latency",
   ];
   return (
-    <Table caption="The operations, in the order in which they began" columns={columns}>
+    <Table caption="Operations in invocation order" columns={columns}>
       {operations.map((operation, i) => {
         const { invoke, completion } = operation;
         return (
@@ -174,11 +177,11 @@ function OperationTable({ operations }: { readonly operations: readonly Operatio
             <td class="code whole" data-name="→">
               <LongText text={resultText(operation, VALUE_CHARS)} chars={CELL_CHARS} />
             </td>
-            <NumberCell name="began">{momentText(invoke.time)}</NumberCell>
-            <NumberCell name="ended">
+            <NumberCell name="invoked">{momentText(invoke.time)}</NumberCell>
+            <NumberCell name="completed">
               {completion ? momentText(completion.time) : "never"}
             </NumberCell>
-            <NumberCell name="took">
+            <NumberCell name="latency">
               {completion ? durationText(completion.time - invoke.time) : "–"}
             </NumberCell>
           </tr>
@@ -188,24 +191,24 @@ function OperationTable({ operations }: { readonly operations: readonly Operatio
   );
 }
 
-function omissions(proof: Proof, shownCount: number, stepCount: number): readonly string[] {
+function omissions(finding: Proof, shownCount: number, stepCount: number): readonly string[] {
   const notes: string[] = [];
-  const cut = proof.operations.length - shownCount;
-  if (cut > 0) notes.push(`${countOf(cut, "more operation")} in verdict.json only.`);
-  const cutSteps = proof.steps.length - stepCount;
-  if (cutSteps > 0) notes.push(`${countOf(cutSteps, "more step")} in verdict.json only.`);
-  const acts = proof.operations.length === 0 ? [] : proof.nemesisOps.slice(0, 10);
-  if (acts.length > 0) {
-    const named = acts.map(({ f, time }) => `${oneLine(f, 60)} at ${momentText(time)}`);
+  const cut = finding.operations.length - shownCount;
+  if (cut > 0) notes.push(`See verdict.json for ${countOf(cut, "more operation")}.`);
+  const cutSteps = finding.steps.length - stepCount;
+  if (cutSteps > 0) notes.push(`See verdict.json for ${countOf(cutSteps, "more step")}.`);
+  const faultOps = finding.operations.length === 0 ? [] : finding.nemesisOps.slice(0, 10);
+  if (faultOps.length > 0) {
+    const named = faultOps.map(({ f, time }) => `${oneLine(f, 60)} at ${momentText(time)}`);
     notes.push(`From the fault log: ${named.join(", ")}.`);
   }
-  if (proof.missingIndexes.length > 0) {
-    const some = proof.missingIndexes
+  if (finding.missingIndexes.length > 0) {
+    const some = finding.missingIndexes
       .slice(0, 10)
       .map((index) => lineOf({ index }))
       .join(", ");
     notes.push(
-      `The finding also names ${countOf(proof.missingIndexes.length, "line")} that this history does not have: ${some}.`,
+      `The finding also refers to ${countOf(finding.missingIndexes.length, "line")} missing from this history: ${some}.`,
     );
   }
   return notes;

@@ -4,12 +4,12 @@ import { Section } from "./parts.tsx";
 
 const PLAN_CHARS = 20_000;
 
-/** Everything that determined the run. */
+/** Shows plan.json, which holds all parameters of the run. */
 export function RawSection({ data: { plan } }: { readonly data: RunData }) {
   return (
     <Section id="plan" title="Plan">
       {plan === null ? (
-        <p>There is no plan: only the history is known.</p>
+        <p>This run has no plan. Only its history is available.</p>
       ) : (
         <details>
           <summary>plan.json</summary>

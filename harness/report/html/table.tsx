@@ -2,16 +2,16 @@ import type { ComponentChildren } from "preact";
 
 interface TableProps {
   readonly caption: string;
-  /** Headings; those that begin with `#` stand over figures. */
+  /** Column headings. A `#` prefix marks a numeric column. */
   readonly columns: readonly string[];
-  /** A table of many lines keeps to a part of the page; left out: it takes what it needs. */
+  /** Limit the table's height and let it scroll. Default: false. */
   readonly isLong?: boolean;
   readonly children: ComponentChildren;
 }
 
 /**
- * A table that fits any screen: on a phone each line becomes a block. The headings are gone there, so that cells tell what they
- * are by themselves, or by their `data-name`.
+ * A responsive table. On a phone, each row becomes a block and the headings are hidden, so each cell must be
+ * self-explanatory or have a `data-name` label.
  */
 export function Table({ caption, columns, isLong = false, children }: TableProps) {
   const scrolls = isLong ? { role: "region" as const, tabIndex: 0, "aria-label": caption } : {};
@@ -35,7 +35,7 @@ export function Table({ caption, columns, isLong = false, children }: TableProps
 }
 
 interface NumberCellProps {
-  /** What it counts, for a phone. */
+  /** The label that replaces the column heading on a phone. */
   readonly name: string;
   readonly isWarning?: boolean;
   readonly children: ComponentChildren;

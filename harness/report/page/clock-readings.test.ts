@@ -4,7 +4,7 @@ import type { Json } from "../../core/json.ts";
 import { at, historyOf } from "../testing/synthetic-run.ts";
 import { clockReadings } from "./clock-readings.ts";
 
-function act(fault: string, seconds: number, evidence: Json) {
+function action(fault: string, seconds: number, evidence: Json) {
   const record = { fault, phase: "start", outcome: "installed", target: "one", nodes: ["n1"] };
   const value: Json = { ...record, description: "", evidence };
   const line = {
@@ -18,12 +18,12 @@ function act(fault: string, seconds: number, evidence: Json) {
   ] as const;
 }
 
-test("tells how far clocks were off after each act, and nothing of what no clock showed", () => {
+test("reads clock offsets from clock faults and ignores other evidence", () => {
   const history = historyOf([
-    ...act("clock", 1, { n1: { before: { errorMs: 0 }, after: { errorMs: -500 } } }),
-    ...act("clock", 2, { n1: "no answer", n2: { after: { errorMs: 30 } } }),
-    ...act("pause", 3, { n1: { after: { errorMs: 7 } } }),
-    ...act("clock", 4, null),
+    ...action("clock", 1, { n1: { before: { errorMs: 0 }, after: { errorMs: -500 } } }),
+    ...action("clock", 2, { n1: "no answer", n2: { after: { errorMs: 30 } } }),
+    ...action("pause", 3, { n1: { after: { errorMs: 7 } } }),
+    ...action("clock", 4, null),
   ]);
   expect(clockReadings(history)).toEqual([
     { atUs: 1e6, node: "n1", offsetMs: -500 },

@@ -5,7 +5,7 @@ import { oneLine } from "../text/visible.ts";
 import { microseconds } from "./encode-table.ts";
 import type { ClockReading } from "./page-facts.ts";
 
-/** How far clocks were off after each clock fault and its cure, as the evidence of it says. */
+/** The clock offsets measured after each clock fault was injected or healed. */
 export function clockReadings(history: History): readonly ClockReading[] {
   return faultRecords(history).flatMap(({ op, record }) =>
     record.fault === "clock"
@@ -18,7 +18,7 @@ export function clockReadings(history: History): readonly ClockReading[] {
   );
 }
 
-/** Evidence is by node; what the clock showed after the act stands in `after.errorMs`. */
+/** Evidence is keyed by node. `after.errorMs` is the node's clock offset after the action. */
 function readingsIn(evidence: Json): readonly (readonly [string, number])[] {
   return Object.entries(objectOr(evidence)).flatMap(([node, seen]) => {
     const errorMs = objectOr(objectOr(seen).after).errorMs;

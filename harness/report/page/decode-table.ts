@@ -9,7 +9,7 @@ import { VarintReader } from "./varints.ts";
 const NEWLINE = 10;
 const OPEN = OUTCOME_NAMES.indexOf("open");
 
-/** What `encodeTable` made of operations; those that never ended end with the record, at `recordEndUs`. */
+/** Decodes the output of `encodeTable`. Operations that never completed end at `recordEndUs`. */
 export function decodeTable(bytes: Uint8Array, recordEndUs: number): OperationTable {
   const headEnd = bytes.indexOf(NEWLINE);
   const head = JSON.parse(textOf(bytes.subarray(0, headEnd))) as Head;
@@ -76,7 +76,7 @@ function sums<T extends Uint32Array | Float64Array>(reader: VarintReader, into: 
   return into;
 }
 
-/** Undoes the code of the writer's dictionary, which had `known` texts when it began. */
+/** Decodes dictionary back-references to indexes. `known` is the encoder's initial dictionary size. */
 function positions(reader: VarintReader, count: number, known: number): Uint32Array {
   const into = new Uint32Array(count);
   let size = known;

@@ -6,13 +6,13 @@ import { NAME_COLUMNS, type NameColumn, OUTCOME_NAMES } from "./operation-table.
 import { VarintWriter } from "./varints.ts";
 
 export interface EncodeOptions {
-  /** At most so many characters of each value. */
+  /** Maximum number of characters per value. */
   readonly valueChars: number;
 }
 
 /**
- * Operations as bytes, for `decodeTable`: a line of JSON that says how long each part is, then the parts. Times lose
- * what is below a microsecond.
+ * Encodes operations for `decodeTable`: a JSON header line with each column's length, then the columns. Times are
+ * truncated to microseconds.
  */
 export function encodeTable(
   operations: readonly Operation[],
@@ -55,7 +55,7 @@ function textsOf(operation: Operation, valueChars: number): Readonly<Record<Name
   };
 }
 
-/** Strings in the order of their first use, which is what unique ones compress best in. */
+/** Stores strings in order of first use, which compresses best when most strings are unique. */
 class Dictionary {
   readonly texts: string[] = [];
   readonly #positions = new Map<string, number>();
@@ -64,7 +64,7 @@ class Dictionary {
     this.#positions.set(text, this.texts.push(text) - 1);
   }
 
-  /** 0 for one that was never there before, else how far back it is. */
+  /** Returns 0 for a new string, or else its distance from the end of the dictionary. */
   code(text: string): number {
     const known = this.#positions.get(text);
     if (known !== undefined) return this.texts.length - known;

@@ -1,6 +1,6 @@
 import type { FaultWindow } from "../../core/faults.ts";
+import { NS_PER_MS } from "../../core/ids.ts";
 import type { Proof } from "../facts/proof.ts";
-import { runEndNs } from "../facts/run-end.ts";
 import type { RunData } from "../run-data.ts";
 import { oneLine } from "../text/visible.ts";
 import { clockReadings } from "./clock-readings.ts";
@@ -11,31 +11,32 @@ import type { PageFacts, PageProof, PageWindow } from "./page-facts.ts";
 import { pageLogs } from "./page-logs.ts";
 
 const STEP_CHARS = 400;
-const MOST_STEPS = 30;
+const MAX_STEPS = 30;
 
-/** What the application has to know of a run; `rowOf` tells where in the table an operation stands. */
+/** Collects the run data that the browser app needs. `rowOf` maps an invocation's index to its table row. */
 export function pageFacts(
   data: RunData,
-  proofs: readonly Proof[],
+  findings: readonly Proof[],
   windows: readonly FaultWindow[],
   rowOf: (invokeIndex: number) => number | undefined,
-  cuts: readonly string[],
+  omissions: readonly string[],
 ): PageFacts {
   const { plan, trace, history } = data;
-  const atNs = proofs[0]?.atNs ?? null;
+  const atNs = findings[0]?.atNs ?? null;
   const logs = pageLogs(data, atNs === null ? null : microseconds(atNs));
   return {
-    endUs: microseconds(runEndNs(history)) + 1,
+    // At least 1 ms, so that time axes have a nonzero length.
+    endUs: microseconds(Math.max(NS_PER_MS, history.ops.at(-1)?.time ?? 0)) + 1,
     concurrency: plan?.concurrency ?? 0,
     nodes: [...(plan?.nodes ?? trace?.nodes ?? [])].map((node) => oneLine(node, 40)),
     windows: windows.map(pageWindow),
-    proofs: proofs.map((proof) => pageProof(proof, rowOf)),
+    findings: findings.map((finding) => pageFinding(finding, rowOf)),
     moments: logs.moments,
     logs: logs.logs,
     clocks: clockReadings(history),
     messages: trace === null ? null : messageSeries(trace),
-    ledger: ledgerOf(history, proofs[0]?.key),
-    cuts,
+    boundsChart: ledgerOf(history, findings[0]?.key),
+    omissions,
   };
 }
 
@@ -49,15 +50,15 @@ function pageWindow({ fault, description, nodes, fromNs, toNs }: FaultWindow): P
   };
 }
 
-function pageProof(proof: Proof, rowOf: (index: number) => number | undefined): PageProof {
+function pageFinding(finding: Proof, rowOf: (index: number) => number | undefined): PageProof {
   const rowsOf = (indexes: readonly number[]): readonly number[] =>
     indexes.flatMap((index) => rowOf(index) ?? []);
-  const { anomaly, atNs, operations, steps, placement } = proof;
+  const { anomaly, atNs, operations, steps, placement } = finding;
   return {
     title: oneLine(anomaly, 80),
     atUs: atNs === null ? null : microseconds(atNs),
     rows: rowsOf(operations.map(({ invoke }) => invoke.index)),
-    steps: steps.slice(0, MOST_STEPS).map((step) => oneLine(step, STEP_CHARS)),
+    steps: steps.slice(0, MAX_STEPS).map((step) => oneLine(step, STEP_CHARS)),
     stuck: (placement && rowOf(placement.stuck)) ?? null,
     order: placement ? rowsOf(placement.order) : [],
   };

@@ -4,36 +4,36 @@ import { failingRun } from "../testing/fixtures.ts";
 import { at, historyOf } from "../testing/synthetic-run.ts";
 import { ledgerOf } from "./ledger.ts";
 
-function call(f: string, from: number, asked: Json, answered: Json, type: "ok" | "info" = "ok") {
+function call(f: string, from: number, invoked: Json, returned: Json, type: "ok" | "info" = "ok") {
   const base = { process: Math.round(from), f, key: "k" };
   return [
-    { ...base, type: "invoke" as const, value: asked, time: at(from) },
-    { ...base, type, value: answered, time: at(from + 0.5) },
+    { ...base, type: "invoke" as const, value: invoked, time: at(from) },
+    { ...base, type, value: returned, time: at(from + 0.5) },
   ];
 }
 
-describe("a ledger", () => {
-  it("shows how many elements reads of a set must and may have", () => {
+describe("a bounds chart", () => {
+  it("shows the allowed range of a set's size", () => {
     const history = historyOf([
       ...call("add", 1, 7, 7),
       ...call("add", 2, 8, 8, "info"),
       ...call("read", 3, null, []),
     ]);
     expect(ledgerOf(history, "k")).toEqual({
-      title: "Elements of key k: what reads showed, and what they had to",
+      title: "Set size of key k: reads and allowed range",
       bounds: [
         [0, 0, 0],
         [1e6, 0, 1],
         [1.5e6, 1, 1],
         [2e6, 1, 2],
       ],
-      labels: ["at least", "at most"],
+      labels: ["lower bound", "upper bound"],
       seen: [],
       wrong: [[3e6, 0]],
     });
   });
 
-  it("sums counters, also downwards, and totals accounts", () => {
+  it("sums counters, including negative adds, and totals bank accounts", () => {
     const counter = historyOf([...call("add", 1, -3, -3), ...call("read", 2, null, -3)]);
     expect(ledgerOf(counter, undefined)?.bounds.at(-1)).toEqual([1.5e6, -3, -3]);
     const bank = historyOf([
@@ -41,7 +41,7 @@ describe("a ledger", () => {
       ...call("transfer", 2, { from: "a", to: "b", amount: 1 }, null),
       ...call("read", 3, null, { a: 9, b: 11 }),
     ]);
-    // The first read may be the wrong one.
+    // The expected total must not be taken from the first read, which can be invalid.
     expect(ledgerOf(bank, undefined)).toMatchObject({
       bounds: [[0, 20, 20]],
       seen: [[3e6, 20]],
@@ -49,23 +49,23 @@ describe("a ledger", () => {
     });
   });
 
-  it("shows of queues what went in, what came out, and what is wrong with it", () => {
+  it("shows a queue's enqueues, dequeues and invalid elements", () => {
     const out = (from: number, element: Json) => call("dequeue", from, null, element);
     const history = historyOf([
       ...[1, 2, 3, 4].flatMap((element) => call("enqueue", element, element, element)),
-      // Nobody acknowledged it, and nobody took it.
+      // Element 5 is neither acknowledged nor dequeued.
       ...call("enqueue", 5, 5, 5, "info"),
       ...out(6, 1),
       ...out(7, 3),
       ...out(8, 2),
       ...out(9, 3),
       ...out(10, 99),
-      // Nobody took 4.
+      // Element 4 was never dequeued.
       ...out(20, null),
     ]);
     expect(ledgerOf(history, "k")).toEqual({
-      title: "Elements of key k: what went in, and what came out",
-      labels: ["came out", "went in"],
+      title: "Queue elements of key k: enqueues and dequeues",
+      labels: ["dequeued", "enqueued"],
       bounds: [
         [0, 0, 0],
         ...[1, 2, 3, 4].map((n) => [n * 1e6, 0, n]),
@@ -84,19 +84,19 @@ describe("a ledger", () => {
     });
   });
 
-  it("crosses out elements that others passed by, also where nobody found the queue empty", () => {
+  it("marks an element as lost if a later one was dequeued, even without an empty dequeue", () => {
     const puts = [1, 2].flatMap((element) => call("enqueue", element, element, element));
     const history = historyOf([...puts, ...call("dequeue", 3, null, 2)]);
     expect(ledgerOf(history, "k")).toMatchObject({ seen: [[3.5e6, 2]], wrong: [[1e6, 1]] });
-    // It may have been taken.
+    // An indeterminate dequeue may have taken the element.
     const [invoke, end] = call("dequeue", 2.6, null, null, "info");
-    for (const told of [{ observed: 1 }, {}]) {
-      const excused = [...puts, invoke, { ...end, ...told }, ...call("dequeue", 3.2, null, 2)];
+    for (const extra of [{ observed: 1 }, {}]) {
+      const excused = [...puts, invoke, { ...end, ...extra }, ...call("dequeue", 3.2, null, 2)];
       expect(ledgerOf(historyOf(excused as never), "k")?.wrong).toEqual([]);
     }
   });
 
-  it("says nothing of registers", () => {
+  it("is null for registers", () => {
     expect(ledgerOf(failingRun().history, undefined)).toBeNull();
   });
 });

@@ -4,22 +4,22 @@ import { canonicalJson, type Json } from "../../core/json.ts";
 import { nameText } from "../text/operations.ts";
 import { microseconds } from "./encode-table.ts";
 import type { Ledger, LedgerPoint } from "./page-facts.ts";
-import { MOST_BOUNDS, MOST_POINTS, queueLedger } from "./queue-ledger.ts";
+import { MAX_BOUNDS, MAX_POINTS, queueLedger } from "./queue-ledger.ts";
 
 /**
- * The quantity that reads of one key show, and between what it may lie: of sets how many elements, of counters the sum, of
- * accounts the total, which transfers do not change. Of queues what went in and what came out. The key is the one asked for, else that with the most operations.
- * Null where operations show nothing of the kind.
+ * Chart data that compares the reads of one key with their allowed bounds: a set's size, a counter's value, or a bank's
+ * total balance. For a queue, it compares enqueues with dequeues. Uses `key` if the history has it, or else the key
+ * with the most operations. Returns null for other workloads.
  */
 export function ledgerOf(history: History, key: Json | undefined): Ledger | null {
   const operations = operationsOn(history, key);
   const named = operations[0]?.invoke.key;
   const place = named === undefined ? "" : ` of key ${nameText(named, 40)}`;
   const isQueue = operations.some(({ invoke }) => invoke.f === "dequeue");
-  return isQueue ? queueLedger(operations, place) : ledgerOfReads(operations, place);
+  return isQueue ? queueLedger(operations, place) : readBoundsChart(operations, place);
 }
 
-function ledgerOfReads(operations: readonly Operation[], place: string): Ledger | null {
+function readBoundsChart(operations: readonly Operation[], place: string): Ledger | null {
   const reads = operations.filter(({ invoke, completion }) => {
     return invoke.f === "read" && completion?.type === "ok";
   });
@@ -32,13 +32,13 @@ function ledgerOfReads(operations: readonly Operation[], place: string): Ledger 
   if (seen.length === 0 || (changes.length === 0 && !isBank)) return null;
   const holdsLists = reads.some(({ completion }) => Array.isArray(completion?.value));
   const bounds = isBank ? [totalOf(reads)] : boundsOf(changes, holdsLists);
-  const what = isBank ? "Total of all accounts" : holdsLists ? "Elements" : "Sum";
+  const what = isBank ? "Total balance" : holdsLists ? "Set size" : "Counter value";
   const isWithin = withinBounds(bounds);
-  const shown = seen.slice(-MOST_POINTS);
+  const shown = seen.slice(-MAX_POINTS);
   return {
-    title: `${what}${place}: what reads showed, and what they had to`,
-    labels: ["at least", "at most"],
-    bounds: bounds.slice(-MOST_BOUNDS),
+    title: `${what}${place}: reads and allowed range`,
+    labels: ["lower bound", "upper bound"],
+    bounds: bounds.slice(-MAX_BOUNDS),
     seen: shown.filter(isWithin),
     wrong: shown.filter((point) => !isWithin(point)),
   };
@@ -55,7 +55,7 @@ function operationsOn(history: History, key: Json | undefined): readonly Operati
   return own?.[1] ?? busiest;
 }
 
-/** How many elements, the number itself, or the sum of the accounts. */
+/** The size of a set, the value of a counter, or the total balance of all accounts. */
 function quantityOf(value: Json): number | null {
   if (typeof value === "number") return value;
   if (Array.isArray(value)) return value.length;
@@ -79,14 +79,14 @@ function withinBounds(bounds: Ledger["bounds"]): (point: LedgerPoint) => boolean
   };
 }
 
-/** What the accounts hold from the start on, however much is moved between them. */
+/** The initial total balance, which transfers must preserve. */
 function totalOf(reads: readonly Operation[]): readonly [number, number, number] {
   const counts = reads.map(({ completion }) => Object.keys(completion?.value ?? {}).length);
   const total = START_BALANCE * counts.reduce((most, count) => Math.max(most, count), 0);
   return [0, total, total];
 }
 
-/** An add counts for sure from its acknowledgement on, and may count from its invocation on unless it failed. */
+/** An add must count once it is acknowledged. Unless it failed, it can count from its invocation on. */
 function boundsOf(
   adds: readonly Operation[],
   holdsLists: boolean,

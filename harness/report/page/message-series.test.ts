@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { traceBuilder } from "../testing/trace-builder.ts";
 import { messageSeries } from "./message-series.ts";
 
-test("counts what was sent, received and lost in each part of the run", () => {
+test("counts sent, received and lost messages per time bucket", () => {
   const trace = traceBuilder(["n1", "n2"]);
   trace.at(100);
   const arrived = trace.send("n1", "n2", "ping");
@@ -27,6 +27,6 @@ test("counts what was sent, received and lost in each part of the run", () => {
   });
 });
 
-test("has nothing to say of an empty trace", () => {
+test("is null for an empty trace", () => {
   expect(messageSeries(traceBuilder(["n1"]).build())).toBeNull();
 });

@@ -3,7 +3,7 @@ import type { MessageSeries } from "./page-facts.ts";
 
 const PARTS = 120;
 
-/** How many messages were sent, received and lost in each part of the time that the trace covers. */
+/** Counts sent, received and lost messages in each time bucket of the trace. */
 export function messageSeries({ events }: Trace): MessageSeries | null {
   const endUs = events.at(-1)?.atUs ?? 0;
   if (endUs === 0) return null;

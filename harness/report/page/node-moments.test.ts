@@ -3,8 +3,8 @@ import { noteOp } from "../../core/notes.ts";
 import { historyOf, type SyntheticFault, syntheticHistory } from "../testing/synthetic-run.ts";
 import { type LogSign, recordedMoments } from "./node-moments.ts";
 
-/** `n1` leads from the first second on, and whatever else is said of it. */
-function standings(faults: readonly SyntheticFault[], signs: readonly LogSign[] = []) {
+/** The states of `n1`, which becomes leader at 1 s, given these faults and further log entries. */
+function statesOf(faults: readonly SyntheticFault[], signs: readonly LogSign[] = []) {
   const history = syntheticHistory({
     seed: 1,
     operationCount: 10,
@@ -29,41 +29,41 @@ const fault = (name: string, fromMs: number, toMs: number | null): SyntheticFaul
   toMs,
 });
 
-describe("how a node stands", () => {
-  it("tutorial: killed nodes are down until they are heard of again", () => {
+describe("node states over time", () => {
+  it("tutorial: a killed node is down until it logs again", () => {
     const back = { atUs: 4_900_000, role: "follower", term: 3 };
-    expect(standings([fault("kill", 3_000, 5_000)], [back])).toEqual([
+    expect(statesOf([fault("kill", 3_000, 5_000)], [back])).toEqual([
       [1, false, "leader", 2],
       [3, true, "down: killed", null],
       [4.9, false, "follower", 3],
     ]);
   });
 
-  it("is running after the cure, where nothing is heard of it", () => {
-    expect(standings([fault("power-loss", 3_000, 5_000)]).slice(1)).toEqual([
-      [3, true, "down: no power", null],
+  it("a node is running after the fault is healed, even if it logs nothing", () => {
+    expect(statesOf([fault("power-loss", 3_000, 5_000)]).slice(1)).toEqual([
+      [3, true, "down: power loss", null],
       [5, false, "running", null],
     ]);
   });
 
-  it("is what it was before, after a pause", () => {
-    expect(standings([fault("pause", 3_000, 5_000)]).slice(1)).toEqual([
+  it("a node has its previous role after a pause", () => {
+    expect(statesOf([fault("pause", 3_000, 5_000)]).slice(1)).toEqual([
       [3, true, "paused as leader", 2],
       [5, false, "leader", 2],
     ]);
   });
 
-  it("is not changed by its last words, nor by the end of a pause in which it was killed", () => {
+  it("a killed node stays down despite a late log line or the end of an earlier pause", () => {
     const faults = [fault("pause", 2_000, 5_000), fault("kill", 3_000, null)];
-    const lastWord = { atUs: 3_004_000, role: "follower", term: 2 };
-    expect(standings(faults, [lastWord]).at(-1)).toEqual([3, true, "down: killed", null]);
+    const lateLog = { atUs: 3_004_000, role: "follower", term: 2 };
+    expect(statesOf(faults, [lateLog]).at(-1)).toEqual([3, true, "down: killed", null]);
   });
 
-  it("is known of nodes that end by themselves, and of those that write no log", () => {
+  it("a crashed node is down even if it has no log", () => {
     const note = noteOp({ note: "incident", node: "n1", kind: "exited", message: "n1 exited" });
     const history = historyOf([{ ...note, time: 7_000_000 }]);
     expect(recordedMoments(history, [])).toMatchObject([
-      { atUs: 7_000, node: "n1", role: "down: ended by itself", isAway: true },
+      { atUs: 7_000, node: "n1", role: "down: exited unexpectedly", isAway: true },
     ]);
   });
 });

@@ -7,50 +7,50 @@ import { oneLine } from "../text/visible.ts";
 import { microseconds } from "./encode-table.ts";
 import type { NodeMoment } from "./page-facts.ts";
 
-const MOST_MOMENTS = 20_000;
-/** What a killed node wrote last may be dated a little after its end; a process needs longer than this to start. */
-const LAST_WORDS_US = 20_000;
+const MAX_MOMENTS = 20_000;
+/** A killed node's last log line can be timestamped up to this long after the kill. A restart takes longer. */
+const LATE_LOG_US = 20_000;
 
-/** What faults leave of a node, for as long as they are in place. */
-const AWAY: Readonly<Record<string, string>> = {
+/** The status shown for a node while each fault is active. */
+const FAULT_STATUS: Readonly<Record<string, string>> = {
   kill: "down: killed",
   terminate: "down: terminated",
-  "power-loss": "down: no power",
-  corruption: "down: disk damaged",
+  "power-loss": "down: power loss",
+  corruption: "down: disk corruption",
   pause: "paused",
   freeze: "frozen",
 };
 
-/** A line that a node wrote, with the role that it tells of. */
+/** The time of a node's log line, and the role that the line reports. */
 export interface LogSign {
   readonly atUs: number;
-  /** Null: the line is about something else. */
+  /** Null if the line does not report a role. */
   readonly role: string | null;
   readonly term: number | null;
 }
 
 /**
- * How the nodes of a run on real processes stood over time. Their logs tell roles; what was done to them stands in the
- * history, for a node that was killed says nothing of it.
+ * Node states over time for a run on real processes. Roles come from the nodes' logs. Faults come from the history,
+ * because a killed node cannot log its own death.
  */
 export function recordedMoments(
   history: History,
   logs: readonly { readonly node: string; readonly signs: readonly LogSign[] }[],
 ): readonly NodeMoment[] {
-  const absences = absencesIn(history);
-  const nodes = new Set([...logs.map(({ node }) => node), ...absences.map(({ node }) => node)]);
+  const downtimes = downtimesIn(history);
+  const nodes = new Set([...logs.map(({ node }) => node), ...downtimes.map(({ node }) => node)]);
   return inOrder(
     [...nodes].flatMap((node) =>
       momentsOfNode(
         oneLine(node, 40),
         logs.find((log) => log.node === node)?.signs ?? [],
-        absences.filter((absence) => absence.node === node),
+        downtimes.filter((downtime) => downtime.node === node),
       ),
     ),
   );
 }
 
-/** The same from what the simulator wrote down. */
+/** Node states over time, from a simulator trace. */
 export function tracedMoments({ events, nodes }: Trace): readonly NodeMoment[] {
   const moments: NodeMoment[] = [];
   const states = new Map(nodes.map((node) => [node as string, UNKNOWN_STATE]));
@@ -62,7 +62,7 @@ export function tracedMoments({ events, nodes }: Trace): readonly NodeMoment[] {
     states.set(event.lane, after);
     moments.push(momentOfState(oneLine(event.lane, 40), event.atUs, after));
   }
-  return moments.slice(-MOST_MOMENTS);
+  return moments.slice(-MAX_MOMENTS);
 }
 
 function momentOfState(node: string, atUs: number, state: LaneState): NodeMoment {
@@ -72,27 +72,27 @@ function momentOfState(node: string, atUs: number, state: LaneState): NodeMoment
   return { atUs, node, role: oneLine(role ?? "running", 40), leader, isAway: false, term };
 }
 
-/** From when to when a node did nothing, and why. */
-interface Absence {
+/** An interval in which a node was down or paused, and the cause. */
+interface Downtime {
   readonly node: string;
   readonly why: string;
   readonly isDown: boolean;
   readonly fromUs: number;
-  /** Until it is heard of again, at the latest; null: nobody says. */
+  /** The end of the interval, unless the node logs a line earlier. Null if unknown. */
   readonly toUs: number | null;
 }
 
-function absencesIn(history: History): readonly Absence[] {
-  const ends = notedLines(history).flatMap(({ note, op }): Absence[] => {
+function downtimesIn(history: History): readonly Downtime[] {
+  const ends = notedLines(history).flatMap(({ note, op }): Downtime[] => {
     if (note.note !== "incident" || note.kind !== "exited") return [];
-    const why = `down: ended ${note.cause === undefined ? "by itself" : `by ${note.cause}`}`;
+    const why = `down: exited ${note.cause === undefined ? "unexpectedly" : `due to ${note.cause}`}`;
     return [{ node: note.node, why, isDown: true, fromUs: microseconds(op.time), toUs: null }];
   });
-  return [...faultWindows(history).flatMap(absencesUnder), ...ends];
+  return [...faultWindows(history).flatMap(downtimesDuring), ...ends];
 }
 
-function absencesUnder({ fault, fromNs, nodes, toNs }: FaultWindow): readonly Absence[] {
-  const why = AWAY[fault];
+function downtimesDuring({ fault, fromNs, nodes, toNs }: FaultWindow): readonly Downtime[] {
+  const why = FAULT_STATUS[fault];
   if (why === undefined) return [];
   const toUs = toNs === null ? null : microseconds(toNs);
   const isDown = why.startsWith("down");
@@ -102,19 +102,19 @@ function absencesUnder({ fault, fromNs, nodes, toNs }: FaultWindow): readonly Ab
 function momentsOfNode(
   node: string,
   signs: readonly LogSign[],
-  absences: readonly Absence[],
+  downtimes: readonly Downtime[],
 ): readonly NodeMoment[] {
   const moments: NodeMoment[] = [];
   let [role, term]: [string | null, number | null] = [null, null];
-  let away: Absence | null = null;
+  let away: Downtime | null = null;
   const present = (atUs: number): void => {
     const shown = role ?? "running";
     moments.push({ atUs, node, role: shown, leader: role === "leader", isAway: false, term });
   };
   const events = [
     ...signs.map((sign) => ({ atUs: sign.atUs, sign })),
-    ...absences.map((gone) => ({ atUs: gone.fromUs, gone })),
-    ...absences.flatMap((back) => (back.toUs === null ? [] : [{ atUs: back.toUs, back }])),
+    ...downtimes.map((gone) => ({ atUs: gone.fromUs, gone })),
+    ...downtimes.flatMap((back) => (back.toUs === null ? [] : [{ atUs: back.toUs, back }])),
   ].sort((left, right) => left.atUs - right.atUs);
   for (const event of events) {
     const { atUs } = event;
@@ -127,8 +127,8 @@ function momentsOfNode(
       away = null;
       present(atUs);
     } else {
-      const isLastWord: boolean = away !== null && atUs - away.fromUs < LAST_WORDS_US;
-      if (isLastWord || (away === null && event.sign.role === null)) continue;
+      const isLateLog: boolean = away !== null && atUs - away.fromUs < LATE_LOG_US;
+      if (isLateLog || (away === null && event.sign.role === null)) continue;
       away = null;
       if (event.sign.role !== null) ({ role, term } = event.sign);
       present(atUs);
@@ -141,7 +141,7 @@ function awayAt(node: string, atUs: number, role: string, term: number | null): 
   return { atUs, node, role, leader: false, isAway: true, term };
 }
 
-/** What a paused node still takes itself for. */
+/** Appends the role that a paused node still believes it has. */
 function withRole(word: string, role: string | null): string {
   return role === null ? word : `${word} as ${oneLine(role, 40)}`;
 }

@@ -10,7 +10,7 @@ import { OUTCOME_NAMES } from "./operation-table.ts";
 import { VarintReader, VarintWriter } from "./varints.ts";
 
 describe("a table of operations", () => {
-  it("holds each operation with its times, its names and what came back", () => {
+  it("round-trips each operation's times, names and result", () => {
     const call = { process: 3, f: "cas", key: "k1", value: [1, 2], node: "n4" } as const;
     const { operations } = historyOf([
       { ...call, type: "invoke", time: at(1.25) },
@@ -31,13 +31,13 @@ describe("a table of operations", () => {
     expect(names.result[table.result[0] ?? 0]).toBe("failed: precondition-failed");
   });
 
-  it("is small: a few bytes an operation before compression", () => {
+  it("uses under 40 bytes per operation before compression", () => {
     const { operations } = passingRun().history;
     const bytes = encodeTable(operations, { valueChars: 40 });
     expect(bytes.length / operations.length).toBeLessThan(40);
   });
 
-  it("keeps its lines apart whatever the values are", () => {
+  it("keeps rows separate for hostile values", () => {
     const { operations } = historyOf(
       HOSTILE_TEXTS.flatMap((text, i) => [
         { process: 0, f: "read", key: text, value: null, type: "invoke" as const, time: 2 * i },
@@ -50,7 +50,7 @@ describe("a table of operations", () => {
     expect(Math.max(...table.key)).toBe(table.names.key.length - 1);
   });
 
-  it("may be empty", () => {
+  it("can be empty", () => {
     const bytes = encodeTable(new History([]).operations, { valueChars: 40 });
     expect(decodeTable(bytes, 0).count).toBe(0);
   });

@@ -1,18 +1,18 @@
-/** Outcomes by their code in {@link OperationTable}. An operation that never ended is `open`. */
+/** Outcome names, indexed by their code in {@link OperationTable}. `open` means never completed. */
 export const OUTCOME_NAMES = ["ok", "fail", "info", "open"] as const;
 
-/** The operations of a run, column by column, in the order of their invocations. */
+/** A run's operations in columnar form, in invocation order. */
 export interface OperationTable {
   readonly count: number;
-  /** Lines of the history. */
+  /** The history line of each invocation. */
   readonly index: Uint32Array;
   /** Microseconds since the run began. */
   readonly startUs: Float64Array;
-  /** At the end of the record for operations that never ended. */
+  /** Operations that never completed end when the history does. */
   readonly endUs: Float64Array;
   readonly process: Uint32Array;
   readonly outcome: Uint8Array;
-  /** Positions in `names`; 0 of keys and nodes stands for none. */
+  /** Indexes into `names`. For `key` and `node`, 0 means none. */
   readonly f: Uint32Array;
   readonly key: Uint32Array;
   readonly node: Uint32Array;

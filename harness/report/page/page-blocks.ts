@@ -7,43 +7,47 @@ import { dataBlock } from "./data-block.ts";
 import { encodeTable } from "./encode-table.ts";
 import { pageFacts } from "./facts-of.ts";
 
-/** More weigh on the browser; around the violation is what matters. */
-const MOST_OPERATIONS = 250_000;
-/** Of the table's block: with the application and the static page, a report stays below 4 MB. */
-const MOST_CHARS = 3.5 * 1024 * 1024;
+/** More operations slow the browser down. Those nearest the violation are kept. */
+const MAX_OPERATIONS = 250_000;
+/** Size limit of the operations block. It keeps a report, including the app and markup, under 4 MB. */
+const MAX_CHARS = 3.5 * 1024 * 1024;
 const VALUE_CHARS = [120, 32, 12] as const;
 
-/** The data blocks at the end of a report: not executed, and without a character that could end them. */
+/** The data blocks that the browser app reads, placed at the end of a report. */
 export function pageBlocks(
   data: RunData,
-  proofs: readonly Proof[],
+  findings: readonly Proof[],
   windows: readonly FaultWindow[],
 ): string {
   const all = data.history.operations;
-  const { operations, cuts } = around(all, proofs);
+  const { operations, omissions } = around(all, findings);
   const { block, valueChars } = smallEnough(operations);
   if (valueChars < VALUE_CHARS[0])
-    cuts.push(`Values are cut to ${valueChars} characters; history.jsonl has them whole.`);
+    omissions.push(
+      `Values are truncated to ${valueChars} characters. See history.jsonl for the full values.`,
+    );
   const rows = new Map(operations.map(({ invoke }, row) => [invoke.index, row]));
-  const facts = pageFacts(data, proofs, windows, (index) => rows.get(index), cuts);
+  const facts = pageFacts(data, findings, windows, (index) => rows.get(index), omissions);
   return `${dataBlock("facts", JSON.stringify(facts))}
 ${block}`;
 }
 
-/** The operations nearest to the first proof, where there are too many for a page. */
+/** If there are too many operations for a page, keeps those nearest the first counterexample. */
 function around(
   all: readonly Operation[],
-  proofs: readonly Proof[],
-): { operations: readonly Operation[]; cuts: string[] } {
-  if (all.length <= MOST_OPERATIONS) return { operations: all, cuts: [] };
-  const last = proofs.find(({ operations }) => operations.length > 0)?.operations.at(-1);
+  findings: readonly Proof[],
+): { operations: readonly Operation[]; omissions: string[] } {
+  if (all.length <= MAX_OPERATIONS) return { operations: all, omissions: [] };
+  const last = findings.find(({ operations }) => operations.length > 0)?.operations.at(-1);
   const middle = last ? all.indexOf(last) : 0;
-  const from = Math.max(0, Math.min(middle - MOST_OPERATIONS / 2, all.length - MOST_OPERATIONS));
-  const operations = all.slice(from, from + MOST_OPERATIONS);
+  const from = Math.max(0, Math.min(middle - MAX_OPERATIONS / 2, all.length - MAX_OPERATIONS));
+  const operations = all.slice(from, from + MAX_OPERATIONS);
   const cut = countOf(all.length - operations.length, "more operation");
   return {
     operations,
-    cuts: [`${countText(operations.length)} operations are shown; ${cut} in history.jsonl only.`],
+    omissions: [
+      `Showing ${countText(operations.length)} operations. See history.jsonl for ${cut}.`,
+    ],
   };
 }
 
@@ -53,7 +57,7 @@ function smallEnough(operations: readonly Operation[]): { block: string; valueCh
   for (const valueChars of VALUE_CHARS) {
     block = dataBlock("operations", encodeTable(operations, { valueChars }));
     last = valueChars;
-    if (block.length <= MOST_CHARS) break;
+    if (block.length <= MAX_CHARS) break;
   }
   return { block, valueChars: last };
 }

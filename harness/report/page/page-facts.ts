@@ -1,22 +1,22 @@
-/** What the application of a report knows beside the table of operations. Times in microseconds since the run began. */
+/** The browser app's data, apart from the operation table. Times are microseconds since the run started. */
 export interface PageFacts {
   readonly endUs: number;
-  /** Workers that run side by side: process ids grow by it. 0: nobody knows. */
+  /** The number of concurrent workers, which is also the step between a worker's process IDs. 0 if unknown. */
   readonly concurrency: number;
   readonly nodes: readonly string[];
   readonly windows: readonly PageWindow[];
-  /** In the order of the proofs in the page. */
-  readonly proofs: readonly PageProof[];
+  /** In the same order as the findings on the page. */
+  readonly findings: readonly PageProof[];
   readonly moments: readonly NodeMoment[];
   readonly logs: readonly PageLog[];
-  /** How far each node's clock was seen to be off. */
+  /** The measured clock offsets of the nodes. */
   readonly clocks: readonly ClockReading[];
-  /** Null: nobody saw single messages. */
+  /** Null if individual messages were not traced. */
   readonly messages: MessageSeries | null;
-  /** Null: reads of this workload show no quantity. */
-  readonly ledger: Ledger | null;
-  /** What was left out, a sentence each. */
-  readonly cuts: readonly string[];
+  /** Null if this workload has no quantity to chart. */
+  readonly boundsChart: Ledger | null;
+  /** One sentence for each kind of data that was omitted or truncated. */
+  readonly omissions: readonly string[];
 }
 
 export interface PageWindow {
@@ -24,32 +24,32 @@ export interface PageWindow {
   readonly description: string;
   readonly nodes: readonly string[];
   readonly fromUs: number;
-  /** Null: in place until the record ends. */
+  /** Null if the fault was still active at the end of the history. */
   readonly toUs: number | null;
 }
 
 export interface PageProof {
   readonly title: string;
-  /** When it was seen, or the last of its operations began; null when nobody knows. */
+  /** The last operation's invocation time, or when the violation was detected. Null if unknown. */
   readonly atUs: number | null;
-  /** Rows of the table. */
+  /** Rows of the operation table. */
   readonly rows: readonly number[];
-  /** The steps of the argument. */
+  /** The steps of the explanation. */
   readonly steps: readonly string[];
-  /** The row of the operation that fits nowhere, where the proof names one. */
+  /** The row of the operation that has no valid position in the order, if the finding identifies one. */
   readonly stuck: number | null;
-  /** Rows of the others, in an order that is allowed. */
+  /** The rows of the other operations, in a valid order. */
   readonly order: readonly number[];
 }
 
-/** From here on a node stood so. */
+/** A node's state from `atUs` until its next entry. */
 export interface NodeMoment {
   readonly atUs: number;
   readonly node: string;
   /** `leader`, `follower`, `paused as leader`, `down: killed`. */
   readonly role: string;
   readonly leader: boolean;
-  /** Down or stopped: it does nothing. */
+  /** True if the node is down or paused. */
   readonly isAway: boolean;
   readonly term: number | null;
 }
@@ -65,7 +65,7 @@ export interface ClockReading {
   readonly offsetMs: number;
 }
 
-/** Messages by fate in equal parts of the run. */
+/** Message counts by outcome, in equal time buckets. */
 export interface MessageSeries {
   readonly partUs: number;
   readonly sent: readonly number[];
@@ -73,16 +73,16 @@ export interface MessageSeries {
   readonly lost: readonly number[];
 }
 
-/** A quantity that operations show, beside what the operations before them allow: sets, counters, queues, sums of accounts. */
+/** Observed values and the bounds that earlier operations allow, for sets, counters, queues and banks. */
 export interface Ledger {
   readonly title: string;
-  /** What the lower and the upper line are called. */
+  /** The labels of the lower and upper lines. */
   readonly labels: readonly [string, string];
-  /** The two lines: ascending times, with what holds from then on. Of reads: the least and the most that one may show. */
+  /** Both lines as steps in time order. For reads, these are the lowest and highest allowed values. */
   readonly bounds: readonly (readonly [atUs: number, low: number, high: number])[];
-  /** What was shown, by its time. */
+  /** Valid observed values. */
   readonly seen: readonly LedgerPoint[];
-  /** The same of what is wrong. */
+  /** Invalid observed values. */
   readonly wrong: readonly LedgerPoint[];
 }
 

@@ -5,8 +5,8 @@ import { runData } from "../testing/run-around.ts";
 import { traceBuilder } from "../testing/trace-builder.ts";
 import { pageLogs } from "./page-logs.ts";
 
-describe("what nodes wrote, on the time axis of the run", () => {
-  it("is read from lines that carry the time of day", () => {
+describe("node logs on the run's time axis", () => {
+  it("are read from lines with wall-clock timestamps", () => {
     const began = { ...noteOp({ note: "began", realtimeMs: 5_000 }), index: 0, time: 0 };
     const tail = [
       "not JSON",
@@ -35,7 +35,7 @@ describe("what nodes wrote, on the time axis of the run", () => {
     expect(pageLogs({ ...data, history: new History([]) }, null).logs).toEqual([]);
   });
 
-  it("of a long trace is what lies nearest to the violation", () => {
+  it("keep the lines nearest the violation in a long trace", () => {
     const trace = traceBuilder(["n1"]);
     for (let term = 1; term <= 5_000; term++) {
       trace.at(term * 1_000);

@@ -8,7 +8,7 @@ import { type LogSign, recordedMoments, tracedMoments } from "./node-moments.ts"
 import type { NodeMoment, PageLog } from "./page-facts.ts";
 
 const LINE_CHARS = 160;
-const MOST_LINES = 2_000;
+const MAX_LINES = 2_000;
 
 export interface PageLogs {
   readonly logs: readonly PageLog[];
@@ -16,8 +16,9 @@ export interface PageLogs {
 }
 
 /**
- * What nodes wrote, on the time axis of the run: from the trace of a simulated one, else the lines that carry the time
- * of day, for runs that noted when they began. Of very many lines those nearest to `aroundUs` are kept, or the last.
+ * Node logs on the run's time axis. A simulated run uses its trace. Other runs use log lines with wall-clock
+ * timestamps, provided that the history records the start time. If there are too many lines, keeps those nearest
+ * `aroundUs`, or else the last ones.
  */
 export function pageLogs({ history, nodeLogs, trace }: RunData, aroundUs: number | null): PageLogs {
   if (trace !== null) return { logs: traceLogs(trace, aroundUs), moments: tracedMoments(trace) };
@@ -58,18 +59,18 @@ function traceLogs(trace: Trace, aroundUs: number | null): readonly PageLog[] {
   }));
 }
 
-/** As many as a page may have, as many before the moment as after it. */
+/** At most `MAX_LINES` lines, centered on `aroundUs`. */
 function nearest<T extends { readonly atUs: number }>(
   lines: readonly T[],
   aroundUs: number | null,
 ): readonly T[] {
   const after = aroundUs === null ? -1 : lines.findIndex(({ atUs }) => atUs > aroundUs);
   const middle = after < 0 ? lines.length : after;
-  const from = Math.max(0, Math.min(middle - MOST_LINES / 2, lines.length - MOST_LINES));
-  return lines.slice(from, from + MOST_LINES);
+  const from = Math.max(0, Math.min(middle - MAX_LINES / 2, lines.length - MAX_LINES));
+  return lines.slice(from, from + MAX_LINES);
 }
 
-/** What `host-process.ts` writes for each note of a node. */
+/** The log line that the process host writes for each note of a node. */
 const lineSchema = z.object({
   realtimeMs: z.number(),
   event: z.string(),
@@ -86,7 +87,7 @@ function timedLines({ tail }: NodeLog): readonly TimedLine[] {
       return [];
     }
   });
-  return lines.slice(-MOST_LINES);
+  return lines.slice(-MAX_LINES);
 }
 
 function textOf({ event, detail }: TimedLine): string {
@@ -105,7 +106,7 @@ function detailText(detail: unknown): string {
 const ROLES = ["follower", "candidate", "pre-candidate", "leader"];
 const detailSchema = z.object({ term: z.number() });
 
-/** Notes whose name is a role, with the term in which the node took it. */
+/** Extracts the role and term from a note that is named after a role. */
 function roleIn({ event, detail }: TimedLine): Pick<LogSign, "role" | "term"> {
   const term = detailSchema.safeParse(detail).data?.term;
   const isRole = ROLES.includes(event) && term !== undefined;

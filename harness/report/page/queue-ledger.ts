@@ -4,25 +4,27 @@ import type { Op } from "../../core/op.ts";
 import { microseconds } from "./encode-table.ts";
 import type { Ledger, LedgerPoint } from "./page-facts.ts";
 
-/** So many points and steps a ledger shows at most. */
-export const MOST_POINTS = 5_000;
-export const MOST_BOUNDS = 5_000;
+/** Maximum number of points and of line steps in a bounds chart. */
+export const MAX_POINTS = 5_000;
+export const MAX_BOUNDS = 5_000;
 
 /**
- * The elements of one queue, numbered in the order in which they went in, by when they came out: beside the lines that count both,
- * the way from a point to the upper line is how long the element waited, and points off the lower line came out of order, or their
- * enqueue took long.
- * Wrong is what came out more often than it went in, or from nowhere, and what never came out although a later one did, or
- * the queue was found empty later; that stands where it went in.
+ * Chart data for one queue. Elements are numbered in enqueue order and plotted at their dequeue time, next to lines
+ * that count enqueues and dequeues. A point's horizontal distance from the upper line is the element's time in the
+ * queue. A point off the lower line was dequeued out of order or had a slow enqueue.
+ * Duplicated and unexpected elements are invalid. So is a lost element, which is plotted at its enqueue time: it
+ * was never dequeued, although a later element was or the queue was later found empty.
  *
- * @param place what to call the key in the title.
+ * @param place the part of the title that names the key.
  */
 export function queueLedger(operations: readonly Operation[], place: string): Ledger | null {
-  const book = bookOf(operations);
-  const items = [...book.elements.values()].filter(wentIn).sort((a, b) => putLine(a) - putLine(b));
+  const tally = tallyOf(operations);
+  const items = [...tally.elements.values()]
+    .filter(wasEnqueued)
+    .sort((a, b) => putLine(a) - putLine(b));
   if (items.length === 0) return null;
   const numbers = new Map(items.map((element, at) => [element, at + 1]));
-  const came = [...book.elements.values()]
+  const dequeued = [...tally.elements.values()]
     .flatMap((element) =>
       element.taken.map((end, at) => {
         const point: LedgerPoint = [microseconds(end.time), numbers.get(element) ?? 0];
@@ -30,71 +32,71 @@ export function queueLedger(operations: readonly Operation[], place: string): Le
       }),
     )
     .sort((left, right) => left.point[0] - right.point[0]);
-  const missed = missedOf(items, book).map((element): LedgerPoint => {
+  const missed = missedOf(items, tally).map((element): LedgerPoint => {
     return [putUs(element), numbers.get(element) ?? 0];
   });
   const pick = (wanted: boolean) =>
-    came.flatMap((one) => (one.isWrong === wanted ? [one.point] : []));
+    dequeued.flatMap((one) => (one.isWrong === wanted ? [one.point] : []));
   return {
-    title: `Elements${place}: what went in, and what came out`,
-    labels: ["came out", "went in"],
-    bounds: linesOf(items).slice(-MOST_BOUNDS),
-    seen: pick(false).slice(-MOST_POINTS),
-    wrong: [...pick(true), ...missed].slice(-MOST_POINTS),
+    title: `Queue elements${place}: enqueues and dequeues`,
+    labels: ["dequeued", "enqueued"],
+    bounds: linesOf(items).slice(-MAX_BOUNDS),
+    seen: pick(false).slice(-MAX_POINTS),
+    wrong: [...pick(true), ...missed].slice(-MAX_POINTS),
   };
 }
 
 interface QueuedElement {
-  /** Calls of enqueues that did not certainly fail, and the first line in which one was acknowledged. */
+  /** Invocations of this element's enqueues that may have succeeded. `acknowledgedAt` is the first ok line. */
   readonly put: Op[];
   acknowledgedAt: number | null;
-  /** Ends of the dequeues that took it. */
+  /** Completions of the dequeues that returned this element. */
   readonly taken: Op[];
-  /** Whether a dequeue of which nobody knows was about to take it. */
+  /** True if an indeterminate dequeue was about to take this element. */
   isClaimed: boolean;
 }
 
-interface Book {
+interface QueueTally {
   readonly elements: Map<string, QueuedElement>;
-  /** How many dequeues may have taken anything. */
+  /** The number of indeterminate dequeues that could have taken any element. */
   takers: number;
-  /** The call of the last dequeue that found nothing; -1: none did. */
+  /** The invocation index of the last dequeue that found the queue empty, or -1. */
   lastEmptyAt: number;
 }
 
-function bookOf(operations: readonly Operation[]): Book {
-  const book: Book = { elements: new Map(), takers: 0, lastEmptyAt: -1 };
+function tallyOf(operations: readonly Operation[]): QueueTally {
+  const tally: QueueTally = { elements: new Map(), takers: 0, lastEmptyAt: -1 };
   for (const operation of operations) {
-    if (operation.invoke.f === "enqueue") noteEnqueue(book, operation);
-    else if (operation.invoke.f === "dequeue") noteDequeue(book, operation);
+    if (operation.invoke.f === "enqueue") noteEnqueue(tally, operation);
+    else if (operation.invoke.f === "dequeue") noteDequeue(tally, operation);
   }
-  return book;
+  return tally;
 }
 
-function noteEnqueue(book: Book, operation: Operation): void {
+function noteEnqueue(tally: QueueTally, operation: Operation): void {
   const { invoke, completion } = operation;
   const outcome = outcomeOf(operation);
   if (outcome === "fail") return;
-  const element = elementOf(book, invoke.value);
+  const element = elementOf(tally, invoke.value);
   element.put.push(invoke);
   if (outcome === "ok") element.acknowledgedAt ??= completion?.index ?? null;
 }
 
-function noteDequeue(book: Book, operation: Operation): void {
+function noteDequeue(tally: QueueTally, operation: Operation): void {
   const { invoke, completion } = operation;
   const outcome = outcomeOf(operation);
   const { observed = null } = completion ?? {};
   if (outcome === "info") {
-    if (observed === null) book.takers++;
-    else elementOf(book, observed).isClaimed = true;
+    if (observed === null) tally.takers++;
+    else elementOf(tally, observed).isClaimed = true;
   } else if (outcome === "ok" && completion !== null && completion.value !== null) {
-    elementOf(book, completion.value).taken.push(completion);
+    elementOf(tally, completion.value).taken.push(completion);
   } else if (outcome === "ok" || [completion?.error].flat()[0] === "empty") {
-    book.lastEmptyAt = invoke.index;
+    tally.lastEmptyAt = invoke.index;
   }
 }
 
-function elementOf({ elements }: Book, value: Json): QueuedElement {
+function elementOf({ elements }: QueueTally, value: Json): QueuedElement {
   const name = canonicalJson(value);
   const known = elements.get(name);
   if (known) return known;
@@ -103,8 +105,8 @@ function elementOf({ elements }: Book, value: Json): QueuedElement {
   return made;
 }
 
-/** What nobody acknowledged went in if it came out. */
-function wentIn({ put, acknowledgedAt, taken }: QueuedElement): boolean {
+/** An unacknowledged element counts as enqueued only if it was dequeued. */
+function wasEnqueued({ put, acknowledgedAt, taken }: QueuedElement): boolean {
   return put.length > 0 && (acknowledgedAt !== null || taken.length > 0);
 }
 
@@ -116,17 +118,17 @@ function putUs({ put }: QueuedElement): number {
   return microseconds(put[0]?.time ?? 0);
 }
 
-/** Dequeues of which nobody knows may have taken as many as there are of them. */
-function missedOf(items: readonly QueuedElement[], book: Book): readonly QueuedElement[] {
+/** The lost elements. Each indeterminate dequeue can account for one missing element. */
+function missedOf(items: readonly QueuedElement[], tally: QueueTally): readonly QueuedElement[] {
   const passedAt = items.reduce(
     (last, item) => (item.taken.length > 0 ? Math.max(last, putLine(item)) : last),
-    book.lastEmptyAt,
+    tally.lastEmptyAt,
   );
   const missed = items.filter(
     ({ acknowledgedAt, taken, isClaimed }) =>
       taken.length === 0 && !isClaimed && acknowledgedAt !== null && acknowledgedAt < passedAt,
   );
-  return missed.length > book.takers ? missed : [];
+  return missed.length > tally.takers ? missed : [];
 }
 
 function linesOf(items: readonly QueuedElement[]): Ledger["bounds"] {

@@ -1,4 +1,4 @@
-/** Appends non-negative safe integers, seven bits a byte, the low ones first (LEB128). */
+/** Writes non-negative safe integers as LEB128: seven bits per byte, least significant first. */
 export class VarintWriter {
   #bytes = new Uint8Array(1024);
   #length = 0;
@@ -10,7 +10,7 @@ export class VarintWriter {
       this.#bytes = grown;
     }
     let rest = value;
-    // Bit operations would cut off what is above 32 bits: an hour has more microseconds than that.
+    // Bitwise operators truncate to 32 bits, which hold only about an hour of microseconds.
     while (rest >= 128) {
       this.#bytes[this.#length++] = (rest % 128) | 128;
       rest = Math.floor(rest / 128);
@@ -18,13 +18,13 @@ export class VarintWriter {
     this.#bytes[this.#length++] = rest;
   }
 
-  /** What was pushed so far. */
+  /** The bytes written so far. */
   bytes(): Uint8Array {
     return this.#bytes.subarray(0, this.#length);
   }
 }
 
-/** Reads what a {@link VarintWriter} wrote, from the front. */
+/** Reads the values that a {@link VarintWriter} wrote, in order. */
 export class VarintReader {
   readonly #bytes: Uint8Array;
   #at = 0;

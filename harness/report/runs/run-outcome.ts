@@ -1,6 +1,6 @@
 import type { RunEntry } from "../../core/run-entry.ts";
 
-/** How a run ended, in one word: what filters, badges and squares go by. */
+/** A run's status in one word, used by filters, badges and the trend view. */
 export type RunOutcome = "invalid" | "unknown" | "valid" | "running" | "stopped";
 export const RUN_OUTCOMES: readonly RunOutcome[] = [
   "invalid",
@@ -10,7 +10,7 @@ export const RUN_OUTCOMES: readonly RunOutcome[] = [
   "stopped",
 ];
 
-/** A sign for each, so that nothing depends on colour alone. */
+/** A symbol for each status, so that statuses differ by more than color. */
 export const OUTCOME_SIGNS: Readonly<Record<RunOutcome, string>> = {
   invalid: "✗",
   unknown: "?",

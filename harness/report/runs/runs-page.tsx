@@ -7,13 +7,13 @@ import { countOf, countText, shareText } from "../text/numbers.ts";
 import { oneLine, showHidden } from "../text/visible.ts";
 import { OUTCOME_SIGNS, outcomeOfRun } from "./run-outcome.ts";
 
-/** Rows that stand in the page for those without scripts. */
+/** Maximum number of rows in the static table that is shown without JavaScript. */
 const STATIC_ROWS = 300;
 const TEXT_CHARS = 300;
 
 /**
- * A page that lists runs, with links to their reports below the page's own folder. With `isLive` it is served, and asks
- * for what is new.
+ * Renders the run index, which links to reports below its own folder. With `isLive`, the page polls its server for
+ * updates.
  */
 export function renderRunsPage(runs: readonly RunEntry[], options: PageOptions = {}): string {
   const shown = runs.map(fitToShow);
@@ -49,16 +49,16 @@ function RunsPage({ runs }: { readonly runs: readonly RunEntry[] }) {
       </header>
       <div id="runs-app" />
       <section class="unexplored">
-        {runs.length === 0 ? <p>There is no run yet.</p> : <StaticTable runs={runs} />}
+        {runs.length === 0 ? <p>No runs yet.</p> : <StaticTable runs={runs} />}
       </section>
     </main>
   );
 }
 
 function StaticTable({ runs }: { readonly runs: readonly RunEntry[] }) {
-  const columns = ["Verdict", "System", "Workload", "Why", "#Operations", "#Ok", "Started"];
+  const columns = ["Verdict", "System", "Workload", "Reason", "#Operations", "#Ok", "Started"];
   return (
-    <Table caption={`${countOf(runs.length, "run")}, the newest first`} columns={columns}>
+    <Table caption={`${countOf(runs.length, "run")}, newest first`} columns={columns}>
       {runs.slice(0, STATIC_ROWS).map((run) => (
         <tr key={run.path}>
           <td>

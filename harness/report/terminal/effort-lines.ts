@@ -12,31 +12,31 @@ import { cutLines } from "./model-lines.ts";
 
 const MAX_FAULTS = 4;
 
-/** How hard it was tested, and how it served. */
+/** Summary lines on test coverage (faults and operations) and availability. */
 export function effortLines(data: RunData): readonly Line[] {
   const { total } = data.verdict.ops;
-  const unclear = indeterminateCount(total);
-  const counts = `${countText(total.ok)} ok, ${countText(total.fail)} failed, ${countText(unclear)} indeterminate (${shareText(unclear, total.invoked)})`;
+  const indeterminate = indeterminateCount(total);
+  const counts = `${countText(total.ok)} ok, ${countText(total.fail)} failed, ${countText(indeterminate)} indeterminate (${shareText(indeterminate, total.invoked)})`;
   return [
     ...faultLines(data),
     { label: "operations", text: `${countText(total.invoked)}: ${counts}` },
     { label: "availability", text: availabilityText(data) },
     ...blockingLines(data),
     ...cutLines(data),
-    ...catchesLine(data),
+    ...detectionLine(data),
   ];
 }
 
-/** What a valid run is worth, where that was measured. */
-function catchesLine(data: RunData): readonly Line[] {
+/** For a valid run, how often similar runs detect each planted bug, if that was measured. */
+function detectionLine(data: RunData): readonly Line[] {
   const bugs = triedBugs(data);
   if (data.verdict.valid !== true || bugs.length === 0) return [];
   const rates = bugs.map(({ caught, name, runs }) => `${oneLine(name, 40)} ${caught} of ${runs}`);
   const like = bugs.some(({ isSimulated }) => isSimulated) ? "simulated runs" : "runs";
-  // The sum comes first: where the line is cut, only the best rates are left.
+  // The total comes first, because truncating the line leaves only the highest rates.
   const often = bugs.filter(({ caught, runs }) => 2 * caught >= runs).length;
-  const text = `${often} of ${countOf(bugs.length, "planted bug")} in at least half of the ${like} like this one: ${rates.join(", ")}`;
-  return [{ label: "catches", text, rows: 3, spare: true }];
+  const text = `${often} of ${countOf(bugs.length, "planted bug")} detected in at least half of the ${like} like this one: ${rates.join(", ")}`;
+  return [{ label: "detection", text, rows: 3, spare: true }];
 }
 
 function blockingLines({ verdict }: RunData): readonly Line[] {
@@ -44,7 +44,7 @@ function blockingLines({ verdict }: RunData): readonly Line[] {
   return found === null ? [] : [{ label: "blocked", text: blockingText(found), rows: 2 }];
 }
 
-/** One line for all that went as it should, and one for each kind that did not. */
+/** One line for all faults that were verified and healed, then one line for each other fault type. */
 function faultLines({ history, verdict }: RunData): readonly Line[] {
   const faults = Object.entries(verdict.nemesis);
   if (faults.length === 0) return [{ label: "faults", text: "none" }];
@@ -55,18 +55,18 @@ function faultLines({ history, verdict }: RunData): readonly Line[] {
     planned > 0 && planned === verified && healed === verified && !isOpen(fault);
   const fine = faults.filter(isFine).map(([fault, { planned }]) => `${nameOf(fault)} ${planned}`);
   const others = faults.filter((entry) => !isFine(entry));
-  const cut = others.length > MAX_FAULTS ? others.length - MAX_FAULTS : 0;
+  const omitted = others.length > MAX_FAULTS ? others.length - MAX_FAULTS : 0;
   const lines: readonly Omit<Line, "label">[] = [
     ...(fine.length === 0
       ? []
       : [{ text: `${fine.join(", ")}: all verified and healed`, rows: 2 }]),
     ...others.slice(0, MAX_FAULTS).map(([fault, counts]) => {
       const { healed, planned, skipped, verified } = counts;
-      const isDoubtful = planned === 0 || verified + skipped < planned || healed < verified;
+      const isWarning = planned === 0 || verified + skipped < planned || healed < verified;
       const text = `${nameOf(fault)} ${countsText(counts, isOpen(fault))}`;
-      return { text, ...(isDoubtful ? { style: "yellow" as const } : {}) };
+      return { text, ...(isWarning ? { style: "yellow" as const } : {}) };
     }),
-    ...(cut === 0 ? [] : [{ text: `${countOf(cut, "more kind")} in the report` }]),
+    ...(omitted === 0 ? [] : [{ text: `${countOf(omitted, "more fault type")} in the report` }]),
   ];
   return lines.map((line, at) => ({ label: at === 0 ? "faults" : "", ...line }));
 }
@@ -79,13 +79,13 @@ function countsText(
   { failed, healed, planned, skipped, verified }: RunData["verdict"]["nemesis"][string],
   isOpen: boolean,
 ): string {
-  if (planned === 0) return "never started";
+  if (planned === 0) return "never injected";
   return [
     `${verified} of ${planned} verified`,
     `${healed} healed`,
     ...(skipped > 0 ? [`${skipped} skipped`] : []),
     ...(failed > 0 ? [`${failed} failed`] : []),
-    ...(isOpen ? ["still in place at the end"] : []),
+    ...(isOpen ? ["still active at the end"] : []),
   ].join(", ");
 }
 

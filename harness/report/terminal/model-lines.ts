@@ -5,10 +5,10 @@ import { modelsThat, strongestText, whatHoldsText } from "../text/ladder.ts";
 import { partitionSidesText, withoutCutText } from "../text/partition-sides.ts";
 import type { Line } from "../text/terminal-line.ts";
 
-/** Room for the names of all models at 80 columns: a name that is cut off is an answer that is missing. */
+/** Enough rows for all model names at 80 columns. A truncated name would hide a result. */
 const MODEL_ROWS = 4;
 
-/** What the history satisfies, where that was looked at. */
+/** The consistency models that the history satisfies, if they were checked. */
 export function ladderLines({ verdict }: RunData): readonly Line[] {
   const ladder = ladderOfRun(verdict);
   if (ladder === null) return [];
@@ -19,8 +19,8 @@ export function ladderLines({ verdict }: RunData): readonly Line[] {
       label: "models",
       text:
         verdict.valid === false
-          ? `all the same, ${whatHoldsText(ladder)}`
-          : `strongest that holds: ${strongestText(ladder)}`,
+          ? `despite the violation, ${whatHoldsText(ladder)}`
+          : `strongest satisfied: ${strongestText(ladder)}`,
       rows: MODEL_ROWS,
       spare: true,
     },
@@ -34,14 +34,14 @@ function modelsLine(word: string, models: readonly string[]): readonly Line[] {
   return [{ label: "", text: `${word}: ${models.join(", ")}`, rows: MODEL_ROWS, spare: true }];
 }
 
-/** What both sides of cuts served, where the cluster was parted. */
+/** Availability on each side of a partition and latency without partitions, if the run had partitions. */
 export function cutLines({ verdict }: RunData): readonly Line[] {
   const sides = partitionSidesIn(verdict.checkers[PARTITION_SIDES_CHECKER]?.details);
   if (sides === null) return [];
   const text = partitionSidesText(sides, ladderOfRun(verdict));
   const without = withoutCutText(sides);
   return [
-    { label: "under cuts", text, rows: 2, spare: true },
-    ...(without === null ? [] : [{ label: "without cuts", text: without, rows: 2, spare: true }]),
+    { label: "partitioned", text, rows: 2, spare: true },
+    ...(without === null ? [] : [{ label: "no partition", text: without, rows: 2, spare: true }]),
   ];
 }

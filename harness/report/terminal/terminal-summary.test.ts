@@ -9,7 +9,7 @@ import { bigRun, failingRun, interruptedRun, passingRun, unknownRun } from "../t
 import { HOSTILE_TEXTS, hostileRun } from "../testing/hostile.ts";
 import { renderTerminalSummary } from "./terminal-summary.ts";
 
-const CUT_RESULT = {
+const PARTITION_RESULT = {
   valid: true,
   details: {
     underPartition: "consistent",
@@ -23,7 +23,7 @@ const CUT_RESULT = {
 const PLAIN = { color: false, width: 100, reportPath: "results/latest/report.html" };
 
 describe("renderTerminalSummary", () => {
-  it("ends a failed run with verdict, proof, effort and the command to repeat it", () => {
+  it("shows a failed run's verdict, counterexample, coverage and reproduce command", () => {
     expect(renderTerminalSummary(failingRun(), PLAIN)).toMatchInlineSnapshot(`
       "✗ INVALID  raft-kv / register on local · seed 42 · 19.8 s · bug stale-read
         reason          Key k9 is not linearizable: 4 operations cannot be ordered.
@@ -31,21 +31,21 @@ describe("renderTerminalSummary", () => {
         line 2116       p11@n3 write k9 71 → ok  (10.402 s – 10.481 s)
         line 2218       p12@n5 read k9 → 71  (10.911 s – 10.930 s)
         line 2281       p13@n2 read k9 → 70  (11.212 s – 11.215 s)
-        why             write k9 71 by p11 was ok at 10.481 s, so from then on k9 is 71 or something
-                        later.
+        explanation     p11's write of 71 to k9 completed at 10.481 s, so later reads must return 71 or a
+                        newer value.
                         (more in the report)
-                        Nothing wrote 70 after 71: no order of these operations allows it.
-        when            The last of them began 1.91 s into partition ({n2} | {n1 n3 n4 n5}).
+                        No operation wrote 70 after 71, so these operations have no valid order.
+        fault timing    The last operation started 1.91 s into partition ({n2} | {n1 n3 n4 n5}).
         faults          partition 3, pause 2, kill 2: all verified and healed
         operations      2,004: 1,630 ok, 276 failed, 98 indeterminate (4.9%)
         availability    81.3% ok · longest outage 812 ms · recovery median 212 ms · recovery max 904 ms
         incidents       1, first: n3 bad-output: line 12: not JSON: 'hello'
         report          results/latest/report.html
-        again           npx faultline run raft-kv --bug stale-read --seed 42"
+        reproduce       npx faultline run raft-kv --bug stale-read --seed 42"
     `);
   });
 
-  it("ends a passing run with what was done", () => {
+  it("shows a passing run's coverage", () => {
     expect(renderTerminalSummary(passingRun(), PLAIN)).toMatchInlineSnapshot(`
       "✓ VALID  raft-kv / register on local · seed 42 · 19.8 s
         reason          No violation found in 2,000 operations under partition, kill and pause.
@@ -53,16 +53,16 @@ describe("renderTerminalSummary", () => {
         operations      2,000: 1,626 ok, 276 failed, 98 indeterminate (4.9%)
         availability    81.3% ok · longest outage 812 ms · recovery median 212 ms · recovery max 904 ms
         report          results/latest/report.html
-        again           npx faultline run raft-kv --seed 42"
+        reproduce       npx faultline run raft-kv --seed 42"
     `);
   });
 
-  it("says that a fault was beyond what the system claims to survive, where something broke", () => {
+  it("notes a violation under a fault that the system does not claim to tolerate", () => {
     const beyond = (data: RunData): RunData => ({
       ...data,
       plan: data.plan && { ...data.plan, faultsBeyondClaim: ["membership"] },
     });
-    const line = "raft-kv does not claim to survive membership: what breaks under that breaks";
+    const line = "raft-kv does not claim to tolerate membership";
     expect(renderTerminalSummary(beyond(failingRun()), PLAIN)).toContain(line);
     expect(renderTerminalSummary(beyond(passingRun()), PLAIN)).not.toContain("does not claim");
   });
@@ -70,29 +70,29 @@ describe("renderTerminalSummary", () => {
   it("says why a run is unknown", () => {
     expect(renderTerminalSummary(unknownRun(), PLAIN)).toMatchInlineSnapshot(`
       "? UNKNOWN  raft-kv / register on local · seed 42 · 19.2 s
-        reason          Too little to call it valid: kill was never seen to be in place.
-        ? linearizable  Spent its 60 s on key k2 (812 operations).
-        ? nemesis       kill was never seen to be in place.
+        reason          The run is inconclusive. No kill fault was verified.
+        ? linearizable  Timed out after 60 s on key k2 (812 operations).
+        ? nemesis       No kill fault was verified.
         faults          partition 3, pause 2: all verified and healed
                         kill 0 of 2 verified, 0 healed, 2 failed
         operations      400: 313 ok, 64 failed, 23 indeterminate (5.8%)
         availability    78.3% ok · longest outage 812 ms · recovery median 212 ms · recovery max 904 ms
-        problems        1, first: stopping n2 took longer than 5 s
+        harness errors  1, first: stopping n2 took longer than 5 s
         report          results/latest/report.html
-        again           npx faultline run raft-kv --seed 42"
+        reproduce       npx faultline run raft-kv --seed 42"
     `);
   });
 
-  it("does not call a fault healed that never started", () => {
+  it("does not report a fault as healed if it was never injected", () => {
     const { verdict, ...rest } = passingRun();
     const none = { planned: 0, installed: 0, verified: 0, healed: 0, skipped: 0, failed: 0 };
     const nemesis = { ...verdict.nemesis, corruption: none };
     const summary = renderTerminalSummary({ ...rest, verdict: { ...verdict, nemesis } }, PLAIN);
-    expect(summary).toContain("corruption never started");
+    expect(summary).toContain("corruption never injected");
     expect(summary).not.toMatch(/corruption 0/);
   });
 
-  it("has something to say of nothing", () => {
+  it("summarizes an empty run", () => {
     expect(
       renderTerminalSummary(interruptedRun(), { color: false, width: 80 }),
     ).toMatchInlineSnapshot(`
@@ -101,11 +101,11 @@ describe("renderTerminalSummary", () => {
         faults          none
         operations      0: 0 ok, 0 failed, 0 indeterminate (–)
         availability    – ok
-        again           npx faultline run raft-kv --seed 42"
+        reproduce       npx faultline run raft-kv --seed 42"
     `);
   });
 
-  it("colours by request alone, and never says more in colour", () => {
+  it("uses color only on request, with the same text", () => {
     const colored = renderTerminalSummary(failingRun(), { ...PLAIN, color: true });
     expect(colored).toContain("\u001b[31m");
     const trimmed = stripVTControlCharacters(colored).replace(/ +$/gm, "");
@@ -113,7 +113,7 @@ describe("renderTerminalSummary", () => {
   });
 
   it.each([40, 80, 200])(
-    "fits into %i columns and 25 lines, but for paths and commands",
+    "fits in %i columns and 25 lines, except for paths and commands",
     (width) => {
       for (const data of [
         failingRun(),
@@ -125,12 +125,12 @@ describe("renderTerminalSummary", () => {
         const lines = renderTerminalSummary(data, { color: false, width }).split("\n");
         expect(lines.length).toBeLessThanOrEqual(25);
         for (const line of lines.slice(0, -1)) expect(line.length).toBeLessThanOrEqual(width);
-        expect(lines.at(-1)).toMatch(/^ {2}again/);
+        expect(lines.at(-1)).toMatch(/^ {2}reproduce/);
       }
     },
   );
 
-  it("needs no more than 25 lines when there is too much of everything", () => {
+  it("stays within 25 lines when every section overflows", () => {
     const { verdict, ...rest } = failingRun();
     const long = "many words ".repeat(50);
     const ops = rest.history.ops.filter(({ process }) => process === 0).map(({ index }) => index);
@@ -147,7 +147,7 @@ describe("renderTerminalSummary", () => {
           reason: long,
           checkers: {
             ...many({ valid: false as const, reason: `${long}!`, findings: [finding] }),
-            [PARTITION_SIDES_CHECKER]: CUT_RESULT,
+            [PARTITION_SIDES_CHECKER]: PARTITION_RESULT,
           },
           nemesis: many(counts),
           problems: [long, long],
@@ -157,11 +157,11 @@ describe("renderTerminalSummary", () => {
       { ...PLAIN, width: 60 },
     );
     expect(summary.split("\n").length).toBeLessThanOrEqual(25);
-    expect(summary).not.toContain("under cuts");
-    expect(summary).toContain("5 more kinds in the report");
+    expect(summary).not.toContain("partitioned");
+    expect(summary).toContain("5 more fault types in the report");
   });
 
-  it("cuts no model out of the answer", () => {
+  it("never truncates the list of models", () => {
     const { verdict, ...rest } = passingRun();
     const rungs = CONSISTENCY_MODELS.map((model) => ({
       model,
@@ -181,7 +181,7 @@ describe("renderTerminalSummary", () => {
     expect(summary).not.toContain("…");
   });
 
-  it("shows both steps of an argument about transactions, and which of them is which", () => {
+  it("shows both steps of a transaction cycle and names the transactions", () => {
     const { verdict, ...rest } = failingRun();
     const steps = ["T1 comes before T2: it wrote.", "T2 comes before T1: it read. A cycle."];
     const message = `G2-item:\n  T1 = [w 1 2]\nThen:\n  ${steps.join("\n  ")}`;
@@ -197,26 +197,26 @@ describe("renderTerminalSummary", () => {
     const checkers = { "list-append": { valid: false, findings, details } } as const;
     const summary = renderTerminalSummary({ ...rest, verdict: { ...verdict, checkers } }, PLAIN);
     expect(summary).toMatch(new RegExp(`^  T1 line ${index + 1} `, "m"));
-    expect(summary).toContain(`why             ${steps[0]}\n                  ${steps[1]}\n`);
+    expect(summary).toContain(`explanation     ${steps[0]}\n                  ${steps[1]}\n`);
   });
 
-  it("says that a run was interrupted, however many bugs it had", () => {
+  it("shows INTERRUPTED even with a long list of planted bugs", () => {
     const { verdict, ...rest } = interruptedRun();
     const bugs = [...Array(20)].map((_, i) => `bug-number-${i}`);
     const summary = renderTerminalSummary({ ...rest, verdict: { ...verdict, bugs } }, PLAIN);
     expect(summary).toContain("INTERRUPTED · bug bug-number-0");
   });
 
-  it("says what both sides of cuts served, unless there is too much else", () => {
+  it("shows availability on both sides of partitions if there is room", () => {
     const { verdict, ...rest } = passingRun();
-    const checkers = { ...verdict.checkers, [PARTITION_SIDES_CHECKER]: CUT_RESULT };
+    const checkers = { ...verdict.checkers, [PARTITION_SIDES_CHECKER]: PARTITION_RESULT };
     const summary = renderTerminalSummary({ ...rest, verdict: { ...verdict, checkers } }, PLAIN);
     expect(summary).toContain(
-      "  under cuts      minority served 0 of 213 (0%), majority 512 of 530 (96.6%): not available (CP)",
+      "  partitioned     minority 0 of 213 (0%) ok, majority 512 of 530 (96.6%) ok: not available (CP)",
     );
   });
 
-  it.each(HOSTILE_TEXTS)("lets nothing through that moves the cursor: %j", (text) => {
+  it.each(HOSTILE_TEXTS)("emits no control characters from hostile input: %j", (text) => {
     const summary = renderTerminalSummary(hostileRun(text), { ...PLAIN, reportPath: text });
     expect(summary.replaceAll("\n", "")).not.toMatch(/[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/u);
     expect(summary.split("\n").length).toBeLessThanOrEqual(25);

@@ -9,22 +9,23 @@ import { proofLines } from "./proof-lines.ts";
 import { headLine, verdictLines } from "./verdict-lines.ts";
 
 export interface TerminalOptions extends LineOptions {
-  /** Where the HTML report lies, as the user may type it; left out, the line is. */
+  /** Path of the HTML report, as the user would type it. Default: no report line. */
   readonly reportPath?: string;
 }
 
 const MAX_ROWS = 25;
 
 /**
- * The block that ends a run: verdict, proof, effort, and last, so that it stays on the screen, the command that
- * repeats it. At most 25 lines, without a last line end; no control character but line ends and, with `color`, our own colours.
+ * The summary printed at the end of a run: verdict, counterexample, coverage, and the command to reproduce the run. The
+ * command comes last so that it stays on screen. The result has at most 25 lines and no trailing newline. Its only
+ * control characters are newlines and, with `color`, Faultline's own color codes.
  */
 export function renderTerminalSummary(data: RunData, options: TerminalOptions): string {
-  const proofs = proofsOf(data);
+  const findings = proofsOf(data);
   const lines = [
     headLine(data),
-    ...verdictLines(data, proofs),
-    ...proofLines(data, proofs),
+    ...verdictLines(data, findings),
+    ...proofLines(data, findings),
     ...ladderLines(data),
     ...effortLines(data),
     ...problemLines(data),
@@ -37,21 +38,21 @@ function problemLines({ verdict: { incidents, problems } }: RunData): readonly L
   const lines: Line[] = [];
   const [incident] = incidents;
   if (incident) {
-    const text = `${countText(incidents.length)}, first: ${incident.node} ${incident.kind}: ${endsOf(incident.message)}`;
+    const text = `${countText(incidents.length)}, first: ${incident.node} ${incident.kind}: ${firstAndLastLine(incident.message)}`;
     lines.push({ label: "incidents", text, style: "yellow", rows: 2 });
   }
   const [problem] = problems;
   if (problem !== undefined)
     lines.push({
-      label: "problems",
+      label: "harness errors",
       text: `${countText(problems.length)}, first: ${problem}`,
       style: "yellow",
     });
   return lines;
 }
 
-/** What happened, and the last words of whom it happened to. */
-function endsOf(message: string): string {
+/** The first line of an incident (what happened) and its last line (the end of the node's stderr). */
+function firstAndLastLine(message: string): string {
   const lines = message.trim().split("\n");
   return lines.length === 1 ? message : `${lines[0]} … ${lines.at(-1)?.trim()}`;
 }
@@ -61,6 +62,6 @@ function commandLines(data: RunData, { reportPath }: TerminalOptions): readonly 
   return [
     ...(data.verdict.hash === null ? [] : [{ label: "hash", text: data.verdict.hash }]),
     ...(reportPath === undefined ? [] : [{ label: "report", text: reportPath, whole: true }]),
-    { label: "again", text: reproduce, style: "cyan", whole: true },
+    { label: "reproduce", text: reproduce, style: "cyan", whole: true },
   ];
 }

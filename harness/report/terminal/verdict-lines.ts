@@ -16,7 +16,7 @@ const TONE_STYLES = {
   unknown: "magenta",
 } as const satisfies Record<Tone, Style>;
 
-/** The verdict with what was run. Bugs may be many, so they stand last. */
+/** The verdict and the run's parameters. Planted bugs come last because the list can be long. */
 export function headLine({ verdict }: RunData): Line {
   const { tone, word, sign } = headlineOf(verdict.valid);
   const facts = [
@@ -34,12 +34,12 @@ export function headLine({ verdict }: RunData): Line {
   };
 }
 
-/** Why, what other checkers object to, and whether any of it was promised. */
-export function verdictLines(data: RunData, proofs: readonly Proof[]): readonly Line[] {
+/** The reason, other checkers' invalid or unknown results, unclaimed faults, and skipped operations. */
+export function verdictLines(data: RunData, findings: readonly Proof[]): readonly Line[] {
   const { verdict } = data;
   const others = objections(verdict).filter(({ reason }) => reason !== verdict.reason);
   return [
-    ...happenedLine(proofs),
+    ...anomalyLine(findings),
     { label: "reason", text: verdict.reason, style: "bold", rows: REASON_ROWS },
     ...others.slice(0, MAX_OBJECTIONS).map(({ checker, valid, reason }, i) => {
       const { sign } = headlineOf(valid);
@@ -47,19 +47,19 @@ export function verdictLines(data: RunData, proofs: readonly Proof[]): readonly 
     }),
     ...beyondClaimLine(beyondClaimText(data)),
     ...setAsideTexts(data).map((text) => {
-      return { label: "not judged", text, style: "yellow" as const, rows: 2 };
+      return { label: "not checked", text, style: "yellow" as const, rows: 2 };
     }),
   ];
 }
 
-function happenedLine(proofs: readonly Proof[]): readonly Line[] {
-  const happening = happeningIn(proofs);
-  if (happening === null) return [];
-  const { meaning } = happening;
-  const text = `${happeningText(happening)}${meaning === null ? "" : `: ${meaning}`}`;
-  return [{ label: "happened", text, style: "bold", rows: 2 }];
+function anomalyLine(findings: readonly Proof[]): readonly Line[] {
+  const anomaly = happeningIn(findings);
+  if (anomaly === null) return [];
+  const { meaning } = anomaly;
+  const text = `${happeningText(anomaly)}${meaning === null ? "" : `: ${meaning}`}`;
+  return [{ label: "anomaly", text, style: "bold", rows: 2 }];
 }
 
 function beyondClaimLine(text: string | null): readonly Line[] {
-  return text === null ? [] : [{ label: "beyond claim", text, style: "yellow", rows: 2 }];
+  return text === null ? [] : [{ label: "unclaimed fault", text, style: "yellow", rows: 2 }];
 }

@@ -10,7 +10,7 @@ interface AxeResults {
   }[];
 }
 
-/** What axe finds serious or critical, one line each; of one of its rules alone, where one is named. */
+/** One line for each serious or critical axe violation. If `rule` is given, checks only that rule. */
 export async function seriousIssues(page: Page, rule?: string): Promise<readonly string[]> {
   await page.evaluate(axe.source);
   const { violations } = await page.evaluate<AxeResults>(

@@ -10,20 +10,20 @@ import {
   type Page,
 } from "playwright-core";
 
-/** Without the windows and helpers that people need, a page takes a quarter of the processor time. */
+/** The headless shell comes first because it uses a quarter of the CPU time per page. */
 const BROWSERS = ["/usr/bin/chromium-headless-shell", "/usr/bin/chromium"];
 
-/** How long a page may take on a busy machine. */
-const PATIENT_MS = 120_000;
+/** The page timeout, long enough for a busy machine. */
+const TIMEOUT_MS = 120_000;
 
-/** Why there is no browser to test with; null: there is one. */
+/** The reason why browser tests cannot run, or null if a browser is installed. */
 export function whyNoBrowser(): string | null {
-  return BROWSERS.some(existsSync) ? null : `there is neither ${BROWSERS.join(" nor ")}`;
+  return BROWSERS.some(existsSync) ? null : `no browser found at ${BROWSERS.join(" or ")}`;
 }
 
 export interface OpenedPage {
   readonly page: Page;
-  /** Console errors, uncaught exceptions and requests that leave the file. */
+  /** Console errors, uncaught exceptions and requests to other origins. */
   readonly complaints: readonly string[];
 }
 
@@ -34,10 +34,10 @@ export interface Screen {
   readonly javaScriptEnabled?: boolean;
 }
 
-/** One browser for many pages; each page is a file of its own, opened from the disk as people do. */
+/** Opens many pages in one browser. Each page is loaded from its own file, as a user would open it. */
 export class PageOpener {
   readonly #browser: Browser;
-  /** By screen: a context of its own for each page would cost more than the page. */
+  /** One context per screen configuration, because creating a context costs more than opening a page. */
   readonly #contexts = new Map<string, BrowserContext>();
   readonly #folder = mkdtempSync(join(tmpdir(), "faultline-pages-"));
   #count = 0;
@@ -78,7 +78,7 @@ export class PageOpener {
   async #contextOf(options: BrowserContextOptions): Promise<BrowserContext> {
     const name = JSON.stringify(options);
     const context = this.#contexts.get(name) ?? (await this.#browser.newContext(options));
-    context.setDefaultTimeout(PATIENT_MS);
+    context.setDefaultTimeout(TIMEOUT_MS);
     this.#contexts.set(name, context);
     return context;
   }

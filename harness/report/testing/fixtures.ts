@@ -21,7 +21,7 @@ const FAULTS: readonly SyntheticFault[] = [
     fault: "pause",
     target: "one",
     nodes: ["n4"],
-    description: "n4 stopped",
+    description: "n4 paused",
     fromMs: 3300,
     toMs: 5600,
   },
@@ -53,7 +53,7 @@ const FAULTS: readonly SyntheticFault[] = [
     fault: "pause",
     target: "majority",
     nodes: ["n1", "n2", "n4"],
-    description: "n1, n2, n4 stopped",
+    description: "n1, n2, n4 paused",
     fromMs: 15_100,
     toMs: 16_300,
   },
@@ -67,17 +67,17 @@ const FAULTS: readonly SyntheticFault[] = [
   },
 ];
 
-/** A leader that was cut off answers a read from its own state. */
+/** A run in which a partitioned leader serves a stale read from its local state. */
 export function failingRun(): RunData {
   const background = synthetic(2000, 20_000, FAULTS);
   const history = withStaleRead(background);
   const ops = indexesOf(history, "k9");
   const [order, [stuck = 0]] = [ops.filter((_, at) => at % 2 === 0 && at < 6), ops.slice(6)];
   const message = [
-    "write k9 71 by p11 was ok at 10.481 s, so from then on k9 is 71 or something later.",
-    "read k9 by p12 saw 71 at 10.930 s.",
-    "read k9 by p13 began at 11.212 s, after both, and saw 70.",
-    "Nothing wrote 70 after 71: no order of these operations allows it.",
+    "p11's write of 71 to k9 completed at 10.481 s, so later reads must return 71 or a newer value.",
+    "p12's read of k9 returned 71 at 10.930 s.",
+    "p13's read of k9 started at 11.212 s, after both, and returned 70.",
+    "No operation wrote 70 after 71, so these operations have no valid order.",
   ].join("\n");
   return runData(history, {
     valid: false,
@@ -115,17 +115,20 @@ export function passingRun(): RunData {
   });
 }
 
-/** The checker ran out of time, and one fault did not bite. */
+/** A run in which the checker timed out and one fault did not take effect. */
 export function unknownRun(): RunData {
-  const lying = FAULTS.map((fault) =>
+  const faults = FAULTS.map((fault) =>
     fault.fault === "kill" ? { ...fault, outcome: "failed" as const, toMs: null } : fault,
   );
-  const reason = "kill was never seen to be in place.";
-  return runData(synthetic(400, 20_000, lying), {
+  const reason = "No kill fault was verified.";
+  return runData(synthetic(400, 20_000, faults), {
     valid: "unknown",
-    reason: `Too little to call it valid: ${reason}`,
+    reason: `The run is inconclusive. ${reason}`,
     checkers: {
-      linearizable: { valid: "unknown", reason: "Spent its 60 s on key k2 (812 operations)." },
+      linearizable: {
+        valid: "unknown",
+        reason: "Timed out after 60 s on key k2 (812 operations).",
+      },
       ...otherCheckers(),
       nemesis: { valid: "unknown", reason },
     },
@@ -133,7 +136,7 @@ export function unknownRun(): RunData {
   });
 }
 
-/** Ended by hand before the first operation. */
+/** A run that the user interrupted before the first operation. */
 export function interruptedRun(): RunData {
   const run = runData(new History([]), {
     valid: "unknown",
@@ -144,7 +147,7 @@ export function interruptedRun(): RunData {
   return { ...run, nodeLogs: [] };
 }
 
-/** Two minutes with a hundred workers. */
+/** A two-minute run with 100 workers. */
 export function bigRun(operationCount = 50_000): RunData {
   const history = synthetic(operationCount, 120_000, FAULTS, 100);
   const run = runData(history, { valid: true, checkers: otherCheckers() });
@@ -168,19 +171,19 @@ function synthetic(
   });
 }
 
-/** Four operations on k9 by processes of their own, so that they fit between any others. */
+/** Adds four operations on k9. Each has its own process, so it cannot conflict with the background history. */
 function withStaleRead(background: History): History {
   const call = (
     process: number,
     node: string,
     f: string,
     [from, to]: readonly [number, number],
-    [asked, answered]: readonly [number | null, number],
+    [invoked, returned]: readonly [number | null, number],
   ): readonly Omit<Op, "index">[] => {
     const base = { process, node, f, key: "k9" };
     return [
-      { ...base, type: "invoke", time: at(from), value: asked },
-      { ...base, type: "ok", time: at(to), value: answered },
+      { ...base, type: "invoke", time: at(from), value: invoked },
+      { ...base, type: "ok", time: at(to), value: returned },
     ];
   };
   return historyOf([

@@ -9,7 +9,7 @@ import type { RunData } from "../run-data.ts";
 import { PLAN } from "./run-around.ts";
 import { traceBuilder } from "./trace-builder.ts";
 
-/** What a broken or malicious system may write: markup, ends of scripts, controls, bidi overrides, commands, fences. */
+/** Output of a buggy or malicious system: markup, control characters, bidi overrides, CI commands, fences. */
 export const HOSTILE_TEXTS: readonly string[] = [
   "<img src=x onerror=alert(1)>",
   "</script></style></title><script>alert(1)</script>",
@@ -26,7 +26,7 @@ export const HOSTILE_TEXTS: readonly string[] = [
   "",
 ];
 
-/** A run in which `text` stands wherever a string can stand. */
+/** A run that has `text` in every string field. */
 export function hostileRun(text: string): RunData {
   const value: Json = { [text]: [text, { [text]: text }] };
   const ops = hostileOps(text, value);
@@ -50,7 +50,7 @@ export function hostileRun(text: string): RunData {
 
 function hostileTrace(text: string, ops: readonly Op[]): Trace {
   const trace = traceBuilder([text, "n2"]);
-  const [call, answer] = [ops[3], ops[4]];
+  const [call, completion] = [ops[3], ops[4]];
   const called = call && trace.call(call);
   trace.add({ kind: "started", lane: text, incarnation: 1 });
   trace.state(text, text, 1);
@@ -67,7 +67,7 @@ function hostileTrace(text: string, ops: readonly Op[]): Trace {
     nodes: [text],
     description: text,
   });
-  if (answer) trace.end(answer, called ?? null);
+  if (completion) trace.end(completion, called ?? null);
   trace.add({ kind: "ended", lane: text, why: text });
   trace.add({ kind: "violation", lane: "n2", name: text, message: text });
   return trace.build();

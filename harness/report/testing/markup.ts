@@ -10,7 +10,7 @@ const TAG =
   /<(\/?)([a-zA-Z][\w:-]*)((?:\s+[^\s"'>/=]+(?:\s*=\s*(?:"[^"]*"|'[^']*'|[^\s"'>]+))?)*)\s*(\/?)>/g;
 const ATTRIBUTE = /([^\s"'>/=]+)(?:\s*=\s*(?:"([^"]*)"|'([^']*)'|([^\s"'>]+)))?/g;
 
-/** A page without what stands in its scripts, which is not markup. */
+/** Removes the contents of script elements, which are not markup. */
 export function withoutScripts(page: string): string {
   return page.replace(/(<script[^>]*>)[\s\S]*?(<\/script>)/g, "$1$2");
 }
@@ -30,7 +30,7 @@ export function tagsOf(markup: string): readonly Tag[] {
   }));
 }
 
-/** Throws when tags do not nest; `voids` never close. */
+/** Throws if the tags are not properly nested. `voids` lists elements that have no closing tag. */
 export function assertNested(tags: readonly Tag[], voids: readonly string[] = []): void {
   const open: string[] = [];
   for (const { name, closing, selfClosing } of tags) {

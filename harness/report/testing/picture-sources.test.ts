@@ -9,14 +9,14 @@ const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), "faultline-pictures-"));
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-test("the pictures in the documentation are those of the pages as they are", () => {
+test("the screenshots in docs/ are up to date", () => {
   const taken = JSON.parse(readFileSync(join(ROOT, PICTURES_TAKEN), "utf8"));
-  expect(taken, "the pages have changed since: npm run screenshots").toEqual({
+  expect(taken, "the report's sources have changed: run npm run screenshots").toEqual({
     sources: digestOfPictureSources(ROOT),
   });
 });
 
-test("what the pages are made of changes the digest, tests of it do not", () => {
+test("the digest changes with page sources but not with tests", () => {
   cpSync(join(ROOT, "harness/report"), join(folder, "harness/report"), { recursive: true });
   const digest = (): string => digestOfPictureSources(folder);
   const before = digest();

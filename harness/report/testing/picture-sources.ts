@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join, relative, sep } from "node:path";
 import { compareTexts } from "../../core/text-order.ts";
 
-/** What the pages in the pictures are made of: their application, their markup, and the runs that they show. */
+/** The sources that determine the screenshots: the browser app, the markup and the sample runs. */
 const SOURCES = [
   "harness/report/app",
   "harness/report/causal",
@@ -21,14 +21,14 @@ const SOURCES = [
 ];
 const TESTS = /\.test\.tsx?$/;
 
-/** Where {@link digestOfPictureSources} stands as it was when the pictures beside it were taken. */
+/** The file that stores the value of {@link digestOfPictureSources} from when the screenshots were taken. */
 export const PICTURES_TAKEN = "docs/pictures.json";
 
 /**
- * Over the sources of the pages that `npm run screenshots` takes pictures of, in 16 hexadecimal digits. Other digits than
- * those of {@link PICTURES_TAKEN}: the pictures may show pages as they were.
+ * A 16-digit hex digest of the sources of the pages that `npm run screenshots` captures. If it differs from the digest
+ * in {@link PICTURES_TAKEN}, the screenshots may be out of date.
  *
- * @param root the folder of the checkout.
+ * @param root the root of the checkout.
  */
 export function digestOfPictureSources(root: string): string {
   const hash = createHash("sha256");
@@ -37,7 +37,7 @@ export function digestOfPictureSources(root: string): string {
   return hash.digest("hex").slice(0, 16);
 }
 
-/** With forward slashes, from the root. */
+/** Returns paths relative to `root`, with forward slashes. */
 function filesIn(root: string, source: string): readonly string[] {
   const at = join(root, source);
   if (/\.tsx?$/.test(source)) return [source];

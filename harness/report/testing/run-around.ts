@@ -7,7 +7,7 @@ import type { RunData } from "../run-data.ts";
 
 const NODES = ["n1", "n2", "n3", "n4", "n5"];
 
-/** A run around any history, with counts taken from it. */
+/** Builds run data for a history. Operation and fault counts are derived from the history. */
 export function runData(history: History, verdict: Partial<VerdictDocument>): RunData {
   return {
     plan: PLAN,

@@ -8,7 +8,7 @@ import { PageOpener, whyNoBrowser } from "./browser.ts";
 import { failingRun, passingRun, unknownRun } from "./fixtures.ts";
 import { digestOfPictureSources, PICTURES_TAKEN } from "./picture-sources.ts";
 
-/** The pictures in the documentation, of the pages as they are now. */
+/** This script regenerates the screenshots in docs/. */
 const ROOT = fileURLToPath(new URL("../../../../", import.meta.url));
 
 const why = whyNoBrowser();

@@ -3,7 +3,7 @@ import type { Op } from "../../core/op.ts";
 import type { Trace } from "../../core/trace.ts";
 import { type TraceBuilder, traceBuilder } from "./trace-builder.ts";
 
-/** History lines: p0 writes 1 through n2, and then p1 reads nothing from n1. */
+/** History lines: p0 writes 1 through n2, and then p1 reads null from n1. */
 const OPS = {
   write: { index: 0, time: 0, process: 0, type: "invoke", f: "write", key: "x", value: 1 },
   written: { index: 1, time: 0, process: 0, type: "ok", f: "write", key: "x", value: 1 },
@@ -12,8 +12,8 @@ const OPS = {
 } as const satisfies Record<string, Op>;
 
 /**
- * n1 leads and is cut off; n2 is elected by n3 and takes a write; n1, which still believes that it leads, answers a read
- * from its own state. The finding names lines 1 and 3.
+ * A trace of a stale read. The leader n1 is partitioned away. n3 elects n2, which commits a write. n1 still believes
+ * that it is the leader and serves a read from its local state. The finding refers to lines 1 and 3.
  */
 export function staleRead(): Trace {
   const trace = traceBuilder(["n1", "n2", "n3"]);
@@ -41,7 +41,7 @@ export function staleRead(): Trace {
   return trace.build();
 }
 
-/** Nobody learns anything from it. */
+/** A heartbeat that changes no node's state. */
 function heartbeatRound(trace: TraceBuilder): void {
   const heartbeat = trace.send("n1", "n3", "append_entries", "term 1");
   const received = trace.receive(heartbeat);
@@ -50,19 +50,21 @@ function heartbeatRound(trace: TraceBuilder): void {
 
 function elect(trace: TraceBuilder): void {
   trace.state("n2", "candidate", 2);
-  const asked = trace.receive(trace.send("n2", "n3", "request_vote", "term 2"), { changed: true });
-  trace.state("n3", "follower", 2, asked);
-  const vote = trace.send("n3", "n2", "request_vote_reply", "term 2, granted true", asked);
+  const request = trace.receive(trace.send("n2", "n3", "request_vote", "term 2"), {
+    changed: true,
+  });
+  trace.state("n3", "follower", 2, request);
+  const vote = trace.send("n3", "n2", "request_vote_reply", "term 2, granted true", request);
   trace.state("n2", "leader", 2, trace.receive(vote, { changed: true }));
 }
 
 function writeThroughN2(trace: TraceBuilder): void {
   const called = trace.call(OPS.write);
-  const asked = trace.receive(trace.send("p0", "n2", "write", "key x, value 1", called), {
+  const request = trace.receive(trace.send("p0", "n2", "write", "key x, value 1", called), {
     changed: true,
   });
-  trace.changes("n2", [{ name: "lastIndex", from: "1", to: "2" }], asked);
-  const appended = trace.receive(trace.send("n2", "n3", "append_entries", "term 2", asked), {
+  trace.changes("n2", [{ name: "lastIndex", from: "1", to: "2" }], request);
+  const appended = trace.receive(trace.send("n2", "n3", "append_entries", "term 2", request), {
     changed: true,
   });
   trace.changes("n3", [{ name: "lastIndex", from: "1", to: "2" }], appended);
@@ -71,13 +73,13 @@ function writeThroughN2(trace: TraceBuilder): void {
     changed: true,
   });
   trace.changes("n2", [{ name: "commitIndex", from: "1", to: "2" }], stored);
-  const answer = trace.receive(trace.send("n2", "p0", "write_ok", "", stored));
-  trace.end(OPS.written, called, answer);
+  const response = trace.receive(trace.send("n2", "p0", "write_ok", "", stored));
+  trace.end(OPS.written, called, response);
 }
 
 function readFromN1(trace: TraceBuilder): void {
   const called = trace.call(OPS.read);
-  const asked = trace.receive(trace.send("p1", "n1", "read", "key x", called));
-  const answer = trace.receive(trace.send("n1", "p1", "read_ok", "value null", asked));
-  trace.end(OPS.readNothing, called, answer);
+  const request = trace.receive(trace.send("p1", "n1", "read", "key x", called));
+  const response = trace.receive(trace.send("n1", "p1", "read_ok", "value null", request));
+  trace.end(OPS.readNothing, called, response);
 }

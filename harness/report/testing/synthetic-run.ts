@@ -10,7 +10,7 @@ export interface SyntheticOptions {
   readonly operationCount: number;
   readonly durationMs: number;
   readonly concurrency: number;
-  /** What a process id grows by after an indeterminate operation: the concurrency of the whole run. */
+  /** The increment of a process ID after an indeterminate operation: the run's total concurrency. */
   readonly processStride: number;
   readonly nodes: readonly string[];
   readonly faults: readonly SyntheticFault[];
@@ -22,19 +22,19 @@ export interface SyntheticFault {
   readonly nodes: readonly string[];
   readonly description: string;
   readonly fromMs: number;
-  /** Null: never healed. */
+  /** Null if the fault is never healed. */
   readonly toMs: number | null;
   readonly outcome?: FaultOutcome;
 }
 
 type Line = Omit<Op, "index">;
 
-/** A history as a register workload leaves it: slower and less certain while a fault is in place. Same seed, same history. */
+/** A deterministic register history with higher latency and more errors while a fault is active. */
 export function syntheticHistory(options: SyntheticOptions): History {
   return historyOf([...clientLines(options), ...options.faults.flatMap(nemesisLines)]);
 }
 
-/** Numbers lines in the order of their times. */
+/** Builds a history by sorting lines by time and assigning indexes. */
 export function historyOf(lines: readonly Line[]): History {
   const sorted = [...lines].sort((left, right) => left.time - right.time);
   return new History(sorted.map((line, index) => ({ ...line, index })));
@@ -45,21 +45,21 @@ function clientLines(options: SyntheticOptions): readonly Line[] {
   const perWorker = Math.ceil(operationCount / concurrency);
   const lines: Line[] = [];
   for (let worker = 0; worker < concurrency; worker++) {
-    const draw = random(seed, "worker", worker);
+    const rng = random(seed, "worker", worker);
     let process = worker;
     const stepNs = (durationMs * NS_PER_MS) / (perWorker + 1);
     for (let n = 0; n < perWorker; n++) {
-      const time = Math.floor((n + draw.below(400) / 1000) * stepNs) + worker;
-      const troubled = faults.some((fault) => isInPlace(fault, time));
-      const invoke = invocation(draw.below(10), `k${draw.below(8)}`, worker * perWorker + n, {
+      const time = Math.floor((n + rng.below(400) / 1000) * stepNs) + worker;
+      const isFaulty = faults.some((fault) => isActive(fault, time));
+      const invoke = invocation(rng.below(10), `k${rng.below(8)}`, worker * perWorker + n, {
         time,
         process,
       });
       const completion = completionOf(invoke, {
         node: options.nodes[worker % options.nodes.length] ?? "n1",
-        latencyNs: Math.min(latencyNs(troubled, draw.below(1000)), Math.floor(stepNs / 2)),
-        fate: draw.below(100) + (troubled ? 22 : 0),
-        read: draw.below(operationCount),
+        latencyNs: Math.min(latencyNs(isFaulty, rng.below(1000)), Math.floor(stepNs / 2)),
+        outcomeRoll: rng.below(100) + (isFaulty ? 22 : 0),
+        read: rng.below(operationCount),
       });
       lines.push(invoke, completion);
       if (completion.type === "info") process += options.processStride;
@@ -80,39 +80,42 @@ function invocation(
   return { ...base, f: "cas", value: [unique, unique + 1] };
 }
 
-interface Answer {
+interface CompletionOptions {
   readonly node: string;
   readonly latencyNs: number;
-  readonly fate: number;
+  readonly outcomeRoll: number;
   readonly read: number;
 }
 
-function completionOf(invoke: Line, { node, latencyNs, fate, read }: Answer): Line {
+function completionOf(
+  invoke: Line,
+  { node, latencyNs, outcomeRoll, read }: CompletionOptions,
+): Line {
   const base = { ...invoke, time: invoke.time + latencyNs, node };
-  if (fate > 115) return { ...base, type: "info", error: "timeout" };
-  if (fate > 108) return { ...base, type: "fail", error: "not-leader" };
-  if (invoke.f === "cas" && fate % 2 === 0)
+  if (outcomeRoll > 115) return { ...base, type: "info", error: "timeout" };
+  if (outcomeRoll > 108) return { ...base, type: "fail", error: "not-leader" };
+  if (invoke.f === "cas" && outcomeRoll % 2 === 0)
     return { ...base, type: "fail", error: "precondition-failed", observed: read };
   return { ...base, type: "ok", value: invoke.f === "read" ? read : invoke.value };
 }
 
-function latencyNs(troubled: boolean, permille: number): number {
+function latencyNs(isFaulty: boolean, permille: number): number {
   const typical = NS_PER_MS * (1 + permille / 400);
   const tail = permille > 960 ? 12 : 1;
-  return Math.floor(typical * tail * (troubled ? 6 : 1));
+  return Math.floor(typical * tail * (isFaulty ? 6 : 1));
 }
 
-function isInPlace({ fromMs, toMs }: SyntheticFault, time: TimeNs): boolean {
+function isActive({ fromMs, toMs }: SyntheticFault, time: TimeNs): boolean {
   return time >= fromMs * NS_PER_MS && time < (toMs ?? Infinity) * NS_PER_MS;
 }
 
 function nemesisLines(fault: SyntheticFault): readonly Line[] {
-  const start = act(fault, "start", fault.fromMs, fault.outcome ?? "installed");
+  const start = actionLines(fault, "start", fault.fromMs, fault.outcome ?? "installed");
   if (fault.toMs === null) return start;
-  return [...start, ...act(fault, "stop", fault.toMs, "healed")];
+  return [...start, ...actionLines(fault, "stop", fault.toMs, "healed")];
 }
 
-function act(
+function actionLines(
   { fault, target, nodes, description }: SyntheticFault,
   phase: "start" | "stop",
   atMs: number,
@@ -120,16 +123,16 @@ function act(
 ): readonly Line[] {
   const f = `${phase}-${fault}`;
   const time = atMs * NS_PER_MS;
-  const asked: Json = phase === "start" ? { target } : null;
+  const request: Json = phase === "start" ? { target } : null;
   const evidence: Json = { probes: { cut: 12, open: 8, disagreeing: [] }, tookMs: 3 };
   const value: Json = { fault, phase, outcome, target, nodes, description, evidence };
   return [
-    { time: time - 3 * NS_PER_MS, process: NEMESIS, type: "info", f, value: asked },
+    { time: time - 3 * NS_PER_MS, process: NEMESIS, type: "info", f, value: request },
     { time, process: NEMESIS, type: "info", f, value },
   ];
 }
 
-/** Hand-written lines at times in seconds, for what must be exact. */
+/** Converts seconds to a history timestamp, for hand-written lines. */
 export function at(seconds: number): TimeNs {
   return Math.round(seconds * NS_PER_S);
 }

@@ -4,7 +4,7 @@ import { encodeTable } from "../page/encode-table.ts";
 import type { OperationTable } from "../page/operation-table.ts";
 import { at, historyOf } from "./synthetic-run.ts";
 
-/** An operation by its times in seconds. `toS` null: it never ended. */
+/** An operation with times in seconds. `toS` is null if it never completed. */
 export interface TableRow {
   readonly fromS: number;
   readonly toS: number | null;
@@ -16,7 +16,7 @@ export interface TableRow {
   readonly outcome?: "ok" | "fail" | "info";
 }
 
-/** The table that a page has of these operations. */
+/** Builds the operation table that a report would contain for these operations. */
 export function tableOf(rows: readonly TableRow[], endS: number): OperationTable {
   const lines = rows.flatMap(
     ({ fromS, toS, process = 0, node, f = "read", key, value = null, outcome = "ok" }) => {

@@ -4,9 +4,9 @@ import { clientLane, type StateChange, type Trace, type TraceEvent } from "../..
 type Unplaced<E> = E extends TraceEvent ? Omit<E, "id" | "atUs" | "cause"> : never;
 
 export interface TraceBuilder {
-  /** What follows happens so many microseconds after the run began; left out, each event is 100 after the one before. */
+  /** Sets the next event's time in microseconds. By default, events are 100 microseconds apart. */
   at(us: number): void;
-  /** Any event; answers with its id, as all others do. */
+  /** Adds any event and returns its ID, as the methods below do. */
   add(event: Unplaced<TraceEvent>, cause?: number | null): number;
   state(node: string, role: string, term: number, cause?: number | null): number;
   changes(node: string, changes: readonly StateChange[], cause?: number | null): number;
@@ -18,10 +18,10 @@ export interface TraceBuilder {
   build(): Trace;
 }
 
-/** Makes traces by hand. */
+/** Builds traces by hand for tests. */
 export function traceBuilder(nodes: readonly string[]): TraceBuilder {
   const events: TraceEvent[] = [];
-  const stands = new Map<string, { role: string; term: number }>();
+  const states = new Map<string, { role: string; term: number }>();
   let nowUs = 0;
   const add = (event: Unplaced<TraceEvent>, cause: number | null = null): number => {
     const id = events.length;
@@ -29,13 +29,13 @@ export function traceBuilder(nodes: readonly string[]): TraceBuilder {
     events.push({ ...event, id, atUs: nowUs, cause });
     return id;
   };
-  const sendingOf = (sent: number) => {
+  const sentEvent = (sent: number) => {
     const event = events[sent];
-    if (event?.kind !== "sent") throw new Error(`event ${sent} is no sending`);
+    if (event?.kind !== "sent") throw new Error(`event ${sent} is not a "sent" event`);
     return event;
   };
   const stateOf = (node: string) => {
-    const { role, term } = stands.get(node) ?? { role: "follower", term: 0 };
+    const { role, term } = states.get(node) ?? { role: "follower", term: 0 };
     return { kind: "state", lane: node, role, term, leader: role === "leader" } as const;
   };
   const processLane = ({ process }: Op): string =>
@@ -46,8 +46,8 @@ export function traceBuilder(nodes: readonly string[]): TraceBuilder {
     },
     add,
     state(node, role, term, cause) {
-      const before = stands.get(node);
-      stands.set(node, { role, term });
+      const before = states.get(node);
+      states.set(node, { role, term });
       const changes = [
         { name: "role", from: before?.role ?? null, to: role },
         { name: "term", from: before ? String(before.term) : null, to: String(term) },
@@ -58,11 +58,11 @@ export function traceBuilder(nodes: readonly string[]): TraceBuilder {
     send: (from, to, type, detail = "", cause) =>
       add({ kind: "sent", lane: from, to, type, detail }, cause),
     receive(sent, { changed = false } = {}) {
-      const { lane, to, type, detail } = sendingOf(sent);
+      const { lane, to, type, detail } = sentEvent(sent);
       return add({ kind: "received", lane: to, from: lane, sent, changed, type, detail });
     },
     lose(sent, why) {
-      const { lane, to, type, detail } = sendingOf(sent);
+      const { lane, to, type, detail } = sentEvent(sent);
       const once = { times: 1, untilUs: nowUs + 100 };
       return add({ kind: "lost", lane, to, sent, why, ...once, type, detail });
     },

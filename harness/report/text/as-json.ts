@@ -1,6 +1,6 @@
 import { harmlessJson } from "./visible.ts";
 
-/** A document as it goes into files, and with `--json` to stdout. */
+/** Formats a document for a file, or for stdout with `--json`. */
 export function asJson(document: unknown): string {
   return `${harmlessJson(JSON.stringify(document, null, 2))}\n`;
 }

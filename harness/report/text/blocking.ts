@@ -3,19 +3,19 @@ import { NS_PER_MS } from "../../core/ids.ts";
 import { countOf, durationText } from "./numbers.ts";
 import { oneLine } from "./visible.ts";
 
-const MOST_KEYS = 8;
+const MAX_KEYS = 8;
 
-/** Which keys could not be had for how long, and whose silence was to blame. */
+/** Describes the keys that in-doubt transactions blocked, the longest wait, and the node it waited for. */
 export function blockingText({ byKey, longest, longestMs, transactions }: Blocking): string {
   const [first] = longest;
   const worst =
     first === undefined
       ? ""
       : `, ${keysText(first.keys)} on ${oneLine(first.node, 30)} ${waitText(first)}`;
-  return `${countOf(transactions, "transaction")} held ${keysText(Object.keys(byKey))} in doubt; longest ${durationText(longestMs * NS_PER_MS)}${worst}`;
+  return `${countOf(transactions, "in-doubt transaction")} blocked ${keysText(Object.keys(byKey))}; longest ${durationText(longestMs * NS_PER_MS)}${worst}`;
 }
 
-/** `while n2 was away (kill)`: the node that was waited for, and what had befallen it. */
+/** `waiting for n2 (kill)`: the awaited node and the faults that affected it. */
 export function waitText({
   faults,
   isOpen,
@@ -23,11 +23,11 @@ export function waitText({
 }: Pick<Blocking["longest"][number], "faults" | "isOpen" | "waitingFor">): string {
   const node = oneLine(waitingFor, 30);
   const why = faults.length === 0 ? "" : ` (${faults.join(", ")})`;
-  return `waiting for ${node}${why}${isOpen ? ", to the end" : ""}`;
+  return `waiting for ${node}${why}${isOpen ? " until the run ended" : ""}`;
 }
 
 function keysText(keys: readonly string[]): string {
-  const shown = keys.slice(0, MOST_KEYS).map((key) => oneLine(key, 30));
+  const shown = keys.slice(0, MAX_KEYS).map((key) => oneLine(key, 30));
   const more = keys.length > shown.length ? ` and ${keys.length - shown.length} more` : "";
   return `${keys.length === 1 ? "key" : "keys"} ${shown.join(", ")}${more}`;
 }

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { figureText, labelText } from "./labels.ts";
 
-describe("figures of checkers", () => {
-  it("reads the unit off the name", () => {
+describe("checker statistics", () => {
+  it("derives the unit from the name", () => {
     const figures = { longestOutageMs: 3812, okShare: 0.931, operations: 48_211, elapsedNs: 1500 };
     const shown = Object.entries(figures).map(
       ([name, value]) => `${labelText(name)}: ${figureText(name, value)}`,

@@ -4,14 +4,14 @@ import { countText, durationText, shareText } from "./numbers.ts";
 import { nameText } from "./operations.ts";
 import { oneLine } from "./visible.ts";
 
-/** Units that stand last in a name (`longestOutageMs`), as factors to nanoseconds. */
+/** Unit suffixes of names (`longestOutageMs`), with their size in nanoseconds. */
 const NS_PER_UNIT = new Map([
   ["Ns", 1],
   ["Us", 1_000],
   ["Ms", NS_PER_MS],
 ]);
 
-/** `longestOutageMs` as `longest outage`; names that are no camelCase word stay as they are. */
+/** Turns `longestOutageMs` into `longest outage`. Names that are not camelCase are unchanged. */
 export function labelText(name: string): string {
   if (!/^[a-z][a-zA-Z0-9]{0,59}$/.test(name)) return oneLine(name, 60);
   const unit = unitOf(name);
@@ -19,7 +19,7 @@ export function labelText(name: string): string {
   return bare.replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
 }
 
-/** A figure as its name says that it is meant: a time, a share, a count. */
+/** Formats a statistic as a duration, a percentage or a count, depending on its name. */
 export function figureText(name: string, value: Json): string {
   if (typeof value === "boolean") return value ? "yes" : "no";
   if (value === null) return "none";

@@ -34,28 +34,28 @@ const LADDER: Ladder = {
       model: "convergence",
       holds: "unknown",
       isClaimed: false,
-      reason: "Nobody looked.",
+      reason: "Not checked.",
       proof: null,
       ops: [],
     },
   ],
 };
 
-test("tutorial: a line for each model, and each proof once", () => {
+test("tutorial: prints one line per model, and each counterexample once", () => {
   expect(ladderText(LADDER)).toEqual([
     "  pram *               violated  it would imply read-your-writes:",
     "      session 1 wrote 1",
     "      session 1 read nothing",
-    "  read-your-writes     violated  stale-read, by a proof above",
+    "  read-your-writes     violated  stale-read, see the counterexample above",
     "  safe                 holds     No violation was found.",
-    "  convergence          unknown   Nobody looked.",
-    "strongest that holds: safe",
+    "  convergence          unknown   Not checked.",
+    "strongest satisfied: safe",
   ]);
   expect(ladderText(null)).toEqual([]);
   expect(modelsThat(LADDER, "unknown")).toEqual(["convergence"]);
 });
 
-test("a ladder survives being details, and other details are none", () => {
+test("a ladder round-trips through checker details, and other details give null", () => {
   expect(ladderIn(ladderDetails(LADDER))).toEqual(LADDER);
   expect(ladderIn({ partitions: 3 })).toBeNull();
   expect(ladderIn(undefined)).toBeNull();

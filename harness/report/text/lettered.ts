@@ -2,13 +2,13 @@ import type { Operation } from "../../core/history.ts";
 import type { MessagePart } from "../../core/verdict.ts";
 import { letterOf } from "./letters.ts";
 
-/** The letter of an operation, among the words of a step. */
+/** A reference to an operation by its letter, inside an explanation step. */
 export interface Letter {
   readonly letter: string;
 }
 
 /**
- * A step of an argument in which references to operations are replaced by their letters in the drawing: `the read at line 9`
+ * Replaces operation references in an explanation step with their letters in the diagram: `the read at line 9`
  * becomes `the read at E`. A reference to an operation that is not drawn keeps its position.
  */
 export function lettered(

@@ -2,7 +2,7 @@ import { oneLine } from "./visible.ts";
 
 const TEXT_CHARS = 300;
 
-/** A code span that `text` cannot end: its fence is longer than any run of backticks inside (CommonMark 6.1). */
+/** A code span that `text` cannot close: its fence is longer than any backtick run inside (CommonMark 6.1). */
 export function code(text: string, maxChars = TEXT_CHARS): string {
   const line = oneLine(text, maxChars).trim();
   if (line === "") return "–";

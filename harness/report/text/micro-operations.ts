@@ -1,13 +1,13 @@
 import type { Json } from "../../core/json.ts";
 import { oneLine, showHidden } from "./visible.ts";
 
-/** A part of a transaction: `["r", key, value]`, `["w", key, value]`, `["append", key, value]`. */
+/** One step of a transaction: `["r", key, value]`, `["w", key, value]` or `["append", key, value]`. */
 export type MicroOperation = readonly [f: Json, key: Json, value: Json];
 
 const KINDS: readonly Json[] = ["r", "w", "append"];
 const NAME_CHARS = 40;
 
-/** The parts of a transaction; null for a value that is none. */
+/** The micro-operations of a transaction, or null if the value is not a transaction. */
 export function microOperationsIn(value: Json): readonly MicroOperation[] | null {
   if (!Array.isArray(value) || value.length === 0) return null;
   return value.every(isMicroOperation) ? (value as readonly MicroOperation[]) : null;

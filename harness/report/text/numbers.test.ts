@@ -14,13 +14,13 @@ describe("numbers", () => {
     expect([countOf(1, "line"), countOf(2, "line")]).toEqual(["1 line", "2 lines"]);
   });
 
-  it("never rounds a share to all or nothing", () => {
+  it("never rounds a percentage to 0% or 100%", () => {
     expect([shareText(1, 2), shareText(0, 5), shareText(5, 5)]).toEqual(["50%", "0%", "100%"]);
     expect([shareText(1, 100_000), shareText(99_999, 100_000)]).toEqual(["< 0.1%", "> 99.9%"]);
     expect(shareText(0, 0)).toBe("–");
   });
 
-  it("gives durations in the unit that reads best", () => {
+  it("formats durations in the most readable unit", () => {
     const durations = [
       0, 15, 820_000, 4_128_000, 24_140_000_000, 125_000_000_000, 7_260_000_000_000,
     ];

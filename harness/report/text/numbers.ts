@@ -12,7 +12,7 @@ export function countOf(count: number, noun: string, plural = `${noun}s`): strin
   return `${countText(count)} ${count === 1 ? noun : plural}`;
 }
 
-/** A part of a whole as `93.1%`; a dash when there is no whole. Only all of it says 100%, only none of it 0%. */
+/** Formats a ratio as `93.1%`, or as a dash if `whole` is 0. Never rounds to 0% or 100%. */
 export function shareText(part: number, whole: number): string {
   if (whole === 0) return "–";
   const permille = Math.round((1000 * part) / whole);
@@ -21,12 +21,12 @@ export function shareText(part: number, whole: number): string {
   return `${permille / 10}%`;
 }
 
-/** A moment of a run: `12.402 s`. */
+/** Formats a time since the start of the run: `12.402 s`. */
 export function momentText(time: TimeNs): string {
   return `${(time / NS_PER_S).toFixed(3)} s`;
 }
 
-/** A length of time, to three digits: `820 µs`, `4.13 ms`, `24.1 s`, `2 min 5 s`. */
+/** Formats a duration with three significant digits: `820 µs`, `4.13 ms`, `24.1 s`, `2 min 5 s`. */
 export function durationText(durationNs: number): string {
   if (durationNs < 0) return `-${durationText(-durationNs)}`;
   if (durationNs === 0) return "0 s";

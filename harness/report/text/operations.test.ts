@@ -18,14 +18,14 @@ function ended(call: Partial<Op>, end: Partial<Op>): Operation {
   return { invoke: start, completion: { ...start, index: 1, type: "ok", ...end } };
 }
 
-describe("operations in words", () => {
-  it("says what was asked", () => {
+describe("operation formatting", () => {
+  it("formats invocations", () => {
     expect(callText(invoke)).toBe("read k1");
     expect(callText({ ...invoke, f: "cas", value: [1, 2] })).toBe("cas k1 [1,2]");
     expect(callText({ ...invoke, f: "write", key: 7, value: "x" })).toBe('write 7 "x"');
   });
 
-  it("says what came back", () => {
+  it("formats completions", () => {
     expect(resultText(ended({}, { value: 4 }))).toBe("4");
     expect(resultText(ended({}, { value: null }))).toBe("null");
     expect(resultText(ended({ f: "write", value: 4 }, { value: 4 }))).toBe("ok");
@@ -41,15 +41,15 @@ describe("operations in words", () => {
         ),
       ),
     ).toBe("failed: precondition-failed, saw 5");
-    expect(resultText({ invoke, completion: null })).toBe("unknown: the record ends first");
+    expect(resultText({ invoke, completion: null })).toBe("unknown: never completed");
   });
 
-  it("names the node where the record does", () => {
+  it("includes the node if the history records it", () => {
     expect(whereText(ended({}, { node: "n2" }))).toBe("p3@n2");
     expect(whereText({ invoke, completion: null })).toBe("p3");
   });
 
-  it("cuts long values visibly", () => {
+  it("marks truncated values", () => {
     const call = callText({ ...invoke, f: "write", value: "y".repeat(1_000_000) });
     expect(call).toMatch(/^write k1 "y{119}…$/);
   });

@@ -11,7 +11,7 @@ export function valueText(value: Json | undefined, maxChars = VALUE_CHARS): stri
   return showHidden(clip(JSON.stringify(value) ?? "nothing", maxChars));
 }
 
-/** A string bare, so that key `k3` and error `timeout` read well; anything else as JSON. */
+/** Formats a string without quotes, as in key `k3` or error `timeout`, and any other value as JSON. */
 export function nameText(value: Json | undefined, maxChars = VALUE_CHARS): string {
   return typeof value === "string" ? oneLine(value, maxChars) : valueText(value, maxChars);
 }
@@ -21,7 +21,7 @@ export function indentedJson(value: Json, maxChars: number): string {
   return showHidden(clip(JSON.stringify(value, null, 2) ?? "nothing", maxChars));
 }
 
-/** What was asked: `write k3 7`, `read k3`, `txn r 6, append 7 1`, `transfer 5 from 1 to 4`. */
+/** Formats an invocation: `write k3 7`, `read k3`, `txn r 6, append 7 1`, `transfer 5 from 1 to 4`. */
 export function callText({ f, key, value }: Op, maxChars = VALUE_CHARS): string {
   const parts = [oneLine(f, 40)];
   if (key !== undefined) parts.push(nameText(key, Math.min(40, maxChars)));
@@ -29,19 +29,19 @@ export function callText({ f, key, value }: Op, maxChars = VALUE_CHARS): string 
   return parts.join(" ");
 }
 
-/** A value that was asked for. */
+/** Formats the value of an invocation. */
 export function askedText(value: Json, maxChars = VALUE_CHARS): string {
   const micro = microOperationsIn(value);
-  if (micro) return oneLine(micro.map(askedMicroText).join(", "), maxChars);
+  if (micro) return oneLine(micro.map(invokedMicroText).join(", "), maxChars);
   return transferText(value) ?? valueText(value, maxChars);
 }
 
-/** A read has nothing to show yet. */
-function askedMicroText([f, key, value]: MicroOperation): string {
+/** Omits the value of a read, which is still null at invocation. */
+function invokedMicroText([f, key, value]: MicroOperation): string {
   return value === null ? `${nameText(f, 12)} ${nameText(key, 40)}` : microText([f, key, value]);
 }
 
-/** As the workload `bank` asks for one. */
+/** Formats a transfer of the `bank` workload. Returns null for any other value. */
 function transferText(value: Json): string | null {
   if (value === null || typeof value !== "object" || isJsonArray(value)) return null;
   const { amount, from, to, ...others } = value;
@@ -50,10 +50,10 @@ function transferText(value: Json): string | null {
   return `${amount} from ${from} to ${to}`;
 }
 
-/** What came back: a value, `ok`, `failed: ...` or `unknown: ...`. */
+/** Formats a completion: a value, `ok`, `failed: ...` or `unknown: ...`. */
 export function resultText(operation: Operation, maxChars = VALUE_CHARS): string {
   const { invoke, completion } = operation;
-  if (completion === null) return "unknown: the record ends first";
+  if (completion === null) return "unknown: never completed";
   const error = completion.error === undefined ? "" : `: ${errorText(completion.error, maxChars)}`;
   const observed =
     completion.observed === undefined ? "" : `, saw ${valueText(completion.observed, maxChars)}`;
@@ -66,7 +66,7 @@ export function resultText(operation: Operation, maxChars = VALUE_CHARS): string
   return repeatsCall ? "ok" : valueText(completion.value, maxChars);
 }
 
-/** What a transaction read; what it wrote, the call tells. */
+/** Formats only the reads of a transaction, because the invocation already shows its writes. */
 function readsText(micro: readonly MicroOperation[], maxChars: number): string {
   const reads = micro.filter(([f]) => f === "r");
   return reads.length === 0 ? "ok" : oneLine(reads.map((op) => microText(op)).join(", "), maxChars);
@@ -78,7 +78,7 @@ export function errorText(error: Json, maxChars = VALUE_CHARS): string {
   return clip(error.map((part: Json) => nameText(part, maxChars)).join(": "), maxChars);
 }
 
-/** `p3@n2`: the process and the node that it spoke to, as far as the record tells. */
+/** `p3@n2`: the process and, if the history records it, the node that the client contacted. */
 export function whereText(operation: Operation): string {
   const node = nodeOf(operation);
   const process = `p${operation.invoke.process}`;

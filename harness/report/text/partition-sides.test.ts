@@ -10,17 +10,17 @@ const SIDES: PartitionSides = {
   cuts: [{ fromMs: 0, toMs: 9, description: "{n1} | {n2 n3}", sides: [] }],
 };
 
-test("what each side of the cuts served, and what the system is by that", () => {
+test("describes each side's availability and the CAP class", () => {
   expect(partitionSidesText(SIDES, null)).toBe(
-    "minority served 0 of 213 (0%), majority 1,490 of 1,530 (97.4%): not available (CP)",
+    "minority 0 of 213 (0%) ok, majority 1,490 of 1,530 (97.4%) ok: not available (CP)",
   );
-  const stands = (["available", "partly available", "not measured"] as const).map(
+  const classes = (["available", "partly available", "not measured"] as const).map(
     (underPartition) => partitionSidesText({ ...SIDES, underPartition }, null).split(": ")[1],
   );
-  expect(stands).toEqual(["available (AP)", "partly available", "too few to tell"]);
+  expect(classes).toEqual(["available (AP)", "partly available", "too few operations to classify"]);
 });
 
-test("the claim stands beside it", () => {
+test("appends the claimed models", () => {
   const rung = { holds: true, reason: "", proof: null, ops: [] } as const;
   const rungs = [
     { ...rung, model: "linearizable", isClaimed: true },
@@ -31,22 +31,22 @@ test("the claim stands beside it", () => {
   );
 });
 
-test("without a cut that parted the cluster there is nothing to tell", () => {
+test("is null for a run without partitions", () => {
   expect(partitionSidesIn({ ...SIDES, cuts: [] })).toBeNull();
   expect(partitionSidesIn({ partitions: 3 })).toBeNull();
   expect(partitionSidesIn(undefined)).toBeNull();
 });
 
-test("how long operations take without a cut, and what of that is waiting for others", () => {
+test("describes latency without partitions, and whether operations wait for other nodes", () => {
   expect(withoutCutText(SIDES)).toBe(
-    "median read 4 ms: whether other nodes are waited for is seen with --latency 20",
+    "median read 4 ms: rerun with --latency 20 to see whether operations wait for other nodes",
   );
   const medianMs = { read: 1, write: 41 };
   const roundTrips = { read: 0.025, write: 1.025 };
   expect(
     withoutCutText({ ...SIDES, withoutCut: { stand: "partly low latency", medianMs, roundTrips } }),
   ).toBe(
-    "median read 1 ms (0.0 round trips between nodes), write 41 ms (1.0 round trips between nodes): waits for other nodes in part",
+    "median read 1 ms (0.0 round trips between nodes), write 41 ms (1.0 round trips between nodes): some operations wait for other nodes",
   );
   expect(
     withoutCutText({

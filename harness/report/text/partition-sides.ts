@@ -5,15 +5,15 @@ import type { PartitionSides } from "../../core/partition-sides.ts";
 import { countText, durationText, shareText } from "./numbers.ts";
 import { oneLine } from "./visible.ts";
 
-/** What sides with and without a majority served, what the system is by that, and what it claims, where that is known. */
+/** Describes minority and majority availability, the resulting CAP class, and any claimed models. */
 export function partitionSidesText(sides: PartitionSides, ladder: Ladder | null): string {
   const { majority, minority, underPartition } = sides;
   const claimed = ladder?.rungs.flatMap(({ isClaimed, model }) => (isClaimed ? [model] : [])) ?? [];
   const claims = claimed.length === 0 ? "" : `; claims ${claimed.join(", ")}`;
-  return `minority served ${servedText(minority)}, majority ${servedText(majority)}: ${standText(underPartition)}${claims}`;
+  return `minority ${okRatioText(minority)} ok, majority ${okRatioText(majority)} ok: ${availabilityClassText(underPartition)}${claims}`;
 }
 
-/** How long operations took while nothing was cut, and whether that was waiting for other nodes. */
+/** Describes latency without partitions, and whether operations waited for other nodes (PACELC). */
 export function withoutCutText({ withoutCut }: PartitionSides): string | null {
   const { medianMs, roundTrips, stand } = withoutCut;
   const medians = Object.entries(medianMs).map(([f, ms]) => {
@@ -27,24 +27,24 @@ export function withoutCutText({ withoutCut }: PartitionSides): string | null {
 function latencyText(stand: PartitionSides["withoutCut"]["stand"]): string {
   switch (stand) {
     case "low latency":
-      return "waits for no other node (EL)";
+      return "operations do not wait for other nodes (PACELC: EL)";
     case "consistent":
-      return "waits for other nodes (EC)";
+      return "operations wait for other nodes (PACELC: EC)";
     case "partly low latency":
-      return "waits for other nodes in part";
+      return "some operations wait for other nodes";
     case "not measured":
-      return "whether other nodes are waited for is seen with --latency 20";
+      return "rerun with --latency 20 to see whether operations wait for other nodes";
     default:
       return assertNever(stand);
   }
 }
 
-function servedText({ asked, ok }: PartitionSides["majority"]): string {
+function okRatioText({ asked, ok }: PartitionSides["majority"]): string {
   return `${countText(ok)} of ${countText(asked)} (${shareText(ok, asked)})`;
 }
 
-/** Only about service: whether what was served is consistent is for the checkers of models to say. */
-function standText(stand: PartitionSides["underPartition"]): string {
+/** Describes availability only. The consistency checkers decide whether the responses were consistent. */
+function availabilityClassText(stand: PartitionSides["underPartition"]): string {
   switch (stand) {
     case "available":
       return "available (AP)";
@@ -53,7 +53,7 @@ function standText(stand: PartitionSides["underPartition"]): string {
     case "partly available":
       return "partly available";
     case "not measured":
-      return "too few to tell";
+      return "too few operations to classify";
     default:
       return assertNever(stand);
   }

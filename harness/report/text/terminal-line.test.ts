@@ -5,7 +5,7 @@ import { renderLine, renderLines } from "./terminal-line.ts";
 const options = { color: false, width: 40 };
 
 describe("renderLine", () => {
-  it("cuts what is too long, or wraps it where more rows are allowed", () => {
+  it("truncates long text, or wraps it if more rows are allowed", () => {
     const text = "one two three four five six seven";
     expect(renderLine({ label: "why", text }, options)).toEqual([
       "  why             one two three four fi…",
@@ -19,7 +19,7 @@ describe("renderLine", () => {
     ]);
   });
 
-  it("keeps to width and rows for any text", () => {
+  it("respects the width and row limit for any text", () => {
     fc.assert(
       fc.property(
         fc.string({ unit: "binary", maxLength: 200 }),
@@ -34,7 +34,7 @@ describe("renderLine", () => {
   });
 });
 
-test("where there is too little room, spare lines go first, and then the longest text is cut", () => {
+test("drops spare lines first, then truncates the longest text", () => {
   const long = { label: "why", text: "one two three four five six seven", rows: 2 };
   const spare = { label: "more", text: "eight", spare: true };
   expect(renderLines([long, spare], options, 3)).toHaveLength(3);

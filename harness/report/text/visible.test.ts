@@ -11,17 +11,17 @@ import {
 } from "./visible.ts";
 
 describe("showHidden", () => {
-  it("puts a sign where the eye would miss a character", () => {
+  it("replaces hidden characters with visible symbols", () => {
     expect(showHidden("a\u0000b\u001bc\u007fd")).toBe("a␀b␛c␡d");
     expect(showHidden("safe\u202eevil")).toBe("safe⟨U+202E⟩evil");
     expect(showHidden("half \ud800 pair")).toBe("half ⟨U+D800⟩ pair");
   });
 
-  it("keeps line ends, tabs and everything that prints", () => {
+  it("keeps newlines, tabs and printable characters", () => {
     expect(showHidden("a\n\tb é 漢 🙂")).toBe("a\n\tb é 漢 🙂");
   });
 
-  it("leaves nothing hidden, whatever comes in", () => {
+  it("leaves no hidden characters for any input", () => {
     fc.assert(
       fc.property(fc.string({ unit: "binary" }), (text) => {
         expect(showHidden(text).replace(/[\n\t]/g, "")).not.toMatch(
@@ -33,7 +33,7 @@ describe("showHidden", () => {
 });
 
 describe("clip", () => {
-  it("says how long the text was", () => {
+  it("reports the original length", () => {
     expect(clip("x".repeat(500), 300)).toBe(`${"x".repeat(300)}… (500 characters)`);
     expect(clip("abcdef", 3)).toBe("abc…");
     expect(clip("abc", 3)).toBe("abc");
@@ -45,11 +45,11 @@ describe("clip", () => {
 });
 
 describe("oneLine", () => {
-  it("drops colour codes and marks line ends", () => {
+  it("strips color codes and marks newlines", () => {
     expect(oneLine("\u001b[31mred\u001b[0m\nnext\ttab", 99)).toBe("red ⏎ next tab");
   });
 
-  it("cuts what is huge without looking at all of it, and says so", () => {
+  it("truncates huge text and reports its length", () => {
     const shown = oneLine("x".repeat(1_000_000), 200);
     expect(shown).toBe(`${"x".repeat(200)}… (1000000 characters)`);
   });
@@ -70,13 +70,13 @@ describe("oneLine", () => {
 });
 
 describe("plainLines", () => {
-  it("cuts each long line by itself", () => {
+  it("truncates each line separately", () => {
     expect(plainLines("short\r\nlonger", 5)).toEqual(["short", "longe…"]);
   });
 });
 
 describe("parted", () => {
-  it("ends at a line, a clause or a word, and leaves what is a little too long whole", () => {
+  it("splits at a line, clause or word, and does not split slightly long text", () => {
     const text = "Key 1 is stale. Key 2 is stale too; key 3 as well";
     expect(parted(text, 24)).toEqual({
       head: "Key 1 is stale.",
@@ -91,17 +91,17 @@ describe("harmless", () => {
   const wild =
     "\x1b[31mred\x1b[2J\x1b]0;title\x07\r\n\x00\ttab\n::error::a\n  ::b\n##[error]c ##vso[d]";
 
-  it("leaves nothing that a terminal or the log of a CI would obey", () => {
+  it("removes terminal escapes and CI workflow commands", () => {
     const text = harmless(wild);
     expect(text).toBe("red\n␀\ttab\n: :error::a\n  : :b\n# #[error]c # #vso[d]");
     expect(harmless(text)).toBe(text);
   });
 
-  it("lets colons and hashes alone where they command nobody", () => {
+  it("keeps colons and hashes that are not commands", () => {
     expect(harmless("a::b ## title\n#1: [x]")).toBe("a::b ## title\n#1: [x]");
   });
 
-  it("changes no value of JSON", () => {
+  it("preserves JSON values", () => {
     const json = harmlessJson(JSON.stringify({ wild, bidi: "\u202e\u009b \u{e0001}" }, null, 2));
     expect(JSON.parse(json)).toEqual({ wild, bidi: "\u202e\u009b \u{e0001}" });
     expect(harmless(json)).toBe(json);

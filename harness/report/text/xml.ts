@@ -4,7 +4,7 @@ const ATTRIBUTE_CHARS = 1_000;
 
 export type Attributes = readonly (readonly [name: string, value: string])[];
 
-/** An element; `content` is already escaped, values of attributes are not. */
+/** Builds an XML element. Escapes attribute values; `content` must already be escaped. */
 export function element(name: string, attributes: Attributes, content: readonly string[]): string {
   const written = attributes.map(
     ([key, value]) => ` ${key}="${escapedXml(clip(value, ATTRIBUTE_CHARS))}"`,
@@ -15,7 +15,7 @@ export function element(name: string, attributes: Attributes, content: readonly 
     : `<${name}${written.join("")}>${inside}</${name}>`;
 }
 
-/** Also safe between double quotes. What XML forbids (most controls, half surrogate pairs) becomes a visible sign. */
+/** Escapes text or a double-quoted attribute. Characters that XML forbids become visible symbols. */
 export function escapedXml(text: string): string {
   return showHidden(text)
     .replaceAll("&", "&amp;")

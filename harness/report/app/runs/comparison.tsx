@@ -9,7 +9,7 @@ interface ComparisonProps {
   readonly onClear: () => void;
 }
 
-/** Two runs side by side; where they differ, it stands out. It comes into view by itself: the boxes are far below. */
+/** Compares two runs and highlights differences. Scrolls into view because the checkboxes are far below. */
 export function Comparison({ runs, onClear }: ComparisonProps) {
   const element = useRef<HTMLElement>(null);
   const [first, second] = runs;
@@ -20,7 +20,7 @@ export function Comparison({ runs, onClear }: ComparisonProps) {
   return (
     <section ref={element} aria-label="Comparison" aria-live="polite">
       <h2>
-        Two runs{" "}
+        Run comparison{" "}
         <button type="button" onClick={onClear}>
           close
         </button>
@@ -29,7 +29,7 @@ export function Comparison({ runs, onClear }: ComparisonProps) {
         <thead>
           <tr>
             <th scope="col">
-              <span class="visually-hidden">What</span>
+              <span class="visually-hidden">Property</span>
             </th>
             {[first, second].map((run) => (
               <th key={run.path} scope="col">
@@ -65,7 +65,7 @@ function Name({ run }: { readonly run: RunEntry }) {
 
 const FACTS: readonly (readonly [string, (run: RunEntry) => string])[] = [
   ["verdict", outcomeOfRun],
-  ["why", ({ reason }) => reason],
+  ["reason", ({ reason }) => reason],
   ["anomalies", ({ anomalies }) => anomalies.join(", ") || "none"],
   ["system", ({ system }) => system],
   ["workload", ({ workload }) => workload],
@@ -75,7 +75,7 @@ const FACTS: readonly (readonly [string, (run: RunEntry) => string])[] = [
   ["faults", ({ faults }) => faults.join(", ") || "none"],
   ["faults verified", ({ faultCounts: f }) => (f ? `${f.verified} of ${f.planned}` : "–")],
   ["seed", ({ seed }) => String(seed)],
-  ["recorded", ({ durationMs }) => (durationMs === null ? "–" : durationText(durationMs * 1e6))],
+  ["duration", ({ durationMs }) => (durationMs === null ? "–" : durationText(durationMs * 1e6))],
   ["operations", ({ ops }) => (ops ? countText(ops.invoked) : "–")],
   ["ok", ({ ops }) => (ops ? shareText(ops.ok, ops.invoked) : "–")],
   [
@@ -83,7 +83,7 @@ const FACTS: readonly (readonly [string, (run: RunEntry) => string])[] = [
     ({ ops }) => (ops ? shareText(ops.invoked - ops.ok - ops.fail, ops.invoked) : "–"),
   ],
   ["longest outage", ({ longestOutageMs: ms }) => (ms === null ? "–" : durationText(ms * 1e6))],
-  ["again", ({ reproduce }) => reproduce],
+  ["reproduce", ({ reproduce }) => reproduce],
 ];
 
 function settingsText(settings: RunEntry["settings"]): string {

@@ -2,10 +2,10 @@ import type { RunEntry } from "../../../core/run-entry.ts";
 import { outcomeOfRun, type RunOutcome } from "../../runs/run-outcome.ts";
 
 export interface Filter {
-  /** Words that must all be somewhere in the run; `seed:42` means that seed alone. */
+  /** Search terms that must all match. `seed:42` matches exactly that seed. */
   readonly text: string;
   readonly outcome: RunOutcome | null;
-  /** Empty: all. */
+  /** An empty string matches all. */
   readonly system: string;
   readonly workload: string;
 }
@@ -22,11 +22,11 @@ export function filtered(runs: readonly RunEntry[], filter: Filter): readonly Ru
       (filter.outcome === null || outcomeOfRun(run) === filter.outcome) &&
       (filter.system === "" || run.system === filter.system) &&
       (filter.workload === "" || run.workload === filter.workload) &&
-      words.every((word) => says(run, word)),
+      words.every((word) => matchesTerm(run, word)),
   );
 }
 
-function says(run: RunEntry, word: string): boolean {
+function matchesTerm(run: RunEntry, word: string): boolean {
   const seed = /^seed:(\d+)$/.exec(word)?.[1];
   if (seed !== undefined) return String(run.seed) === seed;
   const { system, workload, driver, reason, bugs, faults, anomalies, startedAt } = run;

@@ -1,6 +1,6 @@
 import type { RunEntry } from "../../../core/run-entry.ts";
 
-/** Where a run's report is; null: it has none. A run in progress can be watched where the page is served. */
+/** The URL of a run's report, or of its live view if the index is served. Null if there is neither. */
 export function hrefOf({ path, state, hasReport }: RunEntry): string | null {
   const folder = path.split("/").map(encodeURIComponent).join("/");
   if (hasReport) return `${folder}/report.html`;

@@ -12,7 +12,7 @@ import { type Filter, filtered, NO_FILTER } from "./filter-runs.ts";
 import { RunsTable } from "./runs-table.tsx";
 import { Trends } from "./trends.tsx";
 
-/** The list of runs: what went wrong, how it went before, and two of them side by side. */
+/** The run index: filters, a comparison of two runs, trends, and the table of runs. */
 export function RunsApp({ runs }: { readonly runs: readonly RunEntry[] }) {
   const [filter, setFilter] = useState<Filter>(() => filterInHash());
   const [chosen, setChosen] = useState<readonly string[]>([]);
@@ -22,7 +22,7 @@ export function RunsApp({ runs }: { readonly runs: readonly RunEntry[] }) {
     history.replaceState(null, "", `#${hashOf(next)}`);
   };
   if (runs.length === 0)
-    return <p class="muted">There is no run yet. faultline run raft-kv makes the first one.</p>;
+    return <p class="muted">No runs yet. To start one: faultline run raft-kv</p>;
   return (
     <>
       <FilterBar runs={runs} filter={filter} shownCount={shown.length} onChange={change} />
@@ -116,22 +116,22 @@ function Choice({ name, runs, filter, onChange }: ChoiceProps) {
 }
 
 function filterInHash(): Filter {
-  const asked = new URLSearchParams(location.hash.slice(1));
-  const outcome = RUN_OUTCOMES.find((each) => each === asked.get("is")) ?? null;
+  const params = new URLSearchParams(location.hash.slice(1));
+  const outcome = RUN_OUTCOMES.find((each) => each === params.get("is")) ?? null;
   return {
     ...NO_FILTER,
-    text: asked.get("q") ?? "",
+    text: params.get("q") ?? "",
     outcome,
-    system: asked.get("system") ?? "",
-    workload: asked.get("workload") ?? "",
+    system: params.get("system") ?? "",
+    workload: params.get("workload") ?? "",
   };
 }
 
 function hashOf({ text, outcome, system, workload }: Filter): string {
-  const said = new URLSearchParams();
-  if (text !== "") said.set("q", text);
-  if (outcome !== null) said.set("is", outcome);
-  if (system !== "") said.set("system", system);
-  if (workload !== "") said.set("workload", workload);
-  return said.toString();
+  const params = new URLSearchParams();
+  if (text !== "") params.set("q", text);
+  if (outcome !== null) params.set("is", outcome);
+  if (system !== "") params.set("system", system);
+  if (workload !== "") params.set("workload", workload);
+  return params.toString();
 }

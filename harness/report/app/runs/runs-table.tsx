@@ -6,13 +6,13 @@ import { countText, durationText, shareText } from "../../text/numbers.ts";
 import { type SortColumn, type Sorting, sorted } from "./filter-runs.ts";
 import { hrefOf } from "./run-href.ts";
 
-const MOST_ROWS = 500;
+const MAX_ROWS = 500;
 
 const COLUMNS: readonly (readonly [SortColumn | null, string, boolean])[] = [
   ["verdict", "Verdict", false],
   ["system", "System", false],
   ["workload", "Workload", false],
-  [null, "Why", false],
+  [null, "Reason", false],
   [null, "Faults", false],
   [null, "Seed", true],
   ["operations", "Operations", true],
@@ -30,13 +30,13 @@ interface RunsTableProps {
 export function RunsTable({ runs, chosen, onChoose }: RunsTableProps) {
   const [sorting, setSorting] = useState<Sorting>({ column: "started", isDescending: true });
   const ordered = useMemo(() => sorted(runs, sorting), [runs, sorting]);
-  const cut = ordered.length - MOST_ROWS;
+  const cut = ordered.length - MAX_ROWS;
   return (
     <section aria-label="Runs" class="runs-table">
       <p class="note" aria-live="polite">
         {chosen.length === 1
-          ? "Tick a second run to see the two side by side."
-          : "Tick two runs to see them side by side."}
+          ? "Select a second run to compare."
+          : "Select two runs to compare them."}
       </p>
       <div class="table-box">
         <table>
@@ -56,7 +56,7 @@ export function RunsTable({ runs, chosen, onChoose }: RunsTableProps) {
             </tr>
           </thead>
           <tbody>
-            {ordered.slice(0, MOST_ROWS).map((run) => (
+            {ordered.slice(0, MAX_ROWS).map((run) => (
               <RunRow
                 key={run.path}
                 run={run}
@@ -67,7 +67,9 @@ export function RunsTable({ runs, chosen, onChoose }: RunsTableProps) {
           </tbody>
         </table>
       </div>
-      {cut > 0 ? <p class="note">{countText(cut)} more; filter to see them.</p> : null}
+      {cut > 0 ? (
+        <p class="note">{countText(cut)} more not shown. Use the filter to find them.</p>
+      ) : null}
     </section>
   );
 }

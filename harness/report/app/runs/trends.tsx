@@ -4,19 +4,26 @@ import { OUTCOME_SIGNS, outcomeOfRun } from "../../runs/run-outcome.ts";
 import { countText, shareText } from "../../text/numbers.ts";
 import { hrefOf } from "./run-href.ts";
 
-const MOST_SQUARES = 40;
-const MOST_GROUPS = 40;
+const MAX_SQUARES = 40;
+const MAX_GROUPS = 40;
 
-/** How it went, by system and workload: the latest runs as signs, the oldest first. */
+/** Recent verdicts for each system and workload, oldest first. */
 export function Trends({ runs }: { readonly runs: readonly RunEntry[] }) {
-  const groups = groupsOf(runs).slice(0, MOST_GROUPS);
+  const groups = groupsOf(runs).slice(0, MAX_GROUPS);
   if (groups.length === 0) return null;
   return (
     <section aria-label="Trend">
       <h2>Trend</h2>
       <Table
-        caption="By system and workload, the newest run at the right"
-        columns={["Runs of", "", "#Invalid", "#Unknown", "#Median operations", "#Indeterminate"]}
+        caption="Recent verdicts by system and workload, newest on the right"
+        columns={[
+          "System / workload",
+          "",
+          "#Invalid",
+          "#Unknown",
+          "#Median operations",
+          "#Indeterminate",
+        ]}
       >
         {groups.map(([name, group]) => (
           <TrendRow key={name} name={name} runs={group} />
@@ -29,14 +36,17 @@ export function Trends({ runs }: { readonly runs: readonly RunEntry[] }) {
 function TrendRow({ name, runs }: { readonly name: string; readonly runs: readonly RunEntry[] }) {
   const count = (outcome: string): number =>
     runs.filter((run) => outcomeOfRun(run) === outcome).length;
-  const judged = runs.flatMap(({ ops }) => ops ?? []);
-  const invoked = judged.reduce((sum, ops) => sum + ops.invoked, 0);
-  const unclear = judged.reduce((sum, { invoked, ok, fail }) => sum + invoked - ok - fail, 0);
+  const opCounts = runs.flatMap(({ ops }) => ops ?? []);
+  const invoked = opCounts.reduce((sum, ops) => sum + ops.invoked, 0);
+  const indeterminate = opCounts.reduce(
+    (sum, { invoked, ok, fail }) => sum + invoked - ok - fail,
+    0,
+  );
   return (
     <tr>
       <th scope="row">{name}</th>
       <td class="squares">
-        {runs.slice(-MOST_SQUARES).map((run) => (
+        {runs.slice(-MAX_SQUARES).map((run) => (
           <Square key={run.path} run={run} />
         ))}
       </td>
@@ -45,9 +55,9 @@ function TrendRow({ name, runs }: { readonly name: string; readonly runs: readon
       </NumberCell>
       <NumberCell name="unknown">{count("unknown")}</NumberCell>
       <NumberCell name="median operations">
-        {countText(median(judged.map((ops) => ops.invoked)))}
+        {countText(median(opCounts.map((ops) => ops.invoked)))}
       </NumberCell>
-      <NumberCell name="indeterminate">{shareText(unclear, invoked)}</NumberCell>
+      <NumberCell name="indeterminate">{shareText(indeterminate, invoked)}</NumberCell>
     </tr>
   );
 }

@@ -4,8 +4,8 @@ import type { Store } from "../store.ts";
 
 const OPACITY = 0.12;
 
-/** The faults behind a chart, as behind the timeline. */
-export function drawBands(plot: uPlot, { facts }: Store, colours: Colours): void {
+/** Draws fault windows behind a chart, as in the timeline. */
+export function drawBands(plot: uPlot, { facts }: Store, colors: Colours): void {
   const { ctx: context, bbox: box } = plot;
   context.save();
   context.beginPath();
@@ -15,28 +15,28 @@ export function drawBands(plot: uPlot, { facts }: Store, colours: Colours): void
   for (const { fault, fromUs, toUs } of facts.windows) {
     const x0 = plot.valToPos(fromUs / 1e6, "x", true);
     const x1 = plot.valToPos((toUs ?? facts.endUs) / 1e6, "x", true);
-    context.fillStyle = colours.fault(fault);
+    context.fillStyle = colors.fault(fault);
     context.fillRect(x0, box.top, Math.max(1, x1 - x0), box.height);
   }
   context.restore();
 }
 
-/** Where the timeline looks, as far as that is a part of the chart, and when the promise was seen to be broken. */
-export function drawPlace(plot: uPlot, { facts, look }: Store, colours: Colours): void {
+/** Outlines the timeline's visible range, if it is only part of the chart, and marks the violation's time. */
+export function drawPlace(plot: uPlot, { facts, state }: Store, colors: Colours): void {
   const { ctx: context, bbox: box } = plot;
-  const { chartSpan, proof, view } = look;
+  const { chartSpan, finding, view } = state;
   const xOf = (timeUs: number): number => plot.valToPos(timeUs / 1e6, "x", true);
   context.save();
   context.lineWidth = devicePixelRatio;
   context.setLineDash([]);
   if (view.toUs - view.fromUs < 0.99 * (chartSpan.toUs - chartSpan.fromUs)) {
     const [x0, x1] = [xOf(view.fromUs), xOf(view.toUs)];
-    context.strokeStyle = colours.link;
+    context.strokeStyle = colors.link;
     context.strokeRect(x0 - 1, box.top, Math.max(3, x1 - x0 + 2), box.height);
   }
-  const atUs = facts.proofs[proof]?.atUs ?? null;
+  const atUs = facts.findings[finding]?.atUs ?? null;
   if (atUs !== null && atUs >= chartSpan.fromUs && atUs <= chartSpan.toUs) {
-    context.fillStyle = colours.invalid;
+    context.fillStyle = colors.invalid;
     const size = 5 * devicePixelRatio;
     const x = xOf(atUs);
     context.beginPath();

@@ -10,7 +10,7 @@ import { drawBands, drawPlace } from "./bands.ts";
 /** One line of a chart, drawn over the shared time axis. */
 export interface LineSpec {
   readonly label: string;
-  readonly colour: (colours: Colours) => string;
+  readonly color: (colors: Colours) => string;
   readonly dash?: readonly number[];
   readonly filled?: boolean;
   readonly values: ArrayLike<number | null>;
@@ -18,24 +18,24 @@ export interface LineSpec {
 
 export interface ChartSpec {
   readonly title: string;
-  /** What the chart shows, for those who cannot see it. */
+  /** A description for screen readers. */
   readonly summary: string;
   readonly timesS: ArrayLike<number>;
   readonly lines: readonly LineSpec[];
   readonly format: (value: number) => string;
-  /** Values hold from their time on. */
+  /** Draw steps: each value holds until the next one. */
   readonly isStepped?: boolean;
-  /** Fixed ends of the axis; left out: those of the values. */
+  /** A fixed range for the y-axis. Default: the range of the values. */
   readonly range?: readonly [number, number];
   readonly isLogarithmic?: boolean;
-  /** Draws more, under the lines. */
-  readonly under?: (plot: uPlot, colours: Colours, store: Store) => void;
+  /** Draws additional content below the lines. */
+  readonly under?: (plot: uPlot, colors: Colours, store: Store) => void;
 }
 
 const HEIGHT = 150;
 const AXIS_WIDTH = 92;
 const TIME_AXIS_HEIGHT = 30;
-/** Redrawing what stands still while the timeline is dragged would cost its frames. */
+/** Debounce delay. Redrawing charts while the timeline is dragged would drop frames. */
 const SETTLE_MS = 60;
 
 interface ChartProps {
@@ -43,7 +43,7 @@ interface ChartProps {
   readonly spec: ChartSpec;
 }
 
-/** A chart of the whole run, or of a part: the same faults as in the timeline behind it, the same cursor, and a mark where that looks. */
+/** A time-series chart that shares the timeline's fault bands and cursor, and outlines its visible range. */
 export function Chart({ store, spec }: ChartProps) {
   const host = useRef<HTMLDivElement>(null);
   useEffect(() => {
@@ -68,19 +68,19 @@ export function Chart({ store, spec }: ChartProps) {
 }
 
 function mount(host: HTMLElement, store: Store, spec: ChartSpec): () => void {
-  const colours = currentColours();
+  const colors = currentColours();
   const data = [spec.timesS, ...spec.lines.map(({ values }) => values)];
-  const plot = new uPlot(optionsOf(host, store, spec, colours), data as uPlot.AlignedData, host);
+  const plot = new uPlot(optionsOf(host, store, spec, colors), data as uPlot.AlignedData, host);
   let timer: ReturnType<typeof setTimeout> | undefined;
-  let shown = store.look;
+  let shown = store.state;
   const follow = (): void => {
-    const { look } = store;
-    if (look.view !== shown.view || look.chartSpan !== shown.chartSpan) {
+    const { state } = store;
+    if (state.view !== shown.view || state.chartSpan !== shown.chartSpan) {
       clearTimeout(timer);
       timer = setTimeout(() => setSpan(plot, store), SETTLE_MS);
     }
-    if (look.cursorUs !== shown.cursorUs) moveCursor(plot, look.cursorUs);
-    shown = look;
+    if (state.cursorUs !== shown.cursorUs) moveCursor(plot, state.cursorUs);
+    shown = state;
   };
   const resized = new ResizeObserver(() =>
     plot.setSize({ width: host.clientWidth, height: HEIGHT }),
@@ -95,12 +95,12 @@ function mount(host: HTMLElement, store: Store, spec: ChartSpec): () => void {
   };
 }
 
-/** Draws anew in any case: the mark of the view may have moved. */
-function setSpan(plot: uPlot, { look }: Store): void {
-  plot.setScale("x", { min: look.chartSpan.fromUs / 1e6, max: look.chartSpan.toUs / 1e6 });
+/** Redraws even if the span is unchanged, because the outline of the view may have moved. */
+function setSpan(plot: uPlot, { state }: Store): void {
+  plot.setScale("x", { min: state.chartSpan.fromUs / 1e6, max: state.chartSpan.toUs / 1e6 });
 }
 
-/** Without telling others: the cursor came from them. */
+/** Moves the cursor without firing hooks, because the change came from the store. */
 function moveCursor(plot: uPlot, cursorUs: number | null): void {
   const left = cursorUs === null ? -10 : plot.valToPos(cursorUs / 1e6, "x");
   plot.setCursor({ left, top: cursorUs === null ? -10 : 0 }, false);
@@ -111,10 +111,10 @@ function optionsOf(
   host: HTMLElement,
   store: Store,
   spec: ChartSpec,
-  colours: Colours,
+  colors: Colours,
 ): uPlot.Options {
   const { lines, format, range, isLogarithmic = false, isStepped = false } = spec;
-  const axis = { stroke: colours.muted, grid: { stroke: colours.line, width: 1 }, font: FONT };
+  const axis = { stroke: colors.muted, grid: { stroke: colors.line, width: 1 }, font: FONT };
   const stepped = isStepped ? uPlot.paths.stepped?.({ align: 1 }) : undefined;
   return {
     width: Math.max(200, host.clientWidth),
@@ -122,7 +122,7 @@ function optionsOf(
     legend: { live: true, markers: { dash: (_, line) => borderOf(lines[line - 1]) } },
     cursor: { y: false, drag: { x: true, y: false, setScale: false }, points: { size: 5 } },
     scales: {
-      x: { time: false, range: () => secondsOf(store.look.chartSpan) },
+      x: { time: false, range: () => secondsOf(store.state.chartSpan) },
       y: {
         distr: isLogarithmic ? 3 : 1,
         ...(range && { range: [range[0], range[1]] as [number, number] }),
@@ -141,23 +141,23 @@ function optionsOf(
       },
     ],
     series: [
-      { label: "at", value: (_, value) => (value == null ? "–" : `${value.toFixed(3)} s`) },
-      ...lines.map(({ label, colour, dash, filled }) => ({
+      { label: "time", value: (_, value) => (value == null ? "–" : `${value.toFixed(3)} s`) },
+      ...lines.map(({ label, color, dash, filled }) => ({
         label,
-        stroke: colour(colours),
+        stroke: color(colors),
         width: 1.5,
         points: { show: false },
         ...(dash && { dash: [...dash] }),
-        ...(filled && { fill: `${colour(colours)}33` }),
+        ...(filled && { fill: `${color(colors)}33` }),
         ...(stepped && { paths: stepped }),
         value: (_: uPlot, value: number | null) => (value == null ? "–" : format(value)),
       })),
     ],
     hooks: {
-      drawClear: [(plot) => drawBands(plot, store, colours)],
-      draw: [(plot) => drawPlace(plot, store, colours)],
-      ...(spec.under && { drawAxes: [(plot) => spec.under?.(plot, colours, store)] }),
-      setCursor: [(plot) => tellCursor(plot, store)],
+      drawClear: [(plot) => drawBands(plot, store, colors)],
+      draw: [(plot) => drawPlace(plot, store, colors)],
+      ...(spec.under && { drawAxes: [(plot) => spec.under?.(plot, colors, store)] }),
+      setCursor: [(plot) => publishCursor(plot, store)],
       setSelect: [(plot) => zoomToSelection(plot, store)],
     },
   };
@@ -167,7 +167,7 @@ function secondsOf({ fromUs, toUs }: Span): [number, number] {
   return [fromUs / 1e6, toUs / 1e6];
 }
 
-/** How the mark of a line in the legend is drawn: as the line itself. */
+/** The CSS border style that makes a legend marker match its line. */
 function borderOf(line: LineSpec | undefined): string {
   const [longest = 0] = [...(line?.dash ?? [])].sort((left, right) => right - left);
   return longest === 0 ? "solid" : longest > 3 ? "dashed" : "dotted";
@@ -184,7 +184,7 @@ function wholeDecade(tick: number): number | null {
 
 const FONT = '11px system-ui, -apple-system, "Segoe UI", sans-serif';
 
-function tellCursor(plot: uPlot, store: Store): void {
+function publishCursor(plot: uPlot, store: Store): void {
   const { left } = plot.cursor;
   if (left === undefined || left === null || left < 0) return;
   store.set({ cursorUs: plot.posToVal(left, "x") * 1e6 });

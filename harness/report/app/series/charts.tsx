@@ -8,17 +8,17 @@ import { OUTCOMES, type Quantile, quantileSeries, rateSeries } from "./series-da
 
 const NODE_DASHES = [[], [8, 3], [3, 3], [10, 3, 2, 3], [2, 5]] as const;
 
-/** What can be measured over time, one below the other on one axis. */
+/** All time-series charts, stacked on a shared time axis. */
 export function Charts({ store }: { readonly store: Store }) {
   const specs = useMemo(() => specsOf(store), [store]);
-  const hasProof = store.facts.proofs.some(({ atUs }) => atUs !== null);
+  const hasFinding = store.facts.findings.some(({ atUs }) => atUs !== null);
   return (
     <div class="charts">
       <p class="note">
-        {hasProof
-          ? "The triangle marks the violation, the frame what the timeline shows."
-          : "The frame marks what the timeline shows."}{" "}
-        Drag across a chart to look closer, at both.
+        {hasFinding
+          ? "The triangle marks the violation. The outline marks the range shown in the timeline."
+          : "The outline marks the range shown in the timeline."}{" "}
+        Drag across a chart to zoom the charts and the timeline.
       </p>
       {specs.map((spec) => (
         <Chart key={spec.title} store={store} spec={spec} />
@@ -29,7 +29,7 @@ export function Charts({ store }: { readonly store: Store }) {
 
 function specsOf(store: Store): readonly ChartSpec[] {
   return [
-    ...ledgerSpecs(store),
+    ...boundsSpecs(store),
     latencySpec(store),
     ...rateSpecs(store),
     ...clockSpecs(store),
@@ -37,31 +37,31 @@ function specsOf(store: Store): readonly ChartSpec[] {
   ];
 }
 
-/** What operations showed beside what they had to, or might. */
-function ledgerSpecs({ facts: { ledger } }: Store): readonly ChartSpec[] {
-  if (ledger === null) return [];
-  const { title, labels, bounds, seen, wrong } = ledger;
+/** A chart of observed values against their allowed bounds. */
+function boundsSpecs({ facts: { boundsChart } }: Store): readonly ChartSpec[] {
+  if (boundsChart === null) return [];
+  const { title, labels, bounds, seen, wrong } = boundsChart;
   const shown = [...seen, ...wrong].map(([, value]) => value);
   const values = [...bounds.flatMap(([, least, most]) => [least, most]), ...shown];
   const [low, high] = [smallest(values, 0), Math.max(1, largest(values))];
   return [
     {
       title,
-      summary: `${countText(shown.length)} shown, ${countText(wrong.length)} wrong`,
+      summary: `${countText(shown.length)} values, ${countText(wrong.length)} invalid`,
       timesS: bounds.map(([atUs]) => atUs / 1e6),
       isStepped: true,
       format: (value) => countText(Math.round(value)),
       range: [low, high + (high - low) * 0.06],
       lines: [
-        { label: labels[0], values: bounds.map(([, least]) => least), colour: ({ text }) => text },
+        { label: labels[0], values: bounds.map(([, least]) => least), color: ({ text }) => text },
         {
           label: labels[1],
           values: bounds.map(([, , most]) => most),
           dash: [5, 3],
-          colour: ({ muted }) => muted,
+          color: ({ muted }) => muted,
         },
       ],
-      under: ledgerDrawer(ledger),
+      under: ledgerDrawer(boundsChart),
     },
   ];
 }
@@ -70,13 +70,13 @@ function latencySpec(store: Store): ChartSpec {
   const { table, facts } = store;
   const { middleS, ms } = quantileSeries(table, facts.endUs);
   const line = (quantile: Quantile, dash: readonly number[]): LineSpec => ({
-    label: `${quantile} of ok`,
+    label: `${quantile} (ok)`,
     dash,
     values: ms[quantile],
-    colour: ({ text }) => text,
+    color: ({ text }) => text,
   });
   return {
-    title: "Latency, by the time of invocation",
+    title: "Latency by invocation time",
     summary: `Highest 99th percentile: ${milliseconds(largest(ms.p99))}`,
     timesS: middleS,
     lines: [line("p50", []), line("p95", [6, 3]), line("p99", [2, 3])],
@@ -87,7 +87,7 @@ function latencySpec(store: Store): ChartSpec {
   };
 }
 
-/** Whole powers of ten around all latencies. */
+/** The powers of ten that enclose all latencies. */
 function latencyRange({ table: { count, startUs, endUs } }: Store): readonly [number, number] {
   let [least, most] = [Infinity, 1];
   for (let row = 0; row < count; row++) {
@@ -105,8 +105,8 @@ function rateSpecs({ table, facts }: Store): readonly ChartSpec[] {
   const dashes = { ok: [], fail: [5, 3], info: [2, 2] } as const;
   return [
     {
-      title: "Completions a second",
-      summary: `At most ${countText(Math.round(largest(perSecond.ok)))} ok a second`,
+      title: "Throughput (completions per second)",
+      summary: `Peak: ${countText(Math.round(largest(perSecond.ok)))} ok operations per second`,
       timesS: middleS,
       isStepped: true,
       format: (value) => countText(Math.round(value)),
@@ -115,17 +115,17 @@ function rateSpecs({ table, facts }: Store): readonly ChartSpec[] {
         dash: dashes[outcome],
         filled: outcome === "ok",
         values: perSecond[outcome],
-        colour: (colours) => colours[outcome],
+        color: (colors) => colors[outcome],
       })),
     },
     {
-      title: "Availability: share of completions that were ok",
-      summary: `At the worst moment ${Math.round(smallest(okPercent, 100))}%`,
+      title: "Availability (% of completions that were ok)",
+      summary: `Minimum: ${Math.round(smallest(okPercent, 100))}%`,
       timesS: middleS,
       isStepped: true,
       format: (value) => `${Math.round(value)}%`,
       range: [0, 100],
-      lines: [{ label: "ok", values: okPercent, filled: true, colour: ({ ok }) => ok }],
+      lines: [{ label: "ok", values: okPercent, filled: true, color: ({ ok }) => ok }],
     },
   ];
 }
@@ -140,12 +140,12 @@ function clockSpecs({ facts: { clocks, nodes, endUs } }: Store): readonly ChartS
   });
   return [
     {
-      title: "How far each node's clock was off",
-      summary: `At most ${milliseconds(largest(clocks.map(({ offsetMs }) => Math.abs(offsetMs))))}`,
+      title: "Clock skew by node",
+      summary: `Maximum: ${milliseconds(largest(clocks.map(({ offsetMs }) => Math.abs(offsetMs))))}`,
       timesS: times.map((time) => time / 1e6),
       isStepped: true,
       format: milliseconds,
-      lines: lines.map((line) => ({ ...line, colour: ({ link }) => link })),
+      lines: lines.map((line) => ({ ...line, color: ({ link }) => link })),
     },
   ];
 }
@@ -157,15 +157,15 @@ function messageSpecs({ facts: { messages } }: Store): readonly ChartSpec[] {
     counts.map((count) => count / (partUs / 1e6));
   return [
     {
-      title: "Messages a second",
-      summary: `${countText(lost.reduce((sum, count) => sum + count, 0))} were lost`,
+      title: "Messages per second",
+      summary: `Lost messages: ${countText(lost.reduce((sum, count) => sum + count, 0))}`,
       timesS: sent.map((_, part) => ((part + 0.5) * partUs) / 1e6),
       isStepped: true,
       format: (value) => countText(Math.round(value)),
       lines: [
-        { label: "sent", values: perSecond(sent), colour: ({ muted }) => muted },
-        { label: "received", values: perSecond(received), colour: ({ ok }) => ok, dash: [5, 3] },
-        { label: "lost", values: perSecond(lost), colour: ({ fail }) => fail, dash: [2, 2] },
+        { label: "sent", values: perSecond(sent), color: ({ muted }) => muted },
+        { label: "received", values: perSecond(received), color: ({ ok }) => ok, dash: [5, 3] },
+        { label: "lost", values: perSecond(lost), color: ({ fail }) => fail, dash: [2, 2] },
       ],
     },
   ];
@@ -177,7 +177,7 @@ function largest(values: ArrayLike<number | null>): number {
   return most;
 }
 
-/** Of these and `most`. */
+/** The minimum of `values` and `most`. */
 function smallest(values: ArrayLike<number | null>, most: number): number {
   let found = most;
   for (let at = 0; at < values.length; at++) found = Math.min(found, values[at] ?? most);

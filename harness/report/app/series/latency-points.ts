@@ -4,29 +4,29 @@ import type { Store } from "../store.ts";
 import { latencyPoints, OUTCOMES, type Outcome, type Points } from "./series-data.ts";
 
 /** Draws a point for each operation: ok as dots, failed as crosses, indeterminate as plus signs. */
-export function pointDrawer(): (plot: uPlot, colours: Colours, store: Store) => void {
+export function pointDrawer(): (plot: uPlot, colors: Colours, store: Store) => void {
   let points: Points | null = null;
   let span: unknown = null;
-  return (plot, colours, { table, look }) => {
-    if (points === null || span !== look.chartSpan) {
-      points = latencyPoints(table, look.chartSpan.fromUs, look.chartSpan.toUs);
-      span = look.chartSpan;
+  return (plot, colors, { table, state }) => {
+    if (points === null || span !== state.chartSpan) {
+      points = latencyPoints(table, state.chartSpan.fromUs, state.chartSpan.toUs);
+      span = state.chartSpan;
     }
     const { ctx: context, bbox: box } = plot;
     context.save();
     context.beginPath();
     context.rect(box.left, box.top, box.width, box.height);
     context.clip();
-    for (const outcome of OUTCOMES) drawPoints(plot, points, outcome, colours[outcome]);
+    for (const outcome of OUTCOMES) drawPoints(plot, points, outcome, colors[outcome]);
     context.restore();
   };
 }
 
-function drawPoints(plot: uPlot, points: Points, outcome: Outcome, colour: string): void {
+function drawPoints(plot: uPlot, points: Points, outcome: Outcome, color: string): void {
   const { ctx: context } = plot;
   const size = 2 * devicePixelRatio;
-  context.fillStyle = colour;
-  context.strokeStyle = colour;
+  context.fillStyle = color;
+  context.strokeStyle = color;
   context.lineWidth = devicePixelRatio;
   context.globalAlpha = outcome === "ok" ? 0.45 : 1;
   const flat = points[outcome];

@@ -2,9 +2,9 @@ import type uPlot from "uplot";
 import type { Ledger, LedgerPoint } from "../../page/page-facts.ts";
 import type { Colours } from "../colours.ts";
 
-/** Draws what a ledger shows: a dot where all is well, a cross where something is wrong. */
-export function ledgerDrawer({ seen, wrong }: Ledger): (plot: uPlot, colours: Colours) => void {
-  return (plot, colours) => {
+/** Draws the observed values of a bounds chart: dots for valid values, crosses for invalid ones. */
+export function ledgerDrawer({ seen, wrong }: Ledger): (plot: uPlot, colors: Colours) => void {
+  return (plot, colors) => {
     const { ctx: context, bbox: box } = plot;
     const size = 3 * devicePixelRatio;
     const placeOf = ([atUs, value]: LedgerPoint): readonly [number, number] => [
@@ -15,12 +15,12 @@ export function ledgerDrawer({ seen, wrong }: Ledger): (plot: uPlot, colours: Co
     context.beginPath();
     context.rect(box.left, box.top, box.width, box.height);
     context.clip();
-    context.fillStyle = colours.ok;
+    context.fillStyle = colors.ok;
     for (const [x, y] of seen.map(placeOf)) {
       context.fillRect(x - size / 2, y - size / 2, size, size);
     }
     context.lineWidth = 2 * devicePixelRatio;
-    context.strokeStyle = colours.invalid;
+    context.strokeStyle = colors.invalid;
     for (const [x, y] of wrong.map(placeOf)) {
       context.beginPath();
       context.moveTo(x - size, y - size);

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { tableOf } from "../../testing/tables.ts";
 import { latencyPoints, quantileSeries, rateSeries } from "./series-data.ts";
 
-/** Ten a second for a second, each 10 ms longer than the one before it; then a second in which three fail. */
+/** Ten ok operations in the first second, each 10 ms slower than the last. None succeed in the next second. */
 const rows = [
   ...Array.from({ length: 10 }, (_, n) => ({ fromS: n / 10, toS: n / 10 + (n + 1) / 100 })),
   ...[1.2, 1.5].map((fromS) => ({ fromS, toS: fromS + 0.1, outcome: "fail" as const })),
@@ -13,7 +13,7 @@ const table = tableOf(rows, 2);
 const sum = (values: ArrayLike<number>): number => Array.from(values).reduce((a, b) => a + b, 0);
 
 describe("series", () => {
-  it("count completions a second, by outcome; what never ended is in none", () => {
+  it("count completions per second by outcome, ignoring open operations", () => {
     const { middleS, okPercent, perSecond } = rateSeries(table, 2e6);
     const partS = 2 / middleS.length;
     expect(sum(perSecond.ok) * partS).toBeCloseTo(10);
@@ -25,7 +25,7 @@ describe("series", () => {
     expect(okPercent).toContain(null);
   });
 
-  it("take quantiles of what was ok, by the nearest rank", () => {
+  it("compute nearest-rank quantiles of ok operations", () => {
     const together = tableOf(
       rows
         .slice(0, 10)
@@ -37,7 +37,7 @@ describe("series", () => {
     expect(quantileSeries(table, 2e6).ms.p50.at(-1)).toBeNull();
   });
 
-  it("draw a point once where many would cover one another, and only what is in view", () => {
+  it("merge overlapping points and omit those out of view", () => {
     const many = tableOf(
       Array.from({ length: 500 }, (_, process) => ({ fromS: 1, toS: 1.01, process })),
       2,

@@ -8,23 +8,23 @@ import type { Scene } from "./scene.ts";
 
 const BAND_OPACITY = 0.1;
 
-/** One frame. Its cost follows from what is on the screen, not from how many operations there are. */
-export function drawTimeline(scene: Scene): void {
-  const { context, geometry, colours } = scene;
+/** Draws one frame. The cost depends on what is visible, not on the total number of operations. */
+export function drawTimeline(input: Scene): void {
+  const { context, geometry, colors } = input;
   context.font = FONT;
   context.textBaseline = "middle";
-  context.fillStyle = colours.card;
+  context.fillStyle = colors.card;
   context.fillRect(0, 0, geometry.width, geometry.height);
-  clipped(scene, () => drawBands(scene));
-  drawAxis(scene);
-  drawLabels(scene);
-  clipped(scene, () => {
-    const pen: Pen = { ...scene, letters: lettersOf(scene.proof) };
-    scene.raster.clear();
+  clipped(input, () => drawBands(input));
+  drawAxis(input);
+  drawLabels(input);
+  clipped(input, () => {
+    const pen: Pen = { ...input, letters: lettersOf(input.finding) };
+    input.raster.clear();
     eachTrack(geometry, (track, y) => drawTrack(pen, track, y));
-    scene.raster.drawOn(context);
+    input.raster.drawOn(context);
     eachTrack(geometry, (track, y) => drawFrames(pen, track, y));
-    drawCursor(scene);
+    drawCursor(input);
   });
 }
 
@@ -36,8 +36,8 @@ function eachTrack(
     for (const [n, track] of lane.tracks.entries()) draw(track, y + n * trackHeight);
 }
 
-function lettersOf(proof: readonly number[]): ReadonlyMap<number, string> {
-  return new Map(proof.map((row, at) => [row, letterOf(at)]));
+function lettersOf(finding: readonly number[]): ReadonlyMap<number, string> {
+  return new Map(finding.map((row, at) => [row, letterOf(at)]));
 }
 
 function clipped({ context, geometry }: Scene, draw: () => void): void {
@@ -50,7 +50,7 @@ function clipped({ context, geometry }: Scene, draw: () => void): void {
   context.restore();
 }
 
-function drawBands({ context, geometry, colours, windows, view, endUs }: Scene): void {
+function drawBands({ context, geometry, colors, windows, view, endUs }: Scene): void {
   const { faults, faultHeight, top, height } = geometry;
   for (const { fault, description, fromUs, toUs } of windows) {
     if (fromUs > view.toUs || (toUs ?? endUs) < view.fromUs) continue;
@@ -58,7 +58,7 @@ function drawBands({ context, geometry, colours, windows, view, endUs }: Scene):
     if (!row) continue;
     const x0 = Math.max(geometry.left, xOf(geometry, view, fromUs));
     const x1 = Math.max(x0 + 1.5, Math.min(geometry.right, xOf(geometry, view, toUs ?? endUs)));
-    context.fillStyle = colours.fault(fault);
+    context.fillStyle = colors.fault(fault);
     context.globalAlpha = BAND_OPACITY;
     context.fillRect(x0, top, x1 - x0, height - top);
     context.globalAlpha = 0.3;
@@ -66,16 +66,16 @@ function drawBands({ context, geometry, colours, windows, view, endUs }: Scene):
     context.globalAlpha = 1;
     context.fillRect(x0, row.y, 2, faultHeight);
     if (toUs !== null) context.fillRect(x1 - 2, row.y, 2, faultHeight);
-    fitted(context, description, x0 + 6, row.y + faultHeight / 2 + 0.5, x1 - x0 - 10, colours.text);
+    fitted(context, description, x0 + 6, row.y + faultHeight / 2 + 0.5, x1 - x0 - 10, colors.text);
   }
 }
 
-function drawAxis({ context, geometry, colours, view }: Scene): void {
+function drawAxis({ context, geometry, colors, view }: Scene): void {
   const { left, right, top, height } = geometry;
   const ticks = niceTicks(view.fromUs, view.toUs, Math.max(2, (right - left) / 110));
   const texts = secondsTexts(ticks.map((tick) => tick / 1e6));
-  context.fillStyle = colours.muted;
-  context.strokeStyle = colours.line;
+  context.fillStyle = colors.muted;
+  context.strokeStyle = colors.line;
   context.lineWidth = 1;
   context.textAlign = "center";
   for (const [at, tick] of ticks.entries()) {
@@ -89,24 +89,24 @@ function drawAxis({ context, geometry, colours, view }: Scene): void {
   context.textAlign = "left";
 }
 
-function drawLabels({ context, geometry, colours }: Scene): void {
+function drawLabels({ context, geometry, colors }: Scene): void {
   const { left, width, faults, faultHeight, lanes } = geometry;
   context.textAlign = "right";
   for (const { name, y } of faults)
-    fitted(context, name, left - 8, y + faultHeight / 2, left - 12, colours.text);
+    fitted(context, name, left - 8, y + faultHeight / 2, left - 12, colors.text);
   for (const { lane, y, height } of lanes) {
-    context.fillStyle = colours.line;
+    context.fillStyle = colors.line;
     context.fillRect(0, y + height - 1, width, 0.5);
-    fitted(context, lane.label, left - 8, y + height / 2, left - 12, colours.muted);
+    fitted(context, lane.label, left - 8, y + height / 2, left - 12, colors.muted);
   }
   context.textAlign = "left";
 }
 
-function drawCursor(scene: Scene): void {
-  const { context, geometry, colours, view, cursorUs } = scene;
+function drawCursor(input: Scene): void {
+  const { context, geometry, colors, view, cursorUs } = input;
   if (cursorUs === null) return;
   const x = Math.round(xOf(geometry, view, cursorUs)) + 0.5;
-  context.strokeStyle = colours.link;
+  context.strokeStyle = colors.link;
   context.lineWidth = 1;
   context.setLineDash([4, 3]);
   context.beginPath();

@@ -12,8 +12,8 @@ type Outcome = "ok" | "fail" | "info";
 const PALE = 0.16;
 
 /**
- * The operations of one track that are on the screen; those that share a pixel are drawn as one. Thin ones, of which there
- * may be very many, go into the raster.
+ * Draws a track's visible operations, merging those that share a pixel. Thin bars can be very numerous, so they go to
+ * the raster.
  */
 export function drawTrack(pen: Pen, track: Track, y: number): void {
   const { geometry, view, table } = pen;
@@ -39,11 +39,11 @@ export function drawTrack(pen: Pen, track: Track, y: number): void {
   }
 }
 
-/** Frames around what is chosen and what is part of the proof, at any zoom, also where they share a pixel with others. */
+/** Outlines the selected operation and those of the counterexample, even if they share a pixel with others. */
 export function drawFrames(pen: Pen, { rows }: Track, y: number): void {
-  const { table, view, selected, proof } = pen;
+  const { table, view, selected, finding } = pen;
   const { startUs, endUs } = table;
-  for (const row of selected === null ? proof : [...proof, selected]) {
+  for (const row of selected === null ? finding : [...finding, selected]) {
     if ((startUs[row] ?? 0) > view.toUs || (endUs[row] ?? 0) < view.fromUs) continue;
     if (isIn(rows, row, firstFrom(startUs, rows, startUs[row] ?? 0))) drawFrame(pen, row, y);
   }
@@ -55,27 +55,27 @@ function isIn(rows: Uint32Array, row: number, from: number): boolean {
   return false;
 }
 
-/** Where the operation after this one starts: a bar of unknown end may be continued up to there. */
+/** The x position of the next operation. An indeterminate operation's dotted line extends to there. */
 function nextStart({ geometry, view, table }: Pen, { rows }: Track, at: number): number {
   const next = rows[at + 1];
   return next === undefined ? geometry.right : xOf(geometry, view, table.startUs[next] ?? 0);
 }
 
 function drawBar(pen: Pen, row: number, x0: number, x1: number, y: number, nextX: number): void {
-  const { context, colours, geometry, mask, raster, table } = pen;
+  const { context, colors, geometry, mask, raster, table } = pen;
   const height = geometry.trackHeight - 3;
   const left = Math.max(geometry.left - 4, x0);
   const right = Math.min(geometry.right + 4, Math.max(x1, x0 + 1.5));
   const outcome = outcomeOf(table.outcome[row] ?? 0);
   const opacity = mask !== null && mask[row] === 0 ? PALE : 1;
   if (right - left < 3) {
-    raster.fillRect(left, y + 1, right - left, height, colours[outcome], opacity);
+    raster.fillRect(left, y + 1, right - left, height, colors[outcome], opacity);
     if (outcome !== "info") return;
   }
   context.globalAlpha = opacity;
   if (right - left >= 3) paint(pen, outcome, left, y + 1, right - left, height);
   if (outcome === "info") {
-    context.fillStyle = colours.info;
+    context.fillStyle = colors.info;
     for (let x = right + 2; x < Math.min(nextX, geometry.right) - 2; x += 6)
       context.fillRect(x, y + 1 + height / 2, 2, 1.5);
   }
@@ -86,32 +86,32 @@ function drawBar(pen: Pen, row: number, x0: number, x1: number, y: number, nextX
       Math.max(left, geometry.left) + 4,
       y + 1.5 + height / 2,
       right - Math.max(left, geometry.left) - 6,
-      outcome === "ok" ? colours.card : colours.text,
+      outcome === "ok" ? colors.card : colors.text,
     );
   context.globalAlpha = 1;
 }
 
-/** Outcomes differ in more than colour: failed ones are hollow, indeterminate ones pale inside a frame. */
+/** Outcomes differ by more than color: failed bars are hollow, and indeterminate bars are pale and outlined. */
 function paint(
-  { context, colours }: Pen,
+  { context, colors }: Pen,
   outcome: Outcome,
   x: number,
   y: number,
   width: number,
   height: number,
 ): void {
-  const colour = colours[outcome];
+  const color = colors[outcome];
   if (outcome === "ok") {
-    context.fillStyle = colour;
+    context.fillStyle = color;
     context.fillRect(x, y, width, height);
     return;
   }
   const alpha = context.globalAlpha;
-  context.fillStyle = outcome === "fail" ? colours.card : colour;
+  context.fillStyle = outcome === "fail" ? colors.card : color;
   context.globalAlpha = outcome === "fail" ? alpha : alpha * 0.4;
   context.fillRect(x, y, width, height);
   context.globalAlpha = alpha;
-  context.strokeStyle = colour;
+  context.strokeStyle = color;
   context.lineWidth = 1;
   context.strokeRect(x + 0.5, y + 0.5, width - 1, height - 1);
   if (outcome !== "fail" || height < 6) return;
@@ -121,23 +121,24 @@ function paint(
   context.stroke();
 }
 
-/** Many operations in one pixel: the worst outcome among them is what must not get lost. */
+/** Draws many operations in one pixel column, keeping failed and indeterminate outcomes visible. */
 function drawColumn(
-  { colours, geometry, mask, raster }: Pen,
-  { rows, failed, unclear }: Track,
+  { colors, geometry, mask, raster }: Pen,
+  { rows, failed, indeterminate }: Track,
   from: number,
   to: number,
   x: number,
   y: number,
 ): void {
   const failCount = (failed[to] ?? 0) - (failed[from] ?? 0);
-  const unclearCount = (unclear[to] ?? 0) - (unclear[from] ?? 0);
+  const indeterminateCount = (indeterminate[to] ?? 0) - (indeterminate[from] ?? 0);
   const height = geometry.trackHeight - 3;
   const opacity = mask === null || anyIn(mask, rows, from, to) ? 1 : PALE;
-  raster.fillRect(x, y + 1, 1, height, colours.ok, opacity);
+  raster.fillRect(x, y + 1, 1, height, colors.ok, opacity);
   const half = Math.max(2, height * 0.5);
-  if (failCount > 0) raster.fillRect(x, y + 1, 1, half, colours.fail, opacity);
-  if (unclearCount > 0) raster.fillRect(x, y + 1 + height * 0.5, 1, half, colours.info, opacity);
+  if (failCount > 0) raster.fillRect(x, y + 1, 1, half, colors.fail, opacity);
+  if (indeterminateCount > 0)
+    raster.fillRect(x, y + 1 + height * 0.5, 1, half, colors.info, opacity);
 }
 
 function anyIn(mask: Uint8Array, rows: Uint32Array, from: number, to: number): boolean {
@@ -146,20 +147,20 @@ function anyIn(mask: Uint8Array, rows: Uint32Array, from: number, to: number): b
 }
 
 function drawFrame(pen: Pen, row: number, y: number): void {
-  const { context, geometry, colours, view, table, letters, selected } = pen;
+  const { context, geometry, colors, view, table, letters, selected } = pen;
   const x0 = xOf(geometry, view, table.startUs[row] ?? 0);
   const x1 = Math.max(x0 + 3, xOf(geometry, view, table.endUs[row] ?? 0));
   const letter = letters.get(row);
   context.lineWidth = 2;
-  context.strokeStyle = row === selected ? colours.text : colours.invalid;
+  context.strokeStyle = row === selected ? colors.text : colors.invalid;
   context.strokeRect(x0 - 1, y, x1 - x0 + 2, geometry.trackHeight - 1);
   if (letter === undefined) return;
   context.font = "bold 12px system-ui, sans-serif";
   context.lineWidth = 4;
-  context.strokeStyle = colours.card;
+  context.strokeStyle = colors.card;
   context.textAlign = "right";
   context.strokeText(letter, x0 - 4, y + geometry.trackHeight / 2);
-  context.fillStyle = colours.invalid;
+  context.fillStyle = colors.invalid;
   context.fillText(letter, x0 - 4, y + geometry.trackHeight / 2);
   context.textAlign = "left";
   context.font = FONT;

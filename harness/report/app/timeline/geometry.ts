@@ -8,7 +8,7 @@ const AXIS_HEIGHT = 22;
 const FAULT_ROW = 18;
 const LANE_GAP = 2;
 
-/** Where everything of the timeline is, in CSS pixels. */
+/** The timeline's layout, in CSS pixels. */
 export interface Geometry {
   readonly width: number;
   readonly height: number;
@@ -16,10 +16,10 @@ export interface Geometry {
   readonly right: number;
   readonly faults: readonly { readonly name: string; readonly y: number }[];
   readonly faultHeight: number;
-  /** Where lanes begin; above them stand the axis and the faults. */
+  /** The top of the first lane. The axis and fault rows are above it. */
   readonly top: number;
   readonly lanes: readonly { readonly lane: Lane; readonly y: number; readonly height: number }[];
-  /** Of one track of a lane. */
+  /** The height of one track within a lane. */
   readonly trackHeight: number;
 }
 
@@ -51,7 +51,7 @@ export function geometryOf(
   };
 }
 
-/** The more there is, the thinner it gets: most of it should be on the screen at once. */
+/** Tracks get thinner as their number grows, so that most of them fit on screen. */
 function heightOfTrack(trackCount: number): number {
   if (trackCount <= 16) return 20;
   if (trackCount <= 30) return 14;

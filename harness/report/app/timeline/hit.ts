@@ -3,10 +3,10 @@ import { type Geometry, timeAt } from "./geometry.ts";
 import { firstFrom } from "./lanes.ts";
 import type { Span } from "./view.ts";
 
-/** How far beside a thin bar still means that bar, in pixels. */
+/** Hit tolerance around a thin bar, in pixels. */
 const REACH_PX = 5;
 
-/** The operation at a place of the timeline, or very near it. */
+/** The operation at or near a point on the timeline. */
 export function operationAt(
   geometry: Geometry,
   view: Span,
@@ -29,7 +29,7 @@ export function operationAt(
   return distance(nearest) <= reach ? (track.rows[nearest] ?? null) : null;
 }
 
-/** Where a row is: its lane and its place in one of the lane's tracks. */
+/** Finds a row's lane, track and position within the track. */
 export function placeOf(
   geometry: Geometry,
   { startUs }: OperationTable,

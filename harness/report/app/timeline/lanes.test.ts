@@ -19,14 +19,14 @@ const rowsIn = (mode: "process" | "node" | "key") =>
   ]);
 
 describe("lanes", () => {
-  it("follow a worker, which goes on under a new process after an unknown outcome", () => {
+  it("keep a worker in one lane when it gets a new process ID", () => {
     expect(rowsIn("process")).toEqual([
       ["p0", [[0, 3]]],
       ["p1 … p3", [[1, 2]]],
     ]);
   });
 
-  it("put operations that overlap into tracks of their own", () => {
+  it("put overlapping operations on separate tracks", () => {
     expect(rowsIn("key")).toEqual([
       ["k2", [[0, 2], [3]]],
       ["k10", [[1]]],
@@ -34,20 +34,20 @@ describe("lanes", () => {
     expect(rowsIn("node").map(([label]) => label)).toEqual(["n1", "n2", "no node"]);
   });
 
-  it("count what failed and what nobody knows", () => {
+  it("count failed and indeterminate operations", () => {
     const [, second] = lanesOf(table, "process", 2).lanes;
     expect([...(second?.tracks[0]?.failed ?? [])]).toEqual([0, 0, 1]);
-    expect([...(second?.tracks[0]?.unclear ?? [])]).toEqual([0, 1, 1]);
+    expect([...(second?.tracks[0]?.indeterminate ?? [])]).toEqual([0, 1, 1]);
     expect([...countsBefore([5, 6], (row) => row === 6)]).toEqual([0, 0, 1]);
   });
 
-  it("leave out those with the least when there are too many", () => {
+  it("omit the smallest lanes when there are too many", () => {
     const rows = Array.from({ length: 150 }, (_, n) => ({ fromS: n, toS: n + 0.5, key: `k${n}` }));
     const { cutCount, lanes } = lanesOf(tableOf(rows, 200), "key", 0);
     expect([lanes.length, cutCount]).toEqual([120, 30]);
   });
 
-  it("find the first operation from a time on, wherever the search begins", () => {
+  it("find the first operation at or after a time, from any start index", () => {
     const times = fc.array(fc.integer({ min: 0, max: 100 }), { maxLength: 30 });
     fc.assert(
       fc.property(times, fc.integer({ min: 0, max: 101 }), fc.nat(30), (unsorted, time, low) => {

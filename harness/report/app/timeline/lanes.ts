@@ -3,13 +3,13 @@ import { type OperationTable, OUTCOME_NAMES } from "../../page/operation-table.t
 export const LANE_MODES = ["process", "node", "key"] as const;
 export type LaneMode = (typeof LANE_MODES)[number];
 
-/** Operations that do not overlap, so that they can be drawn beside each other. */
+/** Operations that do not overlap in time, so that they can share one line. */
 export interface Track {
-  /** Rows of the table, in the order of their starts. */
+  /** Rows of the operation table, in invocation order. */
   readonly rows: Uint32Array;
-  /** How many of the rows before each one failed, and of how many nobody knows; one longer than `rows`. */
+  /** Prefix counts of failed and of indeterminate operations. Each is one longer than `rows`. */
   readonly failed: Uint32Array;
-  readonly unclear: Uint32Array;
+  readonly indeterminate: Uint32Array;
 }
 
 export interface Lane {
@@ -19,17 +19,17 @@ export interface Lane {
 
 export interface Lanes {
   readonly lanes: readonly Lane[];
-  /** How many lanes were left out: those with the fewest operations. */
+  /** The number of omitted lanes. Lanes with the fewest operations are omitted first. */
   readonly cutCount: number;
 }
 
-const MOST_LANES = 120;
-/** More operations at one time than this are drawn over one another. */
-const MOST_TRACKS = 12;
-const CLOSE_BY = 4;
+const MAX_LANES = 120;
+/** Concurrent operations beyond this number are drawn on top of each other. */
+const MAX_TRACKS = 12;
+const LINEAR_SCAN_ROWS = 4;
 const FAIL = OUTCOME_NAMES.indexOf("fail");
 
-/** All operations by worker, node or key. A worker goes on under a new process id after an indeterminate operation. */
+/** Groups operations by worker, node or key. A worker gets a new process ID after an indeterminate operation. */
 export function lanesOf(table: OperationTable, mode: LaneMode, concurrency: number): Lanes {
   const groups = new Map<number, number[]>();
   for (let row = 0; row < table.count; row++) {
@@ -39,7 +39,7 @@ export function lanesOf(table: OperationTable, mode: LaneMode, concurrency: numb
     else groups.set(group, [row]);
   }
   const bySize = [...groups].sort(([, left], [, right]) => right.length - left.length);
-  const kept = bySize.slice(0, MOST_LANES).map(([group, rows]) => ({
+  const kept = bySize.slice(0, MAX_LANES).map(([group, rows]) => ({
     label: labelOf(table, mode, group, rows),
     order: group,
     tracks: tracksOf(table, rows),
@@ -76,7 +76,7 @@ function tracksOf({ startUs, endUs, outcome }: OperationTable, rows: readonly nu
   for (const row of rows) {
     const start = startUs[row] ?? 0;
     let track = tracks.find((each) => each.endUs <= start);
-    if (!track && tracks.length < MOST_TRACKS) {
+    if (!track && tracks.length < MAX_TRACKS) {
       track = { rows: [], endUs: 0 };
       tracks.push(track);
     }
@@ -87,11 +87,11 @@ function tracksOf({ startUs, endUs, outcome }: OperationTable, rows: readonly nu
   return tracks.map((track) => ({
     rows: Uint32Array.from(track.rows),
     failed: countsBefore(track.rows, (row) => outcome[row] === FAIL),
-    unclear: countsBefore(track.rows, (row) => (outcome[row] ?? 0) > FAIL),
+    indeterminate: countsBefore(track.rows, (row) => (outcome[row] ?? 0) > FAIL),
   }));
 }
 
-/** How many rows before each place are as asked, and at the end how many of all. */
+/** Prefix counts: element `i` is the number of matching rows before `i`, and the last is the total. */
 export function countsBefore(
   rows: ArrayLike<number>,
   isCounted: (row: number) => boolean,
@@ -102,7 +102,7 @@ export function countsBefore(
   return counts;
 }
 
-/** The first place of `rows`, from `low` on, whose operation starts at `timeUs` or later. */
+/** The first index in `rows`, from `low` on, whose operation starts at or after `timeUs`. */
 export function firstFrom(
   startUs: Float64Array,
   rows: Uint32Array,
@@ -110,8 +110,8 @@ export function firstFrom(
   low = 0,
 ): number {
   let [from, to] = [low, rows.length];
-  // Who asks from place to place asks for one close by.
-  for (const near = Math.min(to, low + CLOSE_BY); from < near; from++)
+  // Sequential callers usually find the result near `low`, so scan a few rows before bisecting.
+  for (const near = Math.min(to, low + LINEAR_SCAN_ROWS); from < near; from++)
     if ((startUs[rows[from] ?? 0] ?? 0) >= timeUs) return from;
   while (from < to) {
     const middle = (from + to) >>> 1;

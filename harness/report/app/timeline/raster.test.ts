@@ -3,7 +3,7 @@ import { Raster } from "./raster.ts";
 
 const RED = [255, 0, 0, 255];
 
-/** What there is of a canvas in the reach of a raster: colours are read from one, the picture is put on another. */
+/** A fake `ImageData`. Together with the stubs below, it covers the canvas API that `Raster` uses. */
 class FakeImage {
   readonly data: Uint8ClampedArray;
   readonly width: number;
@@ -41,7 +41,7 @@ function picture(raster: Raster): readonly string[] {
   );
 }
 
-test("rectangles become pixels of their colour, cut at the edges", () => {
+test("fills rectangles with their color and clips them at the edges", () => {
   const raster = new Raster(4, 2, 1);
   raster.fillRect(-1, 0, 2, 1, "red", 1);
   raster.fillRect(3, 1, 9, 9, "red", 0.2);
@@ -51,7 +51,7 @@ test("rectangles become pixels of their colour, cut at the edges", () => {
   expect(picture(raster)).toEqual(["0 0 0 0", "0 0 0 0"]);
 });
 
-test("what is thinner than a pixel is a pixel, and screens with more of them get more", () => {
+test("draws at least one pixel and scales with the device pixel ratio", () => {
   const raster = new Raster(2, 1, 2);
   raster.fillRect(1, 0, 0.01, 1, "red", 1);
   expect(picture(raster)).toEqual(["0 0 255 0", "0 0 255 0"]);

@@ -1,15 +1,15 @@
 const OPAQUE = 255;
 
 /**
- * Plain rectangles, put straight into the pixels of one picture: a hundred thousand of them a frame, which a canvas
- * takes far too long for. Places are CSS pixels and are rounded to whole pixels of the screen.
+ * Writes rectangles directly into an image's pixels, because the canvas API is too slow for 100,000 rectangles per
+ * frame. Coordinates are CSS pixels, rounded to device pixels.
  */
 export class Raster {
   readonly #scale: number;
   readonly #canvas = document.createElement("canvas");
   readonly #context: CanvasRenderingContext2D | null;
   readonly #image: ImageData;
-  /** One number a pixel, in the order of bytes that `ImageData` has. */
+  /** One 32-bit value per pixel, in the byte order of `ImageData`. */
   readonly #pixels: Uint32Array;
   readonly #numbers = new Map<string, number>();
 
@@ -26,13 +26,13 @@ export class Raster {
     this.#pixels.fill(0);
   }
 
-  /** At least a pixel wide and high. `opacity`: of the colour, up to 1. What stood there is gone. */
+  /** Overwrites a rectangle of at least one pixel, without blending. `opacity` ranges from 0 to 1. */
   fillRect(
     x: number,
     y: number,
     width: number,
     height: number,
-    colour: string,
+    color: string,
     opacity: number,
   ): void {
     const { width: columns, height: lines } = this.#image;
@@ -41,13 +41,13 @@ export class Raster {
     const y0 = Math.max(0, Math.round(y * scale));
     const x1 = Math.min(columns, Math.max(x0 + 1, Math.round((x + width) * scale)));
     const y1 = Math.min(lines, Math.max(y0 + 1, Math.round((y + height) * scale)));
-    const number = this.#numberOf(colour, opacity);
+    const number = this.#numberOf(color, opacity);
     const pixels = this.#pixels;
     for (let line = y0; line < y1; line++)
       for (let at = line * columns + x0; at < line * columns + x1; at++) pixels[at] = number;
   }
 
-  /** Over what is there, in a context whose unit is a CSS pixel. */
+  /** Draws the raster on top of `context`, which must be scaled to CSS pixels. */
   drawOn(context: CanvasRenderingContext2D): void {
     this.#context?.putImageData(this.#image, 0, 0);
     context.drawImage(
@@ -59,12 +59,12 @@ export class Raster {
     );
   }
 
-  /** Colours come from style sheets, in any of their spellings: a canvas reads them all. */
-  #numberOf(colour: string, opacity: number): number {
-    const name = opacity === 1 ? colour : `${opacity} ${colour}`;
+  /** Converts a color to a pixel value. A canvas parses it, because style sheets can use any CSS syntax. */
+  #numberOf(color: string, opacity: number): number {
+    const name = opacity === 1 ? color : `${opacity} ${color}`;
     const known = this.#numbers.get(name);
     if (known !== undefined) return known;
-    const bytes = bytesOf(colour);
+    const bytes = bytesOf(color);
     bytes[3] = Math.round((bytes[3] ?? OPAQUE) * opacity);
     const [number = 0] = new Uint32Array(bytes.buffer);
     this.#numbers.set(name, number);
@@ -72,12 +72,12 @@ export class Raster {
   }
 }
 
-function bytesOf(colour: string): Uint8ClampedArray {
+function bytesOf(color: string): Uint8ClampedArray {
   const canvas = document.createElement("canvas");
   canvas.width = canvas.height = 1;
   const context = canvas.getContext("2d");
   if (!context) return new Uint8ClampedArray([0, 0, 0, OPAQUE]);
-  context.fillStyle = colour;
+  context.fillStyle = color;
   context.fillRect(0, 0, 1, 1);
   return context.getImageData(0, 0, 1, 1).data;
 }

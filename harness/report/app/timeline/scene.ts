@@ -5,21 +5,21 @@ import type { Geometry } from "./geometry.ts";
 import type { Raster } from "./raster.ts";
 import type { Span } from "./view.ts";
 
-/** All that one picture of the timeline depends on. */
+/** Everything needed to draw one frame of the timeline. */
 export interface Scene {
   readonly context: CanvasRenderingContext2D;
-  /** For what there is too much of for `context`; as large as the timeline. */
+  /** Draws shapes that are too numerous for `context`. It has the same size as the timeline. */
   readonly raster: Raster;
   readonly geometry: Geometry;
-  readonly colours: Colours;
+  readonly colors: Colours;
   readonly table: OperationTable;
   readonly windows: readonly PageWindow[];
   readonly endUs: number;
   readonly view: Span;
-  /** 1 for operations that the filter lets through; null: all. */
+  /** 1 for each operation that matches the filter. Null if there is no filter. */
   readonly mask: Uint8Array | null;
   readonly selected: number | null;
   readonly cursorUs: number | null;
-  /** Rows of the proof that is walked through. */
-  readonly proof: readonly number[];
+  /** The rows of the current counterexample. */
+  readonly finding: readonly number[];
 }

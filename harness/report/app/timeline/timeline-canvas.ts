@@ -6,35 +6,35 @@ import { type Geometry, geometryOf } from "./geometry.ts";
 import { lanesOf } from "./lanes.ts";
 import { Raster } from "./raster.ts";
 
-/** Keeps a canvas in step with what the reader looks at: at most one picture a frame, and none when nothing changed. */
+/** Redraws a canvas when the view state changes, at most once per animation frame. */
 export class TimelineCanvas {
   geometry: Geometry;
-  /** How many lanes there is no room for. */
+  /** The number of omitted lanes. */
   cutCount = 0;
   readonly #canvas: HTMLCanvasElement;
   readonly #store: Store;
-  #colours = currentColours();
+  #colors = currentColours();
   #raster: Raster;
   #mask: Uint8Array | null = null;
-  #known: Look;
+  #previous: Look;
   #frame = 0;
-  readonly #undo: (() => void)[];
+  readonly #cleanups: (() => void)[];
 
   constructor(canvas: HTMLCanvasElement, store: Store) {
     this.#canvas = canvas;
     this.#store = store;
-    this.#known = store.look;
-    this.#mask = matches(store.table, store.look.query);
+    this.#previous = store.state;
+    this.#mask = matches(store.table, store.state.query);
     this.geometry = this.#layout();
     this.#raster = this.#newRaster();
     const resized = new ResizeObserver(() => this.#arrange());
     resized.observe(canvas.parentElement ?? canvas);
-    this.#undo = [
+    this.#cleanups = [
       () => resized.disconnect(),
       store.subscribe(() => this.#changed()),
       onSchemeChange(() => {
-        this.#colours = currentColours();
-        this.#ask();
+        this.#colors = currentColours();
+        this.#requestDraw();
       }),
     ];
     this.#arrange();
@@ -42,21 +42,21 @@ export class TimelineCanvas {
 
   close(): void {
     cancelAnimationFrame(this.#frame);
-    for (const undo of this.#undo) undo();
+    for (const undo of this.#cleanups) undo();
   }
 
   #changed(): void {
-    const { look, table } = this.#store;
-    const old = this.#known;
-    this.#known = look;
-    if (look.query !== old.query) this.#mask = matches(table, look.query);
-    if (look.laneMode !== old.laneMode) this.#arrange();
-    else this.#ask();
+    const { state, table } = this.#store;
+    const old = this.#previous;
+    this.#previous = state;
+    if (state.query !== old.query) this.#mask = matches(table, state.query);
+    if (state.laneMode !== old.laneMode) this.#arrange();
+    else this.#requestDraw();
   }
 
   #layout(): Geometry {
-    const { table, facts, look } = this.#store;
-    const { lanes, cutCount } = lanesOf(table, look.laneMode, facts.concurrency);
+    const { table, facts, state } = this.#store;
+    const { lanes, cutCount } = lanesOf(table, state.laneMode, facts.concurrency);
     this.cutCount = cutCount;
     return geometryOf(this.#canvas.parentElement?.clientWidth ?? 600, lanes, facts.windows);
   }
@@ -69,7 +69,7 @@ export class TimelineCanvas {
     this.#canvas.height = Math.round(height * scale);
     this.#canvas.style.height = `${height}px`;
     this.#raster = this.#newRaster();
-    // At once: a new size empties the canvas, and what is printed waits for no frame.
+    // Draw immediately: resizing clears the canvas, and printing does not wait for an animation frame.
     cancelAnimationFrame(this.#frame);
     this.#frame = 0;
     this.#draw();
@@ -80,7 +80,7 @@ export class TimelineCanvas {
     return new Raster(width, height, devicePixelRatio);
   }
 
-  #ask(): void {
+  #requestDraw(): void {
     if (this.#frame !== 0) return;
     this.#frame = requestAnimationFrame(() => {
       this.#frame = 0;
@@ -91,21 +91,21 @@ export class TimelineCanvas {
   #draw(): void {
     const context = this.#canvas.getContext("2d");
     if (!context) return;
-    const { table, facts, look } = this.#store;
+    const { table, facts, state } = this.#store;
     context.setTransform(devicePixelRatio, 0, 0, devicePixelRatio, 0, 0);
     drawTimeline({
       context,
       raster: this.#raster,
       table,
       geometry: this.geometry,
-      colours: this.#colours,
+      colors: this.#colors,
       mask: this.#mask,
       windows: facts.windows,
       endUs: facts.endUs,
-      view: look.view,
-      selected: look.selected,
-      cursorUs: look.cursorUs,
-      proof: facts.proofs[look.proof]?.rows ?? [],
+      view: state.view,
+      selected: state.selected,
+      cursorUs: state.cursorUs,
+      finding: facts.findings[state.finding]?.rows ?? [],
     });
   }
 }

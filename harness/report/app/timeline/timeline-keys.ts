@@ -4,20 +4,20 @@ import { placeOf } from "./hit.ts";
 import { firstFrom } from "./lanes.ts";
 import type { TimelineCanvas } from "./timeline-canvas.ts";
 
-/** What the keys do while the timeline has the focus, for the help beside it. */
+/** The timeline's keyboard shortcuts, as listed in the toolbar's help. */
 export const KEYS = [
-  ["← →", "operation before, after"],
-  ["↑ ↓", "lane above, below"],
-  ["+ −", "closer, farther"],
+  ["← →", "previous / next operation"],
+  ["↑ ↓", "previous / next lane"],
+  ["+ −", "zoom in / out"],
   ["Shift ← →", "pan"],
-  ["0", "whole run"],
-  ["v", "violation"],
-  ["n p", "next, previous of the proof"],
+  ["0", "show entire run"],
+  ["v", "go to violation"],
+  ["n p", "next / previous counterexample operation"],
   ["f", "next fault"],
   ["/", "search"],
 ] as const;
 
-/** Does what a key stands for; false: nothing. */
+/** Runs the action for a key. Returns false if the key is not a shortcut. */
 export function pressKey(
   { key, shiftKey }: Pick<KeyboardEvent, "key" | "shiftKey">,
   store: Store,
@@ -37,16 +37,16 @@ export function pressKey(
       return true;
     case "+":
     case "=":
-      zoom(store, 1 / 1.6, store.look.cursorUs ?? undefined);
+      zoom(store, 1 / 1.6, store.state.cursorUs ?? undefined);
       return true;
     case "-":
-      zoom(store, 1.6, store.look.cursorUs ?? undefined);
+      zoom(store, 1.6, store.state.cursorUs ?? undefined);
       return true;
     case "0":
       showAll(store);
       return true;
     case "v":
-      showProof(store, store.look.proof);
+      showProof(store, store.state.finding);
       return true;
     case "n":
     case "p":
@@ -61,8 +61,8 @@ export function pressKey(
 }
 
 function stepInLane(store: Store, { geometry }: TimelineCanvas, by: 1 | -1): void {
-  const { look, table } = store;
-  const place = look.selected === null ? null : placeOf(geometry, table, look.selected);
+  const { state, table } = store;
+  const place = state.selected === null ? null : placeOf(geometry, table, state.selected);
   if (!place) {
     selectFirst(store, { geometry }, 0);
     return;
@@ -73,22 +73,22 @@ function stepInLane(store: Store, { geometry }: TimelineCanvas, by: 1 | -1): voi
 }
 
 function stepLane(store: Store, canvas: TimelineCanvas, by: 1 | -1): void {
-  const { look, table } = store;
-  const place = look.selected === null ? null : placeOf(canvas.geometry, table, look.selected);
+  const { state, table } = store;
+  const place = state.selected === null ? null : placeOf(canvas.geometry, table, state.selected);
   const count = canvas.geometry.lanes.length;
   if (count > 0) selectFirst(store, canvas, place ? (place.lane + by + count) % count : 0);
 }
 
-/** The operation of a lane that is nearest after the cursor. */
+/** Selects the lane's first operation at or after the cursor. */
 function selectFirst(
   store: Store,
   { geometry }: Pick<TimelineCanvas, "geometry">,
   lane: number,
 ): void {
-  const { look, table } = store;
+  const { state, table } = store;
   const rows = geometry.lanes[lane]?.lane.tracks[0]?.rows;
   if (!rows || rows.length === 0) return;
-  const at = firstFrom(table.startUs, rows, look.cursorUs ?? look.view.fromUs);
+  const at = firstFrom(table.startUs, rows, state.cursorUs ?? state.view.fromUs);
   const row = rows[Math.min(at, rows.length - 1)];
   if (row !== undefined) select(store, row);
 }

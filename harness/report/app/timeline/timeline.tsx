@@ -12,7 +12,7 @@ interface TimelineProps {
   readonly onSearch: () => void;
 }
 
-/** Every operation over time, above it the faults. */
+/** All operations over time, with the faults above them. */
 export function Timeline({ store, onSearch }: TimelineProps) {
   const element = useRef<HTMLCanvasElement>(null);
   const canvas = useRef<TimelineCanvas | null>(null);
@@ -30,7 +30,7 @@ export function Timeline({ store, onSearch }: TimelineProps) {
   return (
     <div
       class="timeline-box"
-      // biome-ignore lint/a11y/noNoninteractiveTabindex: it is driven by keys; the list below says the same
+      // biome-ignore lint/a11y/noNoninteractiveTabindex: it has keyboard controls, and the list below has the same data
       tabIndex={0}
       role="application"
       aria-label={`Timeline of ${store.table.count} operations by ${mode}. Arrow keys move between operations, plus and minus zoom, slash searches.`}
@@ -46,7 +46,7 @@ export function Timeline({ store, onSearch }: TimelineProps) {
   );
 }
 
-/** A drag pans, a click selects, the wheel zooms where it is pressed with a key or the timeline has the focus. */
+/** Dragging pans and clicking selects. The wheel zooms if Ctrl or Meta is held or the timeline has focus. */
 function followPointer(
   element: HTMLCanvasElement,
   canvas: TimelineCanvas,
@@ -58,7 +58,7 @@ function followPointer(
     return { x: event.clientX - box.left, y: event.clientY - box.top };
   };
   const timeOf = (event: PointerEvent | WheelEvent | MouseEvent): number =>
-    timeAt(canvas.geometry, store.look.view, place(event).x);
+    timeAt(canvas.geometry, store.state.view, place(event).x);
   const stops = new AbortController();
   const { signal } = stops;
   element.addEventListener(
@@ -74,19 +74,19 @@ function followPointer(
     (event) => {
       if (drag === null) return store.set({ cursorUs: timeOf(event) });
       const { left, right } = canvas.geometry;
-      const { fromUs, toUs } = store.look.view;
+      const { fromUs, toUs } = store.state.view;
       const byPx = event.clientX - drag.x;
       if (!drag.moved && Math.abs(byPx) < 3) return;
       const byUs = (-byPx / (right - left)) * (toUs - fromUs);
       drag = { x: event.clientX, moved: true };
-      store.set({ view: panned(store.look.view, byUs, store.facts.endUs) });
+      store.set({ view: panned(store.state.view, byUs, store.facts.endUs) });
     },
     { signal },
   );
   element.addEventListener(
     "pointerup",
     (event) => {
-      const row = operationAt(canvas.geometry, store.look.view, store.table, place(event));
+      const row = operationAt(canvas.geometry, store.state.view, store.table, place(event));
       if (drag?.moved === false) {
         if (row === null) store.set({ selected: null });
         else select(store, row);
@@ -103,10 +103,14 @@ function followPointer(
         return;
       event.preventDefault();
       const isSideways = Math.abs(event.deltaX) > Math.abs(event.deltaY);
-      const { fromUs, toUs } = store.look.view;
+      const { fromUs, toUs } = store.state.view;
       if (isSideways)
         store.set({
-          view: panned(store.look.view, (event.deltaX / 1000) * (toUs - fromUs), store.facts.endUs),
+          view: panned(
+            store.state.view,
+            (event.deltaX / 1000) * (toUs - fromUs),
+            store.facts.endUs,
+          ),
         });
       else zoom(store, 1.0018 ** event.deltaY, timeOf(event));
     },

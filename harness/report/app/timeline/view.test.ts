@@ -5,25 +5,25 @@ import { around, panned, showing, zoomed } from "./view.ts";
 const END = 1_000_000;
 const VIEW = { fromUs: 200_000, toUs: 400_000 };
 
-describe("the part of a run that is on the screen", () => {
-  it("zooms around a moment, which stays where it is", () => {
+describe("the visible time range", () => {
+  it("zooms around a fixed anchor", () => {
     expect(zoomed(VIEW, 0.5, 250_000, END)).toEqual({ fromUs: 225_000, toUs: 325_000 });
     expect(zoomed(VIEW, 100, 250_000, END)).toEqual({ fromUs: 0, toUs: END });
   });
 
-  it("pans as far as there is something, and then stays the same", () => {
+  it("stops panning at the edge of the run", () => {
     expect(panned(VIEW, -50_000, END)).toEqual({ fromUs: 150_000, toUs: 350_000 });
     const start = panned(VIEW, -900_000, END);
     expect(start).toEqual({ fromUs: 0, toUs: 200_000 });
     expect(panned(start, -1, END)).toBe(start);
   });
 
-  it("moves only for what is not to be seen", () => {
+  it("moves only if the target is out of view", () => {
     expect(showing(VIEW, 300_000, END)).toBe(VIEW);
     expect(showing(VIEW, 900_000, END)).toEqual({ fromUs: 800_000, toUs: END });
   });
 
-  it("leaves room around a part, also around a moment", () => {
+  it("adds a margin around a span or an instant", () => {
     expect(around(VIEW, END)).toEqual({ fromUs: 150_000, toUs: 450_000 });
     expect(around({ fromUs: 500, toUs: 500 }, END)).toEqual({ fromUs: 450, toUs: 550 });
   });

@@ -1,13 +1,13 @@
-/** A part of the run, in microseconds since it began. */
+/** A time range, in microseconds since the start of the run. */
 export interface Span {
   readonly fromUs: number;
   readonly toUs: number;
 }
 
-/** Closer than this, there is nothing more to see. */
+/** The shortest range that the view can zoom to. */
 const SHORTEST_US = 50;
 
-/** `span` made `factor` times as long around `anchorUs`, inside the run. */
+/** Scales `span` by `factor` around `anchorUs`, clamped to the run. */
 export function zoomed(span: Span, factor: number, anchorUs: number, endUs: number): Span {
   const length = span.toUs - span.fromUs;
   const wanted = Math.min(endUs, Math.max(SHORTEST_US, length * factor));
@@ -18,13 +18,13 @@ export function zoomed(span: Span, factor: number, anchorUs: number, endUs: numb
   );
 }
 
-/** `span` itself where there is nothing further on, so that nothing is drawn again. */
+/** Returns the same object if the span cannot move further, which avoids a redraw. */
 export function panned(span: Span, byUs: number, endUs: number): Span {
   const moved = inside({ fromUs: span.fromUs + byUs, toUs: span.toUs + byUs }, endUs);
   return moved.fromUs === span.fromUs && moved.toUs === span.toUs ? span : moved;
 }
 
-/** The same length, moved as little as it takes to show `atUs` with some room around. */
+/** Centers the span on `atUs`, unless `atUs` is already visible with a margin. */
 export function showing(span: Span, atUs: number, endUs: number): Span {
   const length = span.toUs - span.fromUs;
   const margin = length * 0.1;
@@ -32,7 +32,7 @@ export function showing(span: Span, atUs: number, endUs: number): Span {
   return inside({ fromUs: atUs - length / 2, toUs: atUs + length / 2 }, endUs);
 }
 
-/** All of `span` with room around it. */
+/** Adds a margin on both sides of a span. */
 export function around({ fromUs, toUs }: Span, endUs: number): Span {
   const margin = Math.max(SHORTEST_US, (toUs - fromUs) * 0.25);
   return inside({ fromUs: fromUs - margin, toUs: toUs + margin }, endUs);

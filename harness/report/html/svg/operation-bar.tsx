@@ -5,24 +5,24 @@ import { durationText, momentText } from "../../text/numbers.ts";
 import { callText, resultText, whereText } from "../../text/operations.ts";
 import type { Plot } from "./time-frame.tsx";
 
-/** What can be seen of an operation as short as a pixel. */
-const LEAST_WIDTH = 3;
+/** Minimum bar width in pixels, so that very short operations stay visible. */
+const MIN_WIDTH = 3;
 
 interface OperationBarProps {
   readonly operation: Operation;
   readonly plot: Plot;
-  /** What the axis shows; the bar is cut there. */
+  /** The range of the axis. The bar is clipped to it. */
   readonly fromNs: TimeNs;
   readonly toNs: TimeNs;
   readonly y: number;
   readonly height: number;
-  /** `proof`: it is the one that fits nowhere. */
+  /** `proof` highlights the operation that has no valid position in the order. */
   readonly emphasis: "proof" | "plain";
 }
 
 /**
- * An operation from its invocation to its completion. One that nobody saw end goes on to the right edge as a dotted
- * line: it may take effect at any later time.
+ * Draws an operation from invocation to completion. An indeterminate operation continues to the right edge as a dotted
+ * line, because it can take effect at any later time.
  */
 export function OperationBar(props: OperationBarProps) {
   const { operation, plot, fromNs, toNs, y, height, emphasis } = props;
@@ -31,7 +31,7 @@ export function OperationBar(props: OperationBarProps) {
   const clamp = (time: TimeNs): TimeNs => Math.min(toNs, Math.max(fromNs, time));
   const left = plot.x(clamp(invoke.time));
   const right = plot.x(clamp(completion?.time ?? toNs));
-  const width = Math.max(LEAST_WIDTH, right - left);
+  const width = Math.max(MIN_WIDTH, right - left);
   const x = Math.min(left, plot.right - width);
   return (
     <g class={`bar bar-${outcome} bar-${emphasis}`}>
@@ -44,7 +44,7 @@ export function OperationBar(props: OperationBarProps) {
   );
 }
 
-/** Everything about an operation on one line. */
+/** A one-line description for the tooltip. */
 function describeOperation(operation: Operation): string {
   const { invoke, completion } = operation;
   const end = completion

@@ -1,4 +1,4 @@
-/** A place on one axis of a drawing, rounded to a tenth of a pixel to keep files small. */
+/** Maps a value to a position on an axis, rounded to a tenth of a pixel to keep files small. */
 export type Scale = (value: number) => number;
 
 /** Maps `from`..`to` linearly to `start`..`end`. */
@@ -7,13 +7,7 @@ export function linearScale(from: number, to: number, start: number, end: number
   return (value) => tenth(start + (value - from) * factor);
 }
 
-/** Like {@link linearScale}, of logarithms; values below `from` are placed at `from`. */
-export function logScale(from: number, to: number, start: number, end: number): Scale {
-  const linear = linearScale(Math.log10(from), Math.log10(to), start, end);
-  return (value) => linear(Math.log10(Math.max(from, value)));
-}
-
-/** Round values (1, 2 or 5 times a power of ten apart) from `from` to `to`, about `count` of them. */
+/** About `count` round values from `from` to `to`, spaced by 1, 2 or 5 times a power of ten. */
 export function niceTicks(from: number, to: number, count: number): readonly number[] {
   const step = niceStep((to - from) / count);
   const ticks: number[] = [];
@@ -21,19 +15,12 @@ export function niceTicks(from: number, to: number, count: number): readonly num
   return ticks;
 }
 
-/** Times of an axis in seconds, all with as many decimals as the finest needs. */
+/** Formats axis ticks in seconds, all with as many decimals as the most precise tick needs. */
 export function secondsTexts(ticks: readonly number[]): readonly string[] {
   const fits = (decimals: number): boolean =>
     ticks.every((tick) => Math.abs(Number(tick.toFixed(decimals)) - tick) < 1e-8);
   const decimals = [0, 1, 2, 3, 4, 5].find(fits) ?? 6;
   return ticks.map((tick) => `${tick.toFixed(decimals)} s`);
-}
-
-/** The powers of ten from the one at or below `from` to the one at or above `to`, at least two. */
-export function decades(from: number, to: number): readonly number[] {
-  const first = Math.floor(Math.log10(from));
-  const last = Math.max(first + 1, Math.ceil(Math.log10(to)));
-  return Array.from({ length: last - first + 1 }, (_, i) => 10 ** (first + i));
 }
 
 export function tenth(value: number): number {

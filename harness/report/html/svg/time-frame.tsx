@@ -6,20 +6,20 @@ import { clip, oneLine } from "../../text/visible.ts";
 import { linearScale, niceTicks, type Scale, secondsTexts } from "./scale.ts";
 
 const FRAME_WIDTH = 1080;
-/** About that of a phone, so that the types keep their size. */
+/** Roughly the width of a phone, so that text is not scaled down. */
 const NARROW_WIDTH = 360;
-/** Between two ticks of the axis. */
+/** Minimum distance between axis ticks. */
 const TICK_ROOM = 108;
 const RIGHT_MARGIN = 14;
 const FAULT_ROW = 20;
 const AXIS_HEIGHT = 24;
-/** About the width of a character of the small types, to know what fits. */
+/** Approximate character width of the small fonts, used to estimate how much text fits. */
 const CHAR_WIDTH = 6.3;
 const STRONG_CHAR_WIDTH = 7.4;
 export const MONO_CHAR_WIDTH = 7;
-const COLOURED_FAULTS = ["partition", "kill", "pause"];
+const COLORED_FAULTS = ["partition", "kill", "pause"];
 
-/** Where to draw inside a {@link TimeFrame}. */
+/** The plot area inside a {@link TimeFrame}. */
 export interface Plot {
   readonly x: Scale;
   readonly left: number;
@@ -29,20 +29,20 @@ export interface Plot {
 }
 
 interface TimeFrameProps {
-  /** What the drawing shows, for those who cannot see it. */
+  /** A description for screen readers. */
   readonly label: string;
   readonly fromNs: TimeNs;
   readonly toNs: TimeNs;
   readonly windows: readonly FaultWindow[];
-  /** Room for labels at the left. */
+  /** Width of the label column on the left. */
   readonly gutter: number;
   readonly plotHeight: number;
-  /** It is for narrow screens alone, which then show no other. */
+  /** Marks the version that replaces the wide diagram on narrow screens. */
   readonly isNarrow?: boolean;
   readonly children: (plot: Plot) => ComponentChildren;
 }
 
-/** A time axis with a row for each kind of fault above the plot, and its bands behind it. */
+/** A time axis and plot area, with one row per fault type above the plot and fault bands behind it. */
 export function TimeFrame(props: TimeFrameProps) {
   const { label, fromNs, toNs, gutter, plotHeight, isNarrow = false, children } = props;
   const width = isNarrow ? NARROW_WIDTH : FRAME_WIDTH;
@@ -89,10 +89,10 @@ export function TimeFrame(props: TimeFrameProps) {
 }
 
 function faultClass(fault: string): string {
-  return COLOURED_FAULTS.includes(fault) ? `fault-${fault}` : "fault-other";
+  return COLORED_FAULTS.includes(fault) ? `fault-${fault}` : "fault-other";
 }
 
-/** `text` cut to what fits into `width`; empty when nothing useful does. */
+/** Truncates `text` to fit `width`. Returns an empty string if too little of it fits. */
 export function fitting(text: string, width: number, charWidth = CHAR_WIDTH): string {
   const chars = Math.floor(width / charWidth);
   if (text.length <= chars) return text;
@@ -113,7 +113,7 @@ function FaultBand({ window, row, plot, fromNs, toNs }: FaultBandProps) {
   const y = row * FAULT_ROW + 2;
   const healed =
     window.toNs === null
-      ? "not seen to be healed"
+      ? "not healed"
       : `${momentText(window.toNs)}, ${durationText(window.toNs - window.fromNs)}`;
   const description = oneLine(window.description, 200);
   return (
