@@ -1,12 +1,12 @@
 import type { ArgumentsCamelCase, Argv, CommandModule } from "yargs";
 
-/** What a command takes, and does. */
+/** A command's flags and implementation. */
 export interface Command {
   builder(yargs: Argv): Argv;
   handler(argv: ArgumentsCamelCase): void | Promise<void>;
 }
 
-/** A command by its name and one sentence; the rest is loaded when it is called for. */
+/** Declares a command by name and description. Its implementation is loaded only when it is used. */
 export function command(
   name: string,
   describe: string,

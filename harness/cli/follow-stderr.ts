@@ -3,26 +3,25 @@ import { join } from "node:path";
 import { StringDecoder } from "node:string_decoder";
 import type { NodeId } from "../core/ids.ts";
 
-const LOOK_MS = 100;
-/** A node that writes without end is told in parts. */
-const MOST_AT_ONCE_BYTES = 256 * 1024;
-/** A line that is longer is told in pieces. */
-const LONGEST_LINE_CHARS = 10_000;
+const POLL_MS = 100;
+/** Maximum bytes read per poll. If a node writes more, only the end is shown. */
+const MAX_READ_BYTES = 256 * 1024;
+/** Longer lines are printed in pieces. */
+const MAX_LINE_CHARS = 10_000;
 
 interface Followed {
   readonly file: string;
   readonly decoder: StringDecoder;
   readonly say: (line: string) => void;
-  /** What came after the last line end. */
+  /** The incomplete line after the last newline. */
   rest: string;
   readBytes: number;
 }
 
 /**
- * Says each line that nodes print on stderr, while they do, with the name of the node.
- *
- * @param folder it has a folder for each node, and in that a `stderr.log`.
- * @returns what ends it, when the last lines are said.
+ * Prints each line that the nodes write to stderr as it appears, prefixed with the node's name.
+ * @param folder contains `<node>/stderr.log` for each node.
+ * @returns a function that prints the remaining lines and stops following.
  */
 export function followStderr(
   folder: string,
@@ -38,13 +37,13 @@ export function followStderr(
       readBytes: 0,
     }),
   );
-  const look = (): void => {
+  const poll = (): void => {
     for (const each of followed) readNew(each);
   };
-  const timer = setInterval(look, LOOK_MS).unref();
+  const timer = setInterval(poll, POLL_MS).unref();
   return () => {
     clearInterval(timer);
-    look();
+    poll();
     for (const { rest, say: sayLast } of followed) if (rest !== "") sayLast(rest);
   };
 }
@@ -55,14 +54,14 @@ function readNew(followed: Followed): void {
   const fd = openSync(file, "r");
   try {
     const { size } = fstatSync(fd);
-    // One that grew too long has lost its middle.
-    const from = Math.max(Math.min(followed.readBytes, size), size - MOST_AT_ONCE_BYTES);
+    // The file can shrink: a log that grows too large has its middle removed.
+    const from = Math.max(Math.min(followed.readBytes, size), size - MAX_READ_BYTES);
     const bytes = Buffer.alloc(size - from);
     readSync(fd, bytes, 0, bytes.length, from);
     followed.readBytes = size;
     const lines = `${followed.rest}${decoder.write(bytes)}`.split("\n");
     followed.rest = lines.pop() ?? "";
-    if (followed.rest.length > LONGEST_LINE_CHARS) {
+    if (followed.rest.length > MAX_LINE_CHARS) {
       lines.push(followed.rest);
       followed.rest = "";
     }

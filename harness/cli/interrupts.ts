@@ -1,6 +1,6 @@
-/** How Ctrl-C and termination are taken. */
+/** Handles Ctrl-C and termination signals. */
 export interface Interrupts {
-  /** Aborts at the first one: heal, analyse, report. */
+  /** Aborts on the first signal, so that the run can heal its faults, check the history and write its report. */
   readonly signal: AbortSignal;
   stop(): void;
 }
@@ -8,17 +8,17 @@ export interface Interrupts {
 const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
 /**
- * The first signal ends the run in order. The second ends the process at once: the nodes' own reaper removes them, which
- * is all the healing that they need.
+ * The first signal stops the run gracefully. The second exits immediately: the reaper process then removes the nodes,
+ * so no fault needs healing.
  */
 export function listenForInterrupts(
   say: (message: string) => void,
-  answer = "Stopping: healing, then judging what was recorded.",
+  notice = "Stopping: healing faults, then checking the history so far.",
 ): Interrupts {
   const controller = new AbortController();
   const onSignal = (): void => {
     if (controller.signal.aborted) process.exit(130);
-    say(`${answer} Once more to stop at once.`);
+    say(`${notice} Press Ctrl-C again to exit immediately.`);
     controller.abort();
   };
   for (const name of SIGNALS) process.on(name, onSignal);

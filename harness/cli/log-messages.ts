@@ -3,20 +3,19 @@ import type { RunFlags } from "../lab/run-request.ts";
 import { countOf } from "../report/text/numbers.ts";
 import { clip } from "../report/text/visible.ts";
 
-const LONGEST_CHARS = 10_000;
-/** Whoever reads slower than messages come would have them all in our memory. */
-const MOST_UNREAD_BYTES = 4 * 1024 * 1024;
+const MAX_LINE_CHARS = 10_000;
+/** Messages are dropped above this backlog, so that a slow reader of stderr cannot exhaust memory. */
+const MAX_BACKLOG_BYTES = 4 * 1024 * 1024;
 
 interface MessageLog {
   readonly onlooker: Onlooker;
-  /** Says what is missing. */
+  /** Prints how many messages were dropped. */
   end(): void;
 }
 
 /**
- * Says each message when it is sent, when it arrives, or both, as Maelstrom does. Null: neither was asked for.
- *
- * @param stream where `say` writes to.
+ * Logs each message when it is sent, received, or both, as Maelstrom does. Returns null if neither flag is set.
+ * @param stream the stream that `say` writes to.
  */
 export function logMessages(
   { logNetRecv, logNetSend }: Partial<RunFlags>,
@@ -24,28 +23,28 @@ export function logMessages(
   say: (line: string) => void,
 ): MessageLog | null {
   if (!logNetSend && !logNetRecv) return null;
-  let unsaid = 0;
-  const tell = (what: string, line: string): void => {
-    if (stream.writableLength > MOST_UNREAD_BYTES) unsaid++;
-    else say(`${what} ${clip(line, LONGEST_CHARS)}`);
+  let dropped = 0;
+  const log = (what: string, line: string): void => {
+    if (stream.writableLength > MAX_BACKLOG_BYTES) dropped++;
+    else say(`${what} ${clip(line, MAX_LINE_CHARS)}`);
   };
   return {
     onlooker: {
       onSent(_from, _to, line) {
-        if (logNetSend) tell("send", line);
+        if (logNetSend) log("send", line);
         return 0;
       },
       onReceived(_sent, _from, _to, line) {
-        if (logNetRecv) tell("recv", line);
+        if (logNetRecv) log("recv", line);
       },
       onLost(_sent, _from, _to, line, why) {
-        if (logNetRecv) tell(`lost (${why})`, line);
+        if (logNetRecv) log(`lost (${why})`, line);
       },
     },
     end() {
-      if (unsaid > 0)
+      if (dropped > 0)
         say(
-          `${countOf(unsaid, "message")} not shown: they came faster than this could be written.`,
+          `${countOf(dropped, "message")} not shown: they arrived faster than stderr could be written.`,
         );
     },
   };

@@ -7,84 +7,84 @@ import { command } from "./command.ts";
 import { outputWritten, say, watchOutput } from "./output.ts";
 import { explainUnknownFlags } from "./unknown-flags.ts";
 
-/** Each is loaded when it is called for, so that `--help` and `list` answer at once. */
+/** Commands are loaded on demand, so that `--help` and `list` start quickly. */
 const COMMANDS = [
   command(
     "run [system]",
-    "Start a cluster, break it while clients use it, and judge what they saw",
+    "Start a cluster, inject faults while clients run a workload, and check the history",
     async () => (await import("./commands/run.ts")).runCommand,
-    // Maelstrom's word for it.
+    // Maelstrom's name for this command.
     ["test"],
   ),
   command(
     "challenge <name>",
-    "Run a challenge of Gossip Glomers as it is graded, and say what is missing",
+    "Run and grade a Gossip Glomers challenge",
     async () => (await import("./commands/challenge.ts")).challengeCommand,
   ),
   command(
     "hunt <system>",
-    "Simulate seed after seed, each with another cluster and other faults, until one breaks",
+    "Search for violations in the deterministic simulator, with a new cluster and faults per seed",
     async () => (await import("./commands/hunt.ts")).huntCommand,
   ),
   command(
     "replay <run>",
-    "Do again what a run did, say whether it is the same, and shrink it to what matters",
+    "Repeat a recorded run, compare the result, and optionally shrink it",
     async () => (await import("./commands/replay.ts")).replayCommand,
   ),
   command(
     "init",
-    "Look around, and write a faultline.config.ts that runs what is here",
+    "Detect the project in this folder and write a faultline.config.ts for it",
     async () => (await import("./commands/init.ts")).initCommand,
   ),
   command(
     "check <history>",
-    "Judge a recorded history: the folder of a run, or a history file",
+    "Check a recorded history, from a run folder or a history file",
     async () => (await import("./commands/check.ts")).checkCommand,
   ),
   command(
     "serve [results]",
-    "Browse all runs, compare them and watch one that goes on",
+    "Browse and compare runs in a web browser, including runs in progress",
     async () => (await import("./commands/serve.ts")).serveCommand,
   ),
   command(
     "index [results]",
-    "Write a page that lists all runs of a results folder, for CI artifacts",
+    "Write an HTML index of all runs in a results folder, for CI artifacts",
     async () => (await import("./commands/index.ts")).indexCommand,
   ),
   command(
     "list [kind]",
-    "Show the names that other commands take",
+    "List systems, workloads, faults and other names that commands accept",
     async () => (await import("./commands/list.ts")).listCommand,
   ),
   command(
     "doctor [systems..]",
-    "Look whether this machine can do all that runs need",
+    "Check that this machine has everything that runs need",
     async () => (await import("./commands/doctor.ts")).doctorCommand,
   ),
   command(
     "heal",
-    "Remove the containers, networks and volumes that dead runs left behind",
+    "Remove the containers, networks and volumes that crashed runs left behind",
     async () => (await import("./commands/heal.ts")).healCommand,
   ),
   command(
     "suite",
-    "Fill a night with the most useful runs, and show what changed over the nights",
+    "Run a matrix of tests within a time budget, and track the results across suite runs",
     async () => (await import("./commands/suite.ts")).suiteCommand,
   ),
   command(
     "bisect <suite> <cell>",
-    "Find the commit with which a cell of a suite began to fail",
+    "Find the commit at which a job (cell) of a suite started to fail",
     async () => (await import("./commands/bisect.ts")).bisectCommand,
   ),
   command(
     "diff <left> <right>",
-    "Show how two runs differ: verdicts, plans, operations, faults",
+    "Compare two runs: verdicts, plans, operations and faults",
     async () => (await import("./commands/diff.ts")).diffCommand,
   ),
 ];
 
 watchOutput();
-// Node.js would end with 1, which says that a violation was proven.
+// Node.js would exit with 1, which is the exit code for INVALID.
 process.on("uncaughtException", (thrown) => process.exit(reportFailure(thrown)));
 
 try {
@@ -105,34 +105,34 @@ async function main(args: readonly string[]): Promise<void> {
     .version(packageVersion())
     .parserConfiguration({ "populate--": true, "duplicate-arguments-array": true })
     .command([...COMMANDS])
-    .demandCommand(1, "Which command?")
+    .demandCommand(1, "No command given")
     .recommendCommands()
     .strict()
     .wrap(Math.min(110, process.stdout.columns ?? 100))
     .epilogue(
-      "Exit codes: 0 valid, 1 invalid, 2 unknown, 130 interrupted, 254 bad arguments, 255 harness trouble.",
+      "Exit codes: 0 valid, 1 invalid, 2 unknown, 130 interrupted, 254 bad arguments, 255 harness error.",
     )
     .exitProcess(false)
     .fail((message, error) => {
       if (error) throw error;
       throw new UsageError(explainUnknownFlags(message), { hint: usageOf(args[0]) });
     });
-  // Before each command yargs lays out its help, in case it fails: to wrap what nobody reads takes a fifth of the start.
+  // yargs formats the help before every command in case it fails. Wrapping that text takes a fifth of startup time.
   cli.middleware(({ help }) => {
     if (!help) cli.wrap(null);
   });
   await cli.parseAsync();
 }
 
-/** Of the command that was given, else of all. */
+/** A usage hint for the named command, or a general hint if there is no such command. */
 function usageOf(name = ""): string {
   const usages = COMMANDS.map(({ command }) => String(command));
   const usage = usages.find((each) => each.split(" ")[0] === name);
-  if (usage === undefined) return "faultline --help shows how.";
-  return `The command is faultline ${usage}; faultline ${name} --help shows how.`;
+  if (usage === undefined) return "Run faultline --help to see all commands.";
+  return `Usage: faultline ${usage}. Run faultline ${name} --help for details.`;
 }
 
-/** Says what went wrong. @returns the exit code for it. */
+/** Prints the error and returns its exit code. */
 function reportFailure(thrown: unknown): number {
   if (thrown instanceof FaultlineError) {
     say(`faultline: ${thrown.message}`);
@@ -147,7 +147,7 @@ function reportFailure(thrown: unknown): number {
   return 255;
 }
 
-/** A disk, a network or a limit of this machine: a stack would not help anybody. */
+/** An operating system error (disk, network, resource limit), for which a stack trace would not help. */
 function isSystemError(thrown: unknown): thrown is Error {
   return thrown instanceof Error && "errno" in thrown && "syscall" in thrown;
 }

@@ -1,32 +1,32 @@
 import { HarnessError, messageOf } from "../core/errors.ts";
 import { harmless, withoutCommands } from "../report/text/visible.ts";
 
-/** What a command found, on stdout: text for people, or what `asJson` gives. Whatever systems wrote does no harm. */
+/** Prints a command's result on stdout. Control characters, which may come from nodes, are neutralized. */
 export function print(text: string): void {
   process.stdout.write(harmless(text));
 }
 
-/** The same for text in which only our own colours are control characters. */
+/** Like `print`, but keeps control characters. Use it only when they are all Faultline's own color codes. */
 export function printStyled(text: string): void {
   process.stdout.write(withoutCommands(text));
 }
 
-/** A line for people on stderr: what goes on, and what went wrong. */
+/** Prints a progress or error line on stderr. */
 export function say(message: string): void {
   process.stderr.write(`${harmless(message)}\n`);
 }
 
-/** Commands of our own to the CI that reads the log. */
+/** Writes Faultline's own workflow commands, unescaped, for the CI system that reads the log. */
 export function annotate(commands: string): void {
   process.stderr.write(commands);
 }
 
-/** Undefined: it was told. */
+/** The first write error on stdout: null if there is none, undefined once it has been reported. */
 let failure: HarnessError | null | undefined = null;
 
 /**
- * Watches over stdout and stderr from now on. Whoever read them may have left (`| head`): the run and its files are worth
- * finishing all the same. That stderr fails nobody can be told.
+ * Handles write errors on stdout and stderr. A closed pipe (`| head`) is ignored, so that the run still finishes and
+ * writes its files. Errors on stderr are ignored because there is nowhere to report them.
  */
 export function watchOutput(): void {
   process.stderr.on("error", () => {});
@@ -37,7 +37,7 @@ export function watchOutput(): void {
   });
 }
 
-/** Waits until all that was printed is written. @throws HarnessError, once, when some of it could not be. */
+/** Waits until stdout is flushed. @throws HarnessError, only once, if a write failed. */
 export async function outputWritten(): Promise<void> {
   await new Promise<void>((resolve) => process.stdout.write("", () => resolve()));
   const found = failure;

@@ -6,7 +6,7 @@ import { renderTerminalSummary } from "../report/terminal/terminal-summary.ts";
 import type { RunFolder } from "../store/run-folder.ts";
 import { printStyled, say } from "./output.ts";
 
-/** Prints the verdict for people on stdout. */
+/** Prints the human-readable verdict on stdout. */
 export function printSummary(data: RunData, folder: RunFolder): void {
   const color = process.stdout.isTTY === true && !process.env.NO_COLOR;
   const width = process.stdout.columns ?? 100;
@@ -15,7 +15,7 @@ export function printSummary(data: RunData, folder: RunFolder): void {
   printStyled(`${renderTerminalSummary(data, { color, width, ...written })}\n`);
 }
 
-/** Says in one line why a run ends with 255: what the harness could not do, such as writing its files. */
+/** Prints in one line why a run exits with 255, for example because its files could not be written. */
 export function sayProblems({ problems }: Pick<VerdictDocument, "problems">): void {
   if (problems.length === 0) return;
   const more = problems.length === 1 ? "" : ` (and ${problems.length - 1} more: see verdict.json)`;

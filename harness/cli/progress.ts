@@ -8,18 +8,18 @@ import type { RunPhase } from "../runner/run.ts";
 const LIVE_INTERVAL_MS = 200;
 const PLAIN_INTERVAL_MS = 5_000;
 
-/** Lines of an incident that are shown at once; the record has them all. */
-const LAST_WORDS = 6;
+/** Number of final stderr lines shown for an incident. The history has all of them. */
+const STDERR_TAIL_LINES = 6;
 
 export interface Progress {
   onOp(op: Op): void;
   onPhase(phase: RunPhase | "checking"): void;
-  /** A line that stays. */
+  /** Prints a permanent line above the progress line. */
   say(message: string): void;
   stop(): void;
 }
 
-/** What happens, on stderr: one live line on a terminal, a line every five seconds elsewhere. */
+/** Shows a run's progress on stderr: one updating line on a terminal, otherwise a line every five seconds. */
 export function startProgress(stream: NodeJS.WriteStream): Progress {
   const isLive = stream.isTTY === true && process.env.TERM !== "dumb" && !process.env.CI;
   const counts = { ok: 0, fail: 0, info: 0 };
@@ -38,7 +38,7 @@ export function startProgress(stream: NodeJS.WriteStream): Progress {
   const clear = (): void => {
     if (isLive) stream.write("\r\x1b[2K");
   };
-  const draw = (): void => {
+  const render = (): void => {
     const text = line();
     stream.write(isLive ? `\r\x1b[2K${text.slice(0, (stream.columns ?? 80) - 1)}` : `${text}\n`);
   };
@@ -46,7 +46,7 @@ export function startProgress(stream: NodeJS.WriteStream): Progress {
     clear();
     stream.write(`${harmless(message)}\n`);
   };
-  const timer = setInterval(draw, isLive ? LIVE_INTERVAL_MS : PLAIN_INTERVAL_MS);
+  const timer = setInterval(render, isLive ? LIVE_INTERVAL_MS : PLAIN_INTERVAL_MS);
   timer.unref();
 
   return {
@@ -55,49 +55,49 @@ export function startProgress(stream: NodeJS.WriteStream): Progress {
       lastTime = op.time;
       if (op.process !== NEMESIS) {
         if (op.type !== "invoke") counts[op.type]++;
-      } else if (!isBadOutput(op) || badLines++ === 0) sayNemesis(op, active, say);
+      } else if (!isBadOutput(op) || badLines++ === 0) onNemesisOp(op, active, say);
     },
     onPhase(next) {
-      // Runs without faults have this phase too.
+      // Runs without faults also have the `faults` phase, so show a neutral name.
       phase = next === "faults" ? "running" : next;
-      if (isLive) draw();
+      if (isLive) render();
     },
     stop() {
       if (isStopped) return;
       isStopped = true;
       clearInterval(timer);
       clear();
-      if (badLines > 1) say(`${badLines - 1} more such incidents are in the record.`);
+      if (badLines > 1) say(`${badLines - 1} more incidents of this kind are in the history.`);
     },
   };
 }
 
-/** One program runs on all nodes and prints the same again and again: the first line of it says all. */
+/** All nodes run the same program and repeat the same bad output, so only the first such incident is shown. */
 function isBadOutput(op: Op): boolean {
   const note = harnessNote(op);
   return note?.note === "incident" && note.kind === "bad-output";
 }
 
-/** Keeps the list of active faults; says at once what a node did unasked and what the harness could not do. */
-function sayNemesis(op: Op, active: Map<string, string>, say: (message: string) => void): void {
+/** Tracks the active faults, and immediately prints node incidents, failed faults and harness errors. */
+function onNemesisOp(op: Op, active: Map<string, string>, say: (message: string) => void): void {
   const record = faultRecord(op);
   if (record?.outcome === "installed") active.set(record.fault, record.description);
   if (record?.outcome === "healed") active.delete(record.fault);
   if (record?.outcome === "failed") say(`fault failed: ${record.fault}: ${record.description}`);
   const note = harnessNote(op);
-  if (note?.note === "incident") say(ends(note.message));
+  if (note?.note === "incident") say(abbreviate(note.message));
   if (note?.note === "problem") say(`problem: ${note.message}`);
 }
 
-/** Ruby, JavaScript and Go say what was wrong first, and where that was below it, at length. */
+/** Ruby, JavaScript and Go print a long stack trace after the error message, which would hide the message. */
 const STACK_FRAME =
   /^\s+((from|at|goroutine|created by) |\S+\.go:\d+|[\w.*/()]+\((0x|\{|\.\.\.|\)$))/;
 
-/** The first line, which says what happened, and the last words. */
-function ends(message: string): string {
-  const isLong = (lines: readonly string[]): boolean => lines.length > 1 + LAST_WORDS;
+/** Shortens an incident to its first line, which says what happened, and the end of stderr. */
+function abbreviate(message: string): string {
+  const isLong = (lines: readonly string[]): boolean => lines.length > 1 + STDERR_TAIL_LINES;
   const all = message.split("\n");
   const lines = isLong(all) ? all.filter((line) => !STACK_FRAME.test(line)) : all;
   if (!isLong(lines)) return lines.join("\n");
-  return [lines[0], "    ...", ...lines.slice(-LAST_WORDS)].join("\n");
+  return [lines[0], "    ...", ...lines.slice(-STDERR_TAIL_LINES)].join("\n");
 }

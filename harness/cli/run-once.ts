@@ -23,7 +23,7 @@ export interface Run {
   readonly verdict: VerdictDocument;
 }
 
-/** One run with all that people see of it, and its folder. */
+/** Executes one run: shows progress, writes the run folder and prints the summary. */
 export async function runOnce(
   testCase: Case,
   driver: Driver,
@@ -57,7 +57,7 @@ export async function runOnce(
     progress.onPhase("checking");
     const data = await finish(folder, testCase, history, { problems, messages });
     const unsent = await telemetry?.end(data.verdict, history);
-    if (unsent) progress.say(`Telemetry did not arrive: ${unsent}`);
+    if (unsent) progress.say(`Could not send telemetry: ${unsent}`);
     progress.stop();
     if (!flags.json) printSummary(data, folder);
     sayProblems(data.verdict);
@@ -65,7 +65,7 @@ export async function runOnce(
     const { aborted } = interrupts.signal;
     return { verdict: data.verdict, history, code: aborted ? worstExitCode([130, code]) : code };
   } catch (thrown) {
-    // A program that does not exist, and the like: there was no run.
+    // The run never started (for example, the program does not exist), so remove its folder.
     if (thrown instanceof UsageError) folder.discard();
     throw thrown;
   } finally {
@@ -78,7 +78,7 @@ export function sayLeftOut(
   { leftOutFaults }: Pick<Plan, "leftOutFaults">,
   say: (message: string) => void,
 ): void {
-  for (const { fault, why } of leftOutFaults) say(`Left out: ${fault} (${why}).`);
+  for (const { fault, why } of leftOutFaults) say(`Skipped fault: ${fault} (${why}).`);
 }
 
 function introduction(plan: Plan): string {

@@ -5,6 +5,8 @@ const FLAGS = [
   ...Object.keys(RUN_DEFAULTS).map((name) => name.replace(/[A-Z]/g, (c) => `-${c.toLowerCase()}`)),
   "workload",
   "nemesis",
+  "faults",
+  "fault-interval",
   "node-count",
   "value-count",
   "seed",
@@ -21,12 +23,12 @@ const FLAGS = [
   "key-in",
 ];
 
-/** Adds the closest flag to yargs' complaint about one that it does not know. */
+/** Adds the closest known flag to the error that yargs gives for an unknown flag. */
 export function explainUnknownFlags(message: string): string {
   const unknown = /^Unknown arguments?: (.+)$/.exec(message)?.[1]?.split(", ")[0];
   if (unknown === undefined) return message;
   const match = closest(unknown, FLAGS);
   const steps = distance(unknown, match);
-  // One that is known belongs to other commands.
+  // An exact match is a flag of another command, so suggesting it would not help.
   return steps === 0 || steps > 3 ? message : `${message}. Did you mean --${match}?`;
 }

@@ -27,7 +27,7 @@ import { wantsAllNodes } from "./wants-all-nodes.ts";
 
 export const CHECKER_MEMORY_MB = 1_024;
 
-/** Judges a recorded run by all that its case promises. Depends on nothing but these two. */
+/** Runs all checkers of the case on a history. The verdict depends only on these two arguments. */
 export async function analyse(history: History, testCase: Case): Promise<VerdictDocument> {
   const { plan } = testCase;
   const results = await composeCheckers(checkersOf(testCase), history, {
@@ -38,12 +38,12 @@ export async function analyse(history: History, testCase: Case): Promise<Verdict
   return documentOf(history, plan, { valid, reason: reasonOf(valid, results, history), results });
 }
 
-/** What can be said of a run before anything of it is judged. */
+/** An UNKNOWN verdict with the run's statistics, for a history that has not been checked. */
 export function unjudged(history: History, plan: Plan, reason: string): VerdictDocument {
   return documentOf(history, plan, { valid: "unknown", reason, results: {} });
 }
 
-interface Judgement {
+interface CombinedResult {
   readonly valid: Validity;
   readonly reason: string;
   readonly results: Readonly<Record<string, CheckerResult>>;
@@ -52,7 +52,7 @@ interface Judgement {
 function documentOf(
   history: History,
   plan: Plan,
-  { valid, reason, results }: Judgement,
+  { valid, reason, results }: CombinedResult,
 ): VerdictDocument {
   const notes = harnessNotes(history);
   const { seed, system, workload, driver, bugs, startedAt, reproduce } = plan;
@@ -84,7 +84,7 @@ function documentOf(
   };
 }
 
-/** All that a run is judged by. */
+/** All checkers that apply to a run. */
 export function checkersOf(testCase: Case): readonly Checker[] {
   const { plan, workload } = testCase;
   const { isOneOfMany = false } = plan;
@@ -93,12 +93,12 @@ export function checkersOf(testCase: Case): readonly Checker[] {
     ...(plan.availability === undefined ? [] : [servedShare(plan.availability)]),
     ...workload.checkers(claimedBy(testCase), plan.settings),
     ...(isOneOfMany ? [] : (workload.remarks?.(claimedBy(testCase)) ?? [])),
-    ...(isWatched(testCase) ? [invariants()] : []),
+    ...(checksInvariants(testCase) ? [invariants()] : []),
     stats({ mayBeFruitless: isOneOfMany }),
     exceptions(),
     availability(),
     nemesisCoverage(coverageOf(testCase)),
-    ...(blocks(testCase) ? [blocking()] : []),
+    ...(measuresBlocking(testCase) ? [blocking()] : []),
     ...(isOneOfMany || answersWanted(testCase) !== null
       ? []
       : [partitionSides({ nodes: plan.nodes, roundTripMs: roundTripMsOf(plan) })]),
@@ -109,28 +109,28 @@ export function checkersOf(testCase: Case): readonly Checker[] {
   ];
 }
 
-/** Whether its nodes tell what waits for others, and somebody looks at this run by itself. */
-function blocks({ plan, system: { nodes } }: Case): boolean {
+/** Whether the nodes report which operations wait for other nodes. Not measured for the runs of a hunt. */
+function measuresBlocking({ plan, system: { nodes } }: Case): boolean {
   return !plan.isOneOfMany && nodes.kind === "program" && nodes.notesBlocking === true;
 }
 
-/** Whether the nodes' own state was looked at while the plan ran. */
-function isWatched({ plan, system: { nodes } }: Case): boolean {
+/** Whether invariants on the nodes' internal state were checked during the run. */
+function checksInvariants({ plan, system: { nodes } }: Case): boolean {
   const { driver, ignoresInvariants = false } = plan;
   const hasInvariants = nodes.kind === "program" && nodes.invariants !== undefined;
   return !ignoresInvariants && driver === "sim" && hasInvariants;
 }
 
-/** A run that ends by showing progress leaves a part of the cluster broken for good. */
+/** Options for the fault coverage checker. A run that ends with a liveness check leaves some faults unhealed. */
 function coverageOf(testCase: Case): CoverageOptions {
   const { definedFaults = [], plan } = testCase;
   const { faults, flipFlops = false, isOneOfMany = false, livenessMs, nodes } = plan;
   return {
-    // By chance a fault may last for most of a run, and hit as many as it likes.
+    // With random timing, a fault can last for most of the run and hit any number of nodes.
     mayStop: (f) => flipFlops || wantsAllNodes(testCase, f),
     requested: isOneOfMany ? [] : [...faults, ...definedFaults.map(({ name }) => name)],
     mayStay: livenessMs > 0,
-    // A node that is alone serves nobody while it is paused or down.
+    // A single node cannot respond while it is paused or down.
     ...(nodes.length === 1 ? { minOkOpsPerFault: 0 } : {}),
   };
 }
@@ -145,25 +145,26 @@ function durationMs(history: History): number {
   return Math.round((last - first) / NS_PER_MS);
 }
 
-/** The reason of the first checker that gave this verdict. */
+/** The reason given by the first checker whose result equals the overall verdict. */
 function reasonOf(
   valid: Validity,
   results: Readonly<Record<string, CheckerResult>>,
   history: History,
 ): string {
   if (valid === true) {
-    const judges = Object.keys(results).join(", ");
-    return `No violation found in ${history.operations.length} operations (${judges}).`;
+    const checkerNames = Object.keys(results).join(", ");
+    return `No violation found in ${history.operations.length} operations (${checkerNames}).`;
   }
   const { nodes, ...others } = results;
-  // What else is not known may follow from a node that ended, or that nobody could read.
+  // A node that exited or printed unreadable output may have caused the other unknown results, so it comes first.
   const ordered = valid === "unknown" && nodes ? { nodes, ...others } : results;
   for (const [name, result] of Object.entries(ordered))
-    if (result.valid === valid) return result.reason ?? `${name} says ${JSON.stringify(valid)}`;
+    if (result.valid === valid)
+      return result.reason ?? `The ${name} checker returned ${JSON.stringify(valid)}`;
   return "No checker gave a reason.";
 }
 
-/** Of messages between nodes and their answers, where the run delays them. */
+/** The round-trip time between nodes, or null if the run adds no latency. */
 function roundTripMsOf({ latency }: Plan): number | null {
   return latency.kind === "none" ? null : 2 * latency.meanMs;
 }

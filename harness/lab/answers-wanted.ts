@@ -1,8 +1,8 @@
 import type { Case } from "./case.ts";
 
 /**
- * How many nodes have to give the same answer, where clients ask all nodes at once, and stand on no side of a cut. Null: they ask
- * one.
+ * The number of matching responses that a client needs if it sends each request to all nodes, and so belongs to neither
+ * side of a partition. Null if a client talks to a single node.
  */
 export function answersWanted({ plan, system }: Pick<Case, "plan" | "system">): number | null {
   return system.answersWanted?.(plan.nodes.length, plan.settings) ?? null;

@@ -1,10 +1,9 @@
 import { UsageError } from "../core/errors.ts";
 
 /**
- * Looks whether all is there that something needs: a client of a server, a collector of traces. Few do, so a project that installs
- * Faultline gets only what it asks for.
- *
- * @throws UsageError with the command that installs what is missing.
+ * Checks that optional npm packages, such as a server's client library or the telemetry SDK, are installed. Few users
+ * need them, so they are not installed with Faultline.
+ * @throws UsageError with the command that installs the missing packages.
  */
 export async function assertPackages(
   what: string,
@@ -15,8 +14,8 @@ export async function assertPackages(
       await import(name);
     } catch (cause) {
       if (!isMissing(cause)) throw cause;
-      throw new UsageError(`${what} needs the package ${name}, which is not here`, {
-        hint: `Install it beside Faultline: npm install ${packages.join(" ")}`,
+      throw new UsageError(`${what} needs the package ${name}, which is not installed`, {
+        hint: `Install it in the same project as Faultline: npm install ${packages.join(" ")}`,
         cause,
       });
     }

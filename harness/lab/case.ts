@@ -8,23 +8,23 @@ import type { Fault } from "../nemesis/fault.ts";
 import { findNamed } from "./names.ts";
 import { systemGivenBy, unknownSystem } from "./systems.ts";
 
-/** Decides, in tests, all that is random. */
+/** The environment variable that sets the seed of runs started from tests. */
 export const SEED_VARIABLE = "FAULTLINE_SEED";
 
-/** A plan with what it names: whatever plays it or judges what came of it takes this, and looks nothing up. */
+/** A plan with its system and workload resolved, so that code that runs or checks it needs no lookups. */
 export interface Case {
   readonly plan: Plan;
   readonly system: System;
   readonly workload: Workload;
-  /** Faults beside those of the plan, which only this process knows; left out: none. */
+  /** User-defined faults, which exist only in this process and not in the plan. Default: none. */
   readonly definedFaults?: readonly Fault<string>[];
 }
 
 /**
- * @param system left out: the built-in one of the plan's name or the program that it was given. What a configuration defined is
- * not looked for: the record of such a run can be judged without it.
- * @param workload left out, or null: the one of the plan's name that comes with Faultline.
- * @throws UsageError for a workload that nobody knows.
+ * @param system Default: the built-in system or `--bin` program that the plan names. The configuration is not loaded,
+ * because a recorded run can be checked without it.
+ * @param workload Default: the built-in workload that the plan names.
+ * @throws UsageError for an unknown workload.
  */
 export function caseOf(
   plan: Plan,
@@ -38,9 +38,12 @@ function recordedWorkload({ reproduce, workload }: Plan): Workload {
   const isInTest = reproduce.startsWith(`${SEED_VARIABLE}=`);
   if (!isInTest || WORKLOADS.some(({ name }) => name === workload))
     return findNamed("workload", workload, WORKLOADS);
-  throw new UsageError(`What the workload '${workload}' demands stands in a test`, {
-    hint: `There, check(folder, { workload }) judges the run again. One checker by itself: faultline check FOLDER --checker linearizable. The same run once more: ${reproduce}`,
-  });
+  throw new UsageError(
+    `The workload '${workload}' is defined in a test, so its checkers are not available here`,
+    {
+      hint: `Call check(folder, { workload }) in that test, or run a single checker: faultline check FOLDER --checker linearizable. To repeat the run: ${reproduce}`,
+    },
+  );
 }
 
 function recordedSystem({ binary, service, system }: Plan): System {

@@ -10,19 +10,18 @@ import { unknownName } from "../core/unknown-name.ts";
 import { openRunFolder, readPlan } from "../store/run-folder.ts";
 import { type Case, caseOf } from "./case.ts";
 
-/** What must hold of a history. */
+/** The consistency models that a history must satisfy. */
 export interface Claims {
-  /** Null: nobody said. */
+  /** Null if unspecified. */
   readonly models: readonly ConsistencyModel[] | null;
-  /** Who said it. */
+  /** Where the models came from. */
   readonly source: "--claims" | "plan.json" | "nobody";
 }
 
 /**
- * The claim on a history file: what the user says (`--claims`), or what the system of the run promised whose history it is.
- *
- * @param file null: it comes in on stdin.
- * @throws UsageError for a model that nobody knows, and for a plan beside the history that cannot be read.
+ * The models to check a history file against: those of `--claims`, or else those that the run's system claims.
+ * @param file null if the history is read from stdin.
+ * @throws UsageError for an unknown model, or if the plan in the history's folder is unreadable.
  */
 export function claimsOn(file: string | null, named: string | undefined): Claims {
   if (named !== undefined) return { models: parseClaims(named), source: "--claims" };
@@ -35,7 +34,7 @@ export function claimsOn(file: string | null, named: string | undefined): Claims
   return { models, source: models === null ? "nobody" : "plan.json" };
 }
 
-/** What the user says that must hold, or else what the system of the run promises; null: nobody said. */
+/** The models that the user specified, or else those that the system claims. Null if there are neither. */
 export function claimedBy({ plan, system }: Case): readonly PromisedModel[] | null {
   return plan.consistencyModels ?? system.claimOf(plan.settings, plan.workload).models;
 }

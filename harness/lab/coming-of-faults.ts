@@ -3,15 +3,15 @@ import type { Plan } from "../core/plan.ts";
 import { targetsWithoutLeaders } from "../nemesis/packages.ts";
 import type { RunFlags } from "./run-request.ts";
 
-/** The last part of a run, without faults. */
+/** Duration of the fault-free period at the end of a run. */
 const RECOVERY_MS = 3_000;
 
-/** How Jepsen cuts a cluster that it knows no leader of. Two nodes can be cut in one way only. */
-const CUTS = ["one", "minority-third", "halves", "majorities-ring"] as const;
+/** The partitions that Jepsen uses when it knows no leader. With two nodes, only the first is possible. */
+const JEPSEN_PARTITIONS = ["one", "minority-third", "halves", "majorities-ring"] as const;
 
 /**
- * When faults come, and whom they hit: in scenes that look for mistakes, or by chance, as under Maelstrom, where they also last up to
- * the end.
+ * Chooses the timing and targets of faults: scenarios designed to expose bugs, or, with `--flip-flop`, random times as
+ * in Maelstrom, where a fault can stay active until the run ends.
  */
 export function comingOfFaults(
   { flipFlop, timeLimit }: RunFlags,
@@ -20,7 +20,7 @@ export function comingOfFaults(
 ): Pick<Plan, "faultTargets" | "flipFlops" | "recoveryMs" | "scenes"> {
   const targets = targetsWithoutLeaders(faults);
   if (flipFlop) {
-    const partition = nodes.length > 2 ? CUTS : CUTS.slice(0, 1);
+    const partition = nodes.length > 2 ? JEPSEN_PARTITIONS : JEPSEN_PARTITIONS.slice(0, 1);
     const faultTargets = targets.partition ? { ...targets, partition } : targets;
     return { flipFlops: true, recoveryMs: 0, faultTargets };
   }

@@ -3,7 +3,7 @@ import type { Plan } from "../core/plan.ts";
 import { runPath } from "../store/run-folder.ts";
 import { shellWord } from "./run-arguments.ts";
 
-/** Repeats the run of a plan that no seed leads to, for whoever stands where this process does. `out`: where runs are kept. */
+/** The replay command, relative to the working directory, for a plan that its seed alone cannot reproduce. */
 export function commandToReplay(plan: Plan, out: string): string {
   const path = relative(process.cwd(), join(runPath(out, plan), "plan.json"));
   return `npx faultline replay ${shellWord(path)}`;

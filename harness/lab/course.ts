@@ -25,16 +25,16 @@ import { votersOf } from "./voters.ts";
 import { wantsAllNodes } from "./wants-all-nodes.ts";
 
 /**
- * How long a client does nothing after nobody served it. Asked again at once, a node that is down or knows no leader gives the
- * same answer: three of four operations of a hunt were such refusals, and took the place of those that somebody would serve.
+ * How long a client backs off after a rejected request. A node that is down or knows no leader rejects an immediate
+ * retry too: without backoff, three quarters of a hunt's operations were rejections.
  */
-const REST_MS = 100;
+const BACKOFF_MS = 100;
 
 /**
- * What is wrong with old values shows when they are read before new ones cover them. After a loss of power clients look at once:
- * writes that waited for the nodes to come back would be the first to be served.
+ * Clients switch to reads after a fault heals, because new writes would overwrite lost or stale values. For power loss
+ * they switch at injection, or else writes that wait for the restart would be executed first.
  */
-const LOOK_AFTER_FAULTS: Spell = {
+const READ_AFTER_FAULTS: Spell = {
   begins: ({ thread, value }) =>
     typeof thread === "string" &&
     isFaultRecord(value) &&
@@ -44,7 +44,7 @@ const LOOK_AFTER_FAULTS: Spell = {
   durationMs: 1_000,
 };
 
-/** What clients and nemesis do in a run, and for how long. */
+/** The client operations, faults and time limits of a run. */
 export type Course = Pick<
   RunOptions,
   | "generator"
@@ -56,7 +56,7 @@ export type Course = Pick<
   | "recoveryMs"
 >;
 
-/** Drawn from the seed while the run goes on, or exactly what the plan's schedule says. */
+/** Follows the plan's fixed schedule if it has one. Otherwise generates operations and faults from the seed. */
 export function courseOf(
   testCase: Case,
   { clock, cluster }: Pick<Stage, "clock" | "cluster">,
@@ -66,24 +66,24 @@ export function courseOf(
   const administered = administeredBy(testCase, clock);
   const { schedule } = normalise(plan);
   return schedule === null
-    ? drawn(testCase, { clock, cluster, administered }, options)
+    ? generated(testCase, { clock, cluster, administered }, options)
     : scheduled(plan, schedule, { clock, cluster, administered });
 }
 
-interface Subject {
+interface FaultContext {
   readonly clock: Clock;
   readonly cluster: Cluster;
   readonly administered: Administered | undefined;
 }
 
-function drawn(testCase: Case, subject: Subject, options: WorkloadOptions): Course {
+function generated(testCase: Case, context: FaultContext, options: WorkloadOptions): Course {
   const { definedFaults: defined = [], plan, system, workload } = testCase;
   const { faults, faultTargets: targets = {}, nemesisIntervalMs: intervalMs } = plan;
   const { flipFlops = false, quickRestarts = false, scenes = false } = plan;
   const { livenessMs, recoveryMs, timeLimitMs, unboundedDamage = false } = plan;
   const healthyMs = livenessMs > 0 ? 0 : recoveryMs;
   const nemesis: NemesisOptions = {
-    ...subject,
+    ...context,
     faults,
     defined,
     intervalMs,
@@ -101,18 +101,18 @@ function drawn(testCase: Case, subject: Subject, options: WorkloadOptions): Cour
   };
   const { lookInstead } = workload;
   const operations = workload.generator(options);
-  const looking =
+  const withReads =
     scenes && lookInstead
       ? mapAfter(
-          LOOK_AFTER_FAULTS,
+          READ_AFTER_FAULTS,
           (op) => ({ ...op, value: null, ...lookInstead(op) }),
           operations,
         )
       : operations;
   return {
-    generator: atRate(plan, looking),
+    generator: atRate(plan, withReads),
     finalGenerator: plan.rate === 0 ? null : workload.finalGenerator(options),
-    // The last fault may have taken the leader.
+    // The last fault may have hit the leader, so allow time for a failover.
     finalTimeoutMs: (workload.finalTimeoutMs ?? FINAL_TIMEOUT_MS) + (system.failoverMs ?? 0),
     nemeses: createNemesisPackages(nemesis),
     campaign: scenes ? createCampaign(nemesis, timeLimitMs - healthyMs) : null,
@@ -122,17 +122,17 @@ function drawn(testCase: Case, subject: Subject, options: WorkloadOptions): Cour
 }
 
 /**
- * A schedule ends by itself: its operations include the final ones, and each lane cures what it did after its last fault.
- * The limit is one that it never meets. Where liveness is asked for, what is not stopped within the plan's time stays.
+ * A fixed schedule ends by itself, so the time limit is never reached: it includes the final operations, and each lane
+ * heals after its last fault. With a liveness check, faults that outlast the plan's time stay active.
  */
-function scheduled(plan: Plan, { operations, faults }: Schedule, subject: Subject): Course {
+function scheduled(plan: Plan, { operations, faults }: Schedule, context: FaultContext): Course {
   const times = [...operations.map(({ atMs }) => atMs), ...faults.map(({ stopAtMs }) => stopAtMs)];
   const lastMs = times.reduce((last, atMs) => Math.max(last, atMs), plan.timeLimitMs);
   return {
     generator: scheduledOperations(operations, plan.timeLimitMs),
     finalGenerator: null,
     nemeses: createScheduledPackages({
-      ...subject,
+      ...context,
       faults,
       seed: deriveSeed(plan.seed, "nemesis"),
       unboundedDamage: plan.unboundedDamage ?? false,
@@ -157,5 +157,5 @@ function administeredBy({ plan, system }: Case, clock: Clock): Administered | un
 function atRate(plan: Plan, generator: Generator): Generator {
   if (plan.rate === 0) return clients(sleep(plan.timeLimitMs));
   const staggered = stagger(deriveSeed(plan.seed, "rate"), 1_000 / plan.rate, generator);
-  return restAfter(wasNotServed, REST_MS, staggered);
+  return restAfter(wasNotServed, BACKOFF_MS, staggered);
 }

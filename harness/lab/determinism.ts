@@ -6,64 +6,63 @@ import type { Op } from "../core/op.ts";
 import type { Plan } from "../core/plan.ts";
 import { countText, momentText } from "../report/text/numbers.ts";
 
-/** Runs a plan in a world that may be looked on at. */
+/** Simulates a plan with an observer attached. */
 export type Simulate = (
   plan: Plan,
   options: { readonly look: (world: World) => SimObserver },
 ) => Promise<{ readonly history: History; readonly eventCount: number; readonly hash: string }>;
 
-/** An event of the world, or what a message said when it was sent. */
-interface Happening {
+/** A simulator event, or a sent message with its content. */
+interface Observation {
   readonly atUs: number;
   readonly label: EventLabel;
-  /** Null: it was no message. */
+  /** Null if this is not a message. */
   readonly content: string | null;
 }
 
 const NS_PER_US = 1_000;
 
 const USUAL_CAUSES =
-  "Usual causes: state at the top level of a module, which outlives a node; an object that two nodes share; a Date, " +
-  "Math.random or other source outside Env; the order of integer-like keys in a plain object; Math.log, exp, pow or " +
-  "sin; texts compared by language; a promise inside a node.";
+  "Common causes: module-level state that outlives a node; an object shared between nodes; Date, Math.random or " +
+  "another source outside Env; the order of integer-like keys in a plain object; Math.log, exp, pow or sin; " +
+  "locale-dependent string comparison; a promise inside a node.";
 
 /**
- * Runs a plan twice and compares event by event, and message by message what was said.
- *
- * @returns what both have in common.
+ * Runs a plan twice and compares every event and the content of every message.
+ * @returns the event count and hash that both runs share.
  * @throws HarnessError naming the first event that differs, or the first history line if all events are equal.
  */
 export async function checkDeterminism(
   plan: Plan,
   simulate: Simulate,
 ): Promise<{ readonly eventCount: number; readonly hash: string }> {
-  const happenings: Happening[] = [];
+  const observations: Observation[] = [];
   const first = await simulate(plan, {
-    look: (world) => listen(world, (happening) => happenings.push(happening)),
+    look: (world) => listen(world, (observation) => observations.push(observation)),
   });
   let next = 0;
   let difference: string | null = null;
   const second = await simulate(plan, {
     look: (world) =>
-      listen(world, (happening) => {
-        const expected = happenings[next];
+      listen(world, (observation) => {
+        const expected = observations[next];
         next++;
-        if (difference === null && !areEqual(expected, happening))
-          difference = describe(next, expected, happening);
+        if (difference === null && !areEqual(expected, observation))
+          difference = describe(next, expected, observation);
       }),
   });
-  if (difference === null && next < happenings.length)
-    difference = describe(next + 1, happenings[next], undefined);
+  if (difference === null && next < observations.length)
+    difference = describe(next + 1, observations[next], undefined);
   difference ??= lineThatDiffers(first.history, second.history);
   if (difference !== null) throw new HarnessError(difference, { hint: USUAL_CAUSES });
   return { eventCount: second.eventCount, hash: second.hash };
 }
 
-function listen(world: World, onHappening: (happening: Happening) => void): SimObserver {
-  world.listen((atUs, label) => onHappening({ atUs, label, content: null }));
+function listen(world: World, onObservation: (observation: Observation) => void): SimObserver {
+  world.listen((atUs, label) => onObservation({ atUs, label, content: null }));
   return {
     onSent: ({ from, message, to }) =>
-      onHappening({
+      onObservation({
         atUs: world.nowUs,
         label: SENT,
         content: `${from} -> ${to} ${JSON.stringify(message.body)}`,
@@ -73,7 +72,7 @@ function listen(world: World, onHappening: (happening: Happening) => void): SimO
 
 const SENT = eventLabel("deliver", "network", "sent");
 
-function areEqual(left: Happening | undefined, right: Happening): boolean {
+function areEqual(left: Observation | undefined, right: Observation): boolean {
   return (
     left?.atUs === right.atUs &&
     left.label.word === right.label.word &&
@@ -83,26 +82,26 @@ function areEqual(left: Happening | undefined, right: Happening): boolean {
 
 function describe(
   number: number,
-  left: Happening | undefined,
-  right: Happening | undefined,
+  left: Observation | undefined,
+  right: Observation | undefined,
 ): string {
-  return `The same plan gave two runs: number ${countText(number)} of its events and messages was ${textOf(left)}, and then ${textOf(right)}`;
+  return `Two runs of the same plan differ at event ${countText(number)}: the first had ${textOf(left)}, and the second had ${textOf(right)}`;
 }
 
-function textOf(happening: Happening | undefined): string {
-  if (!happening) return "none, the run was over";
-  const { atUs, content, label } = happening;
+function textOf(observation: Observation | undefined): string {
+  if (!observation) return "no more events";
+  const { atUs, content, label } = observation;
   if (content !== null) return `the message ${content} after ${momentText(atUs * NS_PER_US)}`;
   const detail = label.detail === "" ? "" : ` (${label.detail})`;
   return `'${label.kind}' at ${label.where}${detail} after ${momentText(atUs * NS_PER_US)}`;
 }
 
-/** What no event and no message shows: an answer that a client read otherwise, say. */
+/** Finds differences that events and messages do not show, such as a client that decoded a response differently. */
 function lineThatDiffers(first: History, second: History): string | null {
   for (let index = 0; index < Math.max(first.ops.length, second.ops.length); index++) {
     const [left, right] = [lineOf(first.ops[index]), lineOf(second.ops[index])];
     if (left !== right)
-      return `The same plan gave the same events, and yet history line ${index} was ${left}, and then ${right}`;
+      return `Two runs of the same plan had the same events but differ at history line ${index}: the first had ${left}, and the second had ${right}`;
   }
   return null;
 }

@@ -2,8 +2,8 @@ import { Worker } from "node:worker_threads";
 import { compiledEntry } from "../node/compiled-entry.ts";
 
 /**
- * Ends this process, at once and in whatever it is doing, when the one that forked it is gone. A channel that closes is
- * only heard of between two pieces of work, and a checker may search for a minute: a thread beside it looks for the starter.
+ * Kills this process as soon as its parent exits. The `disconnect` event is not enough, because a checker can block the
+ * event loop for a minute, so a worker thread also polls for the parent.
  */
 export function endWithStarter(): () => void {
   const end = (): void => {
@@ -14,7 +14,7 @@ export function endWithStarter(): () => void {
     workerData: process.ppid,
   });
   watch.unref();
-  // It may be gone before we listen.
+  // The parent may have exited before the listener was added.
   if (!process.connected) end();
   return () => {
     process.off("disconnect", end);

@@ -27,9 +27,9 @@ import { courseOf } from "./course.ts";
 import type { Driver, Stage } from "./drivers/driver.ts";
 import { votersOf } from "./voters.ts";
 
-/** A client that follows hints makes several calls for one operation. */
+/** A client that follows redirects makes several calls for one operation. */
 const CALLS_PER_OP = 4;
-const PATIENT_EACH = 4;
+const WAITING_CLIENT_EVERY = 4;
 
 export interface ExecuteOptions {
   readonly testCase: Case;
@@ -39,32 +39,31 @@ export interface ExecuteOptions {
   readonly onOp: (op: Op) => void;
   readonly onPhase: (phase: RunPhase) => void;
   readonly log: (message: string) => void;
-  /** As `Driver.stage` takes it. */
+  /** Passed to `Driver.stage`. */
   readonly onlooker?: Onlooker | undefined;
   readonly telemetry?: Telemetry | null | undefined;
 }
 
 export interface Observers
   extends Pick<RunOptions, "interrupt" | "sink" | "onPhase" | "log" | "realtime"> {
-  /** The client of `process` speaks through the session of this id. */
+  /** Called with the ID of the session that the client of `process` uses. */
   readonly onSession?: (process: ProcessId, session: string) => void;
-  /** What requests of this client to a server carry now; left out: nothing. */
+  /** Returns the trace context to attach to this client's requests to a server. Default: none. */
   readonly traceparentOf?: Telemetry["traceparentOf"] | undefined;
 }
 
 export interface Execution {
   readonly history: History;
-  /** What kept the history from being written to its file; it is whole in memory all the same. */
+  /** Errors from writing the history file. The in-memory history is complete regardless. */
   readonly problems: readonly string[];
-  /** The messages, with what led to them; null where they did not pass by here. */
+  /** The messages and their causes. Null if messages were not routed through this process. */
   readonly messages: Trace | null;
 }
 
 /**
- * Runs a plan on its driver and records the history in the run's folder.
- *
- * @throws as `runPlan`, and HarnessError when somebody removes the folder meanwhile: nodes have their disks in it, and what
- * they say without them is no evidence.
+ * Runs a plan on its driver and records the history in the run folder.
+ * @throws as `runPlan`, and HarnessError if the folder is removed during the run. It holds the nodes' data, so their
+ * responses would prove nothing after that.
  */
 export async function execute(options: ExecuteOptions): Promise<Execution> {
   const { folder } = options;
@@ -84,12 +83,12 @@ export async function execute(options: ExecuteOptions): Promise<Execution> {
 }
 
 function removed({ path }: RunFolder): HarnessError {
-  return new HarnessError(`${path} was removed while the run went on: nothing of it is left`, {
-    hint: "Run it again, with --out where nobody cleans up.",
+  return new HarnessError(`${path} was removed during the run, so its results are lost`, {
+    hint: "Run again with --out set to a folder that is not cleaned up automatically.",
   });
 }
 
-/** Servers speak to each other past this process. */
+/** Returns null unless messages pass through this process. Servers talk to each other directly. */
 function recorderFor({ plan, system }: Case): MessageRecorder | null {
   if (plan.driver !== "local" || system.nodes.kind === "server") return null;
   return new MessageRecorder({
@@ -111,8 +110,8 @@ function record(
     telemetry?.onOp(op);
     options.onOp(op);
   };
-  const looking = onlooker && recorder ? bothOnlookers(onlooker, recorder) : recorder;
-  return play(testCase, driver.stage(testCase, folder, looking ?? onlooker), {
+  const observer = onlooker && recorder ? bothOnlookers(onlooker, recorder) : recorder;
+  return play(testCase, driver.stage(testCase, folder, observer ?? onlooker), {
     interrupt,
     sink,
     onPhase,
@@ -123,7 +122,7 @@ function record(
   });
 }
 
-/** Runs a plan on a cluster that is staged for it. @throws as `runPlan`. */
+/** Runs a plan on a cluster that has been set up for it. @throws as `runPlan`. */
 export function play(
   testCase: Case,
   stage: Stage,
@@ -158,9 +157,9 @@ export function play(
 }
 
 /**
- * One that sends copies where the plan wants it: what it is for must stand them. Where faults come in scenes, every fourth client
- * waits for its first answer instead: a deposed leader may give one that is wrong, and give it late. All send some requests
- * again that were answered.
+ * Opens a client session that retries requests if the plan says so; the system must then deduplicate them. With fault
+ * scenarios, every fourth client waits for its first response instead, because a deposed leader may send a late, wrong
+ * one. All clients then also resend some requests that already got a response.
  */
 function sessionFor(process: Process, testCase: Case, { clock, cluster }: Stage): Session {
   const { nodes, requestCopies: copies = 1, scenes = false } = testCase.plan;
@@ -168,17 +167,17 @@ function sessionFor(process: Process, testCase: Case, { clock, cluster }: Stage)
   const opened = isServer ? sayingGoodbye(cluster.openSession()) : cluster.openSession();
   const wanted = process === NEMESIS ? null : answersWanted(testCase);
   const session = wanted === null ? opened : askAll(opened, { nodes, wanted });
-  const isPatient = scenes && process !== NEMESIS && process % PATIENT_EACH === 0;
+  const waitsForResponse = scenes && process !== NEMESIS && process % WAITING_CLIENT_EVERY === 0;
   if (copies === 1) return session;
   return persistentSession(session, {
     clock,
     nodes,
-    copies: isPatient ? 1 : copies,
+    copies: waitsForResponse ? 1 : copies,
     repeats: scenes,
   });
 }
 
-/** Its requests say which operation they belong to. */
+/** Adds the current operation's trace context to each request. */
 function traced(session: Session, traceparent: () => string | undefined): Session {
   return {
     id: session.id,

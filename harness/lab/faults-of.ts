@@ -11,9 +11,8 @@ import type { RunFlags } from "./run-request.ts";
 import { INSTALLED } from "./server/versions.ts";
 
 /**
- * Which faults a run has, and which of `all` it leaves out.
- *
- * @throws UsageError for a fault that was asked for by name and cannot be.
+ * Determines which faults a run injects, and which faults of `all` it skips.
+ * @throws UsageError if a fault that was requested by name is unavailable.
  */
 export function faultsOf(
   flags: RunFlags,
@@ -28,7 +27,7 @@ export function faultsOf(
   const able = {
     ...withAdministration(abilities, administrationOf(system)),
     upgrade: abilities.upgrade ?? whyNoUpgrade(system, settings),
-    byzantine: abilities.byzantine ?? (hasLiar(system) ? null : NO_LIAR),
+    byzantine: abilities.byzantine ?? (hasByzantineNode(system) ? null : NO_BYZANTINE_NODE),
   };
   const named = flags.nemesis ?? defaultFaults(system, tolerated, able);
   const parsed = parseFaults(named, { abilities: able, tolerated });
@@ -46,7 +45,7 @@ export function faultsOf(
 
 const BETWEEN_NODES: readonly FaultName[] = ["partition", "clog", "packet"];
 
-/** People test what they bring with one node before it has several, with the same command: a lone node has no links that could break. */
+/** Skips network faults with one node, so that users can try a single node first with the same command. */
 function withoutLinks(
   parsed: ReturnType<typeof parseFaults>,
   nodes: readonly NodeId[],
@@ -54,16 +53,16 @@ function withoutLinks(
 ): ReturnType<typeof parseFaults> {
   if (nodes.length > 1 || system.nodes.kind === "program") return parsed;
   const none = parsed.faults.filter((fault) => BETWEEN_NODES.includes(fault));
-  const why = "a lone node has no links to others";
+  const why = "a single node has no links to other nodes";
   return {
     faults: parsed.faults.filter((fault) => !none.includes(fault)),
     leftOut: [...parsed.leftOut, ...none.map((fault) => ({ fault, why }))],
   };
 }
 
-const NO_LIAR = "the system has no program that lies: faultline list systems tells of pbft-kv";
+const NO_BYZANTINE_NODE = "this system has no Byzantine node implementation (try pbft-kv)";
 
-function hasLiar({ nodes }: System): boolean {
+function hasByzantineNode({ nodes }: System): boolean {
   return nodes.kind === "program" && nodes.createLiar !== undefined;
 }
 
@@ -72,36 +71,36 @@ function whyNoUpgrade(
   { upgrade, version = INSTALLED }: Plan["settings"],
 ): string | null {
   if (upgrade === version)
-    return `nodes have the version '${version}' from the start: --set version=OTHER,upgrade=${version}`;
+    return `the nodes already start with version '${version}': pass --set version=OTHER,upgrade=${version}`;
   if (upgrade !== undefined) return null;
-  const isOurs = SYSTEMS.includes(system);
-  if (isOurs && !system.settings.some(({ name }) => name === "upgrade"))
-    return "there is one version of this system";
-  return "no version is named that nodes are to have then: --set upgrade=VERSION";
+  const isBuiltIn = SYSTEMS.includes(system);
+  if (isBuiltIn && !system.settings.some(({ name }) => name === "upgrade"))
+    return "this system has only one version";
+  return "no target version is set: pass --set upgrade=VERSION";
 }
 
-/** What the system claims to survive. Nothing survives damage without a bound for certain, whatever it claims. */
+/** The faults that the system claims to tolerate. No system is guaranteed to survive unbounded corruption. */
 function toleratedFaults(
   { unboundedDamage }: RunFlags,
   system: System,
   settings: Plan["settings"],
 ): readonly FaultName[] {
   const claimed = system.claimOf(settings).tolerates;
-  // Of other people's servers nobody knows which damage they find out.
+  // It is unknown which kinds of corruption a third-party server detects.
   const isUnbounded = unboundedDamage || system.nodes.kind === "server";
   return isUnbounded ? claimed.filter((fault) => fault !== "corruption") : claimed;
 }
 
-/** What is done within a bound, unless a run wants more. */
+/** The faults whose limits `--unbounded-damage` removes. */
 const UNBOUNDED: readonly FaultName[] = ["corruption", "byzantine"];
 
 function nothingUnbounded(): UsageError {
-  return new UsageError("--unbounded-damage: this run damages nothing", {
-    hint: "It is about the faults 'corruption' and 'byzantine', one of which must be named, as in: --nemesis corruption,kill",
+  return new UsageError("--unbounded-damage has no effect with the faults of this run", {
+    hint: "It applies only to the faults 'corruption' and 'byzantine'. Name one of them, for example: --faults corruption,kill",
   });
 }
 
-/** Those of the usual ones that are tolerated and possible; of a program that nobody knows, none. */
+/** The default faults that the system tolerates and the driver supports. None for a `--bin` program. */
 function defaultFaults(
   { nodes }: System,
   tolerated: readonly FaultName[],
@@ -112,7 +111,7 @@ function defaultFaults(
   return nodes.kind === "binary" || faults.length === 0 ? "none" : faults.join();
 }
 
-/** Many servers say that they may lose with the power what they acknowledged: who wants to see it asks for it. */
+/** Many servers document that power loss can lose acknowledged writes, so that fault is opt-in for servers. */
 function isForServers(fault: FaultName): boolean {
   return fault !== "power-loss";
 }

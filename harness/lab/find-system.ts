@@ -11,9 +11,8 @@ import { systemDefinedIn, systemGivenBy } from "./systems.ts";
 type Named = Pick<RunFlags, "args" | "bin" | "system">;
 
 /**
- * The system that a request names: a built-in one, one of the user's configuration, or the program that it gives.
- *
- * @throws UsageError for a configuration that does not load, and for a name that neither it nor Faultline knows.
+ * Resolves a request to a built-in system, a system in the user's configuration, or a `--bin` program.
+ * @throws UsageError if the configuration fails to load or the name is unknown.
  */
 export async function findSystem(request: Named & Pick<RunFlags, "config">): Promise<System> {
   const { bin, config = CONFIG_FILE, system: name } = request;
@@ -26,28 +25,28 @@ export async function findSystem(request: Named & Pick<RunFlags, "config">): Pro
   throw unknownName("system", name, [...Object.keys(systems), ...SYSTEMS.map((it) => it.name)]);
 }
 
-/** The same where no configuration is asked. */
+/** Like `findSystem`, but without loading the configuration. */
 export function builtInOrGiven({ args, bin, system }: Named): System {
   if (system !== undefined && bin !== undefined)
-    throw new UsageError(`Give a system or --bin, not both: '${system}' and '${bin}'`, {
-      hint: "Arguments of the program follow --, as in: faultline run --bin ./node.py -- --verbose",
+    throw new UsageError(`Pass a system or --bin, not both: got '${system}' and '${bin}'`, {
+      hint: "Put the program's arguments after --, for example: faultline run --bin ./node.py -- --verbose",
     });
   if (system !== undefined) return findNamed("system", system, SYSTEMS);
   if (bin !== undefined) return systemGivenBy({ path: bin, args });
-  throw new UsageError("Which system?", {
-    hint: `faultline run ${SYSTEMS[0]?.name}, or faultline run --bin ./program -w lin-kv. faultline list systems shows all.`,
+  throw new UsageError("No system given", {
+    hint: `Try faultline run ${SYSTEMS[0]?.name}, or faultline run --bin ./program -w lin-kv. To see all systems, run faultline list systems.`,
   });
 }
 
-/** @throws UsageError where the system was not told how it is started by this driver. */
+/** @throws UsageError if the system does not define how to start it on this driver. */
 export function assertStartable({ config, name, nodes }: System, on: RunFlags["on"]): void {
   if (nodes.kind === "program") return;
   if (nodes.kind === "absent")
-    throw new UsageError(`Of ${name} there is only the record of a run: nothing can be started`);
+    throw new UsageError(`Cannot start ${name}: it is known only from a recorded run`);
   if (nodes.kind === "binary") {
     if (on === "local") return;
     throw new UsageError(`--on ${on} runs built-in systems only`, {
-      hint: `A program given with --bin runs with --on local${on === "sim" ? ": the simulator cannot see into it" : ""}.`,
+      hint: `Run a --bin program with --on local${on === "sim" ? ": the simulator cannot control external programs" : ""}.`,
     });
   }
   if (nodes.existing && on !== "sim") return;
@@ -60,13 +59,13 @@ export function assertStartable({ config, name, nodes }: System, on: RunFlags["o
     });
   }
   if (on === "local" && config === undefined && isInContainers && nodes.command === undefined)
-    throw new UsageError(`${name} runs in containers alone`, { hint: "Run it with --on docker." });
+    throw new UsageError(`${name} runs only in containers`, { hint: "Run it with --on docker." });
   const lacking = on === "local" ? nodes.command === undefined : !isInContainers;
   if (!lacking) return;
   throw new UsageError(
     `${config}: systems.${name} has no ${on === "local" ? "command" : "image"}, which --on ${on} needs`,
     {
-      hint: `Add it (docs/test-your-own-service.md shows how), or run with --on ${on === "local" ? "docker" : "local"}.`,
+      hint: `Add it (see docs/test-your-own-service.md), or run with --on ${on === "local" ? "docker" : "local"}.`,
     },
   );
 }

@@ -16,18 +16,18 @@ import { plantedBugsAround } from "./planted-bugs.ts";
 
 const LOG_TAIL_BYTES = 32 * 1024;
 
-/** What is known of a run that has just been recorded, beside its history. */
+/** What a run that has just ended provides in addition to its history. */
 export interface Recorded {
-  /** Why the file of its history is not whole. */
+  /** Errors that left the history file incomplete. */
   readonly problems: readonly string[];
   readonly trace?: Trace | null;
   readonly messages?: Trace | null;
 }
 
 /**
- * Judges the history of a run, writes all that follows from it into the folder, and answers with it. A file that cannot
- * be written is one of the run's problems. A proof of a violation counts all the same; a run just `recorded` that shows none
- * is unknown, because nobody can look at it again.
+ * Checks a run's history, writes the verdict and reports to its folder, and returns them. Write errors are added to the
+ * verdict's problems. INVALID stands regardless, but a newly `recorded` VALID run becomes UNKNOWN, because it cannot be
+ * rechecked.
  */
 export async function finish(
   folder: RunFolder,
@@ -36,7 +36,7 @@ export async function finish(
   recorded: Recorded | null = null,
 ): Promise<RunData> {
   const verdict = await analyse(history, testCase);
-  const judged: RunData = {
+  const checked: RunData = {
     plan: testCase.plan,
     verdict,
     history,
@@ -46,11 +46,11 @@ export async function finish(
     runFolder: relative(process.cwd(), folder.path),
     plantedBugs: plantedBugsAround(folder, testCase),
   };
-  const unwritten = [...(recorded?.problems ?? []), ...writeFiles(folder, judged)];
-  let data = judged;
+  const unwritten = [...(recorded?.problems ?? []), ...writeFiles(folder, checked)];
+  let data = checked;
   if (unwritten.length > 0) {
-    data = withUnwritten(judged, unwritten, recorded !== null);
-    // Where there is room for any of them, they tell of the others.
+    data = withUnwritten(checked, unwritten, recorded !== null);
+    // Write again, so that any file that still fits reports the errors.
     writeFiles(folder, data);
   }
   try {
@@ -66,7 +66,7 @@ function writeGithubSummary(data: RunData): void {
   if (file) appendTo(file, renderGithubSummary(data));
 }
 
-/** @returns why some of them are not there. */
+/** @returns the error for each file that could not be written. */
 function writeFiles(folder: RunFolder, data: RunData): readonly string[] {
   const { messages } = data;
   const files: Partial<Record<RunFile, () => string | Buffer>> = {
@@ -87,12 +87,15 @@ function writeFiles(folder: RunFolder, data: RunData): readonly string[] {
 
 function withUnwritten(data: RunData, unwritten: readonly string[], isNew: boolean): RunData {
   const { problems, reason, valid } = data.verdict;
-  const judgement =
+  const outcome =
     isNew && valid === true
-      ? { valid: "unknown" as const, reason: `The record is not whole: ${unwritten[0]}. ${reason}` }
+      ? {
+          valid: "unknown" as const,
+          reason: `The run folder is incomplete: ${unwritten[0]}. ${reason}`,
+        }
       : { valid, reason };
   return {
     ...data,
-    verdict: { ...data.verdict, ...judgement, problems: [...problems, ...unwritten] },
+    verdict: { ...data.verdict, ...outcome, problems: [...problems, ...unwritten] },
   };
 }

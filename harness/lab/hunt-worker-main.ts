@@ -6,18 +6,18 @@ import { endWithStarter } from "./end-with-starter.ts";
 import { modelOutcomesOf } from "./model-outcomes.ts";
 import { type SimulatedRun, simulate } from "./simulate.ts";
 
-// A third of what V8 inlines by itself: in a hunt of a few hundred seeds its compiler took a fifth of all CPU time, and the
-// code that comes of it is no slower. 120 seeds from a cold start take 7.6 CPU seconds instead of 9.0. A version of V8 without
-// this flag says so on stderr and goes on.
+// Cut V8's inlining budget to a third. In a hunt of a few hundred seeds, compiling took a fifth of the CPU time, and
+// the code is no slower this way: 120 seeds from a cold start take 7.6 CPU seconds instead of 9.0. A V8 version without
+// this flag prints a warning and continues.
 setFlagsFromString("--max-inlined-bytecode-size-cumulative=300");
-// And twice as patient before it compiles at all, which only the V8 of Node 20 can be told: 4 % more seeds.
+// Also wait twice as long before optimizing, for 4% more seeds. Only the V8 of Node.js 20 has this flag.
 if (process.versions.v8.startsWith("11.")) setFlagsFromString("--interrupt-budget=264000");
 
-// The one who started us ends us: Ctrl-C in a terminal reaches the whole group.
+// Ctrl-C in a terminal signals the whole process group. Ignore it: the parent stops this worker.
 for (const signal of ["SIGINT", "SIGHUP"] as const) process.on(signal, () => {});
 endWithStarter();
 
-/** A process simulates one plan at a time: the next one waits. */
+/** Queues plans, because a process can simulate only one at a time. */
 let last = Promise.resolve();
 process.on("message", (plan) => {
   last = last.then(async () => {
@@ -25,26 +25,26 @@ process.on("message", (plan) => {
   });
 });
 
-/** Never rejects: a plan that cannot be run is an unknown run, with the reason. */
+/** Never rejects: a plan that fails to run is reported as UNKNOWN, with the error as its reason. */
 async function summaryOf(plan: unknown): Promise<RunSummary> {
   const before = process.cpuUsage();
   try {
     const run = await simulate(planSchema.parse(plan));
     const { user, system } = process.cpuUsage(before);
-    return summarise(run, Math.round((user + system) / 1_000));
+    return summarize(run, Math.round((user + system) / 1_000));
   } catch (thrown) {
     return lostRun(`the simulation failed: ${messageOf(thrown)}`);
   }
 }
 
-function summarise({ verdict, history, marks, ...run }: SimulatedRun, cpuMs: number): RunSummary {
+function summarize({ verdict, history, marks, ...run }: SimulatedRun, cpuMs: number): RunSummary {
   const faults = Object.entries(verdict.nemesis).filter(([, { installed }]) => installed > 0);
-  // What went wrong in the harness makes no verdict, but it must not go unseen either.
+  // A harness error does not change the verdict, so report the run as UNKNOWN to make the error visible.
   const [problem] = verdict.problems;
-  const isDoubtful = verdict.valid === true && problem !== undefined;
+  const isInconclusive = verdict.valid === true && problem !== undefined;
   return {
-    valid: isDoubtful ? "unknown" : verdict.valid,
-    reason: isDoubtful ? `problem: ${problem}` : verdict.reason,
+    valid: isInconclusive ? "unknown" : verdict.valid,
+    reason: isInconclusive ? `problem: ${problem}` : verdict.reason,
     fingerprint: run.fingerprint,
     hash: run.hash,
     eventCount: run.eventCount,

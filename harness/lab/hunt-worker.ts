@@ -5,14 +5,13 @@ import { runSummarySchema } from "../hunt/run-summary.ts";
 import { compiledEntry } from "../node/compiled-entry.ts";
 import { WITHOUT_CERTIFICATES } from "../node/without-certificates.ts";
 
-/** Nearly all that a run allocates is dead soon after: with more room for it, in MB, less of it is still alive when room is made. */
+/** Most allocations of a run are short-lived. With a larger young generation (in MB), fewer survive a GC. */
 const YOUNG_SPACE = ["--min-semi-space-size=32", "--max-semi-space-size=32"];
 
 /**
- * A child process that simulates: one that dies takes a single run with it, and its memory is its own. It ends when this
- * process does.
- *
- * @throws HarnessError when the program has not been built.
+ * Starts a child process that simulates plans. It has its own heap, a crash loses only one run, and it exits with this
+ * process.
+ * @throws HarnessError if Faultline has not been built.
  */
 export function startHuntWorker(): HuntWorker {
   const child = fork(compiledEntry("harness/lab/hunt-worker-main.js"), {
@@ -20,24 +19,24 @@ export function startHuntWorker(): HuntWorker {
     env: { ...process.env, ...WITHOUT_CERTIFICATES },
     execArgv: YOUNG_SPACE,
   });
-  const asked: Asked[] = [];
+  const pending: Pending[] = [];
   const failAll = (error: Error): void => {
-    for (const { reject } of asked.splice(0)) reject(error);
+    for (const { reject } of pending.splice(0)) reject(error);
   };
-  child.on("message", (answer) => asked.shift()?.resolve(answer));
+  child.on("message", (response) => pending.shift()?.resolve(response));
   child.on("error", failAll);
   child.on("exit", (code, signal) =>
-    failAll(new Error(`the process that simulated it ended (${signal ?? `exit code ${code}`})`)),
+    failAll(new Error(`the simulator process exited (${signal ?? `exit code ${code}`})`)),
   );
-  const ask = (plan: Plan): Promise<unknown> =>
+  const request = (plan: Plan): Promise<unknown> =>
     new Promise((resolve, reject) => {
-      asked.push({ resolve, reject });
+      pending.push({ resolve, reject });
       child.send(plan, (error) => {
         if (error) failAll(error);
       });
     });
   return {
-    run: async (plan) => runSummarySchema.parse(await ask(plan)),
+    run: async (plan) => runSummarySchema.parse(await request(plan)),
     stop() {
       if (child.connected) child.disconnect();
       child.kill("SIGKILL");
@@ -45,8 +44,8 @@ export function startHuntWorker(): HuntWorker {
   };
 }
 
-/** Somebody who waits for an answer; they come in the order of the questions. */
-interface Asked {
-  readonly resolve: (answer: unknown) => void;
+/** A request that is waiting for its response. Responses arrive in request order. */
+interface Pending {
+  readonly resolve: (response: unknown) => void;
   readonly reject: (error: Error) => void;
 }

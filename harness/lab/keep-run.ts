@@ -10,22 +10,21 @@ import { simulate } from "./simulate.ts";
 
 export interface KeptRun {
   readonly plan: Plan;
-  /** What is wrong; null: nothing is. */
+  /** Identifies the violation. Null if there is none. */
   readonly fingerprint: string | null;
   readonly reason: string;
   readonly hash: string;
-  /** What of it could not be written. */
+  /** Errors from writing the run's files. */
   readonly problems: readonly string[];
-  /** As the user names it on the command line. */
+  /** The run folder, relative to the working directory. */
   readonly folder: string;
-  /** Null: there was no room for it. */
+  /** The path of the HTML report. Null if it could not be written. */
   readonly report: string | null;
 }
 
 /**
- * Simulates a plan and writes a run folder for it, with all its files.
- *
- * @throws HarnessError when the file system refuses.
+ * Simulates a plan and writes a complete run folder for it.
+ * @throws HarnessError if the folder cannot be created.
  */
 export async function keepRun(plan: Plan, out: string): Promise<KeptRun> {
   const { data, fingerprint, folder, hash } = await playAndKeep(plan, out);
@@ -35,7 +34,7 @@ export async function keepRun(plan: Plan, out: string): Promise<KeptRun> {
   return { plan, fingerprint, reason, hash, problems, folder: path, report };
 }
 
-/** The same, with all that the report is made of. */
+/** Like `keepRun`, but returns all the data behind the report. */
 export async function playAndKeep(
   plan: Plan,
   out: string,

@@ -9,16 +9,15 @@ import { parseConfig, type ResolvedConfig, type Suite } from "../suite/config.ts
 export const CONFIG_FILE = "faultline.config.ts";
 
 /**
- * Loads a configuration, in TypeScript or JavaScript. Node.js 20 strips no types, so jiti does; `faultline` is this very package,
- * also where it is installed nowhere near the file.
- *
- * @throws UsageError when the file is not there, does not load, or is not what it should be.
+ * Loads a TypeScript or JavaScript configuration with jiti, because Node.js 20 cannot strip types. Imports of
+ * `faultline` resolve to this package, even if it is not installed near the file.
+ * @throws UsageError if the file is missing, fails to load, or is invalid.
  */
 export async function loadConfig(path: string = CONFIG_FILE): Promise<ResolvedConfig> {
   const file = resolve(path);
   if (!existsSync(file))
     throw new UsageError(`There is no configuration at ${file}`, {
-      hint: `Write one (docs/nightly.md shows how), or name it with --config.`,
+      hint: "Create one (see docs/nightly.md), or pass its path with --config.",
     });
   const { createJiti } = await import("jiti");
   const jiti = createJiti(dirname(file), {
@@ -29,14 +28,14 @@ export async function loadConfig(path: string = CONFIG_FILE): Promise<ResolvedCo
   try {
     document = await jiti.import(file, { default: true });
   } catch (cause) {
-    const hint = "It is TypeScript or JavaScript, saved as UTF-8.";
-    throw new UsageError(`${path} does not load: ${messageOf(cause)}`, { cause, hint });
+    const hint = "The file must be valid TypeScript or JavaScript, saved as UTF-8.";
+    throw new UsageError(`Cannot load ${path}: ${messageOf(cause)}`, { cause, hint });
   }
   const config = parseConfig(document, path);
   const taken = SYSTEMS.find(({ name }) => name in config.systems);
   if (!taken) return config;
   throw new UsageError(`${path}: systems.${taken.name} has the name of a built-in system`, {
-    hint: "Give it another one.",
+    hint: "Rename your system.",
   });
 }
 

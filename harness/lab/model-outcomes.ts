@@ -8,25 +8,25 @@ import { LADDER_CHECKER, ladderIn } from "../core/ladder.ts";
 import type { CheckerResult } from "../core/verdict.ts";
 import type { RunSummary } from "../hunt/run-summary.ts";
 
-/** Those that have a definition in the literature first: they tell more. */
+/** Anomalies that are defined in the literature come first, because they are more informative. */
 const ANOMALIES: readonly AnomalyName[] = [
   ...PLAIN_ANOMALIES.filter((name) => name.startsWith("G")),
   ...CYCLE_NAMES,
   ...PLAIN_ANOMALIES,
 ];
 
-/** Models that were decided one by one. */
+/** The details of a checker that reports a result per model. */
 const decidedSchema = z.object({
   models: z.record(z.string(), z.union([z.boolean(), z.literal("unknown")])),
-  /** By model: the anomaly that shows it. Left out: the first one that was found. */
+  /** For each model, the anomaly that violates it. Default: the first anomaly found. */
   brokenBy: z.record(z.string(), z.string()).default({}),
 });
 
 const anomaliesSchema = z.object({ anomalies: z.record(z.string(), z.number()) });
 
 /**
- * What a run says of each consistency model, whatever is claimed: the ladder of objects, a model's own checker, and of
- * transactions what their anomalies rule out. Of a model that they do not rule out, nothing was found against it.
+ * The result of a run for each consistency model, whether claimed or not. It combines the `ladder` checker, the
+ * per-model checkers, and transaction anomalies. A transaction model holds if no anomaly rules it out.
  */
 export function modelOutcomesOf(
   results: Readonly<Record<string, CheckerResult>>,

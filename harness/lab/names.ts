@@ -1,8 +1,7 @@
 import { unknownName } from "../core/unknown-name.ts";
 
 /**
- * The entry of that name or alias.
- *
+ * Finds the entry with this name or alias.
  * @throws UsageError with the closest match and the list of all names.
  */
 export function findNamed<

@@ -7,35 +7,34 @@ import { MOST } from "../core/limits.ts";
 import type { RunFlags } from "./run-request.ts";
 
 const NODE_COUNT = 5;
-/** Nodes have folders of their names. */
+/** A node's name is also used as a folder name. */
 const NAME = /^[A-Za-z0-9][\w.-]*$/;
-/** Those of clients. */
+/** Names that are reserved for clients. */
 const CLIENT = /^c\d+$/;
 
 /**
- * What the nodes are called: n1, n2, ... as in Jepsen. As under Maelstrom, those of somebody's program are n0, n1, ... where their
- * number is given, or have the names that are given.
- *
- * @throws UsageError for names that nodes cannot have.
+ * The node names: n1, n2, ... as in Jepsen. A `--bin` program gets Maelstrom's names instead: n0, n1, ... with
+ * `--node-count`, or the names in `--nodes`.
+ * @throws UsageError for invalid names.
  */
 export function nodesOf({ nodeCount, nodes }: RunFlags, system: System): readonly NodeId[] {
   const existing = system.nodes.kind === "server" ? system.nodes.existing : undefined;
   if (existing) return existingNodes(existing, nodeCount, system);
-  const isForeign = system.nodes.kind === "binary";
+  const isBinary = system.nodes.kind === "binary";
   if (nodes !== undefined) {
-    if (isForeign && nodeCount === undefined) return namesIn(nodes);
-    throw new UsageError(`--nodes ${nodes}: these names are not for this run`, {
-      hint: isForeign
-        ? "Give --nodes or --node-count, not both."
-        : `They are for programs given with --bin. ${system.name} takes --node-count.`,
+    if (isBinary && nodeCount === undefined) return namesIn(nodes);
+    throw new UsageError(`--nodes ${nodes} cannot be used in this run`, {
+      hint: isBinary
+        ? "Pass --nodes or --node-count, not both."
+        : `--nodes applies only to --bin programs. Use --node-count for ${system.name}.`,
     });
   }
-  const first = isForeign && nodeCount !== undefined ? 0 : 1;
+  const first = isBinary && nodeCount !== undefined ? 0 : 1;
   const length = nodeCount ?? system.nodeCount ?? NODE_COUNT;
   return Array.from({ length }, (_, position) => `n${first + position}`);
 }
 
-/** Those that there are, or the first of them. */
+/** The names of the nodes that are already running, limited to the first `nodeCount`. */
 function existingNodes(
   existing: ExistingServer,
   nodeCount: number | undefined,
@@ -47,7 +46,7 @@ function existingNodes(
       : existing.addresses.map((_, position) => `n${1 + position}`);
   if (nodeCount === undefined || nodeCount <= all.length) return all.slice(0, nodeCount);
   throw new UsageError(`--node-count ${nodeCount}: ${name} has ${all.length} nodes`, {
-    hint: "They are there already: Faultline starts no others.",
+    hint: "Faultline cannot add nodes to an existing cluster. Lower --node-count.",
   });
 }
 
@@ -64,12 +63,12 @@ function namesIn(given: string): readonly NodeId[] {
   throw new UsageError(
     wrong === undefined
       ? `--nodes: ${names.length} nodes are too many`
-      : `--nodes ${given}: no node can be called '${wrong}'`,
+      : `--nodes ${given}: '${wrong}' is not a valid node name`,
     {
       hint:
         wrong === undefined
-          ? `Up to ${MOST.nodes} there may be.`
-          : "Names are different from each other, of letters, digits, '.', '_' and '-', and not those of clients (c1) or services (lin-kv).",
+          ? `The maximum is ${MOST.nodes}.`
+          : "Names must be unique, contain only letters, digits, '.', '_' and '-', and differ from client names (c1) and service names (lin-kv).",
     },
   );
 }

@@ -3,7 +3,7 @@ import type { Plan } from "../core/plan.ts";
 import type { Telemetry } from "../telemetry/telemetry.ts";
 import { assertPackages } from "./assert-packages.ts";
 
-/** What is sent with: whoever wants telemetry installs them beside Faultline. */
+/** Optional packages that users install to enable telemetry. */
 const PACKAGES = [
   "@opentelemetry/api",
   "@opentelemetry/exporter-metrics-otlp-http",
@@ -13,12 +13,15 @@ const PACKAGES = [
   "@opentelemetry/sdk-trace",
 ] as const;
 
-/** @throws UsageError where its packages are not there, and for runs in virtual time, which no collector understands. */
+/** @throws UsageError if the packages are missing, or if the run uses virtual time. */
 export async function openTelemetry(plan: Plan): Promise<Telemetry> {
   if (plan.driver === "sim")
-    throw new UsageError("telemetry of a simulated run: its times are no times of day", {
-      hint: "Leave it out, or run with --on local or docker.",
-    });
+    throw new UsageError(
+      "Telemetry does not work with --on sim: simulated runs have no wall-clock timestamps",
+      {
+        hint: "Turn telemetry off, or run with --on local or docker.",
+      },
+    );
   await assertPackages("Telemetry", PACKAGES);
   const { startTelemetry } = await import("../telemetry/telemetry.ts");
   return startTelemetry(plan);

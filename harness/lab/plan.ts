@@ -20,24 +20,23 @@ import { reproduceCommand } from "./run-arguments.ts";
 import type { RunFlags } from "./run-request.ts";
 import { promisedModelsNamed } from "./transaction-models.ts";
 
-/** To look at flags before the driver is there. */
+/** Capabilities that allow every fault, for validating flags before a driver is open. */
 export const ABLE_TO_ALL = Object.fromEntries(
   FAULT_NAMES.map((fault) => [fault, null]),
 ) as Abilities;
 
 const MIN_CALL_TIMEOUT_MS = 1_000;
-/** Clients that hear nothing ask the next node, where that is safe: what was carried out twice shows, and they go on. */
+/** Attempts per request: a client without a response tries the next node, which also exposes double execution. */
 const REQUEST_COPIES = 4;
 
-/** The seed to begin with: the given one, or a new one. */
+/** The seed of the first run: the given one, or a random one. */
 export function firstSeed({ seed }: Pick<RunFlags, "seed"> = {}): number {
   return seed ?? randomInt(2 ** 31);
 }
 
 /**
- * Turns flags into a plan: names looked up, defaults filled in, faults left out of `all` that cannot be.
- *
- * @throws UsageError for what does not exist, and for a fault that was asked for by name and cannot be.
+ * Turns flags into a plan: resolves names, fills in defaults, and drops unavailable faults from `all`.
+ * @throws UsageError for an unknown name, or if a fault that was requested by name is unavailable.
  */
 export function planOf(
   flags: RunFlags,
@@ -68,7 +67,7 @@ export function planOf(
     ...(flags.availability === undefined ? {} : { availability: flags.availability }),
     ...(Object.keys(flags.threshold).length === 0 ? {} : { thresholds: flags.threshold }),
     ...(flags.topology === undefined ? {} : { topology: flags.topology }),
-    ...promised(flags, system, settings, workload),
+    ...modelsToStore(flags, system, settings, workload),
     rate: flags.rate,
     concurrency: concurrencyOf(flags, nodes.length),
     timeLimitMs,
@@ -101,19 +100,19 @@ export function nodeCountOf(flags: RunFlags, system: System): number {
   return nodesOf(flags, system).length;
 }
 
-/** Nodes that are there already are where they are. */
+/** For an existing cluster, the driver depends on where the nodes run, not on `--on`. */
 function driverOf({ on }: RunFlags, { nodes }: System): Plan["driver"] {
   if (nodes.kind !== "server" || !nodes.existing) return on;
   return "project" in nodes.existing ? "docker" : "local";
 }
 
-/** Maelstrom's clients wait so long for an answer, but for that of a register. */
-const FOREIGN_CALL_TIMEOUT_MS = 5_000;
+/** Maelstrom's client timeout for all workloads except lin-kv. */
+const MAELSTROM_CALL_TIMEOUT_MS = 5_000;
 
 function callTimeoutMsOf({ latency }: RunFlags, { nodes }: System, workload: string): number {
   const usualMs = Math.max(MIN_CALL_TIMEOUT_MS, Math.round(10 * latency));
-  const isForeign = nodes.kind === "binary" && workload !== register.name;
-  return isForeign ? Math.max(FOREIGN_CALL_TIMEOUT_MS, usualMs) : usualMs;
+  const usesMaelstromTimeout = nodes.kind === "binary" && workload !== register.name;
+  return usesMaelstromTimeout ? Math.max(MAELSTROM_CALL_TIMEOUT_MS, usualMs) : usualMs;
 }
 
 function initTimeoutOf(
@@ -122,17 +121,20 @@ function initTimeoutOf(
 ): Pick<Plan, "initTimeoutMs"> {
   if (initTimeout === undefined) return {};
   if (nodes.kind === "binary") return { initTimeoutMs: Math.round(initTimeout * 1_000) };
-  throw new UsageError(`--init-timeout ${initTimeout}: ${name} has a time limit of its own`, {
-    hint: "This flag is for programs given with --bin.",
-  });
+  throw new UsageError(
+    `--init-timeout ${initTimeout} does not apply to ${name}, which has its own startup timeout`,
+    {
+      hint: "Remove the flag. It applies only to --bin programs.",
+    },
+  );
 }
 
 function binaryOf({ nodes }: System): Plan["binary"] {
   return nodes.kind === "binary" ? { path: nodes.path, args: nodes.args } : null;
 }
 
-/** What the user says that must hold, or a system of the configuration: later checks do not load that. */
-function promised(
+/** The models to store in the plan: the user's, or those of a configured system, which `check` does not load. */
+function modelsToStore(
   { consistencyModels }: RunFlags,
   { claimOf, config }: System,
   settings: Plan["settings"],
@@ -144,15 +146,17 @@ function promised(
   return config === undefined || models === null ? {} : { consistencyModels: models };
 }
 
-/** @throws UsageError where the clients of a server have no method for one of the requests. */
+/** @throws UsageError if the server's client lacks a method for one of the workload's requests. */
 function understood(workload: Workload, { name, nodes }: System): Workload {
   if (nodes.kind !== "server" || "open" in nodes.client) return workload;
   const known = requestsOf(nodes.client);
   const missing = workload.requests.filter((request) => !known.includes(request));
   if (missing.length === 0) return workload;
   throw new UsageError(
-    `The clients of ${name} have no method for what ${workload.name} asks: ${missing.join(", ")}`,
-    { hint: `They have: ${known.join(", ") || "none"}.` },
+    `The client of ${name} lacks methods that the workload ${workload.name} needs: ${missing.join(", ")}`,
+    {
+      hint: `Add them, or choose another workload. The client has: ${known.join(", ") || "none"}.`,
+    },
   );
 }
 
@@ -164,8 +168,8 @@ function workloadOf(
   const understood = nodes.kind === "server" ? workloads : null;
   const suitable = workloadsFor?.(settings) ?? understood;
   if (given === undefined && suitable?.length === 0)
-    throw new UsageError(`No workload that comes with Faultline suits the clients of ${system}`, {
-      hint: "Give one of your own: defineWorkload tells what they are asked for.",
+    throw new UsageError(`No built-in workload matches the client of ${system}`, {
+      hint: "Write your own workload with defineWorkload.",
     });
   const name = given ?? suitable?.[0] ?? workloads?.[0] ?? "lin-kv";
   const workload = findNamed("workload", name, WORKLOADS).name;
@@ -173,12 +177,12 @@ function workloadOf(
   const example = [...configurations, ...bugs].find((it) => it.workload === workload)?.settings;
   const set = Object.entries(example ?? {}).map((pair) => pair.join("="));
   throw new UsageError(
-    `${understood ? "" : "With these settings "}${system} is for the workload ${suitable.join(" or ")}, not for ${workload}`,
+    `${understood ? "" : "With these settings, "}${system} supports the workload ${suitable.join(" or ")}, not ${workload}`,
     {
       hint:
         set.length === 0
-          ? `faultline list systems shows what ${system} is for.`
-          : `${workload} goes with settings such as --set ${set.join()}.`,
+          ? `Pass -w ${suitable[0] ?? "with a supported workload"}, or choose another system (see: faultline list systems).`
+          : `To run ${workload}, use settings such as --set ${set.join()}.`,
     },
   );
 }
@@ -187,7 +191,7 @@ function transactionShapeOf(flags: RunFlags): TransactionShape {
   const { keyDist, maxTxnLength, maxWritesPerKey, minTxnLength } = flags;
   if (minTxnLength > maxTxnLength)
     throw new UsageError(`--min-txn-length ${minTxnLength} is more than --max-txn-length`, {
-      hint: `A transaction has up to ${maxTxnLength} micro-operations: raise --max-txn-length too.`,
+      hint: `--max-txn-length is ${maxTxnLength}. Raise it too.`,
     });
   return {
     minLength: minTxnLength,
@@ -218,7 +222,7 @@ function settingsOf(pairs: readonly string[], system: System): Readonly<Record<s
   return settings;
 }
 
-/** `n=3,r=2,w=2` is three pairs; a comma in front of anything else belongs to the value. */
+/** Splits `n=3,r=2,w=2` into three pairs. A comma that is not followed by `key=` is part of the value. */
 function splitPairs(text: string): readonly string[] {
   return text.split(/,(?=[a-z][a-z0-9-]*=)/);
 }
@@ -228,6 +232,6 @@ function concurrencyOf({ concurrency }: RunFlags, nodeCount: number): number {
   const count = concurrency.endsWith("n") ? given * nodeCount : given;
   if (count <= MOST.clients) return count;
   throw new UsageError(`--concurrency ${concurrency}: ${count} clients are too many`, {
-    hint: `Up to ${MOST.clients} there may be. A higher --rate keeps the same clients busier.`,
+    hint: `The maximum is ${MOST.clients}. To add load, raise --rate instead.`,
   });
 }

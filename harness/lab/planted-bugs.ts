@@ -9,21 +9,21 @@ import { runsBeside } from "../store/list-runs.ts";
 import type { RunFolder } from "../store/run-folder.ts";
 import type { Case } from "./case.ts";
 
-/** Enough to know; a folder of thousands is not read for each run. */
-const MOST_RUNS = 200;
+/** A sufficient sample, so that each run does not read thousands of run folders. */
+const MAX_RUNS = 200;
 
 /**
- * For each bug of the plan's system, how many of the runs like this one had it planted, and how many of those found it: those
- * of the last measurement in this results folder (`faultline run --every-bug`), or else of the one that came with this version,
- * or else the runs beside this one with the same faults on the same driver. One of a hunt's thousands does not look.
+ * For each planted bug of the system, counts the similar runs that had the bug and those that found it. Sources, in
+ * order: the last `faultline run --every-bug` in this results folder, the measurements shipped with Faultline, and
+ * neighboring runs with the same faults and driver. Skipped for the runs of a hunt.
  */
 export function plantedBugsAround(folder: RunFolder, testCase: Case): readonly PlantedBug[] {
   const { plan, system } = testCase;
   const { bugs } = system;
   if (plan.isOneOfMany || bugs.length === 0) return [];
-  const rates = [...measuredAround(folder, plan), ...measuredBefore(testCase)];
-  const beside = runsLike(folder, plan);
-  // Whether its own was found stands in the verdict.
+  const rates = [...localRates(folder, plan), ...shippedRates(testCase)];
+  const similarRuns = runsLike(folder, plan);
+  // The verdict already shows whether this run's own bugs were found.
   const others = bugs.filter(({ name }) => !plan.bugs.includes(name));
   return others.map(({ name }) => {
     const rate = rates.find(({ bug }) => bug === name);
@@ -33,14 +33,14 @@ export function plantedBugsAround(folder: RunFolder, testCase: Case): readonly P
       const known = { name, runs, caught, medianMs, setup: setupOf(rate, plan) };
       return isSimulated ? { ...known, isSimulated } : known;
     }
-    const own = beside.filter(({ bugs: planted }) => planted.includes(name));
+    const own = similarRuns.filter(({ bugs: planted }) => planted.includes(name));
     const caught = own.filter(({ valid }) => valid === false).length;
     return { name, runs: own.length, caught, medianMs: null, setup: "" };
   });
 }
 
-/** None where the file cannot be read: what it says is no part of the verdict. */
-function measuredAround({ path }: RunFolder, plan: Plan): readonly DetectionRate[] {
+/** Rates measured in this results folder. An unreadable file is ignored, because it cannot affect the verdict. */
+function localRates({ path }: RunFolder, plan: Plan): readonly DetectionRate[] {
   try {
     const trials = readTrials(trialsFileIn(dirname(dirname(path))));
     return ratesOf(trialsLike(trials, plan.system, conditionsOf(plan)));
@@ -49,8 +49,8 @@ function measuredAround({ path }: RunFolder, plan: Plan): readonly DetectionRate
   }
 }
 
-/** By who made this version: on the driver of this run, or else in the simulator. */
-function measuredBefore({ plan, system }: Case): readonly DetectionRate[] {
+/** Rates shipped with Faultline: those for this run's driver first, then those for the simulator. */
+function shippedRates({ plan, system }: Case): readonly DetectionRate[] {
   if (system.config !== undefined) return [];
   const rates = readRates(join(packageRoot(), MEASURED, `${system.name}.json`));
   const own = conditionsOf(plan);
@@ -61,7 +61,7 @@ function measuredBefore({ plan, system }: Case): readonly DetectionRate[] {
 
 function runsLike(folder: RunFolder, plan: Plan) {
   const faults = [...plan.faults].sort().join();
-  return runsBeside(folder, MOST_RUNS, Date.now()).filter(
+  return runsBeside(folder, MAX_RUNS, Date.now()).filter(
     (run) =>
       run.state === "judged" &&
       run.driver === plan.driver &&

@@ -8,20 +8,19 @@ import { fingerprintOf } from "../hunt/fingerprint.ts";
 import { readHistoryFile } from "../store/history-file.ts";
 import { readPlanFile } from "../store/plan-file.ts";
 
-/** What is known of an earlier run. */
+/** The stored data of an earlier run. */
 export interface Recording {
   readonly planFile: string;
   readonly plan: Plan;
-  /** What was found then; null where nobody wrote it down. */
+  /** The recorded result. Null if there is no readable verdict. */
   readonly found: { readonly fingerprint: string | null; readonly hash: string | null } | null;
-  /** What happened then; null where there is nothing but a plan. */
+  /** The recorded history. Null if there is only a plan. */
   readonly history: History | null;
 }
 
 /**
- * Reads a run folder, or a plan with whatever of its run lies beside it.
- *
- * @throws UsageError naming file, place and value when there is no plan, or one that this version cannot run.
+ * Reads a run folder, or a plan file together with any verdict and history in the same folder.
+ * @throws UsageError naming the file, field and value if the plan is missing or this version cannot run it.
  */
 export function readRecording(path: string): Recording {
   const planFile = planFileOf(path);
@@ -40,14 +39,14 @@ export function readRecording(path: string): Recording {
 function planFileOf(path: string): string {
   if (!existsSync(path)) {
     throw new UsageError(`There is no run at ${path}`, {
-      hint: "Give the folder of a run, such as results/latest, or a plan.json.",
+      hint: "Pass a run folder, such as results/latest, or a plan.json.",
     });
   }
   if (!statSync(path).isDirectory()) return path;
   const file = join(path, "plan.json");
   if (existsSync(file)) return file;
   throw new UsageError(`${path} is a folder without a plan.json`, {
-    hint: "Runs are two levels below results: results/<system>-<workload>/<time>-seed<seed>.",
+    hint: "Run folders are two levels below the results folder: results/<system>-<workload>/<time>-seed<seed>.",
   });
 }
 
@@ -68,7 +67,7 @@ const verdictSchema = z.looseObject({
   ),
 });
 
-/** A verdict that cannot be read is nothing to compare with; the replay makes another one. */
+/** An unreadable verdict is ignored: the replay writes a new one and skips the comparison. */
 function readFound(file: string): Recording["found"] {
   if (!existsSync(file)) return null;
   try {

@@ -5,13 +5,13 @@ import type { Recording } from "./recording.ts";
 
 export interface Replayable {
   readonly plan: Plan;
-  /** What will not be as it was, beside the faults that it leaves out, in sentences. */
+  /** Notes for the user on how the replay differs from the recorded run, apart from skipped faults. */
   readonly remarks: readonly string[];
 }
 
 /**
- * The plan that does again on another driver what a run did: its operations and faults at their times, where they are
- * known. On the simulator, a simulated run needs nothing but its plan.
+ * Builds the plan that repeats a run on `driver`, with the recorded times of its operations and faults if they are
+ * known. To repeat a simulated run in the simulator, the plan alone is enough.
  */
 export function replayable(
   { plan, history }: Recording,
@@ -22,7 +22,9 @@ export function replayable(
   if (isExact) return { plan, remarks: [] };
   const remarks: string[] = [];
   if (plan.schedule === null && history === null)
-    remarks.push("There is no history beside the plan: faults and operations are drawn again.");
+    remarks.push(
+      "The plan has no history next to it, so faults and operations are generated again from the seed.",
+    );
   const schedule = plan.schedule ?? (history === null ? null : scheduleOf(history, plan));
   const unable = plan.faults.flatMap((fault) => {
     const why = abilities[fault];
@@ -30,7 +32,7 @@ export function replayable(
   });
   const isAble = (fault: Plan["faults"][number]): boolean => abilities[fault] === null;
   remarks.push(
-    `Made on ${plan.driver}, tried on ${driver}: same faults, same operations, other timing. It may or may not go wrong.`,
+    `Recorded on ${plan.driver}, replaying on ${driver}: the faults and operations are the same but the timing differs, so the verdict may differ too.`,
   );
   return {
     plan: {

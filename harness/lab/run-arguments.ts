@@ -1,11 +1,11 @@
 import { defaultsOf, type RunFlags } from "./run-request.ts";
 
-/** The flags that differ from the defaults, and the seed. */
+/** The command that repeats a run: its seed, and the flags that differ from the defaults. */
 export function reproduceCommand(flags: RunFlags, seed: number): string {
   return ["npx", "faultline", ...runArguments(flags, seed)].map(shellWord).join(" ");
 }
 
-/** What `faultline` has to be given for one run with these flags, but for where it is kept. */
+/** The `faultline` arguments for one run with these flags, without `--out`. */
 export function runArguments(flags: RunFlags, seed: number): readonly string[] {
   const words = ["run"];
   if (flags.system !== undefined) words.push(flags.system);
@@ -41,7 +41,7 @@ export function runArguments(flags: RunFlags, seed: number): readonly string[] {
   return words;
 }
 
-/** A word as a shell takes it. */
+/** Quotes a word for the shell if necessary. */
 export function shellWord(word: string): string {
   return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
 }

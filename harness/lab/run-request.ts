@@ -31,17 +31,17 @@ export const RUN_DEFAULTS = {
   out: "results",
 } as const;
 
-/** Maelstrom's, for its programs: whoever brings one expects the run that they know. */
-const FOREIGN_DEFAULTS = {
+/** Maelstrom's defaults, which users of `--bin` expect. */
+const MAELSTROM_DEFAULTS = {
   nemesisInterval: 10,
   concurrency: "1n",
   rate: 5,
   timeLimit: 60,
 } as const;
-const FOREIGN_KEYS_OF_TRANSACTIONS = 10;
-const OF_TRANSACTIONS = /^(txn-)?(list-append|rw-register)$/;
+const MAELSTROM_TXN_KEY_COUNT = 10;
+const TXN_WORKLOAD = /^(txn-)?(list-append|rw-register)$/;
 
-/** What a run gets where its flags do not say otherwise. */
+/** The default flag values for this system or program. */
 export function defaultsOf({
   bin,
   system,
@@ -51,10 +51,10 @@ export function defaultsOf({
 > {
   const own = SYSTEMS.find(({ name }) => name === system)?.runDefaults;
   if (bin === undefined) return { ...RUN_DEFAULTS, ...own };
-  const keyCount = OF_TRANSACTIONS.test(String(workload))
-    ? FOREIGN_KEYS_OF_TRANSACTIONS
+  const keyCount = TXN_WORKLOAD.test(String(workload))
+    ? MAELSTROM_TXN_KEY_COUNT
     : RUN_DEFAULTS.keyCount;
-  return { ...RUN_DEFAULTS, ...FOREIGN_DEFAULTS, keyCount };
+  return { ...RUN_DEFAULTS, ...MAELSTROM_DEFAULTS, keyCount };
 }
 
 const list = z
@@ -67,7 +67,7 @@ const port = z.coerce.number().int().min(1).max(65_535);
 const percent = z.coerce.number().min(0).max(100);
 const ppm = percent.transform((value) => Math.round(value * 10_000));
 
-/** `latency-p99=50ms`, as name and milliseconds. */
+/** Parses `latency-p99=50ms` into a name and milliseconds. */
 const thresholdFlag = z.string().transform((text, context): [ThresholdName, number] => {
   const [given, value = ""] = text.split("=");
   const name = THRESHOLD_NAMES.find((it) => it === given);
@@ -78,7 +78,7 @@ const thresholdFlag = z.string().transform((text, context): [ThresholdName, numb
   return z.NEVER;
 });
 
-/** What may be said of a run, checked value by value. */
+/** Validates each flag of a run on its own. */
 export const runFlagsSchema = z.object({
   system: z.string().optional(),
   config: z.string().optional(),
@@ -88,7 +88,7 @@ export const runFlagsSchema = z.object({
   nemesis: z.coerce.string().optional(),
   nemesisInterval: z.coerce.number().min(0.1).max(MOST.timeLimitS),
   on: z.enum(["local", "docker", "sim"]),
-  /** Left out: as many as is usual for the system. */
+  /** Default: the system's usual cluster size. */
   nodeCount: count.max(MOST.nodes).optional(),
   nodes: z.coerce.string().optional(),
   availability: z
@@ -117,7 +117,7 @@ export const runFlagsSchema = z.object({
   loss: ppm,
   duplicate: ppm,
   reorder: ppm,
-  /** Seeds that follow are numbers without a fraction too. */
+  /** The maximum keeps the following seeds of `--test-count` within the safe integers. */
   seed: z.coerce
     .number()
     .int()

@@ -6,7 +6,7 @@ import { commandToReplay } from "./command-to-replay.ts";
 import { type KeptRun, keepRun } from "./keep-run.ts";
 import { simulate } from "./simulate.ts";
 
-/** The smallest run that shows the same, or why there is none. */
+/** The smallest run with the same violation, or the reason why shrinking failed. */
 export type ShrunkRun =
   | {
       readonly kind: "shrunk";
@@ -17,26 +17,26 @@ export type ShrunkRun =
   | { readonly kind: "failed"; readonly why: string };
 
 export interface ShrinkRunOptions {
-  /** Where run folders go. */
+  /** The results folder. */
   readonly out: string;
   readonly clock: Clock;
   readonly onProgress?: Parameters<typeof shrink>[4];
 }
 
-/** About half a minute of one core. */
+/** About 30 seconds on one core. */
 export const SHRINK_BUDGET = { runs: 10_000, events: 8_000_000 } as const;
 
-/** Shrinks a run that went wrong and writes a run folder for what is left. A run that does not shrink stays worth having. */
+/** Shrinks a failing run and saves the result. Failure is returned, not thrown: the original is still useful. */
 export async function shrinkRun(
   { plan, fingerprint }: KeptRun,
   { out, clock, onProgress }: ShrinkRunOptions,
 ): Promise<ShrunkRun> {
-  if (fingerprint === null) return { kind: "failed", why: "nothing is wrong with it" };
+  if (fingerprint === null) return { kind: "failed", why: "the run has no violation" };
   const startedNs = clock.now();
   try {
     const shrunk = await shrink(plan, fingerprint, simulate, SHRINK_BUDGET, onProgress);
     const elapsedMs = (clock.now() - startedNs) / NS_PER_MS;
-    // A folder of its own, beside that of the run that was found.
+    // A new start time gives the shrunk run its own folder, next to the original.
     const smaller = { ...shrunk.plan, startedAt: new Date().toISOString() };
     const run = await keepRun({ ...smaller, reproduce: commandToReplay(smaller, out) }, out);
     return { kind: "shrunk", shrunk, run, elapsedMs };

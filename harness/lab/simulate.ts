@@ -17,34 +17,33 @@ import { play } from "./execute.ts";
 export interface SimulatedRun {
   readonly history: History;
   readonly verdict: VerdictDocument;
-  /** What is wrong, in a form that other runs can be compared by; null: nothing is. */
+  /** Identifies the violation, for comparison with other runs. Null if there is none. */
   readonly fingerprint: string | null;
-  /** Over all events: equal for equal plans. */
+  /** A hash of all events. Equal plans give equal hashes. */
   readonly hash: string;
   readonly eventCount: number;
   readonly virtualMs: number;
-  /** What nodes noted of themselves, and how often. */
+  /** How often the nodes reported each coverage mark. */
   readonly marks: ReadonlyMap<string, number>;
-  /** The property of the nodes' state that ended the run. */
+  /** The invariant violation that ended the run, if any. */
   readonly breach: Breach | null;
-  /** Null unless it was asked for. */
+  /** Null unless `trace` was set. */
   readonly trace: Trace | null;
 }
 
-/** What looks on must not change anything. */
+/** Observers must not affect the run. */
 export interface SimulateOptions extends SimStageOptions {
   readonly interrupt?: AbortSignal;
-  /** True: writes down all that happened. That takes time and memory: for a run that is worth looking at. */
+  /** Records a full trace. This costs time and memory, so use it only for runs that will be inspected. */
   readonly trace?: boolean;
 }
 
 const US_PER_MS = 1_000;
 
 /**
- * Runs a plan in a world of its own and judges it, in memory: nothing is written. The same plan gives the same run, whatever
- * driver it was made for. One at a time in a process.
- *
- * @throws as `runPlan`; UsageError for a plan of a system that is not built in.
+ * Simulates a plan and checks the history, without writing files. The same plan always gives the same run, regardless
+ * of the driver that it names. A process can run only one simulation at a time.
+ * @throws as `runPlan`; UsageError if the system is not built in.
  */
 export async function simulate(plan: Plan, options: SimulateOptions = {}): Promise<SimulatedRun> {
   const testCase = caseOf(plan);

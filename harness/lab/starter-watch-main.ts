@@ -1,8 +1,8 @@
 import { workerData } from "node:worker_threads";
 
-const LOOK_EVERY_MS = 500;
+const POLL_MS = 500;
 
-// Whoever loses its parent is given another one.
+// When the parent exits, this process is reparented and its parent ID changes.
 setInterval(() => {
   if (process.ppid !== workerData) process.kill(process.pid, "SIGKILL");
-}, LOOK_EVERY_MS);
+}, POLL_MS);

@@ -8,10 +8,10 @@ import { UsageError } from "../core/errors.ts";
 import { FAULT_NAMES } from "../core/faults.ts";
 import type { Plan } from "../core/plan.ts";
 
-const UNCLAIMED: Claim = { models: null, tolerates: FAULT_NAMES, assumptions: "nobody said" };
+const UNCLAIMED: Claim = { models: null, tolerates: FAULT_NAMES, assumptions: "unspecified" };
 
-/** Of somebody else's system, nothing is known but its nodes. */
-const FOREIGN = {
+/** Defaults for a third-party system, of which only the nodes are known. */
+const THIRD_PARTY_DEFAULTS = {
   workloads: null,
   bugs: [],
   settings: [],
@@ -19,32 +19,31 @@ const FOREIGN = {
   claimOf: () => UNCLAIMED,
 } as const;
 
-/** A program that speaks Maelstrom's protocol, whatever it is called. */
+/** The system for a program that speaks the Maelstrom protocol. */
 export function systemGivenBy({ args, path }: NonNullable<Plan["binary"]>): System {
   return {
-    ...FOREIGN,
+    ...THIRD_PARTY_DEFAULTS,
     name: binaryName(path, args),
     summary: `the program ${path}`,
-    // Nobody can be asked who leads.
+    // The protocol has no request for finding the leader.
     hasLeaders: false,
     nodes: { kind: "binary", path, args },
   };
 }
 
-/** One of which there is only the record of a run. */
+/** A placeholder for a system that is known only from a recorded run. */
 export function unknownSystem(name: string): System {
-  return { ...FOREIGN, name, summary: "", nodes: { kind: "absent" } };
+  return { ...THIRD_PARTY_DEFAULTS, name, summary: "", nodes: { kind: "absent" } };
 }
 
-/** Whether nobody but this process can find it: it has no place in a configuration, and does not come with Faultline. */
+/** Whether the system is defined only in this process: it is neither built in nor in a configuration file. */
 export function isOnlyHere(system: System): boolean {
   return system.config === undefined && !SYSTEMS.includes(system);
 }
 
 /**
- * A server that a user has defined.
- *
- * @param config where it stands; null: in the user's own program.
+ * The system for a user-defined server.
+ * @param config the file that defines it, or null if the user's own program does.
  */
 export function systemDefinedIn(
   config: string | null,
@@ -53,7 +52,7 @@ export function systemDefinedIn(
 ): System {
   const { nodes } = defined;
   return {
-    ...FOREIGN,
+    ...THIRD_PARTY_DEFAULTS,
     ...defined,
     ...(config !== null && { config }),
     name,
@@ -63,9 +62,8 @@ export function systemDefinedIn(
 }
 
 /**
- * Those whose requests the clients of the server understand.
- *
- * @param mustBeSome whether there can be no workload of the user's own.
+ * The workloads whose requests the server's client supports.
+ * @param mustBeSome throw if there is none, because the user cannot supply a custom workload.
  */
 function suitableWorkloads(
   { client }: DefinedSystem["nodes"],
@@ -77,14 +75,14 @@ function suitableWorkloads(
   );
   if (suitable.length > 0 || !mustBeSome) return suitable.map(({ name }) => name);
   throw new UsageError(
-    `No workload gets along with a client that has only ${understood.join(", ") || "no method"}`,
+    `No workload matches a client with these methods: ${understood.join(", ") || "none"}`,
     {
-      hint: "Every workload needs some of read, write, cas, txn and add: `faultline list workloads` says which.",
+      hint: "Add methods such as read, write, cas, txn or add. `faultline list workloads` shows the requests of each workload.",
     },
   );
 }
 
-/** What a program is called in names of folders and reports; of an interpreter, its script: those of Node.js are not one system. */
+/** A program's name in folders and reports. For an interpreter such as `node`, uses the script's name. */
 function binaryName(path: string, args: readonly string[]): string {
   const script = INTERPRETERS.test(basename(path))
     ? args.find((arg) => !arg.startsWith("-"))

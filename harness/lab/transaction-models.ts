@@ -9,9 +9,8 @@ import { UsageError } from "../core/errors.ts";
 import { unknownName } from "../core/unknown-name.ts";
 
 /**
- * The models of transactions that `check --consistency-models` names, with commas between them. `causal` is that of transactions
- * here.
- *
+ * Parses the comma-separated transaction models of `check --consistency-models`. Here, `causal` means transactional
+ * causal consistency.
  * @throws UsageError with the closest match and the list of all names.
  */
 export function transactionModelsNamed(text: string): readonly TransactionModel[] {
@@ -21,17 +20,16 @@ export function transactionModelsNamed(text: string): readonly TransactionModel[
     const ofObjects = CONSISTENCY_MODELS.find((each) => each === name.toLowerCase());
     if (ofObjects === undefined) throw unknownName("consistency model", name, TRANSACTION_MODELS);
     throw new UsageError(
-      `${name} is a model of single objects: no anomaly of transactions breaks it`,
+      `${name} is a single-object model, so no transaction anomaly can violate it`,
       {
-        hint: `Take --checker ${ofObjects} for reads and writes of one key each, or strict-serializable, which implies it, for transactions.`,
+        hint: `Use --checker ${ofObjects} for single-key reads and writes. For transactions, use strict-serializable, which implies it.`,
       },
     );
   });
 }
 
 /**
- * The models that `run --consistency-models` names: of transactions or of objects.
- *
+ * Parses the transaction or single-object models of `run --consistency-models`.
  * @throws UsageError with the closest match and the list of all names.
  */
 export function promisedModelsNamed(text: string): readonly PromisedModel[] {

@@ -1,7 +1,7 @@
 import type { NodeId } from "../core/ids.ts";
 import type { Case } from "./case.ts";
 
-/** The nodes of which a majority must be whole for the system of the plan to serve, when it begins. */
+/** The initial voting members. A majority of them must be healthy for the system to be available. */
 export function votersOf({ plan, system }: Pick<Case, "plan" | "system">): readonly NodeId[] {
   const { nodes, settings } = plan;
   return system.votersOf?.(nodes, settings) ?? nodes;

@@ -1,8 +1,8 @@
 import type { Case } from "./case.ts";
 
 /**
- * Whether an operation `f` may need every node, so that any fault may stop it. Of a system that is not ours nobody knows how its
- * data lies; then the workload says what may touch all nodes.
+ * Whether operation `f` may need every node, so that any fault can block it. The data placement of a third-party system
+ * is unknown, so there the workload says which operations may touch all nodes.
  */
 export function wantsAllNodes({ system, workload }: Case, f: string): boolean {
   if (system.nodes.kind === "program") return system.servesWhenWhole === "all";

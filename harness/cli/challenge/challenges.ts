@@ -1,11 +1,11 @@
-/** What a challenge is run with, as `run` takes it. */
+/** The `run` flags of one run of a challenge. */
 type Settings = Readonly<Record<string, string | number>>;
 
-/** Numbers that must stay below these, where it is graded by any. */
+/** Exclusive upper bounds on the metrics that a challenge is graded by. */
 export interface Limits {
-  /** Between servers, for each operation of a client. */
+  /** Messages between servers, per client operation. */
   readonly messagesPerOperation?: number;
-  /** From an acknowledgement until every read has the message. */
+  /** Time from the acknowledgment of a broadcast until every read includes its message. */
   readonly medianLatencyMs?: number;
   readonly largestLatencyMs?: number;
 }
@@ -13,7 +13,7 @@ export interface Limits {
 export interface Challenge {
   readonly name: string;
   readonly summary: string;
-  /** One after the other. */
+  /** Executed in order. */
   readonly runs: readonly Settings[];
   readonly limits: Limits;
 }
@@ -30,41 +30,41 @@ const TRANSACTIONS = {
 };
 const AVAILABLE = { availability: "total", nemesis: "partition" };
 
-/** Those of Gossip Glomers, with the settings and limits of https://fly.io/dist-sys/. */
+/** The Gossip Glomers challenges, with the settings and limits of https://fly.io/dist-sys/. */
 export const CHALLENGES: readonly Challenge[] = [
   challenge("1", "echo", [{ workload: "echo", nodeCount: 1, timeLimit: 10 }]),
-  challenge("2", "unique ids on three nodes, under partitions", [
+  challenge("2", "unique IDs on three nodes, with partitions", [
     { workload: "unique-ids", nodeCount: 3, timeLimit: 30, rate: 1_000, ...AVAILABLE },
   ]),
   challenge("3a", "broadcast on one node", [{ ...BROADCAST, nodeCount: 1, rate: 10 }]),
   challenge("3b", "broadcast on five nodes", [{ ...BROADCAST, nodeCount: 5, rate: 10 }]),
-  challenge("3c", "broadcast under partitions", [
+  challenge("3c", "broadcast with partitions", [
     { ...BROADCAST, nodeCount: 5, rate: 10, nemesis: "partition" },
   ]),
-  challenge("3d", "broadcast on 25 slow links, with few messages and soon", [EFFICIENT], {
+  challenge("3d", "broadcast on 25 nodes with slow links: few messages, low latency", [EFFICIENT], {
     messagesPerOperation: 30,
     medianLatencyMs: 400,
     largestLatencyMs: 600,
   }),
-  challenge("3e", "the same with fewer messages, and more time", [EFFICIENT], {
+  challenge("3e", "like 3d, with fewer messages and a higher latency limit", [EFFICIENT], {
     messagesPerOperation: 20,
     medianLatencyMs: 1_000,
     largestLatencyMs: 2_000,
   }),
-  challenge("4", "a grow-only counter under partitions", [
+  challenge("4", "a grow-only counter with partitions", [
     { workload: "g-counter", nodeCount: 3, rate: 100, timeLimit: 20, nemesis: "partition" },
   ]),
-  challenge("5a", "logs on one node", [{ ...KAFKA, nodeCount: 1 }]),
-  challenge("5b", "logs on two nodes", [{ ...KAFKA, nodeCount: 2 }]),
-  challenge("5c", "the same, as efficient as you can", [{ ...KAFKA, nodeCount: 2 }]),
+  challenge("5a", "Kafka-style log on one node", [{ ...KAFKA, nodeCount: 1 }]),
+  challenge("5b", "Kafka-style log on two nodes", [{ ...KAFKA, nodeCount: 2 }]),
+  challenge("5c", "like 5b, as efficient as you can make it", [{ ...KAFKA, nodeCount: 2 }]),
   challenge("6a", "transactions on one node", [
     { ...TRANSACTIONS, nodeCount: 1, availability: "total" },
   ]),
-  challenge("6b", "read-uncommitted transactions, without partitions and with them", [
+  challenge("6b", "read-uncommitted transactions, first without and then with partitions", [
     { ...TRANSACTIONS, nodeCount: 2 },
     { ...TRANSACTIONS, nodeCount: 2, ...AVAILABLE },
   ]),
-  challenge("6c", "read-committed transactions under partitions", [
+  challenge("6c", "read-committed transactions with partitions", [
     { ...TRANSACTIONS, nodeCount: 2, ...AVAILABLE, consistencyModels: "read-committed" },
   ]),
 ];

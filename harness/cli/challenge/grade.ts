@@ -1,17 +1,17 @@
 import type { VerdictDocument } from "../../core/verdict-document.ts";
 import type { Limits } from "./challenges.ts";
 
-/** One number of a run, and what it must stay below. */
+/** One metric of a run, with its exclusive upper bound. */
 export interface Grade {
   readonly what: string;
   readonly value: number;
   readonly unit: string;
-  /** Null: it is only told. */
+  /** Null if the metric is reported but not graded. */
   readonly limit: number | null;
   readonly isMet: boolean;
 }
 
-/** What a run is graded by beside its verdict. A number that the run does not give is left out, unless there is a limit to it. */
+/** The metrics that a run is graded by. A metric that was not measured is omitted unless it has a limit. */
 export function gradesOf(verdict: VerdictDocument, limits: Limits): readonly Grade[] {
   const { checkers, messages, ops } = verdict;
   const { invoked, ok } = ops.total;
@@ -21,15 +21,15 @@ export function gradesOf(verdict: VerdictDocument, limits: Limits): readonly Gra
   return [
     grade("operations that succeeded", invoked === 0 ? null : (100 * ok) / invoked, "%"),
     grade(
-      "messages between servers for each operation",
+      "messages between servers per operation",
       sent === null || invoked === 0 ? null : sent / invoked,
       "",
       messagesPerOperation,
     ),
-    grade("until all had it, median", numberIn(latency, "median"), " ms", medianLatencyMs),
-    grade("until all had it, 95 %", numberIn(latency, "p95"), " ms"),
-    grade("until all had it, 99 %", numberIn(latency, "p99"), " ms"),
-    grade("until all had it, largest", numberIn(latency, "max"), " ms", largestLatencyMs),
+    grade("broadcast latency, median", numberIn(latency, "median"), " ms", medianLatencyMs),
+    grade("broadcast latency, p95", numberIn(latency, "p95"), " ms"),
+    grade("broadcast latency, p99", numberIn(latency, "p99"), " ms"),
+    grade("broadcast latency, maximum", numberIn(latency, "max"), " ms", largestLatencyMs),
   ].flat();
 }
 
@@ -50,12 +50,12 @@ function numberIn(object: unknown, name: string): number | null {
   return typeof value === "number" ? value : null;
 }
 
-/** A line for each, with what is missing. */
+/** Formats one line per metric, marking those that exceed their limit. */
 export function gradeLines(grades: readonly Grade[]): readonly string[] {
   const width = Math.max(0, ...grades.map(({ what }) => what.length));
   return grades.map(({ isMet, limit, unit, value, what }) => {
     const mark = limit === null ? " " : isMet ? "✓" : "✗";
-    const shown = Number.isNaN(value) ? "not known" : `${Number(value.toPrecision(3))}${unit}`;
+    const shown = Number.isNaN(value) ? "not measured" : `${Number(value.toPrecision(3))}${unit}`;
     const goal = limit === null ? "" : `  (must be below ${limit}${unit})`;
     return `  ${mark} ${what.padEnd(width)}  ${shown}${goal}`;
   });

@@ -5,44 +5,48 @@ import type { VerdictDocument } from "../../core/verdict-document.ts";
 import { analyse } from "../../lab/analyse.ts";
 import type { Case } from "../../lab/case.ts";
 
-/** A mistake in answers that Maelstrom does not look at. */
+/** A mistake in responses that Maelstrom does not check for. */
 interface Leniency {
-  /** What a program is told that passes all the same. */
+  /** Shown to the user when the program passes despite the mistake. */
   readonly advice: string;
-  /** The same lines as if it had not made it. */
+  /** Returns the operation's history entries with the mistake corrected, or none if there is no mistake. */
   readonly repaired: (operation: Operation) => readonly Op[];
 }
 
 const LENIENCIES: readonly Leniency[] = [
   {
-    advice: "An answer must have every read that it was asked for, also one that comes twice.",
+    advice: "A response must include every read of the request, even a repeated one.",
     repaired: withoutMissingReads,
   },
   {
-    // Maps in Go give 0 for a key that was never written, and no challenge writes it.
+    // Go maps return 0 for a key that was never written, and no challenge ever writes 0.
     advice: "A register that was never written must be read as null, not as 0.",
     repaired: withNullForZero,
   },
   {
-    advice: "A read should have each message once.",
+    advice: "A read should return each message only once.",
     repaired: withoutDuplicates,
   },
 ];
-const FORGIVEN: readonly string[] = ["missing-null", "wrong-shape", "duplicated-element"];
+const TOLERATED_ANOMALIES: readonly string[] = [
+  "missing-null",
+  "wrong-shape",
+  "duplicated-element",
+];
 
 export interface LenientVerdict {
   readonly verdict: VerdictDocument;
   readonly advice: readonly string[];
 }
 
-/** The verdict without the mistakes that Maelstrom lets pass; null: there were none. */
+/** Rechecks the history without the mistakes that Maelstrom accepts. Returns null if there are none. */
 export async function judgeLeniently(
   verdict: VerdictDocument,
   history: History,
   testCase: Case,
 ): Promise<LenientVerdict | null> {
   const findings = Object.values(verdict.checkers).flatMap((result) => result.findings ?? []);
-  if (!findings.some(({ anomaly }) => FORGIVEN.includes(anomaly))) return null;
+  if (!findings.some(({ anomaly }) => TOLERATED_ANOMALIES.includes(anomaly))) return null;
   const advice: string[] = [];
   let repaired = history;
   for (const leniency of LENIENCIES) {
@@ -50,21 +54,21 @@ export async function judgeLeniently(
       repaired.operations.flatMap(leniency.repaired).map((op) => [op.index, op]),
     );
     if (changed.size === 0) continue;
-    advice.push(`${leniency.advice} Maelstrom lets that pass, and so does this.`);
+    advice.push(`${leniency.advice} Maelstrom accepts this mistake, so the challenge does too.`);
     const ops = repaired.ops.map((op) => changed.get(op.index) ?? op);
     repaired = new History(ops, history.facts);
   }
   return { verdict: await analyse(repaired, testCase), advice };
 }
 
-/** It was asked for no more than what it answered, where only reads are missing. */
+/** If the response lacks only reads, removes those reads from the invocation too. */
 function withoutMissingReads({ completion, invoke }: Operation): readonly Op[] {
-  const asked = microsOf(invoke);
+  const requested = microsOf(invoke);
   const answered = completion?.type === "ok" ? microsOf(completion) : [];
-  if (answered.length >= asked.length) return [];
+  if (answered.length >= requested.length) return [];
   const left = [...answered];
-  const kept = asked.filter((micro) => {
-    const isAnswered = left[0] !== undefined && isAnswerTo(left[0], micro);
+  const kept = requested.filter((micro) => {
+    const isAnswered = left[0] !== undefined && isResponseTo(left[0], micro);
     if (isAnswered) left.shift();
     return isAnswered || micro[0] !== "r";
   });
@@ -73,9 +77,9 @@ function withoutMissingReads({ completion, invoke }: Operation): readonly Op[] {
 
 type Micro = readonly Json[];
 
-function isAnswerTo(answer: Micro, asked: Micro): boolean {
+function isResponseTo(answer: Micro, requested: Micro): boolean {
   const shown = (micro: Micro): Json => (micro[0] === "r" ? micro.slice(0, 2) : micro);
-  return jsonEqual(shown(answer), shown(asked));
+  return jsonEqual(shown(answer), shown(requested));
 }
 
 function withNullForZero({ completion }: Operation): readonly Op[] {

@@ -20,40 +20,44 @@ export const challengeCommand: Command = {
   builder: (yargs) =>
     declareLogFlags(yargs)
       .positional("name", {
-        describe: "which one (see: faultline list challenges)",
+        describe: "the challenge to run (see: faultline list challenges)",
         type: "string",
       })
       .option("bin", {
-        describe: "your program; its arguments follow --",
+        describe: "your node program; pass its arguments after --",
         type: "string",
         demandOption: true,
         requiresArg: true,
       })
       .option("hard", {
-        describe: "cut links more often than Maelstrom does, where it shows most mistakes",
+        describe:
+          "inject partitions more often than Maelstrom does, at the moments most likely to expose bugs",
         type: "boolean",
         default: false,
       })
       .option("test-count", {
-        describe: "runs, with seeds one after the other; stops at one that does not pass",
+        describe:
+          "number of runs, with consecutive seeds; stops at the first run that does not pass",
         default: RUN_DEFAULTS.testCount,
       })
       .option("topology", {
-        describe: `neighbours that nodes are told of: ${TOPOLOGY_NAMES.join(", ")} [default: grid]`,
+        describe: `neighbor topology sent to the nodes: ${TOPOLOGY_NAMES.join(", ")} [default: grid]`,
       })
-      .option("init-timeout", { describe: "seconds that your program may take to answer init" })
-      .option("seed", { describe: "decides all that is random [default: a new one]" })
-      .option("out", { describe: "where run folders go", default: RUN_DEFAULTS.out })
+      .option("init-timeout", {
+        describe: "seconds that your program has to respond to init [default: 10]",
+      })
+      .option("seed", { describe: "seed for all random choices [default: random]" })
+      .option("out", { describe: "folder to write run folders to", default: RUN_DEFAULTS.out })
       .option("json", { describe: "print the result as JSON", type: "boolean", default: false })
-      .example("$0 challenge 3e --bin ./broadcast", "25 nodes, links of 100 ms, few messages")
-      .example("$0 challenge 3c --bin ./broadcast --hard", "what passes by luck does not"),
+      .example("$0 challenge 3e --bin ./broadcast", "25 nodes, 100 ms latency, a limit on messages")
+      .example("$0 challenge 3c --bin ./broadcast --hard", "catch a program that passes by luck"),
   handler: async (argv) => {
     const challenge = findNamed(
       "challenge",
       String(argv.name),
       CHALLENGES.map((each) => ({ ...each, aliases: [] })),
     );
-    process.exitCode = await take(challenge, argv);
+    process.exitCode = await runChallenge(challenge, argv);
   },
 };
 
@@ -61,11 +65,11 @@ interface Result {
   readonly code: ExitCode;
   readonly verdict: VerdictDocument;
   readonly grades: readonly Grade[];
-  /** What is wrong with the program though the challenge lets it pass. */
+  /** Mistakes in the program that do not fail the challenge. */
   readonly advice: readonly string[];
 }
 
-async function take(
+async function runChallenge(
   challenge: Challenge,
   { hard, ...given }: Readonly<Record<string, unknown>>,
 ): Promise<ExitCode> {
@@ -96,12 +100,12 @@ async function run(flags: RunFlags, limits: Limits): Promise<Result> {
   const testCase = caseOf(plan, system);
   const { code, history, verdict } = await runOnce(testCase, driver, flags);
   const lenient = code === 1 ? await judgeLeniently(verdict, history, testCase) : null;
-  const judged = lenient?.verdict ?? verdict;
-  const grades = gradesOf(judged, limits);
+  const finalVerdict = lenient?.verdict ?? verdict;
+  const grades = gradesOf(finalVerdict, limits);
   const isMet = grades.every((grade) => grade.isMet);
   return {
-    code: worstExitCode([lenient ? exitCodeOf(judged) : code, isMet ? 0 : 1]),
-    verdict: judged,
+    code: worstExitCode([lenient ? exitCodeOf(finalVerdict) : code, isMet ? 0 : 1]),
+    verdict: finalVerdict,
     grades,
     advice: lenient?.advice ?? [],
   };

@@ -11,9 +11,12 @@ export const diffCommand: Command = {
   builder: (yargs) =>
     yargs
       .positional("left", { describe: "a run folder", type: "string" })
-      .positional("right", { describe: "another one", type: "string" })
+      .positional("right", { describe: "the run folder to compare it with", type: "string" })
       .option("json", { type: "boolean", default: false, describe: "print JSON on stdout" })
-      .example("$0 diff results/raft-kv-register/<one> results/latest", "what is new"),
+      .example(
+        "$0 diff results/raft-kv-register/<run> results/latest",
+        "compare with the latest run",
+      ),
   handler: (argv) => {
     const differences = diffRuns(String(argv.left), String(argv.right));
     print(argv.json ? asJson({ schema: 1, differences }) : diffText(differences));
@@ -21,7 +24,7 @@ export const diffCommand: Command = {
 };
 
 function diffText(differences: readonly Difference[]): string {
-  if (differences.length === 0) return "They do not differ.\n";
+  if (differences.length === 0) return "The runs do not differ.\n";
   const width = Math.max(...differences.map(({ name }) => name.length));
   return differences
     .map(

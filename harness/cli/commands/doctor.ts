@@ -20,28 +20,27 @@ export const doctorCommand: Command = {
   builder: (yargs) =>
     yargs
       .positional("systems", {
-        describe: "the servers that are to run here (default: all)",
+        describe: "the systems that you want to run (default: all)",
         type: "string",
         array: true,
         default: [],
       })
       .option("out", {
-        describe: "where run folders will go",
+        describe: "folder that runs will be written to",
         default: "results",
         requiresArg: true,
       })
       .option("fix", {
-        describe:
-          "install the servers that can be run by name, and build their images for --on docker",
+        describe: "install the third-party servers, and build the images that --on docker needs",
         type: "boolean",
         default: false,
       })
       .option("json", { type: "boolean", default: false, describe: "print JSON on stdout" })
-      .example("$0 doctor --fix", "before the first run of a server, or --on docker")
-      .example("$0 doctor raft-kv redis --fix", "only what these two need"),
+      .example("$0 doctor --fix", "prepare for third-party servers and --on docker")
+      .example("$0 doctor raft-kv redis --fix", "install only what these two systems need"),
   handler: async (argv) => {
     const servers = packagedServers((argv.systems as readonly string[]).map(String));
-    if (argv.fix) await mend(servers);
+    if (argv.fix) await installMissing(servers);
     const findings = [
       ...(await examineMachine(String(argv.out))),
       examineServers(servers),
@@ -53,8 +52,8 @@ export const doctorCommand: Command = {
   },
 };
 
-/** Where there is no engine, the findings say so. */
-async function mend(servers: readonly PackagedServer[]): Promise<void> {
+/** Skips the images if there is no Docker daemon; the findings report that afterwards. */
+async function installMissing(servers: readonly PackagedServer[]): Promise<void> {
   await installPackages(missingPackages(servers));
   const engine = await connectEngine().catch(() => null);
   if (engine === null) return;

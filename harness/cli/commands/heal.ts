@@ -9,17 +9,17 @@ export const healCommand: Command = {
   builder: (yargs) =>
     yargs
       .option("all", {
-        describe: "also those of runs whose controller lives, here or on another machine",
+        describe: "also remove runs that are still in progress, or that another machine started",
         type: "boolean",
         default: false,
       })
       .option("images", {
-        describe: "also the images that Faultline built",
+        describe: "also remove the images that Faultline built",
         type: "boolean",
         default: false,
       })
       .option("json", { type: "boolean", default: false, describe: "print JSON on stdout" })
-      .example("$0 heal", "after a crash of the machine or the engine"),
+      .example("$0 heal", "clean up after a crash of the machine or the Docker daemon"),
   handler: async (argv) => {
     const engine = await connectEngine();
     const healed = await healEngine(engine, { all: argv.all === true });
@@ -36,7 +36,7 @@ function asText(healed: HealReport, images: readonly string[]): string {
     ...(images.length > 0 ? [`Removed images: ${images.join(", ")}.`] : []),
     ...(spared.length > 0
       ? [
-          `Left alone: ${spared.length} runs that go on, or are another machine's (--all removes them).`,
+          `Kept ${spared.length} runs that are still in progress or belong to another machine (--all removes them).`,
         ]
       : []),
     ...problems.map((problem) => `Not removed: ${problem}`),

@@ -35,51 +35,60 @@ function buildHunt(yargs: Argv): Argv {
       describe: "a built-in system (see: faultline list systems)",
       type: "string",
     })
-    .example("$0 hunt raft-kv", "a minute on all cores; finds nothing, if all is well")
-    .example("$0 hunt raft-kv --bug stale-read", "must be found out")
-    .example("$0 hunt raft-kv --seeds 10000 --jobs 8", "a night's work in minutes")
-    .example("$0 hunt raft-kv --bug forget-vote --keep-going", "all the ways in which it shows")
-    .example("$0 hunt raft-kv --seeds 1 --seed 4711", "what seed 4711 does")
-    .example("$0 hunt raft-kv --every-bug", "a table of all planted bugs; 0 when each was found")
+    .example("$0 hunt raft-kv", "simulate for a minute on all cores; should find nothing")
+    .example("$0 hunt raft-kv --bug stale-read", "find a planted bug")
+    .example("$0 hunt raft-kv --seeds 10000 --jobs 8", "simulate 10,000 runs in 8 processes")
+    .example("$0 hunt raft-kv --bug forget-vote --keep-going", "collect all distinct violations")
+    .example("$0 hunt raft-kv --seeds 1 --seed 4711", "run only seed 4711")
+    .example("$0 hunt raft-kv --every-bug", "hunt for each planted bug; exit 0 if all are found")
     .example(
       "$0 hunt quorum-kv --every-configuration --seeds 1000",
-      "a table of what held and what broke; 0 when it is as theory says",
+      "show which consistency models hold; exit 0 if the results match theory",
     );
 }
 
-function modeOf({ everyBug, everyConfiguration }: HuntFlags): typeof goHunting {
+function modeOf({ everyBug, everyConfiguration }: HuntFlags): typeof huntOnce {
   if (everyBug && everyConfiguration)
-    throw new UsageError("--every-bug and --every-configuration are two tables: ask for one");
+    throw new UsageError("--every-bug and --every-configuration cannot be combined: pass only one");
   if (everyBug) return huntEveryBug;
-  return everyConfiguration ? compareConfigurations : goHunting;
+  return everyConfiguration ? compareConfigurations : huntOnce;
 }
 
-const keepFinds = (flags: HuntFlags) => watchedHunt(flags, bringHome);
+const huntAndSave = (flags: HuntFlags) => watchedHunt(flags, bringHome);
 
-async function goHunting(flags: HuntFlags): Promise<ExitCode> {
-  const { result, catches, isInterrupted } = await huntForFew(flags, keepFinds);
+async function huntOnce(flags: HuntFlags): Promise<ExitCode> {
+  const { result, catches, isInterrupted } = await huntForFew(flags, huntAndSave);
   const render = flags.run.json ? huntDocument : huntReport;
   print(render(result, catches));
   return exitCodeOf(result, isInterrupted);
 }
 
 /**
- * One hunt after the other, and where it is known what clients see of a bug, another one in which they alone judge. A bug that
- * is not found, or not by the right name, is a hole in the harness: unknown.
+ * Hunts for each planted bug in turn. If a bug declares the anomaly that clients should see, a second hunt runs without
+ * invariants. A bug that is missed, or reported as another anomaly, is a gap in Faultline: UNKNOWN.
  */
 async function huntEveryBug(flags: HuntFlags): Promise<ExitCode> {
   const rows: BugRow[] = [];
   let isInterrupted = false;
   for (const { name, seenAs } of huntedSystem(flags.run).bugs) {
     const run = { ...flags.run, bug: [...flags.run.bug, name] };
-    const { isInterrupted: isStopped, ...hunted } = await huntForFew({ ...flags, run }, keepFinds);
+    const { isInterrupted: isStopped, ...hunted } = await huntForFew(
+      { ...flags, run },
+      huntAndSave,
+    );
     isInterrupted = isStopped;
     const row = { bug: name, ...hunted };
     if (seenAs === undefined || !flags.invariants || isInterrupted)
       rows.push({ ...row, seen: null });
     else {
-      const blind = { ...flags, run, invariants: false, keepGoing: false, shrink: false };
-      const once = await keepFinds(blind);
+      const withoutInvariants = {
+        ...flags,
+        run,
+        invariants: false,
+        keepGoing: false,
+        shrink: false,
+      };
+      const once = await huntAndSave(withoutInvariants);
       rows.push({ ...row, seen: { declared: seenAs, ...once } });
       isInterrupted = once.isInterrupted;
     }
@@ -90,12 +99,14 @@ async function huntEveryBug(flags: HuntFlags): Promise<ExitCode> {
   return rows.every((row) => row.catches.length > 0 && isAsDeclared(row)) ? 0 : 2;
 }
 
-/** All seeds of each configuration: nothing is kept or shrunk, the models are counted. */
+/** Runs all seeds for each configuration and counts violations per model. No run is saved or shrunk. */
 async function compareConfigurations(flags: HuntFlags): Promise<ExitCode> {
   const { run } = flags;
   const { claimOf, configurations = [] } = huntedSystem(run);
   if (configurations.length === 0)
-    throw new UsageError(`${run.system} has no configurations to compare`);
+    throw new UsageError(
+      `${run.system} defines no configurations for --every-configuration to compare`,
+    );
   const rows: ConfigurationRow[] = [];
   let isInterrupted = false;
   for (const configuration of configurations) {
@@ -112,7 +123,7 @@ async function compareConfigurations(flags: HuntFlags): Promise<ExitCode> {
   return agreed === true ? 0 : agreed === false ? 1 : 2;
 }
 
-/** Where nothing is promised, what the nodes know does not end a run before its clients see what is not promised. */
+/** With faults that the system does not tolerate, invariants are off so that clients get to see the anomaly. */
 function flagsOf(flags: HuntFlags, { faults, settings, workload }: Configuration): HuntFlags {
   const set = Object.entries(settings).map(([name, value]) => `${name}=${value}`);
   const run = { ...flags.run, set, workload };

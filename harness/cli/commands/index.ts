@@ -12,16 +12,16 @@ export const indexCommand: Command = {
   builder: (yargs) =>
     yargs
       .positional("results", {
-        describe: "the folder that --out of a run names",
+        describe: "the results folder (the --out of your runs)",
         type: "string",
         default: "results",
       })
       .option("json", {
         type: "boolean",
         default: false,
-        describe: "print the list as JSON on stdout instead",
+        describe: "print the list as JSON on stdout instead of writing the page",
       })
-      .example("$0 index results", "results/index.html, with links to every report below it"),
+      .example("$0 index results", "write results/index.html, which links to every report"),
   handler: (argv) => {
     const results = String(argv.results);
     const runs = listRuns(results, Date.now());
@@ -34,6 +34,6 @@ export const indexCommand: Command = {
     const path = join(results, "index.html");
     const isNew = !existsSync(path);
     writeWhole(path, renderRunsPage(runs));
-    print(`${path}: ${countOf(runs.length, "run")}${isNew ? "" : ", written anew"}\n`);
+    print(`${path}: ${countOf(runs.length, "run")}${isNew ? "" : ", updated"}\n`);
   },
 };

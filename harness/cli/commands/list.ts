@@ -14,16 +14,18 @@ import { print, say } from "../output.ts";
 interface Entry {
   readonly name: string;
   readonly summary: string;
-  /** Whose it is. */
+  /** The system that this setting or planted bug belongs to. */
   readonly system?: string;
-  /** What it stands beside. */
+  /** The heading that this system is listed under. */
   readonly group?: string;
-  /** Its value unless a run sets another one. */
+  /** The default value of a setting. */
   readonly initial?: string;
+  /** The request types that a workload sends. */
+  readonly requests?: readonly string[];
 }
 
-/** What can be named on the command line, by kind. */
-function catalogue(own: readonly Entry[] = []): Readonly<Record<string, readonly Entry[]>> {
+/** The names that commands accept, by kind. */
+function catalog(own: readonly Entry[] = []): Readonly<Record<string, readonly Entry[]>> {
   const plain = ({ name, summary }: Entry): Entry => ({ name, summary });
   return {
     systems: [
@@ -38,9 +40,14 @@ function catalogue(own: readonly Entry[] = []): Readonly<Record<string, readonly
       ),
       ...own,
     ],
-    workloads: WORKLOADS.map(({ name, aliases, summary }) => ({ name, aliases, summary })),
+    workloads: WORKLOADS.map(({ name, aliases, summary, requests }) => ({
+      name,
+      aliases,
+      summary,
+      requests,
+    })),
     challenges: CHALLENGES.map(plain),
-    nemeses: FAULTS.map(plain),
+    faults: FAULTS.map(plain),
     checkers: CHECKERS.map(plain),
     models: MODELS.map(plain),
     settings: SYSTEMS.flatMap((system) =>
@@ -55,21 +62,26 @@ function catalogue(own: readonly Entry[] = []): Readonly<Record<string, readonly
 export const listCommand: Command = {
   builder: (yargs) =>
     yargs
-      .positional("kind", { describe: Object.keys(catalogue()).join(", "), type: "string" })
+      .positional("kind", { describe: Object.keys(catalog()).join(", "), type: "string" })
       .option("json", { type: "boolean", default: false, describe: "print JSON on stdout" })
       .example("$0 list bugs", "the planted bugs of every system")
-      .example("$0 list systems", "the systems, and what --set may set of each"),
+      .example("$0 list systems", "the systems, and the settings that --set accepts for each"),
   handler: async (argv) => {
-    const all = catalogue(await ownSystems());
+    const all = catalog(await ownSystems());
+    // `nemeses` is the earlier name of `faults`, and remains its key in the JSON of all kinds.
+    const { faults = [], ...others } = all;
+    const accepted: typeof all = { ...all, nemeses: faults };
     const kind = argv.kind as string | undefined;
-    if (kind !== undefined && !(kind in all)) throw unknownName("kind", kind, Object.keys(all));
-    const shown = kind === undefined ? all : { [kind]: all[kind] ?? [] };
+    if (kind !== undefined && !Object.hasOwn(accepted, kind))
+      throw unknownName("kind", kind, Object.keys(all));
+    const everything = argv.json ? { ...others, nemeses: faults } : all;
+    const shown = kind === undefined ? everything : { [kind]: accepted[kind] ?? [] };
     const text = kind === "systems" ? { ...shown, settings: all.settings ?? [] } : shown;
     print(argv.json ? `${JSON.stringify(shown, null, 2)}\n` : asText(text));
   },
 };
 
-/** Those of the configuration in this folder. One that does not load is told of, and hides nothing else. */
+/** The systems in this folder's configuration. If it fails to load, prints the error and lists the rest. */
 async function ownSystems(): Promise<readonly Entry[]> {
   if (!existsSync(CONFIG_FILE)) return [];
   try {
@@ -89,9 +101,9 @@ async function ownSystems(): Promise<readonly Entry[]> {
   }
 }
 
-function asText(catalogue: Readonly<Record<string, readonly Entry[]>>): string {
-  const width = Math.max(...Object.values(catalogue).flatMap((of) => of.map((e) => e.name.length)));
-  const sections = Object.entries(catalogue).flatMap(([kind, entries]) =>
+function asText(catalog: Readonly<Record<string, readonly Entry[]>>): string {
+  const width = Math.max(...Object.values(catalog).flatMap((of) => of.map((e) => e.name.length)));
+  const sections = Object.entries(catalog).flatMap(([kind, entries]) =>
     [...new Set(entries.map((entry) => titleOf(kind, entry)))].map((title) => {
       const own = entries.filter((entry) => titleOf(kind, entry) === title);
       return `${title}\n${own.map((entry) => lineOf(entry, width)).join("\n")}\n`;
@@ -101,12 +113,15 @@ function asText(catalogue: Readonly<Record<string, readonly Entry[]>>): string {
 }
 
 function titleOf(kind: string, { group, system }: Entry): string {
+  // `--json` keeps the earlier name of this group.
+  if (group === "servers that people run") return `${kind}: third-party servers`;
   if (group !== undefined) return `${kind}: ${group}`;
   if (system === undefined) return kind;
   return `${kind} of ${system}${kind === "settings" ? " (--set key=value)" : ""}`;
 }
 
-function lineOf({ initial, name, summary }: Entry, width: number): string {
+function lineOf({ initial, name, requests = [], summary }: Entry, width: number): string {
   const unset = initial === undefined ? "" : ` [${initial}]`;
-  return `  ${name.padEnd(width)}  ${summary}${unset}`;
+  const sends = requests.length === 0 ? "" : ` (requests: ${requests.join(", ")})`;
+  return `  ${name.padEnd(width)}  ${summary}${unset}${sends}`;
 }

@@ -31,9 +31,12 @@ async function replay(flags: ReplayFlags): Promise<ExitCode> {
   assertWritable(flags.out);
   const { reproduce, service, system } = recording.plan;
   if (service !== undefined)
-    throw new UsageError(`${recording.planFile} runs ${system} of ${service.config}`, {
-      hint: `Only built-in systems and programs are replayed. The same faults at the same times: ${reproduce}`,
-    });
+    throw new UsageError(
+      `Cannot replay ${recording.planFile}: it runs ${system}, which is defined in ${service.config}`,
+      {
+        hint: `Only built-in systems and --bin programs can be replayed. To inject the same faults at the same times, run: ${reproduce}`,
+      },
+    );
   if (flags.on === "sim") return replayInSimulator(recording, flags);
   const { plan: recorded } = recording;
   const driver = await openDriver(caseOf(recorded).system, {
@@ -44,23 +47,26 @@ async function replay(flags: ReplayFlags): Promise<ExitCode> {
   });
   const { plan, remarks } = replayable(recording, flags.on, driver.abilities);
   for (const remark of remarks) say(remark);
-  const { code, verdict } = await runOnce(caseOf(again(plan, flags.out)), driver, flags);
+  const { code, verdict } = await runOnce(caseOf(asNewRun(plan, flags.out)), driver, flags);
   if (flags.json) print(asJson(verdict));
   return code;
 }
 
 async function replayInSimulator(recording: Recording, flags: ReplayFlags): Promise<ExitCode> {
   if (recording.plan.binary !== null) {
-    throw new UsageError(`${recording.planFile} runs ${recording.plan.binary.path}`, {
-      hint: "The simulator runs built-in systems only: give --on local.",
-    });
+    throw new UsageError(
+      `Cannot simulate ${recording.planFile}: it runs the program ${recording.plan.binary.path}`,
+      {
+        hint: "The simulator runs built-in systems only. Pass --on local.",
+      },
+    );
   }
   const { plan, remarks } = replayable(recording, "sim", SIM_ABILITIES);
   for (const remark of remarks) say(remark);
   sayLeftOut(plan, say);
   const run = await simulate(plan);
   const shrunk = flags.shrink ? await shrinkTo(plan, run, flags) : null;
-  const kept = await keepRun(again(shrunk?.plan ?? plan, flags.out), flags.out);
+  const kept = await keepRun(asNewRun(shrunk?.plan ?? plan, flags.out), flags.out);
   const comparison = compare(recording, run);
   print(
     flags.json
@@ -73,8 +79,8 @@ async function replayInSimulator(recording: Recording, flags: ReplayFlags): Prom
 
 async function shrinkTo(plan: Plan, run: SimulatedRun, flags: ReplayFlags): Promise<Shrunk> {
   if (run.fingerprint === null) {
-    throw new UsageError("Nothing is wrong with this run: there is nothing to shrink", {
-      hint: "faultline hunt looks for runs that go wrong.",
+    throw new UsageError("This run has no violation, so there is nothing to shrink", {
+      hint: "Use faultline hunt to find a run with a violation.",
     });
   }
   const budget = { runs: flags.shrinkRuns, events: flags.shrinkEvents };
@@ -94,7 +100,7 @@ function countsText({
   return `${countOf(faults, "fault")}, ${countOf(operations, "operation")}, ${countOf(nodes, "node")}`;
 }
 
-/** Null: nobody knows what it was then. */
+/** Whether the replay matches the recorded run. A field is null if the recording lacks that value. */
 interface Comparison {
   readonly sameFingerprint: boolean | null;
   readonly sameHash: boolean | null;
@@ -108,8 +114,8 @@ function compare({ found }: Recording, { fingerprint, hash }: SimulatedRun): Com
   };
 }
 
-/** A run of its own, in a folder of its own. */
-function again(recorded: Plan, out: string): Plan {
+/** Gives the plan a new start time, so that the replay gets its own run folder. */
+function asNewRun(recorded: Plan, out: string): Plan {
   const plan = { ...recorded, startedAt: new Date().toISOString() };
   return { ...plan, reproduce: commandToReplay(plan, out) };
 }
@@ -125,9 +131,9 @@ function textOf(
     `  verdict ${sameAs(sameFingerprint)}`,
     `  hash    ${hash}, ${sameAs(sameHash)}`,
     ...(shrunk ? [`  shrunk  ${shrunkText(shrunk)}`] : []),
-    `  why     ${kept.reason}`,
+    `  reason  ${kept.reason}`,
     ...(kept.report === null ? [] : [`  report  ${kept.report}`]),
-    `  again   npx faultline replay ${kept.folder}`,
+    `  replay  npx faultline replay ${kept.folder}`,
   ];
   return `${lines.join("\n")}\n`;
 }
@@ -139,8 +145,8 @@ function sameAs(isSame: boolean | null): string {
 
 function shrunkText(shrunk: Shrunk): string {
   const rest = shrunk.isMinimal
-    ? "nothing more can be left out"
-    : "the budget ended before the search did";
+    ? "nothing more can be removed"
+    : "the shrink budget ran out, so a smaller run may exist";
   return `to ${countsText(shrunk)} in ${countOf(shrunk.runs, "run")}; ${rest}`;
 }
 
@@ -152,7 +158,7 @@ function documentOf(
   shrunk: Shrunk | null,
 ): object {
   const { valid, reason } = verdict;
-  const less = shrunk && { ...shrunk, plan: `${kept.folder}/plan.json` };
+  const shrunkFacts = shrunk && { ...shrunk, plan: `${kept.folder}/plan.json` };
   return {
     schema: 1,
     plan: planFile,
@@ -163,6 +169,6 @@ function documentOf(
     recorded: found,
     ...comparison,
     folder: kept.folder,
-    shrunk: less,
+    shrunk: shrunkFacts,
   };
 }

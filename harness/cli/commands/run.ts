@@ -32,31 +32,35 @@ export const runCommand: Command = {
 function buildRun(yargs: Argv): Argv {
   return declareMeasureFlags(declareRunFlags(yargs))
     .positional("system", {
-      describe: "a built-in system (see: faultline list systems), or one of faultline.config.ts",
+      describe:
+        "a built-in system (see: faultline list systems), or one defined in faultline.config.ts",
       type: "string",
     })
-    .example("$0 run raft-kv", "five nodes, aimed faults, 20 s")
-    .example("$0 run raft-kv --bug stale-read --test-count 20", "until it is found out")
+    .example("$0 run raft-kv", "five nodes with the default faults, for 20 s")
+    .example(
+      "$0 run raft-kv --bug stale-read --test-count 20",
+      "repeat until the planted bug is found",
+    )
     .example(
       "$0 run raft-kv --every-bug --test-count 10",
-      "how often runs like this one find each planted bug",
+      "measure how often each planted bug is found",
     )
     .example(
-      "$0 run --bin ./node.py -w lin-kv --nemesis partition -- --verbose",
-      "any Maelstrom program",
+      "$0 run --bin ./node.py -w lin-kv --faults partition -- --verbose",
+      "test a Maelstrom program",
     )
     .example(
-      "$0 run raft-kv --on docker --nemesis all --nemesis-interval 15 --time-limit 60",
-      "in containers, with all faults that this machine can do",
+      "$0 run raft-kv --on docker --faults all --fault-interval 15 --time-limit 60",
+      "run in containers, with every fault that this machine supports",
     )
-    .example("$0 run raft-kv --nemesis none --rate 1000 --json", "one JSON document on stdout");
+    .example("$0 run raft-kv --faults none --rate 1000 --json", "print the verdict as JSON");
 }
 
-/** Runs with one seed after the other, until one shows a violation or the user stops; or measures what runs find. */
+/** Runs consecutive seeds until a violation or an interrupt. With `measure`, measures bug detection instead. */
 async function runTests(flags: RunFlags, measure: MeasureFlags | null): Promise<ExitCode> {
   const system = await findSystem(flags);
-  refuseUnseenMessages(flags);
-  // Typing mistakes are told before an engine is asked or an image built.
+  assertCanLogMessages(flags);
+  // Validate the flags first, so that a typo is reported before connecting to Docker or building an image.
   const { settings } = planOf(flags, 0, new Date(), ABLE_TO_ALL, system);
   const driver = await openDriver(system, {
     settings,
@@ -69,7 +73,7 @@ async function runTests(flags: RunFlags, measure: MeasureFlags | null): Promise<
   const runs: Run[] = [];
   for (let test = 0; test < flags.testCount; test++) {
     const plan = planOf(flags, seed + test, new Date(), driver.abilities, system);
-    if (flags.checkDeterminism) await sayWhetherDeterministic(plan);
+    if (flags.checkDeterminism) await reportDeterminism(plan);
     const run = await runOnce(caseOf(plan, system), driver, flags);
     runs.push(run);
     if (run.code === 1 || run.code === 130) break;
@@ -79,19 +83,19 @@ async function runTests(flags: RunFlags, measure: MeasureFlags | null): Promise<
   return worstExitCode(runs.map(({ code }) => code));
 }
 
-function refuseUnseenMessages({ logNetRecv, logNetSend, on }: RunFlags): void {
+function assertCanLogMessages({ logNetRecv, logNetSend, on }: RunFlags): void {
   if (on === "local" || !(logNetSend || logNetRecv)) return;
-  throw new UsageError(`--log-net-${logNetSend ? "send" : "recv"} with --on ${on}`, {
-    hint: "Messages pass by here with --on local only.",
+  throw new UsageError(`--log-net-${logNetSend ? "send" : "recv"} does not work with --on ${on}`, {
+    hint: "Faultline can log messages with --on local only.",
   });
 }
 
-async function sayWhetherDeterministic(plan: Plan): Promise<void> {
+async function reportDeterminism(plan: Plan): Promise<void> {
   if (plan.driver !== "sim") {
-    throw new UsageError(`--check-determinism with --on ${plan.driver}`, {
-      hint: "Only the simulator repeats runs: give --on sim.",
+    throw new UsageError(`--check-determinism does not work with --on ${plan.driver}`, {
+      hint: "Only simulated runs are deterministic. Pass --on sim.",
     });
   }
   const { eventCount, hash } = await checkDeterminism(plan, simulate);
-  say(`Deterministic: ${countOf(eventCount, "event")} twice, hash ${hash}.`);
+  say(`Deterministic: both runs had the same ${countOf(eventCount, "event")}, hash ${hash}.`);
 }

@@ -15,18 +15,23 @@ export const serveCommand: Command = {
   builder: (yargs) =>
     yargs
       .positional("results", {
-        describe: "the folder that --out of a run names",
+        describe: "the results folder (the --out of your runs)",
         type: "string",
         default: "results",
       })
-      .option("port", { describe: "0: any that is free", default: 8_080, requiresArg: true })
+      .option("port", {
+        describe: "port to listen on; 0 picks a free port",
+        default: 8_080,
+        requiresArg: true,
+      })
       .option("host", {
-        describe: "the address to listen on; anything but loopback shows all runs to the network",
+        describe:
+          "address to listen on; any address other than loopback exposes all runs to the network",
         default: "127.0.0.1",
         requiresArg: true,
       })
       .example("$0 serve", "http://127.0.0.1:8080")
-      .example("$0 serve results --port 0", "on a port that is free"),
+      .example("$0 serve results --port 0", "listen on a free port"),
   handler: async (argv) => {
     const parsed = flagsSchema.safeParse(argv);
     if (!parsed.success)
@@ -34,7 +39,7 @@ export const serveCommand: Command = {
         parsed.error.issues
           .map(({ path, message }) => `--${path.join(".")}: ${message}`)
           .join("; "),
-        { hint: "faultline serve --help shows how." },
+        { hint: "Run faultline serve --help to see all flags." },
       );
     await serve(parsed.data);
   },

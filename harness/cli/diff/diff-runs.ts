@@ -33,7 +33,7 @@ const verdictSchema = z.looseObject({
 
 type Verdict = z.infer<typeof verdictSchema>;
 
-/** One thing that differs between two runs; null: it is not there. */
+/** One value that differs between two runs. A side is null if that run lacks the value. */
 export interface Difference {
   /** `plan.seed`, `checkers.linearizable`, `ops.cas.ok`, ... */
   readonly name: string;
@@ -41,13 +41,12 @@ export interface Difference {
   readonly right: Json;
 }
 
-/** What every run has another one of. */
+/** Plan fields that differ between any two runs, and are therefore not compared. */
 const ALWAYS_DIFFERENT = ["startedAt", "reproduce", "schedule"];
 
 /**
  * Compares the plans and verdicts of two run folders.
- *
- * @throws UsageError naming the file that is missing or is not what it should be.
+ * @throws UsageError naming the file that is missing or malformed.
  */
 export function diffRuns(left: string, right: string): readonly Difference[] {
   const [before, after] = [factsOf(left), factsOf(right)];
@@ -56,7 +55,7 @@ export function diffRuns(left: string, right: string): readonly Difference[] {
     .filter((each) => canonicalJson(each.left) !== canonicalJson(each.right));
 }
 
-/** What there is to compare of a run, by name, in the order of interest. */
+/** The values of a run that are compared, by name, most important first. */
 function factsOf(run: string): ReadonlyMap<string, Json> {
   const verdict = read(run, "verdict.json", verdictSchema);
   const plan = read(run, "plan.json", z.record(z.string(), z.json()));
@@ -74,16 +73,16 @@ function factsOf(run: string): ReadonlyMap<string, Json> {
     if (!ALWAYS_DIFFERENT.includes(name)) facts.set(`plan.${name}`, value as Json);
   for (const [f, byType] of Object.entries({ total: verdict.ops.total, ...verdict.ops.byF }))
     for (const [type, count] of Object.entries(byType)) facts.set(`ops.${f}.${type}`, count);
-  for (const [fault, byFate] of Object.entries(verdict.nemesis))
-    for (const [fate, count] of Object.entries(byFate))
-      facts.set(`nemesis.${fault}.${fate}`, count);
+  for (const [fault, byOutcome] of Object.entries(verdict.nemesis))
+    for (const [outcome, count] of Object.entries(byOutcome))
+      facts.set(`nemesis.${fault}.${outcome}`, count);
   for (const [name, value] of Object.entries(costsOf(run, verdict))) facts.set(name, value);
   facts.set("durationMs", verdict.durationMs);
   facts.set("hash", verdict.hash);
   return facts;
 }
 
-/** What one system pays where another one does not. */
+/** Performance metrics: messages per operation, latency and recovery time. */
 function costsOf(
   run: string,
   { checkers, messages, ops }: Verdict,
@@ -109,11 +108,11 @@ function read<T>(run: string, name: string, schema: z.ZodType<T>): T {
   const file = join(run, name);
   if (!existsSync(file))
     throw new UsageError(`There is no ${name} in ${run}`, {
-      hint: "Give two run folders, such as results/latest; faultline check writes a verdict anew.",
+      hint: "Pass two run folders, such as results/latest. To rewrite a missing verdict, run faultline check on the folder.",
     });
   try {
     return schema.parse(JSON.parse(readFileSync(file, "utf8")));
   } catch (cause) {
-    throw new UsageError(`${file} is not of a run: ${messageOf(cause)}`, { cause });
+    throw new UsageError(`${file} is not a valid run file: ${messageOf(cause)}`, { cause });
   }
 }

@@ -7,7 +7,7 @@ import type { Finding } from "./finding.ts";
 
 const NEEDED_FOR = "only --on docker needs it";
 
-/** The container engine, the images, and the faults that both together can bring about. */
+/** Checks the Docker daemon, the images, and which faults the docker driver can inject with them. */
 export async function examineDocker(): Promise<readonly Finding[]> {
   const engine = await connectEngine().catch((thrown: unknown) => unusable("docker", thrown));
   if ("state" in engine) return [engine];
@@ -16,8 +16,8 @@ export async function examineDocker(): Promise<readonly Finding[]> {
 
 function engineFound(engine: Engine): Finding {
   const { apiVersion, cgroupVersion, endpoint, isPodman, isRootless, kernel, version } = engine;
-  const kind = `${isPodman ? "Podman" : "engine"} ${version}${isRootless ? ", rootless" : ""}`;
-  const message = `${kind} (API ${apiVersion}) at ${endpoint}, kernel ${kernel}, control groups v${cgroupVersion}`;
+  const kind = `${isPodman ? "Podman" : "Docker"} ${version}${isRootless ? ", rootless" : ""}`;
+  const message = `${kind} (API ${apiVersion}) at ${endpoint}, kernel ${kernel}, cgroups v${cgroupVersion}`;
   return { name: "docker", state: "ok", message };
 }
 
@@ -25,7 +25,7 @@ async function examineImages(engine: Engine): Promise<readonly Finding[]> {
   try {
     const { base, image } = await lookAtImages(engine);
     if (image === null) return [notBuilt(base)];
-    const built: Finding = { name: "images", state: "ok", message: `${image}, on ${base}` };
+    const built: Finding = { name: "images", state: "ok", message: `${image}, based on ${base}` };
     return [built, await examineFaults(engine, image)];
   } catch (thrown) {
     return [unusable("images", thrown)];
@@ -47,13 +47,13 @@ function notBuilt(base: string | null): Finding {
       name: "images",
       state,
       message: `no base image to build on; ${NEEDED_FOR}`,
-      fix: "`faultline doctor --fix` fetches one, or builds one from this machine's Debian packages.",
+      fix: "Run `faultline doctor --fix` to pull one, or to build one from this machine's Debian packages.",
     };
   return {
     name: "images",
     state,
-    message: `not built yet, on ${base}; ${NEEDED_FOR}`,
-    fix: "`faultline doctor --fix` builds them, and so does the first run; it takes about half a minute.",
+    message: `not built yet (base image: ${base}); ${NEEDED_FOR}`,
+    fix: "`faultline doctor --fix` or the first run builds them, which takes about 30 seconds.",
   };
 }
 

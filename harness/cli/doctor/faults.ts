@@ -3,14 +3,14 @@ import { localAbilities } from "../../cluster/local/abilities.ts";
 import { FAULT_NAMES } from "../../core/faults.ts";
 import type { Finding } from "./finding.ts";
 
-/** Which faults a driver can bring about here. */
+/** Reports which faults a driver can inject on this machine. */
 export function faultsOn(driver: "local" | "docker", faults: Abilities): Finding {
   const able = FAULT_NAMES.filter((fault) => faults[fault] === null);
   const count = FAULT_NAMES.length;
   const message = able.length === count ? `all ${count}` : `${able.length} of ${count}`;
   return {
     name: `faults, ${driver}`,
-    // What child processes cannot do is no matter of the machine.
+    // The local driver lacks some faults by design, which is not a problem with this machine.
     state: driver === "local" || able.length === count ? "ok" : "limited",
     message: `${message}: ${able.join(", ")}`,
     faults,

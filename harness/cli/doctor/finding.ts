@@ -1,14 +1,14 @@
 import type { Abilities } from "../../cluster/cluster.ts";
 
-/** One thing that runs need, and how it is on this machine. */
+/** One requirement of runs, and its state on this machine. */
 export interface Finding {
   readonly name: string;
-  /** `missing`: no run is possible. `limited`: some are not, or not as good. */
+  /** `missing`: no run is possible. `limited`: some runs are impossible or degraded. */
   readonly state: "ok" | "missing" | "limited";
   readonly message: string;
-  /** What to do about it. */
+  /** How to fix the problem. */
   readonly fix?: string;
-  /** By fault: null where it can be brought about here, otherwise why not. */
+  /** For each fault, null if it can be injected here, or else the reason why not. */
   readonly faults?: Abilities;
 }
 
@@ -21,7 +21,7 @@ const MARK_WIDTH = 9;
 const NAME_WIDTH = 15;
 const INDENT = " ".repeat(MARK_WIDTH + NAME_WIDTH);
 
-/** A line for each finding, and what it means below. */
+/** Formats one line per finding, followed by its fix and its unavailable faults. */
 export function asText(findings: readonly Finding[]): string {
   const lines = findings.flatMap(({ name, state, message, fix, faults }) => [
     `${MARKS[state].padEnd(MARK_WIDTH)}${name.padEnd(NAME_WIDTH)}${message}`,
@@ -31,11 +31,11 @@ export function asText(findings: readonly Finding[]): string {
   return `${lines.join("\n")}\n`;
 }
 
-/** A line for each reason, with all the faults that it keeps out. */
+/** Groups the unavailable faults by reason, one line per reason. */
 function whyNot(faults: Abilities): readonly string[] {
-  const kept = new Map<string, string[]>();
+  const byReason = new Map<string, string[]>();
   for (const [fault, reason] of Object.entries(faults)) {
-    if (reason !== null) kept.set(reason, [...(kept.get(reason) ?? []), fault]);
+    if (reason !== null) byReason.set(reason, [...(byReason.get(reason) ?? []), fault]);
   }
-  return [...kept].map(([reason, names]) => `no ${names.join(", ")}: ${reason}`);
+  return [...byReason].map(([reason, names]) => `no ${names.join(", ")}: ${reason}`);
 }

@@ -10,7 +10,7 @@ import type { Finding } from "./finding.ts";
 
 const MIN_FREE_BYTES = 500 * 1024 * 1024;
 
-/** What every run needs, on whatever driver. `out` is where its folder will go. */
+/** Checks the requirements that all drivers share. `out` is the results folder. */
 export async function examineMachine(out: string): Promise<readonly Finding[]> {
   return [node(), system(), build(), disk(out), memory(), await processControl()];
 }
@@ -34,7 +34,7 @@ function system(): Finding {
       fix: "Use Linux, macOS or WSL: Windows has no SIGSTOP.",
     };
   if (existsSync("/proc/self/stat")) return { name: "system", state: "ok", message };
-  const fix = "Process states come from ps, which is slower.";
+  const fix = "Faultline reads process states with ps instead, which is slower.";
   return { name: "system", state: "limited", message: `${message}, without /proc`, fix };
 }
 
@@ -65,7 +65,12 @@ function disk(out: string): Finding {
     const { bavail, bsize } = statfsSync(out);
     const message = `${out}: ${gigabytes(bavail * bsize)} free, a synced write takes ${syncMs} ms`;
     if (bavail * bsize >= MIN_FREE_BYTES) return { name: "disk", state: "ok", message };
-    return { name: "disk", state: "limited", message, fix: "Make room, or choose another --out." };
+    return {
+      name: "disk",
+      state: "limited",
+      message,
+      fix: "Free some disk space, or choose another folder with --out.",
+    };
   } catch (thrown) {
     const message = `${out} cannot be written: ${messageOf(thrown)}`;
     return { name: "disk", state: "missing", message, fix: "Choose another folder with --out." };
@@ -76,7 +81,7 @@ function memory(): Finding {
   return { name: "memory", state: "ok", message: `${gigabytes(freemem())} free` };
 }
 
-/** Starts a process in a group of its own, stops it, continues it and ends it: all that process faults need. */
+/** Starts a process group, then pauses, resumes and kills it, as the kill and pause faults do. */
 async function processControl(): Promise<Finding> {
   const child = spawn(process.execPath, ["-e", "setInterval(() => {}, 1000)"], {
     detached: true,
@@ -92,7 +97,7 @@ async function processControl(): Promise<Finding> {
     return {
       name: "processes",
       state: "ok",
-      message: "process groups can be stopped, continued and killed",
+      message: "process groups can be paused, resumed and killed",
     };
   } catch (thrown) {
     const message = `process groups cannot be controlled: ${messageOf(thrown)}`;
@@ -100,7 +105,7 @@ async function processControl(): Promise<Finding> {
       name: "processes",
       state: "missing",
       message,
-      fix: "Kill and pause faults need this.",
+      fix: "The kill and pause faults need permission to signal process groups.",
     };
   }
 }

@@ -4,7 +4,7 @@ import { unknownName } from "../../core/unknown-name.ts";
 import { missingProgram } from "../../lab/server/missing-program.ts";
 import type { Finding } from "./finding.ts";
 
-/** Somebody else's server that Faultline knows how to start of Debian's packages. */
+/** A third-party server that Faultline can run from Debian packages. */
 export interface PackagedServer {
   readonly name: string;
   readonly server: Server;
@@ -12,10 +12,8 @@ export interface PackagedServer {
 }
 
 /**
- * Those of these systems that are such servers.
- *
- * @param names of none: all there are.
- * @throws UsageError for a name that no system has.
+ * Returns the packaged servers among the named systems, or all of them if `names` is empty.
+ * @throws UsageError for an unknown system name.
  */
 export function packagedServers(names: readonly string[]): readonly PackagedServer[] {
   const known = SYSTEMS.map(({ name }) => name);
@@ -27,7 +25,7 @@ export function packagedServers(names: readonly string[]): readonly PackagedServ
   );
 }
 
-/** Whether they are installed. */
+/** Reports which of the servers are installed. */
 export function examineServers(servers: readonly PackagedServer[]): Finding {
   const missing = servers.filter(isMissing);
   const here = servers.filter((it) => !missing.includes(it));
@@ -38,11 +36,11 @@ export function examineServers(servers: readonly PackagedServer[]): Finding {
     name: "servers",
     state: "limited",
     message: `not installed: ${namesOf(missing)}; only --on local needs them${others}`,
-    fix: `\`faultline doctor --fix\` installs ${missingPackages(servers).join(", ")} on Debian and its kin.`,
+    fix: `On Debian-based systems, \`faultline doctor --fix\` installs ${missingPackages(servers).join(", ")}.`,
   };
 }
 
-/** The packages of those that are not here. */
+/** The packages of the servers that are not installed. */
 export function missingPackages(servers: readonly PackagedServer[]): readonly string[] {
   return [...new Set(servers.filter(isMissing).flatMap(({ packages }) => packages))];
 }

@@ -2,16 +2,16 @@ import type { HuntResult } from "../../hunt/hunt.ts";
 import type { Catch } from "../../lab/hunt/hunt-report.ts";
 import { asJson } from "../../report/text/as-json.ts";
 
-/** What came of a hunt. */
+/** The result of one hunt. */
 interface Outcome {
   readonly result: HuntResult;
   readonly catches: readonly Catch[];
 }
 
-/** What came of the hunt for one planted bug. */
+/** The result of hunting for one planted bug. */
 export interface BugRow extends Outcome {
   readonly bug: string;
-  /** The same where clients alone judged, with the anomaly that they should see; null: nobody said which. */
+  /** The result without invariants, and the anomaly that clients should see. Null if the bug declares none. */
   readonly seen: (Outcome & { readonly declared: string }) | null;
 }
 
@@ -19,14 +19,14 @@ const COLUMNS = [
   "bug",
   "seed",
   "found after",
-  "processor time",
+  "CPU time",
   "faults left",
   "operations left",
   "nodes left",
   "caught by",
 ];
 
-/** A Markdown table, a row for each bug. */
+/** Formats a Markdown table with one row per bug. */
 export function bugTable(rows: readonly BugRow[]): string {
   const isSeen = rows.some(({ seen }) => seen !== null);
   const line = (cells: readonly (string | number)[]): string => `| ${cells.join(" | ")} |`;
@@ -39,11 +39,13 @@ export function bugTable(rows: readonly BugRow[]): string {
     `|${"---|".repeat(head.length)}`,
     ...rows.map((row) => line([...cellsOf(row), ...(isSeen ? seenCells(row) : [])])),
     ...(missed.length === 0 ? [] : [`\nNot found: ${names(missed)}.`]),
-    ...(misnamed.length === 0 ? [] : [`\nNot seen as they should be: ${names(misnamed)}.`]),
+    ...(misnamed.length === 0
+      ? []
+      : [`\nClients did not see the expected anomaly: ${names(misnamed)}.`]),
   ].join("\n")}\n`;
 }
 
-/** The same as one JSON document. */
+/** Formats the rows as JSON. */
 export function bugDocument(rows: readonly BugRow[]): string {
   return asJson(
     rows.map(({ bug, seen, ...outcome }) => ({
@@ -54,7 +56,7 @@ export function bugDocument(rows: readonly BugRow[]): string {
   );
 }
 
-/** Whether clients saw the anomaly that they should see. */
+/** Whether clients saw the anomaly that the bug declares. */
 export function isAsDeclared({ seen }: BugRow): boolean {
   return seen === null || anomalyIn(seen) === seen.declared;
 }
@@ -96,7 +98,7 @@ function seenCells({ seen }: BugRow): readonly (string | number)[] {
   return [isRight ? `${fingerprint}` : `${fingerprint}, not ${declared}`, plan.seed];
 }
 
-/** A fingerprint names the checker, and the anomaly that it told first. */
+/** A fingerprint has the form `checker/anomaly`, with the first anomaly that the checker reported. */
 function anomalyIn({ catches }: Outcome): string | null {
   return catches[0]?.run.fingerprint?.split("/")[1] ?? null;
 }

@@ -11,36 +11,37 @@ import type { Find } from "../../hunt/hunt.ts";
 import type { ModelCount, Tally } from "../../hunt/tally.ts";
 import { asJson } from "../../report/text/as-json.ts";
 
-/** What came of many seeds of one configuration. */
+/** The results of many seeds of one configuration. */
 export interface ConfigurationRow {
   readonly configuration: Configuration;
-  /** None where faults come that are not tolerated. */
+  /** Empty if the configuration injects faults that the system does not tolerate. */
   readonly claimed: readonly PromisedModel[];
   readonly tally: Tally;
-  /** Runs that are invalid, one of each kind. */
+  /** One invalid run per fingerprint. */
   readonly finds: readonly Find[];
 }
 
 const HEAD =
-  "| configuration | `--set` | workload | seeds | held in every run | broken in so many runs | undecided | theory |";
+  "| configuration | `--set` | workload | seeds | held in every run | violated (number of runs) | unknown | theory |";
 
 const SEEDS_HEAD =
-  "| configuration | what it does not promise | first broken in seed | by | broken in so many runs |";
+  "| configuration | model not guaranteed | first violating seed | anomaly | violating runs |";
 
-/** A Markdown table, a row for each configuration; then one of the seeds that it took to break what can break. */
+/** Formats two Markdown tables: the results per configuration, and the first seed that violated each model. */
 export function configurationTable(rows: readonly ConfigurationRow[]): string {
   const lines = rows.map((row) => `| ${cellsOf(row).join(" | ")} |`);
-  const objections = rows.flatMap((row) => differences(row).map((text) => `- ${text}`));
+  const mismatches = rows.flatMap((row) => differences(row).map((text) => `- ${text}`));
   const seeds = rows.flatMap(seedsNeeded);
   const needed = seeds.length === 0 ? [] : ["", SEEDS_HEAD, "|---|---|---|---|---|", ...seeds];
-  const remark = objections.length === 0 ? [] : ["\nNot as theory says:", ...objections];
-  const doubts = rows.flatMap(undecidedRuns);
-  const open = doubts.length === 0 ? [] : ["\nNot decided:", ...doubts];
+  const remark =
+    mismatches.length === 0 ? [] : ["\nResults that differ from theory:", ...mismatches];
+  const unknownRuns = rows.flatMap(undecidedRuns);
+  const open = unknownRuns.length === 0 ? [] : ["\nRuns with verdict UNKNOWN:", ...unknownRuns];
   const table = [HEAD, "|---|---|---|---|---|---|---|---|", ...lines];
   return `${[...table, ...needed, ...remark, ...open].join("\n")}\n`;
 }
 
-/** The same as one JSON document. */
+/** Formats the rows as JSON. */
 export function configurationDocument(rows: readonly ConfigurationRow[]): string {
   return asJson(
     rows.map((row) => ({
@@ -58,34 +59,34 @@ export function configurationDocument(rows: readonly ConfigurationRow[]): string
   );
 }
 
-/** False: a claim was broken. Unknown: what theory says can break did not, or runs could not be decided. */
+/** False if a claimed model was violated. Unknown if a violation that theory predicts did not occur. */
 export function agreesWithTheory(row: ConfigurationRow): Validity {
-  if (brokenPromises(row) > 0) return false;
+  if (claimViolations(row) > 0) return false;
   return differences(row).length === 0 ? true : "unknown";
 }
 
-/** In how many runs what is claimed was broken. */
-function brokenPromises({ configuration, tally }: ConfigurationRow): number {
+/** The number of runs that violated a claimed model. */
+function claimViolations({ configuration, tally }: ConfigurationRow): number {
   return configuration.faults === undefined ? tally.violations : 0;
 }
 
 function differences(row: ConfigurationRow): readonly string[] {
   const { configuration, finds, tally } = row;
   const { breaks, name } = configuration;
-  const promises = brokenPromises(row);
+  const violations = claimViolations(row);
   const broken = (model: string): number => tally.models.get(model)?.broken ?? 0;
   return [
-    ...(promises > 0 ? [`${name}: ${promises} runs broke what is claimed`] : []),
-    ...(promises > 0
+    ...(violations > 0 ? [`${name}: ${violations} runs violated a claimed model`] : []),
+    ...(violations > 0
       ? finds.map(({ fingerprint, plan }) => `${fingerprint}: ${plan.reproduce}`)
       : []),
     ...breaks
       .filter((model) => broken(model) === 0)
-      .map((model) => `${name}: ${model} can be broken, and was in no run`),
+      .map((model) => `${name}: theory allows violations of ${model}, but no run found one`),
   ];
 }
 
-/** The first ones, with the reason. */
+/** Lists the first few UNKNOWN runs with their reasons. */
 function undecidedRuns({ configuration, tally }: ConfigurationRow): readonly string[] {
   return tally.unknownRuns.map(
     ({ reason, seed }) => `- ${configuration.name}, seed ${seed}: ${reason}`,
@@ -118,7 +119,7 @@ function seedsNeeded({ configuration, tally }: ConfigurationRow): readonly strin
   });
 }
 
-/** The strongest models that held; of a workload that looks at nothing else, what is claimed. */
+/** The strongest models that held. If the workload reports no per-model results, the claimed models. */
 function heldIn({ claimed, tally }: ConfigurationRow): readonly string[] {
   if (tally.models.size === 0) return tally.violations === 0 ? claimed : [];
   const held = [...tally.models]

@@ -9,14 +9,14 @@ const PLAIN_INTERVAL_MS = 10_000;
 const RAREST = 3;
 
 export interface HuntProgress {
-  /** What to tell of from now on. */
+  /** Sets the tally that the progress line shows. */
   watch(tally: Tally): void;
-  /** A line that stays. */
+  /** Prints a permanent line above the progress line. */
   say(message: string): void;
   stop(): void;
 }
 
-/** How the hunt goes, on stderr: one live line on a terminal, a line every ten seconds elsewhere. */
+/** Shows a hunt's progress on stderr: one updating line on a terminal, otherwise a line every ten seconds. */
 export function startHuntProgress(stream: NodeJS.WriteStream, clock: Clock): HuntProgress {
   const isLive = stream.isTTY === true && process.env.TERM !== "dumb" && !process.env.CI;
   const startedNs = clock.now();
@@ -24,12 +24,12 @@ export function startHuntProgress(stream: NodeJS.WriteStream, clock: Clock): Hun
   const clear = (): void => {
     if (isLive) stream.write("\r\x1b[2K");
   };
-  const draw = (): void => {
+  const render = (): void => {
     if (tally === null) return;
     const text = huntLine(tally, (clock.now() - startedNs) / NS_PER_S);
     stream.write(isLive ? `\r\x1b[2K${text.slice(0, (stream.columns ?? 80) - 1)}` : `${text}\n`);
   };
-  const timer = setInterval(draw, isLive ? LIVE_INTERVAL_MS : PLAIN_INTERVAL_MS);
+  const timer = setInterval(render, isLive ? LIVE_INTERVAL_MS : PLAIN_INTERVAL_MS);
   timer.unref();
   return {
     watch(next) {

@@ -4,14 +4,14 @@ import { createRealClock } from "../../runner/real-clock.ts";
 import { listenForInterrupts } from "../interrupts.ts";
 import { huntLine, startHuntProgress } from "./hunt-progress.ts";
 
-/** Hunts with progress on stderr; Ctrl-C ends it after the runs under way. `bring` left out: nothing is kept. */
+/** Hunts with progress on stderr. Ctrl-C stops after the current runs. Without `bring`, no run is saved. */
 export async function watchedHunt(flags: HuntFlags, bring?: Bring): Promise<Hunted> {
   const progress = startHuntProgress(process.stderr, createRealClock());
   const { signal: interrupt, stop } = listenForInterrupts(
     progress.say,
-    "Stopping: the runs under way are finished.",
+    "Stopping after the runs in progress.",
   );
-  const onlookers = {
+  const observers = {
     interrupt,
     say: progress.say,
     onStart: progress.watch,
@@ -21,7 +21,7 @@ export async function watchedHunt(flags: HuntFlags, bring?: Bring): Promise<Hunt
     },
   };
   try {
-    return await searchSeeds(flags, onlookers, bring);
+    return await searchSeeds(flags, observers, bring);
   } finally {
     progress.stop();
     stop();

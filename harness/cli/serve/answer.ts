@@ -1,14 +1,18 @@
-/** What the server answers with. */
+/** An HTTP response. */
 export interface Answer {
   readonly status: number;
   readonly type: string;
   readonly body: string | Uint8Array;
-  /** Where to go instead. */
+  /** The target of a redirect. */
   readonly location?: string;
 }
 
 export const HTML = "text/html";
 
 export function notFound(): Answer {
-  return { status: 404, type: "text/plain", body: "There is no such page. / lists all runs.\n" };
+  return {
+    status: 404,
+    type: "text/plain",
+    body: "Page not found. Open / for the list of runs.\n",
+  };
 }

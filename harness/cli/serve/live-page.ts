@@ -20,12 +20,12 @@ import { sparing } from "./sparing.ts";
 
 const LOG_TAIL_BYTES = 8 * 1024;
 
-/** Browsers ask every other second, and the history of an hour takes several to show. */
+/** Cached, because browsers poll every two seconds and an hour of history takes several seconds to render. */
 const runningPage = sparing((path) => pageOf(openRunFolder(path), "running"));
 
 /**
- * What a run has recorded so far, or until it stopped without a verdict: the list of runs says the same of it. Where it has
- * its report, that.
+ * Renders the history so far of a run that has no verdict, with the same state (running or stopped) as in the list of
+ * runs. Redirects to the report or verdict once there is one.
  */
 export function livePage(results: string, path: string, nowMs: number): Answer {
   const real = insideOf(results, path);
@@ -46,8 +46,8 @@ function pageOf(folder: RunFolder, state: Unjudged): string {
   const history = existsSync(file) ? readHistoryFile(file).history : new History([]);
   const reason =
     state === "running"
-      ? "Nothing is judged before the run ends; this is what it has recorded so far."
-      : `It stopped without a verdict. ${whyStopped(history)}`;
+      ? "The history is checked when the run ends. This page shows what has been recorded so far."
+      : `The run stopped without a verdict. ${whyStopped(history)}`;
   const data = {
     plan,
     history,
@@ -60,15 +60,16 @@ function pageOf(folder: RunFolder, state: Unjudged): string {
   return renderHtmlReport(data, { isLive: state === "running" });
 }
 
-/** As far as its history tells. */
+/** Infers from the history why the run stopped. */
 function whyStopped(history: History): string {
   const notes = new Set(harnessNotes(history).map(({ note }) => note));
   const last = history.ops.at(-1);
-  if (last === undefined) return "It recorded nothing: faultline ended before the first operation.";
+  if (last === undefined)
+    return "Faultline exited before the first operation, so nothing was recorded.";
   if (notes.has("finished"))
-    return "It ran to its end, but its checkers did not; if they are still at work, load this page again later.";
-  const when = `its history breaks off at ${momentText(last.time)}`;
+    return "The workload finished, but the checkers did not. If they are still running, reload this page later.";
+  const when = `the history ends at ${momentText(last.time)}`;
   return notes.has("interrupted")
-    ? `Somebody interrupted it, and faultline ended before it had cleaned up: ${when}.`
-    : `faultline died or was killed while it ran: ${when}.`;
+    ? `The run was interrupted, and Faultline exited before cleaning up: ${when}.`
+    : `Faultline crashed or was killed during the run: ${when}.`;
 }

@@ -3,8 +3,8 @@ import { join, sep } from "node:path";
 import { type Answer, HTML, notFound } from "./answer.ts";
 
 /**
- * A file below the results folder. Reports carry a policy of their own and are shown; everything else a system under test
- * may have written, and is text.
+ * Serves a file from the results folder. Reports have their own content security policy and are served as HTML. Any
+ * other file may have been written by the system under test, so it is served as plain text.
  */
 export function runFile(results: string, path: string): Answer {
   const file = insideOf(results, path);
@@ -13,7 +13,7 @@ export function runFile(results: string, path: string): Answer {
   return { status: 200, type: isPage ? HTML : "text/plain", body: readFileSync(file) };
 }
 
-/** The real path of what is named, links followed; null when there is none, or when it lies elsewhere. */
+/** Resolves `path`, following symlinks. Returns null if it does not exist or is outside `results`. */
 export function insideOf(results: string, path: string): string | null {
   try {
     const root = realpathSync(results);

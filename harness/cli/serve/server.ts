@@ -10,7 +10,7 @@ import { runFile } from "./run-file.ts";
 export interface ServeOptions {
   readonly results: string;
   readonly host: string;
-  /** 0: any that is free. */
+  /** 0 picks a free port. */
   readonly port: number;
 }
 
@@ -22,15 +22,14 @@ export interface RunningServer {
 const LOOPBACK = /^(localhost|127(\.\d+){3}|\[::1\])(:\d+)?$/;
 
 /**
- * Serves the list of runs, their files, and the runs that go on. It only reads.
- *
- * @throws UsageError when there is no results folder, or the port cannot be had.
+ * Starts a read-only server for the list of runs, their files, and live pages of runs in progress.
+ * @throws UsageError if the results folder does not exist or the port is unavailable.
  */
 export async function startServer({ results, host, port }: ServeOptions): Promise<RunningServer> {
   listRuns(results, Date.now());
   const isLocal = LOOPBACK.test(host === "::1" ? "[::1]" : host);
   const server = createServer((request, response) => {
-    respond(response, answerTo(request, results, isLocal));
+    respond(response, responseTo(request, results, isLocal));
   });
   await listening(server, host, port);
   const { address, family, port: bound } = server.address() as AddressInfo;
@@ -50,7 +49,7 @@ function listening(server: Server, host: string, port: number): Promise<void> {
       reject(
         new UsageError(`Cannot listen on ${host}:${port}: ${messageOf(cause)}`, {
           cause,
-          hint: "Give another --port, or --port 0 for any that is free.",
+          hint: "Choose another --port, or pass --port 0 to pick a free one.",
         }),
       ),
     );
@@ -58,8 +57,8 @@ function listening(server: Server, host: string, port: number): Promise<void> {
   });
 }
 
-/** Pages elsewhere must not read runs through a name that they made point here, so a local server has local names only. */
-function answerTo(
+/** To prevent DNS rebinding, a server on loopback accepts only loopback names in the Host header. */
+function responseTo(
   { method, url = "/", headers }: IncomingMessage,
   results: string,
   isLocal: boolean,
@@ -67,7 +66,11 @@ function answerTo(
   if (method !== "GET" && method !== "HEAD")
     return { status: 405, type: "text/plain", body: "GET\n" };
   if (isLocal && !LOOPBACK.test(headers.host ?? ""))
-    return { status: 403, type: "text/plain", body: "This server answers to local names only.\n" };
+    return {
+      status: 403,
+      type: "text/plain",
+      body: "This server accepts only loopback host names.\n",
+    };
   try {
     const path = decodeURIComponent(new URL(url, "http://localhost").pathname).slice(1);
     if (path === "") {

@@ -1,24 +1,24 @@
-const REST = 10;
+const LIFETIME_FACTOR = 10;
 
-interface Made<T> {
+interface CacheEntry<T> {
   readonly value: T;
   readonly untilMs: number;
 }
 
-/** Answers with what it made before for ten times as long as the making took, so that asking often costs little. */
+/** Caches each result for ten times as long as it took to compute, so that frequent polling stays cheap. */
 export function sparing<T>(
   make: (key: string) => T,
   nowMs: () => number = () => performance.now(),
 ): (key: string) => T {
-  const made = new Map<string, Made<T>>();
+  const cache = new Map<string, CacheEntry<T>>();
   return (key) => {
-    const askedMs = nowMs();
-    for (const [other, { untilMs }] of made) if (untilMs <= askedMs) made.delete(other);
-    const before = made.get(key);
+    const startMs = nowMs();
+    for (const [other, { untilMs }] of cache) if (untilMs <= startMs) cache.delete(other);
+    const before = cache.get(key);
     if (before !== undefined) return before.value;
     const value = make(key);
-    const madeMs = nowMs();
-    made.set(key, { value, untilMs: madeMs + REST * (madeMs - askedMs) });
+    const endMs = nowMs();
+    cache.set(key, { value, untilMs: endMs + LIFETIME_FACTOR * (endMs - startMs) });
     return value;
   };
 }

@@ -16,11 +16,10 @@ import { inImages } from "../server/in-images.ts";
 import type { Driver } from "./driver.ts";
 
 /**
- * Containers on a private network. Removes what dead runs left behind, builds images that are missing and finds out what
- * engine and kernel can do.
- *
- * @param say tells of everything that takes longer than a moment.
- * @throws HarnessError when there is no usable engine or the images cannot be built.
+ * Opens the driver that runs nodes as containers on a private network. Cleans up after crashed runs, builds missing
+ * images, and probes which faults the Docker daemon and the kernel support.
+ * @param say reports slow steps.
+ * @throws HarnessError if there is no usable Docker daemon or the images cannot be built.
  */
 export async function openDockerDriver(
   { nodes }: Pick<System, "nodes">,
@@ -62,24 +61,27 @@ export async function openDockerDriver(
   };
 }
 
-/** What all runs on this engine have in common. @throws as {@link openDockerDriver}. */
+/** Connects to Docker, cleans up after crashed runs and builds the images. @throws as {@link openDockerDriver}. */
 export async function prepareEngine(
   say: (message: string) => void,
 ): Promise<ImageNames & { readonly engine: Engine }> {
   const engine = await connectEngine();
   const swept = await sweepDeadRuns(engine);
-  if (swept.runs.length > 0) say(`Removed what ${swept.runs.length} dead runs had left behind.`);
+  if (swept.runs.length > 0) say(`Cleaned up after ${swept.runs.length} crashed runs.`);
   return { engine, ...(await ensureImages({ engine, onProgress: say })) };
 }
 
 function entryOf(nodes: System["nodes"]): string {
-  assert(nodes.kind === "program", "whether this driver can start a system is asked before");
+  assert(
+    nodes.kind === "program",
+    "assertStartable must have checked that this driver can start the system",
+  );
   return nodes.entry;
 }
 
-const NO_DISK = "nothing of this server is kept: its definition names no data folder";
+const NO_DISK = "this server has no persistent data: its definition names no data folder";
 
-/** What the engine's disks can do is of no use to those who keep nothing. */
+/** Disables the disk faults for a server that has no data folder. */
 function disksOf({ dataFolder }: Server): Partial<Abilities> {
   if (dataFolder !== undefined) return {};
   return { "power-loss": NO_DISK, corruption: NO_DISK, "disk-full": NO_DISK };

@@ -5,24 +5,23 @@ import type { Watch } from "../../runner/watch.ts";
 import type { RunFolder } from "../../store/run-folder.ts";
 import type { Case } from "../case.ts";
 
-/** A cluster driver that is ready to make clusters on this machine. */
+/** A driver that is ready to create clusters on this machine. */
 export interface Driver {
-  /** What it can do here. */
+  /** The faults that the driver can inject on this machine. */
   readonly abilities: Abilities;
   /**
-   * Gets a cluster ready for one run.
-   *
-   * @param onlooker sees the messages, where they pass by here: with nodes that are child processes.
+   * Sets up a cluster for one run.
+   * @param onlooker observes messages. Only the local driver routes messages through this process.
    */
   stage(testCase: Case, folder: RunFolder, onlooker?: Onlooker): Stage;
 }
 
-/** A cluster, not started, with the time that passes for it. */
+/** A cluster that has not been started yet, and its clock. */
 export interface Stage {
   readonly clock: Clock;
   readonly cluster: Cluster;
-  /** Left out where nodes cannot be looked into. */
+  /** Undefined if the driver cannot inspect the nodes' internal state. */
   readonly watch?: Watch;
-  /** Lets time pass until the work has come to its end. @throws what the work throws. */
+  /** Runs `work`, advancing the clock until it completes. @throws whatever `work` throws. */
   play<T>(work: () => Promise<T>): Promise<T>;
 }

@@ -6,7 +6,7 @@ import { createRealClock } from "../../runner/real-clock.ts";
 import { prepareEngine } from "./docker.ts";
 import type { Driver } from "./driver.ts";
 
-/** Nodes that are there already. @throws HarnessError when there is no engine for what it runs. */
+/** Opens the driver for nodes that are already running. @throws HarnessError if it needs Docker and finds none. */
 export async function openExistingDriver(
   server: Server,
   existing: ExistingServer,

@@ -17,18 +17,21 @@ import { type LocalServer, localServer, serverNodes } from "../server/local-serv
 import { assertVersions } from "../server/versions.ts";
 import type { Driver } from "./driver.ts";
 
-/** Child processes of this one. */
+/** Opens the driver that runs nodes as child processes. */
 export async function openLocalDriver(
   system: System,
   nodeCount: number,
   settings: Plan["settings"],
 ): Promise<Driver> {
   const { kind } = system.nodes;
-  const isServerOfOurs =
+  const isPackagedServer =
     kind === "server" &&
     system.config === undefined &&
     (system.nodes.packages ?? system.nodes.versionedPackage);
-  assert(kind !== "absent", "whether this driver can start a system is asked before");
+  assert(
+    kind !== "absent",
+    "assertStartable must have checked that this driver can start the system",
+  );
   const { abilities, howNodesStart, definition } = await preparationOf(system, nodeCount, settings);
   return {
     abilities,
@@ -49,14 +52,14 @@ export async function openLocalDriver(
       });
       const tidyUp = (): void => {
         served?.close();
-        if (isServerOfOurs) removeData(folder.nodesPath, nodes);
+        if (isPackagedServer) removeData(folder.nodesPath, nodes);
       };
       return { clock, cluster, play: (work) => work().finally(tidyUp) };
     },
   };
 }
 
-/** Databases leave hundreds of megabytes, of which nobody learns what their logs do not say; containers leave none either. */
+/** Databases leave hundreds of megabytes that add nothing to their logs. The docker driver keeps no data either. */
 function removeData(nodesPath: string, nodes: Plan["nodes"]): void {
   for (const node of nodes) rmSync(join(nodesPath, node, "data"), { recursive: true, force: true });
 }
@@ -69,7 +72,7 @@ type Start = Pick<
 interface Preparation {
   readonly abilities: Abilities;
   readonly howNodesStart: (plan: Plan, socket: string | null) => Start;
-  /** What only this process knows, and nodes ask for. */
+  /** A server definition that exists only in this process, which the node processes request over a socket. */
   readonly definition?: LocalServer;
 }
 
@@ -88,7 +91,7 @@ async function preparationOf(
       };
     }
     case "binary": {
-      // Under Maelstrom, programs run where it was started: their arguments may be paths from there.
+      // As in Maelstrom, programs run in the current directory, because their arguments may be relative paths.
       const command = { file: nodes.path, args: nodes.args, folder: process.cwd() };
       return {
         abilities: localAbilities("binary"),

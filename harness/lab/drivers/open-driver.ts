@@ -12,13 +12,13 @@ import { openSimDriver } from "./sim.ts";
 export interface DriverOptions {
   readonly on: Plan["driver"];
   readonly nodeCount: number;
-  /** They may say which version of a server is to run. */
+  /** The system's settings, which can select the server version. */
   readonly settings: Plan["settings"];
-  /** Tells of everything that takes longer than a moment. */
+  /** Reports slow steps. */
   readonly say: (message: string) => void;
 }
 
-/** @throws UsageError where this system does not run on this driver; HarnessError where this machine cannot have it. */
+/** @throws UsageError if the system does not run on this driver; HarnessError if the driver is unavailable. */
 export async function openDriver(
   system: System,
   { nodeCount, on, say, settings }: DriverOptions,

@@ -11,7 +11,7 @@ import type { Breach, Watch } from "../../runner/watch.ts";
 import type { Case } from "../case.ts";
 import type { Driver, Stage } from "./driver.ts";
 
-/** Objects of this process, in virtual time. */
+/** Opens the driver that runs nodes as objects in this process, in virtual time. */
 export function openSimDriver(): Driver {
   return { abilities: SIM_ABILITIES, stage: (testCase) => stageSim(testCase) };
 }
@@ -19,16 +19,16 @@ export function openSimDriver(): Driver {
 export interface SimStage extends Stage {
   readonly world: World;
   readonly watch: Watch;
-  /** What nodes noted of themselves, and how often. */
+  /** How often the nodes reported each coverage mark. */
   readonly marks: ReadonlyMap<string, number>;
 }
 
 export interface SimStageOptions {
-  /** Looks on at all that happens in the cluster's world. */
+  /** Creates an observer of all simulator events. */
   readonly look?: (world: World) => SimObserver;
 }
 
-/** Gets a simulated cluster ready. */
+/** Sets up a simulated cluster. */
 export function stageSim(
   { plan, system }: Case,
   { look = () => ({}) }: SimStageOptions = {},
@@ -45,7 +45,7 @@ export function stageSim(
     settings,
   } = plan;
   const world = new World();
-  const { watch, onHandled } = watchOver(
+  const { watch, onHandled } = watchInvariants(
     world,
     ignoresInvariants ? null : (program.invariants?.() ?? null),
   );
@@ -72,17 +72,24 @@ export function stageSim(
       },
     },
   });
-  return { clock: world.clock, cluster, world, watch, marks, play: (work) => play(world, work) };
+  return {
+    clock: world.clock,
+    cluster,
+    world,
+    watch,
+    marks,
+    play: (work) => runGuarded(world, work),
+  };
 }
 
 function programOf({ nodes }: System): Program {
   if (nodes.kind === "program") return nodes;
   throw new UsageError("The simulator runs built-in systems only", {
-    hint: "It cannot see into other programs: they run with --on local.",
+    hint: "Run other programs with --on local.",
   });
 }
 
-async function play<T>(world: World, work: () => Promise<T>): Promise<T> {
+async function runGuarded<T>(world: World, work: () => Promise<T>): Promise<T> {
   const removeGuards = guardRealWorld();
   try {
     return await runInVirtualTime(world, work());
@@ -91,32 +98,32 @@ async function play<T>(world: World, work: () => Promise<T>): Promise<T> {
   }
 }
 
-/** Asks after every event until the first breach. */
-function watchOver(
+/** Checks the invariants after every event, until the first violation. */
+function watchInvariants(
   world: World,
   invariants: Invariants | null,
 ): { readonly watch: Watch; readonly onHandled: (node: SimNode) => void } {
-  let isWhole = invariants !== null;
-  let tell = (_: Breach): void => {};
+  let isChecking = invariants !== null;
+  let report = (_: Breach): void => {};
   return {
     watch: {
       hash: () => world.hash,
       onBreach: (listener) => {
-        tell = listener;
+        report = listener;
       },
     },
     onHandled(node) {
-      if (!isWhole || node.program === null) return;
+      if (!isChecking || node.program === null) return;
       const message = invariants?.observe(node.id, node.program) ?? null;
       if (message === null) return;
-      isWhole = false;
+      isChecking = false;
       world.wake();
-      tell({ name: nameOf(message), message, node: node.id });
+      report({ name: nameOf(message), message, node: node.id });
     },
   };
 }
 
-/** `one-leader-a-term` of `one-leader-a-term: n1 and n3 both lead term 4`. */
+/** Extracts the invariant's name, which is the part of the message before the colon. */
 function nameOf(message: string): string {
   return message.split(":")[0] ?? message;
 }

@@ -3,15 +3,15 @@ import type { Catch } from "./hunt-report.ts";
 import type { HuntFlags } from "./hunt-request.ts";
 import type { Hunted } from "./search-seeds.ts";
 
-/** What a reader keeps in mind at once, and what fits a screen. */
+/** A counterexample of this size is easy to follow and fits on one screen. */
 const FEW_FAULTS = 5;
 const FEW_OPERATIONS = 50;
-const MOST_SEARCHES = 4;
+const MAX_SEARCHES = 4;
 
 /**
- * Hunts, and keeps what was found in run folders. While a violation does not get small, because its run hangs on moments
- * that a schedule does not hold, or on very much, the rest of the hunt's seeds and time goes into looking for another one;
- * of all, the smallest counts. What is told of seeds and time is that of the first.
+ * Hunts and saves the violations in run folders. If a violation does not shrink well, because it depends on exact
+ * timing or on many events, the remaining seeds and time go to finding a smaller one. Returns the smallest violation,
+ * with the seed count and time of the first search.
  */
 export async function huntForFew(
   flags: HuntFlags,
@@ -21,11 +21,11 @@ export async function huntForFew(
   if (flags.keepGoing || !flags.shrink) return first;
   let best = first;
   let rest = restOf(flags, first);
-  for (let searches = 1; searches < MOST_SEARCHES && rest !== null; searches++) {
-    if (best.isInterrupted || best.catches.length === 0 || burdenOf(best) <= 1) break;
+  for (let searches = 1; searches < MAX_SEARCHES && rest !== null; searches++) {
+    if (best.isInterrupted || best.catches.length === 0 || sizeOf(best) <= 1) break;
     const again = await search(narrowed(rest, best));
     rest = restOf(rest, again);
-    const isBetter = again.catches.length > 0 && burdenOf(again) < burdenOf(best);
+    const isBetter = again.catches.length > 0 && sizeOf(again) < sizeOf(best);
     best = {
       result: first.result,
       isInterrupted: again.isInterrupted,
@@ -35,10 +35,10 @@ export async function huntForFew(
   return best;
 }
 
-/** In a run so short there is hardly time for many faults, and a fault is as likely to show the bug as in a long one. */
+/** A run this short has room for only a few faults, and each is as likely to expose the bug as in a long run. */
 const SHORT_RUN_MS = 2_500;
 
-/** Looks among short runs, with the kinds of faults alone that are left of the best one so far. */
+/** Restricts the search to short runs and to the fault types in the smallest violation so far. */
 function narrowed(flags: HuntFlags, { catches }: Hunted): HuntFlags {
   const kinds = new Set(catches.flatMap(faultKindsOf));
   return {
@@ -52,7 +52,7 @@ function faultKindsOf({ run, shrunk }: Catch): readonly FaultName[] {
   return (shrunk?.kind === "shrunk" ? shrunk.run : run).plan.faults;
 }
 
-/** The seeds and the time that a hunt has left; null: none. */
+/** The flags for a hunt's remaining seeds and time, or null if either is used up. */
 function restOf(flags: HuntFlags, { result: { elapsedMs, tally } }: Hunted): HuntFlags | null {
   const seedCount = flags.seedCount === null ? null : flags.seedCount - tally.seeds;
   const timeLimitMs = flags.timeLimitMs === null ? null : Math.round(flags.timeLimitMs - elapsedMs);
@@ -60,12 +60,12 @@ function restOf(flags: HuntFlags, { result: { elapsedMs, tally } }: Hunted): Hun
   return { ...flags, firstSeed: flags.firstSeed + tally.seeds, seedCount, timeLimitMs };
 }
 
-/** How much is left to understand; up to 1, it is little enough. One that cannot be shrunk at all is worse than any. */
-function burdenOf({ catches }: Hunted): number {
-  const burdens = catches.map(({ shrunk }) => {
+/** Relative size of the counterexample: 1 or less is small enough. Infinite if shrinking failed. */
+function sizeOf({ catches }: Hunted): number {
+  const sizes = catches.map(({ shrunk }) => {
     if (shrunk?.kind !== "shrunk") return Number.POSITIVE_INFINITY;
     const { faults, operations } = shrunk.shrunk;
     return Math.max(faults / FEW_FAULTS, operations / FEW_OPERATIONS);
   });
-  return Math.max(0, ...burdens);
+  return Math.max(0, ...sizes);
 }

@@ -11,18 +11,17 @@ import { shellWord } from "../run-arguments.ts";
 import type { RunFlags } from "../run-request.ts";
 import { DEFAULT_RUN_TIME_MS, type HuntFlags } from "./hunt-request.ts";
 
-/** With the pauses in between, enough for a new leader to be elected. */
-const MOST_COPIES = 8;
+/** Enough attempts, with the pauses between them, to outlast a leader election. */
+const MAX_COPIES = 8;
 
 /**
- * The plan of each seed of a hunt. It depends on the flags and the seed alone.
- *
- * @throws UsageError for what does not exist.
+ * Returns a function from seed to plan. A plan depends only on the flags and the seed.
+ * @throws UsageError for an unknown name in the flags.
  */
 export function huntPlans(flags: HuntFlags, startedAt: Date): (seed: Seed) => Plan {
   const system = huntedSystem(flags.run);
   const planted = system.bugs.filter(({ name }) => flags.run.bug.includes(name));
-  const run = whereBugsShow(flags.run, planted);
+  const run = withBugDefaults(flags.run, planted);
   const runTimeMs = flags.runTimeMs ?? runTimeOf(planted);
   const base = {
     ...withTargets(withCopies(planOf(run, 0, startedAt, SIM_ABILITIES, system), system), planted),
@@ -31,7 +30,7 @@ export function huntPlans(flags: HuntFlags, startedAt: Date): (seed: Seed) => Pl
     ...(flags.invariants ? {} : { ignoresInvariants: true }),
   };
   const latency = planted.find((bug) => bug.latency)?.latency;
-  const drawSettings = drawnAround(base, system);
+  const drawSettings = settingsSampler(base, system);
   const ending = planted.some((bug) => bug.showsInTheEnd) ? HEALED : endingOf(system);
   return (seed) => ({
     ...withinClaim(swarmPlan(base, seed, drawSettings), system),
@@ -41,16 +40,16 @@ export function huntPlans(flags: HuntFlags, startedAt: Date): (seed: Seed) => Pl
   });
 }
 
-/** The one that a hunt names. @throws UsageError for what the simulator does not run. */
+/** The built-in system that a hunt names. @throws UsageError if the simulator cannot run it. */
 export function huntedSystem({ bin, system }: Pick<RunFlags, "bin" | "system">): BuiltIn {
   if (bin === undefined && system !== undefined) return findNamed("system", system, BUILT_IN);
   throw new UsageError("Hunts run built-in systems only", {
-    hint: `faultline hunt ${BUILT_IN[0]?.name}: the simulator cannot see into other programs.`,
+    hint: `The simulator cannot control external programs. Try: faultline hunt ${BUILT_IN[0]?.name}`,
   });
 }
 
-/** Settings, workload and faults, each of the first planted bug that names any; what the user has given stands. */
-function whereBugsShow(run: RunFlags, planted: readonly PlantedBug[]): RunFlags {
+/** Takes settings, workload and faults from the first planted bug that specifies each, unless the user set them. */
+function withBugDefaults(run: RunFlags, planted: readonly PlantedBug[]): RunFlags {
   const settings = planted.find((bug) => bug.settings)?.settings ?? {};
   const workload = run.workload ?? planted.find((bug) => bug.workload !== undefined)?.workload;
   const faults = planted.find((bug) => bug.faults)?.faults;
@@ -65,7 +64,7 @@ function whereBugsShow(run: RunFlags, planted: readonly PlantedBug[]): RunFlags 
   };
 }
 
-/** Where messages must not get lost, none do by themselves either. */
+/** Disables background message loss for a system that does not tolerate the packet fault. */
 function withinClaim(plan: Plan, { claimOf }: BuiltIn): Plan {
   const { tolerates } = claimOf(plan.settings);
   return tolerates.includes("packet") ? plan : { ...plan, lossPpm: 0 };
@@ -80,21 +79,21 @@ function withTargets(plan: Plan, planted: readonly PlantedBug[]): Plan {
   return named === undefined ? plan : { ...plan, faultTargets: { ...plan.faultTargets, ...named } };
 }
 
-/** Everything is healed before clients look once more. */
+/** Heal all faults before the final reads, and skip the liveness check. */
 const HEALED = { livenessMs: 0 } satisfies Partial<Plan>;
 
-/** A system that needs all nodes to serve all clients is not asked to make progress with some of them: all is healed. */
+/** The liveness check heals only a majority, so it is skipped for systems that need more nodes than that. */
 function endingOf({ servesWhenWhole = "majority" }: BuiltIn): Partial<Plan> {
   return servesWhenWhole === "majority" ? {} : HEALED;
 }
 
-/** Clients may send copies where a request is carried out once. */
+/** Lets clients retry requests if the system executes each request at most once. */
 function withCopies(plan: Plan, { carriesOutOnce = false }: BuiltIn): Plan {
-  return carriesOutOnce ? { ...plan, requestCopies: MOST_COPIES } : plan;
+  return carriesOutOnce ? { ...plan, requestCopies: MAX_COPIES } : plan;
 }
 
-/** What the user has set stands; what was drawn and does not go with it is left out. */
-function drawnAround(
+/** Samples random settings, overridden by the user's. If the combination is invalid, uses only the user's. */
+function settingsSampler(
   { settings: fixed }: Plan,
   { checkSettings, drawSettings = () => ({}) }: BuiltIn,
 ): DrawSettings {

@@ -6,10 +6,10 @@ import type { KeptRun } from "../keep-run.ts";
 import type { ShrunkRun } from "../shrink-run.ts";
 import type { HuntFlags } from "./hunt-request.ts";
 
-/** A violation in its run folders. */
+/** A violation that has been saved in run folders. */
 export interface Catch {
   readonly run: KeptRun;
-  /** Null: nobody wanted it smaller. */
+  /** Null if shrinking was disabled. */
   readonly shrunk: ShrunkRun | null;
 }
 
@@ -21,26 +21,26 @@ export function huntIntroduction(flags: HuntFlags): string {
     ...(seedCount === null ? [] : [countOf(seedCount, "seed")]),
     ...(timeLimitMs === null ? [] : [`${timeLimitMs / 1_000} s`]),
   ];
-  return `${run.system}${settings}${bugs}: ${limits.join(" or ")} from seed ${firstSeed} on, ${countOf(jobs, "process", "processes")}.`;
+  return `${run.system}${settings}${bugs}: ${limits.join(" or ")} starting at seed ${firstSeed}, ${countOf(jobs, "process", "processes")}.`;
 }
 
-/** What a hunt found, for people. */
+/** Formats a hunt's result as text. */
 export function huntReport({ tally }: HuntResult, catches: readonly Catch[]): string {
-  const lines = catches.flatMap(catchLines);
+  const lines = catches.flatMap(violationLines);
   if (catches.length === 0)
     lines.push(
       `No violation found in ${countOf(tally.seeds, "seed")}, ${countOf(tally.operations, "operation")}.`,
     );
   if (tally.unknown > 0) {
-    lines.push(`${countOf(tally.unknown, "run")} could not be decided:`);
+    lines.push(`${countOf(tally.unknown, "run")} ended with verdict UNKNOWN:`);
     for (const { seed, reason } of tally.unknownRuns) lines.push(`  seed ${seed}: ${reason}`);
-    const untold = tally.unknown - tally.unknownRuns.length;
-    if (untold > 0) lines.push(`  and ${countText(untold)} more`);
+    const unlisted = tally.unknown - tally.unknownRuns.length;
+    if (unlisted > 0) lines.push(`  and ${countText(unlisted)} more`);
   }
   return `${lines.join("\n")}\n`;
 }
 
-/** The same as one JSON document. */
+/** Formats a hunt's result as JSON. */
 export function huntDocument({ tally, elapsedMs }: HuntResult, catches: readonly Catch[]): string {
   const { seeds, events, operations, violations, unknown, unknownRuns, virtualMs } = tally;
   return asJson({
@@ -61,7 +61,7 @@ export function huntDocument({ tally, elapsedMs }: HuntResult, catches: readonly
   });
 }
 
-function catchLines({ run, shrunk }: Catch): readonly string[] {
+function violationLines({ run, shrunk }: Catch): readonly string[] {
   const { fingerprint, plan, reason } = run;
   return [
     `✗ ${fingerprint}  seed ${plan.seed}`,
@@ -79,7 +79,7 @@ function shrunkLines(result: ShrunkRun): readonly string[] {
   const size = `${countOf(faults, "fault")}, ${countOf(operations, "operation")}, ${countOf(nodes, "node")}`;
   const effort = `${countOf(runs, "run")}, ${durationText(elapsedMs * NS_PER_MS)}`;
   return [
-    `Shrunk to ${size} (${effort}${isMinimal ? "" : "; there was no time for less"})`,
+    `Shrunk to ${size} (${effort}${isMinimal ? "" : "; the shrink budget ran out"})`,
     `  ${run.reason}`,
     ...filesOf(run),
   ];
@@ -88,7 +88,7 @@ function shrunkLines(result: ShrunkRun): readonly string[] {
 function filesOf({ folder, report }: KeptRun): readonly string[] {
   return [
     ...(report === null ? [] : [`  report  ${report}`]),
-    `  again   npx faultline replay ${folder}/plan.json`,
+    `  replay  npx faultline replay ${folder}/plan.json`,
   ];
 }
 

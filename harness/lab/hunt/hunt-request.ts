@@ -8,28 +8,28 @@ const DEFAULT_TIME_LIMIT_S = 60;
 export const DEFAULT_RUN_TIME_MS = 8_000;
 
 export interface HuntFlags {
-  /** Null: until the time is up. */
+  /** Null to continue until the time limit. */
   readonly seedCount: number | null;
-  /** Null: until all seeds are done. */
+  /** Null to continue until all seeds have run. */
   readonly timeLimitMs: number | null;
-  /** The longest that a run lasts, in virtual time. Null: as long as the planted bug needs. */
+  /** Maximum duration of one run, in virtual time. Null to use the planted bug's duration or the default. */
   readonly runTimeMs: number | null;
   readonly jobs: number;
   /** One hunt for each planted bug. */
   readonly everyBug: boolean;
-  /** One hunt for each configuration that the system names. */
+  /** One hunt for each configuration that the system defines. */
   readonly everyConfiguration: boolean;
   readonly keepGoing: boolean;
   readonly shrink: boolean;
-  /** False: nobody looks into the nodes, and what clients saw alone is judged. */
+  /** If false, the nodes' internal state is not checked, only the client history. */
   readonly invariants: boolean;
   readonly firstSeed: number;
-  /** What all runs have in common. */
+  /** The flags that all runs share. */
   readonly run: RunFlags;
 }
 
 const count = z.coerce.number().int().positive();
-/** What may be said of a hunt, beside its runs. */
+/** The options of the hunt itself, as opposed to those of its runs. */
 export const huntFlagsSchema = z.object({
   seeds: count.max(MOST.runs).optional(),
   timeLimit: z.coerce.number().positive().max(MOST.timeLimitS).optional(),
@@ -42,9 +42,9 @@ export const huntFlagsSchema = z.object({
   shrink: z.boolean().default(true),
 });
 
-/** @param run what all runs have in common. */
-export function huntFlagsOf(asked: z.infer<typeof huntFlagsSchema>, run: RunFlags): HuntFlags {
-  const { jobs = availableParallelism(), runTime, seeds = null, timeLimit, ...switches } = asked;
+/** @param run the flags that all runs share. */
+export function huntFlagsOf(options: z.infer<typeof huntFlagsSchema>, run: RunFlags): HuntFlags {
+  const { jobs = availableParallelism(), runTime, seeds = null, timeLimit, ...switches } = options;
   const timeLimitS = timeLimit ?? (seeds === null ? DEFAULT_TIME_LIMIT_S : null);
   return {
     ...switches,

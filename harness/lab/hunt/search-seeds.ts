@@ -17,7 +17,7 @@ export interface Hunted {
   readonly isInterrupted: boolean;
 }
 
-/** Makes a catch of a find. */
+/** Saves a violation that the hunt found. */
 export type Bring = (
   find: Find,
   flags: HuntFlags,
@@ -25,16 +25,16 @@ export type Bring = (
   say: (message: string) => void,
 ) => Promise<Catch>;
 
-/** Who looks on. */
+/** Callbacks and the interrupt signal of a hunt. */
 export interface Onlookers {
-  /** Ends the hunt after the runs under way. */
+  /** Stops the hunt after the runs in progress. */
   readonly interrupt: AbortSignal;
   readonly say: (message: string) => void;
   readonly onStart?: (tally: Tally) => void;
   readonly onEnd?: (result: HuntResult) => void;
 }
 
-/** @param bring left out: nothing is kept. */
+/** @param bring saves each violation. Without it, nothing is saved. */
 export async function searchSeeds(
   flags: HuntFlags,
   { interrupt, onEnd, onStart, say }: Onlookers,
@@ -60,14 +60,16 @@ export async function searchSeeds(
     try {
       catches.push(await bring(find, { ...flags, shrink }, clock, say));
     } catch (thrown) {
-      say(`Found, and not kept: ${find.run.fingerprint}. Again: ${find.plan.reproduce}`);
+      say(
+        `Found ${find.run.fingerprint}, but could not save the run. To repeat it: ${find.plan.reproduce}`,
+      );
       throw thrown;
     }
   }
   return { result, catches, isInterrupted: interrupt.aborted };
 }
 
-/** Runs it once more, here, for all that there is to see of it, and makes it small. */
+/** Reruns a violation in this process with full tracing, saves it, and shrinks it. */
 export const bringHome: Bring = async (
   { plan, run: { hash } },
   { run: { out }, shrink },
@@ -75,11 +77,13 @@ export const bringHome: Bring = async (
   say,
 ) => {
   const run = await keepRun(plan, out);
-  for (const problem of run.problems.slice(0, 1)) say(`Not all of it is kept: ${problem}`);
+  for (const problem of run.problems.slice(0, 1)) say(`Could not save the whole run: ${problem}`);
   if (run.hash !== hash) {
     throw new HarnessError(
-      `Seed ${plan.seed} was another run the second time: hash ${hash}, then ${run.hash}`,
-      { hint: "faultline run --on sim --check-determinism finds the first event that differs." },
+      `Seed ${plan.seed} is not deterministic: its hash was ${hash} in the first run and ${run.hash} in the second`,
+      {
+        hint: "Use faultline run --on sim --check-determinism to find the first event that differs.",
+      },
     );
   }
   if (!shrink) return { run, shrunk: null };
