@@ -4,116 +4,110 @@ import { TOPOLOGY_NAMES } from "../core/topology.ts";
 import { defaultsOf, RUN_DEFAULTS, type RunFlags, runFlagsSchema } from "../lab/run-request.ts";
 import { declareFlagGroups, invalidFlags, SHARED_FLAGS, toggle, valued } from "./flags.ts";
 
+const D = RUN_DEFAULTS;
+const percent = "percent of messages between nodes that are";
+const RUN_FLAGS = {
+  System: {
+    on: valued("driver: local (processes), docker (containers) or sim (deterministic simulator)", {
+      default: D.on,
+    }),
+    "node-count": valued("number of nodes [default: 5, or the system's usual cluster size]"),
+    set: valued(
+      "a system setting, as key=value (repeatable; for defaults see: faultline list settings)",
+    ),
+    bug: SHARED_FLAGS.bug,
+    config: valued("file that defines your own systems [default: faultline.config.ts]"),
+    bin: valued(
+      "test this Maelstrom program instead of a named system; pass its arguments after --",
+      { type: "string" },
+    ),
+    nodes: valued("with --bin: comma-separated node names [default: n1 to n5]"),
+    "init-timeout": valued("with --bin: seconds that a node has to respond to init [default: 10]"),
+  },
+  Workload: {
+    workload: SHARED_FLAGS.workload,
+    "time-limit": valued(`seconds to run the workload and the faults ${bothDefaults("timeLimit")}`),
+    concurrency: valued(`number of clients; 2n means two per node ${bothDefaults("concurrency")}`),
+    rate: valued(`average operations per second, over all clients ${bothDefaults("rate")}`),
+    "key-count": valued(`number of keys ${bothDefaults("keyCount")}`),
+    "value-count": valued(
+      "number of distinct values to write, starting at 0 [default: every value is unique]",
+    ),
+    "min-txn-length": valued("minimum micro-operations per transaction", {
+      default: D.minTxnLength,
+    }),
+    "max-txn-length": valued("maximum micro-operations per transaction", {
+      default: D.maxTxnLength,
+    }),
+    "max-writes-per-key": valued("transactional writes to a key before a new key replaces it", {
+      default: D.maxWritesPerKey,
+    }),
+    "key-dist": valued("key distribution in transactions: exponential or uniform", {
+      default: D.keyDist,
+    }),
+    topology: valued(
+      `neighbor topology for broadcast: ${TOPOLOGY_NAMES.join(", ")} [default: grid]`,
+    ),
+    seed: valued("seed for all random choices of the workload and the faults [default: random]"),
+    "test-count": valued("number of runs, with consecutive seeds; stops at the first violation", {
+      default: D.testCount,
+    }),
+  },
+  Faults: {
+    faults: valued(
+      "faults to inject: a comma-separated list, all or none (see: faultline list faults) [default: those of partition, kill, pause, power-loss and packet that the system and driver support; none with --bin]",
+      { alias: "nemesis" },
+    ),
+    "fault-interval": valued(
+      `average seconds between two faults of the same type ${bothDefaults("nemesisInterval")}`,
+      { alias: "nemesis-interval" },
+    ),
+    "flip-flop": toggle(
+      "inject and heal faults at random times, as Maelstrom does, instead of in targeted scenarios",
+    ),
+    "partition-port": valued(
+      "with --on docker: partition only this port (repeatable) [default: all ports]",
+    ),
+    "unbounded-damage": SHARED_FLAGS.unboundedDamage,
+  },
+  Network: {
+    latency: valued("mean delay between nodes, in milliseconds", { default: D.latency }),
+    "latency-dist": valued("delay distribution: constant, uniform or exponential", {
+      default: D.latencyDist,
+    }),
+    loss: valued(`${percent} lost`, { default: D.loss }),
+    duplicate: valued(`${percent} delivered twice`, { default: D.duplicate }),
+    reorder: valued(`${percent} allowed to arrive out of order`, { default: D.reorder }),
+  },
+  Checking: {
+    "consistency-models": valued(
+      "comma-separated consistency models to check [default: those that the system claims, or else strict-serializable for transactions]",
+    ),
+    availability: valued(
+      "fraction of operations that must succeed: 0 to 1, or total [default: no minimum]",
+    ),
+    threshold: valued(
+      `a time limit such as latency-p99=50ms (repeatable), for: ${THRESHOLD_NAMES.join(", ")} [default: none]`,
+    ),
+    "checker-timeout": valued("seconds allowed for checking the history", {
+      default: D.checkerTimeout,
+    }),
+    "check-determinism": toggle(
+      "with --on sim: first run the plan twice, and report the first event that differs",
+    ),
+  },
+  Output: {
+    out: SHARED_FLAGS.out,
+    json: toggle("print verdict.json on stdout"),
+    telemetry: toggle(
+      "send operations and faults to the OpenTelemetry collector at OTEL_EXPORTER_OTLP_ENDPOINT",
+    ),
+  },
+};
+
 /** Declares the flags of `run`. Values are checked by {@link parseRunFlags}. */
 export function declareRunFlags<T>(yargs: Argv<T>): Argv<T> {
-  const D = RUN_DEFAULTS;
-  const percent = "percent of messages between nodes that are";
-  declareFlagGroups(yargs, {
-    System: {
-      on: valued(
-        "driver: local (processes), docker (containers) or sim (deterministic simulator)",
-        { default: D.on },
-      ),
-      "node-count": valued("number of nodes [default: 5, or the system's usual cluster size]"),
-      set: valued(
-        "a system setting, as key=value (repeatable; for defaults see: faultline list settings)",
-      ),
-      bug: SHARED_FLAGS.bug,
-      config: valued("file that defines your own systems [default: faultline.config.ts]"),
-      bin: valued(
-        "test this Maelstrom program instead of a named system; pass its arguments after --",
-        { type: "string" },
-      ),
-      nodes: valued("with --bin: comma-separated node names [default: n1 to n5]"),
-      "init-timeout": valued(
-        "with --bin: seconds that a node has to respond to init [default: 10]",
-      ),
-    },
-    Workload: {
-      workload: SHARED_FLAGS.workload,
-      "time-limit": valued(
-        `seconds to run the workload and the faults ${bothDefaults("timeLimit")}`,
-      ),
-      concurrency: valued(
-        `number of clients; 2n means two per node ${bothDefaults("concurrency")}`,
-      ),
-      rate: valued(`average operations per second, over all clients ${bothDefaults("rate")}`),
-      "key-count": valued(`number of keys ${bothDefaults("keyCount")}`),
-      "value-count": valued(
-        "number of distinct values to write, starting at 0 [default: every value is unique]",
-      ),
-      "min-txn-length": valued("minimum micro-operations per transaction", {
-        default: D.minTxnLength,
-      }),
-      "max-txn-length": valued("maximum micro-operations per transaction", {
-        default: D.maxTxnLength,
-      }),
-      "max-writes-per-key": valued("transactional writes to a key before a new key replaces it", {
-        default: D.maxWritesPerKey,
-      }),
-      "key-dist": valued("key distribution in transactions: exponential or uniform", {
-        default: D.keyDist,
-      }),
-      topology: valued(
-        `neighbor topology for broadcast: ${TOPOLOGY_NAMES.join(", ")} [default: grid]`,
-      ),
-      seed: valued("seed for all random choices of the workload and the faults [default: random]"),
-      "test-count": valued("number of runs, with consecutive seeds; stops at the first violation", {
-        default: D.testCount,
-      }),
-    },
-    Faults: {
-      faults: valued(
-        "faults to inject: a comma-separated list, all or none (see: faultline list faults) [default: those of partition, kill, pause, power-loss and packet that the system and driver support; none with --bin]",
-        { alias: "nemesis" },
-      ),
-      "fault-interval": valued(
-        `average seconds between two faults of the same type ${bothDefaults("nemesisInterval")}`,
-        { alias: "nemesis-interval" },
-      ),
-      "flip-flop": toggle(
-        "inject and heal faults at random times, as Maelstrom does, instead of in targeted scenarios",
-      ),
-      "partition-port": valued(
-        "with --on docker: partition only this port (repeatable) [default: all ports]",
-      ),
-      "unbounded-damage": SHARED_FLAGS.unboundedDamage,
-    },
-    Network: {
-      latency: valued("mean delay between nodes, in milliseconds", { default: D.latency }),
-      "latency-dist": valued("delay distribution: constant, uniform or exponential", {
-        default: D.latencyDist,
-      }),
-      loss: valued(`${percent} lost`, { default: D.loss }),
-      duplicate: valued(`${percent} delivered twice`, { default: D.duplicate }),
-      reorder: valued(`${percent} allowed to arrive out of order`, { default: D.reorder }),
-    },
-    Checking: {
-      "consistency-models": valued(
-        "comma-separated consistency models to check [default: those that the system claims, or else strict-serializable for transactions]",
-      ),
-      availability: valued(
-        "fraction of operations that must succeed: 0 to 1, or total [default: no minimum]",
-      ),
-      threshold: valued(
-        `a time limit such as latency-p99=50ms (repeatable), for: ${THRESHOLD_NAMES.join(", ")} [default: none]`,
-      ),
-      "checker-timeout": valued("seconds allowed for checking the history", {
-        default: D.checkerTimeout,
-      }),
-      "check-determinism": toggle(
-        "with --on sim: first run the plan twice, and report the first event that differs",
-      ),
-    },
-    Output: {
-      out: SHARED_FLAGS.out,
-      json: toggle("print verdict.json on stdout"),
-      telemetry: toggle(
-        "send operations and faults to the OpenTelemetry collector at OTEL_EXPORTER_OTLP_ENDPOINT",
-      ),
-    },
-  });
-  return declareLogFlags(yargs);
+  return declareLogFlags(declareFlagGroups(yargs, RUN_FLAGS));
 }
 
 /** Declares Maelstrom's flags for logging node output and messages. */

@@ -31,6 +31,7 @@ export const runCommand: Command = {
 
 function buildRun(yargs: Argv): Argv {
   return declareMeasureFlags(declareRunFlags(yargs))
+    .group(["every-bug", "jobs", "budget", "resume"], "Measuring bug detection:")
     .positional("system", {
       describe:
         "a built-in system (see: faultline list systems), or one defined in faultline.config.ts",
