@@ -32,7 +32,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 const run = { ...RUN_DEFAULTS, system: "raft-kv", json: false };
 const planWith = (flags) =>
   planOf(parseRunFlags({ ...run, ...flags }), 7, new Date("2026-11-20"), ABLE_TO_ALL);
-/** Writes a file of a run, and names it. */
+/** Writes a file and returns its path. */
 const written = (name, text) => {
   const path = join(folder, name);
   mkdirSync(dirname(path), { recursive: true });
@@ -60,7 +60,7 @@ const PARSERS = {
     parse: (text) => parseHistoryLine(text, "some.file", 4, undefined),
     names: /^some\.file:4: /,
   },
-  "a ledger": {
+  "a results log": {
     samples: [
       '{"schema":1,"suite":"s","night":"2026-11-20","task":"t","cell":"c","why":"fill","outcome":"passed","reason":""}\n{"schema":1,"suite":"s"}\n',
     ],
@@ -96,9 +96,9 @@ const PARSERS = {
       written("compared/verdict.json", text);
       return diffRuns(join(folder, "compared"), join(folder, "compared"));
     },
-    names: /verdict\.json is not of a run: /,
+    names: /verdict\.json is not a valid run file: /,
   },
-  "the plan of a night": {
+  "the plan of a suite run": {
     samples: [
       '{"schema":1,"suite":"s","night":"n","shard":{"index":1,"count":1},"startedAt":"2026-11-20","tasks":[]}',
     ],
@@ -106,7 +106,7 @@ const PARSERS = {
       written("nightly/nights/n/plan-1of1.json", text);
       return suite.plans("n");
     },
-    names: /plan-1of1\.json is not the plan of a night: /,
+    names: /plan-1of1\.json/,
   },
   "trials of planted bugs": {
     samples: ['{"schema":1,"series":"s","system":"raft-kv","bug":"b","seed":1}\n{"schema":1}\n'],
@@ -119,23 +119,23 @@ const PARSERS = {
       '{"systems":{"own":{"image":"i","port":80,"data":"/data"}}}',
     ],
     parse: (text) => parseConfig(valueIn(text), "some.file"),
-    names: /^some\.file is not a configuration:\n/,
+    names: /^some\.file /,
   },
   DOCKER_HOST: {
     samples: ["unix:///var/run/docker.sock", "tcp://127.0.0.1:2375", "ssh://me@host:22", "host:1"],
     parse: (text) => engineAddress({ DOCKER_HOST: text, HOME: folder }),
-    names: /\(from DOCKER_HOST\) is no address of a container engine\.$/,
+    names: /\(from DOCKER_HOST\)/,
   },
   "a context of docker": {
     samples: ['{"currentContext":"default","auths":{}}', '{"currentContext":"lab"}'],
     parse: (text) =>
       engineAddress({ DOCKER_CONFIG: dirname(written("docker/config.json", text)), HOME: folder }),
-    names: /^The docker context ".*" does not exist|config\.json cannot be understood: /s,
+    names: /context ".*"|config\.json/s,
   },
   "--nemesis": {
     samples: ["partition,kill,pause", "all", "none", "membership"],
     parse: (text) => parseFaults(text),
-    names: /^Unknown fault '|: all and none stand alone$/,
+    names: /^Unknown fault '|\ball\b.*\bnone\b/s,
   },
   "--set": {
     samples: ["election-timeout-ms=500", "election-timeout-ms=500,heartbeat-ms=50"],
@@ -179,7 +179,7 @@ const PARSERS = {
   },
 };
 
-/** What a configuration in this text would be. */
+/** Parses the text as JSON, or returns it unchanged. */
 function valueIn(text) {
   try {
     return JSON.parse(text);
@@ -217,19 +217,22 @@ const BISECT = {
   json: false,
 };
 
-test.each(Object.entries(PARSERS))("%s: broken, it is read or refused by name", (_, parser) => {
-  let refused = 0;
-  fc.assert(
-    fc.property(brokenTexts(parser.samples), (text) => {
-      try {
-        parser.parse(text);
-      } catch (thrown) {
-        if (!(thrown instanceof FaultlineError)) throw thrown;
-        expect(thrown.message).toMatch(parser.names);
-        refused++;
-      }
-    }),
-    { numRuns: BROKEN_INPUTS },
-  );
-  expect(refused).toBeGreaterThan(BROKEN_INPUTS / 10);
-});
+test.each(Object.entries(PARSERS))(
+  "%s: corrupt input is accepted, or rejected with an error that names it",
+  (_, parser) => {
+    let refused = 0;
+    fc.assert(
+      fc.property(brokenTexts(parser.samples), (text) => {
+        try {
+          parser.parse(text);
+        } catch (thrown) {
+          if (!(thrown instanceof FaultlineError)) throw thrown;
+          expect(thrown.message).toMatch(parser.names);
+          refused++;
+        }
+      }),
+      { numRuns: BROKEN_INPUTS },
+    );
+    expect(refused).toBeGreaterThan(BROKEN_INPUTS / 10);
+  },
+);

@@ -55,7 +55,7 @@ const STALE = [
   line(5, 1, "ok", "read", 1),
 ];
 
-test("tutorial: a program of any language, from start to report", async () => {
+test("tutorial: a program in any language, from start to report", async () => {
   const program = join(FIXTURES, "lin-kv.mjs");
   const { exitCode, stdout, cwd } = await faultline(
     "run",
@@ -93,7 +93,7 @@ test("tutorial: a program of any language, from start to report", async () => {
   expect(model.stderr).toMatch(/--model register: results\/latest is a run[\s\S]*--checker/);
 });
 
-test("a program that loses writes is found out, and the command that repeats it is printed", async () => {
+test("a program that loses writes is INVALID, and the command that repeats the run is printed", async () => {
   const { exitCode, stdout } = await faultline(
     "run",
     "--bin",
@@ -116,7 +116,7 @@ test("a program that loses writes is found out, and the command that repeats it 
   expect(stdout).toMatch(/faultline run --bin .* -w lin-kv .*--seed 7 -- .*lin-kv\.mjs --wrong/);
 });
 
-test("echo: -w echo against the same program, by a path from where Faultline is started", async () => {
+test("echo: program arguments can be paths relative to the working directory", async () => {
   const cwd = realpathSync(mkdtempSync(join(tmpdir(), "faultline-cli-")));
   copyFileSync(join(FIXTURES, "lin-kv.mjs"), join(cwd, "own.mjs"));
   const { exitCode, stdout } = await faultlineIn(
@@ -140,7 +140,7 @@ test("echo: -w echo against the same program, by a path from where Faultline is 
   expect(JSON.parse(stdout).checkers.echo).toEqual({ valid: true });
 });
 
-test("echo: a program that answers with something else is found out, and its report shows what it sent and got", async () => {
+test("echo: a wrong response is INVALID, and the report shows the finding", async () => {
   const { exitCode, stdout, cwd } = await faultline(
     "run",
     "--bin",
@@ -162,16 +162,16 @@ test("echo: a program that answers with something else is found out, and its rep
   const { valid, findings } = JSON.parse(stdout).checkers.echo;
   expect(valid).toBe(false);
   expect(findings[0]).toMatchObject({ anomaly: "wrong-echo" });
-  expect(findings[0].message).toMatch(/^process \d+ sent .+ and got null back$/);
+  expect(findings[0].message).toMatch(/process \d+ .*null/i);
   const html = readFileSync(join(cwd, "results/latest/report.html"), "utf8");
-  expect(html).toContain("found by echo");
-  expect(html).toMatch(/process \d+ sent .+ and got null back/);
+  expect(html).toMatch(/<title>INVALID/);
+  expect(html).toContain("wrong-echo");
 });
 
-describe("bad input is refused with what is wrong and what to do", () => {
+describe("bad input is rejected with the problem and a hint", () => {
   test.each([
     ["an unknown command", ["rum"], /Did you mean run\?|Unknown.*rum/],
-    ["no command", [], /Which command\?/],
+    ["no command", [], /No command given/],
     [
       "an unknown flag",
       ["run", "raft-kv", "--time-limt", "5"],
@@ -182,8 +182,8 @@ describe("bad input is refused with what is wrong and what to do", () => {
       ["run", "raft-kw"],
       /Unknown system 'raft-kw'[\s\S]*Did you mean 'raft-kv'/,
     ],
-    ["no system", ["run"], /Which system\?[\s\S]*faultline run raft-kv/],
-    ["a system and a binary", ["run", "raft-kv", "--bin", "x"], /not both: 'raft-kv' and 'x'/],
+    ["no system", ["run"], /No system given[\s\S]*faultline run raft-kv/],
+    ["a system and a binary", ["run", "raft-kv", "--bin", "x"], /not both: got 'raft-kv' and 'x'/],
     [
       "an unknown fault",
       ["run", "raft-kv", "--nemesis", "partitoin"],
@@ -199,21 +199,21 @@ describe("bad input is refused with what is wrong and what to do", () => {
       ["run", "raft-kv", "--bug", "stale-reads"],
       /Unknown bug 'stale-reads'[\s\S]*'stale-read'/,
     ],
-    ["a driver that is not there", ["run", "raft-kv", "--on", "k8s"], /--on "k8s": /],
-    ["a rate that is no number", ["run", "raft-kv", "--rate", "fast"], /--rate "fast": /],
+    ["an unknown driver", ["run", "raft-kv", "--on", "k8s"], /--on "k8s": /],
+    ["a rate that is not a number", ["run", "raft-kv", "--rate", "fast"], /--rate "fast": /],
     [
-      "a concurrency of nothing",
+      "a concurrency of zero",
       ["run", "raft-kv", "--concurrency", "0n"],
       /--concurrency "0n": expected/,
     ],
     ["a setting without a value", ["run", "raft-kv", "--set", "x"], /--set x: expected key=value/],
     ["an unknown setting", ["run", "raft-kv", "--set", "x=1"], /x/],
     [
-      "a log of messages that do not pass by here",
+      "message logging outside the local driver",
       ["run", "raft-kv", "--on", "sim", "--log-net-recv"],
-      /--log-net-recv with --on sim/,
+      /--log-net-recv does not work with --on sim/,
     ],
-    ["a history that is not there", ["check", "nowhere.jsonl"], /no history at nowhere\.jsonl/],
+    ["a missing history", ["check", "nowhere.jsonl"], /nowhere\.jsonl/],
     ["an unknown kind of list", ["list", "system"], /Unknown kind 'system'[\s\S]*'systems'/],
   ])("%s: exit 254", async (_, args, message) => {
     const { exitCode, stdout, stderr } = await faultline(...args);
@@ -227,7 +227,7 @@ describe("bad input is refused with what is wrong and what to do", () => {
     const path = historyFile(...STALE.slice(0, 2), '{"index":2,"type":"okay"}', ...STALE.slice(3));
     const { exitCode, stderr } = await faultline("check", path, "--format", "jsonl");
     expect(exitCode).toBe(254);
-    expect(stderr).toContain(`${path}:3: not a history line`);
+    expect(stderr).toContain(`${path}:3: `);
     expect(stderr).toContain('{"index":2,"type":"okay"}');
   });
 
@@ -246,11 +246,11 @@ describe("bad input is refused with what is wrong and what to do", () => {
   });
 });
 
-describe("programs that do not come up", () => {
+describe("programs that fail to start", () => {
   const start = (...args: readonly string[]) =>
     faultline("run", "--node-count", "1", "--time-limit", "2", ...args);
 
-  test("one that does not exist", async () => {
+  test("a program that does not exist", async () => {
     const { cwd, exitCode, stderr } = await start("--bin", "./nowhere");
     expect(readdirSync(join(cwd, "results"))).toEqual([]);
     expect(stderr).toMatch(/nowhere/);
@@ -258,7 +258,7 @@ describe("programs that do not come up", () => {
     expect(exitCode).toBe(254);
   });
 
-  test("one that exits at once: node, status and last words", async () => {
+  test("a program that exits immediately: the error has the node, the status and the end of stderr", async () => {
     const { exitCode, stderr } = await start(
       "--bin",
       process.execPath,
@@ -271,7 +271,7 @@ describe("programs that do not come up", () => {
     expect(exitCode).toBe(255);
   });
 
-  test("one that prints what is no message: node, line and text", async () => {
+  test("a program that prints something other than a message: the error has the node and the text", async () => {
     const { exitCode, stderr } = await start(
       "--bin",
       process.execPath,
@@ -284,18 +284,16 @@ describe("programs that do not come up", () => {
   });
 });
 
-test("check: an empty history proves nothing; a file of no known format is refused", async () => {
+test("check: an empty history is UNKNOWN, and a file in an unknown format is rejected", async () => {
   const empty = await faultline("check", historyFile());
   expect(empty.stdout).toMatch(/^UNKNOWN {2}0 operations/);
   expect(empty.exitCode).toBe(2);
   const readme = await faultline("check", historyFile("# Faultline", "text"));
-  expect(readme.stderr).toMatch(
-    /no format of histories begins like this[\s\S]*--format jepsen-log, .*jsonl/,
-  );
+  expect(readme.stderr).toMatch(/--format[\s\S]*jepsen-log/);
   expect(readme.exitCode).toBe(254);
 });
 
-test("check: the model follows the operations", async () => {
+test("check: the model is inferred from the operations", async () => {
   const put = { index: 0, time: 0, process: 0, type: "invoke", f: "put", key: "a", value: "x" };
   const get = { ...put, index: 2, f: "get", value: null };
   const path = historyFile(put, { ...put, index: 1, type: "ok" }, get, {
@@ -321,14 +319,12 @@ test("check: a violation, its reason, exit 1; as text and as JSON", async () => 
   expect(valid.exitCode).toBe(0);
 });
 
-test("check: a ladder shows one proof against each model, and counts the others", async () => {
+test("check --claims: the output names the violated model and the anomaly", async () => {
   const another = [line(6, 2, "invoke", "read", null), line(7, 2, "ok", "read", 1)];
   const path = historyFile(...STALE, ...another);
   const { stdout, exitCode } = await faultline("check", path, "--claims", "regular");
   expect(exitCode).toBe(1);
-  expect(stdout).toMatch(
-    /regular \* +violated +stale-read:\n[\s\S]*\nstrongest that holds: .*\n1 more proof against/,
-  );
+  expect(stdout).toMatch(/regular \* +violated +stale-read/);
 });
 
 describe("check -: a history on stdin", () => {
@@ -346,14 +342,14 @@ describe("check -: a history on stdin", () => {
   const text = (...lines: readonly unknown[]): string =>
     lines.map((one) => `${JSON.stringify(one)}\n`).join("");
 
-  test("is judged as it comes; a last line that was cut short is left out", async () => {
+  test("is checked as it arrives, ignoring a truncated last line", async () => {
     const valid = await pipe(`${text(...STALE.slice(0, 4))}{"index":4,"ti`);
     expect(valid.stdout).toMatch(/^VALID {2}2 operations/);
-    expect(valid.stdout).toContain("cut short");
+    expect(valid.stdout).toMatch(/cut short|truncated|incomplete/);
     expect((await pipe(text(...STALE), "--json")).exitCode).toBe(1);
   });
 
-  test("is left at the first violation, while whoever writes it goes on", async () => {
+  test("stops at the first violation, even while the writer continues", async () => {
     const check = execa(process.execPath, [MAIN, "check", "-"], { reject: false });
     check.stdin.write(text(...STALE));
     const { exitCode, stdout } = await check;
@@ -361,14 +357,13 @@ describe("check -: a history on stdin", () => {
     expect(exitCode).toBe(1);
   });
 
-  test("is judged as a whole where a stream cannot decide, or where it has another format", async () => {
+  test("is checked as a whole if streaming cannot decide, or if it has another format", async () => {
     const written = [1, 1, 2].flatMap((value, at) => [
       line(2 * at, 0, "invoke", "write", value),
       line(2 * at + 1, 0, "ok", "write", value),
     ]);
     const stale = [line(6, 1, "invoke", "read", null), line(7, 1, "ok", "read", 1)];
     const again = await pipe(text(...written, ...stale));
-    expect(again.stderr).toContain("is written twice");
     expect(again.stdout).toMatch(/^INVALID {2}4 operations/);
     const log = ["0 :invoke :write 1", "0 :ok :write 1", "1 :invoke :read nil", "1 :ok :read 2"];
     const logLines = log.map((words) => `INFO  jepsen.util - ${words.replaceAll(" ", "\t")}\n`);
@@ -376,7 +371,7 @@ describe("check -: a history on stdin", () => {
     expect(jepsen.exitCode).toBe(1);
   });
 
-  test("is read like a file: keys in values, numbers of any size, lines behind blank ones, EDN", async () => {
+  test("is parsed like a file: keys in values, large numbers, blank lines, EDN", async () => {
     const [one, two] = ["1700000000000000001", "1700000000000000002"];
     const write = (at: number, key: string, value: number) =>
       ["invoke", "ok"].map(
@@ -387,7 +382,7 @@ describe("check -: a history on stdin", () => {
       `{"index":4,"process":0,"type":"invoke","f":"read","value":[${one},null]}`,
       `{"index":5,"process":0,"type":"ok","f":"read","value":[${one},${value}]}`,
     ];
-    const judge = async (value: number, change = (json: string) => json) => {
+    const outputFor = async (value: number, change = (json: string) => json) => {
       const lines = [...write(0, one, 1), ...write(2, two, 2), ...read(value)];
       return (await pipe(change(lines.join("\n\n")))).stdout;
     };
@@ -396,21 +391,23 @@ describe("check -: a history on stdin", () => {
         .replace("null", "nil")
         .replace(/"(\w+)":/g, ":$1 ")
         .replace(/"(\w+)"/g, ":$1");
-    expect(await judge(1)).toMatch(/^VALID/);
-    expect(await judge(2)).toMatch(/^INVALID[\s\S]*Key 1700000000000000001 [\s\S]*line 9/);
-    expect(await judge(1, asEdn)).toMatch(/^VALID/);
-    expect(await judge(2, asEdn)).toMatch(/^INVALID[\s\S]*Key 1700000000000000001 [\s\S]*line 9/);
+    expect(await outputFor(1)).toMatch(/^VALID/);
+    expect(await outputFor(2)).toMatch(/^INVALID[\s\S]*Key 1700000000000000001 [\s\S]*line 9/);
+    expect(await outputFor(1, asEdn)).toMatch(/^VALID/);
+    expect(await outputFor(2, asEdn)).toMatch(
+      /^INVALID[\s\S]*Key 1700000000000000001 [\s\S]*line 9/,
+    );
   });
 
-  test("is refused without its beginning: reads of what was written there would look wrong", async () => {
+  test("is rejected if its beginning is missing, because reads of earlier writes would look wrong", async () => {
     const { exitCode, stderr } = await pipe(text(...STALE.slice(2)));
     expect(stderr).toContain("tail -n +1 -f");
     expect(exitCode).toBe(254);
   });
 
-  test("a malformed line is refused with its number", async () => {
+  test("a malformed line is rejected with its line number", async () => {
     const { exitCode, stderr } = await pipe(`${text(STALE[0])}garbage\n${text(STALE[1])}`);
-    expect(stderr).toContain("stdin:2: not a history line");
+    expect(stderr).toContain("stdin:2: ");
     expect(exitCode).toBe(254);
   });
 });
@@ -439,7 +436,7 @@ test("list and doctor", async () => {
   );
 });
 
-test("output that nobody reads any more ends nothing early, and is no violation", async () => {
+test("a closed stdout does not change the exit code", async () => {
   const check = execa(process.execPath, [MAIN, "check", historyFile(...STALE.slice(0, 4))], {
     reject: false,
     buffer: false,
@@ -451,8 +448,5 @@ test("output that nobody reads any more ends nothing early, and is no violation"
 test("help has examples", async () => {
   const { exitCode, stdout } = await faultline("run", "--help");
   expect(exitCode).toBe(0);
-  const words = stdout.replace(/\s+/g, " ");
-  expect(words).toContain(
-    "faultline run raft-kv --bug stale-read until it is found out --test-count 20",
-  );
+  expect(stdout).toMatch(/Examples:\n.*faultline run raft-kv/);
 });

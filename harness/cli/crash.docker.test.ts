@@ -4,12 +4,12 @@ import { connectEngine } from "../cluster/docker/engine.ts";
 import { crash, expectNothingLost, hasAnswer, REAPED_MS } from "./testing/crash.ts";
 import { waitUntil } from "./testing/wait-until.ts";
 
-/** Of these kills and those without containers: 50 for a thorough search. */
+/** Total number of kills, shared with crash.live.test.ts. Use 50 for a thorough search. */
 const CRASHES = Number(process.env.FAULTLINE_CRASHES ?? 7);
 
 const { docker } = await connectEngine();
 
-/** Containers, networks and volumes of the controller with this id, with their labels. */
+/** The containers, networks and volumes of the controller with this process ID, with their labels. */
 async function resourcesOf(pid) {
   const filters = { label: [`faultline.pid=${pid}`] };
   const [containers, networks, volumes] = await Promise.all([
@@ -20,7 +20,7 @@ async function resourcesOf(pid) {
   return [...containers, ...networks, ...(volumes.Volumes ?? [])];
 }
 
-/** Disks and mounts of these runs on this machine. */
+/** The loop devices and mounts of these runs on this machine. */
 function disksOf(runs) {
   const files = readdirSync("/sys/block")
     .filter((name) => name.startsWith("loop"))
@@ -51,9 +51,9 @@ const run = (seed) => [
   "--seed",
   seed,
 ];
-const COURSES = [
+const CASES = [
   {
-    name: "while nodes are cut and paused",
+    name: "while nodes are partitioned and paused",
     args: run,
     hasBegun: hasAnswer,
     withinMs: 12_000,
@@ -67,8 +67,8 @@ const COURSES = [
 ];
 
 const kills = Array.from({ length: Math.ceil(0.3 * CRASHES) }, (_, seed) => seed);
-test.each(kills.map((seed) => ({ seed, course: COURSES[seed % COURSES.length] })))(
-  `kill -9 of a controller of containers leaves nothing for longer than ${REAPED_MS / 1_000} s: $course.name ($seed)`,
+test.each(kills.map((seed) => ({ seed, course: CASES[seed % CASES.length] })))(
+  `kill -9 of the controller leaves no Docker resources after ${REAPED_MS / 1_000} s: $course.name ($seed)`,
   async ({ course, seed }) => {
     const runs = new Set();
     const hasBegun = async (cwd, pid) => {

@@ -7,20 +7,20 @@ import { compiledEntry } from "../node/compiled-entry.ts";
 import { crash, expectNothingLost, hasAnswer, processesOf, REAPED_MS } from "./testing/crash.ts";
 import { waitUntil } from "./testing/wait-until.ts";
 
-/** Of these kills and those of containers: 50 for a thorough search. */
+/** Total number of kills, shared with crash.docker.test.ts. Use 50 for a thorough search. */
 const CRASHES = Number(process.env.FAULTLINE_CRASHES ?? 7);
 
-const NIGHT = `export default { suites: { night: {
+const SUITE_CONFIG = `export default { suites: { night: {
   budget: 600, jobs: 2,
   axes: { system: ["raft-kv"], workload: ["register"], nemesis: ["pause,partition"], driver: ["local"], nodeCount: [3, 5] },
   run: { timeLimit: 30, nemesisInterval: 1 },
 } } };`;
 
-const areAtWork = (count) => (cwd) => processesOf(cwd).length >= count;
+const hasProcesses = (count) => (cwd) => processesOf(cwd).length >= count;
 
-const COURSES = [
+const CASES = [
   {
-    name: "run, while nodes are cut, killed and paused",
+    name: "run, while nodes are partitioned, killed and paused",
     args: (seed) => [
       "run",
       "raft-kv",
@@ -43,21 +43,21 @@ const COURSES = [
   {
     name: "hunt and its workers",
     args: (seed) => ["hunt", "raft-kv", "--jobs", "2", "--seed", seed],
-    hasBegun: areAtWork(3),
+    hasBegun: hasProcesses(3),
     withinMs: 6_000,
   },
   {
-    name: "suite run and its cells",
+    name: "suite run and its jobs",
     args: () => ["suite", "run", "night"],
-    config: NIGHT,
-    hasBegun: areAtWork(8),
+    config: SUITE_CONFIG,
+    hasBegun: hasProcesses(8),
     withinMs: 10_000,
   },
   {
     name: "a worker of suite run",
     args: () => ["suite", "run", "night"],
-    config: NIGHT,
-    hasBegun: areAtWork(8),
+    config: SUITE_CONFIG,
+    hasBegun: hasProcesses(8),
     withinMs: 10_000,
     first: /cell-main/,
   },
@@ -65,8 +65,8 @@ const COURSES = [
 
 describe.skipIf(!existsSync("/proc/self/environ"))("kill -9", () => {
   const kills = Array.from({ length: Math.ceil(0.7 * CRASHES) }, (_, seed) => seed);
-  test.each(kills.map((seed) => ({ seed, course: COURSES[seed % COURSES.length] })))(
-    `leaves no process for longer than ${REAPED_MS / 1_000} s, and all that was recorded: $course.name ($seed)`,
+  test.each(kills.map((seed) => ({ seed, course: CASES[seed % CASES.length] })))(
+    `leaves no process after ${REAPED_MS / 1_000} s, and loses no recorded operation: $course.name ($seed)`,
     async ({ course, seed }) => {
       const crashed = await crash(course, seed);
       const count = await expectNothingLost(crashed);
@@ -76,7 +76,7 @@ describe.skipIf(!existsSync("/proc/self/environ"))("kill -9", () => {
   );
 });
 
-test("Ctrl-C ends the run in order: healed, judged, reported, exit 130", async () => {
+test("Ctrl-C stops the run gracefully: it heals, checks, reports and exits with 130", async () => {
   const cwd = realpathSync(mkdtempSync(join(tmpdir(), "faultline-interrupt-")));
   const args = ["run", "raft-kv", "--time-limit", "90", "--json"];
   const main = compiledEntry("harness/cli/main.js");

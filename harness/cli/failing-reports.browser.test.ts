@@ -15,14 +15,14 @@ import { parseRunFlags } from "./run-flags.ts";
 
 const FAILING = SEARCHES.flatMap((search) => search.finds.map((checker) => ({ checker, search })));
 
-test("every checker has a run that it calls invalid, or a reason why none can be", () => {
-  const asked = CHECKERS.map(({ name }) => name);
+test("every checker has an invalid run, or a reason why it cannot have one", () => {
+  const listed = CHECKERS.map(({ name }) => name);
   const known = [...FAILING.map(({ checker }) => checker), ...Object.keys(NEVER_INVALID)];
-  expect([...new Set([...asked, ...askedByRuns()])].sort()).toEqual(known.sort());
+  expect([...new Set([...listed, ...usedByRuns()])].sort()).toEqual(known.sort());
 });
 
-/** The checkers of runs of all systems with all their workloads, in all configurations that they name. */
-function askedByRuns(): readonly string[] {
+/** The checkers used by all built-in systems, over all their workloads and configurations. */
+function usedByRuns(): readonly string[] {
   return BUILT_IN.flatMap(({ name: system, bugs, configurations = [], workloads }) => {
     const named: readonly Example[] = [{}, ...configurations, ...bugs];
     const others = workloads.filter((name) => !named.some(({ workload }) => workload === name));
@@ -43,8 +43,8 @@ interface Example {
   readonly settings?: Settings;
 }
 
-/** Where the causal drawing is wider than the page, it scrolls; paper does not. */
-async function expectWholeOnPaper(page: Page): Promise<void> {
+/** A causal diagram that is wider than the page scrolls on screen, but must fit the page in print. */
+async function expectFitsInPrint(page: Page): Promise<void> {
   await page.setViewportSize({ width: 600, height: 800 });
   const drawing = page.locator(".causal");
   const rightOf = async (part: Locator): Promise<number> => {
@@ -59,7 +59,7 @@ async function expectWholeOnPaper(page: Page): Promise<void> {
 const why = whyNoBrowser();
 
 describe.skipIf(why !== null)(
-  `the report of a run that went wrong${why === null ? "" : ` (${why})`}`,
+  `the report of an invalid run${why === null ? "" : ` (${why})`}`,
   () => {
     let opener: PageOpener;
     beforeAll(async () => {
@@ -68,7 +68,7 @@ describe.skipIf(why !== null)(
     afterAll(() => opener.close());
 
     it.each(FAILING)(
-      "$checker: verdict and proof are on the first screen, and the timeline follows",
+      "$checker: the verdict and counterexample are on the first screen, and the timeline follows",
       async ({ checker, search }) => {
         const data = await failingRun(search, checker);
         const { page, complaints } = await opener.openHtml(renderHtmlReport(data));
@@ -82,14 +82,14 @@ describe.skipIf(why !== null)(
         }
         const own = page.locator(".proof", { hasText: `found by ${checker}` }).first();
         expect((await own.locator(".steps").textContent())?.length).toBeGreaterThan(20);
-        // What an invariant means is for its system to say.
+        // Invariants are specific to a system, so the report has no general explanation of them.
         if (checker !== "invariants") expect(await own.locator(".meaning").count()).toBe(1);
         const next = own.getByRole("button", { name: "next ›" });
         if ((await next.count()) > 0) {
           await next.click();
           expect(await page.locator(".selection").innerText()).toMatch(/^A /);
         }
-        if (data.trace !== null) await expectWholeOnPaper(page);
+        if (data.trace !== null) await expectFitsInPrint(page);
         expect(complaints).toEqual([]);
         await page.close();
       },

@@ -6,28 +6,29 @@ import { expect, test } from "vitest";
 import { connectEngine } from "../cluster/docker/engine.ts";
 import { localBase } from "../cluster/docker/images/base-image.ts";
 import { compiledEntry } from "../node/compiled-entry.ts";
+import { retryOnUnknown } from "./testing/retry-on-unknown.ts";
 
 const MAIN = compiledEntry("harness/cli/main.js");
-/** Containers need an engine with something to build on; `faultline doctor --fix` sees to both. */
+/** Containers need a Docker daemon and a base image; `faultline doctor` checks for both. */
 const base = await connectEngine().then(localBase, () => null);
 const drivers = ["sim", "local", ...(base === null ? [] : ["docker"])];
 
 test.concurrent.each(drivers)(
-  "--on %s: a cluster starts, a node is killed, and what clients saw is valid",
-  // A machine that is busy enough lets a run prove too little: that is unknown, and it is run again.
-  { retry: 2 },
+  "--on %s: a cluster starts, a node is killed, and the history is valid",
   async (on) => {
     const cwd = mkdtempSync(join(tmpdir(), "faultline-first-"));
     const args = ["run", "raft-kv", "--on", on, "--seed", "1", "--nemesis", "kill", "--json"];
     const times = ["--time-limit", "6", "--nemesis-interval", "1"];
-    const run = await execa(process.execPath, [MAIN, ...args, ...times], { cwd, reject: false });
+    const run = await retryOnUnknown(() =>
+      execa(process.execPath, [MAIN, ...args, ...times], { cwd, reject: false }),
+    );
     expect(run.stdout, run.stderr).toContain('"valid"');
     const { driver, nemesis, ops, reason } = JSON.parse(run.stdout);
     expect(run.exitCode, reason).toBe(0);
     expect(driver).toBe(on);
     expect(nemesis.kill.verified).toBeGreaterThan(0);
     expect(ops.total.ok).toBeGreaterThan(10);
-    expect(readFileSync(join(cwd, "results/latest/report.html"), "utf8")).toContain("VALID");
+    expect(readFileSync(join(cwd, "results/latest/report.html"), "utf8")).toMatch(/<title>VALID\b/);
     rmSync(cwd, { recursive: true });
   },
 );

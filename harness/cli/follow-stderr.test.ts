@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, test, vi } from "vitest";
 import { followStderr } from "./follow-stderr.ts";
 
-test("tutorial: what nodes print is said line by line, also what came last", async () => {
+test("tutorial: node stderr is printed line by line, including an incomplete last line", async () => {
   const folder = mkdtempSync(join(tmpdir(), "faultline-stderr-"));
   const print = (node, text) => appendFileSync(join(folder, node, "stderr.log"), text);
   const said = [];

@@ -7,7 +7,7 @@ import { smallDisk } from "../store/testing/small-disk.ts";
 
 const MAIN = compiledEntry("harness/cli/main.js");
 
-test("a run that does not fit on its disk is trouble, and leaves no half of a file", async () => {
+test("a run that fills its disk exits with 255 and leaves no partial report", async () => {
   const disk = smallDisk(100 * 1024);
   try {
     const args = ["run", "raft-kv", "--on", "sim", "--time-limit", "4", "--nemesis", "none"];
@@ -22,7 +22,7 @@ test("a run that does not fit on its disk is trouble, and leaves no half of a fi
   }
 });
 
-test("a replay that does not fit on its disk says so", async () => {
+test("a replay that fills its disk reports the error", async () => {
   const big = smallDisk(8 * 1024 * 1024);
   const small = smallDisk(20 * 1024);
   try {
@@ -40,13 +40,13 @@ test("a replay that does not fit on its disk says so", async () => {
   }
 });
 
-test("a hunt whose find does not fit on its disk has found it all the same", async () => {
+test("a hunt still reports a violation that it cannot save", async () => {
   const disk = smallDisk(20 * 1024);
   try {
     const hunt = ["hunt", "raft-kv", "--bug", "stale-read", "--seeds", "20", "--no-shrink"];
     const args = [MAIN, ...hunt, "--out", disk.path];
     const { exitCode, stderr, stdout } = await execa(process.execPath, args, { reject: false });
-    expect(stderr).toMatch(/^Not all of it is kept: .*ENOSPC.*$/m);
+    expect(stderr).toMatch(/^Could not save the whole run: .*ENOSPC.*$/m);
     expect(stdout).not.toContain("report.html");
     expect(exitCode).toBe(1);
   } finally {

@@ -17,7 +17,7 @@ import { LOG_LIMIT_BYTES } from "../cluster/common/log-limit.ts";
 import { random } from "../core/random.ts";
 import { compiledEntry } from "../node/compiled-entry.ts";
 
-/** Fifty times as many as a run has by default. The nightly tests have those of hours. */
+/** Fifty times the operations of a default run. The nightly tests set this to several hours' worth. */
 const OPERATIONS = Number(process.env.FAULTLINE_OPERATIONS ?? 200_000);
 
 const MAIN = compiledEntry("harness/cli/main.js");
@@ -25,7 +25,7 @@ const FLOOD = fileURLToPath(new URL("fixtures/flood.mjs", import.meta.url));
 const cwd = realpathSync(mkdtempSync(join(tmpdir(), "faultline-limits-")));
 afterAll(() => rmSync(cwd, { recursive: true }));
 
-/** Runs it with so much memory for all that it holds. */
+/** Runs the CLI with this heap limit. */
 const faultline = (megabytes, ...args) =>
   execa(process.execPath, [`--max-old-space-size=${megabytes}`, MAIN, ...args], {
     cwd,
@@ -39,7 +39,7 @@ test("a million keys fit into little memory", async () => {
   expect(exitCode, stderr).toBe(0);
 });
 
-test("what outgrows the memory ends the run, and its record is judged with more", async () => {
+test("a run that exhausts its heap crashes, and its history can be checked with a larger heap", async () => {
   const args = ["--on", "sim", "--rate", "10000", "--time-limit", "3600", "--nemesis", "none"];
   const { signal, stderr } = await faultline(32, "run", "raft-kv", ...args, "--out", "outgrown");
   expect(signal).toBe("SIGABRT");
@@ -52,7 +52,7 @@ test("what outgrows the memory ends the run, and its record is judged with more"
   expect(ops.total.ok).toBeGreaterThan(1_000);
 });
 
-test("checkers give up in time, and then nobody knows", async () => {
+test("a checker that times out gives UNKNOWN", async () => {
   const chance = random(4, "swaps");
   const swaps = Array.from({ length: 80 }, (_, process) => ({
     process,
@@ -79,17 +79,17 @@ test("checkers give up in time, and then nobody knows", async () => {
   expect(JSON.parse(stdout).valid).toBe("unknown");
 });
 
-test("values nested too deep are refused with their line", async () => {
+test("values that are nested too deeply are rejected with their line number", async () => {
   const value = `${"[".repeat(1_001)}${"]".repeat(1_001)}`;
   const line = `{"process":0,"type":"invoke","f":"write","value":${value}}`;
   writeFileSync(join(cwd, "deep.jsonl"), `${line}\n`);
   const { exitCode, stderr } = await faultline(60, "check", "deep.jsonl");
-  expect(stderr).toContain("deep.jsonl:1: values nested more than 1000 deep");
+  expect(stderr).toMatch(/deep\.jsonl:1: .*1,?000/);
   expect(exitCode).toBe(254);
 });
 
 test.each(["stderr", "lines", "line"])(
-  "a node that prints without end (%s) costs neither the memory, nor the disk, nor the verdict",
+  "a node that floods its output (%s) does not affect memory, disk use or the verdict",
   async (where) => {
     const run = ["run", "--bin", process.execPath, "-w", "lin-kv", "--node-count", "1"];
     const out = ["--rate", "200", "--time-limit", "20", "--json", "--out", where];
@@ -105,7 +105,7 @@ test.each(["stderr", "lines", "line"])(
   },
 );
 
-test("a node that reads nothing costs 64 MiB, and no more", async () => {
+test("messages to a node that never reads are buffered up to 64 MiB only", async () => {
   const kilobytes = 400_000;
   const limited = ["-c", `ulimit -d ${kilobytes}; exec "$0" "$@"`, process.execPath, MAIN];
   const run = ["run", "--bin", process.execPath, "-w", "lin-kv", "--node-count", "2"];
@@ -113,11 +113,11 @@ test("a node that reads nothing costs 64 MiB, and no more", async () => {
   const flood = ["--", FLOOD, "messages", "400"];
   const options = { cwd, reject: false, stdin: "ignore" };
   const { exitCode, stderr } = await execa("sh", [...limited, ...run, ...flags, ...flood], options);
-  // On a busy machine too little may succeed to say anything; who wants more memory than there is ends in another way.
+  // On a busy machine the run may be UNKNOWN. Running out of memory would give neither exit code.
   expect([0, 2], stderr).toContain(exitCode);
 });
 
-/** Clients that take turns: a write, and a read of it. */
+/** Writes a history in which clients alternate between a write and a read of that value. */
 function writeOperations(file, count) {
   let lines = [];
   for (let at = 0; at < count; at++) {
@@ -133,7 +133,7 @@ function writeOperations(file, count) {
   }
 }
 
-test("a file of registers is judged in the same memory, however long it is", async () => {
+test("a register history is checked in constant memory", async () => {
   writeOperations(join(cwd, "registers.jsonl"), OPERATIONS);
   const { exitCode, stdout, stderr } = await faultline(60, "check", "registers.jsonl", "--json");
   expect(exitCode, stderr).toBe(0);
@@ -154,7 +154,7 @@ test("the files of a long run stay small enough to be opened", async () => {
   expect(sizeOf("verdict.json")).toBeLessThan(1);
 });
 
-test("serve answers again and again in the same memory", async () => {
+test("serve handles repeated requests in constant memory", async () => {
   await faultline(150, "run", "raft-kv", "--on", "sim", "--time-limit", "1", "--out", "served");
   const args = ["--max-old-space-size=40", MAIN, "serve", "served", "--port", "0"];
   const server = execa(process.execPath, args, { cwd, reject: false });

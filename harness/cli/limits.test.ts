@@ -18,7 +18,7 @@ const planWith = (flag, value) => {
 
 test("the documentation has limits", () => expect(LIMITS.length).toBeGreaterThan(9));
 
-test.each(LIMITS)("--$flag takes $most, and no more", ({ flag, most }) => {
+test.each(LIMITS)("--$flag accepts at most $most", ({ flag, most }) => {
   expect(planWith(flag, most).nodes.length).toBeGreaterThan(0);
   expect(() => planWith(flag, most + 1)).toThrow(`--${flag} `);
 });

@@ -13,15 +13,15 @@ function passed(flags, stream = { writableLength: 0 }) {
   return said;
 }
 
-test("tutorial: messages as they are sent, as they arrive, or both", () => {
+test("tutorial: messages are logged when sent, when received, or both", () => {
   expect(passed({ logNetSend: true })).toEqual([`send ${LINE}`]);
   expect(passed({ logNetRecv: true })).toEqual([`recv ${LINE}`, `lost (cut) ${LINE}`]);
   expect(passed({ logNetSend: true, logNetRecv: true })).toHaveLength(3);
   expect(logMessages({}, { writableLength: 0 }, () => {})).toBeNull();
 });
 
-test("what nobody reads in time is counted, not kept", () => {
+test("messages are dropped and counted when stderr falls behind", () => {
   expect(passed({ logNetSend: true }, { writableLength: 1e9 })).toEqual([
-    "1 message not shown: they came faster than this could be written.",
+    expect.stringMatching(/^1 message not shown/),
   ]);
 });

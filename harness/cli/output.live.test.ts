@@ -24,16 +24,16 @@ writeFileSync(
   ),
 );
 
-/** Runs a line of shell in which `faultline` is the command. */
+/** Runs a shell command line in which `faultline` is the CLI. */
 const shell = (line) =>
   execa("bash", ["-c", `faultline() { "${process.execPath}" "${MAIN}" "$@"; }; ${line}`], {
     cwd,
     reject: false,
   });
 
-describe.skipIf(!existsSync("/dev/full"))("a stdout that takes no more", () => {
+describe.skipIf(!existsSync("when stdout is full"))("a stdout that takes no more", () => {
   test.each(["check valid.jsonl", "list workloads", "--help", "serve . --port 0"])(
-    "is trouble: faultline %s",
+    "faultline %s exits with 255",
     async (command) => {
       const { exitCode, stderr } = await shell(`faultline ${command} > /dev/full`);
       expect(stderr).toBe(
@@ -43,20 +43,21 @@ describe.skipIf(!existsSync("/dev/full"))("a stdout that takes no more", () => {
     },
   );
 
-  test("does not hide a proof", async () => {
+  test("a violation still exits with 1", async () => {
     expect((await shell("faultline check invalid.jsonl > /dev/full")).exitCode).toBe(1);
   });
 });
 
-test("who stops reading is not told of it", async () => {
+test("a closed pipe is not an error", async () => {
   const { stderr, stdout } = await shell("faultline list | head -1; echo $PIPESTATUS");
   expect(stdout).toMatch(/^systems: .*\n0$/);
   expect(stderr).toBe("");
 });
 
-test("what a system answered cannot command a terminal or a CI", async () => {
+test("a system's responses cannot inject terminal or CI commands", async () => {
   const text = await shell("faultline check invalid.jsonl");
-  expect(text.stdout).toContain("nobody wrote");
+  expect(text.exitCode).toBe(1);
+  expect(text.stdout).toContain("error::x");
   const json = await shell("faultline check invalid.jsonl --json");
   for (const { stdout } of [text, json]) {
     expect(stdout).not.toContain("\x1b");
@@ -64,12 +65,12 @@ test("what a system answered cannot command a terminal or a CI", async () => {
   }
 });
 
-test("a run whose folder is removed says so, and ends", async () => {
+test("a run whose folder is removed stops with an error", async () => {
   const run = "run raft-kv --time-limit 30 --seed 1 --out gone";
   const remove =
     "until grep -sq '\"ok\"' gone/latest/history.jsonl; do sleep 0.1; done; rm -r gone";
   const { exitCode, stderr, stdout } = await shell(`(${remove}) & faultline ${run}`);
   expect(exitCode).toBe(255);
   expect(stdout).toBe("");
-  expect(stderr).toMatch(/^faultline: .*gone.* was removed while the run went on/m);
+  expect(stderr).toMatch(/^faultline: .*gone.* was removed during the run/m);
 });

@@ -11,13 +11,13 @@ import { seriousIssues } from "../report/testing/accessibility.ts";
 import { PageOpener, whyNoBrowser } from "../report/testing/browser.ts";
 import { parseRunFlags } from "./run-flags.ts";
 
-const JUDGED = WORKLOADS.filter((workload) => systemFor(workload.name) !== undefined);
-/** What axe looks at: it takes longer than all else here, and the other pages are made of the same parts. */
-const LOOKED_AT = ["register", "bank"];
-/** Those whose operations show a quantity: it is drawn beside what it has to be, or may be. */
-const WITH_LEDGER = ["bank", "crdt", "set", "counter", "queue"];
+const TESTED = WORKLOADS.filter((workload) => systemFor(workload.name) !== undefined);
+/** Only these are audited with axe: it is slow, and the other pages use the same components. */
+const AUDITED = ["register", "bank"];
+/** Workloads whose reports chart an observed quantity against its expected value or range. */
+const WITH_QUANTITY_CHART = ["bank", "crdt", "set", "counter", "queue"];
 
-/** The first system that is made for a workload, in a configuration that it goes with, and correct. */
+/** The first built-in system that supports a workload, with settings that suit it. */
 function systemFor(workload: string) {
   const system = BUILT_IN.find(({ workloads }) => workloads.includes(workload));
   if (!system) return undefined;
@@ -28,7 +28,7 @@ function systemFor(workload: string) {
 
 const LAST_SEED = 17;
 
-/** Three simulated seconds under faults; of one workload with all that the simulator wrote down, which is much to look at. */
+/** Simulates three seconds with faults. Only `register` is traced, because a trace makes the report large. */
 async function passingRunOf(workload: string): Promise<RunData> {
   const { system, settings } = systemFor(workload) ?? {};
   const set = Object.entries(settings ?? {}).map((pair) => pair.join("="));
@@ -38,7 +38,7 @@ async function passingRunOf(workload: string): Promise<RunData> {
   for (let seed = 7; ; seed++) {
     const plan = planOf(flags, seed, new Date(0), SIM_ABILITIES);
     const { history, trace, verdict } = await simulate(plan, { trace: workload === "register" });
-    // So short a run may have left something out.
+    // Such a short run may be UNKNOWN because it missed a fault.
     if (verdict.valid === "unknown" && seed < LAST_SEED) continue;
     expect(verdict.valid, `${workload}: ${verdict.reason}`).toBe(true);
     return { plan, history, trace, verdict, nodeLogs: [] };
@@ -47,16 +47,16 @@ async function passingRunOf(workload: string): Promise<RunData> {
 
 const why = whyNoBrowser();
 
-describe.skipIf(why !== null)(
-  `the report of a run that went well${why === null ? "" : ` (${why})`}`,
-  () => {
-    let opener: PageOpener;
-    beforeAll(async () => {
-      opener = await PageOpener.launch();
-    });
-    afterAll(() => opener.close());
+describe.skipIf(why !== null)(`the report of a valid run${why === null ? "" : ` (${why})`}`, () => {
+  let opener: PageOpener;
+  beforeAll(async () => {
+    opener = await PageOpener.launch();
+  });
+  afterAll(() => opener.close());
 
-    it.each(JUDGED)("$name: says so, and how hard it was tested", async ({ name }) => {
+  it.each(TESTED)(
+    "$name: shows the verdict and how thoroughly the system was tested",
+    async ({ name }) => {
       const data = await passingRunOf(name);
       const { page, complaints } = await opener.openHtml(renderHtmlReport(data));
       for (const heading of ["VALID", "How hard was it tested?"]) {
@@ -68,14 +68,14 @@ describe.skipIf(why !== null)(
       expect(effort).not.toMatch(/undefined|NaN|\[object/);
       const charts = await page.locator(".chart figcaption").allInnerTexts();
       expect(charts.some((title) => /what they had to|what came out/.test(title))).toBe(
-        WITH_LEDGER.includes(name),
+        WITH_QUANTITY_CHART.includes(name),
       );
       await page.locator(".timeline-box").focus();
       await page.keyboard.press("ArrowRight");
       expect(await page.locator(".selection").innerText()).toMatch(/process \d+ on n\d/);
-      if (LOOKED_AT.includes(name)) expect(await seriousIssues(page)).toEqual([]);
+      if (AUDITED.includes(name)) expect(await seriousIssues(page)).toEqual([]);
       expect(complaints).toEqual([]);
       await page.close();
-    });
-  },
-);
+    },
+  );
+});

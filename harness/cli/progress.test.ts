@@ -14,7 +14,7 @@ afterEach(() => {
   vi.unstubAllEnvs();
 });
 
-/** Progress on a stream that remembers what it was told. */
+/** Progress on a stream that records its writes. */
 function setUp(isTTY: boolean) {
   const written: string[] = [];
   const stream = new Writable({
@@ -37,7 +37,7 @@ const fault = (phase: "start" | "stop", outcome: string): Op => ({
   value: { fault: "kill", phase, outcome, target: "one", nodes: ["n1"], description: "killed n1" },
 });
 
-test("tutorial: elsewhere than on a terminal, a line every five seconds", () => {
+test("tutorial: without a terminal, prints a line every five seconds", () => {
   const { progress, written } = setUp(false);
   progress.onPhase("faults");
   progress.onOp(ok);
@@ -52,7 +52,7 @@ test("tutorial: elsewhere than on a terminal, a line every five seconds", () => 
   ]);
 });
 
-test("on a terminal, one line that is drawn over, cut to its width, and gone at the end", () => {
+test("on a terminal, redraws one line, truncates it to the width, and clears it at the end", () => {
   const { progress, written } = setUp(true);
   progress.onOp(fault("start", "installed"));
   vi.advanceTimersByTime(400);
@@ -67,7 +67,7 @@ test("on a terminal, one line that is drawn over, cut to its width, and gone at 
   expect(written.at(-1)).toBe("\r\x1b[2K");
 });
 
-test("what a node does unasked, and what the harness could not do, is said at once", () => {
+test("node incidents, harness errors and failed faults are printed immediately", () => {
   const { progress, written } = setUp(false);
   const lines = Array.from({ length: 20 }, (_, line) => `    line ${line}`);
   const message = ["n2 exited with code 1", ...lines].join("\n");
@@ -88,7 +88,7 @@ test.each([
   ["JavaScript", "TypeError: x is undefined", "    at f (file:///x.js:2:3)"],
   ["Go", "panic: runtime error", "main.(*node).handle(0xc000, {0x1, 0x2})"],
   ["Go", "panic: runtime error", "\t/home/x/main.go:20 +0x1d"],
-])("of a long trace of %s, what was wrong is shown: %s", (_, error, frame) => {
+])("a long %s stack trace is reduced to its error: %s", (_, error, frame) => {
   const { progress, written } = setUp(false);
   const lines = [error, ...Array.from({ length: 20 }, () => frame)].map((line) => `    ${line}`);
   const message = ["n0 exited with status 1 by itself.", ...lines].join("\n");
@@ -98,12 +98,15 @@ test.each([
   expect(written).toEqual([`n0 exited with status 1 by itself.\n    ${error}\n`]);
 });
 
-test("output that is no message is shown once, and then counted", () => {
+test("bad output is shown once, and then only counted", () => {
   const { progress, written } = setUp(false);
   const garbage = (node: string) =>
     ({ note: "incident", node, kind: "bad-output", message: `${node} printed x` }) as const;
   for (const node of ["n1", "n1", "n2"])
     progress.onOp({ index: 1, time: 1, ...noteOp(garbage(node)) });
   progress.stop();
-  expect(written).toEqual(["n1 printed x\n", "2 more such incidents are in the record.\n"]);
+  expect(written).toEqual([
+    "n1 printed x\n",
+    "2 more incidents of this kind are in the history.\n",
+  ]);
 });

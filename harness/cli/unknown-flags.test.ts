@@ -5,5 +5,6 @@ test.each([
   ["Unknown argument: time-limt", "Unknown argument: time-limt. Did you mean --time-limit?"],
   ["Unknown argument: seed", "Unknown argument: seed"],
   ["Unknown argument: something-else", "Unknown argument: something-else"],
-  ["Which command?", "Which command?"],
+  ["Unknown argument: fault", "Unknown argument: fault. Did you mean --faults?"],
+  ["No command given", "No command given"],
 ])("%s", (said, explained) => expect(explainUnknownFlags(said)).toBe(explained));

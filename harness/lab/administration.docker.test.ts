@@ -12,10 +12,10 @@ test.each([
     set: ["initial-members=3", "value=g-set"],
   },
 ])(
-  "in containers, members of $system.name change and come back",
+  "in containers, the membership of $system.name changes and is restored",
   async ({ system, ...request }) => {
     const driver = await openDockerDriver(system, {}, () => {});
-    // On a busy machine, requests to containers take seconds, and what cannot be asked in time is skipped.
+    // On a busy machine, requests to containers take seconds, and admin operations that time out are skipped.
     await expectAdministered(driver, {
       ...request,
       system: system.name,

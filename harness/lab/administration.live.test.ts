@@ -3,7 +3,7 @@ import { raftKv } from "../../systems-under-test/raft-kv/system.ts";
 import { openLocalDriver } from "./drivers/local.ts";
 import { expectAdministered } from "./testing/administered.ts";
 
-test("on child processes, members change and come back", async () => {
+test("on child processes, the membership changes and is restored", async () => {
   const driver = await openLocalDriver(raftKv, 5, {});
   await expectAdministered(driver, { system: "raft-kv", timeLimit: 6 });
 });

@@ -31,7 +31,7 @@ function plansOf(nemesis: string) {
   return huntPlans(flags, new Date(0));
 }
 
-test("50 swarms in which members and leaders change: nothing breaks, nothing stalls", async () => {
+test("50 swarm runs with membership changes and leadership transfers are all valid", async () => {
   const planFor = plansOf(`${BOTH},partition,kill`);
   const counts = new Map<string, number>();
   for (let seed = 1; seed <= 50; seed++) {
@@ -46,27 +46,29 @@ test("50 swarms in which members and leaders change: nothing breaks, nothing sta
   expect([...counts.keys()].filter((each) => each.endsWith("failed"))).toEqual([]);
 });
 
-test("what was asked is data: the schedule asks it again, in the same order", async () => {
+test("a schedule repeats the same admin operations in the same order", async () => {
   const plan = { ...plansOf(BOTH)(3), timeLimitMs: 4_000 };
   const { history } = await simulate(plan);
   const schedule = scheduleOf(history, plan);
   const again = await simulate({ ...plan, schedule });
-  const asked = (of: string, { faults }: Schedule) =>
+  const operationsOf = (of: string, { faults }: Schedule) =>
     faults.flatMap(({ fault, value }) => (fault === of ? [value] : []));
   expect(schedule.faults.length).toBeGreaterThan(3);
   for (const fault of BOTH.split(","))
-    expect(asked(fault, scheduleOf(again.history, plan))).toEqual(asked(fault, schedule));
+    expect(operationsOf(fault, scheduleOf(again.history, plan))).toEqual(
+      operationsOf(fault, schedule),
+    );
 });
 
-test("all has them where the system can be asked, and says why where it cannot", () => {
+test("`all` includes admin operations if the system supports them, and otherwise gives the reason", () => {
   const flags = (more: object) =>
     parseRunFlags({ ...RUN_DEFAULTS, json: false, nemesis: "all", ...more });
   const raft = planOf(flags({ system: "raft-kv" }), 1, new Date(0), SIM_ABILITIES);
   expect(raft.faults).toEqual(expect.arrayContaining(BOTH.split(",")));
-  const foreign = planOf(flags({ bin: "./node.py" }), 1, new Date(0), SIM_ABILITIES);
-  expect(foreign.leftOutFaults).toContainEqual({
+  const binary = planOf(flags({ bin: "./node.py" }), 1, new Date(0), SIM_ABILITIES);
+  expect(binary.leftOutFaults).toContainEqual({
     fault: "membership",
-    why: "the system has no requests by which it is administered",
+    why: expect.stringMatching(/admin/),
   });
   const byName = flags({ bin: "./node.py", nemesis: "hand-over" });
   expect(() => planOf(byName, 1, new Date(0), SIM_ABILITIES)).toThrow(UsageError);

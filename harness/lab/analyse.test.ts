@@ -23,7 +23,7 @@ const done = (f: string, value: Op["value"]): readonly Line[] => [
 ];
 const GOOD = [...done("write", 1), ...done("read", 1), ...done("cas", [1, 2]), ...done("read", 2)];
 
-function judge(lines: readonly Line[], ...notes: readonly HarnessNote[]) {
+function verdictOf(lines: readonly Line[], ...notes: readonly HarnessNote[]) {
   const all = [...lines, ...notes.map(noteOp)];
   return analyse(
     new History(all.map((line, index) => ({ index, time: index * 1e6, ...line }))),
@@ -31,8 +31,8 @@ function judge(lines: readonly Line[], ...notes: readonly HarnessNote[]) {
   );
 }
 
-test("tutorial: a good record, with all that verdict.json needs", async () => {
-  const verdict = await judge(GOOD, FINISHED);
+test("tutorial: a valid history gives a complete verdict document", async () => {
+  const verdict = await verdictOf(GOOD, FINISHED);
   expect(verdict).toMatchObject({
     schema: 1,
     valid: true,
@@ -60,28 +60,28 @@ test("tutorial: a good record, with all that verdict.json needs", async () => {
   ]);
 });
 
-test("a violation gives the verdict and its reason, whatever else is unknown", async () => {
+test("a violation decides the verdict and its reason, even if other results are unknown", async () => {
   const exited = { note: "incident", node: "n1", kind: "exited", message: "exit code 1" } as const;
-  const verdict = await judge([...GOOD, ...done("read", 1)], exited, FINISHED);
+  const verdict = await verdictOf([...GOOD, ...done("read", 1)], exited, FINISHED);
   expect(verdict.valid).toBe(false);
   expect(verdict.reason).toMatch(/linearizable/);
   expect(verdict.checkers.nodes?.valid).toBe("unknown");
 });
 
-test("a record that ends without its last note is judged, and marked as interrupted", async () => {
-  const verdict = await judge([
+test("a history without its final note is checked, and marked as interrupted", async () => {
+  const verdict = await verdictOf([
     ...GOOD,
     { process: 0, type: "invoke", f: "write", key: 1, value: 9 },
   ]);
   expect(verdict).toMatchObject({ valid: true, interrupted: true, messages: null });
 });
 
-test("an empty record proves nothing", async () => {
-  expect((await judge([], FINISHED)).valid).toBe("unknown");
+test("an empty history is UNKNOWN", async () => {
+  expect((await verdictOf([], FINISHED)).valid).toBe("unknown");
 });
 
-test("notes come back from the record", async () => {
-  const verdict = await judge(
+test("harness notes in the history appear in the verdict", async () => {
+  const verdict = await verdictOf(
     GOOD,
     { note: "problem", message: "disk full" },
     { note: "interrupted" },

@@ -3,6 +3,6 @@ import { twoPhaseCommit } from "../../systems-under-test/two-phase-commit/system
 import { openDockerDriver } from "./drivers/docker.ts";
 import { expectBlockingTold } from "./testing/blocked-bank.ts";
 
-test("on docker, transfers are whole though coordinators are killed, and what was blocked is told", async () => {
+test("on docker, transfers stay atomic when coordinators are killed, and blocking is reported", async () => {
   await expectBlockingTold("docker", await openDockerDriver(twoPhaseCommit, {}, () => {}));
 });

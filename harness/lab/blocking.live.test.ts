@@ -3,6 +3,6 @@ import { twoPhaseCommit } from "../../systems-under-test/two-phase-commit/system
 import { openLocalDriver } from "./drivers/local.ts";
 import { expectBlockingTold } from "./testing/blocked-bank.ts";
 
-test("on local, transfers are whole though coordinators are killed, and what was blocked is told", async () => {
+test("on local, transfers stay atomic when coordinators are killed, and blocking is reported", async () => {
   await expectBlockingTold("local", await openLocalDriver(twoPhaseCommit, 3, {}));
 });

@@ -2,6 +2,6 @@ import { test } from "vitest";
 import { openSimDriver } from "./drivers/sim.ts";
 import { expectBlockingTold } from "./testing/blocked-bank.ts";
 
-test("on sim, transfers are whole though coordinators are killed, and what was blocked is told", async () => {
+test("on sim, transfers stay atomic when coordinators are killed, and blocking is reported", async () => {
   await expectBlockingTold("sim", openSimDriver());
 });

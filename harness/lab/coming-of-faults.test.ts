@@ -10,7 +10,7 @@ const planned = (more) =>
     ABLE_TO_ALL,
   );
 
-test("tutorial: faults come in scenes, and leave a run some time to recover", () => {
+test("tutorial: by default, faults follow scenarios and the run ends with a recovery period", () => {
   const plan = planned({ timeLimit: 20 });
   expect(plan).toMatchObject({ scenes: true, recoveryMs: 3_000 });
   expect(plan.flipFlops).toBeUndefined();
@@ -20,7 +20,7 @@ test.each([
   [5, ["one", "minority-third", "halves", "majorities-ring"]],
   [2, ["one"]],
 ])(
-  "or by chance, up to the end, in the ways in which Jepsen cuts %i nodes",
+  "with --flip-flop, faults are random until the end, with Jepsen's partitions for %i nodes",
   (nodeCount, partition) => {
     const plan = planned({ timeLimit: 20, nodeCount, flipFlop: true });
     expect(plan).toMatchObject({ flipFlops: true, recoveryMs: 0, faultTargets: { partition } });

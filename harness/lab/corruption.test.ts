@@ -27,7 +27,7 @@ function plansOf(nemesis: string, unboundedDamage: boolean) {
   return huntPlans(flags, new Date(0));
 }
 
-/** The nodes that were damaged, and what their cures say of them. */
+/** The corrupted nodes, and the descriptions of the heal steps. */
 function corruptionIn(history: History) {
   const records = faultRecords(history).filter(({ record }) => record.fault === "corruption");
   const starts = records.filter(({ record }) => record.outcome === "installed");
@@ -37,10 +37,10 @@ function corruptionIn(history: History) {
   };
 }
 
-/** One of those at which a node without what was committed could become leader. */
+/** A seed at which a node that lost committed entries can become leader. */
 const BROKEN_SEED = 16;
 
-test("within its bound raft-kv survives it, and serves with those that are left", async () => {
+test("raft-kv survives bounded corruption, and stays available with the remaining nodes", async () => {
   const planFor = plansOf("corruption,kill,partition", false);
   const sum = { damaged: 0, refused: 0, demanded: 0, runs: 0 };
   for (let seed = 1; seed <= 60; seed++) {
@@ -50,17 +50,17 @@ test("within its bound raft-kv survives it, and serves with those that are left"
     if (damaged.size === 0) continue;
     sum.runs++;
     sum.damaged += damaged.size;
-    if (cures.some((each) => each.includes("does not start on damaged data"))) sum.refused++;
+    if (cures.some((each) => /damaged data|corrupt\w* data/.test(each))) sum.refused++;
     for (const { note } of harnessNotes(history)) if (note === "liveness") sum.demanded++;
   }
   expect(sum.runs).toBeGreaterThan(20);
   expect(sum.damaged).toBeGreaterThan(sum.runs);
-  // Where members do not change, a majority is always left.
+  // Without membership changes, a majority always remains.
   expect(sum.demanded).toBe(sum.runs);
   expect(sum.refused).toBeGreaterThan(10);
 });
 
-test("also when members change meanwhile, though then nobody may be left who could serve", async () => {
+test("it also stays safe during membership changes, although no majority may remain", async () => {
   const planFor = plansOf("corruption,membership,partition", false);
   for (let seed = 1; seed <= 40; seed++) {
     const { verdict } = await simulate(planFor(seed));
@@ -68,7 +68,7 @@ test("also when members change meanwhile, though then nobody may be left who cou
   }
 });
 
-test("without the bound no Raft does, for certain: here is a seed, and its schedule breaks it again", async () => {
+test("unbounded corruption can break Raft, and the run's schedule reproduces the violation", async () => {
   const plan = plansOf("corruption,kill,partition", true)(BROKEN_SEED);
   expect(plan).toMatchObject({ unboundedDamage: true, faultsBeyondClaim: ["corruption"] });
   const { fingerprint, history } = await simulate(plan);

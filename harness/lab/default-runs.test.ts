@@ -5,7 +5,7 @@ import { planOf } from "./plan.ts";
 import { RUN_DEFAULTS } from "./run-request.ts";
 import { simulate } from "./simulate.ts";
 
-/** What `faultline run` plays when nothing but a system is named, in virtual time. Nobody looks into the nodes. */
+/** Simulates the default `faultline run SYSTEM`, without invariants. */
 async function defaultRun(system: string, seed: number, more: object = {}) {
   const flags = parseRunFlags({ ...RUN_DEFAULTS, system, json: false, ...more });
   const plan = planOf(flags, seed, new Date(0), localAbilities("program"));
@@ -30,7 +30,7 @@ test.each([
   ["raft-kv", {}],
   ["quorum-kv", { set: "conflict=abd" }],
   ["two-phase-commit", {}],
-])("a default run of %s is valid, with each fault seen in place", async (system, more) => {
+])("a default run of %s is valid, and every fault is verified", async (system, more) => {
   const { nemesis, reason, valid } = await defaultRun(system, 1, more);
   expect(reason).toMatch(/^No violation/);
   expect(valid).toBe(true);
@@ -38,7 +38,7 @@ test.each([
 });
 
 test.each(["raft-kv", "paxos-kv", "pbft-kv"])(
-  "late copies of requests keep nobody waiting in %s",
+  "late duplicates of requests cause no outage in %s",
   async (system) => {
     const calm = { nemesis: "none", timeLimit: 3, threshold: ["longest-outage=300ms"] };
     const { reason, valid } = await defaultRun(system, 1, calm);

@@ -7,7 +7,7 @@ import { checkDeterminism, type Simulate } from "./determinism.ts";
 const TIMER = eventLabel("timer", "n1", "");
 const MESSAGE = eventLabel("deliver", "n2", "vote from n1");
 
-/** A simulation whose n-th run has events at these times; every third is a message. */
+/** A fake simulation whose nth run has events at the nth list of times. Every third event is a message. */
 function simulating(...runs: readonly (readonly number[])[]): Simulate {
   let run = 0;
   return async (_plan, { look }) => {
@@ -23,7 +23,7 @@ function simulating(...runs: readonly (readonly number[])[]): Simulate {
   };
 }
 
-test("tutorial: two equal runs have one hash", async () => {
+test("tutorial: two equal runs have the same hash", async () => {
   const { eventCount, hash } = await checkDeterminism(BASE_PLAN, simulating([1, 2, 3], [1, 2, 3]));
   expect(eventCount).toBe(3);
   expect(hash).toMatch(/^[0-9a-f]{16}$/);
@@ -34,7 +34,7 @@ test("the first event that differs is named, with the usual causes", async () =>
   await expect(check).rejects.toMatchObject({
     exitCode: 255,
     message: expect.stringMatching(
-      /number 3 of its events and messages was 'deliver' at n2 \(vote from n1\) after 0\.000 s/,
+      /event 3: the first had 'deliver' at n2 \(vote from n1\) after 0\.000 s/,
     ),
     hint: expect.stringContaining("Math.random"),
   });
@@ -45,19 +45,19 @@ test.each([
     "longer",
     [1, 2],
     [1, 2, 3],
-    /number 3 of its events and messages was none, the run was over, and then 'deliver' at n2/,
+    /event 3: the first had no more events, and the second had 'deliver' at n2/,
   ],
   [
     "shorter",
     [1, 2, 3],
     [1, 2],
-    /number 3 of its events and messages was 'deliver' at n2 .* and then none/,
+    /event 3: the first had 'deliver' at n2 .* the second had no more events/,
   ],
 ])("a second run that is %s differs where one ends", async (_, first, second, message) => {
   await expect(checkDeterminism(BASE_PLAN, simulating(first, second))).rejects.toThrow(message);
 });
 
-test("a message that says something else is named, at the moment when it is sent", async () => {
+test("a message with different content is reported at the time it is sent", async () => {
   let run = 0;
   const simulate: Simulate = async (_plan, { look }) => {
     const world = new World();
@@ -70,11 +70,11 @@ test("a message that says something else is named, at the moment when it is sent
     return { history: new History([]), eventCount: 1, hash: world.hash };
   };
   await expect(checkDeterminism(BASE_PLAN, simulate)).rejects.toThrow(
-    /number 2 .* the message n1 -> n2 \{.*"granted":true\} after .*, and then .*"granted":false/,
+    /event 2: .* the message n1 -> n2 \{.*"granted":true\} after .* the second had .*"granted":false/,
   );
 });
 
-test("equal events that carried other things show in what clients saw", async () => {
+test("if the events are equal, a difference in the history is reported", async () => {
   const check = checkDeterminism(BASE_PLAN, simulating([666], [666]));
-  await expect(check).rejects.toThrow(/same events, and yet history line 0 was .*"value":1/);
+  await expect(check).rejects.toThrow(/same events but differ at history line 0: .*"value":1/);
 });

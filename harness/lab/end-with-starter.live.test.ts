@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { processExists, waitUntil } from "../cluster/common/process-state.ts";
 import { compiledEntry } from "../node/compiled-entry.ts";
 
-test("a process that never comes to rest ends when its starter is killed", async () => {
+test("a process with a blocked event loop exits when its parent is killed", async () => {
   const entry = compiledEntry("harness/lab/fixtures/busy-main.js");
   const starter = execa(process.execPath, [entry], { buffer: false, reject: false });
   const line = await new Promise((resolve) => starter.stdout.once("data", resolve));

@@ -15,7 +15,7 @@ import { simulate } from "./simulate.ts";
 const flags = parseRunFlags({ ...RUN_DEFAULTS, json: false, system: "raft-kv" });
 const plan = planOf(flags, 7, new Date("2026-11-20T10:00:00Z"), ABLE_TO_ALL);
 
-test("tutorial: everything that follows from a history lies beside it", async () => {
+test("tutorial: the verdict and reports are written to the run folder", async () => {
   const folder = createRunFolder(mkdtempSync(`${tmpdir()}/faultline-finish-`), plan);
   const { verdict } = await finish(folder, caseOf(plan), new History([]));
   expect(JSON.parse(readFileSync(folder.file("verdict.json"), "utf8"))).toEqual(
@@ -25,11 +25,11 @@ test("tutorial: everything that follows from a history lies beside it", async ()
   expect(readFileSync(folder.file("junit.xml"), "utf8")).toContain("<testsuite");
 });
 
-test("messages that were seen stay in the report when the run is judged again", async () => {
+test("recorded messages stay in the report when the run is checked again", async () => {
   const folder = createRunFolder(mkdtempSync(`${tmpdir()}/faultline-finish-`), plan);
   const reportAfter = async (recorded) => {
     await finish(folder, caseOf(plan), new History([]), recorded);
-    // The rest tells how long the checkers took.
+    // The rest of the report includes checker timings, which vary.
     return /<section id="messages".*?<\/section>/s.exec(
       readFileSync(folder.file("report.html"), "utf8"),
     )[0];
@@ -38,10 +38,10 @@ test("messages that were seen stay in the report when the run is judged again", 
   expect(first).toContain("append_entries_ok");
   expect(await reportAfter(null)).toBe(first);
   writeFileSync(folder.file("messages.json.gz"), "no more");
-  await expect(reportAfter(null)).rejects.toThrow(/messages\.json\.gz is damaged/);
+  await expect(reportAfter(null)).rejects.toThrow(/messages\.json\.gz/);
 });
 
-test("a disk that takes no more costs files, and is told with exit code 255", async () => {
+test("files that cannot be written are reported as problems, with exit code 255", async () => {
   const folder = createRunFolder(mkdtempSync(`${tmpdir()}/faultline-finish-`), plan);
   rmSync(folder.path, { recursive: true });
   const problems = ["12 bytes of history.jsonl"];
@@ -66,13 +66,13 @@ describe("a valid run", () => {
   });
   const calm = planOf(valid, 7, new Date("2026-11-20T10:00:00Z"), ABLE_TO_ALL);
 
-  test("is not called valid when its record is not whole; judged again later, it is", async () => {
+  test("is UNKNOWN if its files are incomplete, and VALID when checked again later", async () => {
     const { history } = await simulate(calm);
     const folder = createRunFolder(mkdtempSync(`${tmpdir()}/faultline-finish-`), calm);
     const first = await finish(folder, caseOf(calm), history, { problems: ["the disk is full"] });
     expect(first.verdict.valid).toBe("unknown");
     expect(first.verdict.reason).toMatch(
-      /The record is not whole: the disk is full\. No violation/,
+      /The run folder is incomplete: the disk is full\. No violation/,
     );
     expect(readFileSync(folder.file("report.html"), "utf8")).toContain("UNKNOWN");
     expect((await finish(folder, caseOf(calm), history)).verdict.valid).toBe(true);

@@ -11,7 +11,7 @@ const planOf = (seed: number) => ({
   recoveryMs: 0,
 });
 
-test("plans that are sent together are simulated one after the other, and each gets its own answer", async () => {
+test("plans sent together are simulated in order, and each gets its own result", async () => {
   const worker = startHuntWorker();
   const runs = await Promise.all([1, 2, 3].map((seed) => worker.run(planOf(seed))));
   worker.stop();
@@ -21,7 +21,7 @@ test("plans that are sent together are simulated one after the other, and each g
   expect(runs.map(({ hash }) => hash)).toEqual(hashes);
 });
 
-test("with the process, all runs end that wait for it, and later ones", async () => {
+test("stopping a worker rejects its pending runs and any later ones", async () => {
   const worker = startHuntWorker();
   const runs = [1, 2].map((seed) => worker.run(planOf(seed)));
   worker.stop();

@@ -3,7 +3,7 @@ import { pbftKv } from "../../systems-under-test/pbft-kv/system.ts";
 import { openDockerDriver } from "./drivers/docker.ts";
 import { expectLiesToBeTold } from "./testing/lied-to.ts";
 
-test("in containers, a node lies, and clients are told the truth", async () => {
-  const driver = await openDockerDriver(pbftKv, () => {});
+test("in containers, the history stays linearizable with a Byzantine node", async () => {
+  const driver = await openDockerDriver(pbftKv, {}, () => {});
   await expectLiesToBeTold(driver, { on: "docker", timeLimit: 12 });
 });

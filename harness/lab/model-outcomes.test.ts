@@ -4,7 +4,7 @@ import { modelOutcomesOf } from "./model-outcomes.ts";
 const withAnomalies = (anomalies: Readonly<Record<string, number>>) =>
   modelOutcomesOf({ "list-append": { valid: true, details: { anomalies } } });
 
-test("tutorial: what transactions did rules models out, whatever is claimed, and the anomaly is named", () => {
+test("tutorial: transaction anomalies rule out models, claimed or not, and the anomaly is named", () => {
   const { brokenBy, models } = withAnomalies({ "lost-update": 3, "G2-item": 1 });
   expect(models).toMatchObject({
     "strict-serializable": false,
@@ -16,13 +16,13 @@ test("tutorial: what transactions did rules models out, whatever is claimed, and
   expect(brokenBy).not.toHaveProperty("read-atomic");
 });
 
-test("without anomalies nothing was found against any model; without a verdict nothing is known", () => {
+test("without anomalies no model is violated, and an unknown result gives no outcomes", () => {
   expect(Object.values(withAnomalies({}).models)).not.toContain(false);
   const unknown = { valid: "unknown", details: { anomalies: { G0: 1 } } } as const;
   expect(modelOutcomesOf({ "list-append": unknown })).toEqual({ models: {}, brokenBy: {} });
 });
 
-test("models that were decided one by one rule out those that imply them", () => {
+test("a violated model also rules out the models that imply it", () => {
   const details = { models: { "read-atomic": true, "causal-cerone": false } };
   const findings = [{ anomaly: "missing-cause", message: "", ops: [] }];
   const { brokenBy, models } = modelOutcomesOf({ isolation: { valid: true, details, findings } });
@@ -31,7 +31,7 @@ test("models that were decided one by one rule out those that imply them", () =>
   expect(brokenBy).toMatchObject({ serializable: "missing-cause" });
 });
 
-test("a checker that judges one model alone has its name", () => {
+test("a single-model checker gives the outcome of the model with its name", () => {
   const findings = [{ anomaly: "nonlinearizable", message: "", ops: [] }];
   expect(modelOutcomesOf({ linearizable: { valid: false, findings } })).toEqual({
     models: { linearizable: false },

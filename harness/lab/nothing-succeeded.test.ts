@@ -3,8 +3,8 @@ import { History } from "../core/history.ts";
 import type { Op } from "../core/op.ts";
 import { CHECKERS } from "./checkers.ts";
 
-/** What each checker would judge, had it happened. */
-const ASKED = new Map<string, Pick<Op, "f" | "value">>([
+/** An operation that each checker would check if it succeeded. */
+const OPERATIONS = new Map<string, Pick<Op, "f" | "value">>([
   ["set-full", { f: "add", value: 1 }],
   ["counter", { f: "add", value: 1 }],
   ["queue", { f: "enqueue", value: 1 }],
@@ -15,7 +15,7 @@ const ASKED = new Map<string, Pick<Op, "f" | "value">>([
   ["unique-ids", { f: "generate", value: null }],
   ["kafka", { f: "send", value: 1 }],
 ]);
-/** They tell how clients were served, whatever that proves. */
+/** These checkers report on availability and client errors, and need no successful operation. */
 const ABOUT_SERVICE = ["availability", "exceptions"];
 
 const CHOICE = {
@@ -26,17 +26,17 @@ const CHOICE = {
   assumptions: {},
 } as const;
 
-const judges = CHECKERS.filter(({ name }) => !ABOUT_SERVICE.includes(name));
+const checkers = CHECKERS.filter(({ name }) => !ABOUT_SERVICE.includes(name));
 
-it.each(judges)("$name: where nothing succeeded, nothing is proven", async (checker) => {
-  const asked = ASKED.get(checker.name) ?? { f: "write", value: 1 };
+it.each(checkers)("$name: a history without a successful operation is unknown", async (checker) => {
+  const operation = OPERATIONS.get(checker.name) ?? { f: "write", value: 1 };
   for (const outcomes of [[], ["info"], ["fail"], ["info", "fail"]] as const) {
     const ops = outcomes.flatMap((type, process) =>
-      (["invoke", type] as const).map((each) => ({ process, type: each, ...asked })),
+      (["invoke", type] as const).map((each) => ({ process, type: each, ...operation })),
     );
     const history = new History(ops.map((op, index) => ({ index, time: index, ...op })));
     const result = await checker.create(CHOICE).check(history, { timeoutMs: 5_000, memoryMb: 64 });
-    const isJudged = !(checker.onlyMeasures?.(CHOICE) ?? false) || checker.name === "ladder";
-    if (isJudged) expect(result, `${outcomes}`).toMatchObject({ valid: "unknown" });
+    const givesVerdict = !(checker.onlyMeasures?.(CHOICE) ?? false) || checker.name === "ladder";
+    if (givesVerdict) expect(result, `${outcomes}`).toMatchObject({ valid: "unknown" });
   }
 });

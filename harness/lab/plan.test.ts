@@ -5,7 +5,7 @@ import { ABLE_TO_ALL, planOf } from "./plan.ts";
 
 const DATE = new Date("2026-11-20T10:00:00Z");
 
-/** The plan of these flags, as the command line would fill in the rest. */
+/** The plan for these flags, with the CLI's defaults. */
 function plan(flags: Readonly<Record<string, unknown>>) {
   return planOf(parseRunFlags({ json: false, ...flags }), 7, DATE, ABLE_TO_ALL);
 }
@@ -25,7 +25,7 @@ test("tutorial: a system and nothing else", () => {
   });
 });
 
-test("the command that repeats a run has all that differs, safe for a shell", () => {
+test("the command that repeats a run has every non-default flag, quoted for the shell", () => {
   const { reproduce } = plan({
     bin: "./my node",
     "--": ["--verbose", "it's"],
@@ -43,7 +43,7 @@ test("the command that repeats a run has all that differs, safe for a shell", ()
   );
 });
 
-test("a foreign program gets no faults unless asked, and a name that suits a folder", () => {
+test("a --bin program gets no faults by default, and a name that is safe for a folder", () => {
   expect(plan({ bin: "../a b/node.py" })).toMatchObject({
     system: "node.py",
     faults: [],
@@ -52,7 +52,7 @@ test("a foreign program gets no faults unless asked, and a name that suits a fol
   });
 });
 
-test("a foreign program gets Maelstrom's load where nothing is said; what is said wins", () => {
+test("a --bin program gets Maelstrom's default load, unless flags override it", () => {
   const bare = plan({ bin: "./node" });
   expect(bare).toMatchObject({
     rate: 5,
@@ -68,7 +68,7 @@ test("a foreign program gets Maelstrom's load where nothing is said; what is sai
   expect(busy.reproduce).toContain(" --concurrency 2n --rate 200 --time-limit 20 ");
 });
 
-test("a command from before says what it meant then, and one of today is left as it is", () => {
+test("an old stored command gets the flags that it needs today, and a current one is unchanged", () => {
   const today = plan({ bin: "./node", rate: 200, nemesisInterval: 5, "--": ["--rate", "9"] });
   expect(commandAsMeant(today)).toBe(today.reproduce);
   const before = { ...today, reproduce: "npx faultline run --bin ./node --seed 7 -- --rate 9" };
@@ -79,14 +79,14 @@ test("a command from before says what it meant then, and one of today is left as
   expect(commandAsMeant({ ...builtIn, reproduce: "x --seed 7" })).toBe("x --seed 7");
 });
 
-test("nodes of a foreign program are called, and waited for, as under Maelstrom", () => {
+test("the nodes of a --bin program get Maelstrom's names and timeouts", () => {
   const nodesOf = (flags) => plan({ bin: "./node", ...flags }).nodes;
   expect(nodesOf({})).toEqual(["n1", "n2", "n3", "n4", "n5"]);
   expect(nodesOf({ nodeCount: "2" })).toEqual(["n0", "n1"]);
   expect(nodesOf({ nodes: "a, b2" })).toEqual(["a", "b2"]);
   expect(plan({ system: "raft-kv", nodeCount: 2 }).nodes).toEqual(["n1", "n2"]);
   for (const nodes of ["a,a", "c7", "lin-kv", "../a", ""])
-    expect(() => nodesOf({ nodes })).toThrow("no node can be called");
+    expect(() => nodesOf({ nodes })).toThrow("is not a valid node name");
   expect(() => nodesOf({ nodes: "a", nodeCount: 1 })).toThrow("--nodes a");
   expect(() => plan({ system: "raft-kv", nodes: "a" })).toThrow("--nodes a");
 
@@ -98,22 +98,22 @@ test("nodes of a foreign program are called, and waited for, as under Maelstrom"
   expect(() => plan({ system: "raft-kv", initTimeout: 9 })).toThrow("--init-timeout 9");
 });
 
-test("a lone node of a foreign program has no links to cut, and that is no mistake", () => {
+test("network faults are skipped for a single node of a --bin program", () => {
   const alone = plan({ bin: "./node", nodeCount: 1, nemesis: "partition,pause" });
   expect(alone.faults).toEqual(["pause"]);
   expect(alone.leftOutFaults).toEqual([
-    { fault: "partition", why: "a lone node has no links to others" },
+    { fault: "partition", why: "a single node has no links to other nodes" },
   ]);
 });
 
-test("an upgrade to the version that nodes have is none", () => {
+test("an upgrade to the nodes' initial version is rejected", () => {
   const etcd = { system: "etcd", nemesis: "upgrade" };
   expect(plan({ ...etcd, set: ["version=3.4.16,upgrade=installed"] }).faults).toEqual(["upgrade"]);
   for (const set of ["upgrade=installed", "version=3.4.16,upgrade=3.4.16"])
-    expect(() => plan({ ...etcd, set: [set] })).toThrow(/nodes have the version/);
+    expect(() => plan({ ...etcd, set: [set] })).toThrow(/already start with version/);
 });
 
-test("a fault that is asked for by name may be beyond what the system claims", () => {
+test("a fault requested by name may be one that the system does not claim to tolerate", () => {
   const registers = { system: "quorum-kv", set: ["conflict=abd"] };
   expect(plan({ ...registers, nemesis: "kill,membership" })).toMatchObject({
     faults: ["kill", "membership"],
@@ -122,7 +122,7 @@ test("a fault that is asked for by name may be beyond what the system claims", (
   expect(plan({ ...registers, nemesis: "kill" }).faultsBeyondClaim).toBeUndefined();
 });
 
-test("damage is bounded, unless that is said; without a bound it is beyond every claim", () => {
+test("corruption is bounded by default, and unbounded corruption is beyond every claim", () => {
   const corrupted = { system: "raft-kv", nemesis: "corruption,kill" };
   const bounded = plan(corrupted);
   expect([bounded.unboundedDamage, bounded.faultsBeyondClaim]).toEqual([undefined, undefined]);
@@ -130,16 +130,16 @@ test("damage is bounded, unless that is said; without a bound it is beyond every
   expect(unbounded).toMatchObject({ unboundedDamage: true, faultsBeyondClaim: ["corruption"] });
   expect(unbounded.reproduce).toContain(" --nemesis corruption,kill --unbounded-damage ");
   expect(() => plan({ system: "raft-kv", nemesis: "all", unboundedDamage: true })).toThrow(
-    "--unbounded-damage: this run damages nothing",
+    "--unbounded-damage has no effect",
   );
 });
 
-test("concurrency counts clients, or clients a node", () => {
+test("concurrency is a number of clients, or of clients per node", () => {
   expect(plan({ system: "raft-kv", concurrency: "3n", nodeCount: "4" }).concurrency).toBe(12);
   expect(plan({ system: "raft-kv", concurrency: 3 }).concurrency).toBe(3);
 });
 
-test("percent become parts in a million; a slow network gets patient clients", () => {
+test("percentages become parts per million, and high latency raises the client timeout", () => {
   const slow = plan({ system: "raft-kv", loss: 0.5, latency: 300, latencyDist: "exponential" });
   expect(slow).toMatchObject({
     lossPpm: 5_000,
@@ -158,11 +158,11 @@ test("bugs and settings, repeated or in a list", () => {
   expect(settings).toEqual({ "heartbeat-ms": "20", "election-timeout-ms": "200" });
 });
 
-test("settings decide what clients do; a workload that would misread the answers is refused", () => {
+test("settings choose the workload, and an incompatible workload is rejected", () => {
   const workload = (set: string) => plan({ system: "quorum-kv", set }).workload;
   expect(workload("r=1")).toBe("sessions");
   expect(workload("conflict=siblings")).toBe("siblings");
   expect(workload("value=or-set")).toBe("crdt");
   const given = { system: "quorum-kv", set: "value=g-set", workload: "sessions" };
-  expect(() => plan(given)).toThrow(/is for the workload crdt or set, not for sessions/);
+  expect(() => plan(given)).toThrow(/supports the workload crdt or set, not sessions/);
 });

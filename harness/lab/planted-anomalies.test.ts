@@ -6,8 +6,8 @@ import { RUN_DEFAULTS } from "./run-request.ts";
 import { type SimulatedRun, simulate } from "./simulate.ts";
 
 const TIMEOUT_MS = 120_000;
-const MOST_SEEDS = 100;
-/** Those that show within a few seeds; `hunt two-phase-commit --every-bug` looks at all. */
+const MAX_SEEDS = 100;
+/** The bugs that appear within a few seeds. `hunt two-phase-commit --every-bug` covers all of them. */
 const QUICK = [
   "commit-on-timeout",
   "vote-not-logged",
@@ -21,7 +21,7 @@ const QUICK = [
   "prepared-wounded",
 ];
 
-describe("what clients see of a planted bug when nobody looks into the nodes", () => {
+describe("the anomaly that clients see for a planted bug, without invariants", () => {
   test.each(TWO_PHASE_BUGS.filter(({ name }) => QUICK.includes(name)))(
     "$name: $seenAs",
     async ({ name, seenAs, workload }) => {
@@ -31,19 +31,19 @@ describe("what clients see of a planted bug when nobody looks into the nodes", (
     TIMEOUT_MS,
   );
 
-  test("of each it is said, and no name is misspelt", () => {
+  test("every bug declares its anomaly, and every name in QUICK exists", () => {
     expect(TWO_PHASE_BUGS.filter(({ seenAs }) => seenAs === undefined)).toEqual([]);
     const names = new Set(TWO_PHASE_BUGS.map(({ name }) => name as string));
     expect(QUICK.filter((name) => !names.has(name))).toEqual([]);
   });
 });
 
-test("where somebody does, the nodes' own state tells first", async () => {
+test("with invariants, an invariant is violated before clients see the anomaly", async () => {
   const run = await firstViolation(["commit-applied-twice"], true);
   expect(run?.fingerprint).toBe("invariants/applied-twice");
 });
 
-/** As `faultline hunt` finds it. */
+/** The first violation that `faultline hunt` would find. */
 async function firstViolation(
   bug: readonly string[],
   invariants: boolean,
@@ -52,7 +52,7 @@ async function firstViolation(
     system: "two-phase-commit",
     bug,
     nemesis: "all",
-    seeds: MOST_SEEDS,
+    seeds: MAX_SEEDS,
     invariants,
     out: RUN_DEFAULTS.out,
     checkerTimeout: RUN_DEFAULTS.checkerTimeout,
@@ -63,7 +63,7 @@ async function firstViolation(
     shrink: false,
   });
   const planOf = huntPlans(flags, new Date(0));
-  for (let seed = 1; seed <= MOST_SEEDS; seed++) {
+  for (let seed = 1; seed <= MAX_SEEDS; seed++) {
     const run = await simulate(planOf(seed));
     if (run.fingerprint !== null) return run;
   }

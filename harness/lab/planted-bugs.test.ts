@@ -9,7 +9,7 @@ import { openRunFolder } from "../store/run-folder.ts";
 import { caseOf } from "./case.ts";
 import { plantedBugsAround } from "./planted-bugs.ts";
 
-test("runs beside a run tell which planted bugs are caught under its faults, and which nobody tried", () => {
+test("neighboring runs with the same faults show which planted bugs were caught or never tried", () => {
   const results = mkdtempSync(join(tmpdir(), "faultline-bugs-"));
   const { verdict } = passingRun();
   const add = (name: string, bug: string, valid: boolean, faults = PLAN.faults): void => {
@@ -41,7 +41,7 @@ test("runs beside a run tell which planted bugs are caught under its faults, and
   expect(plantedBugsAround(folder, caseOf({ ...PLAN, isOneOfMany: true }))).toEqual([]);
 });
 
-test("what was measured with --every-bug counts before runs beside; only the newest series of like runs does", () => {
+test("the newest comparable --every-bug measurement takes precedence over neighboring runs", () => {
   const results = mkdtempSync(join(tmpdir(), "faultline-bugs-"));
   const conditions = conditionsOf({
     ...PLAN,

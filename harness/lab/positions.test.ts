@@ -73,7 +73,7 @@ const BAD = {
   "rw-register": LOST_UPDATE,
   isolation: LOST_UPDATE,
 };
-/** These name no position, or only that of a fault. */
+/** These checkers report no position, or only that of a fault. */
 const WITHOUT_POSITIONS = ["stats", "echo", "availability"];
 
 test.each(CHECKERS.filter(({ name }) => !WITHOUT_POSITIONS.includes(name)))(

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { transactionModelsNamed } from "./transaction-models.ts";
 
-test("tutorial: models by Jepsen's names, with commas between them", () => {
+test("tutorial: models are a comma-separated list of Jepsen's names", () => {
   expect(transactionModelsNamed("PL-3, snapshot-isolation")).toEqual([
     "serializable",
     "snapshot-isolation",
@@ -11,7 +11,7 @@ test("tutorial: models by Jepsen's names, with commas between them", () => {
   );
 });
 
-test("all names that Elle knows are known", () => {
+test("all of Elle's model names are accepted", () => {
   const names =
     "conflict-serializable, view-serializable, 1SR, PL-SI, PL-2.99, PL-3U, strong-PL-1, ROLA";
   expect(transactionModelsNamed(names)).toEqual([
@@ -26,5 +26,5 @@ test("all names that Elle knows are known", () => {
   ]);
   expect(transactionModelsNamed("causal")).toEqual(["causal-cerone"]);
   for (const name of ["linearizable", "sequential", "PRAM", "monotonic-reads"])
-    expect(() => transactionModelsNamed(name)).toThrow(`${name} is a model of single objects`);
+    expect(() => transactionModelsNamed(name)).toThrow(`${name} is a single-object model`);
 });

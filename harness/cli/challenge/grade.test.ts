@@ -13,19 +13,19 @@ const verdict = {
   },
 };
 
-test("tutorial: each number, and what it must stay below", () => {
+test("tutorial: each metric is shown with its limit", () => {
   const { limits } = CHALLENGES.find(({ name }) => name === "3d");
   expect(gradeLines(gradesOf(verdict, limits))).toEqual([
-    "    operations that succeeded                    95%",
-    "  ✓ messages between servers for each operation  25  (must be below 30)",
-    "  ✓ until all had it, median                     300 ms  (must be below 400 ms)",
-    "    until all had it, 95 %                       500 ms",
-    "    until all had it, 99 %                       580 ms",
-    "  ✗ until all had it, largest                    700 ms  (must be below 600 ms)",
+    "    operations that succeeded               95%",
+    "  ✓ messages between servers per operation  25  (must be below 30)",
+    "  ✓ broadcast latency, median               300 ms  (must be below 400 ms)",
+    "    broadcast latency, p95                  500 ms",
+    "    broadcast latency, p99                  580 ms",
+    "  ✗ broadcast latency, maximum              700 ms  (must be below 600 ms)",
   ]);
 });
 
-test("a number that is not known meets no limit, and is not told where there is none", () => {
+test("an unmeasured metric fails its limit, and is omitted if it has no limit", () => {
   const bare = { ...verdict, messages: null, checkers: {} };
   expect(gradesOf(bare, {}).map(({ what }) => what)).toEqual(["operations that succeeded"]);
   expect(gradeLines(gradesOf(bare, { messagesPerOperation: 30 }))[1]).toContain("✗");

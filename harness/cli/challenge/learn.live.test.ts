@@ -11,15 +11,15 @@ const PAGE = readFileSync(
 /** A file (its name alone on a line, and the block below it), or a command. */
 const PART = /^`([\w.]+)`\n\n```\w+\n([\s\S]*?)^```$|^ {4}npx faultline (.*)$/gm;
 
-/** Every command of the page, with the files as they stand when the reader comes to it. */
+/** Every command on the page, with the files as they are at that point. */
 const steps = [];
 const files = new Map();
 for (const [, name, content, command] of PAGE.matchAll(PART))
   if (command === undefined) files.set(name, content);
   else steps.push({ command, files: new Map(files) });
 
-/** What the page says of each of them. */
-const SAID = [
+/** The expected output of each command. */
+const EXPECTED = [
   /✓ VALID {2}echo/,
   /✗ INVALID[\s\S]*divergence/,
   /✓ VALID {2}broadcast/,
@@ -30,10 +30,10 @@ const SAID = [
 ];
 
 test("docs/learn.md has a verdict after each command", () => {
-  expect(steps).toHaveLength(SAID.length);
+  expect(steps).toHaveLength(EXPECTED.length);
 });
 
-/** Its 25 nodes want the whole machine, so they run in one language alone. */
+/** This challenge's 25 nodes need the whole machine, so it runs in only one language. */
 const LARGE = "challenge 3d";
 
 test.concurrent.for(
@@ -41,15 +41,15 @@ test.concurrent.for(
     (command.startsWith(LARGE) ? ["py"] : ["py", "mjs"]).map((language) => [
       command.replace(".py", `.${language}`),
       files,
-      SAID[nth],
+      EXPECTED[nth],
     ]),
   ),
-)("faultline %s", async ([command, files, said], { onTestFinished }) => {
+)("faultline %s", async ([command, files, expected], { onTestFinished }) => {
   const { cwd, faultline, remove } = ownProject(files);
   onTestFinished(remove);
   const [, program] = /--bin (\S+)/.exec(command);
   chmodSync(join(cwd, program), 0o755);
   const { exitCode, stderr, stdout } = await faultline(...command.split(" "));
-  expect(stdout, stderr).toMatch(said);
-  expect(exitCode).toBe(/INVALID|not passed/.test(said.source) ? 1 : 0);
+  expect(stdout, stderr).toMatch(expected);
+  expect(exitCode).toBe(/INVALID|not passed/.test(expected.source) ? 1 : 0);
 });

@@ -19,7 +19,7 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(results, { recursive: true }));
 
-test("faultline index writes a page that leads to every report", async () => {
+test("faultline index writes a page that links to every report", async () => {
   const { stdout } = await execa("node", [MAIN, "index", results]);
   expect(stdout).toBe(`${join(results, "index.html")}: 1 run`);
   const page = readFileSync(join(results, "index.html"), "utf8");
@@ -27,7 +27,7 @@ test("faultline index writes a page that leads to every report", async () => {
   expect(page).not.toContain("connect-src");
 });
 
-test("--json gives the same list to programs", async () => {
+test("--json prints the same list as JSON", async () => {
   const { stdout } = await execa("node", [MAIN, "index", results, "--json"]);
   expect(JSON.parse(stdout)).toMatchObject({ schema: 1, runs: [{ valid: true, seed: 42 }] });
 });

@@ -25,7 +25,10 @@ interface Entry {
 }
 
 /** The names that commands accept, by kind. */
-function catalog(own: readonly Entry[] = []): Readonly<Record<string, readonly Entry[]>> {
+function catalog(
+  own: readonly Entry[] = [],
+  faultsKey = "faults",
+): Readonly<Record<string, readonly Entry[]>> {
   const plain = ({ name, summary }: Entry): Entry => ({ name, summary });
   return {
     systems: [
@@ -47,7 +50,7 @@ function catalog(own: readonly Entry[] = []): Readonly<Record<string, readonly E
       requests,
     })),
     challenges: CHALLENGES.map(plain),
-    faults: FAULTS.map(plain),
+    [faultsKey]: FAULTS.map(plain),
     checkers: CHECKERS.map(plain),
     models: MODELS.map(plain),
     settings: SYSTEMS.flatMap((system) =>
@@ -67,15 +70,12 @@ export const listCommand: Command = {
       .example("$0 list bugs", "the planted bugs of every system")
       .example("$0 list systems", "the systems, and the settings that --set accepts for each"),
   handler: async (argv) => {
-    const all = catalog(await ownSystems());
-    // `nemeses` is the earlier name of `faults`, and remains its key in the JSON of all kinds.
-    const { faults = [], ...others } = all;
-    const accepted: typeof all = { ...all, nemeses: faults };
     const kind = argv.kind as string | undefined;
-    if (kind !== undefined && !Object.hasOwn(accepted, kind))
-      throw unknownName("kind", kind, Object.keys(all));
-    const everything = argv.json ? { ...others, nemeses: faults } : all;
-    const shown = kind === undefined ? everything : { [kind]: accepted[kind] ?? [] };
+    // `nemeses` is the earlier name of `faults`, and remains its key in the JSON of all kinds.
+    const isOldName = kind === "nemeses" || (kind === undefined && argv.json);
+    const all = catalog(await ownSystems(), isOldName ? "nemeses" : "faults");
+    if (kind !== undefined && !(kind in all)) throw unknownName("kind", kind, Object.keys(all));
+    const shown = kind === undefined ? all : { [kind]: all[kind] ?? [] };
     const text = kind === "systems" ? { ...shown, settings: all.settings ?? [] } : shown;
     print(argv.json ? `${JSON.stringify(shown, null, 2)}\n` : asText(text));
   },

@@ -23,7 +23,7 @@ function run(name: string, plan: object, verdict: object): string {
   return folder;
 }
 
-test("tutorial: what differs between two runs, verdict first; when they began does not", () => {
+test("tutorial: differences are listed verdict first, and start times are ignored", () => {
   const finding = { anomaly: "nonlinearizable", message: "", ops: [] };
   const left = run("a", {}, {});
   const right = run(
@@ -46,7 +46,7 @@ test("tutorial: what differs between two runs, verdict first; when they began do
   expect(diffRuns(left, run("c", {}, {}))).toEqual([]);
 });
 
-test("what each paid for an operation stands beside the other", () => {
+test("messages per operation, latency and recovery time are compared", () => {
   const availability = { valid: true, details: { recoveryMedianMs: 200 } };
   const folder = run(
     "a",
@@ -65,9 +65,9 @@ test("what each paid for an operation stands beside the other", () => {
   expect(costs.map(({ right }) => right)).toEqual([7, 2.5, 200]);
 });
 
-test("what is no run folder is told by its file", () => {
+test("a missing or malformed file is named in the error", () => {
   const left = run("a", {}, {});
   expect(() => diffRuns(left, tmpdir())).toThrow(/There is no verdict\.json in /);
   writeFileSync(join(left, "verdict.json"), "{");
-  expect(() => diffRuns(left, left)).toThrow(/verdict\.json is not of a run/);
+  expect(() => diffRuns(left, left)).toThrow(/verdict\.json is not a valid run file/);
 });

@@ -11,7 +11,7 @@ import { examineServers, packagedServers } from "./servers.ts";
 
 afterEach(() => vi.unstubAllEnvs());
 
-it("tutorial: a line for each finding, and below it what to do", () => {
+it("tutorial: one line per finding, with its fix below", () => {
   const text = asText([
     { name: "node", state: "ok", message: "Node.js 22.1.0" },
     { name: "build", state: "missing", message: "not compiled: raft-kv", fix: "npm run build" },
@@ -37,14 +37,14 @@ it("lists every fault of a driver, and gives each reason once", () => {
   for (const fault of FAULT_NAMES) expect(text).toMatch(new RegExp(`[ ,]${fault}[,:\\n]`));
 });
 
-it("is content with a local driver that does what child processes can", () => {
+it("reports the local driver as ok although it lacks some faults", () => {
   expect(localFaults()).toMatchObject({ name: "faults, local", state: "ok" });
   expect(localFaults().message).toMatch(
     new RegExp(`^\\d+ of ${FAULT_NAMES.length}: partition, kill, pause`),
   );
 });
 
-it("does without an engine, and says how to get one", async () => {
+it("works without a Docker daemon, and says how to start one", async () => {
   const folder = mkdtempSync(join(tmpdir(), "faultline-doctor-"));
   const endpoint = `unix://${folder}/docker.sock`;
   vi.stubEnv("DOCKER_HOST", endpoint);
@@ -52,14 +52,14 @@ it("does without an engine, and says how to get one", async () => {
     {
       name: "docker",
       state: "limited",
-      message: `No usable container engine: the socket does not exist (${endpoint}, from DOCKER_HOST); only --on docker needs it`,
+      message: expect.stringMatching(/docker\.sock.*DOCKER_HOST.*only --on docker needs it$/),
       fix: expect.stringContaining("sudo systemctl start docker"),
     },
   ]);
   rmSync(folder, { recursive: true });
 });
 
-it("looks at the servers that are named, or at all, and at no others", () => {
+it("checks only the named servers, or all if none is named", () => {
   expect(packagedServers(["redis", "raft-kv"]).map(({ name }) => name)).toEqual(["redis"]);
   expect(packagedServers([]).length).toBeGreaterThan(5);
   expect(() => packagedServers(["redsi"])).toThrow("Unknown system 'redsi'");

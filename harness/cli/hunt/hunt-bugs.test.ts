@@ -20,7 +20,7 @@ const found = {
 } as unknown as BugRow;
 const missed: BugRow = { bug: "forget-vote", result, catches: [], seen: null };
 
-test("tutorial: a row for each bug, and which were not found", () => {
+test("tutorial: one row per bug, then the bugs that were not found", () => {
   expect(bugTable([found, missed]).split("\n").slice(2)).toEqual([
     "| `stale-read` | 5 | 12.3 s | 20.0 s | 1 | 2 | 3 | linearizable/nonlinearizable |",
     "| `forget-vote` | none | 40 seeds | 20.0 s |  |  |  |  |",
@@ -44,14 +44,14 @@ test("the same as JSON", () => {
   ]);
 });
 
-/** What clients see of a bug whose runs first tell this anomaly. */
+/** A row for a bug whose hunt without invariants first reports this anomaly. */
 function seenRow(bug: string, anomaly: string | null): BugRow {
   const run = { fingerprint: `bank/${anomaly}`, plan: { seed: 7 }, folder: "results/y" };
   const catches = anomaly === null ? [] : [{ run, shrunk: null }];
   return { ...found, bug, seen: { declared: "wrong-total", result, catches } } as unknown as BugRow;
 }
 
-test("beside what caught it first: what clients see of it, and whether that is what they should", () => {
+test("the table shows the anomaly that clients saw, and whether it is the declared one", () => {
   const rows = [seenRow("right", "wrong-total"), seenRow("other", "G0"), seenRow("unseen", null)];
   const lines = bugTable([...rows, missed]).split("\n");
   expect(lines[0]).toMatch(/\| caught by \| what clients see \| seed \|$/);
@@ -61,7 +61,7 @@ test("beside what caught it first: what clients see of it, and whether that is w
     "nothing, instead of wrong-total, none of 40 |",
     ",  |",
   ]);
-  expect(lines.at(-2)).toBe("Not seen as they should be: other, unseen.");
+  expect(lines.at(-2)).toBe("Clients did not see the expected anomaly: other, unseen.");
   expect(rows.map(isAsDeclared)).toEqual([true, false, false]);
   expect(JSON.parse(bugDocument(rows.slice(0, 1)))).toMatchObject([
     { seen: { declared: "wrong-total", found: { seed: 7, fingerprint: "bank/wrong-total" } } },

@@ -19,7 +19,7 @@ const EVENTUAL: Configuration = {
   theory: "eventual",
 };
 
-test("a row tells what held in every run, what broke in how many, and what theory says", () => {
+test("a row shows the models that held, the number of violations, and the theory", () => {
   const row = rowOf([
     { linearizable: true, regular: true, safe: true },
     { linearizable: false, regular: true, safe: true },
@@ -35,18 +35,18 @@ test("a row tells what held in every run, what broke in how many, and what theor
   ]);
 });
 
-test("a model that can be broken, and was not, is a doubt in the runs; a broken claim is none in theory", () => {
+test("a predicted violation that did not occur is unknown, and a violated claim is false", () => {
   const tame = rowOf([{ linearizable: true }]);
   expect(agreesWithTheory(tame)).toBe("unknown");
   expect(configurationTable([tame])).toContain(
-    "R=W=1: linearizable can be broken, and was in no run",
+    "R=W=1: theory allows violations of linearizable, but no run found one",
   );
   const broken = rowOf([{ linearizable: false }], false);
   expect(agreesWithTheory(broken)).toBe(false);
-  expect(configurationTable([broken])).toContain("R=W=1: 1 runs broke what is claimed");
+  expect(configurationTable([broken])).toContain("R=W=1: 1 runs violated a claimed model");
 });
 
-test("runs that broke a promise, or were not decided, can be found again", () => {
+test("violating and UNKNOWN runs are listed so that they can be repeated", () => {
   const find = {
     fingerprint: "ladder/regular",
     plan: { reproduce: "npx faultline hunt it --seed 4" },
@@ -54,18 +54,18 @@ test("runs that broke a promise, or were not decided, can be found again", () =>
   const broken = { ...rowOf([{ linearizable: false }], false), finds: [find as unknown as Find] };
   expect(configurationTable([broken])).toContain("ladder/regular: npx faultline hunt it --seed 4");
   const open = configurationTable([rowOf([{}], "unknown")]);
-  expect(open).toContain("Not decided:\n- R=W=1, seed 0: who knows");
+  expect(open).toContain("verdict UNKNOWN:\n- R=W=1, seed 0: timed out");
 });
 
-test("where nothing is promised, what breaks is what theory says", () => {
+test("with faults that are not tolerated, violations agree with theory", () => {
   const broken = rowOf([{ linearizable: false }], false);
   const configuration = { ...EVENTUAL, faults: ["partition"] } as const;
   const row = { ...broken, configuration, claimed: [] };
   expect(agreesWithTheory(row)).toBe(true);
-  expect(configurationTable([row])).not.toContain("Not as theory says");
+  expect(configurationTable([row])).not.toContain("differ from theory");
 });
 
-test("where no checker looks at more, what is claimed held", () => {
+test("without per-model results, the claimed models are shown as held", () => {
   const row = { ...rowOf([{}]), configuration: { ...EVENTUAL, breaks: [] } };
   expect(configurationTable([row])).toContain("| 1 | convergence |  | 0 |");
 });
@@ -76,7 +76,7 @@ function rowOf(runs: readonly RunSummary["models"][], valid: Validity = true): C
     tally.add(seed, {
       valid,
       fingerprint: valid === false ? "ladder/regular" : null,
-      reason: valid === "unknown" ? "who knows" : "",
+      reason: valid === "unknown" ? "timed out" : "",
       hash: "0",
       eventCount: 1,
       virtualMs: 1,

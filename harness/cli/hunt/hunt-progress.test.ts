@@ -30,7 +30,7 @@ const VALID: RunSummary = {
   brokenBy: {},
 };
 
-/** Progress on a stream of 60 columns that remembers what it was told, on a clock that moves with the timers. */
+/** Progress on a 60-column stream that records its writes, with a clock that follows the fake timers. */
 function setUp(isTTY: boolean) {
   const written: string[] = [];
   const stream = new Writable({
@@ -51,7 +51,7 @@ function tallyOf(...runs: readonly Partial<RunSummary>[]): Tally {
   return tally;
 }
 
-test("tutorial: elsewhere than on a terminal, a line every ten seconds, from the start of the hunt on", () => {
+test("tutorial: without a terminal, prints a line every ten seconds once the hunt has started", () => {
   const { progress, written } = setUp(false);
   vi.advanceTimersByTime(10_000);
   expect(written).toEqual([]);
@@ -67,7 +67,7 @@ test("tutorial: elsewhere than on a terminal, a line every ten seconds, from the
   progress.stop();
 });
 
-test("on a terminal, one line that is written anew each second and never wraps", () => {
+test("on a terminal, rewrites one line every second and never wraps", () => {
   const { progress, written } = setUp(true);
   progress.watch(tallyOf({}));
   vi.advanceTimersByTime(2_000);
@@ -79,7 +79,7 @@ test("on a terminal, one line that is written anew each second and never wraps",
   progress.stop();
 });
 
-test("a line that stays takes the place of the live one", () => {
+test("a permanent line replaces the progress line", () => {
   const { progress, written } = setUp(true);
   progress.watch(tallyOf({}));
   vi.advanceTimersByTime(1_000);
@@ -88,7 +88,7 @@ test("a line that stays takes the place of the live one", () => {
   progress.stop();
 });
 
-test("nothing is told after the end", () => {
+test("nothing is printed after stop", () => {
   const { progress, written } = setUp(false);
   progress.watch(tallyOf({}));
   progress.stop();
@@ -121,7 +121,7 @@ test("the line counts seeds, events, violations and their kinds, and names the t
   );
 });
 
-test("before the first run there is nothing to divide by", () => {
+test("rates are zero before the first run", () => {
   expect(huntLine(new Tally(), 0)).toBe(
     "  0 s  0 seeds (0/s)  0 events/s  0 violations of 0 kinds  0 unknown",
   );

@@ -22,7 +22,7 @@ async function faultline(...args: readonly string[]) {
 }
 
 describe("faultline hunt", { timeout: TIMEOUT_MS }, () => {
-  test("tutorial: a planted bug is found, kept in a run folder and made small", async () => {
+  test("tutorial: a planted bug is found, saved in a run folder and shrunk", async () => {
     const flags = ["--bug", "ack-before-commit", "--seeds", "200", "--json"];
     const { cwd, exitCode, stdout } = await faultline("hunt", "raft-kv", ...flags);
     expect(exitCode).toBe(1);
@@ -36,7 +36,7 @@ describe("faultline hunt", { timeout: TIMEOUT_MS }, () => {
     expect(again).toMatchObject({ fingerprint: find.fingerprint, hash: find.shrunk.hash });
   });
 
-  test("a rare bug is found under the faults that it names, and no others", async () => {
+  test("a rare bug is found with the faults that it declares", async () => {
     const flags = ["--bug", "single-server-race", "--seeds", "2000", "--no-shrink", "--json"];
     const { exitCode, stdout } = await faultline("hunt", "raft-kv", ...flags);
     expect(exitCode).toBe(1);
@@ -44,13 +44,13 @@ describe("faultline hunt", { timeout: TIMEOUT_MS }, () => {
     expect(find.fingerprint).toMatch(/^invariants\/(unsafe-election|leader-completeness)$/);
   });
 
-  test("nothing is found in what is right", async () => {
+  test("a correct system has no violations", async () => {
     const { exitCode, stdout } = await faultline("hunt", "raft-kv", "--seeds", "100");
     expect(stdout).toMatch(/^No violation found in 100 seeds, [\d,]+ operations\.$/);
     expect(exitCode).toBe(0);
   });
 
-  test("one seed of a hunt is the same run again, whoever simulates it", async () => {
+  test("a seed gives the same run regardless of the number of jobs", async () => {
     const args = ["hunt", "raft-kv", "--bug", "ack-before-commit", "--seeds", "1", "--no-shrink"];
     const runs = await Promise.all(
       ["1", "2"].map((jobs) => faultline(...args, "--seed", "4", "--jobs", jobs, "--json")),
@@ -60,7 +60,7 @@ describe("faultline hunt", { timeout: TIMEOUT_MS }, () => {
     expect(second.hash).toBe(first.hash);
   });
 
-  test("Ctrl-C ends it in order", async () => {
+  test("Ctrl-C stops the hunt gracefully", async () => {
     const child = execa(process.execPath, [MAIN, "hunt", "raft-kv", "--seeds", "1000000"], {
       reject: false,
       stdin: "ignore",
@@ -77,8 +77,8 @@ describe("faultline hunt", { timeout: TIMEOUT_MS }, () => {
     [["hunt", "raft-vk"], /raft-kv/],
     [["hunt", "raft-kv", "--seeds", "0"], /--seeds "?0"?/],
     [["hunt", "raft-kv", "--bug", "stale-raed"], /stale-read/],
-    [["hunt", "raft-kv", "--nemesis", "bandwidth"], /no bandwidth/],
-  ])("%j is refused with 254 and a hint", async (args, message) => {
+    [["hunt", "raft-kv", "--faults", "bandwidth"], /bandwidth/],
+  ])("%j is rejected with exit code 254", async (args, message) => {
     const { exitCode, stderr } = await faultline(...args);
     expect(exitCode).toBe(254);
     expect(stderr).toMatch(message);

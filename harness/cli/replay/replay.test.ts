@@ -23,22 +23,22 @@ const PLAN: Plan = {
   nemesisIntervalMs: 2_000,
 };
 
-/** What clients asked and were told, without the places that nemesis lines take. */
+/** The client entries of a history, without their indexes, which depend on the nemesis entries. */
 const clientLines = ({ ops }: History) =>
   ops.filter(({ process }) => process !== NEMESIS).map((op) => ({ ...op, index: 0 }));
 
 describe("runs as data", () => {
-  test("tutorial: the operations and faults of a run, done again, give the same client history", async () => {
-    const drawn = await simulate(PLAN);
-    const schedule = scheduleOf(drawn.history, PLAN);
+  test("tutorial: replaying a run's operations and faults gives the same client history", async () => {
+    const generated = await simulate(PLAN);
+    const schedule = scheduleOf(generated.history, PLAN);
     expect(schedule.faults.length).toBeGreaterThan(2);
     const again = await simulate({ ...PLAN, schedule });
-    const [first, second] = [clientLines(drawn.history), clientLines(again.history)];
-    // What began at the end of another operation, as the final ones do, is due a microsecond later: from there on, times and
-    // their order may differ.
+    const [first, second] = [clientLines(generated.history), clientLines(again.history)];
+    // An operation that was invoked exactly when another completed, as final operations are, is scheduled one
+    // microsecond later. From there on, times and order may differ.
     const isLate = ({ invoke }: Operation, at: number) =>
       (schedule.operations[at]?.atMs ?? 0) > invoke.time / NS_PER_MS;
-    const firstLate = drawn.history.operations.find(isLate)?.invoke.time ?? 0;
+    const firstLate = generated.history.operations.find(isLate)?.invoke.time ?? 0;
     const before = first.filter(({ time }) => time < firstLate);
     expect(before.length).toBeGreaterThan(800);
     expect(second.slice(0, before.length)).toEqual(before);
@@ -46,19 +46,19 @@ describe("runs as data", () => {
     expect(scheduleOf(again.history, PLAN).faults).toEqual(schedule.faults);
   });
 
-  test("disks that stalled before a crash stall again, and the crash comes when it came", async () => {
+  test("a disk stall before a crash is replayed, and the crash happens at the same time", async () => {
     const plan = { ...PLAN, faults: ["power-loss"], scenes: true };
     const crashesIn = ({ history }) =>
       history.nemesisOps
         .filter(({ value }) => value?.outcome === "installed")
         .map(({ time, value }) => ({ time, ...value.effect }));
-    const drawn = await simulate(plan);
-    expect(crashesIn(drawn)[0].stalledMs).toBeGreaterThan(0);
-    const again = await simulate({ ...plan, schedule: scheduleOf(drawn.history, plan) });
-    expect(crashesIn(again)).toEqual(crashesIn(drawn));
+    const generated = await simulate(plan);
+    expect(crashesIn(generated)[0].stalledMs).toBeGreaterThan(0);
+    const again = await simulate({ ...plan, schedule: scheduleOf(generated.history, plan) });
+    expect(crashesIn(again)).toEqual(crashesIn(generated));
   });
 
-  test("a schedule gives one hash, and another noise seed another one", async () => {
+  test("a schedule always gives the same hash, and another noise seed changes it", async () => {
     const { history } = await simulate(PLAN);
     const plan = { ...PLAN, schedule: scheduleOf(history, PLAN) };
     const { hash } = await simulate(plan);
@@ -86,7 +86,7 @@ async function firstViolation(base: Plan): Promise<{ plan: Plan; run: SimulatedR
   throw new Error("no violation in 100 seeds");
 }
 
-describe("reading what is to be replayed", () => {
+describe("reading a recorded run", () => {
   const folderWith = (files: Readonly<Record<string, unknown>>): string => {
     const folder = mkdtempSync(join(tmpdir(), "faultline-replay-"));
     for (const [name, content] of Object.entries(files)) {
@@ -96,7 +96,7 @@ describe("reading what is to be replayed", () => {
     return folder;
   };
 
-  test("a folder gives its plan, its history and what was found", () => {
+  test("a folder gives its plan, history and recorded result", () => {
     const finding = { anomaly: "nonlinearizable", message: "no order", ops: [1] };
     const folder = folderWith({
       "plan.json": PLAN,
@@ -116,25 +116,25 @@ describe("reading what is to be replayed", () => {
   });
 
   test.each([
-    ["{", /plan\.json is not JSON/],
-    [{ ...PLAN, schema: 2 }, /has schema 2; this version reads 1/],
+    ["{", /plan\.json .*JSON/],
+    [{ ...PLAN, schema: 2 }, /schema.* 2\b/],
     [{ ...PLAN, noiseSeed: undefined }, /noiseSeed is missing/],
     [{ ...PLAN, rate: -3 }, /rate -3: /],
     [
       { ...PLAN, schedule: { operations: [], faults: [{ fault: "fire" }] } },
       /schedule\.faults\.0\.fault "fire": /,
     ],
-  ])("a plan that cannot be run is told by place and value %#", (plan, message) => {
+  ])("an invalid plan is reported with its field and value %#", (plan, message) => {
     expect(() => readRecording(folderWith({ "plan.json": plan }))).toThrow(message);
   });
 
-  test("where there is nothing, that is said", () => {
+  test("a missing run or plan is reported", () => {
     expect(() => readRecording("/nowhere/at-all")).toThrow("There is no run at /nowhere/at-all");
     expect(() => readRecording(folderWith({}))).toThrow("a folder without a plan.json");
   });
 });
 
-test("on real nodes, what the driver is not able to do is left out and named", async () => {
+test("on real nodes, faults that the driver cannot inject are skipped and listed", async () => {
   const plan: Plan = { ...PLAN, faults: ["kill", "power-loss"] };
   const { history } = await simulate(plan);
   const abilities = { kill: null, "power-loss": "processes have no power" } as never;

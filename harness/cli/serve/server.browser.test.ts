@@ -38,7 +38,7 @@ test("filters, sorts and compares", async () => {
   expect(complaints).toEqual([]);
 });
 
-test("follows a run that goes on until it has its report", async () => {
+test("follows a run in progress until its report is written", async () => {
   const folder = join(runs.results, "raft-kv-register", "going-on");
   const { page, complaints } = await opener.open(`${runs.url}raft-kv-register/going-on/live`);
   await page.getByText("RUNNING").first().waitFor();

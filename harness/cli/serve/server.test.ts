@@ -11,55 +11,55 @@ beforeAll(async () => {
 });
 afterAll(() => runs.close());
 
-/** Without what `fetch` makes of paths and names. */
-function ask(
+/** Sends a raw request, because `fetch` normalizes the path and the Host header. */
+function request(
   path: string,
   host = "localhost",
 ): Promise<{ status: number; type: string; body: string }> {
   return new Promise((resolve, reject) => {
-    get(runs.url, { path, headers: { host } }, (answer) => {
+    get(runs.url, { path, headers: { host } }, (response) => {
       let body = "";
-      answer.on("data", (part) => {
+      response.on("data", (part) => {
         body += part;
       });
-      answer.on("end", () =>
+      response.on("end", () =>
         resolve({
-          status: answer.statusCode ?? 0,
+          status: response.statusCode ?? 0,
           body,
-          type: String(answer.headers["content-type"]),
+          type: String(response.headers["content-type"]),
         }),
       );
     }).on("error", reject);
   });
 }
 
-describe("the server of runs", () => {
-  it("lists runs, and gives their files", async () => {
-    const list = await ask("/");
+describe("the results server", () => {
+  it("lists runs and serves their files", async () => {
+    const list = await request("/");
     expect(list.body).toContain("Key &lt;b>k&lt;/b> is not linearizable.");
-    expect((await ask("/raft-kv-register/done-1/report.html")).type).toContain("text/html");
-    expect((await ask("/raft-kv-register/done-1/plan.json")).body).toBe(JSON.stringify(plan));
+    expect((await request("/raft-kv-register/done-1/report.html")).type).toContain("text/html");
+    expect((await request("/raft-kv-register/done-1/plan.json")).body).toBe(JSON.stringify(plan));
   });
 
-  it("shows what nodes wrote as text, whatever it is called", async () => {
-    const { type } = await ask("/raft-kv-register/done-1/nodes/n1/report.html");
+  it("serves files written by nodes as plain text, regardless of their name", async () => {
+    const { type } = await request("/raft-kv-register/done-1/nodes/n1/report.html");
     expect(type).toContain("text/plain");
   });
 
-  it("says of a run that nobody writes to any more that it stopped, why, and how to judge it", async () => {
+  it("shows that an abandoned run has stopped, why, and how to check it", async () => {
     runs.addRun("dead", { "history.jsonl": linesOf(0, 400) });
     const folder = join(runs.results, "raft-kv-register", "dead");
     for (const file of ["history.jsonl", "plan.json", "nodes"])
       utimesSync(join(folder, file), new Date(0), new Date(0));
-    const { body } = await ask("/raft-kv-register/dead/live");
+    const { body } = await request("/raft-kv-register/dead/live");
     rmSync(folder, { recursive: true });
     expect(body).toContain("<title>STOPPED");
-    expect(body).toMatch(/faultline died or was killed while it ran: its history breaks off at/);
+    expect(body).toMatch(/crashed or was killed during the run: the history ends at/);
     expect(body).toMatch(/faultline check [^<]*raft-kv-register\/dead</);
     expect(body).not.toContain("data-live");
   });
 
-  it("gives nothing outside of the results, and answers to no foreign name", async () => {
+  it("serves nothing outside the results folder, and rejects other host names", async () => {
     for (const path of [
       "/../outside.txt",
       "/%2e%2e/outside.txt",
@@ -67,8 +67,8 @@ describe("the server of runs", () => {
       "/%",
       "/x",
     ])
-      expect((await ask(path)).status, path).toBe(404);
-    expect((await ask("/", "evil.example")).status).toBe(403);
+      expect((await request(path)).status, path).toBe(404);
+    expect((await request("/", "evil.example")).status).toBe(403);
   });
 
   it("says which port is taken", async () => {

@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
 import { sparing } from "./sparing.ts";
 
-test("what took 3 s to make is good for another 30 s", () => {
+test("a result that took 3 s to compute is cached for 30 s", () => {
   let nowMs = 0;
   const made = [];
-  const ask = sparing(
+  const get = sparing(
     (key) => {
       nowMs += 3_000;
       made.push(key);
@@ -12,10 +12,10 @@ test("what took 3 s to make is good for another 30 s", () => {
     },
     () => nowMs,
   );
-  expect(ask("a")).toBe("a of 3000");
+  expect(get("a")).toBe("a of 3000");
   nowMs = 32_999;
-  expect(ask("a")).toBe("a of 3000");
-  expect(ask("b")).toBe("b of 35999");
-  expect(ask("a")).toBe("a of 38999");
+  expect(get("a")).toBe("a of 3000");
+  expect(get("b")).toBe("b of 35999");
+  expect(get("a")).toBe("a of 38999");
   expect(made).toEqual(["a", "b", "a"]);
 });

@@ -8,7 +8,7 @@ const DOCKERFILE = 'FROM node\nCOPY server.mjs /server.mjs\nCMD ["node", "/serve
 const own = ownProject(files);
 afterAll(() => own.remove());
 
-test("containers: its data folder and its second port, under kills, pauses and cuts", async () => {
+test("containers: a service with a data folder and a peer port survives kills, pauses and partitions", async () => {
   const server = files.get("server.mjs") ?? "";
   const image = { dockerfile: DOCKERFILE, server };
   await withServiceImage(await dockerForTests(), "faultline-durable-kv:test", image, () =>

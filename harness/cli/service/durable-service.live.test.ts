@@ -5,11 +5,11 @@ import { ownProject } from "./testing/own-project.ts";
 const own = ownProject(files);
 afterAll(() => own.remove());
 
-test("processes: what a service has synced is there after a kill, and through a pause", async () => {
+test("processes: data that a service has synced survives kills and pauses", async () => {
   await expectDurable(own, "local", ["kill", "pause"], 10);
 });
 
-test("in a suite like any other system", async () => {
+test("a configured service runs in a suite like any other system", async () => {
   const { exitCode, stderr, stdout } = await own.faultline("suite", "run", "own", "--json");
   expect(exitCode, stderr).toBe(0);
   expect(JSON.parse(stdout).counts).toMatchObject({ passed: 1, violation: 0, infrastructure: 0 });

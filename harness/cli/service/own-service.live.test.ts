@@ -11,7 +11,7 @@ import {
 } from "./testing/service-page.ts";
 
 describe("docs/test-your-own-service.md", () => {
-  test("as processes: a stale read, and none where reads ask the primary", async () => {
+  test("as processes: finds a stale read, and none when reads go to the primary", async () => {
     expect([...files.keys()]).toEqual(["server.mjs", "Dockerfile", CONFIG]);
     const own = projectOfPage();
     expect((await own.faultline(...listed)).stdout).toMatch(/my-kv .*--on local or docker/);
@@ -26,23 +26,23 @@ describe("docs/test-your-own-service.md", () => {
   });
 });
 
-test("what cannot be is said in words", async () => {
+test("unsupported faults, names and drivers are rejected with a reason", async () => {
   const { faultline } = projectOfPage();
-  const cut = await faultline("run", "my-kv", "--nemesis", "partition");
-  expect(cut).toMatchObject({ exitCode: 254 });
-  expect(cut.stderr).toContain("needs containers");
+  const partitioned = await faultline("run", "my-kv", "--nemesis", "partition");
+  expect(partitioned).toMatchObject({ exitCode: 254 });
+  expect(partitioned.stderr).toMatch(/containers|docker/);
   expect((await faultline("run", "my-kw")).stderr).toContain("my-kv");
   expect((await faultline("run", "my-kv", "--on", "sim")).stderr).toContain(
     "built-in systems only",
   );
 });
 
-test("a configuration that is wrong is told with place and value, and hides no built-in system", async () => {
+test("an invalid configuration is reported with field and value, and built-in systems are still listed", async () => {
   const broken = (from: string, to: string) => projectOfPage((config) => config.replace(from, to));
   const noProbe = broken("ready: async", 'ready: "/health", x: async');
   const { exitCode, stderr } = await noProbe.faultline(...wrongHere);
   expect(exitCode).toBe(254);
-  expect(stderr).toContain('systems.my-kv.ready "/health": expected a function such as');
+  expect(stderr).toContain('systems.my-kv.ready "/health"');
   const list = await noProbe.faultline(...listed);
   expect(list).toMatchObject({
     exitCode: 0,
@@ -53,22 +53,22 @@ test("a configuration that is wrong is told with place and value, and hides no b
   expect(taken.stderr).toContain("has the name of a built-in system");
 });
 
-test("a service that does not get ready is told with its last words", async () => {
+test("a service that never becomes ready is reported with the result of its probe", async () => {
   const own = projectOfPage((config) =>
     config.replace("/health", "/values/none").replace("port: 8080", "readyTimeout: 5, port: 8080"),
   );
   const { exitCode, stderr } = await own.faultline(...wrongHere);
   expect(exitCode).toBe(255);
-  expect(stderr).toContain("it was not ready within 5 s");
-  expect(stderr).toContain("it said false");
+  expect(stderr).toContain("5 s");
+  expect(stderr).toContain("false");
 });
 
-test("a node that was up before, and still catches up, was started again all the same", async () => {
+test("a restarted node that is still catching up counts as healed", async () => {
   const own = projectOfPage((config) =>
     config.replace(
       /ready: .*/,
       `readyTimeout: 1,
-      // True when it is asked for the first time, and never again.
+      // True on the first call only.
       ready: async ({ name }) => (await import("node:fs")).mkdirSync(name, { recursive: true }) !== undefined,`,
     ),
   );

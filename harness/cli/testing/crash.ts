@@ -16,34 +16,34 @@ import { compiledEntry } from "../../node/compiled-entry.ts";
 import { waitUntil } from "./wait-until.ts";
 
 const MAIN = compiledEntry("harness/cli/main.js");
-/** In the environment of all that a command starts, directly or not. */
+/** An environment variable that marks the command and all its descendants. */
 const MARK = "FAULTLINE_CRASH_TEST";
-/** How long it may take to begin on a busy machine. */
+/** Time allowed for startup on a busy machine. */
 const BEGIN_MS = 90_000;
-/** How long whatever it leaves may live on. */
+/** Time allowed for leftover processes and containers to be removed. */
 export const REAPED_MS = 15_000;
 
-/** A command that is killed in its midst. */
+/** A command to kill while it runs. */
 export interface Course {
   readonly name: string;
   readonly args: (seed: number) => readonly string[];
-  /** What stands in faultline.config.ts. */
+  /** The content of faultline.config.ts. */
   readonly config?: string;
-  /** Whether it has something to lose. */
+  /** Whether the command has got far enough for a kill to be a meaningful test. */
   readonly hasBegun: (cwd: string, pid: number) => boolean | Promise<boolean>;
-  /** The kill comes at a random moment within this time after that. */
+  /** The kill happens at a random time within this period after `hasBegun`. */
   readonly withinMs: number;
-  /** One of its processes, by its command line, that is killed a second before it. */
+  /** Matches the command line of a descendant to kill one second before the command. */
   readonly first?: RegExp;
 }
 
-/** The folder in which a command ran until it was killed, and the id that it had. */
+/** The working directory and process ID of a killed command. */
 export interface Crashed {
   readonly cwd: string;
   readonly pid: number;
 }
 
-/** Kills the command with SIGKILL, and expects that none of its processes outlives it for long. */
+/** Kills the command with SIGKILL, and expects all its descendants to exit within `REAPED_MS`. */
 export async function crash(course: Course, seed: number): Promise<Crashed> {
   const cwd = realpathSync(mkdtempSync(join(tmpdir(), "faultline-crash-")));
   if (course.config) writeFileSync(join(cwd, "faultline.config.ts"), course.config);
@@ -61,7 +61,7 @@ export async function crash(course: Course, seed: number): Promise<Crashed> {
   const isUnderWay = async () => hasEnded() || (await course.hasBegun(cwd, pid));
   if (!(await waitUntil(isUnderWay, BEGIN_MS)) || hasEnded()) {
     command.kill("SIGKILL");
-    throw new Error(`It did not begin: ${readFileSync(join(cwd, "stderr.log"), "utf8")}`);
+    throw new Error(`The command did not start: ${readFileSync(join(cwd, "stderr.log"), "utf8")}`);
   }
   await sleep(random(seed, `crash ${course.name}`).below(course.withinMs));
   const { first } = course;
@@ -78,7 +78,7 @@ export async function crash(course: Course, seed: number): Promise<Crashed> {
   return { cwd, pid };
 }
 
-/** Expects that every whole line of every history that was begun is still read and judged, and removes them. */
+/** Expects `check` to read every complete line of every history, then removes the folder. */
 export async function expectNothingLost({ cwd }: Crashed): Promise<number> {
   const histories = readdirSync(cwd, { recursive: true, encoding: "utf8" }).filter(
     (path) => path.endsWith("history.jsonl") && !path.includes("latest"),
@@ -100,7 +100,7 @@ export async function expectNothingLost({ cwd }: Crashed): Promise<number> {
   return histories.length;
 }
 
-/** Whether the newest run has got an answer. */
+/** Whether the latest run has completed an operation. */
 export function hasAnswer(cwd: string): boolean {
   try {
     return readFileSync(join(cwd, "results", "latest", "history.jsonl"), "utf8").includes('"ok"');
@@ -109,7 +109,7 @@ export function hasAnswer(cwd: string): boolean {
   }
 }
 
-/** Those that were started from there, directly or not. */
+/** The IDs of the command that was started in `cwd` and of its descendants. */
 export function processesOf(cwd: string): readonly number[] {
   return readdirSync("/proc")
     .filter((pid) => /^\d+$/.test(pid) && fileOf(pid, "environ").includes(`${MARK}=${cwd}\0`))

@@ -21,7 +21,7 @@ const FLAGS: HuntFlags = parseHuntFlags({
   shrink: true,
 });
 
-/** A hunt whose searches take 100 seeds and ten seconds each, and end with so many faults and operations; null: not shrunk. */
+/** A fake hunt. Each search takes 100 seeds and 10 s, and shrinks to the given counts (null: not shrunk). */
 async function huntEndingWith(
   faultCounts: readonly (number | null)[],
   flags = FLAGS,
@@ -52,11 +52,11 @@ function searchedWith(faults: number | null, operations: number): Hunted {
   return { result, catches: [found], isInterrupted: false };
 }
 
-test("a run that gets small is the end of it", async () => {
+test("a small violation ends the hunt", async () => {
   expect(await huntEndingWith([5])).toMatchObject({ left: 5, asked: [FLAGS] });
 });
 
-test("one that does not is looked for again, in the seeds and the time that are left; the smallest counts", async () => {
+test("a large violation triggers more searches with the remaining seeds and time, and the smallest wins", async () => {
   const { left, asked } = await huntEndingWith([null, 8, 3]);
   expect(left).toBe(3);
   expect(asked.map(({ firstSeed, timeLimitMs }) => [firstSeed, timeLimitMs])).toEqual([
@@ -66,7 +66,7 @@ test("one that does not is looked for again, in the seeds and the time that are 
   ]);
 });
 
-test("it is looked for among short runs, with the kinds of faults that were left", async () => {
+test("later searches use short runs and the fault types that remained", async () => {
   const { asked } = await huntEndingWith([null, 8, 3]);
   expect(asked.map(({ run, runTimeMs }) => [run.nemesis, runTimeMs])).toEqual([
     ["all", null],
@@ -77,16 +77,16 @@ test("it is looked for among short runs, with the kinds of faults that were left
   expect(brief.asked[1]?.runTimeMs).toBe(1_000);
 });
 
-test("a run with few faults among hundreds of operations is no small one", async () => {
+test("a run with few faults but hundreds of operations is not small", async () => {
   const { left, asked } = await huntEndingWith([2, 4], FLAGS, [323, 8]);
   expect([left, asked.length]).toEqual([4, 2]);
 });
 
-test("a later run that is larger, or does not shrink at all, takes nobody's place", async () => {
+test("a later run that is larger or does not shrink is discarded", async () => {
   expect((await huntEndingWith([6, 9, null, 7])).left).toBe(6);
 });
 
-test("four searches are enough, and no hunt goes on beyond its limits", async () => {
+test("a hunt stops after four searches, or at its time or seed limit", async () => {
   expect((await huntEndingWith([9, 8, 7, 6, 5])).left).toBe(6);
   const short = await huntEndingWith([9, 1], { ...FLAGS, timeLimitMs: 10_000 });
   expect(short).toMatchObject({ left: 9, asked: { length: 1 } });
@@ -94,7 +94,7 @@ test("four searches are enough, and no hunt goes on beyond its limits", async ()
   expect(few).toMatchObject({ left: 9, asked: { length: 1 } });
 });
 
-test("who collects everything, or wants nothing smaller, gets what there is", async () => {
+test("with --keep-going or --no-shrink there is only one search", async () => {
   expect((await huntEndingWith([9, 1], { ...FLAGS, keepGoing: true })).asked).toHaveLength(1);
   expect((await huntEndingWith([null, 1], { ...FLAGS, shrink: false })).asked).toHaveLength(1);
 });

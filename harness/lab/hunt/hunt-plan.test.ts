@@ -24,7 +24,7 @@ const kinds = (plans: ReturnType<typeof plansOf>) => [
   ...new Set(plans.flatMap(({ faults }) => faults)),
 ];
 
-test("tutorial: a hunt for a planted bug begins where it shows", () => {
+test("tutorial: a hunt for a planted bug uses the conditions that expose it", () => {
   const plans = plansOf({ bug: ["single-server-race"] });
   expect(kinds(plans)).toEqual(["membership"]);
   for (const plan of plans) {
@@ -36,7 +36,7 @@ test("tutorial: a hunt for a planted bug begins where it shows", () => {
   }
 });
 
-test("what the user says stands", () => {
+test("the user's flags override those of the planted bug", () => {
   const given = { nemesis: "kill,packet", set: ["initial-members=3"], runTime: 1 };
   const plans = plansOf({ bug: ["single-server-race"], ...given });
   expect(kinds(plans).toSorted()).toEqual(["kill", "packet"]);
@@ -46,7 +46,7 @@ test("what the user says stands", () => {
   }
 });
 
-test("without invariants, plans say so, and so does what repeats them", () => {
+test("--no-invariants is stored in the plan and in the command that repeats it", () => {
   const plans = plansOf({ bug: ["ack-rejected"], invariants: false });
   expect(plans.every(({ ignoresInvariants }) => ignoresInvariants)).toBe(true);
   expect(plans[0]?.reproduce).toContain("--no-invariants");

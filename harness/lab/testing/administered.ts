@@ -10,16 +10,16 @@ import { played } from "./played.ts";
 
 export const BOTH = "membership,hand-over";
 
-/** What became of each time that a fault was to begin. */
+/** The outcome of each attempt to inject this fault. */
 export function outcomesOf(history: History, fault: string): readonly string[] {
   return faultRecords(history)
     .filter(({ record }) => record.fault === fault && record.phase === "start")
     .map(({ record }) => record.outcome);
 }
 
-/** Expects of a run in real time that each act succeeds, and that all members are back in the end. */
+/** Expects each admin operation of a live run to succeed, and the membership to be restored at the end. */
 export async function expectAdministered(driver: Driver, request: object): Promise<void> {
-  // Clients are not what this is about, and take time from those that are.
+  // Keep the client load low, so that it does not slow down the admin operations.
   const given = {
     nemesis: BOTH,
     nemesisInterval: 1,
@@ -31,7 +31,7 @@ export async function expectAdministered(driver: Driver, request: object): Promi
   const plan = planOf(flags, 5, new Date(), driver.abilities);
   const history = await played(driver, caseOf(plan));
   for (const fault of plan.faults) expect(outcomesOf(history, fault)).toContain("installed");
-  const cures = faultRecords(history).filter(({ record }) => record.phase === "stop");
-  const last = cures.findLast(({ record }) => record.fault === "membership");
+  const heals = faultRecords(history).filter(({ record }) => record.phase === "stop");
+  const last = heals.findLast(({ record }) => record.fault === "membership");
   expect(last?.record).toMatchObject({ outcome: "healed", nodes: ["n1", "n2", "n3"] });
 }

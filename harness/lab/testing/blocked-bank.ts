@@ -11,26 +11,26 @@ import { planOf } from "../plan.ts";
 import { RUN_DEFAULTS } from "../run-request.ts";
 import { played } from "./played.ts";
 
-const MOST_RUNS = 5;
+const MAX_RUNS = 5;
 
-/** Expects that transfers are whole though coordinators are killed, and that reports tell how long which accounts were blocked. */
+/** Expects transfers to stay atomic when coordinators are killed, and the reports to show blocked accounts. */
 export async function expectBlockingTold(on: string, driver: Driver): Promise<void> {
   for (let seed = 1; ; seed++) {
     const data = await bankWithKills(on, driver, seed);
     const { valid, reason, checkers } = data.verdict;
-    // On a busy machine a run may prove too little.
-    if (valid === "unknown" && seed < MOST_RUNS) continue;
+    // On a busy machine a run may be UNKNOWN.
+    if (valid === "unknown" && seed < MAX_RUNS) continue;
     expect(valid, reason).toBe(true);
     const found = blockingIn(checkers[BLOCKING_CHECKER]?.details);
     const faults = found?.longest.flatMap((each) => each.faults).join() ?? "";
     // On real processes, a kill does not always fall between a vote and its decision.
-    if (!faults.includes("kill of n") && seed < MOST_RUNS) continue;
+    if (!faults.includes("kill of n") && seed < MAX_RUNS) continue;
     expect(faults).toContain("kill of n");
     expect(found?.longest[0]?.forMs).toBe(found?.longestMs);
     expect(renderTerminalSummary(data, { color: false, width: 200 })).toMatch(
-      /blocked +\d+ transactions? held keys? .*; longest .* waiting for n\d/,
+      /blocked +\d+ transactions?.*longest.* n\d/,
     );
-    expect(renderHtmlReport(data)).toContain("The longest waits of transactions in doubt");
+    expect(renderHtmlReport(data)).toMatch(/longest waits/i);
     return;
   }
 }

@@ -9,7 +9,7 @@ import { planOf } from "../plan.ts";
 import { RUN_DEFAULTS } from "../run-request.ts";
 import { played } from "./played.ts";
 
-/** Expects of a run in real time that a node lies and is cured of it, and that its clients are told the truth. */
+/** Expects a live run to make a node Byzantine and heal it, and the history to stay linearizable. */
 export async function expectLiesToBeTold(driver: Driver, request: object): Promise<void> {
   const given = { system: pbftKv.name, nemesis: "byzantine", nemesisInterval: 2, json: false };
   const flags = parseRunFlags({ ...RUN_DEFAULTS, ...given, ...request });
@@ -17,12 +17,9 @@ export async function expectLiesToBeTold(driver: Driver, request: object): Promi
   const history = await played(driver, testCase);
   const records = faultRecords(history).map(({ record }) => record);
   const begun = records.find(({ phase }) => phase === "start");
-  expect(begun).toMatchObject({
-    outcome: "installed",
-    description: expect.stringMatching(/lying/),
-  });
-  const [liar = ""] = begun?.nodes ?? [];
-  expect(begun?.evidence).toMatchObject({ [liar]: { lies: expect.any(Number) } });
+  expect(begun).toMatchObject({ fault: "byzantine", outcome: "installed" });
+  const [byzantineNode = ""] = begun?.nodes ?? [];
+  expect(begun?.evidence).toMatchObject({ [byzantineNode]: { lies: expect.any(Number) } });
   expect(records.findLast(({ phase }) => phase === "stop")?.outcome).toBe("healed");
   expect((await analyse(history, testCase)).checkers.linearizable?.valid).toBe(true);
 }

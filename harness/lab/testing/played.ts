@@ -7,7 +7,7 @@ import type { Case } from "../case.ts";
 import type { Driver } from "../drivers/driver.ts";
 import { execute } from "../execute.ts";
 
-/** The history of a run on a driver, of which nothing else stays. */
+/** Runs a case in a temporary folder and returns only its history. */
 export async function played(driver: Driver, testCase: Case): Promise<History> {
   const results = mkdtempSync(join(tmpdir(), "faultline-played-"));
   try {

@@ -7,7 +7,7 @@ import { startServer } from "../server.ts";
 
 export const { plan, verdict, history } = passingRun();
 
-/** A server of three runs, one of which goes on, beside a file that is none of its business. */
+/** Serves three runs, one of them in progress, next to a file that must not be served. */
 export async function serveRuns() {
   const top = mkdtempSync(join(tmpdir(), "faultline-serve-"));
   const results = join(top, "results");

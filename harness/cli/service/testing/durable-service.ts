@@ -2,6 +2,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect } from "vitest";
+import { retryOnUnknown } from "../../testing/retry-on-unknown.ts";
 import type { OwnProject } from "./own-project.ts";
 
 const FIXTURE = fileURLToPath(new URL("../fixtures/durable-kv/", import.meta.url));
@@ -9,9 +10,7 @@ export const files = new Map(
   readdirSync(FIXTURE).map((file) => [file, readFileSync(join(FIXTURE, file), "utf8")]),
 );
 
-const MOST_RUNS = 4;
-
-/** Runs the service under faults: its log outlived every kill, and compare-and-set was used. */
+/** Runs the service with faults, and expects a valid run that used compare-and-set and survived every kill. */
 export async function expectDurable(
   own: OwnProject,
   driver: string,
@@ -22,10 +21,8 @@ export async function expectDurable(
   const args = ["run", "durable-kv", "-w", "register", "--on", driver, "--node-count", "3"];
   const run = (seed: number) =>
     own.faultline(...args, ...how, String(seed * seconds), "--seed", String(seed), "--json");
-  let seed = 1;
-  let { exitCode, stderr, stdout } = await run(seed);
-  // On a busy machine a run may prove too little: a longer one may prove it.
-  while (exitCode === 2 && seed < MOST_RUNS) ({ exitCode, stderr, stdout } = await run(++seed));
+  // Each attempt uses a new seed and runs longer.
+  const { exitCode, stderr, stdout } = await retryOnUnknown(run, 4);
   expect(exitCode, stderr).toBe(0);
   const { incidents, nemesis } = JSON.parse(stdout);
   expect(incidents).toEqual([]);

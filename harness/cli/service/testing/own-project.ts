@@ -8,9 +8,9 @@ import type { DockerForTests } from "../../../cluster/docker/testing/docker-for-
 import { compiledEntry } from "../../../node/compiled-entry.ts";
 
 const MAIN = compiledEntry("harness/cli/main.js");
-const PATIENCE_MS = 120_000;
+const TIMEOUT_MS = 120_000;
 
-/** A folder of a user, outside of any package, and `faultline` as it is called there. */
+/** A user's folder outside any package, and a way to run `faultline` in it. */
 export interface OwnProject {
   readonly cwd: string;
   faultline(...args: readonly string[]): Promise<OwnRun>;
@@ -33,15 +33,15 @@ export function ownProject(files: ReadonlyMap<string, string>): OwnProject {
         cwd,
         reject: false,
         stdin: "ignore",
-        timeout: PATIENCE_MS,
+        timeout: TIMEOUT_MS,
       }),
     remove: () => rmSync(cwd, { recursive: true }),
   };
 }
 
 /**
- * Runs `use` while there is an image of the service. Its Dockerfile builds on an image of a registry, which a test may not need:
- * another one takes its place, that the machine has.
+ * Builds the service's image, runs `use`, and removes the image. The Dockerfile's base image is replaced with a local
+ * one, because tests must not need a registry.
  */
 export async function withServiceImage(
   { engine }: DockerForTests,

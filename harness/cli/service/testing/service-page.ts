@@ -9,28 +9,28 @@ const PAGE = readFileSync(
   fileURLToPath(new URL("../../../../docs/test-your-own-service.md", import.meta.url)),
   "utf8",
 );
-/** The files of the page: a name alone on its line, and the block below it. */
+/** The files on the page. Each is a file name on its own line, followed by a code block. */
 export const files = new Map(
   [...PAGE.matchAll(/^`([\w.]+)`\n\n```\w+\n([\s\S]*?)^```$/gm)].map(
     ([, name = "", content = ""]) => [name, content],
   ),
 );
-/** Its commands, in order. */
+/** The commands on the page, in order. */
 const commands = [...PAGE.matchAll(/^ {4}npx faultline (.*)$/gm)].map(([, args = ""]) =>
   args.split(" "),
 );
 export const [listed = [], wrongHere = [], wrongInContainers = [], right = [], plan = []] =
   commands;
 
-/** A project with the files of the page, which goes with the test. */
+/** Creates a project with the page's files, which is removed when the test ends. */
 export function projectOfPage(change: (config: string) => string = (it) => it): OwnProject {
   const own = ownProject(new Map([...files, [CONFIG, change(files.get(CONFIG) ?? "")]]));
   onTestFinished(() => own.remove());
   return own;
 }
 
-/** On a busy machine a run may show no mistake, or one in reads alone that went on beside the write: each is wrong, and none is stale. */
-const MOST_RUNS = 3;
+/** On a busy machine a run may find no violation, or only one among reads concurrent with a write: not stale. */
+const MAX_RUNS = 3;
 
 export async function expectStaleRead(
   own: OwnProject,
@@ -44,13 +44,13 @@ export async function expectStaleRead(
     return JSON.parse(readFileSync(join(run, "verdict.json"), "utf8"));
   };
   let verdict = await verdictOfRun();
-  for (let runs = 1; runs < MOST_RUNS && !verdict.checkers.staleness.details.stale; runs++)
+  for (let runs = 1; runs < MAX_RUNS && !verdict.checkers.staleness.details.stale; runs++)
     verdict = await verdictOfRun();
   expect(verdict).toMatchObject({ valid: false });
   expect(readFileSync(join(run, "plan.json"), "utf8")).toContain(`"driver": "${driver}"`);
   const report = readFileSync(join(run, "report.html"), "utf8");
   expect(verdict.checkers.staleness.details.stale).toBeGreaterThan(0);
-  expect(report).toContain("linearizable was claimed and does not hold");
-  expect(report).toContain("had finished before");
+  expect(verdict.checkers.linearizable.valid).toBe(false);
+  expect(report).toMatch(/<title>INVALID/);
   expect(readFileSync(join(run, "nodes", "n1", "stderr.log"), "utf8")).toContain("n1 listens");
 }

@@ -1,0 +1,115 @@
+import { execFileSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { basename, dirname, join, relative } from "node:path";
+import { fileURLToPath } from "node:url";
+import { execa } from "execa";
+import { afterAll, expect, test } from "vitest";
+import { compiledEntry } from "../node/compiled-entry.ts";
+import { startServer } from "./serve/server.ts";
+
+const RELEASES = fileURLToPath(new URL("fixtures/releases/", import.meta.url));
+const MAIN = compiledEntry("harness/cli/main.js");
+const top = realpathSync(mkdtempSync(join(tmpdir(), "faultline-old-")));
+afterAll(() => rmSync(top, { recursive: true }));
+
+/** Unpacks a release into a new folder. Each test needs its own copy, because `check` rewrites the verdict. */
+function unpack(release) {
+  const cwd = join(mkdtempSync(join(top, "copy-")), release);
+  mkdirSync(cwd);
+  for (const archive of readdirSync(RELEASES).filter((name) => name.startsWith(release)))
+    execFileSync("tar", ["-xzf", join(RELEASES, archive), "-C", cwd]);
+  const faultline = (...args) => execa(process.execPath, [MAIN, ...args], { cwd, reject: false });
+  const json = async (...args) => {
+    const { exitCode, stderr, stdout } = await faultline(...args, "--json");
+    expect(stdout, stderr).not.toBe("");
+    return { ...JSON.parse(stdout), exitCode };
+  };
+  return { cwd, faultline, json };
+}
+
+/** The newest run in a results folder. Not every archive has a `latest` link. */
+function newestRun(results) {
+  const files = readdirSync(results, { recursive: true }).toSorted();
+  const plan = files.findLast(
+    (file) => basename(file) === "plan.json" && !file.startsWith("latest"),
+  );
+  return join(results, dirname(plan));
+}
+
+const RUNS = [
+  ["v0.1.0", "valid-local", true],
+  ["v0.1.0", "failing-sim", false],
+  ["2d5d99e", "etcd-run", true],
+  ["2d5d99e", "postgresql-run", false],
+  ["2d5d99e", "shrunk-hunt", false],
+];
+
+test.each(RUNS)("%s %s can be indexed, served and checked", async (release, name, valid) => {
+  const { cwd, json } = unpack(release);
+  const results = join(cwd, name);
+  const run = newestRun(results);
+  const path = relative(results, run);
+  const { runs } = await json("index", results);
+  expect(runs.find((each) => each.path === path)).toMatchObject({ state: "judged", valid });
+
+  const server = await startServer({ results, host: "127.0.0.1", port: 0 });
+  try {
+    expect(await (await fetch(server.url)).text()).toContain(path);
+    const stored = await fetch(new URL(`${path}/verdict.json`, server.url));
+    expect(await stored.json()).toMatchObject({ valid });
+    expect(await json("check", run)).toMatchObject({ exitCode: valid ? 0 : 1, valid });
+    expect((await fetch(new URL(`${path}/report.html`, server.url))).status).toBe(200);
+  } finally {
+    await server.close();
+  }
+});
+
+test.each([
+  ["v0.1.0", "valid-local", "failing-sim"],
+  ["2d5d99e", "etcd-run", "postgresql-run"],
+])("%s: diff compares %s with %s", async (release, ...names) => {
+  const { cwd, json } = unpack(release);
+  const { differences } = await json("diff", ...names.map((name) => newestRun(join(cwd, name))));
+  expect(differences).toContainEqual({ name: "valid", left: true, right: false });
+});
+
+test("v0.1.0: replay says whether it reproduced the run", async () => {
+  const { cwd, faultline } = unpack("v0.1.0");
+  const run = newestRun(join(cwd, "failing-sim"));
+  const { exitCode, stdout } = await faultline("replay", run);
+  const [recorded, replayed] = [run, join(cwd, "results", "latest")].map((folder) =>
+    JSON.parse(readFileSync(join(folder, "verdict.json"), "utf8")),
+  );
+  const isSame = replayed.hash === recorded.hash;
+  expect(isSame ? [1] : [0, 1, 2]).toContain(exitCode);
+  expect(stdout).toContain(`${replayed.hash}, ${isSame ? "" : "NOT "}the same as recorded`);
+});
+
+test("2d5d99e: replay reproduces the violation of a shrunk run", async () => {
+  const replay = await unpack("2d5d99e").json("replay", "shrunk-hunt/latest");
+  expect(replay).toMatchObject({ exitCode: 1, sameFingerprint: true });
+});
+
+test.each(["v0.1.0", "2d5d99e"])(
+  "%s: suite plan continues from the results log",
+  async (release) => {
+    const { json } = unpack(release);
+    const plan = (out) =>
+      json(
+        "suite",
+        "plan",
+        "mini",
+        "--config",
+        "mini.config.ts",
+        "--out",
+        out,
+        "--night",
+        "2099-01-01",
+      );
+    const [continued, fresh] = await Promise.all([plan("suite"), plan("empty")]);
+    expect([continued.exitCode, fresh.exitCode]).toEqual([0, 0]);
+    expect(continued.cells.length).toBeGreaterThan(0);
+    expect(continued.cells).not.toEqual(fresh.cells);
+  },
+);
