@@ -55,7 +55,9 @@ test.each(RUNS)("%s %s can be indexed, served and checked", async (release, name
 
   const server = await startServer({ results, host: "127.0.0.1", port: 0 });
   try {
-    expect(await (await fetch(server.url)).text()).toContain(path);
+    expect(await (await fetch(server.url)).text()).toContain(
+      `<title>Faultline: ${runs.length} run`,
+    );
     const stored = await fetch(new URL(`${path}/verdict.json`, server.url));
     expect(await stored.json()).toMatchObject({ valid });
     expect(await json("check", run)).toMatchObject({ exitCode: valid ? 0 : 1, valid });

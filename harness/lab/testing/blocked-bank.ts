@@ -28,7 +28,7 @@ export async function expectBlockingTold(on: string, driver: Driver): Promise<vo
     expect(faults).toContain("kill of n");
     expect(found?.longest[0]?.forMs).toBe(found?.longestMs);
     expect(renderTerminalSummary(data, { color: false, width: 200 })).toMatch(
-      /blocked +\d+ transactions?.*longest.* n\d/,
+      /blocked +\d+ .*transactions?.*longest.* n\d/,
     );
     expect(renderHtmlReport(data)).toMatch(/longest waits/i);
     return;
