@@ -165,7 +165,7 @@ test("echo: a wrong response is INVALID, and the report shows the finding", asyn
   expect(findings[0].message).toMatch(/process \d+ .*null/i);
   const html = readFileSync(join(cwd, "results/latest/report.html"), "utf8");
   expect(html).toMatch(/<title>INVALID/);
-  expect(html).toContain("wrong-echo");
+  expect(html).toMatch(/Wrong echo: process \d+ .*null/);
 });
 
 describe("bad input is rejected with the problem and a hint", () => {

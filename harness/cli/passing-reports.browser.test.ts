@@ -67,9 +67,9 @@ describe.skipIf(why !== null)(`the report of a valid run${why === null ? "" : ` 
       expect(effort).toMatch(/partition/);
       expect(effort).not.toMatch(/undefined|NaN|\[object/);
       const charts = await page.locator(".chart figcaption").allInnerTexts();
-      expect(charts.some((title) => /what they had to|what came out/.test(title))).toBe(
-        WITH_QUANTITY_CHART.includes(name),
-      );
+      expect(
+        charts.some((title) => /reads and allowed range|enqueues and dequeues/.test(title)),
+      ).toBe(WITH_QUANTITY_CHART.includes(name));
       await page.locator(".timeline-box").focus();
       await page.keyboard.press("ArrowRight");
       expect(await page.locator(".selection").innerText()).toMatch(/process \d+ on n\d/);
