@@ -61,9 +61,7 @@ export function cellsOf(suite: Suite, catalog = EMPTY_CATALOG): readonly Cell[] 
     ...productOf(suite),
   ];
   if (jobs.length === 0)
-    throw new UsageError(
-      "The suite has no jobs: every combination is excluded, and there are no canaries.",
-    );
+    throw new UsageError("The suite has no jobs: all are excluded, and there are no canaries.");
   const seen = new Set<string>();
   for (const { id } of jobs) {
     if (seen.has(id)) throw new UsageError(`The suite contains the job ${id} twice.`);

@@ -124,11 +124,7 @@ function objectionsTo(
     objections.push({ exitCode, message, cell: job });
   for (const { line, standing, task } of jobs) {
     if (task.why === "canary" && line?.outcome !== "passed")
-      object(
-        2,
-        `a canary failed, so the suite run is inconclusive: ${line?.reason ?? NOT_RUN}`,
-        task.id,
-      );
+      object(2, `inconclusive, as a canary failed: ${line?.reason ?? NOT_RUN}`, task.id);
     if (line === null || standing === "quarantined") continue;
     if (line.outcome === "violation") object(1, `${standing}: ${line.reason}`, task.id);
     if (line.outcome === "infrastructure") object(255, line.reason, task.id);

@@ -80,14 +80,12 @@ function contentOf({ line, standing }: NightCell): readonly string[] {
     return [outcomeElement("skipped", "not-run", "The job did not fit into the budget.", "")];
   const { outcome, reason, result } = line;
   if (outcome === "passed") return [];
-  const reproduction = `${result.reproduce}\n${result.folder === null ? "" : `${result.folder}/report.html`}`;
-  if (outcome !== "violation") return [outcomeElement("error", outcome, reason, reproduction)];
+  const details = `${result.reproduce}\n${result.folder === null ? "" : `${result.folder}/report.html`}`;
+  if (outcome !== "violation") return [outcomeElement("error", outcome, reason, details)];
   if (standing === "quarantined")
-    return [
-      outcomeElement("skipped", "quarantined", `${line.fingerprint}: ${reason}`, reproduction),
-    ];
+    return [outcomeElement("skipped", "quarantined", `${line.fingerprint}: ${reason}`, details)];
   const anomaly = result.violation?.anomaly ?? "invalid";
-  return [outcomeElement("failure", anomaly, `${anomalyText(anomaly)}: ${reason}`, reproduction)];
+  return [outcomeElement("failure", anomaly, `${anomalyText(anomaly)}: ${reason}`, details)];
 }
 
 function outcomeElement(name: string, type: string, message: string, text: string): string {

@@ -5,8 +5,7 @@ export const BROKEN_INPUTS = Number(process.env.BROKEN_INPUTS ?? 300);
 
 /**
  * Generates almost valid inputs by deleting, repeating or replacing parts of the samples. Replacements include tokens
- * that often break parsers: unclosed brackets, very long numbers and special characters. A few inputs are entirely
- * random.
+ * that often break parsers: unclosed brackets, very long numbers and special characters. A few inputs are random.
  */
 export function brokenTexts(samples: readonly string[]): fc.Arbitrary<string> {
   const change = fc.record({

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { elementText, valueOfText } from "./text-values.ts";
 
-test("a text is the value that was written, or the list of what was put to its end", () => {
+test("stored text decodes to the written value or the list of appended elements", () => {
   expect(valueOfText(JSON.stringify([1, 2]))).toEqual([1, 2]);
   expect(valueOfText("7")).toBe(7);
   expect(valueOfText(elementText(3) + elementText("a,b") + elementText([4]))).toEqual([

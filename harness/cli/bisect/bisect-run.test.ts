@@ -88,6 +88,6 @@ test("finds the bad commit, using separate checkouts and repeated runs", async (
   const attempt = (more: object) => bisectCell({ ...flags, cell: "c", ...more }, abort, () => {});
   await expect(attempt({ cell: "d" })).rejects.toMatchObject({ exitCode: 254 });
   await expect(attempt({ good: commits[7], bad: commits[0] })).rejects.toThrow(
-    /no way from --good/,
+    /No commits lead from --good/,
   );
 });

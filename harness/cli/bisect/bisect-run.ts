@@ -35,9 +35,7 @@ export async function bisectCell(
   const command = `${flags.faultline} ${line.result.reproduce.replace(/^npx faultline /, "")}`;
   const commits = await commitsBetween(flags);
   const steps = Math.ceil(Math.log2(commits.length));
-  say(
-    `${commits.length - 2} commits in between, about ${steps} steps of up to ${repeats} runs each`,
-  );
+  say(`${commits.length - 2} commits between, about ${steps} steps of up to ${repeats} runs each`);
   say(`  ${command}`);
   const test = async (commit: string): Promise<StepOutcome> => {
     const outcome = await testCommit(commit, { ...flags, command, repeats, abort });

@@ -9,23 +9,11 @@ export const bisectCommand: Command = {
   builder: (yargs) =>
     yargs
       .positional("suite", { describe: "the suite that found the violation", type: "string" })
-      .positional("cell", {
-        describe: "the failing job's ID, or the violation's fingerprint",
-        type: "string",
-      })
-      .option("good", {
-        describe: "a commit without the violation",
-        requiresArg: true,
-        demandOption: true,
-      })
-      .option("bad", {
-        describe: "a commit with the violation",
-        default: "HEAD",
-        requiresArg: true,
-      })
+      .positional("cell", { describe: "a job ID or a fingerprint", type: "string" })
+      .option("good", { describe: "a passing commit", requiresArg: true, demandOption: true })
+      .option("bad", { describe: "a failing commit", default: "HEAD", requiresArg: true })
       .option("rate", {
-        describe:
-          "fraction of runs that reproduce the violation, 0 to 1 [default: as measured by the suite]",
+        describe: "how often the violation reproduces, 0 to 1 [default: as measured by the suite]",
         requiresArg: true,
       })
       .option("build", {
@@ -38,11 +26,7 @@ export const bisectCommand: Command = {
         default: "npx faultline",
         requiresArg: true,
       })
-      .option("out", {
-        describe: "folder with the suite results",
-        default: "results/suites",
-        requiresArg: true,
-      })
+      .option("out", { describe: "suites folder", default: "results/suites", requiresArg: true })
       .option("json", { type: "boolean", default: false, describe: "print JSON on stdout" })
       .example("bisect a violation by its fingerprint", "by the fingerprint of a night"),
   handler: async (argv) => {

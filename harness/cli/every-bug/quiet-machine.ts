@@ -25,8 +25,6 @@ export async function untilQuiet({
 }: QuietOptions): Promise<void> {
   const maxLoad = MAX_LOAD_PER_CORE * cores;
   if (load() <= maxLoad) return;
-  say(
-    `  Waiting: the load is ${load().toFixed(1)}, and a load above ${maxLoad} distorts the results.`,
-  );
+  say(`  Waiting: the load is ${load().toFixed(1)}, and above ${maxLoad} it distorts results.`);
   while (load() > maxLoad && !isOver()) await sleep(pollMs);
 }

@@ -35,7 +35,7 @@ export async function prepareNight(flags: SuiteFlags, now: Date): Promise<Prepar
   const folder = new SuiteFolder(flags.out, flags.name);
   const budgetMs = 1_000 * (flags.budget ?? suite.budget);
   const jobs = flags.jobs ?? parallelismOf(flags, suite);
-  const open = unfinishedRun(folder, flags, now);
+  const open = openRun(folder, flags, now);
   if (open) return { suite, folder, plan: open, isResumed: true, budgetMs, jobs };
   const { shard } = flags;
   const runName = flags.night ?? newRunName(folder, flags, now);
@@ -51,11 +51,7 @@ function parallelismOf({ engine }: SuiteFlags, { jobs }: Suite): number {
 }
 
 /** Returns the plan of the suite run that this shard has started but not finished. */
-function unfinishedRun(
-  folder: SuiteFolder,
-  { night, shard }: SuiteFlags,
-  now: Date,
-): NightPlan | null {
+function openRun(folder: SuiteFolder, { night, shard }: SuiteFlags, now: Date): NightPlan | null {
   if (night !== undefined) {
     if (!folder.isFinished(night, shard)) return folder.plan(night, shard);
     throw new UsageError(`The suite run ${night} has already finished`, {

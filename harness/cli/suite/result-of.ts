@@ -70,20 +70,14 @@ export function resultOf(
   if (last?.valid === false)
     return { ...facts, outcome: "violation", reason: last.reason, violation: violationIn(last) };
   if (isLate)
-    return {
-      ...facts,
-      outcome: "infrastructure",
-      reason: `the job timed out: ${stderrTail(stderr)}`,
-    };
+    return { ...facts, outcome: "infrastructure", reason: `timed out: ${stderrTail(stderr)}` };
   if (last === undefined || ![0, 2].includes(ended.exitCode ?? -1))
     return { ...facts, outcome: "infrastructure", reason: failureReason(ended, last) };
   const unknown = verdicts.find(({ valid }) => valid === "unknown");
   if (unknown === undefined) return { ...facts, outcome: "passed", reason: last.reason };
   const incident = unknown.incidents.find(({ kind }) => kind === "infrastructure");
   if (incident) return { ...facts, outcome: "infrastructure", reason: incident.message };
-  const inconclusive = verdicts.find(
-    (verdict) => verdict.valid === "unknown" && !lacksFaultCoverage(verdict),
-  );
+  const inconclusive = verdicts.find((it) => it.valid === "unknown" && !lacksFaultCoverage(it));
   return inconclusive
     ? { ...facts, outcome: "unknown", reason: inconclusive.reason }
     : { ...facts, outcome: "unknown", reason: unknown.reason, isTooThin: true };
@@ -101,9 +95,8 @@ function verdictsIn(stdout: string): readonly Verdict[] {
 
 function violationIn(verdict: Verdict): CellResult["violation"] {
   const [checker = "", anomaly = "invalid"] = (fingerprintOf(verdict) ?? "").split("/");
-  const [counterexample] = transactionProofsIn(verdict.checkers[checker]?.details);
-  const shape =
-    counterexample === undefined ? "" : counterexample.edges.map(({ kind }) => kind).join("-");
+  const [cycle] = transactionProofsIn(verdict.checkers[checker]?.details);
+  const shape = cycle === undefined ? "" : cycle.edges.map(({ kind }) => kind).join("-");
   return { checker, anomaly, shape, workload: verdict.workload };
 }
 

@@ -17,15 +17,11 @@ export function declareSuiteFlags(yargs: Argv): Argv {
       requiresArg: true,
     })
     .option("night", {
-      describe:
-        "name of the suite run, a date such as 2026-11-20 [default: the interrupted run, or today]",
+      describe: "name of the suite run [default: the interrupted run, or today's date]",
       requiresArg: true,
       type: "string",
     })
-    .option("budget", {
-      describe: "time budget in seconds [default: the suite's]",
-      requiresArg: true,
-    })
+    .option("budget", { describe: "override the time budget, in seconds", requiresArg: true })
     .option("shard", { describe: "run one shard, such as 2/8", requiresArg: true, type: "string" })
     .option("json", { type: "boolean", default: false, describe: "print JSON on stdout" });
 }

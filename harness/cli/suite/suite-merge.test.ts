@@ -105,5 +105,5 @@ test("merges the partial output of failed shards and reports what is missing", a
   expect(night.objections.map(({ message }) => message).join()).toContain("shard 3/4 is missing");
   expect(night.counts.passed).toBeGreaterThan(0);
   expect(night.counts.notRun).toBeGreaterThan(0);
-  await expect(merge(lost)).rejects.toThrow("No run of the suite small");
+  await expect(merge(lost)).rejects.toThrow("No run of small");
 });

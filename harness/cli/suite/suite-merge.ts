@@ -27,12 +27,9 @@ export async function mergeSuites(flags: SuiteFlags, from: readonly string[]): P
   });
   const runName = flags.night ?? folder.nights().at(-1);
   if (found.length === 0 || runName === undefined || folder.plans(runName).length === 0)
-    throw new UsageError(
-      `No run of the suite ${flags.name} was found in ${[flags.out, ...from].join(", ")}`,
-      {
-        hint: "Pass the --out folder of each shard.",
-      },
-    );
+    throw new UsageError(`No run of ${flags.name} is in ${[flags.out, ...from].join(", ")}`, {
+      hint: "Pass the --out folder of each shard.",
+    });
   const suiteRun = concludeSuite(folder, runName, null, suite.quarantine);
   report(suiteRun, flags);
   return exitCodeOf(suiteRun);

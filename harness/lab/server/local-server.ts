@@ -33,12 +33,9 @@ export async function localServer(
 ): Promise<LocalServer> {
   const missing = missingProgram(server);
   if (missing !== null)
-    throw new UsageError(
-      `${system.name} is not installed: the program '${missing}' was not found`,
-      {
-        hint: "Install it with `faultline doctor --fix`, or run with --on docker.",
-      },
-    );
+    throw new UsageError(`${system.name} is not installed: program '${missing}' not found`, {
+      hint: "Install it with `faultline doctor --fix`, or run with --on docker.",
+    });
   const network = server.sharesNetwork ? SHARED : await probeNetworks();
   const count = Object.keys(server.ports).length * nodeCount;
   const ports = network.partition === null ? null : await freePorts(count);

@@ -13,8 +13,7 @@ const SCHEMA = [
 /** Uses the official image and its default command. */
 export const cassandra: System = {
   name: "cassandra",
-  summary:
-    "Cassandra: a replicated wide-column store with optional Paxos (public image, not run yet)",
+  summary: "Cassandra: a replicated wide-column store (public image, not run yet)",
   nodes: {
     kind: "server",
     image: "cassandra:5.0",

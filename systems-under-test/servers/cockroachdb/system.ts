@@ -40,10 +40,7 @@ export const cockroachdb: System = {
   configurations: [],
 };
 
-/**
- * Per the documentation, reads are never stale, but a reader can see a transaction and miss an earlier one on other
- * keys.
- */
+/** Documented: reads are never stale, but a reader can see a transaction and miss an earlier one on other keys. */
 function claimOf(given: Settings): Claim {
   const { isolation } = SETTINGS.read(given);
   return {

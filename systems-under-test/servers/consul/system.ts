@@ -9,8 +9,7 @@ const WORKLOADS = ["register", "set", "queue", "sessions"];
 /** Uses the conda-forge build for local processes, and the vendor's image for containers. */
 export const consul: System = {
   name: "consul",
-  summary:
-    "Consul: a Raft-based key-value store (conda-forge build; the public image has not been run yet)",
+  summary: "Consul: a Raft-based key-value store (conda-forge; public image not run yet)",
   nodes: {
     kind: "server",
     image: "hashicorp/consul:1.20",

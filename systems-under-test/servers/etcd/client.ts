@@ -59,7 +59,7 @@ export class EtcdClient implements ServerClient {
     const keys = [...new Set(operations.map(([, key]) => String(key)))];
     const found = await this.#readAll(keys);
     const values = new Map(keys.map((key) => [key, valueIn(found.get(key))]));
-    const done = operations.map((operation) => applyOperation(operation, values));
+    const done = operations.map((operation) => execute(operation, values));
     const written = operations.filter(([f]) => f !== "r").map(([, key]) => String(key));
     if (written.length === 0) return done;
     const { succeeded = false } = await this.#call<TxnResponse>("txn", {
@@ -84,9 +84,7 @@ export class EtcdClient implements ServerClient {
     return this.#locks.release(lock);
   }
 
-  /**
-   * Opens an etcd watch, and closes it once it has delivered the change that was the latest at the time of the call.
-   */
+  /** Opens an etcd watch, and closes it after the change that was the latest at the time of the call. */
   async watch(
     key: string,
     after: number | null,
@@ -124,10 +122,7 @@ export class EtcdClient implements ServerClient {
 }
 
 /** Applies a micro-operation to `values` and returns its result. */
-function applyOperation(
-  [f, key, value]: MicroOperation,
-  values: Map<string, Json>,
-): MicroOperation {
+function execute([f, key, value]: MicroOperation, values: Map<string, Json>): MicroOperation {
   const name = String(key);
   const before = values.get(name) ?? null;
   if (f === "r") return [f, key, before];

@@ -70,16 +70,14 @@ export const etcd: System = {
       settings: {},
       workload: "register",
       breaks: [],
-      theory:
-        "linearizable: a node gets the commit index from the leader and catches up before it responds",
+      theory: "linearizable: a node catches up with the leader before it responds",
     },
     {
       name: "transactions",
       settings: {},
       workload: "list-append",
       breaks: [],
-      theory:
-        "strict serializable: all keys are read at one revision and written only if unchanged",
+      theory: "strict serializable: keys are read at one revision and written only if unchanged",
     },
     {
       name: "serializable reads",
@@ -106,8 +104,7 @@ function claimOf(given: Settings, workload?: string): Claim {
     return {
       models: ["sequential"],
       tolerates: FAULT_NAMES,
-      assumptions:
-        "Protected resources check fencing tokens, because two clients can hold a lock at once.",
+      assumptions: "Resources check fencing tokens, since two clients can hold a lock at once.",
     };
   const isStale = SETTINGS.read(given).reads === "serializable";
   return {

@@ -41,8 +41,7 @@ export const galera: System = {
       workload: "list-append",
       breaks: [],
       shows: "G-single",
-      theory:
-        "as on a single node, a write applies to the latest version, regardless of earlier reads",
+      theory: "as on one node, a write applies to the latest version, not the one read",
     },
   ],
 };

@@ -1,9 +1,6 @@
 import { notAsRoot } from "../not-as-root.ts";
 
-/**
- * Redoes an incomplete initialization. Each node has its own TMPDIR, because temporary files are named by PID and nodes
- * can have equal PIDs.
- */
+/** Redoes an incomplete setup. TMPDIR is per node: temporary files are named by PID, and PIDs can collide. */
 export const MAKE_DATABASE = `
 ${notAsRoot("mysql")}
 export TMPDIR="$PWD/temporary"

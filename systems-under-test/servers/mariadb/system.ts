@@ -40,8 +40,7 @@ export const mariadb: System = {
       workload: "list-append",
       breaks: [],
       shows: "G-single",
-      theory:
-        "a write applies to the latest version, regardless of what the transaction read earlier",
+      theory: "a write applies to the latest version, not the one that the transaction read",
     },
     {
       name: "serializable",

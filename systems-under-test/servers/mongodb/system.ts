@@ -8,8 +8,7 @@ import { SETTINGS } from "./settings.ts";
 /** Uses the conda-forge build for local processes, and the vendor's image for containers. */
 export const mongodb: System = {
   name: "mongodb",
-  summary:
-    "MongoDB: a replicated document store (conda-forge build; the public image has not been run yet)",
+  summary: "MongoDB: a replicated document store (conda-forge; public image not run yet)",
   nodes: {
     kind: "server",
     image: "mongo:7.0",

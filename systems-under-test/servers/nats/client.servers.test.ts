@@ -20,7 +20,7 @@ async function startServer() {
   return { ...node, nodes: [node], settings: {} };
 }
 
-test("a bucket that the server does not find is not taken for a key without a value", async () => {
+test("a missing bucket is not mistaken for a missing key", async () => {
   const endpoint = await startServer();
   const client = new NatsClient(endpoint);
   onTestFinished(() => client.close());

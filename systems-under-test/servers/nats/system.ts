@@ -66,8 +66,7 @@ export const nats: System = {
       settings: {},
       workload: "messages",
       breaks: [],
-      theory:
-        "an acknowledged message is on a majority of replicas, and is delivered at least once",
+      theory: "a majority stores each acknowledged message, which is delivered at least once",
     },
   ],
 };

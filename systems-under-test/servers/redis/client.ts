@@ -107,8 +107,7 @@ export class RedisClient implements ServerClient {
     if (this.#replicas === 0) return;
     const connection = await this.#connection;
     const reached = (await connection?.wait(this.#replicas, WAIT_MS)) ?? 0;
-    if (reached < this.#replicas)
-      throw new Error(`only ${reached} replicas acknowledged the write`);
+    if (reached < this.#replicas) throw new Error(`only ${reached} replicas have the write`);
   }
 }
 

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { JuteReader, JuteWriter } from "./jute.ts";
 
-test("what was written is read again, and a packet begins with its length", () => {
+test("values round-trip, and a packet starts with its length", () => {
   const packet = new JuteWriter()
     .int(-101)
     .long(2n ** 40n)
@@ -13,7 +13,7 @@ test("what was written is read again, and a packet begins with its length", () =
   expect([reader.int(), reader.long(), reader.text()]).toEqual([-101, 2n ** 40n, "/ü"]);
 });
 
-test("a text that is null has a length below zero, and is empty", () => {
+test("a null string has a negative length and reads as empty", () => {
   const reader = new JuteReader(new JuteWriter().int(-1).int(7).packet().subarray(4));
   expect([reader.text(), reader.int()]).toEqual(["", 7]);
 });

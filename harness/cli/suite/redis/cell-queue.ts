@@ -57,13 +57,10 @@ export async function connectRedis(url: string | undefined): Promise<Redis> {
     return redis;
   } catch (cause) {
     redis.disconnect();
-    throw new HarnessError(
-      `Cannot connect to Redis at ${withoutPassword(url)}: ${messageOf(cause)}`,
-      {
-        hint: "Start Redis, for example: redis-server --port 6379 --maxmemory-policy noeviction",
-        cause,
-      },
-    );
+    throw new HarnessError(`Cannot reach Redis at ${withoutPassword(url)}: ${messageOf(cause)}`, {
+      hint: "Start Redis, for example: redis-server --port 6379 --maxmemory-policy noeviction",
+      cause,
+    });
   }
 }
 

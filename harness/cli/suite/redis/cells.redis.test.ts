@@ -135,7 +135,7 @@ test("an unreachable Redis gives an error with a hint", async () => {
   const [port] = await freePorts(1);
   const nobody = await work("--redis", `redis://:secret@127.0.0.1:${port}`);
   expect(nobody.exitCode).toBe(255);
-  expect(nobody.stderr).toContain(`Cannot connect to Redis at redis://...@127.0.0.1:${port}`);
+  expect(nobody.stderr).toContain(`Cannot reach Redis at redis://...@127.0.0.1:${port}`);
   expect(nobody.stderr).toContain("Hint: Start Redis");
   expect((await work("--redis", `127.0.0.1:${port}`)).exitCode).toBe(254);
 });
