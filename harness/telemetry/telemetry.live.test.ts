@@ -101,5 +101,5 @@ test("an unresponsive collector is reported and does not prevent a verdict", asy
 
 test("rejects telemetry for simulated runs, which have no wall-clock times", async () => {
   const asked = run({ system: "raft-kv", on: "sim", telemetry: true, out });
-  await expect(asked).rejects.toThrow("telemetry of a simulated run");
+  await expect(asked).rejects.toThrow("does not work with --on sim");
 });

@@ -68,7 +68,7 @@ test.each([
   ["an unknown key", changed("budget,", "bugdet: 1,"), {}, /bugdet/],
   ["an unknown system", changed('"raft-kv"', '"raft"'), {}, /Unknown system 'raft'/],
   ["an unknown fault", changed('"kill"', '"kil"'), {}, /Unknown fault 'kil'/],
-  ["a syntax error", `${CONFIG})`, {}, /faultline\.config\.ts does not load/],
+  ["a syntax error", `${CONFIG})`, {}, /Cannot load .*faultline\.config\.ts/],
   ["no remaining jobs", changed('driver: "sim", nemesis: "none"', ""), {}, /has no jobs/],
   ["a bad shard", CONFIG, { shard: "3/2" }, /--shard "3\/2": the shard number exceeds/],
   ["a bad run name", CONFIG, { night: "today" }, /'today' is not a valid name/],
