@@ -1,4 +1,4 @@
-// Checks the histories of cas-registers in a file with Porcupine, and prints what that took: see README.md of porcupine-ts.
+// Checks the cas-register histories in a file with Porcupine, and prints results and cost as JSON. See ../../README.md.
 package main
 
 import (
@@ -54,7 +54,7 @@ func main() {
 	after := cpu()
 	var usage syscall.Rusage
 	syscall.Getrusage(syscall.RUSAGE_SELF, &usage)
-	fmt.Printf("{\"Ok\":%d,\"Illegal\":%d,\"Unknown\":%d,\"CpuMs\":%f,\"PeakMb\":%f}\\n",
+	fmt.Printf("{\"Ok\":%d,\"Illegal\":%d,\"Unknown\":%d,\"CpuMs\":%f,\"PeakMb\":%f}\n",
 		counts[porcupine.Ok], counts[porcupine.Illegal], counts[porcupine.Unknown],
 		float64((after-before).Microseconds())/1000, float64(usage.Maxrss)/1024)
 }
