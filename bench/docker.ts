@@ -5,17 +5,18 @@ import type { Cluster, Grudge, Proof } from "../harness/cluster/cluster.ts";
 import { createDockerCluster } from "../harness/cluster/docker/docker-cluster.ts";
 import { connectEngine, type Engine } from "../harness/cluster/docker/engine.ts";
 import { ensureImages } from "../harness/cluster/docker/images/images.ts";
+import { median } from "../harness/core/statistics.ts";
 import { sleep } from "../harness/core/waiting.ts";
 import { createRealClock } from "../harness/runner/real-clock.ts";
 
 /**
- * How long five nodes of raft-kv in containers take from nothing to the first operation of a client, how long each act on
- * them takes with its proof, and how long they take to go. The baseline is one bare container of the same image, made,
- * started, awaited and removed.
+ * Measures a five-node raft-kv cluster in containers: the time from startup to the first client operation, the time to
+ * inject and verify each fault, and the time to remove the cluster. The baseline is creating, starting, awaiting and
+ * removing one bare container of the same image.
  */
 const ROUNDS = Number(process.argv[2] ?? 3);
 const NODES = ["n1", "n2", "n3", "n4", "n5"];
-const CUT: Grudge = new Map([
+const PARTITION: Grudge = new Map([
   ["n1", new Set(["n3", "n4", "n5"])],
   ["n2", new Set(["n3", "n4", "n5"])],
 ]);
@@ -31,11 +32,10 @@ for (let round = 0; round < ROUNDS; round++) {
   await oneCluster(round);
 }
 for (const [what, values] of figures) {
-  const sorted = values.toSorted((a, b) => a - b);
-  const [least, median, most] = [0, (sorted.length - 1) / 2, sorted.length - 1].map((at) =>
-    Math.round(sorted[Math.floor(at)] ?? 0),
+  const [middle, least, most] = [median(values) ?? 0, Math.min(...values), Math.max(...values)].map(
+    Math.round,
   );
-  console.log(`${what.padEnd(44)} median ${median} ms (${least} to ${most})`);
+  console.log(`${what.padEnd(44)} median ${middle} ms (${least} to ${most})`);
 }
 
 async function oneCluster(round: number): Promise<void> {
@@ -51,18 +51,18 @@ async function oneCluster(round: number): Promise<void> {
     seed: round,
   });
   try {
-    await timed("start, to the first operation of a client", async () => {
+    await timed("start, until the first client operation", async () => {
       await timed("start, all nodes ready", () => cluster.start());
       await firstWrite(cluster.openSession());
     });
-    await act("cut, with rules read back and every link probed", () => cluster.network.cut(CUT));
-    await act("heal, the same", () => cluster.network.heal());
-    await act("kill", () => cluster.processes.kill("n1"));
-    await act("restart", () => cluster.processes.restart("n1"));
-    await act("loss of power", () => cluster.processes.losePower("n2"));
+    await timeFault("partition, verified on every link", () => cluster.network.cut(PARTITION));
+    await timeFault("heal, verified on every link", () => cluster.network.heal());
+    await timeFault("kill", () => cluster.processes.kill("n1"));
+    await timeFault("restart", () => cluster.processes.restart("n1"));
+    await timeFault("power loss", () => cluster.processes.losePower("n2"));
     await cluster.processes.restart("n2");
-    await act("pause", () => cluster.processes.pause("n3"));
-    await act("resume", () => cluster.processes.resume("n3"));
+    await timeFault("pause", () => cluster.processes.pause("n3"));
+    await timeFault("resume", () => cluster.processes.resume("n3"));
     await clockJump(cluster);
   } finally {
     await timed("stop, everything removed", () => cluster.stop());
@@ -72,11 +72,11 @@ async function oneCluster(round: number): Promise<void> {
 
 async function clockJump({ disturbances }: Cluster): Promise<void> {
   const jump = { kind: "clock", offsetMs: 60_000, driftPpm: 0 } as const;
-  await act("clock jump", () => disturbances.impose("n4", jump));
+  await timeFault("clock jump", () => disturbances.impose("n4", jump));
   await disturbances.lift("n4", "clock");
 }
 
-/** Any node, until one leads and a majority has the entry. */
+/** Retries a write on each node in turn, until a leader is elected and commits it. */
 async function firstWrite(session: Session): Promise<void> {
   for (let attempt = 0; ; attempt++) {
     const node = NODES[attempt % NODES.length] as string;
@@ -87,10 +87,10 @@ async function firstWrite(session: Session): Promise<void> {
   }
 }
 
-/** @throws Error when it was not proven: a figure for something that did not happen is worth nothing. */
-async function act(what: string, work: () => Promise<Proof>): Promise<void> {
+/** Times a fault. @throws Error if the fault was not verified, because its timing would be meaningless. */
+async function timeFault(what: string, work: () => Promise<Proof>): Promise<void> {
   const { holds, evidence } = await timed(what, work);
-  if (!holds) throw new Error(`${what}: not proven: ${JSON.stringify(evidence)}`);
+  if (!holds) throw new Error(`${what}: the fault was not verified: ${JSON.stringify(evidence)}`);
 }
 
 async function bareContainer({ docker }: Engine): Promise<void> {
@@ -101,9 +101,9 @@ async function bareContainer({ docker }: Engine): Promise<void> {
 }
 
 async function timed<T>(what: string, work: () => Promise<T>): Promise<T> {
-  const beganNs = clock.now();
+  const startNs = clock.now();
   const result = await work();
   const values = figures.get(what) ?? [];
-  figures.set(what, [...values, (clock.now() - beganNs) / 1e6]);
+  figures.set(what, [...values, (clock.now() - startNs) / 1e6]);
   return result;
 }

@@ -21,9 +21,8 @@ import {
 } from "../harness/generator/index.ts";
 
 /**
- * How many operations the generators can feed to a runner in a second of CPU time: for each
- * operation one offer, its check, the event of its beginning and the event of its end. Run it with
- * `node dist/bench/generator.js [operations]`.
+ * Measures how many operations the generators can supply per CPU second. Each operation costs one offer, its
+ * validation, an invocation event and a completion event. Usage: `node dist/bench/generator.js [operations]`.
  */
 
 const LANES = ["partition", "kill", "pause"];
@@ -37,7 +36,7 @@ const operations = mix(1, [reads, reads, writes, swaps]);
 const faults = (name: string): Generator =>
   cycle(concat(sleep(500), emit({ f: `start-${name}` }), sleep(500), emit({ f: `stop-${name}` })));
 
-/** What `faultline run` builds: client operations at a rate and for a time, beside one lane for each fault. */
+/** The generator that `faultline run` builds: rate- and time-limited client operations, plus one lane per fault. */
 const runStack = (inner: Generator): Generator =>
   any(
     clients(timeLimit(HOUR_MS, stagger(2, 0.01, inner))),
@@ -58,7 +57,7 @@ const stacks: readonly (readonly [name: string, g: Generator])[] = [
       ),
     ),
   ],
-  ["... with independentConcurrent, 10 threads a key", runStack(perKey())],
+  ["... with independentConcurrent, 10 threads per key", runStack(perKey())],
   ["... with eachThread", runStack(eachThread(operations))],
 ];
 
@@ -73,50 +72,52 @@ function main(): void {
     for (const [name, g] of stacks) {
       drive(g, threadCount, 20_000);
       const begin = process.cpuUsage();
-      const asked = drive(g, threadCount, opCount);
+      const offers = drive(g, threadCount, opCount);
       const { user, system } = process.cpuUsage(begin);
       const perSecond = (count: number): string =>
         Math.round((count / (user + system)) * 1_000_000).toLocaleString("en");
-      const rates = `${perSecond(opCount)} operations and ${perSecond(asked)} offers a CPU second`;
+      const rates = `${perSecond(opCount)} operations and ${perSecond(offers)} offers per CPU second`;
       console.log(`${threadCount} threads, ${name}: ${rates}`);
     }
 }
 
-/** Takes `opCount` operations at virtual times, each open for 2 ms; answers how often the generator was asked. */
+/** Runs `opCount` operations of 2 ms each in virtual time. Returns the number of calls to `next`. */
 function drive(generator: Generator, threadCount: number, opCount: number): number {
   const table = new ThreadTable([...Array.from({ length: threadCount }, (_, i) => i), ...LANES]);
   const open: { thread: ThreadId; endTime: number }[] = [];
   let current = generator;
   let time = 0;
-  let asked = 0;
-  const tell = (thread: ThreadId, type: GeneratorEvent["type"]): void => {
+  let offers = 0;
+  const emitEvent = (thread: ThreadId, type: GeneratorEvent["type"]): void => {
     current = current.update(table.context(time), { thread, type, time, f: "read", value: null });
   };
   for (let taken = 0; taken < opCount; ) {
-    asked++;
+    offers++;
     const context = table.context(time);
     const next = current.next(context);
-    if (next.kind === "done") throw new Error("The generator is done before its time");
+    if (next.kind === "done")
+      throw new Error("The generator finished before it produced all operations");
     const soonest = open[0];
     if (next.kind === "op" && next.op.time <= (soonest?.endTime ?? Number.POSITIVE_INFINITY)) {
       validateOffer(next.op, context);
       current = next.rest;
       time = next.op.time;
       table.occupy(next.op.thread);
-      tell(next.op.thread, "invoke");
+      emitEvent(next.op.thread, "invoke");
       const duration = next.op.kind === "sleep" ? next.op.durationNs : LATENCY_NS;
       insert(open, { thread: next.op.thread, endTime: time + duration });
       taken++;
       continue;
     }
     if (next.kind === "pending") current = next.rest;
-    if (soonest === undefined) throw new Error("The generator is pending for ever");
+    if (soonest === undefined)
+      throw new Error("The generator is pending, but no operation is open");
     open.shift();
     time = soonest.endTime;
     table.release(soonest.thread);
-    tell(soonest.thread, "ok");
+    emitEvent(soonest.thread, "ok");
   }
-  return asked;
+  return offers;
 }
 
 function insert<T extends { readonly endTime: number }>(sorted: T[], item: T): void {

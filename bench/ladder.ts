@@ -5,8 +5,8 @@ import type { Op } from "../harness/core/op.ts";
 import { random } from "../harness/core/random.ts";
 
 /**
- * The whole ladder of a long history: 100,000 operations on 100 keys in 20 sessions, valid, with one stale read, and with
- * replicas that lag. Run it with `node dist/bench/ladder.js [operations]`.
+ * Checks the whole consistency hierarchy on histories of 100,000 operations, 100 keys and 20 sessions: a valid one, one
+ * with a stale read, and one with lagging replicas. Usage: `node dist/bench/ladder.js [operations]`.
  */
 
 const KEYS = 100;
@@ -15,15 +15,15 @@ const MS = 1_000_000;
 
 interface Shape {
   readonly name: string;
-  /** What a read of a key with this past returns; the last element is the newest value. */
+  /** Picks the value that a read returns from the key's versions, which are ordered oldest first. */
   readonly see: (versions: readonly number[], session: number, operation: number) => number | null;
 }
 
 async function main(): Promise<void> {
   const count = Number(process.argv[2] ?? 100_000);
-  const draw = random(1, "lag");
+  const rng = random(1, "lag");
   const newest = (versions: readonly number[]) => versions.at(-1) ?? null;
-  const lagging = (versions: readonly number[]) => versions.at(-1 - draw.below(3)) ?? null;
+  const lagging = (versions: readonly number[]) => versions.at(-1 - rng.below(3)) ?? null;
   const shapes: readonly Shape[] = [
     { name: "valid", see: newest },
     {
@@ -54,18 +54,18 @@ async function measure({ name, see }: Shape, count: number): Promise<void> {
     memoryMb: 1_024,
   });
   const { user, system } = process.cpuUsage(begin);
-  const told = ladderIn(result.details);
+  const hierarchy = ladderIn(result.details);
   console.log(
     `${name}: ${count} operations, ${Math.round((user + system) / 1_000)} ms of CPU time`,
   );
-  console.log(`  strongest: ${told?.strongest.join(", ")}`);
-  for (const { holds, model, reason } of told?.rungs ?? [])
+  console.log(`  strongest: ${hierarchy?.strongest.join(", ")}`);
+  for (const { holds, model, reason } of hierarchy?.rungs ?? [])
     console.log(`  ${model}: ${holds} ${holds === true ? "" : reason.slice(0, 100)}`);
 }
 
-/** Each session has one operation open at a time; each takes effect somewhere within. */
+/** Each session has at most one open operation, which takes effect between its invocation and its completion. */
 function historyOf(count: number, see: Shape["see"]): History {
-  const draw = random(7, "history");
+  const rng = random(7, "history");
   const lines: Omit<Op, "index">[] = [];
   const versions: number[][] = Array.from({ length: KEYS }, () => []);
   const open: ({
@@ -73,9 +73,9 @@ function historyOf(count: number, see: Shape["see"]): History {
     readonly value: number | null;
     readonly f: string;
   } | null)[] = Array.from({ length: SESSIONS }, () => null);
-  let begun = 0;
-  for (let step = 0; begun < count || open.some((each) => each !== null); step++) {
-    const process = draw.below(SESSIONS);
+  let invoked = 0;
+  for (let step = 0; invoked < count || open.some((each) => each !== null); step++) {
+    const process = rng.below(SESSIONS);
     const pending = open[process];
     const time = step * MS;
     if (pending) {
@@ -83,13 +83,13 @@ function historyOf(count: number, see: Shape["see"]): History {
       open[process] = null;
       continue;
     }
-    if (begun === count) continue;
-    begun++;
-    const key = draw.below(KEYS);
+    if (invoked === count) continue;
+    invoked++;
+    const key = rng.below(KEYS);
     const own = versions[key] ?? [];
-    const isWrite = draw.chance(1, 2);
-    if (isWrite) own.push(begun);
-    const value = isWrite ? begun : see(own, process, begun);
+    const isWrite = rng.chance(1, 2);
+    if (isWrite) own.push(invoked);
+    const value = isWrite ? invoked : see(own, process, invoked);
     open[process] = { key, value, f: isWrite ? "write" : "read" };
     lines.push({
       time,

@@ -7,28 +7,28 @@ import { compiledEntry } from "../harness/node/compiled-entry.ts";
 import { DEMOS, type Demo } from "./maelstrom/demos.ts";
 
 /**
- * What Faultline says of Maelstrom's demo programs, as a table of Markdown; a verdict that Maelstrom's documents contradict stands
- * in bold, and makes the exit code 1. Run it with `node dist/bench/maelstrom-demos.js FOLDER [part of a path]`, where FOLDER is a
- * checkout of Maelstrom. Compiled programs that were not built there are left out.
+ * Runs Maelstrom's demo programs and prints Faultline's verdicts as a Markdown table. A verdict that contradicts
+ * Maelstrom's documentation is bold and sets exit code 1. Compiled programs that have not been built are skipped.
+ * Usage: `node dist/bench/maelstrom-demos.js MAELSTROM_CHECKOUT [path filter]`.
  */
 
-/** They wait more than they compute. */
-const AT_ONCE = 2;
+/** The number of concurrent runs. The programs are mostly idle. */
+const CONCURRENCY = 2;
 const VERDICTS: Readonly<Record<number, string>> = { 0: "valid", 1: "invalid", 2: "unknown" };
 
 async function main(): Promise<void> {
   const [folder = ".", part = ""] = process.argv.slice(2);
   const programs = resolve(folder, "demo");
   if (!existsSync(join(programs, "ruby")))
-    throw new Error(`${programs}/ruby is not there: which folder has a checkout of Maelstrom?`);
+    throw new Error(`${programs}/ruby does not exist. Pass the path of a Maelstrom checkout.`);
   const demos = DEMOS.filter(({ path }) => path.includes(part));
   const rows = demos.filter(({ path }) => existsSync(join(programs, path))).map(rowOf);
   const waiting = rows.flatMap((row) => [row.withoutPartitions, row.withPartitions]).values();
   const out = mkdtempSync(join(tmpdir(), "faultline-demos-"));
   const work = async (): Promise<void> => {
-    for (const cell of waiting) await fill(cell, programs, out);
+    for (const job of waiting) await fill(job, programs, out);
   };
-  await Promise.all(Array.from({ length: AT_ONCE }, work));
+  await Promise.all(Array.from({ length: CONCURRENCY }, work));
   rmSync(out, { recursive: true });
   console.log("| program | `-w` | without partitions | with partitions | why it is wrong |");
   console.log("|---|---|---|---|---|");
@@ -38,40 +38,46 @@ async function main(): Promise<void> {
     );
 }
 
-interface Cell {
+interface Job {
   readonly demo: Demo;
-  readonly isCut: boolean;
+  readonly hasPartitions: boolean;
   text: string;
 }
 
 function rowOf(demo: Demo) {
   return {
     demo,
-    withoutPartitions: { demo, isCut: false, text: "" },
-    withPartitions: { demo, isCut: true, text: "" },
+    withoutPartitions: { demo, hasPartitions: false, text: "" },
+    withPartitions: { demo, hasPartitions: true, text: "" },
   };
 }
 
-async function fill(cell: Cell, programs: string, out: string): Promise<void> {
-  const { demo, isCut } = cell;
+async function fill(job: Job, programs: string, out: string): Promise<void> {
+  const { demo, hasPartitions } = job;
   let verdict = "unknown";
-  // On a busy machine a run may prove too little.
+  // On a busy machine, a run can be inconclusive.
   for (let tries = 0; verdict === "unknown" && tries < 3; tries++)
-    verdict = await verdictOf(cell, programs, out);
-  const said = isCut ? demo.withPartitions : demo.withoutPartitions;
-  const isAsSaid = said === null || verdict === (said ? "valid" : "invalid");
-  cell.text = isAsSaid ? verdict : `**${verdict}**`;
-  if (!isAsSaid) process.exitCode = 1;
-  console.error(`${demo.path} -w ${demo.workload}${isCut ? ", cut" : ""}: ${cell.text}`);
+    verdict = await verdictOf(job, programs, out);
+  const expected = hasPartitions ? demo.withPartitions : demo.withoutPartitions;
+  const isAsExpected = expected === null || verdict === (expected ? "valid" : "invalid");
+  job.text = isAsExpected ? verdict : `**${verdict}**`;
+  if (!isAsExpected) process.exitCode = 1;
+  console.error(
+    `${demo.path} -w ${demo.workload}${hasPartitions ? ", with partitions" : ""}: ${job.text}`,
+  );
 }
 
-async function verdictOf({ demo, isCut }: Cell, programs: string, out: string): Promise<string> {
+async function verdictOf(
+  { demo, hasPartitions }: Job,
+  programs: string,
+  out: string,
+): Promise<string> {
   const flags = new Map([
     ["--node-count", "5"],
     ["--rate", "20"],
-    ["--time-limit", isCut ? "20" : "10"],
+    ["--time-limit", hasPartitions ? "20" : "10"],
     ["--init-timeout", "60"],
-    ["--nemesis", isCut ? "partition" : "none"],
+    ["--nemesis", hasPartitions ? "partition" : "none"],
     ["--out", out],
   ]);
   for (let at = 0; at < demo.flags.length; at += 2)
@@ -90,7 +96,7 @@ async function verdictOf({ demo, isCut }: Cell, programs: string, out: string): 
   return VERDICTS[exitCode] ?? `not run: ${stderr.split("\n").at(-1)}`;
 }
 
-/** Debian has no Babashka, and all that these scripts need of it. */
+/** Debian does not package Babashka, but its Clojure libraries are enough to run these scripts. */
 function commandOf(path: string): readonly string[] {
   if (!path.endsWith(".clj") || isProgramHere("bb")) return [path];
   const jars = ["clojure", "cheshire", "tigris", "slingshot", "jackson-core"];

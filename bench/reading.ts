@@ -6,9 +6,9 @@ import { type Random, random } from "../harness/core/random.ts";
 import { forEachLine } from "../harness/store/file-lines.ts";
 
 /**
- * `faultline check` on long histories of registers in a file, the whole process with its start: 20 clients, half reads, a quarter
- * writes, a quarter cas, on 100 keys. The baseline is JSON.parse of the same operations as JSON lines, in a process of its own.
- * Run it with `node dist/bench/reading.js [operations]`.
+ * Measures the whole `faultline check` process, including startup, on long register histories: 20 clients, 100 keys,
+ * 50% reads, 25% writes and 25% cas. The baseline is JSON.parse of the same operations as JSON lines, in a separate
+ * process. Usage: `node dist/bench/reading.js [operations]`.
  */
 const CLIENTS = 20;
 const KEYS = 100;
@@ -17,9 +17,9 @@ type Write = (op: Readonly<Record<string, unknown>>) => string;
 
 interface Case {
   readonly write: Write;
-  /** Left out: each value is written once. */
+  /** The number of distinct values. Default: every write has a unique value. */
   readonly valueCount?: number;
-  /** Whether the last read of all finds the first value of its key. */
+  /** If true, a final read returns the first value of its key. */
   readonly isStale?: boolean;
 }
 
@@ -53,14 +53,14 @@ function main(): void {
       const program = join(import.meta.dirname, "../harness/cli/main.js");
       const { cpuMs, memoryMb, output } = usageOf([program, "check", path]);
       const ratio = (cpuMs / bare.cpuMs).toFixed(1);
-      console.log(`${name}: ${output}; ${cpuMs} ms, ${ratio} times that; ${memoryMb} MB`);
+      console.log(`${name}: ${output}; ${cpuMs} ms, ${ratio} times the baseline; ${memoryMb} MB`);
     }
   } finally {
     rmSync(folder, { recursive: true });
   }
 }
 
-/** What a process of its own needs. */
+/** Runs Node.js with `args`, and returns the CPU time, peak memory and first output line of that process. */
 function usageOf(args: readonly string[]) {
   const atExit = `process.on("exit", () => { const u = process.resourceUsage(); process.stdout.write("\\n" + JSON.stringify([u.userCPUTime + u.systemCPUTime, u.maxRSS])); })`;
   const script = `data:text/javascript,${encodeURIComponent(atExit)}`;
@@ -76,33 +76,37 @@ function usageOf(args: readonly string[]) {
   };
 }
 
-/** Each operation takes effect when it returns. */
+/** Each operation takes effect when it completes. */
 function writeHistory(
   path: string,
   count: number,
   { isStale = false, valueCount, write }: Case,
 ): void {
-  const chance = random(1, "reading");
+  const rng = random(1, "reading");
   const file = openSync(path, "w");
-  const open = new Map<number, Asked>();
+  const open = new Map<number, Invocation>();
   const keys = new Array<number | null>(KEYS).fill(null);
   const first = new Array<number | null>(KEYS).fill(null);
   let lines: string[] = [];
-  let begun = 0;
-  for (let index = 0; begun < count || open.size > 0; index++) {
-    const free = begun < count ? chance.below(CLIENTS) : [...open.keys()][0];
+  let invoked = 0;
+  for (let index = 0; invoked < count || open.size > 0; index++) {
+    const free = invoked < count ? rng.below(CLIENTS) : [...open.keys()][0];
     const client = free as number;
-    const asked = open.get(client);
-    const place = { index, time: 25_000 * index + chance.below(20_000), process: client };
-    if (asked === undefined) {
-      begun++;
-      const op = draw(chance, keys, valueCount === undefined ? begun : chance.below(valueCount));
+    const invocation = open.get(client);
+    const place = { index, time: 25_000 * index + rng.below(20_000), process: client };
+    if (invocation === undefined) {
+      invoked++;
+      const op = randomInvocation(
+        rng,
+        keys,
+        valueCount === undefined ? invoked : rng.below(valueCount),
+      );
       open.set(client, op);
       lines.push(write({ ...place, type: "invoke", ...op }));
     } else {
       open.delete(client);
-      const end = complete(keys, asked);
-      first[asked.key] ??= keys[asked.key] as number | null;
+      const end = complete(keys, invocation);
+      first[invocation.key] ??= keys[invocation.key] as number | null;
       lines.push(write({ ...place, ...end, node: `n${1 + (client % 5)}` }));
     }
     if (lines.length < 10_000) continue;
@@ -118,22 +122,26 @@ function writeHistory(
   closeSync(file);
 }
 
-interface Asked {
+interface Invocation {
   readonly f: string;
   readonly key: number;
   readonly value: unknown;
 }
 
-function draw(chance: Random, keys: readonly (number | null)[], value: number): Asked {
-  const key = chance.below(KEYS);
-  const kind = chance.below(4);
+function randomInvocation(
+  rng: Random,
+  keys: readonly (number | null)[],
+  value: number,
+): Invocation {
+  const key = rng.below(KEYS);
+  const kind = rng.below(4);
   if (kind < 2) return { f: "read", key, value: null };
   return kind === 2 ? { f: "write", key, value } : { f: "cas", key, value: [keys[key], value] };
 }
 
 function complete(
   keys: (number | null)[],
-  { f, key, value }: Asked,
+  { f, key, value }: Invocation,
 ): Readonly<Record<string, unknown>> {
   if (f === "read") return { type: "ok", f, key, value: keys[key] };
   if (f === "write") {

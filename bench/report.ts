@@ -1,5 +1,5 @@
-// The report of 200,000 operations: its size, the CPU time to write it beside that of a tenth of it, and in Chromium the time
-// until it answers and the frames a second while the timeline is dragged. node dist/bench/report.js
+// Measures the HTML report of 200,000 operations: its size, the CPU time to render it (compared with 20,000), and in
+// Chromium the time to interactive and the frame rate while dragging the timeline. Usage: node dist/bench/report.js
 import { gzipSync } from "node:zlib";
 import { renderHtmlReport } from "../harness/report/html-report.tsx";
 import { PageOpener, whyNoBrowser } from "../harness/report/testing/browser.ts";
@@ -8,7 +8,7 @@ import { bigRun } from "../harness/report/testing/fixtures.ts";
 const OPERATIONS = 200_000;
 const FRAMES = 120;
 
-/** Drags the timeline to and fro, a step each frame. */
+/** Drags the timeline back and forth, one step per frame. */
 const PAN = `new Promise((resolve) => {
   const canvas = document.querySelector("canvas.timeline");
   const box = canvas.getBoundingClientRect();
@@ -31,9 +31,9 @@ const small = measured(OPERATIONS / 10);
 const large = measured(OPERATIONS);
 print("operations", large.count);
 print("file, MB", (large.html.length / 2 ** 20).toFixed(2));
-print("bytes an operation", Math.round(large.html.length / large.count));
+print("bytes per operation", Math.round(large.html.length / large.count));
 print("CPU s to write", large.cpuS.toFixed(2));
-print("ratio to a tenth", (large.cpuS / small.cpuS).toFixed(1));
+print("CPU ratio to 1/10 size", (large.cpuS / small.cpuS).toFixed(1));
 print("gzip ratio", (large.html.length / gzipSync(large.html).length).toFixed(2));
 if (whyNoBrowser() === null) await inBrowser(large.html);
 

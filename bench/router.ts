@@ -10,8 +10,8 @@ import { compiledEntry } from "../harness/node/compiled-entry.ts";
 import { createRealClock } from "../harness/runner/real-clock.ts";
 
 /**
- * How many messages a second the local driver carries between child processes as a run does, with a picture for its report: on clean
- * links, and with latency on each. Before that, the same processes with pipes that nobody looks into.
+ * Measures how many messages per second the local driver routes between child processes while it records them for the
+ * report, with and without link latency. The baseline connects the same processes with plain pipes.
  */
 
 const NODES = ["n1", "n2", "n3"];
@@ -29,16 +29,16 @@ const share = Math.round((100 * clean.perSecond) / plain.perSecond);
 process.stdout.write(
   `${JSON.stringify({ bench: "router", nodes: NODES.length, cores, targetPerSecond: TARGET_PER_SECOND, plain, clean, delayed })}\n` +
     `local router: ${clean.perSecond} messages/s on clean links (${share} % of plain pipes, ${plain.perSecond}), ${delayed.perSecond} at 1 ms latency; ` +
-    `${clean.perCpuSecond} in a second of its own processor time; target ${TARGET_PER_SECOND}\n`,
+    `${clean.perCpuSecond} per CPU second of the router; target ${TARGET_PER_SECOND}\n`,
 );
 
-/** Messages in a second, and in a second of this process' own processor time, which others on the machine take nothing from. */
+/** Messages per wall-clock second, and per CPU second of this process, which depends less on machine load. */
 interface Rate {
   readonly perSecond: number;
   readonly perCpuSecond: number;
 }
 
-/** What each process prints is the next one's input. */
+/** Pipes the output of each process into the next one. */
 async function measurePipes(): Promise<Rate> {
   const children = NODES.map(() =>
     spawn(process.execPath, [flood], { stdio: ["pipe", "pipe", "inherit"] }),
@@ -47,12 +47,12 @@ async function measurePipes(): Promise<Rate> {
   let newest: Buffer = Buffer.from("\n");
   for (const [at, { stdin, stdout }] of children.entries()) {
     const body = { type: "init", msg_id: 1, node_id: NODES[at], node_ids: NODES };
-    // At the end, some of them are no more there to read.
+    // At shutdown, a write can fail because the reader has already been killed.
     stdin.on("error", () => {});
     stdin.write(`${JSON.stringify({ src: "c1", dest: NODES[at], body })}\n`);
     stdout.on("data", (chunk: Buffer) => {
       bytes += chunk.length;
-      // With a whole line in it.
+      // A chunk of this size contains at least one complete line.
       if (chunk.length > 1_000) newest = chunk;
       children[(at + 1) % children.length]?.stdin.write(chunk);
     });
@@ -92,17 +92,17 @@ async function measureRouter(latencyMs: number): Promise<Rate> {
   }
 }
 
-/** How fast `count` grows. */
+/** Measures how fast `count` grows, after a warm-up. */
 async function rateOf(count: () => number): Promise<Rate> {
   await sleep(clock, WARM_UP_MS);
   const before = count();
-  const beganNs = clock.now();
-  const begun = process.cpuUsage();
+  const startNs = clock.now();
+  const startCpu = process.cpuUsage();
   await sleep(clock, MEASURED_MS);
-  const { system, user } = process.cpuUsage(begun);
+  const { system, user } = process.cpuUsage(startCpu);
   const grown = count() - before;
   return {
-    perSecond: Math.round((grown * 1e9) / (clock.now() - beganNs)),
+    perSecond: Math.round((grown * 1e9) / (clock.now() - startNs)),
     perCpuSecond: Math.round((grown * 1e6) / (user + system)),
   };
 }

@@ -9,8 +9,8 @@ import type { Worker } from "../harness/runner/workers.ts";
 import { registerOps } from "../workloads/register/generator.ts";
 
 /**
- * How many operations a second the runner carries against a client in the same process, which answers at once: the
- * cost of generators, workers and journal alone. The baseline is a bare loop of the same promises.
+ * Measures the runner's operations per second with an in-process client that responds immediately. This isolates the
+ * cost of the generators, workers and journal. The baseline is a bare loop that awaits the same promises.
  */
 const OPS = 200_000;
 const CLIENTS = 100;

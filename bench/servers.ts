@@ -12,8 +12,8 @@ import {
 import type { Configuration, System } from "../systems-under-test/system.ts";
 
 /**
- * Runs other people's servers in each of their configurations, so many times, and prints the table of docs/servers.md. Runs are
- * lines of a file: those that are there already are not run again.
+ * Runs each configuration of the third-party servers repeatedly, and prints the table for docs/servers.md. Each result
+ * is appended to a file, and runs that are already in the file are skipped.
  *
  *     node dist/bench/servers.js redis nats --runs 10
  */
@@ -63,7 +63,9 @@ process.stdout.write(
 async function work(): Promise<void> {
   for (let next = missing.shift(); next !== undefined; next = missing.shift()) {
     const { args, seed } = next;
-    const verdict = await playConfiguration([...args, "--seed", String(seed)]).catch(notJudged);
+    const verdict = await playConfiguration([...args, "--seed", String(seed)]).catch(
+      unknownVerdict,
+    );
     const { reason, valid } = verdict;
     const { models } = modelOutcomesOf(verdict.checkers);
     const broken = Object.keys(models).filter((model) => models[model] === false);
@@ -74,8 +76,8 @@ async function work(): Promise<void> {
   }
 }
 
-/** One server that does not start is no reason to measure no others. */
-function notJudged(thrown: Error): Pick<VerdictDocument, "checkers" | "reason" | "valid"> {
+/** Records a run that threw as unknown, so that one server that fails to start does not stop the others. */
+function unknownVerdict(thrown: Error): Pick<VerdictDocument, "checkers" | "reason" | "valid"> {
   return { valid: "unknown", reason: thrown.message, checkers: {} };
 }
 

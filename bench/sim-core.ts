@@ -12,8 +12,8 @@ import { RaftNode } from "../systems-under-test/raft-kv/raft-node.ts";
 import { raftKv } from "../systems-under-test/raft-kv/system.ts";
 
 /**
- * How fast the simulator and five nodes of Raft are alone: clients that are plain loops take the place of runner,
- * generators and workload, and there are no faults but lost messages. What `sim` takes longer for is those.
+ * Measures the simulator with five Raft nodes and little else. Plain client loops replace the runner, generators and
+ * workload, and message loss is the only fault. Compare with `sim.ts` to see the cost of those parts.
  */
 const NODES = ["n1", "n2", "n3", "n4", "n5"];
 const CLIENTS = 10;
@@ -31,7 +31,7 @@ const { user, system } = process.cpuUsage(before);
 const eventsPerSecond = Math.round((1_000_000 * eventCount) / (user + system));
 process.stdout.write(
   `${JSON.stringify({ bench: "sim-core", nodes: NODES.length, events: eventCount, eventsPerSecond, hash })}\n` +
-    `simulator and Raft alone: ${eventsPerSecond} events a CPU second\n`,
+    `simulator and Raft alone: ${eventsPerSecond} events per CPU second\n`,
 );
 
 async function simulate(seed: number, lengthMs: number): Promise<World> {
@@ -70,7 +70,7 @@ async function simulate(seed: number, lengthMs: number): Promise<World> {
   }
 }
 
-/** Calls after pauses, and goes on to whom it is told is the leader, or else to the next node. */
+/** A client that sends requests at random intervals. It follows leader hints, or else tries the next node. */
 async function loop(world: World, session: Session, nth: number, lengthMs: number): Promise<void> {
   let at = nth;
   for (let count = 0; world.nowUs < lengthMs * 1_000; count++) {
@@ -83,7 +83,7 @@ async function loop(world: World, session: Session, nth: number, lengthMs: numbe
   }
 }
 
-/** Null: nobody knows. */
+/** Returns null if the request timed out or the node was unreachable. */
 async function call(session: Session, at: number, body: Body): Promise<Body | null> {
   try {
     return await session.call(NODES[at % NODES.length] ?? "n1", body, TIMEOUT_MS);

@@ -18,9 +18,9 @@ import { raftKv } from "../systems-under-test/raft-kv/system.ts";
 import { register } from "../workloads/register/register.ts";
 
 /**
- * How fast the simulator is, in CPU time of one thread: events a second of five-node Raft under faults, with history and
- * the system's invariants looked at after every handler; runs of five virtual seconds, checking included; memory over many runs.
- * The baseline is a bare world: the same number of events that do nothing.
+ * Measures the simulator in CPU time: events per second for five-node Raft under faults (recording the history, and
+ * checking invariants after every handler), checked runs of five virtual seconds, and memory over many runs. The
+ * baseline is an empty world that executes the same number of no-op events.
  */
 const NODES = ["n1", "n2", "n3", "n4", "n5"];
 const FAULTS = ["partition", "kill", "pause", "power-loss", "packet", "clock"];
@@ -38,7 +38,7 @@ interface SimRun {
   readonly hash: string;
 }
 
-// A hunt simulates for minutes; until V8 has compiled what matters, a second or two pass.
+// Warm up. V8 needs a second or two to optimize the hot code, which is negligible in a real `hunt`.
 await manyEvents(LONG_RUNS);
 
 const long = await timed(() => manyEvents(LONG_RUNS));
@@ -59,8 +59,8 @@ const figures = {
 };
 process.stdout.write(
   `${JSON.stringify(figures)}\n` +
-    `simulator: ${eventsPerSecond} events a CPU second of ${figures.bareEventsPerSecond} in a bare world; ` +
-    `${figures.seedsPerSecond} seeds a CPU second of ${SHORT_MS / 1_000} virtual seconds each\n`,
+    `simulator: ${eventsPerSecond} events per CPU second (empty world: ${figures.bareEventsPerSecond}); ` +
+    `${figures.seedsPerSecond} runs of ${SHORT_MS / 1_000} virtual seconds per CPU second\n`,
 );
 
 async function simulate(seed: Seed, timeLimitMs: number): Promise<SimRun> {
@@ -119,22 +119,22 @@ async function simulate(seed: Seed, timeLimitMs: number): Promise<SimRun> {
   }
 }
 
-/** All that Raft promises of its nodes' state. */
+/** Returns an observer that checks Raft's state invariants. */
 function invariants(): (node: SimNode) => void {
-  const whole = createRaftInvariants();
+  const raftInvariants = createRaftInvariants();
   return ({ id, program }) => {
     if (!(program instanceof RaftNode)) return;
-    const message = whole.observe(id, program);
+    const message = raftInvariants.observe(id, program);
     if (message !== null) throw new Error(message);
   };
 }
 
-async function judge(history: History): Promise<Validity> {
+async function checkHistory(history: History): Promise<Validity> {
   const budget = { timeoutMs: 60_000, memoryMb: 1_024 };
   return overall(await composeCheckers([...register.checkers(null, {}), stats()], history, budget));
 }
 
-/** Simulates long runs, unjudged. */
+/** Simulates long runs without checking their histories. */
 async function manyEvents(runs: number) {
   let events = 0;
   const hashes: string[] = [];
@@ -146,12 +146,12 @@ async function manyEvents(runs: number) {
   return { events, hashes };
 }
 
-/** Memory is what is left after a collection, in the first and in the last tenth of the runs. */
+/** Simulates and checks short runs. Measures the heap after a garbage collection, 10% of the way in and at the end. */
 async function manySeeds(count: number) {
   const verdicts = { valid: 0, invalid: 0, unknown: 0 };
   let heapAfterTenthMb = 0;
   for (let seed = 0; seed < count; seed++) {
-    const valid = await judge((await simulate(seed, SHORT_MS)).history);
+    const valid = await checkHistory((await simulate(seed, SHORT_MS)).history);
     verdicts[valid === "unknown" ? "unknown" : valid ? "valid" : "invalid"]++;
     if (seed === Math.floor(count / 10)) heapAfterTenthMb = heapMb();
   }

@@ -7,9 +7,9 @@ import {
 } from "../harness/checkers/transactions/serial/testing/simulated-store.ts";
 
 /**
- * Snapshot isolation and serializability of histories without a clock, whose transactions write without having read: an order of
- * the writes has to be searched for. The baseline is read committed, read atomic and causal consistency of the same
- * history, which take no search. Run it with `node dist/bench/snapshots.js`.
+ * Checks snapshot isolation and serializability on histories with blind writes and no real-time order, so the checker
+ * must search for a write order. The baseline checks the same history for read committed, read atomic and causal
+ * consistency, which need no search. Usage: `node dist/bench/snapshots.js`.
  */
 const SHAPE = { sessions: 10, transactions: 800, opsEach: 8, keys: 500, reads: 50, faults: 0 };
 const SHAPES: readonly Omit<StoreShape, "isolation">[] = [
@@ -29,16 +29,16 @@ for (const shape of SHAPES)
       const history = historyOf(simulatedStore(seed, { ...shape, isolation: model }));
       transactionHistoryOf(history, "rw-register");
       const levels = await cpuMs(() => isolation({ initial: null }).check(history, BUDGET));
-      const asking = isolation({ initial: null, consistencyModels: [model] });
-      const whole = await cpuMs(() => asking.check(history, BUDGET));
+      const checker = isolation({ initial: null, consistencyModels: [model] });
+      const full = await cpuMs(() => checker.check(history, BUDGET));
       baselineMs += levels.ms;
-      searchMs += whole.ms - levels.ms;
-      counts[`${whole.result.valid}`]++;
+      searchMs += full.ms - levels.ms;
+      counts[`${full.result.valid}`]++;
     }
     const ms = Math.round(searchMs / SEEDS.length);
     const ratio = (searchMs / baselineMs).toFixed(1);
     console.log(
-      `${model} ${JSON.stringify(shape)}: ${JSON.stringify(counts)}, ${ms} ms CPU, ${ratio} times the levels`,
+      `${model} ${JSON.stringify(shape)}: ${JSON.stringify(counts)}, ${ms} ms CPU, ${ratio} times the weaker levels`,
     );
   }
 

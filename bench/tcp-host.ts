@@ -5,8 +5,8 @@ import { compiledEntry } from "../harness/node/compiled-entry.ts";
 import { LineSplitter } from "../harness/node/line-splitter.ts";
 
 /**
- * Round trips from here to one node, from there to a second node, and back, all over loopback; and the same way through
- * two processes that only pass bytes on. Linux only: each node has a loopback address of its own.
+ * Measures loopback round trips from a client through one node to a second node and back. The baseline takes the same
+ * path through two plain TCP relays. Linux only, because each node needs its own loopback address.
  */
 
 const MEASURED_MS = 3_000;
@@ -83,7 +83,7 @@ async function measureAll(socket: Socket): Promise<readonly number[]> {
   return rates;
 }
 
-/** Round trips a second with so many under way at any time. */
+/** Round trips per second with `inFlight` requests outstanding. */
 async function measure(socket: Socket, inFlight: number): Promise<number> {
   let count = 0;
   let ended = false;
@@ -91,23 +91,23 @@ async function measure(socket: Socket, inFlight: number): Promise<number> {
   const drained = new Promise<void>((resolve) => {
     const splitter = new LineSplitter(() => {
       count++;
-      if (!ended) socket.write(askLine(count));
+      if (!ended) socket.write(requestLine(count));
       else if (--outstanding === 0) resolve();
     });
     socket.removeAllListeners("data").setEncoding("utf8");
     socket.on("data", (chunk: string) => splitter.push(chunk));
   });
-  for (let id = 0; id < inFlight; id++) socket.write(askLine(-id));
+  for (let id = 0; id < inFlight; id++) socket.write(requestLine(-id));
   await new Promise((resolve) => setTimeout(resolve, WARM_UP_MS));
   const before = count;
-  const begunMs = performance.now();
+  const startMs = performance.now();
   await new Promise((resolve) => setTimeout(resolve, MEASURED_MS));
-  const rate = ((count - before) * 1000) / (performance.now() - begunMs);
+  const rate = ((count - before) * 1000) / (performance.now() - startMs);
   ended = true;
   await drained;
   return Math.round(rate);
 }
 
-function askLine(id: number): string {
+function requestLine(id: number): string {
   return `${JSON.stringify({ src: "c1", dest: "n1", body: { type: "ask", msg_id: id, to: "n2" } })}\n`;
 }

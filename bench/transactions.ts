@@ -12,9 +12,10 @@ import { readHistoryFile } from "../harness/store/history-file.ts";
 import { besideElle } from "./fixtures/elle.ts";
 
 /**
- * The checkers of transactions on long histories, with reading them from a file: 20 clients, 1 to 4 micro-operations, 10 active
- * keys with up to 128 writes each. Each case runs in a process of its own, so that its memory is its own. The baseline is
- * JSON.parse of the same lines; where Elle is at hand, it checks lists too. Run it with `node dist/bench/transactions.js [case]`.
+ * Measures the transaction checkers on long histories, including reading the file: 20 clients, 1 to 4 micro-operations
+ * per transaction, and 10 active keys with up to 128 writes each. Each case runs in its own process to isolate its
+ * memory use. The baseline is JSON.parse of the same lines. If Elle is available, it also checks the list-append cases.
+ * Usage: `node dist/bench/transactions.js [case]`.
  */
 const CASES = {
   "list-append, 100,000 transactions": { kind: "append", count: 100_000, stale: 0 },
@@ -37,7 +38,7 @@ type CaseName = keyof typeof CASES;
 interface Shape {
   readonly kind: "append" | "w" | "rw";
   readonly count: number;
-  /** One read in so many returns an older version; 0: none. */
+  /** One in this many reads returns an older version. 0 disables stale reads. */
   readonly stale: number;
 }
 
@@ -46,8 +47,8 @@ const ACTIVE_KEYS = 10;
 const WRITES_PER_KEY = 128;
 
 async function main(): Promise<void> {
-  const [asked, isChild] = process.argv.slice(2);
-  const name = Object.keys(CASES).find((each) => each === asked) as CaseName | undefined;
+  const [requested, isChild] = process.argv.slice(2);
+  const name = Object.keys(CASES).find((each) => each === requested) as CaseName | undefined;
   if (name !== undefined && isChild !== undefined) return measure(name);
   for (const each of name === undefined ? Object.keys(CASES) : [name])
     process.stdout.write(
@@ -86,7 +87,7 @@ async function measure(name: CaseName): Promise<void> {
   }
 }
 
-/** More takes it a heap that few machines have. */
+/** On larger histories, Elle needs more heap than most machines have. */
 function isForElle({ count, kind }: Shape): boolean {
   return kind === "append" && count <= 100_000;
 }
@@ -108,7 +109,7 @@ function cpuMsSince(begin: NodeJS.CpuUsage): number {
   return Math.round((user + system) / 1_000);
 }
 
-/** A store that does each transaction at one moment between its invocation and its completion. */
+/** Writes the history of a store that executes each transaction atomically between its invocation and completion. */
 function writeHistory(path: string, shape: Shape): void {
   const chance = random(1, "transactions");
   const store = new Store(shape, chance);
@@ -123,17 +124,17 @@ function writeHistory(path: string, shape: Shape): void {
     writeSync(file, `${lines.join("\n")}\n`);
     lines = [];
   };
-  for (let begun = 0; begun < shape.count || open.some((each) => each !== null); ) {
+  for (let invoked = 0; invoked < shape.count || open.some((each) => each !== null); ) {
     const process = chance.below(CLIENTS);
     const done = open[process] ?? null;
     if (done !== null) {
       write(process, "ok", done);
       open[process] = null;
-    } else if (begun < shape.count) {
-      const asked = store.ask();
-      begun++;
-      write(process, "invoke", asked);
-      open[process] = store.run(asked);
+    } else if (invoked < shape.count) {
+      const requested = store.ask();
+      invoked++;
+      write(process, "invoke", requested);
+      open[process] = store.run(requested);
     }
   }
   writeSync(file, `${lines.join("\n")}\n`);
@@ -144,23 +145,23 @@ type MicroOperation = readonly [f: string, key: number, value: Json];
 
 class Store {
   readonly #shape: Shape;
-  readonly #chance: Random;
+  readonly #rng: Random;
   readonly #versions = new Map<number, number[]>();
   readonly #active = Array.from({ length: ACTIVE_KEYS }, (_, key) => key);
   readonly #counts = new Map<number, number>();
 
   constructor(shape: Shape, chance: Random) {
     this.#shape = shape;
-    this.#chance = chance;
+    this.#rng = chance;
   }
 
   ask(): readonly MicroOperation[] {
-    const length = this.#chance.between(1, 4);
+    const length = this.#rng.between(1, 4);
     return Array.from({ length }, (): readonly MicroOperation[] => {
-      const place = this.#chance.below(ACTIVE_KEYS);
+      const place = this.#rng.below(ACTIVE_KEYS);
       const key = this.#active[place] as number;
       const read: MicroOperation = ["r", key, null];
-      if (this.#chance.chance(1, 2)) return [read];
+      if (this.#rng.chance(1, 2)) return [read];
       const value = (this.#counts.get(key) ?? 0) + 1;
       this.#counts.set(key, value);
       if (value === WRITES_PER_KEY) this.#active[place] = Math.max(...this.#active) + 1;
@@ -169,9 +170,9 @@ class Store {
     }).flat();
   }
 
-  /** What the client gets to see. */
-  run(asked: readonly MicroOperation[]): readonly Json[] {
-    return asked.map(([f, key, value]): Json => {
+  /** Executes a transaction, and returns it with the values that it read. */
+  run(requested: readonly MicroOperation[]): readonly Json[] {
+    return requested.map(([f, key, value]): Json => {
       const versions = this.#versions.get(key) ?? [];
       if (f === "r") return [f, key, this.#read(versions)];
       versions.push(value as number);
@@ -182,8 +183,8 @@ class Store {
 
   #read(versions: readonly number[]): Json {
     const { kind, stale } = this.#shape;
-    const isStale = stale > 0 && versions.length > 0 && this.#chance.chance(1, stale);
-    const seen = isStale ? this.#chance.below(versions.length) : versions.length;
+    const isStale = stale > 0 && versions.length > 0 && this.#rng.chance(1, stale);
+    const seen = isStale ? this.#rng.below(versions.length) : versions.length;
     if (kind === "append") return versions.slice(0, seen);
     return versions[seen - 1] ?? null;
   }

@@ -11,9 +11,9 @@ import { runArguments } from "../harness/lab/run-arguments.ts";
 import { SYSTEMS } from "../systems-under-test/registry.ts";
 
 /**
- * Plays correct systems where `faultline run --every-bug` plays them with planted bugs: in the same workloads and settings, with the
- * same faults. Every violation is a false alarm. Runs are lines of a file: those that are there already are not played again.
- * Folders of runs that were not valid stay.
+ * Runs correct systems with the workloads, settings and faults that `faultline run --every-bug` uses for planted bugs,
+ * so any violation is a false alarm. Each result is appended to a file, and runs that are already in the file are
+ * skipped. Run folders are kept for runs that were not valid.
  *
  *     node dist/bench/valid-runs.js --runs 200
  *     node dist/bench/valid-runs.js raft-kv --runs 20 --nemesis all --time-limit 60 --node-count 3 --out results/all-faults
@@ -40,9 +40,9 @@ const more = {
   ...(values["time-limit"] === undefined ? {} : { timeLimit: values["time-limit"] }),
 };
 
-const places = (await Promise.all(names.map(placesOf))).flat();
+const setups = (await Promise.all(names.map(setupsOf))).flat();
 const wanted = Array.from({ length: Number(values.runs) }, (_, run) => {
-  const { abilities, flags } = places[run % places.length] as (typeof places)[number];
+  const { abilities, flags } = setups[run % setups.length] as (typeof setups)[number];
   const seed = 1 + run;
   const plan = planOf(flags, seed, new Date(), abilities);
   return {
@@ -73,13 +73,14 @@ process.stdout.write(
 for (const { conditions, outcome, reason, seed, system } of trials)
   if (outcome !== "missed")
     process.stdout.write(
-      `${outcomeInWords(outcome)}: ${system} ${conditions.workload} seed ${seed}: ${reason}\n`,
+      `${verdictName(outcome)}: ${system} ${conditions.workload} seed ${seed}: ${reason}\n`,
     );
 
-/** Where its planted bugs show, each place once. */
-async function placesOf(name: string) {
+/** The distinct combinations of workload and settings that expose the system's planted bugs. */
+async function setupsOf(name: string) {
   const system = SYSTEMS.find((it) => it.name === name);
-  if (system === undefined) throw new Error(`there is no system ${name}`);
+  if (system === undefined)
+    throw new Error(`Unknown system ${name}. Run "faultline list systems" to see the names.`);
   const common = parseRunFlags({ system: name, json: false, on: values.on, ...more });
   const { abilities } = await openDriver(system, {
     on: common.on,
@@ -103,12 +104,12 @@ async function work(): Promise<void> {
     const result = await runner.run(next, new AbortController().signal);
     appendTrial(file, trialOf(next, result, { series, system: next.plan.system }));
     process.stderr.write(
-      `${missing.length} left; ${outcomeInWords(result.outcome)}: ${next.args.join(" ")}\n`,
+      `${missing.length} left; ${verdictName(result.outcome)}: ${next.args.join(" ")}\n`,
     );
   }
   runner.stop();
 }
 
-function outcomeInWords(outcome: string): string {
+function verdictName(outcome: string): string {
   return outcome === "found" ? "invalid" : outcome === "missed" ? "valid" : outcome;
 }

@@ -1,30 +1,30 @@
-/** Whether Maelstrom's documents, or its source, call a program right; null: they say nothing, or it shows only at times. */
-type Said = boolean | null;
+/** Whether Maelstrom's docs or source say that a program is correct. Null: unspecified, or the bug is intermittent. */
+type Expected = boolean | null;
 
-/** A demo program of Maelstrom's. */
+/** One of Maelstrom's demo programs. */
 export interface Demo {
-  /** Below `demo/`, where its own build puts it. */
+  /** The path under `demo/`. For a compiled program, the path that its own build produces. */
   readonly path: string;
   readonly workload: string;
-  readonly withoutPartitions: Said;
-  readonly withPartitions: Said;
-  /** Beside those that all are run with. */
+  readonly withoutPartitions: Expected;
+  readonly withPartitions: Expected;
+  /** Flags in addition to the common ones. */
   readonly flags: readonly string[];
-  /** Why it is wrong, as its source shows. */
+  /** The bug in the program's source, if any. */
   readonly mistake: string;
 }
 
 const ONE_NODE = ["--node-count", "1"];
 const TWO_NODES = ["--node-count", "2"];
-const OFTEN = ["--rate", "200", "--test-count", "3"];
-const TELLS_ONCE = "tells each message once, and it may get lost";
-const RACE = "two threads replace its value at once, and one add is lost";
+const HIGH_RATE = ["--rate", "200", "--test-count", "3"];
+const NO_RETRY = "sends each message only once, so a message can be lost";
+const RACE = "two threads update the value concurrently, and one add is lost";
 
 const RUBY = [
   demo("ruby/echo.rb", "echo"),
   demo("ruby/echo_full.rb", "echo"),
-  // "We lost broadcast messages!" says chapter 3 of such a program.
-  demo("ruby/broadcast.rb", "broadcast", { withPartitions: false, mistake: TELLS_ONCE }),
+  // Chapter 3 of Maelstrom's guide shows that such a program loses broadcast messages.
+  demo("ruby/broadcast.rb", "broadcast", { withPartitions: false, mistake: NO_RETRY }),
   demo("ruby/g_set.rb", "g-set"),
   demo("ruby/pn_counter.rb", "g-counter"),
   demo("ruby/pn_counter.rb", "pn-counter"),
@@ -47,7 +47,7 @@ const PYTHON = [
   demo("python/raft.py", "lin-kv", {
     withPartitions: null,
     flags: ["--test-count", "5"],
-    mistake: "an answer of one node counts as one of others: a minority may commit",
+    mistake: "a response from one node is counted for other nodes, so a minority can commit",
   }),
 ];
 const CLOJURE = [
@@ -66,8 +66,8 @@ const CLOJURE = [
   demo("clojure/txn_rw_register_no_isolation.clj", "txn-rw-register", {
     withoutPartitions: false,
     withPartitions: false,
-    flags: [...ONE_NODE, ...OFTEN, "--concurrency", "10"],
-    mistake: "transactions see each other half done, as they are to",
+    flags: [...ONE_NODE, ...HIGH_RATE, "--concurrency", "10"],
+    mistake: "transactions see each other's partial writes, by design",
   }),
 ];
 const COMPILED = [
@@ -78,18 +78,18 @@ const COMPILED = [
   demo("java/g-set", "g-set", {
     withoutPartitions: null,
     withPartitions: null,
-    flags: OFTEN,
+    flags: HIGH_RATE,
     mistake: RACE,
   }),
   demo("java/g-counter", "g-counter", {
     withoutPartitions: null,
     withPartitions: null,
-    flags: OFTEN,
+    flags: HIGH_RATE,
     mistake: RACE,
   }),
   demo("java/txn-list-append", "txn-list-append", { flags: TWO_NODES }),
   demo("rust/target/debug/echo", "echo"),
-  demo("rust/target/debug/broadcast", "broadcast", { withPartitions: false, mistake: TELLS_ONCE }),
+  demo("rust/target/debug/broadcast", "broadcast", { withPartitions: false, mistake: NO_RETRY }),
   demo("rust/target/debug/g_set", "g-set"),
   demo("rust/target/debug/lin_kv", "lin-kv"),
 ];

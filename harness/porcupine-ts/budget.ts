@@ -1,18 +1,18 @@
-/** What a check may spend. */
+/** Time and memory limits of a check. */
 export interface Limits {
   /** Default: 60 000. */
   readonly timeoutMs?: number;
-  /** For the checker's own tables, not counting the history. Default: 1024. */
+  /** Limit for the search tables; the history itself is not counted. Default: 1024. */
   readonly memoryMb?: number;
-  /** Told about four times a second while a search is under way. */
+  /** Called about four times a second during a search. */
   readonly onProgress?: (progress: Progress) => void;
-  /** Milliseconds of any monotonic clock. Default: `performance.now`. */
+  /** A monotonic clock, in milliseconds. Default: `performance.now`. */
   readonly now?: () => number;
 }
 
 export interface Progress {
   readonly partition: unknown;
-  /** The most operations that some order found so far puts in place, out of `total`. */
+  /** The largest number of operations that the search has linearized so far, out of `total`. */
   readonly placed: number;
   readonly total: number;
   readonly configurations: number;
@@ -23,10 +23,10 @@ export type Shortage = "time" | "memory";
 
 const PROGRESS_INTERVAL_MS = 250;
 
-/** Thrown in the middle of a pass over the history, when time is up. */
+/** Thrown to abort a pass over the history at the deadline. */
 class OutOfTime extends Error {}
 
-/** What the pass over the history gives, or null when time was up before its end. */
+/** Runs a pass over the history. Returns its result, or null if the deadline aborted it. */
 export function inTime<T>(pass: () => T): T | null {
   try {
     return pass();
@@ -36,14 +36,14 @@ export function inTime<T>(pass: () => T): T | null {
   }
 }
 
-/** Time and memory of one check. Slices share the clock of the whole. */
+/** Tracks the time and memory limits of one check. All its partitions share one clock. */
 export class Budget {
   readonly now: () => number;
   readonly startedAt: number;
   readonly deadline: number;
   readonly memoryBytes: number;
   readonly #onProgress: ((progress: Progress) => void) | undefined;
-  #toldAt: number;
+  #reportedAt: number;
 
   constructor({ timeoutMs = 60_000, memoryMb = 1024, onProgress, now }: Limits) {
     this.now = now ?? (() => performance.now());
@@ -51,7 +51,7 @@ export class Budget {
     this.deadline = this.startedAt + timeoutMs;
     this.memoryBytes = memoryMb * 1024 * 1024;
     this.#onProgress = onProgress;
-    this.#toldAt = this.startedAt;
+    this.#reportedAt = this.startedAt;
   }
 
   get elapsedMs(): number {
@@ -62,22 +62,22 @@ export class Budget {
     return Math.max(0, this.deadline - this.now());
   }
 
-  /** For passes over the history. @throws OutOfTime */
-  readonly askClock = (): void => {
+  /** Call this periodically in long passes over the history. @throws OutOfTime */
+  readonly checkDeadline = (): void => {
     if (this.now() > this.deadline) throw new OutOfTime();
   };
 
-  /** When one of `shares` equal parts of the remaining time is over. */
+  /** The deadline for a task that gets `1 / shares` of the remaining time. */
   deadlineOfShare(shares: number): number {
     const now = this.now();
     return now + Math.max(0, this.deadline - now) / shares;
   }
 
-  tell(progress: Omit<Progress, "elapsedMs">): void {
+  reportProgress(progress: Omit<Progress, "elapsedMs">): void {
     if (!this.#onProgress) return;
     const now = this.now();
-    if (now - this.#toldAt < PROGRESS_INTERVAL_MS) return;
-    this.#toldAt = now;
+    if (now - this.#reportedAt < PROGRESS_INTERVAL_MS) return;
+    this.#reportedAt = now;
     this.#onProgress({ ...progress, elapsedMs: now - this.startedAt });
   }
 }

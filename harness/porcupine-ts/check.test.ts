@@ -22,8 +22,8 @@ const read = { f: "read" } as const;
 const write = (value: number) => ({ f: "write", value }) as const;
 
 describe("check", () => {
-  it("tells a linearizable history from one that is not", () => {
-    // Two clients of one register. The write runs from 0 to 10, and each read saw a part of the story.
+  it("distinguishes a linearizable history from an illegal one", () => {
+    // Two clients use one register. The write runs from 0 to 10, and both reads overlap it.
     const model = register(0);
     const before = { id: 2, input: read, output: 0, call: 1, return: 4 };
     const after = { id: 3, input: read, output: 1, call: 5, return: 8 };
@@ -33,16 +33,16 @@ describe("check", () => {
     expect(good.result).toBe("ok");
     expect(good.linearization).toEqual([before, one, after]);
 
-    // Now the reads answer the other way round: the value 1 was seen, and then it was gone.
+    // With the outputs swapped, the old value is read after the new one.
     const bad = check(model, [one, { ...before, output: 1 }, { ...after, output: 0 }]);
     expect(bad.result).toBe("illegal");
     expect(bad.counterexample?.explanation).toEqual([
-      "read 3 returned 0, but read 2, which returned 1, had finished before read 3 began, and nothing wrote 0 after it",
+      "read 3 returned 0, but read 2, which returned 1, completed before read 3 was invoked, and no operation wrote 0 after read 2",
       "0 was the initial value",
     ]);
   });
 
-  it.each([true, false])("agrees with trying every order: unique values %s", (unique) => {
+  it.each([true, false])("agrees with brute force: unique values %s", (unique) => {
     const model = casRegister(0);
     fc.assert(
       fc.property(registerHistories({ unique, maxLength: 7 }), (operations) => {
@@ -53,10 +53,10 @@ describe("check", () => {
         if (linearization) {
           expect(whyNotLinearization(model, operations, linearization)).toBe(null);
         } else {
-          const culprits = counterexample?.operations ?? [];
-          expect(isLinearizable(model, culprits)).toBe(false);
-          for (const extra of subsetsOf(writesOf(operations, culprits)))
-            expect(isLinearizable(model, [...culprits, ...extra])).toBe(false);
+          const conflicting = counterexample?.operations ?? [];
+          expect(isLinearizable(model, conflicting)).toBe(false);
+          for (const extra of subsetsOf(writesOf(operations, conflicting)))
+            expect(isLinearizable(model, [...conflicting, ...extra])).toBe(false);
           expect(counterexample?.explanation.length).toBeGreaterThan(0);
         }
       }),
@@ -64,8 +64,8 @@ describe("check", () => {
     );
   });
 
-  it("leaves out of a counterexample no compare-and-set that another one depends on", () => {
-    // Without the first, the two at 2 could stand in the other order, and the read would be right.
+  it("keeps a compare-and-set in the counterexample if another one depends on it", () => {
+    // Without the first cas, the two at time 2 could be swapped, and the read would be legal.
     const cas = (id: number, from: number, to: number, at: number) => ({
       id,
       input: { f: "cas", from, to } as const,
@@ -79,7 +79,7 @@ describe("check", () => {
     expect(counterexample?.operations.map(({ id }) => id)).toEqual([0, 1, 2, 3]);
   });
 
-  it("shows operations on strings that are illegal by themselves", () => {
+  it("returns string counterexamples that are illegal on their own", () => {
     fc.assert(
       fc.property(stringHistories, (operations) => {
         const { counterexample } = check(stringKv, operations);
@@ -90,7 +90,7 @@ describe("check", () => {
     );
   });
 
-  it("reads each partition by itself, and puts their orders together", () => {
+  it("checks each partition separately and merges their orders", () => {
     const put = (id: number, key: string, value: string, call: number, end: number) => {
       return { id, input: { f: "put", key, value } as const, output: null, call, return: end };
     };
@@ -107,11 +107,11 @@ describe("check", () => {
 
     const bad = check(stringKv, [...history, get(3, "b", "1", 5, 6)]);
     expect(bad.reason).toBe(
-      'partition b: operation 3 was get b -> "1", but only "" is possible until it finished',
+      'partition b: operation 3 (get b -> "1") cannot be linearized: the state before it can only be ""',
     );
   });
 
-  it("takes operations with equal times for concurrent", () => {
+  it("treats operations with equal times as concurrent", () => {
     const model = register(0);
     const one = { id: 0, input: write(1), output: null, call: 0, return: 5 };
     const at = (call: number) => ({ id: 1, input: read, output: 0, call, return: 9 });
@@ -119,16 +119,16 @@ describe("check", () => {
     expect(check(model, [one, at(6)]).result).toBe("illegal");
   });
 
-  it("rejects times that make no sense", () => {
+  it("rejects invalid times", () => {
     const bad = (call: number, end: number | null) => () =>
       check(register(0), [{ id: 7, input: read, output: 0, call, return: end }]);
-    expect(bad(2, 1)).toThrow("Operation 7 returned at 1, before 2");
-    expect(bad(Number.NaN, 1)).toThrow("Operation 7: call time NaN");
-    expect(bad(1, Number.POSITIVE_INFINITY)).toThrow("null says that it never returned");
+    expect(bad(2, 1)).toThrow("Operation 7 returned at 1, before its call at 2");
+    expect(bad(Number.NaN, 1)).toThrow("Operation 7 has call time NaN");
+    expect(bad(1, Number.POSITIVE_INFINITY)).toThrow("use null if it never returned");
   });
 });
 
-/** What was left out, as mere writes: no choice of them may excuse the operations that are shown. */
+/** The omitted operations as plain writes. No subset of them may make the counterexample legal. */
 function writesOf(
   operations: readonly RegisterOperation[],
   shown: readonly RegisterOperation[],
@@ -162,18 +162,18 @@ describe("budget", () => {
     seed: 1,
   });
 
-  it("gives up when time is up, and says how far it got", () => {
+  it("stops at the time limit and reports its progress", () => {
     let clock = 0;
     const limits = { timeoutMs: 40, now: () => clock++ };
     const { result, reason, partitions } = check(model, hard, limits);
     expect(result).toBe("unknown");
-    expect(reason).toMatch(/its time was up after \d+ configurations: \d+ of 2000 operations/);
+    expect(reason).toMatch(/the time limit after \d+ configurations: \d+ of 2000 operations/);
     const [doubt] = partitions.map((partition) => partition.doubt);
     expect(doubt?.open.length).toBeGreaterThan(10);
     expect(clock).toBeLessThan(55);
   });
 
-  it.each([0, 1, 2, 3, 5, 8, 12])("asks the clock in long passes: %i ticks", (timeoutMs) => {
+  it.each([0, 1, 2, 3, 5, 8, 12])("checks the deadline in long passes: %i ticks", (timeoutMs) => {
     const long = generate({
       operations: 200_000,
       clients: 5,
@@ -185,11 +185,11 @@ describe("budget", () => {
     let clock = 0;
     const { result, reason } = check(model, long, { timeoutMs, now: () => clock++ });
     if (timeoutMs < 8) expect(result).toBe("unknown");
-    if (result === "unknown") expect(reason).toMatch(/time was up/);
+    if (result === "unknown") expect(reason).toMatch(/time limit/);
     expect(clock).toBeLessThanOrEqual(timeoutMs + 12);
   });
 
-  it("begins no partition when time is up", () => {
+  it("starts no partition after the deadline", () => {
     const many = generate({
       operations: 2_000,
       clients: 5,
@@ -204,14 +204,16 @@ describe("budget", () => {
     expect(partitions.filter((partition) => partition.doubt?.shortage === "time").length).toBe(
       partitions.filter((partition) => partition.result === "unknown").length,
     );
-    // Two questions for each that is left, whether there is time, and no step.
+    // Each remaining partition costs two clock readings and no search step.
     expect(clock).toBeLessThan(3 * partitions.length);
     const last = partitions.at(-1)?.doubt;
-    expect(last?.reason).toMatch(/^time was up before the search of \d+ operations began$/);
+    expect(last?.reason).toMatch(
+      /^the time limit was reached before the search of \d+ operations started$/,
+    );
     expect(last?.open).toEqual([]);
   });
 
-  it("ends an explanation when time is up, and still says illegal", () => {
+  it("still reports illegal if time runs out during shrinking", () => {
     const { length } = hard;
     const stale = hard.map((operation, i) =>
       operation.input.f === "read" && i > 0.9 * length ? { ...operation, output: 77 } : operation,
@@ -225,14 +227,14 @@ describe("budget", () => {
     expect(new Set(results.slice(first))).toEqual(new Set(["illegal"]));
   });
 
-  it("gives up when memory is full", () => {
+  it("stops at the memory limit", () => {
     const { result, reason, stats } = check(model, hard, { memoryMb: 0.1, now: () => 0 });
     expect(result).toBe("unknown");
-    expect(reason).toMatch(/its memory was full/);
+    expect(reason).toMatch(/the memory limit/);
     expect(stats.tableBytes).toBeLessThan(0.11 * 2 ** 20);
   });
 
-  it("finds the violation of one key although another key takes all the time", () => {
+  it("finds a violation in one key even if another key times out", () => {
     const stale: BenchOperation = {
       id: -1,
       input: { f: "read", key: 2 },
@@ -249,7 +251,7 @@ describe("budget", () => {
     expect(partitions.map((partition) => partition.result).sort()).toEqual(["illegal", "unknown"]);
   });
 
-  it("tells how it goes on", () => {
+  it("reports progress", () => {
     let clock = 0;
     const seen: Progress[] = [];
     check(model, hard, {

@@ -8,12 +8,11 @@ import { split } from "./split.ts";
 import { layOut } from "./timeline.ts";
 
 /**
- * Decides whether the history is linearizable (Herlihy and Wing, "Linearizability: a correctness condition for
- * concurrent objects", 1990): whether each operation can be given one moment between its call and its return, so that
- * the model allows what the operations answered in the order of those moments. Moments may be the call and the return
- * themselves. An operation that never returned may have any moment after its call, or none.
- *
- * @throws RangeError for times that make no sense.
+ * Checks whether a history is linearizable (Herlihy and Wing, "Linearizability: a correctness condition for concurrent
+ * objects", 1990). It is if each operation has a linearization point between its call and its return (inclusive), such
+ * that the model accepts the operations and their outputs in the order of those points. An operation that never
+ * returned may take effect at any time after its call, or not at all.
+ * @throws RangeError if a time is not finite, or an operation returns before its call.
  */
 export function check<State, Input, Output>(
   model: Model<State, Input, Output>,
@@ -21,21 +20,21 @@ export function check<State, Input, Output>(
   options: CheckOptions = {},
 ): CheckResult<State, Input, Output> {
   const budget = new Budget(options);
-  const { askClock } = budget;
+  const { checkDeadline } = budget;
   const prepared = inTime(() => {
-    const timeline = layOut(operations, askClock);
-    return { timeline, parts: split(model, operations, timeline.byCall, askClock) };
+    const timeline = layOut(operations, checkDeadline);
+    return { timeline, parts: split(model, operations, timeline.byCall, checkDeadline) };
   });
   if (!prepared) return reportNothing(operations.length, budget);
   const { timeline, parts } = prepared;
   const wantsOrder = options.linearization ?? false;
-  const subject = { model, operations, timeline, wantsOrder, askClock };
+  const subject = { model, operations, timeline, wantsOrder, checkDeadline };
   return report(subject, parts, decideAll(subject, parts, budget), budget, options);
 }
 
 /**
- * Fast paths first, for all; then searches, small partitions first, each with an equal share of the time that is left. A
- * search that runs out of its share starts again with a larger one when others have left theirs unused.
+ * Tries the fast paths on all partitions, then searches the rest, smallest first. Each search gets an equal share of
+ * the remaining time. A search that times out restarts with more time if other searches left some unused.
  */
 function decideAll<State, Input, Output>(
   subject: Subject<State, Input, Output>,

@@ -4,38 +4,38 @@ import type { Operation } from "./operation.ts";
 import { decideQueue } from "./queues/queue.ts";
 import { search } from "./search/search.ts";
 import { decideByAlternation } from "./sets/alternation.ts";
-import type { AskClock, Timeline } from "./timeline.ts";
+import type { CheckDeadline, Timeline } from "./timeline.ts";
 import { decideByZones } from "./zones/zones.ts";
 
 export type Algorithm = "zones" | "alternation" | "queue" | "search";
 
-/** One independent part of a history. */
+/** One partition of a history, which is checked independently. */
 export interface Part {
   readonly key: unknown;
-  /** Operation numbers in the order of their calls. */
+  /** Operation numbers in call order. */
   readonly members: Int32Array;
 }
 
-/** Everything that the deciders need to know of a history. */
+/** The model and the history that the algorithms check. */
 export interface Subject<State, Input, Output> {
   readonly model: Model<State, Input, Output>;
   readonly operations: readonly Operation<Input, Output>[];
   readonly timeline: Timeline;
-  /** Orders of legal parts need not be found where that costs time. Default: true. */
+  /** If false, an algorithm may skip building the linearization of a legal partition. Default: true. */
   readonly wantsOrder?: boolean;
-  /** Throws when time is up; long passes call it now and then. */
-  readonly askClock?: AskClock;
+  /** Throws after the deadline. Long passes call it periodically. */
+  readonly checkDeadline?: CheckDeadline;
 }
 
 export interface Decision<State> {
   readonly result: "ok" | "illegal" | "unknown";
   readonly algorithm: Algorithm;
   readonly shortage?: Shortage;
-  /** When ok, and wanted: operation numbers in a legal order. */
+  /** If ok and an order was requested: operation numbers in a legal order. */
   readonly order: Int32Array;
-  /** When illegal: operation numbers that are illegal by themselves, in the order of their calls. */
-  readonly culprits: readonly number[];
-  /** The culprits and what could matter to some of them, if that is not all members. In the order of their calls. */
+  /** If illegal: the operation numbers of an illegal subset, in call order. */
+  readonly conflicting: readonly number[];
+  /** That subset plus the operations that could affect it, in call order. Absent: the whole partition. */
   readonly relevant?: Int32Array;
   readonly placed: number;
   readonly total: number;
@@ -46,18 +46,18 @@ export interface Decision<State> {
   readonly bytes: number;
 }
 
-/** The first fast path that applies, or null. */
+/** Runs the first fast path that applies. Returns null if none does. */
 export function decideFast<State, Input, Output>(
-  { model, operations, timeline, wantsOrder = true, askClock }: Subject<State, Input, Output>,
+  { model, operations, timeline, wantsOrder = true, checkDeadline }: Subject<State, Input, Output>,
   members: Int32Array,
 ): Decision<State> | null {
   const { register, queue } = model;
   const history = [operations, timeline, members] as const;
-  const options = { wantsOrder, ...(askClock && { askClock }) };
+  const options = { wantsOrder, ...(checkDeadline && { checkDeadline }) };
   if (register) {
     const byZones = decideByZones(register, ...history, options);
     if (byZones) return decided("zones", byZones, members);
-    const byAlternation = decideByAlternation(register, ...history, askClock);
+    const byAlternation = decideByAlternation(register, ...history, checkDeadline);
     return byAlternation && decided("alternation", byAlternation, members);
   }
   const outcome = queue ? decideQueue(queue, ...history, options) : null;
@@ -68,7 +68,7 @@ type FastOutcome =
   | { readonly result: "ok"; readonly order: Int32Array | null }
   | {
       readonly result: "illegal";
-      readonly culprits: readonly number[];
+      readonly conflicting: readonly number[];
       readonly relevant?: Int32Array;
     };
 
@@ -81,7 +81,7 @@ function decided<State>(
     result: outcome.result,
     algorithm,
     order: (outcome.result === "ok" && outcome.order) || new Int32Array(0),
-    culprits: outcome.result === "ok" ? [] : outcome.culprits,
+    conflicting: outcome.result === "ok" ? [] : outcome.conflicting,
     ...(outcome.result === "illegal" && outcome.relevant && { relevant: outcome.relevant }),
     placed: outcome.result === "ok" ? members.length : 0,
     total: members.length,
@@ -99,7 +99,7 @@ export interface SearchShare {
   readonly memoryBytes: number;
   /** Default: true. */
   readonly looksAhead?: boolean;
-  /** Compare-and-sets of a register that may take effect whatever they find. */
+  /** Compare-and-sets of a register to treat as unconditional writes. */
   readonly asWrites?: ReadonlySet<number>;
 }
 
@@ -108,41 +108,41 @@ export function decideBySearch<State, Input, Output>(
   { key, members }: Part,
   { budget, deadline, memoryBytes, looksAhead = true, asWrites }: SearchShare,
 ): Decision<State> {
-  const { model, operations, timeline, askClock } = subject;
+  const { model, operations, timeline, checkDeadline } = subject;
   const { callAt } = timeline;
   const limits = {
     deadline,
     memoryBytes,
     now: budget.now,
     looksAhead,
-    ...(askClock && { askClock }),
+    ...(checkDeadline && { checkDeadline }),
     ...(asWrites && { asWrites }),
     onTick: (placed: number, total: number, configurations: number) =>
-      budget.tell({ partition: key, placed, total, configurations }),
+      budget.reportProgress({ partition: key, placed, total, configurations }),
   };
   const outcome =
     budget.remainingMs > 0
       ? inTime(() => search(model, operations, timeline, members, limits))
       : null;
   if (!outcome) return outOfTime(members.length);
-  // They are illegal without the rest. Those still open at the end keep their own returns: to call them "never
-  // returned" would forget what they did, and the rest might then be legal.
-  const isCulprit = (member: number) => (callAt[member] as number) < outcome.horizon;
+  // The operations called before the horizon are illegal on their own. Those still open at the horizon keep their
+  // returns: treating them as never returned would drop their outputs and could make the subset legal.
+  const isConflicting = (member: number) => (callAt[member] as number) < outcome.horizon;
   return {
     ...outcome,
     algorithm: "search",
-    culprits: outcome.result === "illegal" ? [...members.filter(isCulprit)] : [],
+    conflicting: outcome.result === "illegal" ? [...members.filter(isConflicting)] : [],
   };
 }
 
-/** Time was up before the search began. */
+/** The result for a search that could not start before the deadline. */
 function outOfTime<State>(total: number): Decision<State> {
   return {
     result: "unknown",
     algorithm: "search",
     shortage: "time",
     order: new Int32Array(0),
-    culprits: [],
+    conflicting: [],
     placed: 0,
     total,
     stuck: -1,

@@ -3,16 +3,16 @@ import type { Decision, Part, Subject } from "./decide.ts";
 import type { Operation } from "./operation.ts";
 import { NEVER } from "./timeline.ts";
 
-/** Why there is no answer, and how far the search got. */
+/** Why a check was inconclusive, and how far the search got. */
 export interface Doubt<Input, Output> {
   readonly shortage: Shortage;
-  /** In one sentence. */
+  /** One sentence for users. */
   readonly reason: string;
-  /** How many operations, in the order of their returns, some order puts in place, out of how many. */
+  /** The number of operations, in return order, that the search linearized, out of `total`. */
   readonly placed: number;
   readonly total: number;
   readonly configurations: number;
-  /** What piled up there: the operations that were open when the next one returned, in the order of their calls. */
+  /** The operations that were open at the furthest point of the search, in call order. */
   readonly open: readonly Operation<Input, Output>[];
 }
 
@@ -21,11 +21,11 @@ export function doubtOf<State, Input, Output>(
   { members }: Part,
   { shortage = "time", placed, total, configurations, stuck }: Decision<State>,
 ): Doubt<Input, Output> {
-  const far = { shortage, placed, total, configurations };
+  const progress = { shortage, placed, total, configurations };
   if (stuck < 0)
     return {
-      ...far,
-      reason: `time was up before the search of ${total} operations began`,
+      ...progress,
+      reason: `the time limit was reached before the search of ${total} operations started`,
       open: [],
     };
   const at = returnAt[stuck] as number;
@@ -33,12 +33,12 @@ export function doubtOf<State, Input, Output>(
     (callAt[member] as number) < at && (returnAt[member] as number) >= at;
   const open = [...members.filter(isOpen)];
   const unreturned = open.filter((member) => returnAt[member] === NEVER).length;
-  const spent = shortage === "time" ? "its time was up" : "its memory was full";
+  const spent = `the search reached the ${shortage} limit`;
   return {
-    ...far,
+    ...progress,
     reason:
-      `${spent} after ${configurations} configurations: ${placed} of ${total} operations in place, ` +
-      `${open.length} open at the furthest point, ${unreturned} of them never returned`,
+      `${spent} after ${configurations} configurations: ${placed} of ${total} operations linearized, ` +
+      `${open.length} open at the furthest point, of which ${unreturned} never returned`,
     open: open.map((member) => operations[member] as Operation<Input, Output>),
   };
 }

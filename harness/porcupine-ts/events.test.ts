@@ -31,8 +31,8 @@ describe("operationsOf", () => {
     expect(operationsOf([])).toEqual([]);
   });
 
-  it("takes the times of the events when they have some", () => {
-    // Without times the read began after the write ended. The clock could not tell.
+  it("uses the times of the events if they have any", () => {
+    // By list order, the read follows the write. With equal times, they are concurrent.
     const stale = (time: number): readonly Event[] => [
       { kind: "call", id: 1, value: write(1), time: 5 },
       { kind: "return", id: 1, time: 10 },
@@ -43,24 +43,24 @@ describe("operationsOf", () => {
     expect(check(register(0), operationsOf(stale(11))).result).toBe("illegal");
   });
 
-  it("says which event makes no sense", () => {
+  it("names the invalid event", () => {
     const call: Event = { kind: "call", id: 7, value: read };
     const end: Event = { kind: "return", id: 7, value: 0 };
     const failing =
       (...events: readonly Event[]) =>
       () =>
         operationsOf(events);
-    expect(failing(end)).toThrow("Event 0 (return of operation 7): it was not called before");
-    expect(failing(call, call)).toThrow(
-      "Event 1 (call of operation 7): it was called before; every operation needs an id of its own",
+    expect(failing(end)).toThrow("Event 0 (return of operation 7): there is no earlier call");
+    expect(failing(call, call)).toThrow("Event 1 (call of operation 7): the id is already in use");
+    expect(failing(call, end, end)).toThrow(
+      "Event 2 (return of operation 7): the operation already returned",
     );
-    expect(failing(call, end, end)).toThrow("Event 2 (return of operation 7): it returned before");
     expect(failing(call, { ...end, time: 1 })).toThrow(
-      "Event 1 (return of operation 7): it has a time, unlike the first event; give all a time, or none",
+      "Event 1 (return of operation 7): it has a time, unlike the first event",
     );
     expect(failing({ ...call, time: 1 }, end)).toThrow(RangeError);
     expect(() => check(register(0), failing({ ...call, time: 3 }, { ...end, time: 2 })())).toThrow(
-      "Operation 7 returned at 2, before 3",
+      "Operation 7 returned at 2, before its call at 3",
     );
   });
 });

@@ -1,9 +1,9 @@
 import type { Operation } from "./operation.ts";
 
 interface EventFacts {
-  /** Names the operation: its call and its return carry the same. */
+  /** Identifies the operation. A call and its return have the same id. */
   readonly id: number;
-  /** On the clock of all events. On every event or on none; without times, the order of the list counts. */
+  /** Set it on all events, from one clock, or on none. Without times, the order of the list is used. */
   readonly time?: number;
 }
 
@@ -15,19 +15,18 @@ export interface CallEvent<Input> extends EventFacts {
 
 export interface ReturnEvent<Output> extends EventFacts {
   readonly kind: "return";
-  /** What was returned. */
+  /** The operation's output. */
   readonly value?: Output;
 }
 
 export type HistoryEvent<Input, Output> = CallEvent<Input> | ReturnEvent<Output>;
 
 /**
- * Pairs calls and returns, listed in the order in which they happened. A call without a return is an operation that
- * never returned.
+ * Pairs call and return events, listed in the order in which they happened, into operations. A call without a return
+ * becomes an operation that never returned.
  *
- * @returns operations in the order of their calls.
- * @throws RangeError for a return without a call, an id that is used twice, and when some events have times and some
- * have none.
+ * @returns the operations in call order.
+ * @throws RangeError for a return without a call, a duplicate id, or if only some events have a time.
  */
 export function operationsOf<Input, Output>(
   events: readonly HistoryEvent<Input, Output>[],
@@ -40,17 +39,19 @@ export function operationsOf<Input, Output>(
       throw new RangeError(`Event ${position} (${kind} of operation ${id}): ${problem}`);
     };
     if ((time !== undefined) !== timed)
-      fail(`it has ${timed ? "no" : "a"} time, unlike the first event; give all a time, or none`);
+      fail(
+        `it has ${timed ? "no" : "a"} time, unlike the first event; set a time on all events or none`,
+      );
     const at = time ?? position;
     const called = operations.get(id);
     if (event.kind === "call") {
-      if (called) fail("it was called before; every operation needs an id of its own");
+      if (called) fail("the id is already in use; give every operation a unique id");
       const { process, value: input } = event;
       const name = process === undefined ? {} : { process };
       operations.set(id, { id, ...name, input, call: at, return: null });
     } else {
-      if (!called) return fail("it was not called before");
-      if (called.return !== null) fail("it returned before");
+      if (!called) return fail("there is no earlier call with this id; list the call first");
+      if (called.return !== null) fail("the operation already returned; list only one return");
       const output = event.value === undefined ? {} : { output: event.value };
       operations.set(id, { ...called, ...output, return: at });
     }

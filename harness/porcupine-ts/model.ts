@@ -1,87 +1,89 @@
 /**
- * What an object does when one client uses it at a time. The checker asks whether a concurrent history looks like
- * that.
+ * The sequential specification of an object: how it behaves when operations run one at a time. The checker tests a
+ * concurrent history against it.
  *
- * A state is never null and never changes; `step` makes a new one.
+ * States are immutable and never null; `step` returns a new state.
  */
 export interface Model<State, Input, Output> {
   readonly name: string;
   readonly init: State;
 
   /**
-   * The state after the operation, or null when it cannot happen in `state` with this output. For an operation that
-   * never returned `output` is undefined: answer as if it took effect; that it did not is the checker's business.
+   * Returns the state after the operation, or null if the operation cannot have this output in `state`. If the
+   * operation never returned, `output` is undefined: assume that it took effect. The checker tries the other case.
    */
   step(state: State, input: Input, output: Output | undefined): State | null;
 
-  /** Equal states, and no others, have the same key. Compared as Map keys are. */
+  /** Two states must have the same key exactly when they are equal. Keys are compared like Map keys. */
   stateKey(state: State): unknown;
 
   /**
-   * Names the independent part of the object that the operation works on, such as a key. The history is linearizable
-   * when each part is (Herlihy and Wing 1990, theorem 1), and parts are checked one by one, each from `init`.
+   * Returns the independent part of the object that the operation uses, such as a key. A history is linearizable if
+   * each partition is (Herlihy and Wing 1990, theorem 1), so each one is checked separately, starting from `init`.
    */
   readonly partition?: (input: Input) => unknown;
 
-  /** True when the operation changes no state, in whatever state it is legal. Such operations cost no search. */
+  /** True if the operation never changes the state. The search does not branch on such operations. */
   readonly readOnly?: (input: Input, output: Output | undefined) => boolean;
 
-  /** Inputs with the same key do the same thing. Operations that never returned are then counted, not told apart. */
+  /**
+   * Inputs with the same key have the same effect. The search then treats those that never returned as interchangeable.
+   */
   readonly inputKey?: (input: Input) => unknown;
 
-  /** True when the operation leaves a state that does not depend on the one before. */
+  /** True if the state after the operation does not depend on the state before it. */
   readonly overwrites?: (input: Input) => boolean;
 
   /**
-   * False when the operation, a read-only one, is legal neither in `state` nor in any state that operations which do not
-   * overwrite can make of it. Lets the search see early that it took a wrong turn.
+   * Returns false if this read-only operation is illegal in `state` and in every state reachable from it without an
+   * overwriting operation. The search uses this to abandon dead ends early.
    */
   readonly canLeadTo?: (state: State, input: Input, output: Output | undefined) => boolean;
 
-  /** Present when the object is one register: opens the fast path and short explanations. */
+  /** Set this if the object is a single register. It enables the fast paths and shorter explanations. */
   readonly register?: RegisterView<Input, Output>;
 
-  /** Present when the object is a first-in, first-out queue, empty at first: opens the fast path. */
+  /** Set this if the object is an initially empty FIFO queue. It enables the queue fast path. */
   readonly queue?: QueueView<Input, Output>;
 
-  /** How explanations tell operations apart: `(line 17)`, which makes `read (line 17)`. Default: `17`, the id alone. */
+  /** Formats an id in explanations. For example, `(line 17)` gives `read (line 17)`. Default: the id itself. */
   readonly describeId?: (id: number) => string;
 
-  /** For people: `write 3`, `read -> 3`. */
+  /** Formats an operation for explanations: `write 3`, `read -> 3`. */
   describeOperation(input: Input, output: Output | undefined): string;
   describeState(state: State): string;
 }
 
-/** A value of a register; what else there is can be interned into numbers. */
+/** A register value. To use other types, map each distinct value to a number. */
 export type Value = string | number | boolean | null;
 
-/** What an operation means to a register. */
+/** An operation expressed as an action on a register. */
 export type RegisterAction =
   | { readonly kind: "read"; readonly value: Value }
-  /** Found some value other than this one. */
+  /** Observed some value other than this one. */
   | { readonly kind: "differs"; readonly value: Value }
   | { readonly kind: "write"; readonly value: Value }
-  /** Found `from` and put `to` in its place. */
+  /** Replaced `from` with `to`. */
   | { readonly kind: "cas"; readonly from: Value; readonly to: Value }
-  /** Contradicts itself. */
+  /** The output contradicts the input in every state. */
   | { readonly kind: "impossible"; readonly why: string };
 
 export interface RegisterView<Input, Output> {
   readonly initial: Value;
-  /** An operation without an output that only reads says nothing: any action will do, it is never looked at. */
+  /** For a read-only operation without an output, the action's value is ignored. */
   action(input: Input, output: Output | undefined): RegisterAction;
   describeValue(value: Value): string;
 }
 
-/** What an operation means to a queue. */
+/** An operation expressed as an action on a queue. */
 export type QueueAction =
   | { readonly kind: "enqueue"; readonly value: Value }
   | { readonly kind: "dequeue"; readonly value: Value }
-  /** A dequeue that found nothing. */
+  /** A dequeue that found the queue empty. */
   | { readonly kind: "empty" };
 
 export interface QueueView<Input, Output> {
-  /** A dequeue without an output: with the value that it took if it happened, null when it may have taken any. */
+  /** For a dequeue without an output, `value` is the element that it would have taken, or null if unknown. */
   action(input: Input, output: Output | undefined): QueueAction;
   describeValue(value: Value): string;
 }

@@ -6,7 +6,7 @@ import { type Operation, outputOf } from "./operation.ts";
 import { expectConcurrentAgreement, historiesOf, inSequence } from "./testing/model-cases.ts";
 
 type Input = { readonly f: "read" } | { readonly f: "write"; readonly value: number };
-/** What a read found; whether a write succeeded. */
+/** The value that a read returned, or whether a write succeeded. */
 type Output = number | boolean;
 
 const read = { f: "read" } as const;
@@ -29,21 +29,21 @@ const shaky: NondeterministicModel<number, Input, Output> = {
 };
 
 describe("nondeterministic", () => {
-  it("lets the object do any of the things that it may do", () => {
+  it("accepts every possible outcome", () => {
     const model = nondeterministic(shaky);
     expect(check(model, history([write(1), false], [read, 1])).result).toBe("ok");
     expect(check(model, history([write(1), false], [read, 0])).result).toBe("ok");
-    // But once it is seen which it was, it stays so.
+    // Once a read has observed one outcome, the other is ruled out.
     const bad = check(model, history([write(1), false], [read, 0], [read, 1]));
     expect(bad.reason).toBe(
-      "operation 3 was read -> 1, but in every order of these 2 operations only 0 is possible until it finished, whatever the others did",
+      "operation 3 (read -> 1) cannot be linearized: in every order of these 2 operations, the state before it can only be 0, even allowing for the operations not shown",
     );
     expect(model.describeState(model.step(model.init, write(1), false) ?? model.init)).toBe(
       "0 or else 1",
     );
   });
 
-  it("knows a set of states again, whichever way it came about", () => {
+  it("gives equal sets of states the same key", () => {
     const model = nondeterministic(shaky);
     const stateAfter = (...steps: readonly (readonly [number, boolean])[]) =>
       steps.reduce(
@@ -55,8 +55,8 @@ describe("nondeterministic", () => {
     expect(model.stateKey(one)).not.toBe(model.stateKey(stateAfter([1, true])));
   });
 
-  it("does not take a read early that rules out another", () => {
-    // The read of 0 is legal at once, and then the read of 1 is not; in the other order nothing is wrong either way.
+  it("does not linearize a read early if that rules out another read", () => {
+    // The read of 0 is legal immediately, but linearizing it first would make the read of 1 illegal.
     const operations: readonly Operation<Input, Output>[] = [
       { id: 1, input: write(1), output: false, call: 0, return: 1 },
       { id: 2, input: read, output: 0, call: 2, return: 9 },
@@ -76,7 +76,7 @@ describe("nondeterministic", () => {
     ) as fc.Arbitrary<readonly [Input, Output]>,
   };
 
-  it("decides what trying every order and every choice decides", () => {
+  it("agrees with brute force over all orders and outcomes", () => {
     const seen = { true: 0, false: 0 };
     fc.assert(
       fc.property(historiesOf(subject, 6), (operations) => {
@@ -89,10 +89,10 @@ describe("nondeterministic", () => {
     expect(Math.min(seen.true, seen.false)).toBeGreaterThan(10);
   });
 
-  it("is decided as any other model", () => expectConcurrentAgreement(subject));
+  it("passes the shared model test", () => expectConcurrentAgreement(subject));
 });
 
-/** Every second write reports an error; every second one of these took effect. */
+/** Every second write reports an error, and half of those take effect anyway. */
 class Register {
   #value = 0;
   #writes = 0;
@@ -109,7 +109,7 @@ class Register {
   }
 }
 
-/** The definition, with one true state at a time. */
+/** Brute force that follows one concrete state at a time. */
 function isPossible(state: number, rest: readonly Operation<Input, Output>[]): boolean {
   if (rest.every((operation) => operation.return === null)) return true;
   return rest.some((chosen) => {

@@ -1,34 +1,34 @@
 import type { Model } from "./model.ts";
 
 /**
- * What an object does that may do one of several things, such as a register on which a write that reported an error
- * may have taken effect or not.
+ * A model in which an operation can have several outcomes. For example, a write that reported an error may or may not
+ * have taken effect.
  *
- * It has no `readOnly`. With one possible state, an operation that changes nothing can be taken as soon as it is legal.
- * With several it tells which of them was the true one, and that is a change: on a register that holds 0 or 1, a read of
- * 0 leaves only 0. Taken early, it would rule out the read of 1 that came before it.
+ * It has no `readOnly`, because the search applies read-only operations as soon as they are legal. Here a read narrows
+ * the set of possible states: if a register holds 0 or 1, a read of 0 leaves only 0. Applying that read early would
+ * rule out a read of 1 that came before it.
  */
 export interface NondeterministicModel<State, Input, Output>
   extends Pick<
     Model<State, Input, Output>,
     "name" | "init" | "partition" | "inputKey" | "describeOperation" | "describeState"
   > {
-  /** All states that may follow; none when the operation cannot happen in `state` with this output. */
+  /** Returns all possible next states, or none if the operation cannot have this output in `state`. */
   step(state: State, input: Input, output: Output | undefined): readonly State[];
-  /** Equal states, and no others, have the same key. */
+  /** Two states must have the same key exactly when they are equal. */
   stateKey(state: State): string | number;
 }
 
-/** States of which one is the true one: different, sorted by their keys. */
+/** The states that the object may be in, without duplicates and sorted by key. */
 export interface PossibleStates<State> {
   readonly key: string;
   readonly states: readonly State[];
 }
 
 /**
- * A model for {@link check} that does whatever the given one may do: its states are sets of possible states (the power
- * set construction of Rabin and Scott, "Finite automata and their decision problems", 1959). The sets can grow with every
- * operation whose outcome is not told; where few states are far apart a model that puts off the choice is cheaper.
+ * Converts a nondeterministic model into a model for {@link check} whose states are sets of possible states (the power
+ * set construction of Rabin and Scott, "Finite automata and their decision problems", 1959). The sets can grow with
+ * every ambiguous operation, so a model that defers the choice, like `unorderedQueue`, can be cheaper.
  */
 export function nondeterministic<State, Input, Output>(
   model: NondeterministicModel<State, Input, Output>,

@@ -5,7 +5,7 @@ import { doubtOf } from "./doubt.ts";
 import type { Operation } from "./operation.ts";
 import type { CheckOptions, CheckResult, PartitionResult, Result, Stats } from "./result.ts";
 
-/** Turns decisions into the answer: explains the first illegal partitions, and says what is missing in doubtful ones. */
+/** Builds the check result. Adds counterexamples to the first illegal partitions, and reasons to unknown ones. */
 export function report<State, Input, Output>(
   subject: Subject<State, Input, Output>,
   parts: readonly Part[],
@@ -45,14 +45,14 @@ export function report<State, Input, Output>(
   };
 }
 
-/** The answer when time was up before there was anything to decide. */
+/** The result if the deadline passed while the history was still being sorted and partitioned. */
 export function reportNothing<State, Input, Output>(
   operations: number,
   budget: Budget,
 ): CheckResult<State, Input, Output> {
   return {
     result: "unknown",
-    reason: `time was up while ${operations} operations were put in the order of their times`,
+    reason: `the time limit was reached while sorting ${operations} operations by time`,
     partitions: [],
     stats: statsOf(operations, [], budget),
   };
@@ -98,9 +98,9 @@ function operationsOf<State, Input, Output>(
 }
 
 /**
- * Puts the orders of all partitions into one. Each operation gets the earliest moment that its order allows: its own
- * call, or the moment of the one before. Sorted by moment the orders stay as they are, and an operation that ended
- * before another began comes first, because its moment lies before its end.
+ * Merges the linearizations of all partitions. Each operation gets the earliest possible linearization point: its own
+ * call, or its predecessor's point if that is later. A stable sort by point preserves each partition's order. It also
+ * respects real time, because every point precedes the return of its operation.
  */
 function merge<State, Input, Output>(
   subject: Subject<State, Input, Output>,

@@ -4,51 +4,51 @@ import type { Algorithm } from "./decide.ts";
 import type { Doubt } from "./doubt.ts";
 import type { Operation } from "./operation.ts";
 
-/** `unknown`: the budget was spent before an answer was found. */
+/** `unknown` means that the check reached its time or memory limit. */
 export type Result = "ok" | "illegal" | "unknown";
 
 export interface CheckOptions extends Limits {
-  /** Also give the legal order that was found. Default: false. */
+  /** Also return the legal order that was found. Default: false. */
   readonly linearization?: boolean;
-  /** At most so many illegal partitions are explained. Default: 10. */
+  /** Maximum number of illegal partitions that get a counterexample. Default: 10. */
   readonly maxCounterexamples?: number;
 }
 
 export interface PartitionResult<State, Input, Output> {
-  /** What the model's `partition` answers; undefined when it has none. */
+  /** The value returned by the model's `partition`; undefined if the model has none. */
   readonly key: unknown;
   readonly result: Result;
   readonly operations: number;
   readonly algorithm: Algorithm;
   readonly configurations: number;
-  /** When illegal, for the first few. */
+  /** Set for the first `maxCounterexamples` illegal partitions. */
   readonly counterexample?: Counterexample<State, Input, Output>;
-  /** When unknown. */
+  /** Set if the result is unknown. */
   readonly doubt?: Doubt<Input, Output>;
-  /** When ok and asked for: the operations that took effect, in a legal order. */
+  /** If ok and requested: the operations that took effect, in a legal order. */
   readonly linearization?: readonly Operation<Input, Output>[];
 }
 
 export interface Stats {
   readonly operations: number;
-  /** Partitions by what decided them: a fast path, zones or another, or the search. */
+  /** `zones` counts the partitions checked by any fast path, and `search` those that needed a search. */
   readonly zones: number;
   readonly search: number;
   readonly configurations: number;
-  /** The largest that the tables of one search have been. */
+  /** The peak size of the tables of any one search. */
   readonly tableBytes: number;
   readonly elapsedMs: number;
 }
 
 export interface CheckResult<State, Input, Output> {
-  /** Illegal when one partition is, else unknown when one is. */
+  /** Illegal if any partition is illegal; otherwise unknown if any partition is unknown. */
   readonly result: Result;
-  /** Whenever the result is not ok. */
+  /** Explains an illegal or unknown result. */
   readonly reason?: string;
   readonly partitions: readonly PartitionResult<State, Input, Output>[];
   readonly stats: Stats;
-  /** Of the first illegal partition. */
+  /** The counterexample of the first illegal partition. */
   readonly counterexample?: Counterexample<State, Input, Output>;
-  /** When ok and asked for: of the whole history. */
+  /** If ok and requested: a legal order of the whole history. */
   readonly linearization?: readonly Operation<Input, Output>[];
 }

@@ -10,7 +10,7 @@ describe("sortedBy", () => {
     expect([...sortedBy(Int32Array.of())]).toEqual([]);
   });
 
-  it.each([10, 1_000_000])("sorts as comparing does, up to %i", (limit) => {
+  it.each([10, 1_000_000])("agrees with a comparison sort, up to %i", (limit) => {
     fc.assert(
       fc.property(fc.array(fc.nat(limit)), (positions) => {
         const expected = positions.map((_, i) => i);

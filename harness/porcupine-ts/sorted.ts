@@ -1,7 +1,7 @@
-/** Positions that are at most so many times as far apart as they are many are counted, not compared. */
+/** Counting sort is used if the range of the positions is at most this multiple of their number. */
 const MOST_SPREAD = 8;
 
-/** The indexes of `positions`, by position, equal ones by index. */
+/** Returns the indexes of `positions`, sorted by position and then by index. */
 export function sortedBy(positions: Int32Array): Int32Array {
   let first = positions[0] ?? 0;
   let last = first;
@@ -31,7 +31,7 @@ function byCounting(positions: Int32Array, first: number, last: number): Int32Ar
   return sorted;
 }
 
-/** One number holds position and index; typed arrays sort numbers without calling back. */
+/** Packs position and index into one number, because typed arrays sort faster without a comparator. */
 function byComparing(positions: Int32Array): Int32Array {
   const { length } = positions;
   const keys = new Float64Array(length);
@@ -40,4 +40,16 @@ function byComparing(positions: Int32Array): Int32Array {
   const sorted = new Int32Array(length);
   for (let i = 0; i < length; i++) sorted[i] = (keys[i] as number) % length;
   return sorted;
+}
+
+/** The number of ascending `positions` that are at most `limit`, by binary search. */
+export function countUpTo(positions: Int32Array, limit: number): number {
+  let low = 0;
+  let high = positions.length;
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if ((positions[middle] as number) <= limit) low = middle + 1;
+    else high = middle;
+  }
+  return low;
 }

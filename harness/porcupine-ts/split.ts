@@ -1,21 +1,21 @@
 import type { Part } from "./decide.ts";
 import type { Model } from "./model.ts";
 import type { Operation } from "./operation.ts";
-import { type AskClock, CLOCK_MASK } from "./timeline.ts";
+import { type CheckDeadline, CLOCK_MASK } from "./timeline.ts";
 
-/** Divides a history into the independent parts that the model names, in the order of their first calls. */
+/** Splits a history by the model's `partition` function. Partitions are ordered by their first call. */
 export function split<State, Input, Output>(
   { partition }: Model<State, Input, Output>,
   operations: readonly Operation<Input, Output>[],
   byCall: Int32Array,
-  askClock: AskClock,
+  checkDeadline: CheckDeadline,
 ): readonly Part[] {
   if (!partition) return [{ key: undefined, members: byCall }];
   const numbers = new Map<unknown, number>();
   const partOf = new Int32Array(byCall.length);
   const sizes: number[] = [];
   for (let i = 0; i < byCall.length; i++) {
-    if ((i & CLOCK_MASK) === CLOCK_MASK) askClock();
+    if ((i & CLOCK_MASK) === CLOCK_MASK) checkDeadline();
     const key = partition((operations[byCall[i] as number] as Operation<Input, Output>).input);
     let number = numbers.get(key);
     if (number === undefined) {
@@ -31,7 +31,7 @@ export function split<State, Input, Output>(
   const parts = sizes.map((size, i) => ({ key: keys[i], members: new Int32Array(size) }));
   const filled = new Int32Array(sizes.length);
   for (let i = 0; i < byCall.length; i++) {
-    if ((i & CLOCK_MASK) === 0) askClock();
+    if ((i & CLOCK_MASK) === 0) checkDeadline();
     const number = partOf[i] as number;
     const at = filled[number] as number;
     (parts[number] as Part).members[at] = byCall[i] as number;

@@ -1,4 +1,4 @@
-/** One step of an explanation: literal text, and the operations that it names, by their ids. */
+/** One step of an explanation: a sequence of text fragments and operation ids. */
 export type Step = readonly (string | { readonly id: number })[];
 
 /** A template tag that builds a step. Other steps can be embedded in it. */

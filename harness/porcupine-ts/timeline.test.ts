@@ -5,7 +5,7 @@ import { byDigits, layOut, NEVER } from "./timeline.ts";
 const at = (call: number, end: number | null) => ({ id: 0, input: null, call, return: end });
 
 describe("timeline", () => {
-  it("sorts by digits as by comparing", () => {
+  it("radix sort agrees with a comparison sort", () => {
     const time = fc.oneof(
       fc.double({ noNaN: true }),
       fc.integer({ min: -5, max: 5 }),

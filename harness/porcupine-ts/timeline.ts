@@ -1,86 +1,86 @@
 import { type Operation, validate } from "./operation.ts";
 
-/** Stands for the return position of an operation that never returned. */
+/** The return position of an operation that never returned. */
 export const NEVER = 0x7fff_ffff;
 
-/** The calls and returns of a history as positions in one order, without ties. Arrays are by operation index. */
+/** The calls and returns of a history as positions in a total order. Arrays are indexed by operation. */
 export interface Timeline {
   readonly callAt: Int32Array;
   readonly returnAt: Int32Array;
-  /** Operation indexes in the order of their calls. */
+  /** Operation indexes in call order. */
   readonly byCall: Int32Array;
 }
 
-/** Asked now and then in long passes; throws when time is up. */
-export type AskClock = () => void;
+/** Called periodically in long passes. Throws after the deadline. */
+export type CheckDeadline = () => void;
 
-/** A pass over a history asks the clock when these bits of its index are all set. */
+/** A pass over a history checks the deadline when these bits of its index are all set. */
 export const CLOCK_MASK = 0xffff;
 
-/** Below that many events, comparing is faster than counting digits. */
+/** Up to this number of events, a comparison sort is faster than a radix sort. */
 const FEW_EVENTS = 4_096;
 
 /**
- * Lays all calls and returns in one order. From here on, "a had finished before b began" is `returnAt[a] < callAt[b]`.
+ * Sorts all calls and returns into a total order, in which "a returned before b was called" is `returnAt[a] <
+ * callAt[b]`.
  *
- * Intervals are closed: at equal times calls come before returns, so an operation that returned at 5 and one called
- * at 5 are concurrent. Clocks tick in steps. When two events carry the same time, nobody knows which was first, and
- * of the two guesses only one is safe: with `w = write 1` over [0, 5] and `r = read -> 0` over [5, 9], "w first" makes
- * r a stale read and accuses a correct register, while "concurrent" lets both orders pass. The price is that a real
- * violation inside one tick goes unseen. A false alarm is worse than a miss; who needs the tick uses a finer clock,
- * or positions in a log that cannot tie.
+ * Intervals are closed: at equal times, calls come before returns, so an operation that returned at 5 is concurrent
+ * with one called at 5. Clocks have limited resolution, so the real order of such events is unknown. Take `write 1`
+ * over [0, 5] and `read -> 0` over [5, 9]: ordering the write first would report a stale read on a correct register.
+ * The cost is that a real violation within one clock tick is missed, which is better than a false alarm. To avoid ties,
+ * use a finer clock or log positions.
  *
- * @throws RangeError for times that make no sense.
+ * @throws RangeError if a time is not finite, or an operation returns before its call.
  */
 export function layOut(
   operations: readonly Operation<unknown, unknown>[],
-  askClock: AskClock = () => {},
+  checkDeadline: CheckDeadline = () => {},
 ): Timeline {
-  const moments = momentsOf(operations, askClock);
+  const moments = momentsOf(operations, checkDeadline);
   const { isDense, times } = moments;
-  if (isDense) return countTicks(moments, askClock);
+  if (isDense) return countTicks(moments, checkDeadline);
   return inOrder(
-    times.length <= FEW_EVENTS ? byComparing(times) : byDigits(times, askClock),
+    times.length <= FEW_EVENTS ? byComparing(times) : byDigits(times, checkDeadline),
     times,
   );
 }
 
 interface Moments {
-  /** The calls of all operations, then their returns; infinite for those that never returned. */
+  /** The call times of all operations, then their return times (Infinity for those that never returned). */
   readonly times: Float64Array<ArrayBuffer>;
   readonly first: number;
   readonly last: number;
-  /** Whole numbers not much further apart than there are events. */
+  /** True if all times are integers, and their range is not much larger than the number of events. */
   readonly isDense: boolean;
 }
 
 function momentsOf(
   operations: readonly Operation<unknown, unknown>[],
-  askClock: AskClock,
+  checkDeadline: CheckDeadline,
 ): Moments {
   const count = operations.length;
   const times = new Float64Array(2 * count);
-  let isWhole = true;
+  let areIntegers = true;
   let first = Number.POSITIVE_INFINITY;
   let last = Number.NEGATIVE_INFINITY;
   for (let i = 0; i < count; i++) {
-    if ((i & CLOCK_MASK) === CLOCK_MASK) askClock();
+    if ((i & CLOCK_MASK) === CLOCK_MASK) checkDeadline();
     const operation = operations[i] as Operation<unknown, unknown>;
     validate(operation);
     const { call, return: end } = operation;
     const latest = end ?? call;
-    // A negative zero is a zero, also bit by bit.
+    // Adding 0 turns -0 into 0, which has a different bit pattern.
     times[i] = call + 0;
     times[count + i] = end === null ? Number.POSITIVE_INFINITY : end + 0;
     if (call < first) first = call;
     if (latest > last) last = latest;
-    isWhole &&= Number.isSafeInteger(call) && Number.isSafeInteger(latest);
+    areIntegers &&= Number.isSafeInteger(call) && Number.isSafeInteger(latest);
   }
-  return { times, first, last, isDense: count > 0 && isWhole && last - first <= 16 * count };
+  return { times, first, last, isDense: count > 0 && areIntegers && last - first <= 16 * count };
 }
 
-/** Linear time for what histories mostly have: log positions. */
-function countTicks({ times, first, last }: Moments, askClock: AskClock): Timeline {
+/** A linear-time counting sort for the common case in which times are log positions. */
+function countTicks({ times, first, last }: Moments, checkDeadline: CheckDeadline): Timeline {
   const count = times.length / 2;
   const nextAt = new Int32Array(2 * (last - first + 1) + 1);
   const countAt = (bucket: number) => {
@@ -91,10 +91,10 @@ function countTicks({ times, first, last }: Moments, askClock: AskClock): Timeli
     countAt(2 * ((times[i] as number) - first));
     if (end !== Number.POSITIVE_INFINITY) countAt(2 * (end - first) + 1);
   }
-  askClock();
+  checkDeadline();
   for (let i = 1; i < nextAt.length; i++)
     nextAt[i] = (nextAt[i] as number) + (nextAt[i - 1] as number);
-  askClock();
+  checkDeadline();
   const callAt = new Int32Array(count);
   const returnAt = new Int32Array(count).fill(NEVER);
   for (let i = 0; i < count; i++) {
@@ -110,7 +110,7 @@ function countTicks({ times, first, last }: Moments, askClock: AskClock): Timeli
   return { callAt, returnAt, byCall: sortedByPosition(callAt, 2 * count) };
 }
 
-/** Indexes in the order of the positions, which are all different and below `end`. */
+/** Indexes sorted by position. The positions must be distinct and less than `end`. */
 function sortedByPosition(positions: Int32Array, end: number): Int32Array {
   const indexAt = new Int32Array(end).fill(-1);
   for (let i = 0; i < positions.length; i++) indexAt[positions[i] as number] = i;
@@ -126,17 +126,20 @@ function byComparing(times: Float64Array): Uint32Array {
 }
 
 /**
- * Sorts by the bits of the times, sixteen at a time, the lowest first. Each round keeps equal ones as they are, and calls
- * stand before returns at the start.
+ * A radix sort on the bits of the times, 16 at a time, lowest first. It is stable, and calls precede returns in the
+ * input, so calls come first on ties.
  */
-export function byDigits(times: Float64Array<ArrayBuffer>, askClock: AskClock): Uint32Array {
+export function byDigits(
+  times: Float64Array<ArrayBuffer>,
+  checkDeadline: CheckDeadline,
+): Uint32Array {
   const words = sortableBits(times);
-  askClock();
+  checkDeadline();
   let events = new Uint32Array(times.length);
   for (let i = 0; i < events.length; i++) events[i] = i;
   let sorted = new Uint32Array(events.length);
   for (let digit = 0; digit < 4; digit++) {
-    askClock();
+    checkDeadline();
     const word = digit >>> 1;
     const shift = 16 * (digit & 1);
     const nextAt = new Uint32Array(1 << 16);
@@ -145,7 +148,7 @@ export function byDigits(times: Float64Array<ArrayBuffer>, askClock: AskClock): 
       nextAt[value] = (nextAt[value] as number) + 1;
     }
     if (nextAt.includes(times.length)) continue;
-    askClock();
+    checkDeadline();
     let before = 0;
     for (let value = 0; value < nextAt.length; value++) {
       const here = nextAt[value] as number;
@@ -162,7 +165,7 @@ export function byDigits(times: Float64Array<ArrayBuffer>, askClock: AskClock): 
   return events;
 }
 
-/** Unsigned numbers of 64 bits, low word first, in the same order as the times. */
+/** Maps the times to unsigned 64-bit integers (low word first) that sort in the same order. */
 function sortableBits(times: Float64Array<ArrayBuffer>): Uint32Array {
   const bits = new Uint32Array(times.buffer);
   const words = new Uint32Array(bits.length);

@@ -9,28 +9,28 @@ export interface Shape {
   readonly operations: number;
   readonly clients: number;
   readonly keys: number;
-  /** Share of the operations that never return, of those that change something. */
+  /** The fraction of writes and compare-and-sets that never return. */
   readonly neverReturned: number;
-  /** How many values there are; 0: every write has its own. */
+  /** The number of distinct values. 0 gives every write a unique value. */
   readonly values: number;
   readonly seed: number;
 }
 
-/** When the operations are open and take effect, in arrays by their number; `byPoint` lists them as they take effect. */
+/** Call and return positions by operation number. `byPoint` lists the operations in linearization order. */
 interface Spans {
-  /** Positions in a log: 0, 1, 2 and so on through all calls and returns. */
+  /** Log positions: 0, 1, 2 and so on across all calls and returns. */
   readonly callAt: Int32Array;
   readonly returnAt: Int32Array;
   readonly byPoint: Int32Array;
 }
 
 /**
- * A history that is linearizable because it was made so: clients one operation after the other, each with a moment
- * between call and return at which it takes effect. Half are reads, a quarter writes, a quarter compare-and-sets; a
- * failed one tells what it found if `values` is 0.
+ * Generates a history that is linearizable by construction. Each client runs one operation at a time, which takes
+ * effect between its call and its return. The mix is 50% reads, 25% writes and 25% compare-and-sets. If `values` is 0,
+ * a failed compare-and-set reports the value that it found.
  *
- * Operations are small objects, made in one place and with shared inputs for reads: a history weighs what it must, and
- * the memory that is measured is mostly the checker's.
+ * Operations are small objects of one shape, and reads share their inputs. This keeps the history small, so that the
+ * measured memory is mostly the checker's.
  */
 export function generate(shape: Shape): BenchOperation[] {
   const random = randomStream(shape.seed);
@@ -65,8 +65,8 @@ export function generate(shape: Shape): BenchOperation[] {
     const guess = shape.values === 0 ? Math.max(0, state - 1) : Math.floor(random() * shape.values);
     const from = random() < 0.5 ? state : guess;
     if (from === state && happens) states[key] = value;
-    const told = shape.values === 0 ? { observed: state } : false;
-    add({ f: "cas", from, to: value, key }, from === state || told);
+    const failure = shape.values === 0 ? { observed: state } : false;
+    add({ f: "cas", from, to: value, key }, from === state || failure);
   }
   return history;
 }
@@ -108,17 +108,16 @@ function indexesInOrder(moments: Float64Array): Int32Array {
   return indexes.sort((a, b) => (moments[a] as number) - (moments[b] as number));
 }
 
-/** Not every history has room for a certified stale read: so many are tried. */
+/** The number of histories to try. Not every history has a read that can be made provably stale. */
 const MOST_ATTEMPTS = 1_000;
 
-/** Far apart, also modulo 2^32. */
+/** Keeps the derived seeds far apart, even modulo 2^32. */
 const SEED_STEP = 0x9e37_79b1;
 
 /**
- * A history with one certified stale read: of this seed or, where that has no room for one, of the first of the seeds
- * derived from it that has.
+ * Generates a history with one provably stale read. If the seed's history has no suitable read, tries derived seeds.
  *
- * @throws Error when none has.
+ * @throws Error if none of the histories has a suitable read.
  */
 export function generateIllegal(shape: Shape): BenchOperation[] {
   for (let attempt = 0; attempt < MOST_ATTEMPTS; attempt++) {
@@ -129,9 +128,9 @@ export function generateIllegal(shape: Shape): BenchOperation[] {
 }
 
 /**
- * Lets one read near 90 % of the history return a value that was certainly gone: every write of it that had begun when
- * the read ended had finished before another operation of the key began that changed the value and finished before the
- * read began. Null when there is no such read.
+ * Changes one read, about 90% into the history, to return a value that was definitely overwritten: every write of that
+ * value that could precede the read returned before another write to the key was called, and that write returned before
+ * the read was called. Returns null if there is no such read.
  */
 function makeIllegal(history: readonly BenchOperation[]): BenchOperation[] | null {
   for (let at = Math.floor(history.length * 0.9); at < history.length; at++) {
@@ -164,7 +163,7 @@ function staleValue(history: readonly BenchOperation[], read: BenchOperation): n
   return [...gone].filter((value) => !possible.has(value)).at(-1);
 }
 
-/** What it certainly or, never returned, possibly put there. */
+/** The value that the operation wrote, or may have written if it never returned. */
 function changedTo({ input, output, return: end }: BenchOperation): number | undefined {
   if (input.f === "write") return input.value as number;
   return input.f === "cas" && (output === true || end === null) ? (input.to as number) : undefined;

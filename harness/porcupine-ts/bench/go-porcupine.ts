@@ -4,28 +4,28 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { BenchOperation } from "./generate.ts";
 
-/** Runs the checker written in Go on histories. */
+/** Runs Porcupine, the Go checker, for comparison. */
 export interface GoPorcupine {
-  /** On histories of cas-registers, one after the other. */
+  /** Checks cas-register histories, one at a time. */
   check(histories: readonly (readonly BenchOperation[])[], initial: unknown): GoResult;
   dispose(): void;
 }
 
 export interface GoResult {
-  /** How many histories were found ok, illegal, and neither in time. */
+  /** The numbers of histories that were ok, were illegal, or timed out. */
   readonly Ok: number;
   readonly Illegal: number;
   readonly Unknown: number;
-  /** Of the checks, reading not counted. */
+  /** CPU time of the checks, excluding reading the input. */
   readonly CpuMs: number;
-  /** Of the process. */
+  /** Peak memory of the process. */
   readonly PeakMb: number;
 }
 
 /**
- * Runs the program of `go-porcupine/main.go`; null when none was named.
+ * Wraps the compiled `go-porcupine/main.go`. Returns null if no path is given.
  *
- * @param program its path, once somebody has compiled it: the value of PORCUPINE_GO.
+ * @param program the path of the executable, from PORCUPINE_GO.
  */
 export function goPorcupine(program: string | undefined, timeoutMs: number): GoPorcupine | null {
   if (!program) return null;
@@ -42,7 +42,7 @@ export function goPorcupine(program: string | undefined, timeoutMs: number): GoP
   };
 }
 
-/** One operation a line, values and outputs as JSON text; the initial value first. */
+/** The input of the Go program: the initial value, then one operation per line, with values as JSON text. */
 function linesOf(histories: readonly (readonly BenchOperation[])[], initial: unknown): string {
   const lines = [JSON.stringify({ A: JSON.stringify(initial) })];
   histories.forEach((history, number) => {
@@ -59,7 +59,7 @@ function linesOf(histories: readonly (readonly BenchOperation[])[], initial: unk
           B: JSON.stringify(b ?? null),
           Output: JSON.stringify(output ?? null),
           Call: call,
-          // The model accepts whatever an operation that never returned may have done.
+          // Porcupine needs a return time. The Go model accepts any outcome of an operation that never returned.
           Return: end ?? Number.MAX_SAFE_INTEGER,
           Returned: end !== null,
         }),

@@ -5,7 +5,7 @@ import type { BenchInput, BenchOperation } from "./generate.ts";
 
 const LINE = /(\d+)\s+:(invoke|ok|fail|info)\s+:(read|write|cas)\s+(\S.*?)\s*$/;
 
-/** The histories in the logs that Jepsen printed of tests of one cas-register in etcd, one a file. */
+/** Reads the logs of Jepsen's etcd tests. Each `.log` file holds the history of one cas-register. */
 export function readJepsenLogs(folder: string): readonly (readonly BenchOperation[])[] {
   const files = readdirSync(folder).filter((name) => name.endsWith(".log"));
   return files.sort().map((name) => readLog(readFileSync(join(folder, name), "utf8")));
@@ -27,7 +27,7 @@ function readLog(text: string): readonly BenchOperation[] {
     open.delete(process);
     const operation = history[index] as BenchOperation;
     const isFailure = type === "fail";
-    // A failed cas found another value; anything else that failed did not happen.
+    // A failed cas observed a different value. Any other failed operation had no effect.
     history[index] =
       isFailure && f !== "cas"
         ? null

@@ -22,15 +22,15 @@ import { readJepsenLogs } from "./jepsen-logs.ts";
 interface Case {
   readonly name: string;
   readonly initial: Value;
-  /** Null when there are no logs. */
+  /** Returns null if the case's log files are not available. */
   readonly histories: (seed: number) => readonly (readonly BenchOperation[])[] | null;
-  /** What is certified. */
+  /** The result that the history has by construction. */
   readonly expected?: Result;
 }
 
 const big = { operations: 1_000_000, clients: 100, keys: 1, neverReturned: 0.01, values: 0 };
 const small = { operations: 10_000, clients: 10, keys: 1, neverReturned: 0, values: 5 };
-/** Only half of the operations change anything, and may never return: two hundredths of them are one of all. */
+/** Only writes and compare-and-sets can be pending. They are half of all operations, so 2% of them is 1% overall. */
 const pending = { ...small, neverReturned: 0.02 };
 
 const CASES: readonly Case[] = [
@@ -51,7 +51,7 @@ const MEMORY_MB = 512;
 
 main();
 
-/** Each case runs in a process of its own, so that its peak memory is its own. */
+/** Each case runs in its own process, to isolate its peak memory. */
 function main(): void {
   const [name, seed = "1"] = process.argv.slice(2);
   const chosen = CASES.find((one) => one.name === name);
@@ -104,7 +104,10 @@ function measure({ name, initial, histories: make, expected }: Case, seed: numbe
   });
   const peakMb = process.resourceUsage().maxRSS / 1_024;
   const wrong = results.find((result) => expected && result !== "unknown" && result !== expected);
-  if (wrong) throw new Error(`${name}: ${wrong}, but the history is certified ${expected}`);
+  if (wrong)
+    throw new Error(
+      `${name}: the result is ${wrong}, but the history is ${expected} by construction`,
+    );
   return columns(
     name,
     String(histories.reduce((sum, { length }) => sum + length, 0)),
@@ -118,7 +121,7 @@ function measure({ name, initial, histories: make, expected }: Case, seed: numbe
   );
 }
 
-/** What nobody can do without: to look at each operation once. Its time is the unit of the others. */
+/** The baseline for the `passes` column: one pass that looks at each operation, which any checker needs. */
 function passOver(
   { register, partition }: Model<RegisterState, BenchInput, RegisterOutput>,
   history: readonly BenchOperation[],
@@ -131,7 +134,7 @@ function passOver(
   return sum;
 }
 
-/** CPU, memory and ratio of the checker in Go on the same histories, where there is one. */
+/** Porcupine's CPU time, memory and CPU ratio on the same histories. Empty if PORCUPINE_GO is not set. */
 function inGo(
   histories: readonly (readonly BenchOperation[])[],
   initial: Value,
@@ -144,7 +147,9 @@ function inGo(
     const { Ok, Illegal, Unknown, CpuMs, PeakMb } = go.check(histories, initial);
     const illegalHere = results.filter((result) => result === "illegal").length;
     if (Unknown === 0 && !results.includes("unknown") && Illegal !== illegalHere)
-      throw new Error(`${Ok} ok and ${Illegal} illegal in Go, ${illegalHere} illegal here`);
+      throw new Error(
+        `Porcupine found ${Ok} ok and ${Illegal} illegal, but porcupine-ts found ${illegalHere} illegal`,
+      );
     const verdict = Unknown > 0 ? " no verdict" : "";
     return [CpuMs.toFixed(0) + verdict, PeakMb.toFixed(0), (CpuMs / checkMs).toFixed(1)];
   } finally {

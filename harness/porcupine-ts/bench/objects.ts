@@ -9,7 +9,7 @@ import { randomStream } from "./random.ts";
 
 interface Effect<Input, Output> {
   readonly input: Input;
-  /** Undefined: it never returns. Otherwise what it does, and answers. */
+  /** Applies the operation and returns its output. Undefined if the operation never returns. */
   readonly apply: (() => Output) | undefined;
 }
 
@@ -20,18 +20,18 @@ const NEVER_RETURNED = 0.01;
 const CASES: Readonly<Record<string, (random: () => number) => string>> = {
   queue: (random) => measure(fifoQueue(), queueHistory(random, NEVER_RETURNED), "ok"),
   "queue-illegal": (random) =>
-    measure(fifoQueue(), delayed(queueHistory(random, NEVER_RETURNED)), "illegal"),
+    measure(fifoQueue(), withSwappedDequeues(queueHistory(random, NEVER_RETURNED)), "illegal"),
   "set-1-element": (random) => measure(setOfElements(), setHistory(random, 1), "ok"),
   "set-1-element-illegal": (random) =>
-    measure(setOfElements(), withGhosts(setHistory(random, 1)), "illegal"),
+    measure(setOfElements(), withExtraRemoves(setHistory(random, 1)), "illegal"),
   "set-10000-elements": (random) => measure(setOfElements(), setHistory(random, 10_000), "ok"),
   "set-10000-elements-illegal": (random) =>
-    measure(setOfElements(), withGhosts(setHistory(random, 10_000)), "illegal"),
+    measure(setOfElements(), withExtraRemoves(setHistory(random, 10_000)), "illegal"),
 };
 
 main();
 
-/** Each case runs in a process of its own, so that its peak memory is its own. */
+/** Each case runs in its own process, to isolate its peak memory. */
 function main(): void {
   const [name, seed = "1"] = process.argv.slice(2);
   const chosen = name === undefined ? undefined : CASES[name];
@@ -54,7 +54,8 @@ function measure<State, Input, Output>(
   const start = process.cpuUsage();
   const { result, stats, counterexample } = check(model, history, { timeoutMs: 30_000 });
   const { user, system } = process.cpuUsage(start);
-  if (result !== expected) throw new Error(`${result}, but the history is ${expected}`);
+  if (result !== expected)
+    throw new Error(`The result is ${result}, but the history is ${expected} by construction`);
   const shown = counterexample ? `, ${counterexample.operations.length} operations shown` : "";
   const peakMb = process.resourceUsage().maxRSS / 1_024;
   return (
@@ -63,10 +64,10 @@ function measure<State, Input, Output>(
   );
 }
 
-/** Clients call, take effect and return in a random order of these steps, one operation after the other. */
-function carryOut<Input, Output>(
+/** Simulates clients that each run one operation at a time, randomly interleaving calls, effects and returns. */
+function simulate<Input, Output>(
   random: () => number,
-  draw: () => Effect<Input, Output>,
+  nextEffect: () => Effect<Input, Output>,
 ): Operation<Input, Output>[] {
   const history: Operation<Input, Output>[] = [];
   const clients: ({ call: number; effect: Effect<Input, Output>; output?: Output } | undefined)[] =
@@ -76,7 +77,7 @@ function carryOut<Input, Output>(
     const open = clients[client];
     const id = history.length;
     if (!open) {
-      clients[client] = { call: at, effect: draw() };
+      clients[client] = { call: at, effect: nextEffect() };
     } else if (!open.effect.apply) {
       history.push({ id, input: open.effect.input, call: open.call, return: null });
       clients[client] = undefined;
@@ -91,17 +92,17 @@ function carryOut<Input, Output>(
   return history;
 }
 
-/** Of the operations that never return, every other one takes effect when it is called. */
+/** Half of the operations that never return take effect, at the time of their call. */
 function queueHistory(
   random: () => number,
   neverReturned: number,
 ): Operation<QueueInput, QueueOutput>[] {
-  // Taken from the front without moving the rest.
+  // An index marks the front, so a dequeue does not shift the array.
   const elements: number[] = [];
   let front = 0;
   const take = () => (front < elements.length ? (elements[front++] as number) : null);
   let fresh = 0;
-  return carryOut<QueueInput, QueueOutput>(random, () => {
+  return simulate<QueueInput, QueueOutput>(random, () => {
     const returns = random() >= neverReturned;
     const happens = !returns && random() < 0.5;
     if (random() < 0.5) {
@@ -118,14 +119,14 @@ function queueHistory(
   });
 }
 
-/** Two dequeues near the end, far from each other, change their answers. */
-function delayed(history: Operation<QueueInput, QueueOutput>[]) {
+/** Makes the history illegal by swapping the outputs of two distant dequeues near the end. */
+function withSwappedDequeues(history: Operation<QueueInput, QueueOutput>[]) {
   const isFull = ({ input, output }: Operation<QueueInput, QueueOutput>) =>
     input.f === "dequeue" && typeof output === "number";
   const one = history.findIndex((it, i) => i > 0.8 * OPERATIONS && isFull(it));
   const other = history.findIndex((it, i) => i > 0.9 * OPERATIONS && isFull(it));
   const [a, b] = [history[one], history[other]];
-  if (!a || !b) throw new Error("No dequeue took anything");
+  if (!a || !b) throw new Error("The history has no successful dequeue to swap");
   history[one] = { ...a, output: b.output ?? null };
   history[other] = { ...b, output: a.output ?? null };
   return history;
@@ -133,7 +134,7 @@ function delayed(history: Operation<QueueInput, QueueOutput>[]) {
 
 function setHistory(random: () => number, count: number): Operation<ElementInput, SetOutput>[] {
   const elements = new Set<number>();
-  return carryOut<ElementInput, SetOutput>(random, () => {
+  return simulate<ElementInput, SetOutput>(random, () => {
     const value = Math.floor(random() * count);
     const kind = random();
     if (kind < 0.5) return { input: { f: "contains", value }, apply: () => elements.has(value) };
@@ -145,8 +146,8 @@ function setHistory(random: () => number, count: number): Operation<ElementInput
   });
 }
 
-/** Removes that succeed one after the other, after everything else, more than adds that never returned can explain. */
-function withGhosts(history: Operation<ElementInput, SetOutput>[]) {
+/** Makes the history illegal by appending more successful removes than the adds that never returned can explain. */
+function withExtraRemoves(history: Operation<ElementInput, SetOutput>[]) {
   const mayAdd = history.filter((one) => one.input.value === 0 && one.return === null);
   const count = mayAdd.length + 2;
   const end = 10 * OPERATIONS;

@@ -1,4 +1,4 @@
-/** Marsaglia's xorshift32: the bench needs the same histories everywhere, not good randomness. */
+/** Marsaglia's xorshift32. The benchmarks need reproducible histories, not high-quality randomness. */
 export function randomStream(seed: number): () => number {
   let state = seed | 0 || 1;
   return () => {

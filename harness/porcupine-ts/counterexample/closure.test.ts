@@ -35,7 +35,7 @@ describe("closure", () => {
   it("keeps every write that a read may have seen, and no other", () => {
     const history = [w(0, 1, 0, 1), w(1, 1, 2, 3), w(2, 2, 4, 5), r(3, 1, 6, 7)];
     expect(closureOf(history, [3]).map(({ id }) => id)).toEqual([0, 1, 3]);
-    // The write of 2 overwrote both before the read began: one of them is enough to show where the 1 came from.
+    // The write of 2 overwrote both writes of 1 before the read. One of them is kept to show where 1 came from.
     expect(closureOf(history, [2, 3]).map(({ id }) => id)).toEqual([1, 2, 3]);
   });
 
@@ -58,32 +58,35 @@ describe("closure", () => {
     expect(smaller).toBeGreaterThan(numRuns / 4);
   });
 
-  it.each([true, false])("nor does a loose one, its added cas as writes: unique %s", (unique) => {
-    const legalWithSelection = fc.tuple(
-      registerHistories({ unique, maxLength: 7 }),
-      fc.array(fc.boolean(), { minLength: 7, maxLength: 7 }),
-    );
-    let loosened = 0;
-    fc.assert(
-      fc.property(legalWithSelection, ([operations, selected]) => {
-        if (!isLinearizable(model, operations)) return;
-        const timeline = layOut(operations);
-        const closure = new Closure(register, operations, timeline, [...timeline.byCall]);
-        const kept = [...timeline.byCall].filter((i) => selected[i]);
-        const { members, loose } = closure.aroundLoosely(kept, 7) as LooseSet;
-        const closed = members.map((member) => {
-          const operation = operations[member] as RegisterOperation;
-          if (!loose.has(member) || operation.input.f !== "cas") return operation;
-          return { ...operation, input: { f: "write", value: operation.input.to } as const };
-        });
-        if (loose.size > 0) loosened++;
-        expect(isLinearizable(model, closed)).toBe(true);
-        const share = { ...unlimited, asWrites: loose };
-        const found = search(model, operations, timeline, members, share);
-        expect(found.result).toBe("ok");
-      }),
-      { numRuns },
-    );
-    expect(loosened).toBeGreaterThan(numRuns / 50);
-  });
+  it.each([true, false])(
+    "keeps a legal history legal when added cas count as writes: unique %s",
+    (unique) => {
+      const legalWithSelection = fc.tuple(
+        registerHistories({ unique, maxLength: 7 }),
+        fc.array(fc.boolean(), { minLength: 7, maxLength: 7 }),
+      );
+      let loosened = 0;
+      fc.assert(
+        fc.property(legalWithSelection, ([operations, selected]) => {
+          if (!isLinearizable(model, operations)) return;
+          const timeline = layOut(operations);
+          const closure = new Closure(register, operations, timeline, [...timeline.byCall]);
+          const kept = [...timeline.byCall].filter((i) => selected[i]);
+          const { members, loose } = closure.aroundLoosely(kept, 7) as LooseSet;
+          const closed = members.map((member) => {
+            const operation = operations[member] as RegisterOperation;
+            if (!loose.has(member) || operation.input.f !== "cas") return operation;
+            return { ...operation, input: { f: "write", value: operation.input.to } as const };
+          });
+          if (loose.size > 0) loosened++;
+          expect(isLinearizable(model, closed)).toBe(true);
+          const share = { ...unlimited, asWrites: loose };
+          const found = search(model, operations, timeline, members, share);
+          expect(found.result).toBe("ok");
+        }),
+        { numRuns },
+      );
+      expect(loosened).toBeGreaterThan(numRuns / 50);
+    },
+  );
 });

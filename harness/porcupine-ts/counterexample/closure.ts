@@ -1,41 +1,41 @@
 import type { RegisterAction, RegisterView, Value } from "../model.ts";
 import { type Operation, outputOf } from "../operation.ts";
+import { countUpTo } from "../sorted.ts";
 import { NEVER, type Timeline } from "../timeline.ts";
 
-/** Operations in the order of their calls, and those compare-and-sets among them that count as mere writes. */
+/** Operations in call order. `loose` holds the compare-and-sets that are treated as unconditional writes. */
 export interface LooseSet {
   readonly members: readonly number[];
   readonly loose: ReadonlySet<number>;
 }
 
 /**
- * Adds to `kept` what may not be missing.
+ * Extends a subset of a history with the writes that its reads may depend on.
  *
- * A subset of an illegal history explains it only if the subset is illegal *because of* what it contains. Leave out
- * `write 3`, and `read -> 3` is a contradiction all by itself, and a fake one. So what is left out must be something
- * that no legal order could need: whenever the whole is legal, the rest has to be legal too.
+ * A subset is a valid counterexample only if removing operations did not create the violation. For example, without
+ * `write 3`, `read -> 3` looks illegal in any history. So the subset must be legal whenever the full history is.
  *
- * Take a legal order of the whole, and strike out what is left out. A read that stays was legal because the last
- * operation before it that changed the value left the right one. If that operation stays, the read is still legal. So
- * for every read, compare-and-set or failed compare-and-set r that stays, each operation w stays that may have been the
- * last change before r and left a value that suits r. It certainly was not if w began after r ended, or if an operation
- * that stays certainly changed the value in between: it returned, began after w ended, and ended before r began.
+ * Take a legal order of the full history and delete the omitted operations. A remaining read is still legal if the last
+ * write before it also remains. So for each kept read, compare-and-set or failed compare-and-set r, the closure keeps
+ * every operation w that wrote a value matching r and may have been the last write before r. That is ruled out if w was
+ * called after r returned, or if a kept operation definitely changed the value in between: it was called after w
+ * returned, and returned before r was called.
  *
- * Values written more than once need no rule of their own: every writer of the value that cannot be excluded stays. A
- * failed compare-and-set that does not tell what it found suits many values, and keeps many writers.
+ * Repeated values need no special rule: every writer of the value is kept unless it is ruled out. A failed
+ * compare-and-set that does not report the value it found matches many values, so it keeps many writers.
  *
- * When all writers can be excluded, one of them stays nevertheless: it shows where the value came from.
+ * If all writers are ruled out, one is kept anyway, to show where the value came from.
  */
 export class Closure<Input, Output> {
   readonly #register: RegisterView<Input, Output>;
   readonly #operations: readonly Operation<Input, Output>[];
   readonly #timeline: Timeline;
   readonly #writers: number[] = [];
-  /** What each of them writes. */
+  /** The value that each of `#writers` writes. */
   readonly #values: Value[] = [];
   readonly #writersOf = new Map<Value, number[]>();
 
-  /** @param all every operation of the register that could matter to those to be kept, in the order of their calls. */
+  /** @param all every operation of the register that could affect the kept ones, in call order. */
   constructor(
     register: RegisterView<Input, Output>,
     operations: readonly Operation<Input, Output>[],
@@ -56,17 +56,17 @@ export class Closure<Input, Output> {
     }
   }
 
-  /** The smallest closed set around `kept`, in the order of calls; null when it is larger than `limit`. */
+  /** The smallest closed superset of `kept`, in call order. Null if it is larger than `limit`. */
   around(kept: Iterable<number>, limit = Number.POSITIVE_INFINITY): readonly number[] | null {
     const chosen = new Set(kept);
-    // A set that grows while it is walked: what is added is looked at too.
+    // `chosen` grows during the iteration, so added operations get their writers too.
     return this.#add(chosen, chosen, limit);
   }
 
   /**
-   * The same without what only the added compare-and-sets need. It must then be illegal even if those could take effect
-   * whatever they find, as mere writes: if the whole is legal, so is the rest read like that. One compare-and-set that
-   * never returned and could be anywhere would otherwise bring in all writers of what it expects, and these their own.
+   * Like `around`, but does not add the writers that the added compare-and-sets depend on. The caller must treat those
+   * compare-and-sets as unconditional writes; the subset is then legal whenever the full history is. Otherwise one
+   * compare-and-set that never returned would pull in every writer of its expected value, recursively.
    */
   aroundLoosely(kept: readonly number[], limit: number): LooseSet | null {
     const members = this.#add(new Set(kept), kept, limit);
@@ -95,7 +95,7 @@ export class Closure<Input, Output> {
     return [...chosen].sort((a, b) => (callAt[a] as number) - (callAt[b] as number));
   }
 
-  /** The writers that leave a value which suits the reader. */
+  /** The operations that write a value which the reader could have observed. */
   #suitable(reader: number): readonly number[] {
     const action = this.#action(reader);
     switch (action.kind) {
@@ -110,7 +110,7 @@ export class Closure<Input, Output> {
     }
   }
 
-  /** Answers for a position: the latest call of an operation that certainly changed the value before it. */
+  /** Returns a lookup from a position to the latest call among the chosen writes that returned before it. */
   #certainChanges(chosen: readonly number[]): (position: number) => number {
     const { callAt, returnAt } = this.#timeline;
     const changes = chosen
@@ -122,16 +122,8 @@ export class Closure<Input, Output> {
       latest = Math.max(latest, callAt[change] as number);
       latestCalls.push(latest);
     }
-    return (position) => {
-      let low = 0;
-      let high = changes.length;
-      while (low < high) {
-        const middle = (low + high) >>> 1;
-        if ((returnAt[changes[middle] as number] as number) < position) low = middle + 1;
-        else high = middle;
-      }
-      return latestCalls[low - 1] ?? -1;
-    };
+    const returns = Int32Array.from(changes, (change) => returnAt[change] as number);
+    return (position) => latestCalls[countUpTo(returns, position - 1) - 1] ?? -1;
   }
 
   #action(member: number): RegisterAction {
@@ -140,7 +132,7 @@ export class Closure<Input, Output> {
   }
 }
 
-/** True when the operation can take effect while the register holds `value`. */
+/** True if the action observes the register, and `value` is consistent with what it observed. */
 export function suits(action: RegisterAction, value: Value): boolean {
   switch (action.kind) {
     case "read":
@@ -154,7 +146,7 @@ export function suits(action: RegisterAction, value: Value): boolean {
   }
 }
 
-/** The value that a write or cas leaves; undefined for other operations. */
+/** The value that a write or cas stores; undefined for other operations. */
 export function written(action: RegisterAction): Value | undefined {
   if (action.kind === "write") return action.value;
   return action.kind === "cas" ? action.to : undefined;

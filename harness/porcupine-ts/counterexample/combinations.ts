@@ -1,4 +1,4 @@
-/** All ways to take so many of these, in their order. */
+/** All subsets of `size` items, each in the original order. */
 export function* combinations<T>(items: readonly T[], size: number): Generator<readonly T[]> {
   if (size === 0) yield [];
   else

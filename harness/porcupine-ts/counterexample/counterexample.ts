@@ -6,31 +6,31 @@ import type { QueueViolation } from "../queues/queue.ts";
 import { type Step, stepText } from "../step.ts";
 import { Effort } from "./effort.ts";
 import { explain } from "./explain.ts";
-import { minimise } from "./minimise.ts";
+import { minimize } from "./minimise.ts";
 
-/** Operations that are illegal by themselves, and because of themselves: no operation left out could excuse them. */
+/** A subset of the history that is not linearizable, and that none of the omitted operations could make legal. */
 export interface Counterexample<State, Input, Output> {
   readonly partition: unknown;
-  /** In the order of their calls. */
+  /** In call order. */
   readonly operations: readonly Operation<Input, Output>[];
   /**
-   * True when leaving out any one more would make the rest legal, or would leave a read without its write. False: what may be spent
-   * on leaving out was spent before that was known.
+   * True if removing any further operation would make the rest legal, or would separate a read from its write. False if
+   * the shrinking budget ran out before that was established.
    */
   readonly minimal: boolean;
-  /** Why, in words, one step a line. */
+  /** Why the operations are not linearizable, one step of the argument per line. */
   readonly explanation: readonly string[];
-  /** The same steps with the ids of operations kept apart from the text, so that you can name or link the operations yourself. */
+  /** The same steps with operation ids separate from the text, so that you can name or link the operations. */
   readonly steps: readonly Step[];
-  /** What a queue of distinct values did wrong, where that is all. */
+  /** The type of violation, for a FIFO queue with distinct values. */
   readonly violation?: QueueViolation["kind"];
-  /** The operation, if it is one, that fits nowhere before its return. */
+  /** The operation that cannot be linearized before its return, if the search identified one. */
   readonly stuck?: Operation<Input, Output>;
-  /** States that were possible until then, a few of them. */
+  /** Up to 16 of the states that were possible before `stuck` returned. */
   readonly states: readonly State[];
 }
 
-/** Steps of searches: about half a second for each. */
+/** Budgets in search steps. Each takes about half a second to use up. */
 const STEPS_TO_SHRINK = 40_000;
 const STEPS_TO_DEAD_END = 10_000;
 const MOST_STATES = 16;
@@ -43,9 +43,9 @@ export function explainIllegal<State, Input, Output>(
   budget: Budget,
 ): Counterexample<State, Input, Output> {
   const effort = new Effort(budget, STEPS_TO_SHRINK);
-  const minimum = minimise(subject, part, first, effort);
+  const minimum = minimize(subject, part, first, effort);
   const { members, loose, exhausted } = minimum;
-  const isWhole = members.length === first.culprits.length && first.stuck >= 0;
+  const isWhole = members.length === first.conflicting.length && first.stuck >= 0;
   const last =
     minimum.deadEnd ?? (isWhole ? first : deadEnd(subject, part.key, members, loose, budget));
   const steps = explain(subject, first.relevant ?? part.members, minimum, last);
@@ -70,7 +70,7 @@ function violationOf<State, Input, Output>(
   return violation ? { violation: violation.kind } : {};
 }
 
-/** Where the few operations that are left lead: the fast path and a search that looks ahead do not tell. */
+/** Finds the stuck operation and the possible states, which fast paths and searches with lookahead do not report. */
 function deadEnd<State, Input, Output>(
   subject: Subject<State, Input, Output>,
   key: unknown,

@@ -1,11 +1,11 @@
 import { Budget } from "../budget.ts";
 
 /**
- * What may be spent on making a counterexample small: counted in steps, so that it is as small on a busy machine as on an idle
- * one. The time of the whole check still ends it.
+ * The budget for shrinking a counterexample. It counts steps instead of time, so that the result does not depend on
+ * machine load. The deadline of the whole check still applies.
  */
 export class Effort {
-  /** For searches: its clock goes on with their steps alone. */
+  /** A budget for searches. Each clock reading costs one step, and it expires when the steps are used up. */
   readonly budget: Budget;
   readonly #whole: Budget;
   #left: number;

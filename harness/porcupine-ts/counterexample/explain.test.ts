@@ -24,37 +24,41 @@ function explained(operations: readonly RegisterOperation[]) {
 
 describe("explanations", () => {
   it.each<[string, readonly RegisterOperation[], readonly unknown[]]>([
-    ["thin air", [w(1, 1, 0, 1), r(2, 5, 2, 3)], [[2], "read 2 returned 5, but nobody wrote 5"]],
+    [
+      "a value that was never written",
+      [w(1, 1, 0, 1), r(2, 5, 2, 3)],
+      [[2], "read 2 returned 5, but no operation wrote 5"],
+    ],
     [
       "a cas that contradicts itself",
       [cas(1, [0, 1], { observed: 0 }, 0, 1)],
-      [[1], "cas 1: it failed although it found the value that it expected"],
+      [[1], "cas 1: it failed even though it found the expected value"],
     ],
     [
       "a read before its write",
       [r(1, 1, 0, 1), w(2, 1, 2, 3)],
       [
         [1, 2],
-        "read 1, which returned 1, had finished before write 2 of 1 began, but nothing else wrote 1",
+        "read 1, which returned 1, completed before write 2, which wrote 1, was invoked, but no other operation wrote 1",
       ],
     ],
     [
-      "two that took the same value",
+      "two cas that replaced the same value",
       [w(1, 1, 0, 1), cas(2, [1, 2], true, 2, 6), cas(3, [1, 3], true, 3, 7), r(4, 1, 0, 9)],
       [
         [1, 2, 3],
-        "cas 2 from 1 to 2 and cas 3 from 1 to 3 both succeeded",
-        "but 1 was there only once, by write 1",
+        "cas 2 changed 1 to 2, and cas 3 changed 1 to 3",
+        "only one of them can succeed, because 1 was written only once, by write 1",
       ],
     ],
     [
-      "a circle",
+      "a cycle",
       [cas(1, [2, 1], true, 0, 9), cas(2, [1, 2], true, 0, 9)],
       [
         [1, 2],
-        "2 was only written by cas 2 from 1 to 2",
-        "1 was only written by cas 1 from 2 to 1",
-        "so none of these values could come first",
+        "cas 2 changed 1 to 2, and no other operation wrote 2",
+        "cas 1 changed 2 to 1, and no other operation wrote 1",
+        "these compare-and-sets form a cycle, so none of them can come first",
       ],
     ],
     [
@@ -62,8 +66,8 @@ describe("explanations", () => {
       [w(1, 1, 0, 1), cas(2, [1, 2], true, 2, 3), r(3, 1, 4, 5)],
       [
         [1, 2, 3],
-        "read 3 returned 1, but cas 2 from 1 to 2 had finished before read 3 began",
-        "and 1 was there only before 2, which came from it by compare-and-set",
+        "read 3 returned 1, but cas 2, which changed 1 to 2, completed before read 3 was invoked",
+        "1 can only come before 2, because compare-and-sets lead from 1 to 2",
       ],
     ],
     [
@@ -71,8 +75,8 @@ describe("explanations", () => {
       [w(1, 1, 0, 1), cas(2, [1, 2], false, 2, 3), r(3, 1, 4, 5), w(4, 3, 2, 9)],
       [
         [1, 2, 3],
-        "cas 2 found another value than 1, but 1 was there all the while:",
-        "write 1 of 1 had finished before cas 2 began, and read 3, which returned 1, began after cas 2 had finished",
+        "cas 2 found a value other than 1, but the value was 1 the whole time:",
+        "write 1, which wrote 1, completed before cas 2 was invoked, and read 3, which returned 1, was invoked after cas 2 completed",
       ],
     ],
     [
@@ -80,8 +84,8 @@ describe("explanations", () => {
       [w(1, 1, 0, 1), w(2, 2, 2, 3), w(3, 1, 4, 5), w(4, 3, 6, 7), r(5, 1, 8, 9)],
       [
         [3, 4, 5],
-        "read 5 returned 1, but write 4 of 3 had finished before read 5 began, and nothing wrote 1 after it",
-        "write 3 of 1 had finished before write 4 of 3 began",
+        "read 5 returned 1, but write 4, which wrote 3, completed before read 5 was invoked, and no operation wrote 1 after write 4",
+        "write 3, which wrote 1, completed before write 4, which wrote 3, was invoked",
       ],
     ],
     [
@@ -89,7 +93,7 @@ describe("explanations", () => {
       [w(1, 1, 0, 5), w(2, 1, 1, 6), r(3, 0, 2, 7), r(4, 1, 8, 9), r(5, 0, 10, 11)],
       [
         [2, 5],
-        "read 5 returned 0, but write 2 of 1 had finished before read 5 began, and nothing wrote 0 after it",
+        "read 5 returned 0, but write 2, which wrote 1, completed before read 5 was invoked, and no operation wrote 0 after write 2",
         "0 was the initial value",
       ],
     ],
@@ -98,7 +102,7 @@ describe("explanations", () => {
       [w(1, 1, 0, 9), w(2, 2, 0, 9), w(3, 1, 0, 9), r(4, 1, 10, 11), cas(5, [2, 1], true, 12, 13)],
       [
         [1, 2, 3, 4, 5],
-        "cas 5 from 2 to 1, but in every order of these 5 operations only 1 is possible until it finished",
+        "cas 5, which changed 2 to 1, cannot be linearized: in every order of these 5 operations, the state before it can only be 1",
       ],
     ],
   ])("%s", (_, operations, expected) => {

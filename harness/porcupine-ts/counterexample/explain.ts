@@ -8,14 +8,14 @@ import type { Contradiction } from "../zones/contradiction.ts";
 import { decideByZones } from "../zones/zones.ts";
 import type { Minimum } from "./minimise.ts";
 import { Names, shorten } from "./names.ts";
-import { Rivals } from "./rivals.ts";
+import { OmittedWrites } from "./rivals.ts";
 
 const MOST_STATES = 4;
 
 /**
- * Why these operations cannot be, one step a line. What is said holds in the whole partition, not only among the few
- * operations that are left of it: `nobody wrote 3` is not said when a write of 3 was left out because it was
- * overwritten too early to matter.
+ * Explains why the operations are not linearizable, one step per line. Every statement holds for the whole partition,
+ * not only for the counterexample. For example, it never says `no operation wrote 3` if a write of 3 was omitted
+ * because it had been overwritten.
  */
 export function explain<State, Input, Output>(
   subject: Subject<State, Input, Output>,
@@ -25,16 +25,16 @@ export function explain<State, Input, Output>(
 ): readonly Step[] {
   const { model, operations, timeline } = subject;
   const names = new Names(model, operations);
-  // What a loose one expected may have been left out, and would be missed.
+  // The write that a loose compare-and-set expects may be omitted, so the zone algorithm would wrongly blame it.
   if (model.register && loose.size === 0) {
     const outcome = decideByZones(model.register, operations, timeline, members);
-    const rivals = new Rivals(model.register, operations, timeline, all, members);
+    const omitted = new OmittedWrites(model.register, operations, timeline, all, members);
     if (outcome?.result === "illegal") {
       const { contradiction, clusters } = outcome;
-      if (contradiction.kind === "thin-air" && rivals.exist) {
-        return [explainOverwritten(names, contradiction.operation, rivals)];
+      if (contradiction.kind === "thin-air" && omitted.exist) {
+        return [explainOverwritten(names, contradiction.operation, omitted)];
       }
-      if (!rivals.exist || isUnrivalled(contradiction, clusters, rivals))
+      if (!omitted.exist || holdsDespiteOmitted(contradiction, clusters, omitted))
         return explainContradiction(names, contradiction, clusters);
     }
   }
@@ -44,33 +44,31 @@ export function explain<State, Input, Output>(
     if (explanation) return explanation;
   }
   return [
-    step`${explainDeadEnd(subject, names, members, decision)}${deadEnd === undefined ? "" : ", whatever the others did"}`,
-    ...(exhausted
-      ? []
-      : [step`a smaller counterexample may exist: the search for one ran out of budget`]),
+    step`${explainDeadEnd(subject, names, members, decision)}${deadEnd === undefined ? "" : ", even allowing for the operations not shown"}`,
+    ...(exhausted ? [] : [step`a smaller counterexample may exist: shrinking ran out of budget`]),
   ];
 }
 
-/** What is said of the value in question is true although operations that are not shown wrote values that matter. */
-function isUnrivalled(
+/** True if the explanation of the contradiction still holds, given the writes that were omitted. */
+function holdsDespiteOmitted(
   contradiction: Contradiction,
   clusters: Clusters | null,
-  rivals: Rivals,
+  omitted: OmittedWrites,
 ): boolean {
   if (contradiction.kind === "refusal")
-    return !rivals.write(clusters?.values[contradiction.value] ?? null);
+    return !omitted.write(clusters?.values[contradiction.value] ?? null);
   if (contradiction.kind !== "crossing") return false;
   const { one, other } = contradiction;
-  return !rivals.between(other.firstReturn, one.lastCall);
+  return !omitted.between(other.firstReturn, one.lastCall);
 }
 
-function explainOverwritten(names: AnyNames, operation: number, rivals: Rivals): Step {
+function explainOverwritten(names: AnyNames, operation: number, omitted: OmittedWrites): Step {
   const claim = names.claim(operation);
-  const change = rivals.lastChangeBefore(operation);
+  const change = omitted.lastChangeBefore(operation);
   if (change === NONE) {
-    return step`${claim}, but no write of ${names.found(operation)} had begun by the time it finished`;
+    return step`${claim}, but no write of ${names.found(operation)} was invoked before ${names.short(operation)} completed`;
   }
-  return step`${claim}, but ${names.noun(change)} had finished before ${names.short(operation)} began, and nothing wrote ${names.found(operation)} after it`;
+  return step`${claim}, but ${names.noun(change)} completed before ${names.short(operation)} was invoked, and no operation wrote ${names.found(operation)} after ${names.short(change)}`;
 }
 
 type AnyNames = Pick<
@@ -83,14 +81,14 @@ function explainContradiction(
   contradiction: Contradiction,
   clusters: Clusters | null,
 ): readonly Step[] {
-  const said = (value: number) => names.value(clusters?.values[value] ?? null);
+  const describe = (value: number) => names.value(clusters?.values[value] ?? null);
   const writer = (value: number) => clusters?.producer[value] ?? NONE;
   switch (contradiction.kind) {
     case "impossible":
       return [step`${names.short(contradiction.operation)}: ${contradiction.why}`];
     case "thin-air":
       return [
-        step`${names.claim(contradiction.operation)}, but nobody wrote ${names.value(contradiction.value)}`,
+        step`${names.claim(contradiction.operation)}, but no operation wrote ${names.value(contradiction.value)}`,
       ];
     case "inversion":
       return explainInversion(names, contradiction.early, contradiction.late, clusters);
@@ -99,23 +97,23 @@ function explainContradiction(
       const by = writer(contradiction.value);
       const origin = by === NONE ? "as the initial value" : step`by ${names.short(by)}`;
       return [
-        step`${names.claim(one)} and ${names.claim(other)} both succeeded`,
-        step`but ${said(contradiction.value)} was there only once, ${origin}`,
+        step`${names.claim(one)}, and ${names.claim(other)}`,
+        step`only one of them can succeed, because ${describe(contradiction.value)} was written only once, ${origin}`,
       ];
     }
-    case "circle":
-      return explainCircle(names, contradiction.value, clusters);
+    case "cycle":
+      return explainCycle(names, contradiction.value, clusters);
     case "crossing":
       return explainCrossing(names, contradiction.one, contradiction.other, clusters);
     case "refusal": {
       const { operation, since, until, value } = contradiction;
       const start =
         since === NONE
-          ? "it was there from the beginning"
-          : step`${names.noun(since)} had finished before ${names.short(operation)} began`;
+          ? "it was the initial value"
+          : step`${names.noun(since)} completed before ${names.short(operation)} was invoked`;
       return [
-        step`${names.claim(operation)}, but ${said(value)} was there all the while:`,
-        step`${start}, and ${names.noun(until)} began after ${names.short(operation)} had finished`,
+        step`${names.claim(operation)}, but the value was ${describe(value)} the whole time:`,
+        step`${start}, and ${names.noun(until)} was invoked after ${names.short(operation)} completed`,
       ];
     }
   }
@@ -129,30 +127,30 @@ function explainInversion(
 ): readonly Step[] {
   if (clusters?.producer.includes(late) && names.found(early) === names.left(late)) {
     return [
-      step`${names.noun(early)} had finished before ${names.noun(late)} began, but nothing else wrote ${names.left(late)}`,
+      step`${names.noun(early)} completed before ${names.noun(late)} was invoked, but no other operation wrote ${names.left(late)}`,
     ];
   }
   return [
-    step`${names.claim(late)}, but ${names.noun(early)} had finished before ${names.short(late)} began`,
-    step`and ${names.left(late)} was there only before ${names.left(early)}, which came from it by compare-and-set`,
+    step`${names.claim(late)}, but ${names.noun(early)} completed before ${names.short(late)} was invoked`,
+    step`${names.left(late)} can only come before ${names.left(early)}, because compare-and-sets lead from ${names.left(late)} to ${names.left(early)}`,
   ];
 }
 
-function explainCircle(names: AnyNames, start: number, clusters: Clusters | null): readonly Step[] {
+function explainCycle(names: AnyNames, start: number, clusters: Clusters | null): readonly Step[] {
   if (!clusters) return [];
   const lines: Step[] = [];
   let value = start;
   do {
     const producer = clusters.producer[value] as number;
     lines.push(
-      step`${names.value(clusters.values[value] ?? null)} was only written by ${names.claim(producer)}`,
+      step`${names.claim(producer)}, and no other operation wrote ${names.value(clusters.values[value] ?? null)}`,
     );
     value = clusters.source[value] as number;
   } while (value !== start);
-  return [...lines, step`so none of these values could come first`];
+  return [...lines, step`these compare-and-sets form a cycle, so none of them can come first`];
 }
 
-/** The chain that is named first is the one with an operation after the other: a read, if there is one. */
+/** Explains two chains that must each precede the other, starting from the last operation called in `one`. */
 function explainCrossing(
   names: AnyNames,
   one: Chain,
@@ -167,9 +165,9 @@ function explainCrossing(
   const origin =
     first === NONE
       ? step`${initial} was the initial value`
-      : step`${names.noun(first)} had finished before ${names.noun(other.lastCall)} began`;
+      : step`${names.noun(first)} completed before ${names.noun(other.lastCall)} was invoked`;
   return [
-    step`${names.claim(late)}, but ${names.noun(between)} had finished before ${names.short(late)} began, and nothing wrote ${stale} after it`,
+    step`${names.claim(late)}, but ${names.noun(between)} completed before ${names.short(late)} was invoked, and no operation wrote ${stale} after ${names.short(between)}`,
     origin,
   ];
 }
@@ -180,10 +178,11 @@ function explainDeadEnd<State, Input, Output>(
   members: readonly number[],
   { stuck, states }: Decision<State>,
 ): Step {
-  if (stuck === NONE) return step`These ${members.length} operations fit in no order`;
+  if (stuck === NONE) return step`no order of these ${members.length} operations is legal`;
   const shown = states.slice(0, MOST_STATES).map((state) => shorten(model.describeState(state)));
   const hidden = states.length - shown.length;
   const possible = `${shown.join(" or ")}${hidden > 0 ? ` or ${hidden} more` : ""}`;
-  const among = members.length === 1 ? "" : `in every order of these ${members.length} operations `;
-  return step`${names.claim(stuck)}, but ${among}only ${possible} is possible until it finished`;
+  const among =
+    members.length === 1 ? "" : `in every order of these ${members.length} operations, `;
+  return step`${names.noun(stuck)} cannot be linearized: ${among}the state before it can only be ${possible}`;
 }

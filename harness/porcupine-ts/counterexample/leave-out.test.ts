@@ -8,7 +8,7 @@ import { combinations } from "./combinations.ts";
 
 const numRuns = Number(process.env.PORCUPINE_CASES ?? 2_000);
 
-/** A register as somebody may write it for a test, without anything that speeds up or explains. */
+/** A minimal user-written register model, without the optional hooks for speed or explanations. */
 const own: Model<number, { readonly write?: number }, number> = {
   name: "own",
   init: 0,
@@ -20,7 +20,7 @@ const own: Model<number, { readonly write?: number }, number> = {
   describeState: String,
 };
 
-test("of ten operations those are told that contradict each other", () => {
+test("shrinks ten operations to the two that conflict", () => {
   const writes = Array.from({ length: 9 }, (_, at) => ({
     id: at,
     input: { write: at + 1 },
@@ -32,7 +32,7 @@ test("of ten operations those are told that contradict each other", () => {
   expect(counterexample?.operations.map(({ id }) => id)).toEqual([8, 9]);
   expect(counterexample?.minimal).toBe(true);
   expect(counterexample?.explanation).toEqual([
-    "operation 9 was read -> 3, but in every order of these 2 operations only 9 is possible until it finished, whatever the others did",
+    "operation 9 (read -> 3) cannot be linearized: in every order of these 2 operations, the state before it can only be 9, even allowing for the operations not shown",
   ]);
 });
 
@@ -45,7 +45,7 @@ const operation = fc.record({
   output: fc.nat({ max: 2 }),
 });
 
-it("tells as few operations as there can be, whatever the others did", () => {
+it("finds a smallest counterexample that no omitted operation can make legal", () => {
   let seen = 0;
   fc.assert(
     fc.property(fc.array(operation, { minLength: 2, maxLength: 6 }), (drawn) => {
@@ -73,7 +73,7 @@ function fewest(operations: readonly Own[]): number {
       if (isInexcusable(operations, some)) return size;
 }
 
-/** Whether no choice of the others, each with what it did, makes a legal history. */
+/** True if no subset of the other operations makes `some` legal. */
 function isInexcusable(operations: readonly Own[], some: readonly Operation<unknown, unknown>[]) {
   const kept = operations.filter((each) => some.includes(each));
   const others = operations.filter((each) => !some.includes(each));
@@ -98,7 +98,7 @@ function isLegal(left: readonly Own[], state: number): boolean {
   });
 }
 
-test("large states use the effort up sooner", () => {
+test("large states use up the shrinking budget sooner", () => {
   const initial = Array.from({ length: 500 }, (_, at) => `element ${at}`);
   const set = growOnlySet({ initial });
   let steps = 0;

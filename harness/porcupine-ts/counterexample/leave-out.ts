@@ -7,30 +7,30 @@ import { NEVER } from "../timeline.ts";
 import { combinations } from "./combinations.ts";
 import type { Effort } from "./effort.ts";
 
-/** An operation by its number, so that it can be told whether it was left out. */
+/** An input tagged with its operation number, so that the model can look up whether the operation was omitted. */
 interface Numbered<Input> {
   readonly member: number;
   readonly input: Input;
 }
 
-/** With more possible states nobody knows much, and every step gets dear. */
+/** With more possible states than this, each step is expensive and a contradiction is unlikely. */
 const MOST_STATES = 256;
-/** One step of a search may make hundreds of states, and large ones take their time: that counts as effort too. */
+/** One search step can create hundreds of large states, so this many characters of state keys count as a step. */
 const CHARS_PER_STEP = 1_000;
-/** Of so few operations all combinations are tried. */
+/** Up to this number of operations, all subsets are tried. */
 const FEW = 10;
 const MEMORY_BYTES = 64 * 1024 * 1024;
 
-/** Too many states are possible to say anything. */
+/** Aborts a search when the set of possible states exceeds `MOST_STATES`. */
 class TooManyStates extends Error {}
 
 /**
- * Leaves out operations of an object that only its model knows, for as long as the rest cannot be excused: whether or not each of
- * those that are left out took effect, with what it answered and when it ran, no order allows what is left. So a few
- * operations stand for themselves, and the reader need not know the others.
+ * Shrinks a counterexample for an arbitrary model. A subset is accepted only if it has no legal order, whether or not
+ * each omitted operation took effect (with its recorded output and timing). You can therefore understand the
+ * counterexample without looking at the omitted operations.
  */
-export class LeavingOut<State, Input, Output> {
-  /** What there is to leave out of. */
+export class ModelShrinker<State, Input, Output> {
+  /** The operations to choose a subset from. */
   readonly members: readonly number[];
   readonly #subject: Subject<State, Input, Output>;
   readonly #numbered: Subject<PossibleStates<State>, Numbered<Input>, Output>;
@@ -39,8 +39,8 @@ export class LeavingOut<State, Input, Output> {
   #kept: ReadonlySet<number> = new Set();
 
   /**
-   * @param all operations that are illegal, in the order of their calls.
-   * @param first where a search of them came to its end.
+   * @param all the operations of an illegal partition, in call order.
+   * @param first the result of the search that found the partition illegal.
    */
   constructor(
     subject: Subject<State, Input, Output>,
@@ -52,8 +52,8 @@ export class LeavingOut<State, Input, Output> {
     this.#subject = subject;
     this.#effort = effort;
     const hasFew = all.length <= FEW;
-    this.members = hasFew ? [...all] : first.culprits;
-    // What was still open at the first dead end may have seen something later, which is not among the culprits.
+    this.members = hasFew ? [...all] : first.conflicting;
+    // An operation that was open at the first dead end may have observed a later one, which is not in `members`.
     this.#horizon = hasFew ? Number.POSITIVE_INFINITY : first.horizon;
     const numbered: Operation<Numbered<Input>, Output>[] = [];
     for (const member of this.members) {
@@ -64,14 +64,14 @@ export class LeavingOut<State, Input, Output> {
     this.#numbered = { model, operations: numbered, timeline };
   }
 
-  /** Whether these cannot be, whatever the others did. */
+  /** True if the kept operations are illegal whether or not the omitted ones took effect. */
   isIllegal(kept: readonly number[]): boolean {
     return this.#search(kept) !== null;
   }
 
   /**
-   * Where these lead, with all states that are possible there by what the others may have done; null where these did nothing that
-   * matters.
+   * Where the search of the kept operations gets stuck, with all states that the omitted operations make possible
+   * there. Null if the omitted operations are all read-only, or the search finds no violation.
    */
   deadEnd(kept: readonly number[]): Decision<State> | null {
     const others = this.members.filter((member) => !kept.includes(member));
@@ -84,7 +84,7 @@ export class LeavingOut<State, Input, Output> {
     return { ...decision, states: [...states.values()] };
   }
 
-  /** Null: these are legal, or nobody knows. */
+  /** Returns null if the kept operations are legal, or the search is inconclusive. */
   #search(kept: readonly number[]): Decision<PossibleStates<State>> | null {
     this.#kept = new Set(kept);
     const members = this.members.filter(
@@ -101,7 +101,7 @@ export class LeavingOut<State, Input, Output> {
     }
   }
 
-  /** Fewer of them than these, where all are few: null when there are no fewer. */
+  /** Tries all subsets smaller than `kept`, if there are few operations. Null if it finds no illegal one. */
   fewerThan(kept: readonly number[]): readonly number[] | null {
     if (this.members.length > FEW) return null;
     for (let size = 1; size < kept.length; size++)

@@ -4,40 +4,40 @@ import type { Operation } from "../operation.ts";
 import { NEVER } from "../timeline.ts";
 import { Closure, type LooseSet } from "./closure.ts";
 import type { Effort } from "./effort.ts";
-import { LeavingOut } from "./leave-out.ts";
+import { ModelShrinker } from "./leave-out.ts";
 
 export interface Minimum<State> extends LooseSet {
-  /** True when no further operation can be left out. */
+  /** True if no further operation can be removed. */
   readonly exhausted: boolean;
-  /** Where they lead, whatever those that were left out did. Absent: these matter to nobody. */
+  /** Where the search gets stuck, allowing for the omitted operations. Absent if those have no effect. */
   readonly deadEnd?: Decision<State>;
 }
 
-/** Operations that are illegal by themselves, and those of them that were not added as possible writers. */
+/** An illegal subset. `core` is the subset without the operations that were added as possible writers. */
 interface Selection extends LooseSet {
   readonly core: readonly number[];
 }
 
-/** Of so many operations a fast path decides in the time of one step of a search. */
+/** A fast path checks this many operations in the time of one search step. */
 const MEMBERS_PER_STEP = 64;
-const LONGEST_ENDING = 200;
-/** To close a selection takes time with the square of its length. */
+const LONGEST_SUFFIX = 200;
+/** Computing the closure of a selection takes quadratic time. */
 const MOST_MEMBERS = 5_000;
 const MEMORY_BYTES = 64 * 1024 * 1024;
 
 /**
- * Leaves out operations for as long as the rest stays illegal, in chunks that halve (Zeller and Hildebrandt,
- * "Simplifying and isolating failure-inducing input", 2002). What is left out is only what {@link Closure} allows; of
- * objects that only their model knows, what {@link LeavingOut} does.
+ * Shrinks a counterexample by delta debugging (Zeller and Hildebrandt, "Simplifying and isolating failure-inducing
+ * input", 2002): removes ever smaller chunks while the rest stays illegal. {@link Closure} decides what can be removed
+ * for registers, and {@link ModelShrinker} for other models.
  */
-export function minimise<State, Input, Output>(
+export function minimize<State, Input, Output>(
   subject: Subject<State, Input, Output>,
   { key, members: all }: Part,
   first: Decision<State>,
   effort: Effort,
 ): Minimum<State> {
   if (subject.model.register === undefined && first.algorithm === "search")
-    return minimiseByModel(new LeavingOut(subject, all, first, effort), effort);
+    return minimizeByModel(new ModelShrinker(subject, all, first, effort), effort);
   const decideAgain = ({ members, loose }: LooseSet): Decision<State> => {
     const part = { key, members: Int32Array.from(members) };
     const { budget } = effort;
@@ -49,8 +49,8 @@ export function minimise<State, Input, Output>(
   };
   const relevant = first.relevant ?? all;
   const isLate = () => effort.isSpent;
-  const { current: begun, close } = start(subject, relevant, first, decideAgain, isLate);
-  let current = begun;
+  const { current: initial, close } = start(subject, relevant, first, decideAgain, isLate);
+  let current = initial;
   if (first.algorithm === "queue") return { ...current, exhausted: true };
   if (first.algorithm === "alternation" && current.members.length > MOST_MEMBERS)
     return { ...current, exhausted: false };
@@ -63,19 +63,19 @@ export function minimise<State, Input, Output>(
   return { ...current, exhausted };
 }
 
-/** The same on an object of which nothing is known but its model. */
-function minimiseByModel<State, Input, Output>(
-  leavingOut: LeavingOut<State, Input, Output>,
+/** Shrinks a counterexample using only the model's `step` function. */
+function minimizeByModel<State, Input, Output>(
+  shrinker: ModelShrinker<State, Input, Output>,
   effort: Effort,
 ): Minimum<State> {
-  let { members } = leavingOut;
+  let { members } = shrinker;
   const exhausted = leaveOutChunks(members, effort, (rest) => {
-    if (!leavingOut.isIllegal(rest)) return null;
+    if (!shrinker.isIllegal(rest)) return null;
     members = rest;
     return rest;
   });
-  members = leavingOut.fewerThan(members) ?? members;
-  const deadEnd = leavingOut.deadEnd(members);
+  members = shrinker.fewerThan(members) ?? members;
+  const deadEnd = shrinker.deadEnd(members);
   return {
     members,
     loose: new Set(),
@@ -85,10 +85,10 @@ function minimiseByModel<State, Input, Output>(
 }
 
 /**
- * Leaves out chunks that halve, and in the end one by one, until nothing more can be.
+ * Removes chunks of operations, halving the chunk size down to 1, until nothing more can be removed.
  *
- * @param shrink what is left once all but `rest` is out, or null when that cannot be.
- * @returns false: the effort was spent before the end.
+ * @param shrink returns the new counterexample if `rest` is still illegal, or null otherwise.
+ * @returns false if the budget ran out first.
  */
 function leaveOutChunks(
   all: readonly number[],
@@ -113,7 +113,7 @@ function leaveOutChunks(
   }
 }
 
-/** What to leave operations out of, and how: all culprits, or the end of the history when that is illegal already. */
+/** Picks the initial selection and closure function. Prefers a short suffix of the history, if one is illegal. */
 function start<State, Input, Output>(
   subject: Subject<State, Input, Output>,
   relevant: Int32Array,
@@ -121,19 +121,19 @@ function start<State, Input, Output>(
   decide: (candidate: LooseSet) => Decision<State>,
   isLate: () => boolean,
 ): { readonly current: Selection; readonly close: Close } {
-  const { culprits } = first;
+  const { conflicting } = first;
   const strictly = closer(subject, relevant, first);
   const { register } = subject.model;
   if (register && first.algorithm === "alternation") {
-    // Two operations that contradict each other there may be reconciled by others of the same values.
-    const closed = strictly(culprits);
+    // Two operations that conflict here may become legal once other operations on the same values are added.
+    const closed = strictly(conflicting);
     const isIllegal = closed !== null && decide(closed).result === "illegal";
     return { current: isIllegal ? closed : selection([...relevant]), close: strictly };
   }
-  // What the other fast paths name needs nothing else.
-  if (first.algorithm !== "search") return { current: selection(culprits), close: strictly };
+  // The other fast paths return self-contained counterexamples.
+  if (first.algorithm !== "search") return { current: selection(conflicting), close: strictly };
   const closes = [strictly];
-  if (register && culprits.length > LONGEST_ENDING) {
+  if (register && conflicting.length > LONGEST_SUFFIX) {
     const closure = new Closure(register, subject.operations, subject.timeline, relevant);
     closes.push((kept, limit) => {
       const around = closure.aroundLoosely(kept, limit ?? relevant.length);
@@ -141,13 +141,13 @@ function start<State, Input, Output>(
     });
   }
   for (const close of closes) {
-    for (const ending of endings(subject, first)) {
+    for (const suffix of suffixes(subject, first)) {
       if (isLate()) break;
-      const current = close(ending, LONGEST_ENDING);
+      const current = close(suffix, LONGEST_SUFFIX);
       if (current && decide(current).result === "illegal") return { current, close };
     }
   }
-  return { current: strictly(culprits) ?? selection(culprits), close: strictly };
+  return { current: strictly(conflicting) ?? selection(conflicting), close: strictly };
 }
 
 function selection(members: readonly number[]): Selection {
@@ -155,35 +155,38 @@ function selection(members: readonly number[]): Selection {
 }
 
 /**
- * What was called after some write had ended, with that write, for each of the last writes: what is wrong at the end is
- * mostly not long past. A read that began before the write ended is left out, as it would need all earlier writers.
+ * For each of the last writes, yields the write and the operations called after it returned. The cause of a violation
+ * is usually recent. Reads that overlap the write are omitted, as they would need all earlier writers.
  */
-function* endings<State, Input, Output>(
+function* suffixes<State, Input, Output>(
   { model, operations, timeline: { callAt, returnAt } }: Subject<State, Input, Output>,
-  { culprits }: Decision<State>,
+  { conflicting }: Decision<State>,
 ): Generator<readonly number[]> {
   const { register } = model;
   if (!register) return;
-  for (let i = culprits.length - 1; i >= 0 && i >= culprits.length - LONGEST_ENDING; i--) {
-    const write = culprits[i] as number;
+  for (let i = conflicting.length - 1; i >= 0 && i >= conflicting.length - LONGEST_SUFFIX; i--) {
+    const write = conflicting[i] as number;
     const { input, output } = operations[write] as Operation<Input, Output>;
     if (returnAt[write] === NEVER || register.action(input, output).kind !== "write") continue;
     const since = returnAt[write] as number;
-    yield [write, ...culprits.slice(i + 1).filter((member) => (callAt[member] as number) > since)];
+    yield [
+      write,
+      ...conflicting.slice(i + 1).filter((member) => (callAt[member] as number) > since),
+    ];
   }
 }
 
-/** Null when more than `limit` operations are needed. */
+/** Returns null if more than `limit` operations are needed. */
 type Close = (kept: readonly number[], limit?: number) => Selection | null;
 
-/** Completes a selection to one that is illegal only if the whole is. */
+/** Returns a function that extends a selection so that it is illegal only if the full history is. */
 function closer<State, Input, Output>(
   { model, operations, timeline }: Subject<State, Input, Output>,
   members: Int32Array,
-  { culprits }: Decision<State>,
+  { conflicting }: Decision<State>,
 ): Close {
-  // What the fast path of a queue names belongs together.
-  if (!model.register) return () => selection(culprits);
+  // A counterexample from the queue fast path cannot be split.
+  if (!model.register) return () => selection(conflicting);
   const closure = new Closure(model.register, operations, timeline, members);
   return (kept, limit) => {
     const members = closure.around(kept, limit);

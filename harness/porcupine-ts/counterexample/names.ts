@@ -2,7 +2,7 @@ import type { Model, RegisterAction, Value } from "../model.ts";
 import { type Operation, outputOf } from "../operation.ts";
 import { type Step, step } from "../step.ts";
 
-/** How explanations speak of operations. */
+/** Formats operations for explanations. */
 export class Names<State, Input, Output> {
   readonly #model: Model<State, Input, Output>;
   readonly #operations: readonly Operation<Input, Output>[];
@@ -12,51 +12,52 @@ export class Names<State, Input, Output> {
     this.#operations = operations;
   }
 
-  /** `read 17`: the first word of its description and its id. */
+  /** The first word of the operation's description, and its id: `read 17`. */
   short(member: number): Step {
     return step`${this.#firstWord(member)} ${this.#id(member)}`;
   }
 
-  /** To go on from: `write 4 of 5`, `cas 9 from 1 to 2`, `read 17, which returned 3,`. */
+  /** The subject of a sentence: `read 17, which returned 3,`, or `operation 17 (pop -> 3)` for other models. */
   noun(member: number): Step {
     const action = this.#action(member);
-    if (action?.kind !== "read" && action?.kind !== "differs") return this.claim(member);
-    return step`${this.short(member)}, which${this.#predicate(member, action)},`;
+    if (action) return step`${this.short(member)}, which${this.#predicate(member, action)},`;
+    const [id, text] = [this.#id(member), shorten(this.#description(member))];
+    return this.#model.describeId ? step`${text} ${id}` : step`operation ${id} (${text})`;
   }
 
-  /** `read 17 returned 3`, `write 4 of 5`, `cas 9 from 1 to 2`. */
+  /** A clause about a register operation: `read 17 returned 3`, `write 4 wrote 5`, `cas 9 changed 1 to 2`. */
   claim(member: number): Step {
     const action = this.#action(member);
     return action
       ? step`${this.short(member)}${this.#predicate(member, action)}`
-      : step`operation ${this.#id(member)} was ${shorten(this.#description(member))}`;
+      : this.noun(member);
   }
 
-  /** What follows the name of a register operation, with a space in front. */
+  /** The verb phrase for a register operation, with a leading space. */
   #predicate(member: number, action: RegisterAction): string {
     const word = this.#firstWord(member);
     switch (action.kind) {
       case "read":
         return ` ${word === "read" ? "returned" : "found"} ${this.value(action.value)}`;
       case "differs":
-        return ` found another value than ${this.value(action.value)}`;
+        return ` found a value other than ${this.value(action.value)}`;
       case "write":
-        return word === "delete" ? "" : ` of ${this.value(action.value)}`;
+        return word === "delete" ? " deleted the value" : ` wrote ${this.value(action.value)}`;
       case "cas":
-        return ` from ${this.value(action.from)} to ${this.value(action.to)}`;
+        return ` changed ${this.value(action.from)} to ${this.value(action.to)}`;
       case "impossible":
         return " contradicts itself";
     }
   }
 
-  /** The value that a register operation read or found: what it depends on. */
+  /** The value that a register operation read or compared against. */
   found(member: number): string {
     const action = this.#action(member);
     if (action?.kind === "read" || action?.kind === "differs") return this.value(action.value);
     return action?.kind === "cas" ? this.value(action.from) : "";
   }
 
-  /** The value that was there right after it: what a write or cas left, or what a read saw. */
+  /** The register's value right after the operation: what a write or cas stored, or what a read returned. */
   left(member: number): string {
     const action = this.#action(member);
     if (action?.kind === "read" || action?.kind === "write") return this.value(action.value);

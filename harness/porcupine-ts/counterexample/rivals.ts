@@ -4,12 +4,12 @@ import { NONE } from "../register/actions.ts";
 import { NEVER, type Timeline } from "../timeline.ts";
 import { suits, written } from "./closure.ts";
 
-/** Operations left out of a counterexample that wrote a value which something in it found. */
-export class Rivals {
+/** The writes that were omitted from a counterexample, but whose value one of its operations could have observed. */
+export class OmittedWrites {
   readonly #timeline: Timeline;
-  /** The shown operations that certainly changed the value, in the order of their calls. */
+  /** The writes and compare-and-sets of the counterexample that returned, in call order. */
   readonly #changes: readonly number[];
-  readonly #rivals: readonly number[];
+  readonly #omitted: readonly number[];
   readonly #valueOf: (member: number) => Value | undefined;
 
   constructor(
@@ -30,7 +30,7 @@ export class Rivals {
     this.#changes = members.filter(
       (member) => timeline.returnAt[member] !== NEVER && written(actionOf(member)) !== undefined,
     );
-    this.#rivals = [...all].filter((member) => {
+    this.#omitted = [...all].filter((member) => {
       const value = written(actionOf(member));
       return (
         value !== undefined && !chosen.has(member) && readers.some((reader) => suits(reader, value))
@@ -39,24 +39,24 @@ export class Rivals {
   }
 
   get exist(): boolean {
-    return this.#rivals.length > 0;
+    return this.#omitted.length > 0;
   }
 
   write(value: Value): boolean {
-    return this.#rivals.some((rival) => this.#valueOf(rival) === value);
+    return this.#omitted.some((write) => this.#valueOf(write) === value);
   }
 
-  /** True when a rival may have taken effect after `early` finished and before `late` did. */
+  /** True if an omitted write may have taken effect between the returns of `early` and `late`. */
   between(early: number, late: number): boolean {
     const { callAt, returnAt } = this.#timeline;
-    return this.#rivals.some(
-      (rival) =>
-        (returnAt[rival] as number) > (returnAt[early] as number) &&
-        (callAt[rival] as number) < (returnAt[late] as number),
+    return this.#omitted.some(
+      (write) =>
+        (returnAt[write] as number) > (returnAt[early] as number) &&
+        (callAt[write] as number) < (returnAt[late] as number),
     );
   }
 
-  /** Of the shown operations that changed the value and finished before `operation` began, the last to begin. */
+  /** The last-called write of the counterexample that returned before `operation` was called, or NONE. */
   lastChangeBefore(operation: number): number {
     const { callAt, returnAt } = this.#timeline;
     const earlier = this.#changes.filter(

@@ -9,7 +9,7 @@ describe("byKey", () => {
   const acquire = (key: string) => [{ f: "acquire", key }, true] as const;
   const history = inSequence<MutexInput & Keyed, MutexOutput>;
 
-  it("makes a map of objects out of one", () => {
+  it("turns a model into a map of independent objects", () => {
     const locks = byKey(mutex);
     expect(check(locks, history(acquire("a"), acquire("b"))).result).toBe("ok");
     const { partitions } = check(locks, history(acquire("a"), acquire("b"), acquire("a")));
@@ -19,7 +19,7 @@ describe("byKey", () => {
     ]);
   });
 
-  it("keeps the parts that its objects have", () => {
+  it("keeps the partitions of the inner model", () => {
     const add = { f: "add", value: 1, key: "a" } as const;
     const contains = (value: number, key: string) => ({ f: "contains", value, key }) as const;
     const elements = inSequence<ElementInput & Keyed, SetOutput>(

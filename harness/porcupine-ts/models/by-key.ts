@@ -4,7 +4,7 @@ export interface Keyed {
   readonly key: string | number;
 }
 
-/** A map of objects that know nothing of each other: each input also names the key of its object. */
+/** Turns a model of one object into a map of independent objects. Each input has the `key` of its object. */
 export function byKey<State, Input extends object, Output>(
   model: Model<State, Input, Output>,
 ): Model<State, Input & Keyed, Output> {

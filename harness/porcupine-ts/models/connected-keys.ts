@@ -1,13 +1,13 @@
 type Key = string | number;
 
-/** How many keys of a group its name shows. */
+/** Maximum number of keys listed in a group's name. */
 const MOST_NAMED = 4;
 
 /**
- * Groups keys so that no transaction touches two groups. Answers the name of the group for whatever value carries the
- * keys of one of these transactions.
+ * Groups keys so that no transaction touches two groups. Returns a function that maps one of these transactions to the
+ * name of its group.
  *
- * @param transactions the keys that each of them touches.
+ * @param transactions the keys that each transaction touches.
  */
 export function connectedKeys(
   transactions: readonly (readonly Key[])[],

@@ -47,7 +47,7 @@ describe("counter", () => {
     expect(check(counter(10), history(...steps.slice(2), [read, 9])).result).toBe("ok");
     // An increment was lost.
     expect(check(counter(), history(...steps, [read, 1])).reason).toBe(
-      "operation 4 was read -> 1, but in every order of these 2 operations only 0 or -1 or 2 is possible until it finished, whatever the others did",
+      "operation 4 (read -> 1) cannot be linearized: in every order of these 2 operations, the state before it can only be 0 or -1 or 2, even allowing for the operations not shown",
     );
   });
 
@@ -65,6 +65,6 @@ describe("counter", () => {
     );
   });
 
-  it("does what a counter does", () => expectSequentialAgreement(subject));
-  it("is decided as by trying every order", () => expectConcurrentAgreement(subject));
+  it("matches a reference counter", () => expectSequentialAgreement(subject));
+  it("agrees with brute force", () => expectConcurrentAgreement(subject));
 });

@@ -5,12 +5,12 @@ export type CounterInput =
   | { readonly f: "add-and-get"; readonly delta: number }
   | { readonly f: "read" };
 
-/** A read answers the value, an add-and-get the value after it. What an add answers is not looked at. */
+/** A read returns the value, and an add-and-get returns the new value. The output of an add is ignored. */
 export type CounterOutput = number | null;
 
 /**
- * A number that is added to, by whole numbers below or above zero. That adding commutes is nothing that the model
- * has to know: operations that never returned and add the same are counted, not told apart (`inputKey`).
+ * A counter with positive or negative integer increments. The model need not declare that additions commute: `inputKey`
+ * makes adds with the same delta interchangeable if they never returned.
  */
 export function counter(initial = 0): Model<number, CounterInput, CounterOutput> {
   return {

@@ -19,7 +19,7 @@ const acquire = (owner: Owner) => ({ f: "acquire", owner }) as const;
 const release = (owner: Owner) => ({ f: "release", owner }) as const;
 const history = inSequence<Input, Output>;
 
-/** Hands out the smallest tokens that it may. */
+/** Issues the smallest allowed tokens. */
 class Lock {
   #owner: Owner | null = null;
   #token = 0;
@@ -56,21 +56,21 @@ const subject: ModelCase<FencedLockState, Input, Output> = {
 };
 
 describe("fencedLock", () => {
-  it("hands out tokens that grow", () => {
+  it("requires increasing tokens", () => {
     const first = [[acquire("a"), 3] as const, [release("a"), true] as const];
     expect(check(fencedLock(), history(...first, [acquire("b"), 7])).result).toBe("ok");
     expect(check(fencedLock(7), history(...first)).result).toBe("illegal");
-    // The token comes a second time.
+    // The same token is issued twice.
     expect(check(fencedLock(), history(...first, [acquire("b"), 3])).reason).toBe(
-      "operation 3 was acquire by b -> token 3, but in every order of these 2 operations only free after token 3 is possible until it finished, whatever the others did",
+      "operation 3 (acquire by b -> token 3) cannot be linearized: in every order of these 2 operations, the state before it can only be free after token 3, even allowing for the operations not shown",
     );
-    // It is held twice, with tokens that grow.
+    // Two clients hold the lock at once, although the tokens increase.
     expect(check(fencedLock(), history([acquire("a"), 1], [acquire("b"), 2])).result).toBe(
       "illegal",
     );
   });
 
-  it("leaves room for the token of an acquire that did not tell it", () => {
+  it("reserves a token for an acquire that did not report one", () => {
     const around = (last: number) =>
       history(
         [acquire("a"), 1],
@@ -83,6 +83,6 @@ describe("fencedLock", () => {
     expect(check(fencedLock(), around(2)).result).toBe("illegal");
   });
 
-  it("does what such a lock does", () => expectSequentialAgreement(subject));
-  it("is decided as by trying every order", () => expectConcurrentAgreement(subject));
+  it("matches a reference lock", () => expectSequentialAgreement(subject));
+  it("agrees with brute force", () => expectConcurrentAgreement(subject));
 });

@@ -6,23 +6,22 @@ export interface FencedLockInput {
   readonly owner: Owner;
 }
 
-/** An acquire answers its token, or null when it does not tell. False: refused. What else a release answers is not looked at. */
+/** False means refused. An acquire returns its token, or null if unreported. Other outputs of a release are ignored. */
 export type FencedLockOutput = number | boolean | null;
 
 export interface FencedLockState {
   /** Null when free. */
   readonly owner: Owner | null;
-  /** The last token was this one or a larger one. */
+  /** A lower bound on the last token issued. */
   readonly token: number;
 }
 
 /**
- * A lock that hands out a token with each acquire, larger than all before it, so that what it protects can turn away
- * a client that held the lock once and does not know that it lost it. Tokens are whole numbers larger than `last`; they
- * may leave gaps.
+ * A lock that issues a fencing token with each acquire. Tokens increase, so the protected resource can reject a client
+ * that has lost the lock without noticing. Tokens are integers greater than `last`, and may have gaps.
  *
- * An acquire that never returned holds the lock, if it happened, with a token that nobody knows. The state then keeps
- * the smallest token possible, one more than the last: whatever is legal after a larger one is legal after this one.
+ * An acquire that never returned may hold the lock with an unknown token. The state then records the smallest possible
+ * token, the last plus one: anything that is legal after a larger token is also legal after that one.
  */
 export function fencedLock(last = 0): Model<FencedLockState, FencedLockInput, FencedLockOutput> {
   return {

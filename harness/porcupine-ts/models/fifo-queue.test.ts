@@ -38,14 +38,14 @@ const subject: ModelCase<readonly Element[], QueueInput, QueueOutput> = {
   ),
 };
 
-/** What one that never returned would have taken has no place in a sequence. */
+/** `of` applies only to dequeues that never returned, so the sequential test does not use it. */
 const withClaims = {
   ...subject,
   operation: fc.oneof(subject.operation, fc.tuple(element.map(dequeueOf), fc.option(element))),
 };
 
 describe("fifoQueue", () => {
-  it("gives back in order what was put in", () => {
+  it("returns elements in the order of their enqueues", () => {
     const model = fifoQueue();
     const puts = [[enqueue("a"), null] as const, [enqueue("b"), null] as const];
     const takes = (...values: readonly QueueOutput[]) =>
@@ -65,6 +65,6 @@ describe("fifoQueue", () => {
     expect(check(fifoQueue(), lossy).result).toBe("ok");
   });
 
-  it("does what a queue does", () => expectSequentialAgreement(subject));
-  it("is decided as by trying every order", () => expectConcurrentAgreement(withClaims));
+  it("matches a reference queue", () => expectSequentialAgreement(subject));
+  it("agrees with brute force", () => expectConcurrentAgreement(withClaims));
 });

@@ -1,30 +1,30 @@
 import type { Model, QueueAction } from "../model.ts";
 import { asJson, type ValueOptions } from "./values.ts";
 
-/** What queues and stacks hold: null stands for "empty". */
+/** An element of a queue or stack. Null is reserved for "empty". */
 export type Element = string | number | boolean;
 
 export type QueueInput =
   | { readonly f: "enqueue"; readonly value: Element }
   | {
       readonly f: "dequeue";
-      /** Of one that never returned: that it took this element, if it happened. Left out: it may have taken any. */
+      /** For a dequeue that never returned: the element that it took, if it took effect. Default: any element. */
       readonly of?: Element;
     };
 
-/** A dequeue answers what it took, or null when the queue was empty. What an enqueue answers is not looked at. */
+/** A dequeue returns an element, or null if the queue was empty. The output of an enqueue is ignored. */
 export type QueueOutput = Element | null;
 
 export interface QueueOptions extends ValueOptions {
-  /** What is in it at first, the next to leave in front. Default: nothing. */
+  /** The initial elements, front first. Default: empty. */
   readonly initial?: readonly Element[];
 }
 
 /**
- * A queue that gives back its elements in the order in which they were put in.
+ * A first-in, first-out queue.
  *
- * A dequeue that never returned took what was in front, if it happened: that element is lost. One that says which element it
- * was about to take took that one, or nothing.
+ * A dequeue that never returned may have removed the front element, which is then lost. If the dequeue names an element
+ * in `of`, it removed that element or had no effect.
  */
 export function fifoQueue({
   initial = [],
@@ -56,7 +56,7 @@ function actionOf(input: QueueInput, output: QueueOutput | undefined): QueueActi
     : { kind: "dequeue", value: takenBy(input, output) ?? null };
 }
 
-/** What a dequeue took, as far as anybody knows; null: nothing. */
+/** The element that a dequeue took. Null if the queue was empty, undefined if unknown. */
 export function takenBy(
   { of }: Extract<QueueInput, { f: "dequeue" }>,
   output: QueueOutput | undefined,
@@ -67,10 +67,10 @@ export function takenBy(
 export function describeQueueOperation(
   input: QueueInput,
   output: QueueOutput | undefined,
-  say: (value: Element) => string,
+  format: (value: Element) => string,
 ): string {
-  if (input.f === "enqueue") return `enqueue ${say(input.value)}`;
+  if (input.f === "enqueue") return `enqueue ${format(input.value)}`;
   if (output === undefined)
-    return input.of === undefined ? "dequeue" : `dequeue of ${say(input.of)}`;
-  return `dequeue -> ${output === null ? "empty" : say(output)}`;
+    return input.of === undefined ? "dequeue" : `dequeue of ${format(input.of)}`;
+  return `dequeue -> ${output === null ? "empty" : format(output)}`;
 }

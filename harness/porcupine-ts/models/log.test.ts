@@ -65,13 +65,13 @@ describe("log", () => {
     expect(check(log(), history(...steps, [read(2), null], [poll(5), []])).result).toBe("ok");
     // Two entries at one offset.
     expect(check(log(), history([append("a"), 0], [append("b"), 0])).reason).toBe(
-      'operation 2 was append "b" -> offset 0, but in every order of these 2 operations only ["a"] is possible until it finished',
+      'operation 2 (append "b" -> offset 0) cannot be linearized: in every order of these 2 operations, the state before it can only be ["a"]',
     );
-    // An entry is skipped; the log is said to end too early.
+    // One poll skips an entry, and the other ends too early.
     expect(check(log(), history(...steps, [poll(0), ["b"]])).result).toBe("illegal");
     expect(check(log(), history(...steps, [poll(0, 2), ["a"]])).result).toBe("illegal");
   });
 
-  it("does what a log does", () => expectSequentialAgreement(subject));
-  it("is decided as by trying every order", () => expectConcurrentAgreement(subject));
+  it("matches a reference log", () => expectSequentialAgreement(subject));
+  it("agrees with brute force", () => expectConcurrentAgreement(subject));
 });

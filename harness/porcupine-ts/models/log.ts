@@ -4,21 +4,21 @@ import { asJson, type ValueOptions } from "./values.ts";
 
 export type LogInput =
   | { readonly f: "append"; readonly value: Element }
-  /** The entry at an offset, from 0. */
+  /** Reads the entry at a zero-based offset. */
   | { readonly f: "read"; readonly offset: number }
-  /** All entries from an offset on, or at most `limit` of them. */
+  /** Reads the entries from an offset onward, up to `limit` if given. */
   | { readonly f: "poll"; readonly from: number; readonly limit?: number };
 
 /**
- * An append answers its offset, or null when it does not tell. A read answers the entry, or null when the log ends
- * before it. A poll answers a list; one that is shorter than its limit, or has none, says that the log ended there.
+ * An append returns its offset, or null if unreported. A read returns the entry, or null beyond the end of the log. A
+ * poll returns a list, which must reach the end of the log unless it has `limit` entries.
  */
 export type LogOutput = number | Element | null | readonly Element[];
 
 /**
- * A list that only grows, at its end: offsets count from 0 and leave no gaps.
+ * An append-only log. Offsets start at 0 and have no gaps.
  *
- * An append that never returned is in the log at some offset, if it happened.
+ * An append that never returned may have added its entry at an unknown offset.
  */
 export function log({
   describeValue = asJson,
@@ -30,8 +30,8 @@ export function log({
       if (input.f !== "append") {
         return output === undefined || isFound(state, input, output) ? state : null;
       }
-      const told = output ?? state.length;
-      return told === state.length ? [...state, input.value] : null;
+      const offset = output ?? state.length;
+      return offset === state.length ? [...state, input.value] : null;
     },
     stateKey: (state) => JSON.stringify(state),
     readOnly: (input) => input.f !== "append",
@@ -44,16 +44,16 @@ export function log({
   };
 }
 
-type LookInput = Exclude<LogInput, { f: "append" }>;
+type ReadOrPoll = Exclude<LogInput, { f: "append" }>;
 
-function isFound(state: readonly Element[], input: LookInput, output: LogOutput): boolean {
+function isFound(state: readonly Element[], input: ReadOrPoll, output: LogOutput): boolean {
   if (input.f === "read") return (state[input.offset] ?? null) === output;
   const end = input.from + (input.limit ?? Number.POSITIVE_INFINITY);
   return isList(output) && sameEntries(state.slice(input.from, end), output);
 }
 
-/** What is in the log stays there, so it must fit; what is missing may come. */
-function mayBeFound(state: readonly Element[], input: LookInput, output: LogOutput): boolean {
+/** Entries are never removed, so the existing ones must match the output. Missing ones may be appended later. */
+function mayBeFound(state: readonly Element[], input: ReadOrPoll, output: LogOutput): boolean {
   if (input.f === "read") return state.length <= input.offset || state[input.offset] === output;
   if (!isList(output)) return false;
   const { from, limit = Number.POSITIVE_INFINITY } = input;
@@ -72,19 +72,19 @@ function sameEntries(left: readonly Element[], right: readonly Element[]): boole
 function describe(
   input: LogInput,
   output: LogOutput | undefined,
-  say: (value: Element) => string,
+  format: (value: Element) => string,
 ): string {
   switch (input.f) {
     case "append":
-      return `append ${say(input.value)}${typeof output === "number" ? ` -> offset ${output}` : ""}`;
+      return `append ${format(input.value)}${typeof output === "number" ? ` -> offset ${output}` : ""}`;
     case "read":
-      return `read ${input.offset}${output === undefined ? "" : ` -> ${sayFound(output, say)}`}`;
+      return `read ${input.offset}${output === undefined ? "" : ` -> ${describeFound(output, format)}`}`;
     case "poll":
-      return `poll from ${input.from}${output === undefined ? "" : ` -> ${sayFound(output, say)}`}`;
+      return `poll from ${input.from}${output === undefined ? "" : ` -> ${describeFound(output, format)}`}`;
   }
 }
 
-function sayFound(output: LogOutput, say: (value: Element) => string): string {
+function describeFound(output: LogOutput, format: (value: Element) => string): string {
   if (output === null) return "nothing";
-  return isList(output) ? `[${output.map(say).join(", ")}]` : say(output);
+  return isList(output) ? `[${output.map(format).join(", ")}]` : format(output);
 }

@@ -46,7 +46,7 @@ const subject: ModelCase<MultiRegisterState, Input, Input> = {
 };
 
 describe("multiRegister", () => {
-  it("does all of an operation at one moment", () => {
+  it("applies each operation atomically", () => {
     const both = history([
       [
         ["w", "x", 1],
@@ -73,9 +73,9 @@ describe("multiRegister", () => {
     };
     expect(check(multiRegister(0), look(1, 1)).result).toBe("ok");
     expect(check(multiRegister(0), look(0, 0)).result).toBe("ok");
-    // It saw half of the other one.
+    // The read saw only one of the two writes.
     expect(check(multiRegister(0), look(1, 0)).reason).toBe(
-      "operation 2 was txn x -> 1, y -> 0, but only 0 everywhere or x=1 y=1 is possible until it finished, whatever the others did",
+      "operation 2 (txn x -> 1, y -> 0) cannot be linearized: the state before it can only be 0 in all keys or x=1 y=1, even allowing for the operations not shown",
     );
   });
 
@@ -109,7 +109,7 @@ describe("multiRegister", () => {
     expect(partitions.map(({ result }) => result)).toEqual(["ok", "ok", "ok"]);
   });
 
-  it("in groups or as a whole: the same verdict", () => {
+  it("gives the same verdict with and without grouping", () => {
     fc.assert(
       fc.property(historiesOf(subject, 5), (operations) => {
         const inputs = operations.map(({ input }) => input);
@@ -120,6 +120,6 @@ describe("multiRegister", () => {
     );
   });
 
-  it("does what a map of registers does", () => expectSequentialAgreement(subject));
-  it("is decided as by trying every order", () => expectConcurrentAgreement(subject));
+  it("matches a reference map of registers", () => expectSequentialAgreement(subject));
+  it("agrees with brute force", () => expectConcurrentAgreement(subject));
 });

@@ -4,28 +4,28 @@ import { asJson, type ValueOptions } from "./values.ts";
 
 export type Key = string | number;
 
-/** `["r", key, value]` or `["w", key, value]`; a read that was not answered yet carries any value. */
+/** `["r", key, value]` or `["w", key, value]`. In an input, the value of a read is ignored. */
 export type MicroOperation = readonly [kind: "r" | "w", key: Key, value: Value];
 
-/** Done one after the other, with nothing in between. */
+/** Micro-operations that execute atomically, in order. */
 export type MultiRegisterInput = readonly MicroOperation[];
 
-/** The same micro-operations, each read with the value that it found. */
+/** The same micro-operations, with the value that each read returned. */
 export type MultiRegisterOutput = readonly MicroOperation[];
 
-/** Values of the keys that do not hold the initial one. */
+/** The keys whose value differs from the initial value. */
 export type MultiRegisterState = ReadonlyMap<Key, Value>;
 
 export interface MultiRegisterOptions extends ValueOptions {
-  /** All inputs of the history: registers that no operation touches together are then checked apart. */
+  /** All inputs of the history. If given, groups of keys that share no operation are checked separately. */
   readonly inputs?: readonly MultiRegisterInput[];
 }
 
 /**
- * A map of registers, each `initial` at first; one operation reads and writes several of them at once. A history that is
- * linearizable by this model is strictly serializable.
+ * A map of registers that start at `initial`. One operation atomically reads and writes several of them. A history that
+ * is linearizable under this model is strictly serializable.
  *
- * An operation that never returned did all of its writes, if it happened.
+ * An operation that never returned applied either all of its writes or none.
  */
 export function multiRegister(
   initial: Value = null,
@@ -43,7 +43,7 @@ export function multiRegister(
       `txn ${(output ?? input).map((micro) => describe(micro, output !== undefined, describeValue)).join(", ")}`,
     describeState: (state) =>
       state.size === 0
-        ? `${describeValue(initial)} everywhere`
+        ? `${describeValue(initial)} in all keys`
         : [...state].map(([key, value]) => `${key}=${describeValue(value)}`).join(" "),
   };
 }
@@ -78,9 +78,9 @@ function canonical(state: MultiRegisterState): string {
 
 function describe(
   [kind, key, value]: MicroOperation,
-  answered: boolean,
-  say: (value: Value) => string,
+  hasOutput: boolean,
+  format: (value: Value) => string,
 ): string {
-  if (kind === "w") return `${key}:=${say(value)}`;
-  return answered ? `${key} -> ${say(value)}` : `${key}?`;
+  if (kind === "w") return `${key}:=${format(value)}`;
+  return hasOutput ? `${key} -> ${format(value)}` : `${key}?`;
 }

@@ -38,7 +38,7 @@ describe("mutex", () => {
     const { result, reason } = check(mutex, inSequence([acquire, true], [acquire, true]));
     expect(result).toBe("illegal");
     expect(reason).toBe(
-      "operation 2 was acquire, but in every order of these 2 operations only held is possible until it finished",
+      "operation 2 (acquire) cannot be linearized: in every order of these 2 operations, the state before it can only be held",
     );
     // It may have been freed by a release that never returned.
     const held = { id: 1, input: acquire, output: true, call: 0, return: 1 };
@@ -46,6 +46,6 @@ describe("mutex", () => {
     expect(check(mutex, [held, freed, { ...held, id: 3, call: 3, return: 4 }]).result).toBe("ok");
   });
 
-  it("does what a mutex does", () => expectSequentialAgreement(subject));
-  it("is decided as by trying every order", () => expectConcurrentAgreement(subject));
+  it("matches a reference mutex", () => expectSequentialAgreement(subject));
+  it("agrees with brute force", () => expectConcurrentAgreement(subject));
 });

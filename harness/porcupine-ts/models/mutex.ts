@@ -4,14 +4,13 @@ export interface MutexInput {
   readonly f: "acquire" | "release";
 }
 
-/** False: refused, because it was held already, or was not held. Anything else: done. */
+/** False means refused: an acquire of a held lock, or a release of a free one. Any other output means success. */
 export type MutexOutput = boolean | null;
 
 /**
- * A lock that one client at a time holds. It does not look at who releases it: a reentrant lock of depth 1 does.
+ * A lock held by one client at a time. Any client can release it; to check owners, use `reentrantLock` with depth 1.
  *
- * An acquire that never returned may have left the lock held for ever, and a release that never returned may have
- * freed it.
+ * An acquire that never returned may have left the lock held forever. A release that never returned may have freed it.
  */
 export const mutex: Model<"free" | "held", MutexInput, MutexOutput> = {
   name: "mutex",

@@ -57,7 +57,7 @@ const subjectOf = (maxDepth: number): ModelCase<ReentrantLockState, Input, Outpu
 });
 
 describe("reentrantLock", () => {
-  it("lets its owner in again, and nobody else", () => {
+  it("lets only its owner acquire it again", () => {
     const twice = [[acquire("a"), true] as const, [acquire("a"), true] as const];
     const once = [release("a"), true] as const;
     expect(check(reentrantLock(), history(...twice, once, once, [acquire("b"), true])).result).toBe(
@@ -65,7 +65,7 @@ describe("reentrantLock", () => {
     );
     // Released once, still held.
     expect(check(reentrantLock(), history(...twice, once, [acquire("b"), true])).reason).toBe(
-      "operation 4 was acquire by b, but in every order of these 3 operations only held by a or held by a 2 times is possible until it finished, whatever the others did",
+      "operation 4 (acquire by b) cannot be linearized: in every order of these 3 operations, the state before it can only be held by a or held by a 2 times, even allowing for the operations not shown",
     );
     expect(check(reentrantLock({ maxDepth: 1 }), history(...twice)).result).toBe("illegal");
     expect(check(reentrantLock(), history([acquire("a"), true], [release("b"), true])).result).toBe(
@@ -73,10 +73,10 @@ describe("reentrantLock", () => {
     );
   });
 
-  it.each([1, 2, Number.POSITIVE_INFINITY])("does what such a lock does: depth %s", (maxDepth) => {
+  it.each([1, 2, Number.POSITIVE_INFINITY])("matches a reference lock: depth %s", (maxDepth) => {
     expectSequentialAgreement(subjectOf(maxDepth));
   });
-  it.each([1, 2])("is decided as by trying every order: depth %s", (maxDepth) => {
+  it.each([1, 2])("agrees with brute force: depth %s", (maxDepth) => {
     expectConcurrentAgreement(subjectOf(maxDepth));
   });
 });

@@ -7,26 +7,26 @@ export interface ReentrantLockInput {
   readonly owner: Owner;
 }
 
-/** False: refused. Anything else: done. */
+/** False means refused. Any other output means success. */
 export type ReentrantLockOutput = boolean | null;
 
 export interface ReentrantLockState {
   /** Null when free. */
   readonly owner: Owner | null;
-  /** How many more times it was acquired than released. */
+  /** The number of acquires minus the number of releases. */
   readonly depth: number;
 }
 
 export interface ReentrantLockOptions {
-  /** How often one owner may hold it at a time. Default: without limit. 1: a mutex that knows its owner. */
+  /** Maximum number of nested acquires. Use 1 for a mutex that checks its owner. Default: unlimited. */
   readonly maxDepth?: number;
 }
 
 /**
- * A lock that its owner may acquire again, and that is free after as many releases. An acquire is refused while another
- * owner holds it, or at the greatest depth; a release is refused to whoever does not hold it.
+ * A lock that its owner can acquire repeatedly, and that is free after the same number of releases. An acquire is
+ * refused if another owner holds the lock, or at `maxDepth`. A release is refused unless it comes from the owner.
  *
- * An acquire that never returned may have raised the depth, a release may have lowered it.
+ * An acquire that never returned may have raised the depth, and such a release may have lowered it.
  */
 export function reentrantLock({
   maxDepth = Number.POSITIVE_INFINITY,

@@ -14,12 +14,12 @@ export interface CasInput {
 }
 
 /**
- * A read returns the value, a write anything. A compare-and-set returns true when it swapped, false when it found some
- * other value, or what it found instead.
+ * A read returns the value. The output of a write is ignored. A compare-and-set returns true if it succeeded; if it
+ * failed, it returns false, or `{ observed }` with the value that it found.
  */
 export type RegisterOutput = Value | { readonly observed: Value };
 
-/** The value in a box, because null is a value and a state is never null. */
+/** Wraps the value, because a value can be null and a state cannot. */
 export interface RegisterState {
   readonly value: Value;
 }
@@ -57,7 +57,7 @@ export function casRegister(
   };
 }
 
-/** A compare-and-set that found another value is a read of it; one that swaps a value for itself is a read too. */
+/** A failed compare-and-set that reports the value it found is a read. So is one with `from === to`. */
 function actionOf(
   input: ReadInput | WriteInput | CasInput,
   output: RegisterOutput | undefined,
@@ -70,7 +70,7 @@ function actionOf(
   }
   if (typeof output !== "object" || output === null) return { kind: "differs", value: from };
   if (output.observed !== from) return { kind: "read", value: output.observed };
-  return { kind: "impossible", why: "it failed although it found the value that it expected" };
+  return { kind: "impossible", why: "it failed even though it found the expected value" };
 }
 
 function step(state: RegisterState, action: RegisterAction): RegisterState | null {

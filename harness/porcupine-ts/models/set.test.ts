@@ -91,14 +91,14 @@ describe("set", () => {
     expect(check(set(), history(...steps, [read, [2]])).result).toBe("ok");
     const lost = check(set(), history(...steps, [read, []]));
     expect(lost.reason).toBe(
-      "operation 4 was read -> {}, but in every order of these 2 operations only {2} or {1, 2} is possible until it finished, whatever the others did",
+      "operation 4 (read -> {}) cannot be linearized: in every order of these 2 operations, the state before it can only be {2} or {1, 2}, even allowing for the operations not shown",
     );
     const twice = history(...steps, [read, [2, 2]]);
     expect(check(set(), twice).result).toBe("illegal");
     expect(check(set({ initial: [5] }), history([contains(5), true])).result).toBe("ok");
   });
 
-  it("is checked element by element when nothing reads the whole", () => {
+  it("is checked per element if no operation reads the whole set", () => {
     const elements = inSequence<ElementInput, SetOutput>(
       [add(1), true],
       [add(2), true],
@@ -111,7 +111,7 @@ describe("set", () => {
     ]);
   });
 
-  it("by elements or as a whole: the same verdict", () => {
+  it("gives the same verdict per element and as a whole", () => {
     fc.assert(
       fc.property(historiesOf(byElement, 6), (operations) => {
         expect(isLegal(setOfElements(), operations)).toBe(isLegal(set(), operations));
@@ -120,12 +120,12 @@ describe("set", () => {
     );
   });
 
-  it("does what a set does", () => expectSequentialAgreement(subject));
-  it("is decided as by trying every order", () => expectConcurrentAgreement(subject));
-  it("is decided as by trying every order when it only grows", () => {
+  it("matches a reference set", () => expectSequentialAgreement(subject));
+  it("agrees with brute force", () => expectConcurrentAgreement(subject));
+  it("agrees with brute force when it only grows", () => {
     expectConcurrentAgreement(growing);
   });
-  it("is decided as by trying every order, by elements", () => {
+  it("agrees with brute force, by elements", () => {
     expectConcurrentAgreement(byElement);
   });
 });

@@ -12,8 +12,8 @@ export type GrowInput = Exclude<SetInput, { readonly f: "remove" }>;
 export type SetInput = ElementInput | { readonly f: "read" };
 
 /**
- * A contains answers true or false, a read all elements in any order. An add answers whether the element was new, a
- * remove whether it was there, and both null when they do not tell.
+ * A contains returns a boolean, and a read returns all elements in any order. An add returns whether the element was
+ * new, and a remove whether it was present; both return null if the system does not report that.
  */
 export type SetOutput = boolean | null | readonly Value[];
 
@@ -26,10 +26,10 @@ export interface SetOptions extends ValueOptions {
 }
 
 /**
- * A set of elements. An add or remove that never returned put its element in or took it out, if it happened.
+ * A set of elements. An add or remove that never returned may or may not have taken effect.
  *
- * A read looks at all elements at once, so the set is one object. Without reads use {@link setOfElements}, without removes
- * {@link growOnlySet}: their checks take less time.
+ * A read observes all elements at once, so the set is checked as one object. Checking is faster with {@link
+ * setOfElements} if you have no reads, or with {@link growOnlySet} if you have no removes.
  */
 export function set(options: SetOptions = {}): Model<SetState, SetInput, SetOutput> {
   const { initial = [], describeValue = asJson } = options;
@@ -46,12 +46,12 @@ export function set(options: SetOptions = {}): Model<SetState, SetInput, SetOutp
   };
 }
 
-/** A set from which nothing is removed: a read rules out, long before its turn comes, the states that hold too much. */
+/** A set without removes. The search can discard a state early if it has an element that a later read lacks. */
 export function growOnlySet(options: SetOptions = {}): Model<SetState, GrowInput, SetOutput> {
   return { ...set(options), name: "grow-only set", overwrites: () => false, canLeadTo };
 }
 
-/** A set without reads of the whole: every element is an object of its own, and checked by itself. */
+/** A set without reads of all elements. Each element is checked as a separate object. */
 export function setOfElements(options: SetOptions = {}): Model<SetState, ElementInput, SetOutput> {
   const isEmptyAtFirst = (options.initial ?? []).length === 0;
   return {
@@ -61,40 +61,40 @@ export function setOfElements(options: SetOptions = {}): Model<SetState, Element
   };
 }
 
-/** An add answers whether the element was new. */
+/** An add returns whether the element was new, which is the opposite of `found`. */
 function actionOf({ f }: ElementInput, output: SetOutput | undefined): MembershipAction {
   if (typeof output !== "boolean") return { kind: f, found: null };
   return { kind: f, found: f === "add" ? !output : output };
 }
 
 function step(state: SetState, input: SetInput, output: SetOutput | undefined): SetState | null {
-  if (input.f === "read") return output === undefined || isWhole(state, output) ? state : null;
+  if (input.f === "read") return output === undefined || matchesState(state, output) ? state : null;
   const text = JSON.stringify(input.value);
-  const isThere = state.includes(text);
+  const isPresent = state.includes(text);
   switch (input.f) {
     case "contains":
-      return output === undefined || output === isThere ? state : null;
+      return output === undefined || output === isPresent ? state : null;
     case "add":
-      if (typeof output === "boolean" && output === isThere) return null;
-      return isThere ? state : [...state, text].sort();
+      if (typeof output === "boolean" && output === isPresent) return null;
+      return isPresent ? state : [...state, text].sort();
     case "remove":
-      if (typeof output === "boolean" && output !== isThere) return null;
-      return isThere ? state.filter((element) => element !== text) : state;
+      if (typeof output === "boolean" && output !== isPresent) return null;
+      return isPresent ? state.filter((element) => element !== text) : state;
   }
 }
 
-/** What is in the set stays there, so the read must list it; what is missing may come. */
+/** Elements are never removed, so the read must include the existing ones. Missing ones may be added later. */
 function canLeadTo(state: SetState, input: GrowInput, output: SetOutput | undefined): boolean {
   if (input.f === "contains" && output === false)
     return !state.includes(JSON.stringify(input.value));
   if (input.f !== "read" || !isList(output)) return true;
-  const { elements } = answerOf(output);
+  const { elements } = readResultOf(output);
   return state.every((text) => elements.has(text));
 }
 
-function isWhole(state: SetState, output: SetOutput): boolean {
+function matchesState(state: SetState, output: SetOutput): boolean {
   if (!isList(output)) return false;
-  const { length, elements } = answerOf(output);
+  const { length, elements } = readResultOf(output);
   return length === state.length && state.every((text) => elements.has(text));
 }
 
@@ -102,31 +102,31 @@ function isList(output: SetOutput | undefined): output is readonly Value[] {
   return typeof output === "object" && output !== null;
 }
 
-/** What a read answered: a search asks for it in many states. */
-interface Answer {
-  /** More than there are elements when one is listed twice: that matches no state. */
+/** The output of a read, cached because the search compares it with many states. */
+interface ReadResult {
+  /** Greater than `elements.size` if the read has duplicates, so that it matches no state. */
   readonly length: number;
   readonly elements: ReadonlySet<string>;
 }
 
-const answers = new WeakMap<readonly Value[], Answer>();
+const readResults = new WeakMap<readonly Value[], ReadResult>();
 
-function answerOf(output: readonly Value[]): Answer {
-  const known = answers.get(output);
+function readResultOf(output: readonly Value[]): ReadResult {
+  const known = readResults.get(output);
   if (known) return known;
   const elements = new Set(output.map((element) => JSON.stringify(element)));
-  const answer = { length: output.length, elements };
-  answers.set(output, answer);
-  return answer;
+  const result = { length: output.length, elements };
+  readResults.set(output, result);
+  return result;
 }
 
 function describe(
   input: SetInput,
   output: SetOutput | undefined,
-  say: (value: Value) => string,
+  format: (value: Value) => string,
 ): string {
-  const call = input.f === "read" ? "read" : `${input.f} ${say(input.value)}`;
+  const call = input.f === "read" ? "read" : `${input.f} ${format(input.value)}`;
   if (output === undefined || output === null) return call;
   if (typeof output === "boolean") return `${call} -> ${output}`;
-  return `${call} -> {${output.map(say).join(", ")}}`;
+  return `${call} -> {${output.map(format).join(", ")}}`;
 }

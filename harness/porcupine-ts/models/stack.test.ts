@@ -39,16 +39,16 @@ const subject: ModelCase<readonly Element[], Input, Output> = {
 };
 
 describe("stack", () => {
-  it("gives back first what was put in last", () => {
+  it("pops the last pushed element first", () => {
     const pushes = [[push(1), null] as const, [push(2), null] as const];
     const last = history(...pushes, [pop, 2], [pop, 1], [pop, null]);
     expect(check(stack(), last).result).toBe("ok");
     expect(check(stack(), history(...pushes, [pop, 1])).reason).toBe(
-      "operation 3 was pop -> 1, but in every order of these 2 operations only [2] or [1, 2] is possible until it finished, whatever the others did",
+      "operation 3 (pop -> 1) cannot be linearized: in every order of these 2 operations, the state before it can only be [2] or [1, 2], even allowing for the operations not shown",
     );
     expect(check(stack({ initial: [1, 2] }), history([pop, 1])).result).toBe("illegal");
   });
 
-  it("does what a stack does", () => expectSequentialAgreement(subject));
-  it("is decided as by trying every order", () => expectConcurrentAgreement(subject));
+  it("matches a reference stack", () => expectSequentialAgreement(subject));
+  it("agrees with brute force", () => expectConcurrentAgreement(subject));
 });

@@ -4,18 +4,18 @@ import { asJson, type ValueOptions } from "./values.ts";
 
 export type StackInput = { readonly f: "push"; readonly value: Element } | { readonly f: "pop" };
 
-/** A pop answers what it took, or null when the stack was empty. What a push answers is not looked at. */
+/** A pop returns an element, or null if the stack was empty. The output of a push is ignored. */
 export type StackOutput = Element | null;
 
 export interface StackOptions extends ValueOptions {
-  /** What is in it at first, the top last. Default: nothing. */
+  /** The initial elements, top last. Default: empty. */
   readonly initial?: readonly Element[];
 }
 
 /**
- * A stack: what was put in last comes out first.
+ * A last-in, first-out stack.
  *
- * A pop that never returned took the top, if it happened: that element is lost.
+ * A pop that never returned may have removed the top element, which is then lost.
  */
 export function stack({
   initial = [],

@@ -58,6 +58,6 @@ describe("stringKv", () => {
     expect(check(stringKv, history(...steps, [get("k"), "x"])).result).toBe("illegal");
   });
 
-  it("does what a string does", () => expectSequentialAgreement(subject));
-  it("is decided as by trying every order", () => expectConcurrentAgreement(subject));
+  it("matches a reference string", () => expectSequentialAgreement(subject));
+  it("agrees with brute force", () => expectConcurrentAgreement(subject));
 });

@@ -6,12 +6,12 @@ export type StringKvInput =
   | { readonly f: "put"; readonly key: string; readonly value: string }
   | { readonly f: "append"; readonly key: string; readonly value: string };
 
-/** A get returns the whole value; what a put, append or delete returns is not looked at. */
+/** A get returns the whole value. The output of a put, append or delete is ignored. */
 export type StringKvOutput = string | null;
 
 /**
- * A map from keys to strings, each "" at first: `put` replaces, `append` adds at the end, `delete` makes it "" again. Keys are
- * independent, so the state is the string of one of them.
+ * A map from keys to strings that start as "". `put` replaces the string, `append` extends it, and `delete` resets it
+ * to "". Keys are checked separately, so the state is the string of one key.
  */
 export const stringKv: Model<string, StringKvInput, StringKvOutput> = {
   name: "kv",

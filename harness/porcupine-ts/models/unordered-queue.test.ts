@@ -19,7 +19,7 @@ const dequeue = { f: "dequeue" } as const;
 const dequeueOf = (of: Element) => ({ f: "dequeue", of }) as const;
 const history = inSequence<Input, Output>;
 
-/** Takes what is first. */
+/** Always dequeues the oldest element. */
 class Queue {
   readonly #elements: Element[] = [];
 
@@ -43,10 +43,10 @@ const subject: ModelCase<UnorderedQueueState, Input, Output> = {
     fc.tuple(fc.constant(dequeue), fc.option(element)),
     fc.tuple(element.map(dequeueOf), fc.option(element)),
   ),
-  foresees: false,
+  isDeterministic: false,
 };
 
-/** The plain bag: a dequeue without an answer takes any element, or the one that it was about to take. */
+/** A naive multiset: a dequeue without an output takes any element, or the one named in `of`. */
 const bag: NondeterministicModel<readonly Element[], Input, Output> = {
   name: "bag",
   init: [],
@@ -64,18 +64,18 @@ const bag: NondeterministicModel<readonly Element[], Input, Output> = {
 };
 
 describe("unorderedQueue", () => {
-  it("gives back in any order what was put in", () => {
+  it("returns elements in any order", () => {
     const puts = [1, 2, 2].map((value) => [enqueue(value), null] as const);
     const takes = [2, 1, 2, null].map((value) => [dequeue, value] as const);
     expect(check(unorderedQueue(), history(...puts, ...takes)).result).toBe("ok");
     // An element comes out twice.
     expect(check(unorderedQueue(), history(...puts, [dequeue, 1], [dequeue, 1])).reason).toBe(
-      "operation 5 was dequeue -> 1, but in every order of these 2 operations only {} or {2} or {2, 2} is possible until it finished, whatever the others did",
+      "operation 5 (dequeue -> 1) cannot be linearized: in every order of these 2 operations, the state before it can only be {} or {2} or {2, 2}, even allowing for the operations not shown",
     );
     expect(check(unorderedQueue(), history(...puts, [dequeue, null])).result).toBe("illegal");
   });
 
-  it("lets a dequeue that never returned lose one element, whichever", () => {
+  it("lets a dequeue that never returned lose any one element", () => {
     const lost = { id: 9, input: dequeue, call: 3, return: null };
     const two = history([enqueue(1), null], [enqueue(2), null]);
     const taken = (output: Output, call: number) => {
@@ -92,10 +92,10 @@ describe("unorderedQueue", () => {
     const model = unorderedQueue({ initial: [1, 2] });
     const lossy = model.step(model.init, dequeue, undefined) ?? model.init;
     expect(model.stateKey(lossy)).not.toBe(model.stateKey(model.init));
-    expect(model.describeState(lossy)).toBe("{1, 2} without 1 of them");
+    expect(model.describeState(lossy)).toBe("{1, 2} with 1 of them lost");
   });
 
-  it("decides what the plain bag decides", () => {
+  it("agrees with the naive multiset", () => {
     const twin = nondeterministic(bag);
     let losses = 0;
     fc.assert(
@@ -116,15 +116,15 @@ describe("unorderedQueue", () => {
     expect(losses).toBeGreaterThan(0);
   });
 
-  it("does what a bag does", () => {
+  it("matches a reference queue", () => {
     expectSequentialAgreement({
       ...subject,
-      // Another element than the first would do, if it is there; that it is not taken here is this reference's choice.
+      // The model accepts any element, but the reference returns only the oldest, so skip such outputs.
       operation: subject.operation.filter(
         ([{ f }, claimed]) => f === "enqueue" || claimed === null,
       ),
       accepts: (answer, claimed, { f }) => f === "enqueue" || sameJson(answer, claimed),
     });
   });
-  it("is decided as by trying every order", () => expectConcurrentAgreement(subject));
+  it("agrees with brute force", () => expectConcurrentAgreement(subject));
 });

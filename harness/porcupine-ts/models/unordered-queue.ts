@@ -9,23 +9,22 @@ import {
 import { asJson } from "./values.ts";
 
 export interface UnorderedQueueState {
-  /** As JSON, sorted. Some of them may be gone. */
+  /** The elements as sorted JSON, including those that may have been lost. */
   readonly elements: readonly string[];
-  /** How many of them are gone, nobody knows which: always fewer than there are elements, or 0. */
+  /** How many unidentified elements were lost. Either 0, or less than the number of elements. */
   readonly gone: number;
 }
 
 /**
- * A bag: a dequeue takes any element. Elements may be equal.
+ * A multiset: a dequeue takes any element. Duplicates are allowed.
  *
- * A dequeue that never returned took something, and nobody knows what. To try every element would multiply the states;
- * instead one element more counts as gone, and which it was stays open until the rest of the bag tells: a dequeue takes
- * any element as long as enough others remain to be the lost ones, and the bag is empty when all that are left are lost.
+ * A dequeue that never returned took an unknown element. Trying each one would multiply the states, so the model only
+ * counts the loss and defers the choice. A later dequeue can take any element while enough others remain to account for
+ * the losses, and the queue is empty when all remaining elements are lost ones.
  *
- * So an element that was put in later may turn out to be the lost one, though at the moment of the loss it was not
- * there. That accepts nothing wrong: an operation that never returned may as well happen after that element was put in,
- * and until then the bag only held one more. The moment at which all elements are gone ends this freedom: from there on
- * the bag is known to be empty, and what comes later was not lost.
+ * An element enqueued after the loss can therefore turn out to be the lost one. This is sound: the dequeue never
+ * returned, so it could equally have taken effect after that enqueue. Once all elements are lost, the queue is known to
+ * be empty and the count resets, so elements enqueued afterward cannot be the lost ones.
  */
 export function unorderedQueue({
   initial = [],
@@ -40,8 +39,8 @@ export function unorderedQueue({
     inputKey: (input) => JSON.stringify(input),
     describeOperation: (input, output) => describeQueueOperation(input, output, describeValue),
     describeState({ elements, gone }) {
-      const said = elements.map((text) => describeValue(JSON.parse(text) as Value)).join(", ");
-      return `{${said}}${gone > 0 ? ` without ${gone} of them` : ""}`;
+      const listed = elements.map((text) => describeValue(JSON.parse(text) as Value)).join(", ");
+      return `{${listed}}${gone > 0 ? ` with ${gone} of them lost` : ""}`;
     },
   };
 }

@@ -71,7 +71,7 @@ describe("versionedRegister", () => {
     const steps = [[write(5), 1] as const, [cas(5, 6), 2] as const, [cas(5, 7), [2, 6]] as const];
     expect(check(versionedRegister(), history(...steps, [read, [2, 6]])).result).toBe("ok");
     expect(check(versionedRegister(), history(...steps, [read, [3, 6]])).reason).toBe(
-      "operation 4 was read -> 6 in version 3, but only null in version 0 or 5 in version 1 or 6 in version 2 is possible until it finished, whatever the others did",
+      "operation 4 (read -> 6 in version 3) cannot be linearized: the state before it can only be null in version 0 or 5 in version 1 or 6 in version 2, even allowing for the operations not shown",
     );
     // The value is right, but an update was lost: two writes had the same version.
     expect(check(versionedRegister(), history([write(1), 1], [write(1), 1])).result).toBe(
@@ -82,6 +82,6 @@ describe("versionedRegister", () => {
     ).toBe("ok");
   });
 
-  it("does what a counting register does", () => expectSequentialAgreement(subject));
-  it("is decided as by trying every order", () => expectConcurrentAgreement(subject));
+  it("matches a reference register", () => expectSequentialAgreement(subject));
+  it("agrees with brute force", () => expectConcurrentAgreement(subject));
 });

@@ -4,17 +4,17 @@ import { asJson, type ValueOptions } from "./values.ts";
 export type VersionedRegisterInput =
   | { readonly f: "read" }
   | { readonly f: "write"; readonly value: Value }
-  /** Puts `to` where `from` is. */
+  /** Writes `to` if the value is `from`. */
   | { readonly f: "cas"; readonly from: Value; readonly to: Value }
-  /** Puts `to` where the version is `version`. */
+  /** Writes `to` if the version is `version`. */
   | { readonly f: "cas-version"; readonly version: number; readonly to: Value };
 
-/** What was found, as `[version, value]`; the version is null when it was not told. */
+/** An observed `[version, value]`. The version is null if the system did not report it. */
 export type Versioned = readonly [version: number | null, value: Value];
 
 /**
- * A read answers what it found. A write, and a compare-and-set that swapped, answer the new version, or null when they
- * do not tell. A compare-and-set that did not swap answers what it found, or false when it does not tell.
+ * A read returns what it observed. A write or successful compare-and-set returns the new version, or null if
+ * unreported. A failed compare-and-set returns what it observed, or false if unreported.
  */
 export type VersionedRegisterOutput = Versioned | number | null | false;
 
@@ -24,10 +24,10 @@ export interface VersionedRegisterState {
 }
 
 /**
- * A register that counts its changes, as the keys of etcd do: the version is 0 at first, and one more after each write
- * and each compare-and-set that swapped, also of equal values.
+ * A register with a version, like a key in etcd. The version starts at 0 and increases by 1 with each write and each
+ * successful compare-and-set, even if the value stays the same.
  *
- * A write or compare-and-set that never returned changed the value and raised the version, if it happened.
+ * A write or compare-and-set that never returned changed both the value and the version, or neither.
  */
 export function versionedRegister(
   initial: Value = null,
@@ -59,8 +59,8 @@ function step(
   if (output === false) return swaps ? null : state;
   if (isVersioned(output)) return !swaps && isFound(state, output) ? state : null;
   const version = state.version + 1;
-  const told = output ?? version;
-  if (!swaps || told !== version) return null;
+  const reported = output ?? version;
+  if (!swaps || reported !== version) return null;
   return { version, value: input.f === "write" ? input.value : input.to };
 }
 
@@ -88,26 +88,26 @@ function isFound(state: VersionedRegisterState, output: VersionedRegisterOutput)
   return value === state.value && (version === null || version === state.version);
 }
 
-function describeInput(input: VersionedRegisterInput, say: (value: Value) => string): string {
+function describeInput(input: VersionedRegisterInput, format: (value: Value) => string): string {
   switch (input.f) {
     case "read":
       return "read";
     case "write":
-      return `write ${say(input.value)}`;
+      return `write ${format(input.value)}`;
     case "cas":
-      return `cas ${say(input.from)} to ${say(input.to)}`;
+      return `cas ${format(input.from)} to ${format(input.to)}`;
     case "cas-version":
-      return `cas version ${input.version} to ${say(input.to)}`;
+      return `cas version ${input.version} to ${format(input.to)}`;
   }
 }
 
 function describeOutput(
   output: VersionedRegisterOutput | undefined,
-  say: (value: Value) => string,
+  format: (value: Value) => string,
 ): string {
   if (output === undefined || output === null) return "";
-  if (output === false) return " (found another)";
+  if (output === false) return " (failed)";
   if (typeof output === "number") return ` -> version ${output}`;
   const [version, value] = output;
-  return ` -> ${say(value)}${version === null ? "" : ` in version ${version}`}`;
+  return ` -> ${format(value)}${version === null ? "" : ` in version ${version}`}`;
 }

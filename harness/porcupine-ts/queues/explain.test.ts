@@ -21,23 +21,23 @@ function explained(operations: readonly QueueOperation[]) {
 }
 
 describe("explanations of queues", () => {
-  it("goes with the name of what is broken", () => {
+  it("include the type of violation", () => {
     const overtaken = [put(1, 7, 0, 1), put(2, 8, 2, 3), take(3, 8, 4, 5)];
     expect(check(fifoQueue(), overtaken).counterexample?.violation).toBe("overtaken");
   });
 
   it.each<[string, readonly QueueOperation[], readonly unknown[]]>([
     [
-      "thin air",
+      "a value that was never enqueued",
       [put(1, 1, 0, 1), take(2, 5, 2, 3)],
-      [[2], "dequeue 2 returned 5, but nobody enqueued 5"],
+      [[2], "dequeue 2 returned 5, but no operation enqueued 5"],
     ],
     [
-      "taken before it was there",
+      "dequeued before it was enqueued",
       [take(1, 7, 0, 1), put(2, 7, 2, 3)],
       [
         [1, 2],
-        "dequeue 1, which returned 7, had finished before enqueue 2 of 7 began, but nothing else enqueued 7",
+        "dequeue 1, which returned 7, completed before enqueue 2, which added 7, was invoked, but no other operation enqueued 7",
       ],
     ],
     [
@@ -46,7 +46,7 @@ describe("explanations of queues", () => {
       [
         [1, 2, 4],
         "dequeue 2 and dequeue 4 both returned 7",
-        "but 7 was there only once, by enqueue 1",
+        "but 7 was enqueued only once, by enqueue 1",
       ],
     ],
     [
@@ -54,8 +54,8 @@ describe("explanations of queues", () => {
       [put(1, 7, 0, 1), put(2, 8, 2, 3), put(3, 9, 2, 3), take(4, 8, 4, 5), take(5, 7, 6, 7)],
       [
         [1, 2, 4, 5],
-        "dequeue 4 returned 8, but 7 was in front of it: enqueue 1 of 7 had finished before enqueue 2 of 8 began",
-        "and 7 was still there: dequeue 5, which returned 7, began after dequeue 4 had finished",
+        "dequeue 4 returned 8, but 7 was ahead of it in the queue: enqueue 1, which added 7, completed before enqueue 2, which added 8, was invoked",
+        "and 7 was still in the queue: dequeue 5, which returned 7, was invoked after dequeue 4 completed",
       ],
     ],
     [
@@ -63,8 +63,8 @@ describe("explanations of queues", () => {
       [put(1, 7, 0, 1), put(2, 8, 2, 3), take(4, 8, 4, 5)],
       [
         [1, 2, 4],
-        "dequeue 4 returned 8, but 7 was in front of it: enqueue 1 of 7 had finished before enqueue 2 of 8 began",
-        "and 7 was still there: no dequeue had taken it by then",
+        "dequeue 4 returned 8, but 7 was ahead of it in the queue: enqueue 1, which added 7, completed before enqueue 2, which added 8, was invoked",
+        "and 7 was still in the queue: no dequeue had returned it by then",
       ],
     ],
     [
@@ -72,13 +72,13 @@ describe("explanations of queues", () => {
       [put(1, 7, 0, 1), put(2, 8, 2, 4), take(3, null, 3, 9), take(4, 7, 5, 8)],
       [
         [1, 2, 3, 4],
-        "dequeue 3 found the queue empty, but something was in it all the while:",
-        "7 since enqueue 1 had finished, until dequeue 4 began to take it",
-        "8 since enqueue 2 had finished, and no dequeue took it",
+        "dequeue 3 found the queue empty, but the queue held at least one element the whole time:",
+        "7 was in the queue after enqueue 1 completed, at least until dequeue 4 was invoked",
+        "8 was in the queue after enqueue 2 completed, and no dequeue returned it",
       ],
     ],
     [
-      "more lost than dequeues without an answer can have taken",
+      "more lost values than dequeues that never returned",
       [
         put(1, 7, 0, 1),
         put(2, 8, 2, 3),
@@ -89,9 +89,9 @@ describe("explanations of queues", () => {
       ],
       [
         [1, 2, 3, 4, 5],
-        "7 was in front of 9, which dequeue 5 returned, but no dequeue returned 7",
-        "8 was in front of 9, which dequeue 5 returned, but no dequeue returned 8",
-        "and at most 1 of these 2 went to dequeues that never returned: dequeue 4",
+        "7 was ahead of 9, which dequeue 5 returned, but no dequeue returned 7",
+        "8 was ahead of 9, which dequeue 5 returned, but no dequeue returned 8",
+        "dequeues that never returned can account for at most 1 of these 2 missing values: dequeue 4",
       ],
     ],
   ])("%s", (_, operations, expected) => {

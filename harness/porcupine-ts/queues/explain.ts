@@ -3,19 +3,19 @@ import { type Operation, outputOf } from "../operation.ts";
 import { NONE } from "../register/actions.ts";
 import { joinSteps, type Step, step } from "../step.ts";
 import type { Timeline } from "../timeline.ts";
-import type { Stay } from "./lives.ts";
+import type { QueueEntry } from "./lives.ts";
 import { decideQueue, type QueueViolation } from "./queue.ts";
 
-/** How to speak of operations. */
+/** Formats operations for explanations. */
 interface QueueNames {
   /** `dequeue 17`. */
   readonly short: (member: number) => Step;
-  /** What it put in or took. */
+  /** The value that the operation enqueued or dequeued. */
   readonly value: (member: number) => string;
 }
 
 /**
- * Why these operations of a queue cannot be, one step a line. Null when the fast path does not say that they cannot.
+ * Explains why queue operations are illegal, one step per line. Null if the fast path finds no violation.
  *
  * @param short names an operation: `dequeue 17`.
  */
@@ -36,7 +36,7 @@ export function explainQueue<Input, Output>(
   return explainViolation({ short, value }, violation);
 }
 
-/** What these operations of a queue break. Null when the fast path does not say that they break anything. */
+/** The violation that the fast path finds in these queue operations, or null. */
 export function queueViolation<Input, Output>(
   queue: QueueView<Input, Output>,
   operations: readonly Operation<Input, Output>[],
@@ -53,20 +53,20 @@ function explainViolation(names: QueueNames, violation: QueueViolation): readonl
     case "thin-air": {
       const { dequeue } = violation;
       return [
-        step`${short(dequeue)} returned ${value(dequeue)}, but nobody enqueued ${value(dequeue)}`,
+        step`${short(dequeue)} returned ${value(dequeue)}, but no operation enqueued ${value(dequeue)}`,
       ];
     }
     case "early": {
       const { enqueue, dequeue } = violation;
       return [
-        step`${took(names, dequeue)} had finished before ${put(names, enqueue)} began, but nothing else enqueued ${value(enqueue)}`,
+        step`${took(names, dequeue)} completed before ${put(names, enqueue)} was invoked, but no other operation enqueued ${value(enqueue)}`,
       ];
     }
     case "twice": {
       const [one, other] = violation.dequeues;
       return [
         step`${short(one)} and ${short(other)} both returned ${value(one)}`,
-        step`but ${value(one)} was there only once, by ${short(violation.enqueue)}`,
+        step`but ${value(one)} was enqueued only once, by ${short(violation.enqueue)}`,
       ];
     }
     case "overtaken":
@@ -74,59 +74,63 @@ function explainViolation(names: QueueNames, violation: QueueViolation): readonl
     case "never-empty": {
       const empty = short(violation.empty);
       return [
-        step`${empty} found the queue empty, but something was in it all the while:`,
-        ...violation.stays.map((stay) => explainStay(names, stay)),
+        step`${empty} found the queue empty, but the queue held at least one element the whole time:`,
+        ...violation.stays.map((stay) => explainEntry(names, stay)),
       ];
     }
     case "lost": {
       const { lost, overtakers, unreturned } = violation;
       return [
-        ...lost.map((stay, i) => explainLoss(names, stay, overtakers[i] as Stay)),
+        ...lost.map((stay, i) => explainLoss(names, stay, overtakers[i] as QueueEntry)),
         explainTakers(names, lost, unreturned),
       ];
     }
   }
 }
 
-function explainOvertaking(names: QueueNames, first: Stay, second: Stay): readonly Step[] {
+function explainOvertaking(
+  names: QueueNames,
+  first: QueueEntry,
+  second: QueueEntry,
+): readonly Step[] {
   const { short, value } = names;
   const stillThere =
     first.dequeue === NONE
-      ? "no dequeue had taken it by then"
-      : step`${took(names, first.dequeue)} began after ${short(second.dequeue)} had finished`;
+      ? "no dequeue had returned it by then"
+      : step`${took(names, first.dequeue)} was invoked after ${short(second.dequeue)} completed`;
   return [
-    step`${short(second.dequeue)} returned ${value(second.dequeue)}, but ${value(first.enqueue)} was in front of it: ${put(names, first.enqueue)} had finished before ${put(names, second.enqueue)} began`,
-    step`and ${value(first.enqueue)} was still there: ${stillThere}`,
+    step`${short(second.dequeue)} returned ${value(second.dequeue)}, but ${value(first.enqueue)} was ahead of it in the queue: ${put(names, first.enqueue)} completed before ${put(names, second.enqueue)} was invoked`,
+    step`and ${value(first.enqueue)} was still in the queue: ${stillThere}`,
   ];
 }
 
-function explainStay(names: QueueNames, { enqueue, dequeue }: Stay): Step {
-  const since = step`${names.value(enqueue)} since ${names.short(enqueue)} had finished`;
+function explainEntry(names: QueueNames, { enqueue, dequeue }: QueueEntry): Step {
+  const since = step`${names.value(enqueue)} was in the queue after ${names.short(enqueue)} completed`;
   return dequeue === NONE
-    ? step`${since}, and no dequeue took it`
-    : step`${since}, until ${names.short(dequeue)} began to take it`;
+    ? step`${since}, and no dequeue returned it`
+    : step`${since}, at least until ${names.short(dequeue)} was invoked`;
 }
 
-function explainLoss(names: QueueNames, lost: Stay, overtaker: Stay): Step {
+function explainLoss(names: QueueNames, lost: QueueEntry, overtaker: QueueEntry): Step {
   const { short, value } = names;
-  return step`${value(lost.enqueue)} was in front of ${value(overtaker.enqueue)}, which ${short(overtaker.dequeue)} returned, but no dequeue returned ${value(lost.enqueue)}`;
+  return step`${value(lost.enqueue)} was ahead of ${value(overtaker.enqueue)}, which ${short(overtaker.dequeue)} returned, but no dequeue returned ${value(lost.enqueue)}`;
 }
 
 function explainTakers(
   { short }: QueueNames,
-  lost: readonly Stay[],
+  lost: readonly QueueEntry[],
   unreturned: readonly number[],
 ): Step {
   const only = `${unreturned.length} of these ${lost.length}`;
-  return step`and at most ${only} went to dequeues that never returned: ${joinSteps(unreturned.map(short), ", ")}`;
+  return step`dequeues that never returned can account for at most ${only} missing values: ${joinSteps(unreturned.map(short), ", ")}`;
 }
 
-/** To go on from: `enqueue 4 of 5`. */
+/** The subject of a sentence: `enqueue 4, which added 5,`. */
 function put({ short, value }: QueueNames, enqueue: number): Step {
-  return step`${short(enqueue)} of ${value(enqueue)}`;
+  return step`${short(enqueue)}, which added ${value(enqueue)},`;
 }
 
-/** To go on from: `dequeue 17, which returned 3,`. */
+/** The subject of a sentence: `dequeue 17, which returned 3,`. */
 function took({ short, value }: QueueNames, dequeue: number): Step {
   return step`${short(dequeue)}, which returned ${value(dequeue)},`;
 }

@@ -1,7 +1,7 @@
 import { NONE } from "../register/actions.ts";
 import { sortedBy } from "../sorted.ts";
 
-/** Items with intervals: one must come before another when it had ended before the other began. */
+/** A partial order of intervals: an item precedes another if it ends before the other starts. */
 export class IntervalOrder {
   readonly #beginAt: Int32Array;
   readonly #endAt: Int32Array;
@@ -23,7 +23,7 @@ export class IntervalOrder {
     return this.#beginAt.length;
   }
 
-  /** The next item, if there is one, before which nothing must come of what was not removed; else NONE. Each comes once. */
+  /** Returns the next item whose predecessors have all been removed, or NONE. Each item is returned once. */
   admit(): number {
     if (this.#admitted >= this.size) return NONE;
     const item = this.#byBegin[this.#admitted] as number;

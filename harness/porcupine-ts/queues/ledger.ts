@@ -2,21 +2,23 @@ import type { QueueAction, QueueView, Value } from "../model.ts";
 import { type Operation, outputOf } from "../operation.ts";
 import { NONE } from "../register/actions.ts";
 import { ValueNumbers } from "../register/value-numbers.ts";
-import { type AskClock, CLOCK_MASK, NEVER, type Timeline } from "../timeline.ts";
-import { type Lives, livesOf } from "./lives.ts";
+import { type CheckDeadline, CLOCK_MASK, NEVER, type Timeline } from "../timeline.ts";
+import { type Lifetimes, lifetimesOf } from "./lives.ts";
 
-/** One part of a history of a queue, with every value enqueued once and dequeued at most once. */
-export interface Ledger {
-  readonly lives: Lives;
-  /** Dequeues that found nothing, in the order of their calls. */
+/**
+ * A queue partition with each enqueue paired with its dequeue. Each value is enqueued once and dequeued at most once.
+ */
+export interface Pairing {
+  readonly lifetimes: Lifetimes;
+  /** Dequeues that found the queue empty, in call order. */
   readonly empties: readonly number[];
-  /** By value: the first dequeue that took it if it happened, but never returned; NONE if there is none. */
+  /** By value: the first dequeue that names the value but never returned, or NONE. */
   readonly pending: Int32Array;
-  /** Other dequeues that never returned, in the order of their calls: each took any value, found nothing, or did not happen. */
+  /** The other dequeues that never returned, in call order. Each may have taken any value, or none. */
   readonly unreturned: readonly number[];
 }
 
-/** What is wrong with one value whatever the others do. */
+/** A violation that involves a single value. */
 export type ValueFault =
   | { readonly kind: "thin-air"; readonly dequeue: number }
   | { readonly kind: "early"; readonly enqueue: number; readonly dequeue: number }
@@ -26,31 +28,31 @@ export type ValueFault =
       readonly dequeues: readonly [number, number];
     };
 
-/** Null when some value is enqueued twice: which of the two a dequeue took is not known. */
-export function keepLedger<Input, Output>(
+/** Returns null if a value is enqueued twice, because its dequeue then cannot be paired with one enqueue. */
+export function pairOperations<Input, Output>(
   queue: QueueView<Input, Output>,
   operations: readonly Operation<Input, Output>[],
   timeline: Timeline,
   members: Int32Array,
-  askClock: AskClock,
-): Ledger | ValueFault | null {
-  const books = new Books(members.length);
+  checkDeadline: CheckDeadline,
+): Pairing | ValueFault | null {
+  const builder = new PairingBuilder(members.length);
   for (let i = 0; i < members.length; i++) {
-    if ((i & CLOCK_MASK) === CLOCK_MASK) askClock();
+    if ((i & CLOCK_MASK) === CLOCK_MASK) checkDeadline();
     const member = members[i] as number;
     const operation = operations[member] as Operation<Input, Output>;
     const action = queue.action(operation.input, outputOf(operation));
-    books.enter(member, action, timeline.returnAt[member] !== NEVER);
+    builder.enter(member, action, timeline.returnAt[member] !== NEVER);
   }
-  askClock();
-  return books.close(timeline, askClock);
+  checkDeadline();
+  return builder.close(timeline, checkDeadline);
 }
 
-class Books {
+class PairingBuilder {
   readonly #numbers: ValueNumbers;
   /** By value number. */
   readonly #enqueueOf: number[] = [];
-  /** In the order of their calls, with the number of the value. */
+  /** Operations in call order, each list followed by the list of their value numbers. */
   readonly #enqueues: number[] = [];
   readonly #enqueued: number[] = [];
   readonly #dequeues: number[] = [];
@@ -82,29 +84,29 @@ class Books {
     }
   }
 
-  close(timeline: Timeline, askClock: AskClock): Ledger | ValueFault | null {
+  close(timeline: Timeline, checkDeadline: CheckDeadline): Pairing | ValueFault | null {
     const thin = this.#dequeued.findIndex((value) => this.#enqueueOf[value] === NONE);
     if (thin >= 0) return { kind: "thin-air", dequeue: this.#dequeues[thin] as number };
     if (this.#isAmbiguous) return null;
     const dequeueOf = this.#pair(timeline);
     if (!(dequeueOf instanceof Int32Array)) return dequeueOf;
-    askClock();
-    // One that never returned and whose value nobody took need not have happened: every order is legal without it.
+    checkDeadline();
+    // Drop an enqueue that never returned if its value was not dequeued: it need not have taken effect.
     const happened = (enqueue: number, i: number) =>
       timeline.returnAt[enqueue] !== NEVER || dequeueOf[this.#enqueued[i] as number] !== NONE;
     const enqueues = this.#enqueues.filter(happened);
     const values = this.#enqueued.filter((_, i) => happened(this.#enqueues[i] as number, i));
-    askClock();
+    checkDeadline();
     const takers = Int32Array.from(values, (value) => dequeueOf[value] as number);
     return {
-      lives: livesOf(Int32Array.from(enqueues), takers, timeline),
+      lifetimes: lifetimesOf(Int32Array.from(enqueues), takers, timeline),
       empties: this.#empties,
       pending: Int32Array.from(values, (value) => this.#pendingOf.get(value) ?? NONE),
       unreturned: this.#unreturned,
     };
   }
 
-  /** Members come in the order of their calls: of several that were about to take a value, the first could do so longest. */
+  /** If several dequeues name the same value, keep the first called: it can take effect at the most times. */
   #enterUnreturned(member: number, action: QueueAction): void {
     if (action.kind !== "dequeue" || action.value === null) {
       this.#unreturned.push(member);

@@ -2,12 +2,12 @@ import { NONE } from "../register/actions.ts";
 import type { Timeline } from "../timeline.ts";
 
 /**
- * When each value was put in and taken out. Arrays are by value number, in the order of the calls of the enqueues.
+ * When each value was enqueued and dequeued. Arrays are indexed by value number, in the call order of the enqueues.
  *
- * Positions are those of the timeline, with two more behind all of them: one for the return of an operation that
- * never returned, and one later for the call and return of a dequeue that nobody called.
+ * Positions are timeline positions, plus two after the end: the first for the return of an operation that never
+ * returned, and the second for the call and return of a dequeue that does not exist.
  */
-export interface Lives {
+export interface Lifetimes {
   readonly enqueue: Int32Array;
   /** The operation that took the value, or NONE. */
   readonly dequeue: Int32Array;
@@ -17,8 +17,12 @@ export interface Lives {
   readonly dequeueReturnAt: Int32Array;
 }
 
-/** @param dequeue for each enqueue the operation that took its value, or NONE. */
-export function livesOf(enqueue: Int32Array, dequeue: Int32Array, timeline: Timeline): Lives {
+/** @param dequeue for each enqueue, the operation that dequeued its value, or NONE. */
+export function lifetimesOf(
+  enqueue: Int32Array,
+  dequeue: Int32Array,
+  timeline: Timeline,
+): Lifetimes {
   const { callAt, returnAt } = timeline;
   const end = 2 * callAt.length;
   const returnOf = (one: number) => Math.min(returnAt[one] as number, end);
@@ -32,19 +36,19 @@ export function livesOf(enqueue: Int32Array, dequeue: Int32Array, timeline: Time
   };
 }
 
-/** The lives of the values that were taken. */
-export function takenOf({ enqueue, dequeue }: Lives, timeline: Timeline): Lives {
+/** The lifetimes of only those values that were dequeued. */
+export function takenOf({ enqueue, dequeue }: Lifetimes, timeline: Timeline): Lifetimes {
   const isTaken = (_: number, value: number) => dequeue[value] !== NONE;
-  return livesOf(enqueue.filter(isTaken), dequeue.filter(isTaken), timeline);
+  return lifetimesOf(enqueue.filter(isTaken), dequeue.filter(isTaken), timeline);
 }
 
-/** What put a value in and what took it out, if anything did: operation numbers. */
-export interface Stay {
+/** The operation numbers of the enqueue and the dequeue of one value. */
+export interface QueueEntry {
   readonly enqueue: number;
-  /** Or NONE. */
+  /** NONE if the value was not dequeued. */
   readonly dequeue: number;
 }
 
-export function stayOf({ enqueue, dequeue }: Lives, value: number): Stay {
+export function entryOf({ enqueue, dequeue }: Lifetimes, value: number): QueueEntry {
   return { enqueue: enqueue[value] as number, dequeue: dequeue[value] as number };
 }

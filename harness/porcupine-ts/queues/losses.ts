@@ -1,47 +1,47 @@
 import { NONE } from "../register/actions.ts";
-import { sortedBy } from "../sorted.ts";
+import { countUpTo, sortedBy } from "../sorted.ts";
 import { NEVER, type Timeline } from "../timeline.ts";
-import type { Ledger } from "./ledger.ts";
-import { type Lives, type Stay, stayOf } from "./lives.ts";
+import type { Pairing } from "./ledger.ts";
+import { entryOf, type Lifetimes, type QueueEntry } from "./lives.ts";
 import type { Overtaking } from "./violations.ts";
 
 /**
- * Each of these values stood in front of another that was taken, so it had been taken too; but no dequeue that returned
- * took it, and there are fewer dequeues that never returned and began in time.
+ * Lost values. Each was ahead of a value that was dequeued, so it must have been dequeued too. But no dequeue returned
+ * it, and too few dequeues that never returned were called early enough to account for all of them.
  */
 export interface Loss {
   readonly kind: "lost";
-  readonly lost: readonly Stay[];
-  /** For each of them: one that was put in after it and taken. */
-  readonly overtakers: readonly Stay[];
+  readonly lost: readonly QueueEntry[];
+  /** For each lost value, a value that was enqueued after it and then dequeued. */
+  readonly overtakers: readonly QueueEntry[];
   readonly unreturned: readonly number[];
 }
 
-/** A value that nobody is known to have taken, and when it must be gone. */
+/** A value that no dequeue returned, and the position by which it must have left the queue. */
 interface Missing {
   readonly value: number;
   readonly goneBy: number;
-  /** A value that demands it; NONE when a dequeue that found nothing does. */
+  /** The later value whose dequeue sets `goneBy`. NONE if an empty dequeue sets it. */
   readonly overtaker: number;
 }
 
 /**
- * Lets the dequeues that never returned take the values that must have been taken by someone: each to the one that was about
- * to take it, of the others the value that must be gone first to the dequeue that began first. If any assignment is possible,
- * this one is.
+ * Assigns the missing values to dequeues that never returned. A value goes to the dequeue that names it, if there is
+ * one. Otherwise the value with the earliest deadline goes to the earliest dequeue. This greedy assignment succeeds if
+ * any assignment does.
  *
  * @param gaps positions right after which the queue is empty.
- * @returns which dequeue takes each value, as `lives.dequeue`.
+ * @returns the dequeue of each value, in the format of `lifetimes.dequeue`.
  */
 export function assign(
-  { lives, pending, unreturned }: Ledger,
+  { lifetimes, pending, unreturned }: Pairing,
   gaps: Int32Array,
   { callAt }: Timeline,
 ): Int32Array | Loss | Overtaking {
   const inTime = (taker: number | undefined, goneBy: number): taker is number =>
     taker !== undefined && taker !== NONE && (callAt[taker] as number) <= goneBy;
-  const missing = missingFrom(lives, gaps);
-  const dequeue = lives.dequeue.slice();
+  const missing = missingFrom(lifetimes, gaps);
+  const dequeue = lifetimes.dequeue.slice();
   const unclaimed: Missing[] = [];
   for (const one of missing) {
     const { value, goneBy } = one;
@@ -49,34 +49,34 @@ export function assign(
     const taker = inTime(claimant, goneBy) ? claimant : unreturned[unclaimed.length];
     if (taker !== claimant) unclaimed.push(one);
     if (!inTime(taker, goneBy))
-      return lossOf(lives, unclaimed, unreturned.slice(0, unclaimed.length - 1));
+      return lossOf(lifetimes, unclaimed, unreturned.slice(0, unclaimed.length - 1));
     dequeue[value] = taker;
   }
   return dequeue;
 }
 
 function lossOf(
-  lives: Lives,
+  lifetimes: Lifetimes,
   missing: readonly Missing[],
   unreturned: readonly number[],
 ): Loss | Overtaking {
-  const lost = missing.map(({ value }) => stayOf(lives, value));
-  const overtakers = missing.map(({ overtaker }) => stayOf(lives, overtaker));
+  const lost = missing.map(({ value }) => entryOf(lifetimes, value));
+  const overtakers = missing.map(({ overtaker }) => entryOf(lifetimes, overtaker));
   const [[first], [second]] = [lost, overtakers];
   if (first && second && unreturned.length === 0) return { kind: "overtaken", first, second };
   return { kind: "lost", lost, overtakers, unreturned };
 }
 
-/** In the order of when they must be gone. */
-function missingFrom(lives: Lives, gaps: Int32Array): readonly Missing[] {
-  const { dequeue, enqueueReturnAt, dequeueReturnAt } = lives;
-  const followers = firstTakenFrom(lives);
+/** The missing values, sorted by `goneBy`. */
+function missingFrom(lifetimes: Lifetimes, gaps: Int32Array): readonly Missing[] {
+  const { dequeue, enqueueReturnAt, dequeueReturnAt } = lifetimes;
+  const followers = firstTakenFrom(lifetimes);
   const sortedGaps = gaps.slice().sort();
   const missing: Missing[] = [];
   for (let value = 0; value < dequeue.length; value++) {
     if (dequeue[value] !== NONE) continue;
     const inAt = enqueueReturnAt[value] as number;
-    const overtaker = followers[countUpTo(lives.enqueueCallAt, inAt)] ?? NONE;
+    const overtaker = followers[countUpTo(lifetimes.enqueueCallAt, inAt)] ?? NONE;
     const overtakenAt = overtaker === NONE ? NEVER : (dequeueReturnAt[overtaker] as number);
     const gapAt = sortedGaps[countUpTo(sortedGaps, inAt)] ?? NEVER;
     const goneBy = Math.min(overtakenAt, gapAt);
@@ -87,8 +87,8 @@ function missingFrom(lives: Lives, gaps: Int32Array): readonly Missing[] {
   return Array.from(order, (i) => missing[i] as Missing);
 }
 
-/** For each value: of it and those put in later, the one whose dequeue returned first; NONE if none was taken. */
-function firstTakenFrom({ dequeue, dequeueReturnAt }: Lives): Int32Array {
+/** For each value: among it and the values enqueued later, the one whose dequeue returned first, or NONE. */
+function firstTakenFrom({ dequeue, dequeueReturnAt }: Lifetimes): Int32Array {
   const first = new Int32Array(dequeue.length);
   let best = NONE;
   for (let value = dequeue.length - 1; value >= 0; value--) {
@@ -98,16 +98,4 @@ function firstTakenFrom({ dequeue, dequeueReturnAt }: Lives): Int32Array {
     first[value] = best;
   }
   return first;
-}
-
-/** How many of the ascending positions are at most `limit`. */
-function countUpTo(positions: Int32Array, limit: number): number {
-  let low = 0;
-  let high = positions.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((positions[middle] as number) <= limit) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }

@@ -1,32 +1,36 @@
 import { NONE } from "../register/actions.ts";
 import { IntervalOrder } from "./interval-order.ts";
-import type { Lives } from "./lives.ts";
+import type { Lifetimes } from "./lives.ts";
 
 /**
- * A legal order of all operations, when there is no violation.
+ * Builds a linearization of a queue history that has no violation.
  *
- * A value must come before another when its enqueue had ended before the other's began, or its dequeue had. Each of
- * these two relations is an interval order, and overtaking is two values that must come before each other. A longer
- * circle takes turns between the two; of "a enqueued before b" and "c before d", one holds crosswise as well (a before
- * d, or c before b), and that makes the circle shorter, down to two. So without overtaking there is none. A dequeue that
- * found nothing is a value put in and taken out at the one moment of its gap, and forms no circle of two either.
+ * A value precedes another if its enqueue returned before the other's enqueue was called, or likewise for their
+ * dequeues. Both relations are interval orders, and overtaking is a cycle of length two in their union. A longer cycle
+ * alternates between the relations. In an interval order, a < b and c < d imply a < d or c < b, so such a cycle can be
+ * shortened to length two. Without overtaking there is therefore no cycle. An empty dequeue is treated as a value
+ * enqueued and dequeued at the instant of its gap, and is in no cycle of length two either.
  *
- * An enqueue takes effect before its value is taken: it ends, for this purpose, when its dequeue does.
+ * An enqueue takes effect before its value is dequeued, so its interval ends no later than that of its dequeue.
  *
- * @param gaps for each of the empties, a position right after which the queue may be empty.
+ * @param gaps for each empty dequeue, a position right after which the queue may be empty.
  */
-export function placeAll(lives: Lives, empties: readonly number[], gaps: Int32Array): Int32Array {
-  const enqueueBy = lives.enqueueReturnAt.map((at, value) =>
-    Math.min(at, lives.dequeueReturnAt[value] as number),
+export function placeAll(
+  lifetimes: Lifetimes,
+  empties: readonly number[],
+  gaps: Int32Array,
+): Int32Array {
+  const enqueueBy = lifetimes.enqueueReturnAt.map((at, value) =>
+    Math.min(at, lifetimes.dequeueReturnAt[value] as number),
   );
-  const enqueueFrom = concatenated(lives.enqueueCallAt, gaps);
-  const dequeueFrom = concatenated(lives.dequeueCallAt, gaps);
+  const enqueueFrom = concatenated(lifetimes.enqueueCallAt, gaps);
+  const dequeueFrom = concatenated(lifetimes.dequeueCallAt, gaps);
   const line = lineUp(
     new IntervalOrder(enqueueFrom, concatenated(enqueueBy, gaps)),
-    new IntervalOrder(dequeueFrom, concatenated(lives.dequeueReturnAt, gaps)),
+    new IntervalOrder(dequeueFrom, concatenated(lifetimes.dequeueReturnAt, gaps)),
   );
-  const arrivals = concatenated(lives.enqueue, Int32Array.from(empties));
-  const departures = concatenated(lives.dequeue, new Int32Array(empties.length).fill(NONE));
+  const arrivals = concatenated(lifetimes.enqueue, Int32Array.from(empties));
+  const departures = concatenated(lifetimes.dequeue, new Int32Array(empties.length).fill(NONE));
   return interleave(
     { operations: inLine(arrivals, line), earliestAt: inLine(enqueueFrom, line) },
     { operations: inLine(departures, line), earliestAt: inLine(dequeueFrom, line) },
@@ -44,7 +48,7 @@ function inLine(column: Int32Array, line: Int32Array): Int32Array {
   return line.map((item) => column[item] as number);
 }
 
-/** All items, each after those that must come before it in either order. */
+/** Sorts the items topologically, respecting both orders. */
 function lineUp(arrival: IntervalOrder, departure: IntervalOrder): Int32Array {
   const line = new Int32Array(arrival.size);
   const admissions = new Uint8Array(arrival.size);
@@ -67,14 +71,14 @@ function lineUp(arrival: IntervalOrder, departure: IntervalOrder): Int32Array {
 }
 
 interface Column {
-  /** NONE: nothing happens there. */
+  /** NONE marks an entry without an operation. */
   readonly operations: Int32Array;
   readonly earliestAt: Int32Array;
 }
 
 /**
- * Each operation at the earliest moment that its call and its predecessor in its column allow, departures behind their
- * arrivals. At equal moments departures come first, so that a dequeue that found nothing finds nothing.
+ * Merges enqueues and dequeues. Each gets the earliest time that its call and its predecessor in the column allow, and
+ * a dequeue follows its enqueue. On ties, dequeues go first, so that an empty dequeue sees an empty queue.
  */
 function interleave(arrivals: Column, departures: Column): Int32Array {
   const line = arrivals.operations.length;

@@ -29,14 +29,14 @@ function decide(operations: readonly QueueOperation[]) {
     Array.from(members, (member) => operations[member] as QueueOperation);
   if (outcome?.result === "ok")
     return { result: "ok", order: chosen(outcome.order ?? []) } as const;
-  if (outcome) return { ...outcome, culprits: chosen(outcome.culprits) };
+  if (outcome) return { ...outcome, conflicting: chosen(outcome.conflicting) };
   return { result: "none" } as const;
 }
 
 const idsOf = (operations: readonly QueueOperation[]) => operations.map(({ id }) => id);
 
 describe("queues", () => {
-  it("are decided by what overtook what", () => {
+  it("are illegal if one value overtakes another", () => {
     // Both enqueues are open at the same time, so 2 may have been put in first.
     const concurrent = [put(1, 1, 0, 9), put(2, 2, 1, 8), take(3, 2, 10, 11), take(4, 1, 12, 13)];
     const good = decide(concurrent);
@@ -45,23 +45,23 @@ describe("queues", () => {
     // Now 1 was in the queue before 2 was, and 2 left first.
     const overtaken = [put(1, 1, 0, 1), put(2, 2, 2, 3), take(3, 2, 10, 11), take(4, 1, 12, 13)];
     const bad = decide([...overtaken, put(5, 3, 14, 15)]);
-    expect(bad.result === "illegal" && idsOf(bad.culprits)).toEqual([1, 2, 3, 4]);
+    expect(bad.result === "illegal" && idsOf(bad.conflicting)).toEqual([1, 2, 3, 4]);
   });
 
-  it("let dequeues that never returned take what is missing, as far as they suffice", () => {
+  it("assign missing values to dequeues that never returned, if there are enough", () => {
     const history = [put(1, 1, 0, 1), put(2, 2, 2, 3), put(3, 3, 4, 5), take(4, 3, 8, 9)];
     const lost = [take(5, null, 6, null), take(6, null, 7, null)];
     const good = decide([...history, ...lost]);
     expect(good.result === "ok" && idsOf(good.order)).toEqual([1, 2, 3, 5, 6, 4]);
-    // One alone cannot take both 1 and 2, and one that began too late takes neither.
+    // One dequeue cannot take both 1 and 2, and one that was called too late can take neither.
     const late = take(7, null, 10, null);
     const bad = decide([...history, ...lost.slice(1), late]);
     expect(bad).toMatchObject({ violation: { kind: "lost" } });
-    expect(bad.result === "illegal" && idsOf(bad.culprits)).toEqual([1, 2, 3, 6, 4]);
+    expect(bad.result === "illegal" && idsOf(bad.conflicting)).toEqual([1, 2, 3, 6, 4]);
     expect(decide([...history, late])).toMatchObject({ violation: { kind: "overtaken" } });
   });
 
-  it("let a dequeue that never returned take what it was about to take, and nothing else", () => {
+  it("let a dequeue that never returned take only the element that it names", () => {
     const about = (id: number, of: number, call: number): QueueOperation => ({
       id,
       input: { f: "dequeue", of },
@@ -78,14 +78,14 @@ describe("queues", () => {
     expect(decide([...history, about(4, 1, 10)])).toMatchObject({
       violation: { kind: "overtaken" },
     });
-    // One that is too late does not stand in the way of another.
+    // A dequeue that was called too late does not block an earlier one.
     for (const other of [about(5, 1, 4), take(5, null, 5, null)])
       expect(decide([...history, other, about(6, 1, 10)]).result).toBe("ok");
-    // It need not have happened: then 2 stays, with 1 in front of it.
+    // The dequeue need not have taken effect. Then 2 stays in the queue, behind 1.
     expect(decide([...history.slice(0, 2), about(4, 2, 4)]).result).toBe("ok");
   });
 
-  it("place an enqueue before its value is taken, however late it returns, and leave out what need not have been", () => {
+  it("order a slow enqueue before its dequeue, and omit an unobserved pending enqueue", () => {
     const pending = put(9, 9, 0, null);
     const history = [
       put(1, 1, 0, 10),
@@ -98,44 +98,41 @@ describe("queues", () => {
     expect(outcome.result === "ok" && idsOf(outcome.order)).toEqual([1, 3, 4, 2]);
   });
 
-  it("say nothing when a value was put in twice", () => {
+  it("are left to the search if a value is enqueued twice", () => {
     expect(decide([put(1, 1, 0, 1), put(2, 1, 2, 3), take(3, 1, 4, 5)]).result).toBe("none");
   });
 
-  it.each(["different", "equal", "lossy"] as const)(
-    "agree with trying every order: %s",
-    (flavour) => {
-      const seen = { ok: 0, illegal: 0, none: 0 };
-      const violations = new Map<string, number>();
-      fc.assert(
-        fc.property(queueHistories(flavour, 7), (operations) => {
-          const outcome = decide(operations);
-          seen[outcome.result]++;
-          if (outcome.result === "none") return;
-          expect(outcome.result).toBe(isLinearizable(model, operations) ? "ok" : "illegal");
-          if (outcome.result === "ok") {
-            expect(whyNotLinearization(model, operations, outcome.order)).toBe(null);
-            return;
-          }
-          const { kind } = outcome.violation;
-          violations.set(kind, (violations.get(kind) ?? 0) + 1);
-          expect(isLinearizable(model, outcome.culprits)).toBe(false);
-          expect(decide(outcome.culprits)).toMatchObject({ violation: { kind } });
-        }),
-        { numRuns },
-      );
-      if (process.env.SHOW) console.log(seen, violations);
-      // Neither answer is so rare that it goes untested, and different values are nearly always decided.
-      expect(Math.min(seen.ok, seen.illegal)).toBeGreaterThan(numRuns / 20);
-      if (flavour === "equal") return;
-      expect(seen.none).toBeLessThan(numRuns / 10);
-      if (flavour === "different") return;
-      const kinds = ["early", "never-empty", "overtaken", "thin-air", "twice"];
-      expect([...violations.keys()]).toEqual(expect.arrayContaining(kinds));
-    },
-  );
+  it.each(["different", "equal", "lossy"] as const)("agree with brute force: %s", (flavour) => {
+    const seen = { ok: 0, illegal: 0, none: 0 };
+    const violations = new Map<string, number>();
+    fc.assert(
+      fc.property(queueHistories(flavour, 7), (operations) => {
+        const outcome = decide(operations);
+        seen[outcome.result]++;
+        if (outcome.result === "none") return;
+        expect(outcome.result).toBe(isLinearizable(model, operations) ? "ok" : "illegal");
+        if (outcome.result === "ok") {
+          expect(whyNotLinearization(model, operations, outcome.order)).toBe(null);
+          return;
+        }
+        const { kind } = outcome.violation;
+        violations.set(kind, (violations.get(kind) ?? 0) + 1);
+        expect(isLinearizable(model, outcome.conflicting)).toBe(false);
+        expect(decide(outcome.conflicting)).toMatchObject({ violation: { kind } });
+      }),
+      { numRuns },
+    );
+    if (process.env.SHOW) console.log(seen, violations);
+    // Both results must occur often, and the fast path must decide nearly all histories with distinct values.
+    expect(Math.min(seen.ok, seen.illegal)).toBeGreaterThan(numRuns / 20);
+    if (flavour === "equal") return;
+    expect(seen.none).toBeLessThan(numRuns / 10);
+    if (flavour === "different") return;
+    const kinds = ["early", "never-empty", "overtaken", "thin-air", "twice"];
+    expect([...violations.keys()]).toEqual(expect.arrayContaining(kinds));
+  });
 
-  it("explain why, with nothing that could excuse it left out", () => {
+  it("have counterexamples that no omitted operation can make legal", () => {
     fc.assert(
       fc.property(queueHistories("lossy", 7), (operations) => {
         const { counterexample, partitions } = check(model, operations);
@@ -145,14 +142,16 @@ describe("queues", () => {
         const related = operations.filter((one) => isRelated(one, shown));
         expect(isLinearizable(model, related)).toBe(false);
         if (partitions[0]?.algorithm === "queue")
-          expect(counterexample.explanation.join()).not.toMatch(/fit|possible|undefined/);
+          expect(counterexample.explanation.join()).not.toMatch(
+            /no order of|cannot be linearized|undefined/,
+          );
       }),
       { numRuns },
     );
   });
 });
 
-/** It is shown, puts in or takes a value that is shown, or may have taken one. */
+/** True if the operation is in the counterexample, uses one of its values, or may have dequeued one. */
 function isRelated(one: QueueOperation, shown: readonly QueueOperation[]): boolean {
   if (shown.includes(one)) return true;
   if (one.input.f === "dequeue" && one.return === null) return true;

@@ -1,9 +1,9 @@
 import type { QueueView } from "../model.ts";
 import type { Operation } from "../operation.ts";
 import { NONE } from "../register/actions.ts";
-import type { AskClock, Timeline } from "../timeline.ts";
-import { keepLedger, type Ledger, type ValueFault } from "./ledger.ts";
-import { type Lives, livesOf, type Stay, takenOf } from "./lives.ts";
+import type { CheckDeadline, Timeline } from "../timeline.ts";
+import { type Pairing, pairOperations, type ValueFault } from "./ledger.ts";
+import { type Lifetimes, lifetimesOf, type QueueEntry, takenOf } from "./lives.ts";
 import { assign, type Loss } from "./losses.ts";
 import { placeAll } from "./order.ts";
 import { findViolation, type NeverEmpty, type Overtaking } from "./violations.ts";
@@ -13,77 +13,77 @@ export type QueueViolation = ValueFault | Overtaking | NeverEmpty | Loss;
 export type QueueOutcome =
   | {
       readonly result: "ok";
-      /** Operation numbers in a legal order; null when it was not asked for. */
+      /** Operation numbers in a legal order; null if no order was requested. */
       readonly order: Int32Array | null;
     }
   | {
       readonly result: "illegal";
       readonly violation: QueueViolation;
-      /** Operation numbers, in the order of their calls, that are illegal by themselves. */
-      readonly culprits: readonly number[];
+      /** The operation numbers of an illegal subset, in call order. */
+      readonly conflicting: readonly number[];
     };
 
 export interface QueueOptions {
   /** Default: true. */
   readonly wantsOrder?: boolean;
-  readonly askClock?: AskClock;
+  readonly checkDeadline?: CheckDeadline;
 }
 
 /**
- * Decides a first-in, first-out queue, empty at first, whose every value is enqueued at most once, in O(n log n).
+ * Checks an initially empty FIFO queue in O(n log n), provided that each value is enqueued at most once.
  *
- * Dequeues that never returned may have taken any value, or one that is known, or none. What is illegal among the values that
- * others took is illegal with them too, and what they must have taken is assigned to them. Null when a value is enqueued twice, or when
- * such dequeues leave it open at which moment another one found the queue empty.
+ * A dequeue that never returned may have taken any value (or the one that it names), or none. So this first checks the
+ * values that other dequeues returned, and then assigns the missing values to such dequeues. Returns null if a value is
+ * enqueued twice, or if such dequeues make it ambiguous when another dequeue found the queue empty.
  *
- * @param members operation numbers in the order of their calls.
+ * @param members operation numbers in call order.
  */
 export function decideQueue<Input, Output>(
   queue: QueueView<Input, Output>,
   operations: readonly Operation<Input, Output>[],
   timeline: Timeline,
   members: Int32Array,
-  { wantsOrder = true, askClock = () => {} }: QueueOptions = {},
+  { wantsOrder = true, checkDeadline = () => {} }: QueueOptions = {},
 ): QueueOutcome | null {
-  const ledger = keepLedger(queue, operations, timeline, members, askClock);
-  askClock();
-  if (!ledger) return null;
-  if ("kind" in ledger) return illegal(ledger, timeline);
-  const { lives, empties } = ledger;
-  const isCertain = unknownTakers(ledger) === 0;
-  const taken = isCertain ? lives : takenOf(lives, timeline);
-  askClock();
+  const pairing = pairOperations(queue, operations, timeline, members, checkDeadline);
+  checkDeadline();
+  if (!pairing) return null;
+  if ("kind" in pairing) return illegal(pairing, timeline);
+  const { lifetimes, empties } = pairing;
+  const isCertain = unknownTakers(pairing) === 0;
+  const taken = isCertain ? lifetimes : takenOf(lifetimes, timeline);
+  checkDeadline();
   const found = findViolation(taken, empties, timeline);
-  askClock();
+  checkDeadline();
   if (found.kind !== "gaps") return illegal(found, timeline);
-  const ok = (certain: Lives): QueueOutcome => {
-    askClock();
+  const ok = (certain: Lifetimes): QueueOutcome => {
+    checkDeadline();
     return { result: "ok", order: wantsOrder ? placeAll(certain, empties, found.positions) : null };
   };
-  if (isCertain) return ok(lives);
-  const loss = assign(ledger, new Int32Array(), timeline);
+  if (isCertain) return ok(lifetimes);
+  const loss = assign(pairing, new Int32Array(), timeline);
   if ("kind" in loss) return illegal(loss, timeline);
-  const dequeue = assign(ledger, found.positions, timeline);
+  const dequeue = assign(pairing, found.positions, timeline);
   if ("kind" in dequeue) return null;
-  return ok(livesOf(lives.enqueue, dequeue, timeline));
+  return ok(lifetimesOf(lifetimes.enqueue, dequeue, timeline));
 }
 
-/** How many dequeues that never returned may have taken a value that nobody else took. */
-function unknownTakers({ lives, pending, unreturned }: Ledger): number {
+/** The number of dequeues that never returned and may have taken a value that no other dequeue returned. */
+function unknownTakers({ lifetimes, pending, unreturned }: Pairing): number {
   const mayBeTaken = (member: number, value: number) =>
-    member !== NONE && lives.dequeue[value] === NONE;
+    member !== NONE && lifetimes.dequeue[value] === NONE;
   return unreturned.length + pending.filter(mayBeTaken).length;
 }
 
 function illegal(violation: QueueViolation, { callAt }: Timeline): QueueOutcome {
-  const culprits = culpritsOf(violation).filter((one) => one !== NONE);
-  const inOrder = [...new Set(culprits)].sort(
+  const conflicting = conflictingOf(violation).filter((one) => one !== NONE);
+  const inOrder = [...new Set(conflicting)].sort(
     (a, b) => (callAt[a] as number) - (callAt[b] as number),
   );
-  return { result: "illegal", violation, culprits: inOrder };
+  return { result: "illegal", violation, conflicting: inOrder };
 }
 
-function culpritsOf(violation: QueueViolation): readonly number[] {
+function conflictingOf(violation: QueueViolation): readonly number[] {
   switch (violation.kind) {
     case "thin-air":
       return [violation.dequeue];
@@ -103,6 +103,6 @@ function culpritsOf(violation: QueueViolation): readonly number[] {
   }
 }
 
-function operationsOf(stays: readonly Stay[]): readonly number[] {
+function operationsOf(stays: readonly QueueEntry[]): readonly number[] {
   return stays.flatMap(({ enqueue, dequeue }) => [enqueue, dequeue]);
 }

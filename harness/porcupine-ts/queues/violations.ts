@@ -1,47 +1,48 @@
 import { NONE } from "../register/actions.ts";
 import { sortedBy } from "../sorted.ts";
 import type { Timeline } from "../timeline.ts";
-import { type Lives, type Stay, stayOf } from "./lives.ts";
+import { entryOf, type Lifetimes, type QueueEntry } from "./lives.ts";
 
-/** One value stood in front of another, and was still there when the other had been taken. */
+/** A FIFO violation: `first` was ahead of `second`, but was still in the queue after `second` was dequeued. */
 export interface Overtaking {
   readonly kind: "overtaken";
-  readonly first: Stay;
-  readonly second: Stay;
+  readonly first: QueueEntry;
+  readonly second: QueueEntry;
 }
 
-/** A dequeue found nothing, but at all times while it was open one of these values was there, one after the other. */
+/** A dequeue found the queue empty, but at least one of these values was in the queue throughout the dequeue. */
 export interface NeverEmpty {
   readonly kind: "never-empty";
   readonly empty: number;
-  readonly stays: readonly Stay[];
+  readonly stays: readonly QueueEntry[];
 }
 
-/** For each dequeue that found nothing: a position right after which the queue may have been empty. */
+/** For each empty dequeue, a position right after which the queue may have been empty. */
 export interface Gaps {
   readonly kind: "gaps";
   readonly positions: Int32Array;
 }
 
 /**
- * The violations of a queue whose values differ and whose operations all returned, besides those of single values, are
- * two: overtaking, and being empty while it cannot be (Henzinger, Sezgin and Vafeiadis, "Aspect-oriented
- * linearizability proofs", 2013: VOrd and VWit).
+ * If values are distinct and all operations returned, only two violations involve more than one value: overtaking, and
+ * a dequeue that wrongly finds the queue empty (VOrd and VWit in Henzinger, Sezgin and Vafeiadis, "Aspect-oriented
+ * linearizability proofs", 2013).
  */
 export function findViolation(
-  lives: Lives,
+  lifetimes: Lifetimes,
   empties: readonly number[],
   timeline: Timeline,
 ): Overtaking | NeverEmpty | Gaps {
-  const byEnqueueReturn = sortedBy(lives.enqueueReturnAt);
+  const byEnqueueReturn = sortedBy(lifetimes.enqueueReturnAt);
   return (
-    findOvertaking(lives, byEnqueueReturn) ?? findGaps(lives, byEnqueueReturn, empties, timeline)
+    findOvertaking(lifetimes, byEnqueueReturn) ??
+    findGaps(lifetimes, byEnqueueReturn, empties, timeline)
   );
 }
 
-/** For each value: of those certainly put in before it, the one taken last. */
-function findOvertaking(lives: Lives, byEnqueueReturn: Int32Array): Overtaking | null {
-  const { enqueueCallAt, enqueueReturnAt, dequeueCallAt, dequeueReturnAt } = lives;
+/** Compares each value with the last-dequeued of the values that were definitely enqueued before it. */
+function findOvertaking(lifetimes: Lifetimes, byEnqueueReturn: Int32Array): Overtaking | null {
+  const { enqueueCallAt, enqueueReturnAt, dequeueCallAt, dequeueReturnAt } = lifetimes;
   let next = 0;
   let latest = NONE;
   let latestAt = -1;
@@ -54,25 +55,29 @@ function findOvertaking(lives: Lives, byEnqueueReturn: Int32Array): Overtaking |
       latest = first;
     }
     if (latestAt > (dequeueReturnAt[second] as number))
-      return { kind: "overtaken", first: stayOf(lives, latest), second: stayOf(lives, second) };
+      return {
+        kind: "overtaken",
+        first: entryOf(lifetimes, latest),
+        second: entryOf(lifetimes, second),
+      };
   }
   return null;
 }
 
 /**
- * A value is certainly there from the return of its enqueue to the call of its dequeue. Overlapping stretches are put
- * together. A dequeue that began in such a stretch found the queue empty at the end of it, if at all.
+ * A value is definitely in the queue from the return of its enqueue to the call of its dequeue. Overlapping intervals
+ * are merged. A dequeue called in such an interval can find the queue empty only after the interval ends.
  */
 function findGaps(
-  lives: Lives,
+  lifetimes: Lifetimes,
   byEnqueueReturn: Int32Array,
   empties: readonly number[],
   { callAt, returnAt }: Timeline,
 ): NeverEmpty | Gaps {
-  const stretches = stretchesOf(lives, byEnqueueReturn);
+  const stretches = stretchesOf(lifetimes, byEnqueueReturn);
   const positions = new Int32Array(empties.length);
   let next = 0;
-  // Both in the order of time.
+  // The empty dequeues and the intervals are both sorted by time.
   for (let i = 0; i < empties.length; i++) {
     const empty = empties[i] as number;
     const begin = callAt[empty] as number;
@@ -80,8 +85,8 @@ function findGaps(
     const isInside = next < stretches.count && (stretches.starts[next] as number) < begin;
     positions[i] = isInside ? (stretches.ends[next] as number) : begin;
     if ((positions[i] as number) > (returnAt[empty] as number)) {
-      const cover = coverOf(lives, byEnqueueReturn, begin, returnAt[empty] as number);
-      return { kind: "never-empty", empty, stays: cover.map((value) => stayOf(lives, value)) };
+      const cover = coverOf(lifetimes, byEnqueueReturn, begin, returnAt[empty] as number);
+      return { kind: "never-empty", empty, stays: cover.map((value) => entryOf(lifetimes, value)) };
     }
   }
   return { kind: "gaps", positions };
@@ -94,7 +99,7 @@ interface Stretches {
 }
 
 function stretchesOf(
-  { enqueueReturnAt, dequeueCallAt }: Lives,
+  { enqueueReturnAt, dequeueCallAt }: Lifetimes,
   byEnqueueReturn: Int32Array,
 ): Stretches {
   const starts = new Int32Array(byEnqueueReturn.length);
@@ -114,9 +119,9 @@ function stretchesOf(
   return { count, starts, ends };
 }
 
-/** The fewest values whose stretches together reach from `begin` to `end`, by always taking the one that reaches furthest. */
+/** Greedily picks the fewest values whose intervals in the queue cover the range from `begin` to `end`. */
 function coverOf(
-  { enqueueReturnAt, dequeueCallAt }: Lives,
+  { enqueueReturnAt, dequeueCallAt }: Lifetimes,
   byEnqueueReturn: Int32Array,
   begin: number,
   end: number,

@@ -1,41 +1,41 @@
 import type { RegisterAction, RegisterView, Value } from "../model.ts";
 import { type Operation, outputOf } from "../operation.ts";
-import { type AskClock, CLOCK_MASK, NEVER, type Timeline } from "../timeline.ts";
+import { type CheckDeadline, CLOCK_MASK, NEVER, type Timeline } from "../timeline.ts";
 import { ValueNumbers } from "./value-numbers.ts";
 
-/** A read that never returned: it did nothing and tells nothing. */
+/** A read that never returned: it has no effect and no output. */
 export const NOTHING = 0;
 export const READ = 1;
-/** Found another value. */
+/** Observed some value other than the given one. */
 export const DIFFERS = 2;
 export const WRITE = 3;
 export const CAS = 4;
-/** Returned, and contradicts itself. */
+/** Returned an output that contradicts its input. */
 export const IMPOSSIBLE = 5;
 
 /** No operation, or no value. */
 export const NONE = -1;
 
-/** The initial value has this number. */
+/** The value number of the initial value. */
 export const INITIAL = 0;
 
-/** What the operations of one register do, in arrays by their place in the order of calls. Values are numbered. */
+/** The operations of one register, as arrays indexed in call order. Values are replaced by value numbers. */
 export interface Actions {
   readonly kind: Uint8Array;
-  /** What a read found, a failed cas did not find, a write or cas leaves; otherwise NONE. */
+  /** The value that a read returned, a failed cas expected, or a write or cas stored; otherwise NONE. */
   readonly value: Int32Array;
-  /** What a cas found; otherwise NONE. */
+  /** The value that a cas replaced; otherwise NONE. */
   readonly from: Int32Array;
   readonly values: readonly Value[];
 }
 
-/** @param members operation numbers in the order of their calls. */
+/** @param members operation numbers in call order. */
 export function actionsOf<Input, Output>(
   register: RegisterView<Input, Output>,
   operations: readonly Operation<Input, Output>[],
   { returnAt }: Timeline,
   members: ArrayLike<number>,
-  askClock: AskClock = () => {},
+  checkDeadline: CheckDeadline = () => {},
 ): Actions {
   const count = members.length;
   const kind = new Uint8Array(count);
@@ -43,7 +43,7 @@ export function actionsOf<Input, Output>(
   const from = new Int32Array(count).fill(NONE);
   const numbers = new ValueNumbers(register.initial, 4 * count);
   for (let i = 0; i < count; i++) {
-    if ((i & CLOCK_MASK) === CLOCK_MASK) askClock();
+    if ((i & CLOCK_MASK) === CLOCK_MASK) checkDeadline();
     const member = members[i] as number;
     const operation = operations[member] as Operation<Input, Output>;
     const action = register.action(operation.input, outputOf(operation));

@@ -2,7 +2,7 @@ import type { Model, RegisterView } from "../model.ts";
 import { type Operation, outputOf } from "../operation.ts";
 import { IMPOSSIBLE_STEP, type Steps } from "../search/steps.ts";
 import type { Layout, PendingClass } from "../search/window.ts";
-import { type AskClock, CLOCK_MASK, type Timeline } from "../timeline.ts";
+import { type CheckDeadline, CLOCK_MASK, type Timeline } from "../timeline.ts";
 import {
   type Actions,
   actionsOf,
@@ -16,12 +16,12 @@ import {
 } from "./actions.ts";
 
 export interface RegisterStepsOptions {
-  readonly askClock?: AskClock;
-  /** Compare-and-sets, by operation number, that may take effect whatever they find. */
+  readonly checkDeadline?: CheckDeadline;
+  /** Operation numbers of the compare-and-sets to treat as unconditional writes. */
   readonly asWrites?: ReadonlySet<number>;
 }
 
-/** Steps of a register, with its values for states: nothing but comparing numbers. */
+/** State transitions of a register. A state is a value number, so a step only compares integers. */
 export class RegisterSteps<State, Input, Output> implements Steps<State> {
   readonly initial = INITIAL;
   readonly bytes = 0;
@@ -43,20 +43,20 @@ export class RegisterSteps<State, Input, Output> implements Steps<State> {
     operations: readonly Operation<Input, Output>[],
     timeline: Timeline,
     { members, pending }: Layout<Input>,
-    { askClock, asWrites }: RegisterStepsOptions = {},
+    { checkDeadline, asWrites }: RegisterStepsOptions = {},
   ) {
     this.#model = model;
     this.#operations = operations;
     this.#count = members.length;
-    // One operation stands for all of its kind.
+    // The first operation of each pending class represents the class.
     const firsts = pending.map(({ operations: [first] }) => first as number);
     const all = new Int32Array(members.length + firsts.length);
     all.set(members);
     all.set(firsts, members.length);
     this.#members = all;
-    this.#actions = actionsOf(register, operations, timeline, all, askClock);
+    this.#actions = actionsOf(register, operations, timeline, all, checkDeadline);
     if (asWrites) loosen(this.#actions, all, pending, asWrites);
-    const { classes, count } = classesOf(this.#actions, askClock);
+    const { classes, count } = classesOf(this.#actions, checkDeadline);
     this.classOf = classes.subarray(0, members.length);
     this.pendingClassOf = classes.subarray(members.length);
     this.classCount = count;
@@ -92,7 +92,7 @@ export class RegisterSteps<State, Input, Output> implements Steps<State> {
     return this.#states.get(value) ?? null;
   }
 
-  /** A state for each value that can be there: found by doing what leads to it. */
+  /** Finds the model state for each reachable value, by applying an operation that writes the value. */
   #findStates(): ReadonlyMap<number, State> {
     const states = new Map<number, State>([[INITIAL, this.#model.init]]);
     const { kind, value } = this.#actions;
@@ -114,7 +114,7 @@ export class RegisterSteps<State, Input, Output> implements Steps<State> {
   }
 }
 
-/** A kind of never-returned operations becomes a write as a whole: that forbids less. */
+/** Turns compare-and-sets into writes. A pending class is converted as a whole, which only allows more orders. */
 function loosen(
   { kind }: Actions,
   members: Int32Array,
@@ -130,12 +130,12 @@ function loosen(
 
 function classesOf(
   { kind, value, from, values }: Actions,
-  askClock: AskClock = () => {},
+  checkDeadline: CheckDeadline = () => {},
 ): { classes: Int32Array; count: number } {
   const numbers = new Map<number, number>();
   const classes = new Int32Array(kind.length);
   for (let i = 0; i < kind.length; i++) {
-    if ((i & CLOCK_MASK) === CLOCK_MASK) askClock();
+    if ((i & CLOCK_MASK) === CLOCK_MASK) checkDeadline();
     const code = kind[i] as number;
     const what = (code * (values.length + 1) + (value[i] as number) + 1) * (values.length + 1);
     const key = what + (from[i] as number) + 1;

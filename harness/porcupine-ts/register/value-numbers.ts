@@ -2,14 +2,14 @@ import type { Value } from "../model.ts";
 
 const UNKNOWN = -1;
 
-/** Numbers for values in the order in which they are first seen. Whole numbers below a limit cost no hashing. */
+/** Numbers values in order of first appearance. Small non-negative integers are looked up without hashing. */
 export class ValueNumbers {
   readonly values: Value[] = [];
   readonly #others = new Map<Value, number>();
   readonly #limit: number;
   #small = new Int32Array(64).fill(UNKNOWN);
 
-  /** @param limit whole numbers below it get a place in a table. */
+  /** @param limit non-negative integers below this limit are looked up in an array. */
   constructor(initial: Value, limit: number) {
     this.#limit = limit;
     this.numberOf(initial);

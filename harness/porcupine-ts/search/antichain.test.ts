@@ -14,18 +14,18 @@ function antichain() {
 }
 
 describe("antichain", () => {
-  it("has no use for what was there before, or what can do less", () => {
+  it("rejects duplicate and dominated configurations", () => {
     const { enter } = antichain();
     expect(enter(0b101)).toBe(true);
     expect(enter(0b101)).toBe(false);
-    // One read fewer in place; one write more; later writes cannot be slipped in.
+    // One read fewer; one write more; a lower slip limit.
     expect(enter(0b100)).toBe(false);
     expect(enter(0b111)).toBe(false);
     expect(enter(0b101, { slipLimit: 4 })).toBe(false);
     expect(enter(0b110, { slipLimit: 4 })).toBe(false);
   });
 
-  it("keeps what can do something that the others cannot", () => {
+  it("keeps configurations that are not dominated", () => {
     const { enter } = antichain();
     expect(enter(0b110)).toBe(true);
     expect(enter(0b111)).toBe(true);
@@ -48,7 +48,7 @@ describe("antichain", () => {
     expect(enter(0)).toBe(true);
   });
 
-  it("grows and forgets nothing until told to", () => {
+  it("keeps all entries while growing, until it is cleared", () => {
     const { enter, useful } = antichain();
     for (let state = 0; state < 5_000; state++) expect(enter(0, { state })).toBe(true);
     for (let state = 0; state < 5_000; state++) expect(enter(0, { state })).toBe(false);

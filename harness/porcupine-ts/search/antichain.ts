@@ -1,19 +1,19 @@
 import type { SpentCounts } from "./spent-counts.ts";
 
-/** Words before the window bits: next record, hash, state, limit for slipping in, never-returned operations used up. */
+/** Words before the window bits: next record, hash, state, slip limit, and pending operations used. */
 const HEADER = 5;
 
-/** One bit for each open operation of a sort. */
+/** Bit masks of the open reads and the open writes. */
 export interface Masks {
   readonly reads: Int32Array;
   readonly overwrites: Int32Array;
 }
 
 /**
- * The configurations of a register at one return that may be of use beside each other. One is of no use when another can
- * do whatever it can: the same state, the same compare-and-sets in place, no fewer reads, no more never-returned
- * operations, and no more writes. A write that is in place here and not there was put in place after its call, so it can
- * be slipped in there whenever the limit for that is no lower.
+ * The register configurations at one return, with dominated ones rejected. A configuration dominates another if it has
+ * the same state and linearized compare-and-sets, at least the same reads, and no additional writes or pending
+ * operations. The dominating one can still insert the other's extra writes retroactively (see `WindowSet`), provided
+ * that its slip limit is no lower.
  */
 export class Antichain {
   #count = 0;
@@ -38,10 +38,10 @@ export class Antichain {
     this.#heads.fill(-1);
   }
 
-  /** False when another one that was entered before makes it useless. */
+  /** Adds a configuration. Returns false if an earlier one dominates it. */
   enter(state: number, slipLimit: number, spent: number, bits: Int32Array, masks: Masks): boolean {
     const hash = this.#hashOf(state, bits, masks);
-    if (this.#isUseless(hash, state, slipLimit, spent, bits, masks)) return false;
+    if (this.#isDominated(hash, state, slipLimit, spent, bits, masks)) return false;
     this.#reserve();
     const records = this.#records;
     const head = hash & (this.#heads.length - 1);
@@ -58,7 +58,7 @@ export class Antichain {
     return true;
   }
 
-  #isUseless(
+  #isDominated(
     hash: number,
     state: number,
     slipLimit: number,

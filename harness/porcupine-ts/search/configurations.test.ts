@@ -1,14 +1,14 @@
 import { describe, expect, it } from "vitest";
 import { Configurations } from "./configurations.ts";
 
-/** Enters with one word for the window, and counts of never-returned operations as [class, count] pairs. */
+/** Adds a configuration with a one-word window, and pending operation counts as [class, count] pairs. */
 function enter(seen: Configurations, window: number, spent: readonly (readonly number[])[] = []) {
   const pairs = Int32Array.from(spent.flat());
   return seen.enter(3, 7, Int32Array.of(window), pairs, pairs.length);
 }
 
 describe("configurations", () => {
-  it("knows what was entered before, and what spends more than that", () => {
+  it("recognizes visited configurations, and those that use more pending operations", () => {
     const seen = new Configurations(1, 2 ** 20);
     expect(enter(seen, 5, [[1, 2]])).toBe("new");
     expect(enter(seen, 5, [[1, 2]])).toBe("known");
@@ -27,7 +27,7 @@ describe("configurations", () => {
     expect(seen.count).toBe(5);
   });
 
-  it("grows, forgets nothing, and stops at its limit", () => {
+  it("keeps all entries while growing, and stops at its memory limit", () => {
     const seen = new Configurations(1, 100_000);
     let entered = 0;
     while (enter(seen, entered) === "new") entered++;

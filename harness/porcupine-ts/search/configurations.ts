@@ -1,12 +1,12 @@
-/** Words before the set of open operations: next record, hash, place in the return order, state. */
+/** Words before the window bits: next record, hash, rank in return order, and state. */
 const HEADER = 4;
 
 /**
- * The configurations that a search has been in, each with: how many returns are satisfied, the state, the set of open
- * operations already in place, and how many never-returned operations of each class are used up.
+ * The set of configurations that a search has visited. A configuration consists of the number of returns passed, the
+ * state, the open operations that are linearized, and the number of pending operations used from each class.
  *
- * A record has room for the window of open operations only. One bit for each operation of the history, as in Lowe's
- * algorithm, would cost time and space in the square of its length.
+ * A record has bits only for the open operations. One bit for every operation of the history, as in Lowe's algorithm,
+ * would take quadratic time and space.
  */
 export class Configurations {
   count = 0;
@@ -21,7 +21,7 @@ export class Configurations {
     this.#memoryBytes = memoryBytes;
   }
 
-  /** Forgets all configurations, and keeps the room. */
+  /** Removes all configurations, but keeps the allocated memory. */
   clear(): void {
     this.count = 0;
     this.#used = 0;
@@ -33,10 +33,10 @@ export class Configurations {
   }
 
   /**
-   * Enters a configuration. Answers `known` when it, or one that differs only in having used up fewer never-returned
-   * operations, was entered before: whatever this one can do, that one can.
+   * Adds a configuration. Returns `known` if it was visited before, or if one that differs only in using fewer pending
+   * operations was: that one allows every continuation that this one does.
    *
-   * @param spent pairs of class and count, classes ascending, counts positive.
+   * @param spent (class, count) pairs, with ascending classes and positive counts.
    */
   enter(
     returns: number,
@@ -88,7 +88,7 @@ export class Configurations {
   #reserve(words: number): boolean {
     if (this.#used + words > this.#records.length) {
       const length = Math.max(2 * this.#records.length, this.#used + words);
-      // The old array lives until the new one is filled.
+      // Both arrays are in memory during the copy.
       if (this.bytes + 4 * length > this.#memoryBytes || length >= 2 ** 31) return false;
       const grown = new Int32Array(length);
       grown.set(this.#records);

@@ -2,10 +2,10 @@
 const HEADER = 5;
 
 /**
- * Configurations at one return, side by side in one array. Each has a state, a number for the never-returned operations
- * used up, how far writes can still be slipped in, the node that led to it, and one bit for each open operation in place.
+ * The configurations at one return, packed into one array. Each has a state, an id from `SpentCounts`, a slip limit
+ * (see `WindowSet`), its node in `Trails`, and one bit for each open operation that is linearized.
  */
-export class Crowd {
+export class Frontier {
   size = 0;
   readonly words: number;
   #records: Int32Array;
@@ -62,7 +62,7 @@ export class Crowd {
     return this.#field(index, 3);
   }
 
-  /** True after a write that let nothing else happen yet. */
+  /** True if the last linearized operation is a write that no read has observed yet. */
   isIdle(index: number): boolean {
     return this.#field(index, 4) === 1;
   }
@@ -73,7 +73,7 @@ export class Crowd {
     for (let i = 0; i < this.words; i++) bits[i] = this.#records[at + i] as number;
   }
 
-  /** Leaves only these, in this order. */
+  /** Keeps only the configurations at `indexes`, in that order. */
   keep(indexes: readonly number[]): void {
     const stride = HEADER + this.words;
     const kept = new Int32Array(Math.max(64, indexes.length) * stride);

@@ -1,22 +1,21 @@
 import { IMPOSSIBLE_STEP, type Steps } from "./steps.ts";
 
-/** What may come next at some point of a search. */
+/** The operations that can be linearized next at some point of a search. */
 export interface Offer {
-  /** Operations that returned and are open, not in place. */
+  /** Open operations that eventually return and are not linearized yet. */
   readonly open: ArrayLike<number>;
-  /** Whether a never-returned operation of this kind is left and was called by now. */
+  /** True if this class has an unused pending operation that has already been called. */
   isLeft(kind: number): boolean;
 }
 
 /**
- * True when a never-returned operation that leads from `before` to `after` is worth trying on a register: it makes
- * possible, by itself or through more never-returned ones, an open operation that is not possible now.
+ * True if a pending (never returned) register operation that changes `before` to `after` is worth trying: it enables an
+ * open operation that is illegal now, directly or through further pending operations.
  *
- * Take a legal order with as few never-returned operations as can be, reads as early as can be. After a
- * never-returned x comes some y, or x could be left out. If y were legal without x: a read would stand in front of
- * x, and a write or compare-and-set leaves the same value with and without x, so that again x could be left out. So y
- * needs x. On objects with memory the argument breaks: two never-returned increments explain a read of 2, and the
- * first of them makes nothing possible.
+ * Proof: take a legal order with the fewest pending operations, and with reads as early as possible. A pending x is
+ * followed by some y, or x could be dropped. Suppose that y were legal without x. A read would then precede x, and a
+ * write or compare-and-set stores the same value either way, so x could be dropped. Hence y needs x. This holds only
+ * for registers: on a counter, two pending increments explain a read of 2, yet the first enables nothing.
  */
 export function isDemanded(
   steps: Steps<unknown>,

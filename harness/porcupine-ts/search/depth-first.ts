@@ -5,7 +5,7 @@ import { Placement } from "./placement.ts";
 import { IMPOSSIBLE_STEP, type Steps } from "./steps.ts";
 import type { Layout } from "./window.ts";
 
-/** A configuration on the path, and how far its successors have been tried. */
+/** A configuration on the search path, and which of its successors have been tried. */
 interface Frame extends Offer {
   readonly length: number;
   readonly rank: number;
@@ -14,13 +14,13 @@ interface Frame extends Offer {
   /** Operations to try, the most promising first. */
   readonly candidates: readonly number[];
   tried: number;
-  /** The next kind of never-returned operations to try. */
+  /** The next class of pending operations to try. */
   kind: number;
 }
 
 export interface DepthFirstOptions {
   readonly memoryBytes: number;
-  /** Whether never-returned operations are tried only when something needs them: sound for registers. */
+  /** Try a pending operation only if it enables another operation. This is sound only for registers. */
   readonly waitsForDemand: boolean;
   readonly lookahead: ((placement: Placement) => Lookahead<unknown>) | null;
 }
@@ -28,11 +28,11 @@ export interface DepthFirstOptions {
 export type Progress = "running" | "ok" | "illegal" | "full";
 
 /**
- * Looks for a legal order depth first, and never enters a configuration twice (Wing and Gong 1993; Lowe, "Testing for
- * linearizability", 2017).
+ * Searches depth-first for a legal order, without visiting a configuration twice (Wing and Gong 1993; Lowe, "Testing
+ * for linearizability", 2017).
  */
 export class DepthFirst {
-  /** How many operations, in the order of returns, some order puts in place. */
+  /** The largest number of operations, in return order, that have been linearized so far. */
   furthest = -1;
   readonly statesAtFurthest = new Set<number>();
   readonly #layout: Layout<unknown>;
@@ -43,7 +43,7 @@ export class DepthFirst {
   readonly #configurations: Configurations;
   readonly #path: Frame[] = [];
   readonly #spent: Int32Array;
-  /** For the classes of the open operations: the one that returns first. Stamped, so as not to be cleared. */
+  /** For each class, the open operation that returns first. Entries carry a stamp, so they need no clearing. */
   readonly #firstOfClass: Int32Array;
   readonly #stampOfClass: Int32Array;
   #stamp = 0;
@@ -72,19 +72,19 @@ export class DepthFirst {
     return this.#configurations.bytes;
   }
 
-  /** When illegal: operations called after this position had no part in it. */
+  /** If illegal: operations called after this position are not involved in the violation. */
   get horizon(): number {
     const stuck = this.#layout.byReturn[this.furthest];
     const stuckAt = stuck === undefined ? -1 : (this.#layout.returnAt[stuck] as number);
     return Math.max(this.#lookahead?.horizon ?? -1, stuckAt);
   }
 
-  /** When ok: the operations in a legal order, a never-returned one of kind k as `~k`. */
+  /** If ok: the operations in a legal order, with `~k` for a pending operation of class k. */
   get trail(): readonly number[] {
     return this.#placement.trail;
   }
 
-  /** Goes on for so many steps. */
+  /** Continues the search for up to `steps` steps. */
   run(steps: number): Progress {
     for (let left = steps; left > 0; left--) {
       if (this.#placement.isComplete) return "ok";
@@ -103,7 +103,7 @@ export class DepthFirst {
     return this.#placement.isComplete ? "ok" : "running";
   }
 
-  /** Takes the reads that are legal now, and puts the configuration on the path unless it is known. */
+  /** Linearizes the reads that are legal now, and pushes the configuration unless it was visited before. */
   #arrive(): "new" | "known" | "full" {
     const placement = this.#placement;
     this.#takeReads();
@@ -127,9 +127,8 @@ export class DepthFirst {
   }
 
   /**
-   * A read that is legal now is taken now, without a branch. It changes no state, so whatever could follow without it
-   * can follow with it, and it is one obligation less. This holds for operations that change nothing in any state, not
-   * for a write of the value that happens to be there: that write may be needed later.
+   * Linearizes every read that is legal now, without branching. A read does not change the state, so this rules out no
+   * continuation. It does not apply to a write of the current value, because that write may be needed later.
    */
   #takeReads(): void {
     const placement = this.#placement;
@@ -168,8 +167,8 @@ export class DepthFirst {
   }
 
   /**
-   * Of the open operations that do the same thing, the one that returns first: in any order in which another one comes
-   * before it, the two can change places. First what helps the next return, then what returns next.
+   * Among open operations with the same effect, only the one that returns first is a candidate, because they can be
+   * swapped in any order. Candidates that enable the read that returns next come first, then the rest by return.
    */
   #listCandidates(open: readonly number[]): readonly number[] {
     const { readOnly, byReturn, returnRank } = this.#layout;
@@ -202,7 +201,7 @@ export class DepthFirst {
     return candidates.sort((a, b) => a.order - b.order).map(({ operation }) => operation);
   }
 
-  /** Moves on to the next untried successor of the configuration on top; false when there is none. */
+  /** Moves to the next untried successor of the top configuration. Returns false if there is none. */
   #advance(frame: Frame): boolean {
     const { candidates, state } = frame;
     const operation = candidates[frame.tried++];
@@ -224,13 +223,13 @@ export class DepthFirst {
     return false;
   }
 
-  /** An open operation that does the same and must take effect goes first. */
+  /** A pending operation is not tried while an open operation with the same effect is a candidate. */
   #isCoveredBy(candidates: readonly number[], kind: number): boolean {
     const { classOf, pendingClassOf } = this.#steps;
     return candidates.some((operation) => classOf[operation] === pendingClassOf[kind]);
   }
 
-  /** The counts of the never-returned operations in place, as pairs; answers the length. */
+  /** Writes the (class, count) pairs of the linearized pending operations to `#spent`, and returns the length. */
   #listSpent(): number {
     let length = 0;
     for (const kind of this.#placement.spentClasses) {

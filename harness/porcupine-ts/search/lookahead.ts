@@ -3,21 +3,21 @@ import type { Operation } from "../operation.ts";
 import type { Placement } from "./placement.ts";
 import type { Layout } from "./window.ts";
 
-/** How many of the next reads are asked. A wrong turn mostly shows at the first. */
+/** The number of upcoming reads to examine. The first one usually reveals a dead end. */
 const MOST_READS = 4;
 
-/** Pairs of a read and an overwriting operation that may be compared beforehand. */
+/** Maximum number of (read, overwriting operation) pairs to precompute. Above it, lookahead is disabled. */
 const MOST_PAIRS = 20_000_000;
 
 export interface Lookahead<State> {
-  /** The latest return position of a read that ruled something out. */
+  /** The latest return position of a read that revealed a dead end. */
   readonly horizon: number;
   isDeadEnd(state: State): boolean;
 }
 
 /**
- * Sees from the reads still to come that a configuration leads nowhere: a string that begins with "ba" will not be read
- * as "abc", unless something that is not yet in place overwrites it with "", "a", "ab" or "abc" before.
+ * Detects dead ends from upcoming reads. For example, a string that starts with "ba" can never be read as "abc", unless
+ * an operation that is not linearized yet first overwrites it with "", "a", "ab" or "abc".
  */
 export class ReadLookahead<State, Input, Output> implements Lookahead<State> {
   horizon = -1;
@@ -25,7 +25,7 @@ export class ReadLookahead<State, Input, Output> implements Lookahead<State> {
   readonly #operations: readonly Operation<Input, Output>[];
   readonly #layout: Layout<Input>;
   readonly #placement: Placement;
-  /** For each read: the operations that overwrite with something that leads to it, classes of pending ones as `~k`. */
+  /** For each read, the overwriting operations that can lead to its output, with `~k` for pending class k. */
   readonly #bases: readonly (readonly number[])[] | null;
 
   constructor(

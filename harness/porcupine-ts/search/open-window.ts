@@ -1,18 +1,18 @@
 import { IMPOSSIBLE_STEP, type Steps } from "./steps.ts";
 import type { Layout } from "./window.ts";
 
-/** The operations that are open when the next operation in the order of returns comes to its end. */
+/** The operations that are open at the next return, as the search moves through the returns in order. */
 export class OpenWindow {
-  /** How many returns lie behind. */
+  /** The number of returns passed. */
   rank = -1;
   /** The operation that returns next. */
   due = -1;
-  /** Where it returns. */
+  /** The return position of `due`. */
   now = -1;
-  /** Operations that change the state, in the order of their returns. */
+  /** Open operations that change the state, in return order. */
   readonly changers: number[] = [];
   readonly reads: number[] = [];
-  /** The last called of the open ones that overwrite, or -1. */
+  /** The last-called open write, or -1. */
   lastOverwrite = -1;
   /** One bit for each open operation that overwrites. */
   readonly overwrites: Int32Array;
@@ -32,7 +32,7 @@ export class OpenWindow {
     this.readBits = new Int32Array(this.#words);
   }
 
-  /** Goes on to the next return; false when there is none. */
+  /** Moves to the next return. Returns false if there is none. */
   advance(): boolean {
     const { byReturn, returnAt, callAt, readOnly } = this.#layout;
     if (this.due >= 0) this.#remove(this.due);
@@ -54,7 +54,7 @@ export class OpenWindow {
     return true;
   }
 
-  /** The last called of the open ones that overwrite, up to this one, or -1. */
+  /** The last-called open write whose operation number is at most `limit`, or -1. */
   lastOverwriteUpTo(limit: number): number {
     let last = -1;
     for (const operation of this.changers) {

@@ -1,19 +1,19 @@
 import type { Layout } from "./window.ts";
 
 /**
- * Which operations are in place so far, and in which order: a point of the search that can be moved on and taken back.
+ * A partial linearization, which the search can extend and undo. To place an operation is to linearize it.
  *
- * The calls and returns of operations not yet in place form a list in time order (Lowe 2017, section 4). Those that may
- * come next are the calls in front of its first return.
+ * The calls and returns of the unplaced operations form a linked list in time order (Lowe 2017, section 4). The calls
+ * before the first return in that list are the operations that can be placed next.
  */
 export class Placement {
-  /** How many operations, in the order of their returns, are all in place. */
+  /** The length of the longest prefix of the return order that is fully placed. */
   rank = 0;
-  /** Operations as they are, a never-returned one of class k as `~k`. */
+  /** The placed operations in order, with `~k` for a pending operation of class k. */
   readonly trail: number[] = [];
-  /** Bit s is set while an operation with slot s is in place, and one that returned before it is not. */
+  /** Bit s is set if the operation in slot s is placed, but an operation that returns earlier is not. */
   readonly window: Int32Array;
-  /** How many never-returned operations of each class are in place. */
+  /** The number of placed pending operations in each class. */
   readonly spent: Int32Array;
   /** Classes with a count above zero, ascending. */
   readonly spentClasses: number[] = [];
@@ -39,7 +39,7 @@ export class Placement {
     return this.rank === this.#placed.length;
   }
 
-  /** The operation that must be in place before the next return: the first one in the order of returns that is not. */
+  /** The unplaced operation that returns first. */
   get due(): number {
     return this.#layout.byReturn[this.rank] as number;
   }
@@ -49,7 +49,7 @@ export class Placement {
     return this.#callAt(this.#next[this.#head] as number);
   }
 
-  /** The one after `operation`, in the order of calls, or -1. Works for one that was just placed, too. */
+  /** The candidate after `operation` in call order, or -1. Also works if `operation` was just placed. */
   after(operation: number): number {
     const count = this.#placed.length;
     let entry = this.#next[operation] as number;
@@ -84,7 +84,7 @@ export class Placement {
     this.spentClasses.splice(at, 0, kind);
   }
 
-  /** Takes back the newest operations until `length` are left; `rank` is what it was then. */
+  /** Undoes placements until `length` operations remain. `rank` is the rank at that point. */
   undoTo(length: number, rank: number): void {
     while (this.trail.length > length) {
       const operation = this.trail.pop() as number;

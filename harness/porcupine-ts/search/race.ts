@@ -1,5 +1,5 @@
 import type { Shortage } from "../budget.ts";
-import type { AskClock } from "../timeline.ts";
+import type { CheckDeadline } from "../timeline.ts";
 import type { DepthFirst } from "./depth-first.ts";
 import type { Steps } from "./steps.ts";
 import type { Layout } from "./window.ts";
@@ -9,15 +9,15 @@ export interface SearchLimits {
   readonly deadline: number;
   readonly memoryBytes: number;
   readonly now: () => number;
-  /** Called in long passes before the search itself; may throw. */
-  readonly askClock?: AskClock;
-  /** Give up on what later reads rule out. Faster, but `stuck` and `states` tell less. */
+  /** Called during the long passes that prepare the search. May throw. */
+  readonly checkDeadline?: CheckDeadline;
+  /** Prune states that later reads rule out. This is faster, but makes `stuck` and `states` less informative. */
   readonly looksAhead: boolean;
-  /** Compare-and-sets of a register, by operation number, that may take effect whatever they find. */
+  /** Operation numbers of the compare-and-sets to treat as unconditional writes. */
   readonly asWrites?: ReadonlySet<number>;
-  /** Steps of the depth-first search before the window set joins in. Default: four for each operation. */
+  /** Depth-first steps to run before the window set search starts. Default: four per operation. */
   readonly headStart?: number;
-  /** How many configurations the window set holds at most, at first. Default: depends on how many are open at a time. */
+  /** The window set's initial limit on configurations. Default: depends on the history's concurrency. */
   readonly firstWidth?: number;
   readonly onTick?: (placed: number, total: number, configurations: number) => void;
 }
@@ -25,33 +25,33 @@ export interface SearchLimits {
 export interface RaceResult {
   readonly result: "ok" | "illegal" | "unknown";
   readonly shortage?: Shortage;
-  /** When ok: operations in a legal order, a never-returned one of kind k as `~k`. */
+  /** If ok: the operations in a legal order, with `~k` for a pending operation of class k. */
   readonly trail: readonly number[];
   readonly configurations: number;
   readonly bytes: number;
-  /** How many operations, in the order of returns, some order puts in place; all when ok. */
+  /** The number of operations, in return order, that were linearized; all of them if ok. */
   readonly rank: number;
-  /** When illegal: operations called after this position had no part in it. */
+  /** If illegal: operations called after this position are not involved in the violation. */
   readonly horizon: number;
-  /** Possible before the return of that rank. */
+  /** The states that were possible before the return at `rank`. */
   readonly states: ReadonlySet<number>;
 }
 
-/** The clock is asked once in so many steps: one alone can take a millisecond, on large states. */
+/** Steps between clock readings. With large states, a single step can take a millisecond. */
 const STEPS_PER_TICK = 16;
 
-/** Who was not lucky in the head start seldom is later: from then on, the window set has so many turns for one. */
+/** Window set turns per depth-first turn. Depth-first search rarely succeeds once its head start is over. */
 const WINDOW_SET_TURNS = 4;
 
-/** With so few open operations, all configurations can be held; with more, a few promising ones are tried first. */
+/** Up to this many open operations, all configurations fit. With more, the search starts with a narrow beam. */
 const FEW_OPEN = 20;
 const WIDTH_FOR_FEW = 4_096;
 const WIDTH_FOR_MANY = 32;
 
-/** How much wider the window set starts again when it has led nowhere. */
+/** The factor by which the width grows when the window set search restarts after an inconclusive pass. */
 const WIDER = 4;
 
-/** Lets two ways of searching take turns; the first answer counts. */
+/** Interleaves the depth-first search and the window set search, and returns the first result. */
 export class Race {
   readonly #layout: Layout<unknown>;
   readonly #steps: Steps<unknown>;
@@ -76,12 +76,12 @@ export class Race {
       limits.firstWidth ?? (layout.slotCount <= FEW_OPEN ? WIDTH_FOR_FEW : WIDTH_FOR_MANY);
   }
 
-  /** @param withWindowSet whether the second way may be taken: on registers. */
+  /** @param withWindowSet enables the window set search, which works only for registers. */
   run(withWindowSet: boolean): RaceResult {
     const { now, deadline, headStart = 4 * this.#layout.members.length } = this.#limits;
     let isDepthFirstFull = false;
     for (let steps = 0; ; steps += STEPS_PER_TICK) {
-      // Without a head start for the one, the other begins.
+      // With a negative head start, the window set search goes first.
       const isFirst = steps === 0 && headStart < 0;
       if (!isDepthFirstFull && !isFirst) {
         const progress = this.#depthFirst.run(STEPS_PER_TICK);
@@ -94,12 +94,12 @@ export class Race {
         else if (outcome) return this.#byWindowSet(outcome);
       }
       if (isDepthFirstFull && !withWindowSet) return this.#unknown("memory");
-      this.#tell();
+      this.#reportProgress();
       if (now() > deadline) return this.#unknown("time");
     }
   }
 
-  /** A turn of the window set; null when it goes on. */
+  /** Runs one turn of the window set search. Returns null if it has not finished. */
   #runWindowSet(): WindowSetOutcome | null {
     for (let step = 0; step < WINDOW_SET_TURNS * STEPS_PER_TICK; step++) {
       this.#run ??= this.#start();
@@ -158,7 +158,7 @@ export class Race {
     };
   }
 
-  #tell(): void {
+  #reportProgress(): void {
     const placed = Math.max(this.#depthFirst.furthest, this.#windowSet?.rank ?? 0);
     this.#limits.onTick?.(placed, this.#layout.members.length, this.#costs().configurations);
   }

@@ -33,7 +33,7 @@ describe("search", () => {
     { unique: true, generic: false },
     { unique: false, generic: false },
     { unique: false, generic: true },
-  ])("agrees with trying every order: %o", ({ unique, generic }) => {
+  ])("agrees with brute force: %o", ({ unique, generic }) => {
     const seen = { ok: 0, illegal: 0, unknown: 0 };
     fc.assert(
       fc.property(registerHistories({ unique, maxLength: 7 }), (operations) => {
@@ -46,7 +46,7 @@ describe("search", () => {
       }),
       { numRuns },
     );
-    // Neither answer is so rare that it goes untested.
+    // Both results must occur often enough to be tested.
     expect(Math.min(seen.ok, seen.illegal)).toBeGreaterThan(numRuns / 20);
   });
 
@@ -54,7 +54,7 @@ describe("search", () => {
     { unique: true, firstWidth: 1_000 },
     { unique: false, firstWidth: 1_000 },
     { unique: false, firstWidth: 1 },
-  ])("from return to return, agrees with trying every order: %o", ({ unique, firstWidth }) => {
+  ])("window set agrees with brute force: %o", ({ unique, firstWidth }) => {
     const seen = { ok: 0, illegal: 0, unknown: 0 };
     const limits = { ...unlimited, headStart: Number.NEGATIVE_INFINITY, firstWidth };
     fc.assert(
@@ -71,28 +71,25 @@ describe("search", () => {
     expect(Math.min(seen.ok, seen.illegal)).toBeGreaterThan(numRuns / 20);
   });
 
-  it.each([1, 3, 1_000])(
-    "from return to return, agrees with depth first: width %i",
-    (firstWidth) => {
-      const seen = { ok: 0, illegal: 0, unknown: 0 };
-      const onlyDepthFirst = { ...unlimited, headStart: Number.POSITIVE_INFINITY };
-      const limits = { ...unlimited, headStart: Number.NEGATIVE_INFINITY, firstWidth };
-      fc.assert(
-        fc.property(registerHistories({ unique: false, maxLength: 16 }), (operations) => {
-          const { result, order } = searched(operations, { limits });
-          seen[result]++;
-          expect(result).toBe(searched(operations, { limits: onlyDepthFirst }).result);
-          if (result !== "ok") return;
-          const inOrder = [...order].map((member) => operations[member] as RegisterOperation);
-          expect(whyNotLinearization(model, operations, inOrder)).toBe(null);
-        }),
-        { numRuns },
-      );
-      expect(Math.min(seen.ok, seen.illegal)).toBeGreaterThan(numRuns / 20);
-    },
-  );
+  it.each([1, 3, 1_000])("window set agrees with depth-first search: width %i", (firstWidth) => {
+    const seen = { ok: 0, illegal: 0, unknown: 0 };
+    const onlyDepthFirst = { ...unlimited, headStart: Number.POSITIVE_INFINITY };
+    const limits = { ...unlimited, headStart: Number.NEGATIVE_INFINITY, firstWidth };
+    fc.assert(
+      fc.property(registerHistories({ unique: false, maxLength: 16 }), (operations) => {
+        const { result, order } = searched(operations, { limits });
+        seen[result]++;
+        expect(result).toBe(searched(operations, { limits: onlyDepthFirst }).result);
+        if (result !== "ok") return;
+        const inOrder = [...order].map((member) => operations[member] as RegisterOperation);
+        expect(whyNotLinearization(model, operations, inOrder)).toBe(null);
+      }),
+      { numRuns },
+    );
+    expect(Math.min(seen.ok, seen.illegal)).toBeGreaterThan(numRuns / 20);
+  });
 
-  it("takes compare-and-sets for writes where asked to", () => {
+  it("treats the compare-and-sets in asWrites as writes", () => {
     const all = fc.array(fc.boolean(), { minLength: 7, maxLength: 7 });
     const seen = { ok: 0, illegal: 0, unknown: 0 };
     fc.assert(
@@ -109,7 +106,7 @@ describe("search", () => {
           return { ...operation, input: { f: "write", value: operation.input.to } };
         });
         seen[result]++;
-        // Never-returned ones of a kind become writes together, so more may be legal.
+        // A pending class is converted to writes as a whole, so the search may accept more histories.
         if (result === "illegal") expect(isLinearizable(model, rewritten)).toBe(false);
         else if (operations.every((one, i) => one.return !== null || !asWrites.has(i)))
           expect(isLinearizable(model, rewritten)).toBe(true);
@@ -119,7 +116,7 @@ describe("search", () => {
     expect(Math.min(seen.ok, seen.illegal)).toBeGreaterThan(numRuns / 20);
   });
 
-  it("agrees with trying every order on strings that remember all appends", () => {
+  it("agrees with brute force on strings with appends", () => {
     const seen = { ok: 0, illegal: 0, unknown: 0 };
     fc.assert(
       fc.property(stringHistories, (operations) => {

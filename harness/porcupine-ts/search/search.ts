@@ -14,26 +14,26 @@ export type { SearchLimits };
 export interface SearchOutcome<State> {
   readonly result: "ok" | "illegal" | "unknown";
   readonly shortage?: Shortage;
-  /** When ok: operation numbers in a legal order. */
+  /** If ok: operation numbers in a legal order. */
   readonly order: Int32Array;
   readonly configurations: number;
   readonly bytes: number;
-  /** Of the operations that returned: how many, in the order of returns, some order puts in place. */
+  /** The number of returned operations, in return order, that the search linearized. */
   readonly placed: number;
   readonly total: number;
-  /** The next one in the order of returns, which no order found so far puts in place. -1: none. */
+  /** The next operation in return order, which the search could not linearize; -1 if there is none. */
   readonly stuck: number;
-  /** The states that were possible before it. */
+  /** The states that were possible before `stuck`. */
   readonly states: readonly State[];
-  /** When illegal: operations called after this position had no part in it. */
+  /** If illegal: operations called after this position are not involved in the violation. */
   readonly horizon: number;
 }
 
 /**
- * Looks for a legal order among all. On registers two ways of searching take turns: depth first, which is lucky on legal
- * histories, and from return to return with all configurations, which tires less of illegal ones. The first answer counts.
+ * Searches for a legal order. For registers, two searches are interleaved and the first result wins: `DepthFirst`,
+ * which is usually faster on legal histories, and `WindowSet`, which is usually faster on illegal ones.
  *
- * @param members operation numbers in the order of their calls.
+ * @param members operation numbers in call order.
  */
 export function search<State, Input, Output>(
   model: Model<State, Input, Output>,
@@ -42,11 +42,11 @@ export function search<State, Input, Output>(
   members: ArrayLike<number>,
   limits: SearchLimits,
 ): SearchOutcome<State> {
-  const layout = layOutWindow(model, operations, timeline, members, limits.askClock);
+  const layout = layOutWindow(model, operations, timeline, members, limits.checkDeadline);
   const steps = model.register
     ? new RegisterSteps(model, model.register, operations, timeline, layout, limits)
     : new ModelSteps(model, operations, layout);
-  limits.askClock?.();
+  limits.checkDeadline?.();
   const depthFirst = new DepthFirst(layout, steps, {
     memoryBytes: model.register ? limits.memoryBytes / 2 : limits.memoryBytes,
     waitsForDemand: model.register !== undefined,

@@ -1,4 +1,4 @@
-/** Numbers for how many never-returned operations of each kind are used up: 0 for none at all. */
+/** Assigns an id to each vector that counts the pending operations used per class. Id 0 means none used. */
 export class SpentCounts {
   readonly #kindCount: number;
   readonly #pairs: Int32Array[] = [new Int32Array(0)];
@@ -16,7 +16,7 @@ export class SpentCounts {
     return 0;
   }
 
-  /** Kind and count by turns, kinds ascending, counts positive. */
+  /** Flattened (class, count) pairs, with ascending classes and positive counts. */
   #pairsOf(number: number): Int32Array {
     return this.#pairs[number] as Int32Array;
   }
@@ -25,7 +25,7 @@ export class SpentCounts {
     return this.#totals[number] as number;
   }
 
-  /** True when no kind is used up more often in `number` than in `other`. */
+  /** True if no class has a higher count in `number` than in `other`. */
   isWithin(number: number, other: number): boolean {
     if (number === other || number === 0) return true;
     if (this.totalOf(number) >= this.totalOf(other)) return false;
@@ -36,7 +36,7 @@ export class SpentCounts {
     return true;
   }
 
-  /** One more of this kind. */
+  /** Returns the id of the vector with one more operation of class `kind`. */
   add(number: number, kind: number): number {
     const key = number * this.#kindCount + kind;
     const known = this.#successors.get(key);

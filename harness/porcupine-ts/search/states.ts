@@ -1,9 +1,9 @@
 import type { Model } from "../model.ts";
 
-/** A rough cost of one state in the tables, beside the length of a text key. */
+/** Estimated memory per state, excluding the characters of a string key. */
 const STATE_BYTES = 120;
 
-/** Numbers for the states that a search meets, so that a configuration holds one integer instead of a state. */
+/** Numbers the states that a search visits, so that a configuration stores an integer instead of a state. */
 export class States<State> {
   bytes = 0;
   readonly #model: Model<State, never, never>;

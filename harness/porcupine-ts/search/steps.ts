@@ -3,32 +3,32 @@ import type { Operation } from "../operation.ts";
 import { States } from "./states.ts";
 import type { Layout } from "./window.ts";
 
-/** Not a state: the operation cannot happen there. */
+/** Returned instead of a state number if the operation is illegal in the given state. */
 export const IMPOSSIBLE_STEP = -1;
 
-/** What the operations of a layout do, with numbers for states. */
+/** The state transitions of a layout's operations, with states represented by numbers. */
 export interface Steps<State> {
   readonly initial: number;
-  /** Rough size of its tables. */
+  /** Estimated size of the tables. */
   readonly bytes: number;
   /** Returned operations with the same class do the same thing in every state. */
   readonly classOf: Int32Array;
-  /** The class of never-returned operations, by their kind. */
+  /** Maps each index of `Layout.pending` to a class as in `classOf`. */
   readonly pendingClassOf: Int32Array;
   readonly classCount: number;
-  /** 1: always possible, changes the state to one that does not depend on the one before, and tells nothing else. */
+  /** 1 for an operation that is always legal, and whose resulting state does not depend on the previous one. */
   readonly overwrites: Uint8Array;
-  /** The same of never-returned operations, by their kind. */
+  /** Like `overwrites`, for each pending class. */
   readonly pendingOverwrites: Uint8Array;
   /** The state after an operation that returned. */
   next(state: number, operation: number): number;
-  /** The state after a never-returned operation of this kind. */
+  /** The state after a pending operation of class `kind`. */
   nextPending(state: number, kind: number): number;
-  /** Null when it is not known: only of values that a compare-and-set leaves whatever it finds. */
+  /** Null if the state is unknown, which happens only for a value stored by a compare-and-set treated as a write. */
   stateOf(state: number): State | null;
 }
 
-/** Steps of any model, each asked for again. Every operation is a class of its own. */
+/** Transitions of an arbitrary model. Calls `step` every time, and puts each operation in its own class. */
 export class ModelSteps<State, Input, Output> implements Steps<State> {
   readonly initial: number;
   readonly classOf: Int32Array;

@@ -3,8 +3,8 @@ import { IMPOSSIBLE_STEP, type Steps } from "./steps.ts";
 import type { Layout } from "./window.ts";
 
 /**
- * How configurations came about, as a tree: each node is one operation put in place, and leads to the node before. A
- * never-returned operation of kind k is `~k`; reads are left out, as they are put in place wherever they are legal.
+ * A tree that records how each configuration was reached. A node is one linearized operation and points to its
+ * predecessor. `~k` is a pending operation of class k. Reads are omitted, as they are linearized as soon as legal.
  */
 export class Trails {
   readonly root = -1;
@@ -17,7 +17,7 @@ export class Trails {
     return 9 * this.#parents.length;
   }
 
-  /** @param isSlipped the operation goes just before the last write that was put in place. */
+  /** @param isSlipped true if the operation is inserted just before the last linearized write. */
   add(parent: number, entry: number, isSlipped: boolean): number {
     if (this.#size === this.#parents.length) this.#grow();
     this.#parents[this.#size] = parent;
@@ -26,7 +26,7 @@ export class Trails {
     return this.#size++;
   }
 
-  /** All operations in the order that leads to the node, reads included. */
+  /** Reconstructs the linearization that leads to `node`, including reads. */
   follow(layout: Layout<unknown>, steps: Steps<unknown>, node: number): readonly number[] {
     const path: number[] = [];
     for (let at = node; at !== this.root; at = this.#parents[at] as number) path.push(at);

@@ -1,5 +1,5 @@
 import { Antichain, type Masks } from "./antichain.ts";
-import { Crowd } from "./crowd.ts";
+import { Frontier } from "./crowd.ts";
 import { isDemanded } from "./demand.ts";
 import { clearBit, hasBit, OpenWindow, setBit } from "./open-window.ts";
 import { SpentCounts } from "./spent-counts.ts";
@@ -7,33 +7,33 @@ import { IMPOSSIBLE_STEP, type Steps } from "./steps.ts";
 import { Trails } from "./trails.ts";
 import type { Layout } from "./window.ts";
 
-/** At one return, that many times the width may be looked at in between. */
+/** At one return, the search expands at most this multiple of the width in intermediate configurations. */
 const MOST_DETOURS = 32;
 
-/** Configurations that come over a return count for one step together. */
+/** Carrying this many configurations past a return counts as one step. */
 const ARRIVALS_PER_STEP = 16;
 
-/** More than any configuration has. */
-const MOST_PROMISE = 1 << 20;
+/** An upper bound on the score of a configuration. */
+const MAX_SCORE = 1 << 20;
 
 export interface WindowSetOutcome {
-  /** `dropped`: the most promising configurations led nowhere, and others had been left aside. */
+  /** `dropped` is inconclusive: all kept configurations failed, but others were discarded to fit the width. */
   readonly result: "ok" | "illegal" | "dropped" | "full";
-  /** When ok: operations in a legal order, a never-returned one of kind k as `~k`. */
+  /** If ok: the operations in a legal order, with `~k` for a pending operation of class k. */
   readonly trail: readonly number[];
 }
 
 /**
- * Goes from return to return with all configurations that are possible there, and puts operations in place only when
- * the next return demands it (Lowe, "Testing for linearizability", 2017, just-in-time linearization; registers only).
- * With more than `width` configurations at one return it goes on with the most promising of them; as long as that never
- * happens, no configuration left means no legal order.
+ * A breadth-first search for registers. It tracks all configurations that are possible at each return, and linearizes
+ * operations only when that return requires it (just-in-time linearization: Lowe, "Testing for linearizability", 2017).
+ * If there are more than `width` configurations, it keeps the best-scoring ones. If it never had to discard any,
+ * running out of configurations proves that the history is illegal.
  *
- * A write that changes nothing for anybody need not be put in place in time. Wherever another write is put in place, any
- * open write can be slipped in just before it, unseen. So a write that comes to its return has two ways: it takes effect
- * now, or it is slipped in before the last write that was put in place, if it had been called by then. Nobody has to guess
- * earlier which open writes to spend: with `w1` to `w9` open and `w10` put in place, there is one configuration instead
- * of 512. It follows that a write is never put in place directly before another one.
+ * A write that no operation observes can be linearized retroactively ("slipped in") just before another write. So when
+ * a write returns, it either takes effect now, or is slipped in before the last linearized write, provided that it had
+ * been called by then (the "slip limit"). The search need not guess in advance which open writes to use: with `w1` to
+ * `w9` open and `w10` linearized, there is one configuration instead of 512. As a result, the search never linearizes a
+ * write directly before another write.
  */
 export class WindowSet {
   configurations = 0;
@@ -51,8 +51,8 @@ export class WindowSet {
   readonly #nextBits: Int32Array;
   readonly #stampOfClass: Int32Array;
   #stamp = 0;
-  #current: Crowd;
-  #next: Crowd;
+  #current: Frontier;
+  #next: Frontier;
   #hasDropped = false;
 
   constructor(layout: Layout<unknown>, steps: Steps<unknown>, width: number, memoryBytes: number) {
@@ -68,8 +68,8 @@ export class WindowSet {
     this.#bits = new Int32Array(words);
     this.#nextBits = new Int32Array(words);
     this.#stampOfClass = new Int32Array(steps.classCount);
-    this.#current = new Crowd(words);
-    this.#next = new Crowd(words);
+    this.#current = new Frontier(words);
+    this.#next = new Frontier(words);
   }
 
   get bytes(): number {
@@ -99,19 +99,19 @@ export class WindowSet {
     return { result: "ok", trail };
   }
 
-  /** States that were possible before the return at which it stands. */
+  /** The states that were possible before the current return. */
   get states(): ReadonlySet<number> {
     const states = new Set<number>();
     for (let i = 0; i < this.#current.size; i++) states.add(this.#current.state(i));
     return states;
   }
 
-  /** What came over the last return takes the reads that are legal now. Yields now and then. */
+  /** Takes the configurations that passed the last return, and linearizes their legal reads. Yields periodically. */
   *#arrive(): Generator<void, void> {
     const arrived = this.#next;
     this.#next = this.#current;
     this.#next.clear();
-    this.#current = new Crowd(arrived.words);
+    this.#current = new Frontier(arrived.words);
     this.#useful.clear();
     const bits = this.#bits;
     let count = 0;
@@ -130,44 +130,44 @@ export class WindowSet {
   }
 
   /**
-   * In the order of what they can still do: who has used up fewer never-returned operations, seen more reads through, and
-   * has more writes left may make others useless. Without never-returned operations that is not worth the sorting.
+   * Sorts configurations so that those likely to dominate others come first: fewer pending operations used, more reads
+   * linearized, and more writes left. Without pending operations, sorting costs more than it saves.
    */
-  #strongestFirst(crowd: Crowd): Iterable<number> {
-    if (this.#layout.pending.length === 0) return Array(crowd.size).keys();
-    const keys = new Float64Array(crowd.size);
-    for (let index = 0; index < crowd.size; index++) {
-      const rank = MOST_PROMISE - this.#promise(crowd, index);
-      const spent = this.#spents.totalOf(crowd.spent(index));
-      keys[index] = (spent * 2 * MOST_PROMISE + rank) * crowd.size + index;
+  #strongestFirst(frontier: Frontier): Iterable<number> {
+    if (this.#layout.pending.length === 0) return Array(frontier.size).keys();
+    const keys = new Float64Array(frontier.size);
+    for (let index = 0; index < frontier.size; index++) {
+      const rank = MAX_SCORE - this.#score(frontier, index);
+      const spent = this.#spents.totalOf(frontier.spent(index));
+      keys[index] = (spent * 2 * MAX_SCORE + rank) * frontier.size + index;
     }
-    return Int32Array.from(keys.sort(), (key) => key % crowd.size);
+    return Int32Array.from(keys.sort(), (key) => key % frontier.size);
   }
 
-  /** Keeps those that have seen most reads through, and have the most writes left to choose from. */
+  /** Keeps the `width` configurations with the highest score. */
   #thin(): void {
     this.#hasDropped = true;
     const { size } = this.#current;
     const keys = new Float64Array(size);
     for (let index = 0; index < size; index++)
-      keys[index] = (MOST_PROMISE - this.#promise(this.#current, index)) * size + index;
+      keys[index] = (MAX_SCORE - this.#score(this.#current, index)) * size + index;
     this.#current.keep(Array.from(keys.sort().subarray(0, this.#width), (key) => key % size));
   }
 
-  /** Reads and compare-and-sets in place, less writes in place; never-returned operations weigh double. */
-  #promise(crowd: Crowd, index: number): number {
+  /** Linearized reads and compare-and-sets, minus linearized writes, minus twice the pending operations used. */
+  #score(frontier: Frontier, index: number): number {
     const bits = this.#bits;
-    crowd.readBits(index, bits);
-    let promise = -2 * this.#spents.totalOf(crowd.spent(index));
+    frontier.readBits(index, bits);
+    let score = -2 * this.#spents.totalOf(frontier.spent(index));
     for (let i = 0; i < bits.length; i++) {
       const placed = bits[i] as number;
       const writes = this.#window.overwrites[i] as number;
-      promise += countBits(placed & ~writes) - countBits(placed & writes);
+      score += countBits(placed & ~writes) - countBits(placed & writes);
     }
-    return promise;
+    return score;
   }
 
-  /** Sees to the operation that returns next. */
+  /** Generates the successors of a configuration, toward linearizing the operation that returns next. */
   #expand(index: number): void {
     const { due } = this.#window;
     const current = this.#current;
@@ -188,7 +188,7 @@ export class WindowSet {
     this.#spend(index);
   }
 
-  /** Of those that do the same thing, only the one that returns first: they can change places. */
+  /** Among operations with the same effect, tries only the one that returns first, as they are interchangeable. */
   #place(index: number): void {
     const [state, isIdle] = [this.#current.state(index), this.#current.isIdle(index)];
     const stamp = ++this.#stamp;
@@ -227,7 +227,7 @@ export class WindowSet {
     return [...this.#window.reads.filter(isOpen), ...this.#window.changers.filter(isOpen)];
   }
 
-  /** The configuration after one more operation, unless it is useless. */
+  /** Adds the configuration that follows from one more operation, unless it is dominated. */
   #enter(index: number, state: number, spent: number, entry: number): void {
     const bits = this.#nextBits;
     bits.set(this.#bits);

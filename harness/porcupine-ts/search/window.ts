@@ -1,9 +1,9 @@
 import type { Model } from "../model.ts";
 import { type Operation, outputOf } from "../operation.ts";
 import { sortedBy } from "../sorted.ts";
-import { type AskClock, CLOCK_MASK, NEVER, type Timeline } from "../timeline.ts";
+import { type CheckDeadline, CLOCK_MASK, NEVER, type Timeline } from "../timeline.ts";
 
-/** Never-returned operations that do the same thing, in the order of their calls. */
+/** A class of pending operations (operations that never returned) with the same effect, in call order. */
 export interface PendingClass<Input> {
   readonly input: Input;
   readonly operations: readonly number[];
@@ -12,36 +12,36 @@ export interface PendingClass<Input> {
 }
 
 /**
- * One partition laid out for the search. Operations that returned are numbered 0.. in the order of their calls;
- * `members` leads back to the numbers of the caller.
+ * One partition, indexed for the search. Operations that returned are numbered from 0 in call order, and `members` maps
+ * these numbers back to indexes in the history.
  */
 export interface Layout<Input> {
   readonly members: Int32Array;
   readonly callAt: Int32Array;
   readonly returnAt: Int32Array;
-  /** Operations in the order of their returns. */
+  /** Operations in return order. */
   readonly byReturn: Int32Array;
-  /** Where each stands in `byReturn`. */
+  /** The index of each operation in `byReturn`. */
   readonly returnRank: Int32Array;
   readonly readOnly: Uint8Array;
-  /** A bit for each operation: no two that are open at the same time share one. */
+  /** The bit index of each operation. Operations that are open at the same time have different slots. */
   readonly slot: Int32Array;
   readonly slotCount: number;
   readonly pending: readonly PendingClass<Input>[];
 }
 
-/** Read-only operations that never returned are left out: they change nothing and tell nothing. */
+/** Omits read-only operations that never returned, because they have no effect and no output. */
 export function layOutWindow<State, Input, Output>(
   model: Model<State, Input, Output>,
   operations: readonly Operation<Input, Output>[],
   timeline: Timeline,
   members: ArrayLike<number>,
-  askClock: AskClock = () => {},
+  checkDeadline: CheckDeadline = () => {},
 ): Layout<Input> {
   const returned: number[] = [];
   const open: number[] = [];
   for (let i = 0; i < members.length; i++) {
-    if ((i & CLOCK_MASK) === CLOCK_MASK) askClock();
+    if ((i & CLOCK_MASK) === CLOCK_MASK) checkDeadline();
     const member = members[i] as number;
     (timeline.returnAt[member] === NEVER ? open : returned).push(member);
   }
@@ -49,14 +49,14 @@ export function layOutWindow<State, Input, Output>(
   const laidOut = Int32Array.from(returned);
   const callAt = laidOut.map((member) => timeline.callAt[member] as number);
   const returnAt = laidOut.map((member) => timeline.returnAt[member] as number);
-  askClock();
+  checkDeadline();
   const byReturn = sortedBy(returnAt);
   const returnRank = new Int32Array(count);
   for (let rank = 0; rank < count; rank++) returnRank[byReturn[rank] as number] = rank;
-  askClock();
+  checkDeadline();
   const readOnly = new Uint8Array(count);
   for (let i = 0; i < count; i++) {
-    if ((i & CLOCK_MASK) === CLOCK_MASK) askClock();
+    if ((i & CLOCK_MASK) === CLOCK_MASK) checkDeadline();
     const operation = operations[laidOut[i] as number] as Operation<Input, Output>;
     readOnly[i] = model.readOnly?.(operation.input, outputOf(operation)) ? 1 : 0;
   }

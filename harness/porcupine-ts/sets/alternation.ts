@@ -2,7 +2,7 @@ import type { RegisterView } from "../model.ts";
 import type { Operation } from "../operation.ts";
 import { actionsOf } from "../register/actions.ts";
 import { sortedBy } from "../sorted.ts";
-import { type AskClock, CLOCK_MASK, NEVER, type Timeline } from "../timeline.ts";
+import { type CheckDeadline, CLOCK_MASK, NEVER, type Timeline } from "../timeline.ts";
 import { demandsOf } from "./demands.ts";
 import { Replay } from "./replay.ts";
 
@@ -14,58 +14,56 @@ export type AlternationOutcome =
     }
   | {
       readonly result: "illegal";
-      /** Operation numbers, in the order of their calls, that are illegal by themselves. */
-      readonly culprits: readonly number[];
-      /** The culprits, and what began later: a culprit may still have been open then. */
+      /** The operation numbers of an illegal subset, in call order. */
+      readonly conflicting: readonly number[];
+      /** That subset plus all operations called later, which may overlap it. */
       readonly relevant: Int32Array;
     };
 
 /**
- * Decides a register with two values, however often each comes back, in O(n log n): one element of a set whose adds and
- * removes tell what they found, or a lock that is free or held. Its history is a row of moves, to and fro.
+ * Checks a two-valued register in O(n log n), even if values repeat. Examples are a lock, and one element of a set
+ * whose adds and removes report what they found. Such a history is a sequence of moves between the two values.
  *
- * Time runs through calls and returns, and the value moves as late as it can: only when an operation that is about to
- * return has not had what it demands, and then as often as that one needs, at most twice. To move earlier gains nothing:
- * what could have moved or been content then is still open, for nothing returned since that was not. Of the operations
- * that can make the move, the one that returns first makes it. They all have to make some move, and the others can make
- * a later one; those that never returned can do so for ever, and come last.
+ * The algorithm sweeps through calls and returns, and moves the value as late as possible: only when an operation is
+ * about to return without being linearized, and then at most twice. Moving earlier gains nothing, because every
+ * operation that could have used the earlier move is still open. Each move is made by the eligible operation that
+ * returns first, since the others can make a later move. Operations that never returned are used last.
  *
- * A write that returned breaks this, because it need not move anything, and when it returns the chance is gone. Take
- * `remove` and `add` that do not tell, both open over [0, 1], then `contains` over [2, 3]. The late rule moves only for
- * the add, and `contains -> false` would be called illegal, though the remove may have been the second. To move for the
- * remove too makes `contains -> true` the victim. So both would have to be followed, and the answer is null. It is null
- * also when there are more than two values.
+ * A plain write that returned breaks this rule, because it may or may not move the value. Take a `remove` and an `add`
+ * without outputs over [0, 1], then `contains` over [2, 3]. Moving only for the add wrongly rejects `contains ->
+ * false`, and moving for both wrongly rejects `contains -> true`. Both cases would have to be tracked, so the result is
+ * null. It is also null if there are more than two values.
  *
- * @param members operation numbers in the order of their calls.
+ * @param members operation numbers in call order.
  */
 export function decideByAlternation<Input, Output>(
   register: RegisterView<Input, Output>,
   operations: readonly Operation<Input, Output>[],
   timeline: Timeline,
   members: Int32Array,
-  askClock: AskClock = () => {},
+  checkDeadline: CheckDeadline = () => {},
 ): AlternationOutcome | null {
   const returnsAt = members.map((member) => timeline.returnAt[member] as number);
   const demands = demandsOf(
-    actionsOf(register, operations, timeline, members, askClock),
+    actionsOf(register, operations, timeline, members, checkDeadline),
     returnsAt,
   );
   if (!demands) return null;
-  askClock();
+  checkDeadline();
   const replay = new Replay(demands, returnsAt);
   const ending = byReturn(returnsAt);
-  askClock();
+  checkDeadline();
   let ended = 0;
   for (const index of ending) {
-    if ((++ended & CLOCK_MASK) === CLOCK_MASK) askClock();
+    if ((++ended & CLOCK_MASK) === CLOCK_MASK) checkDeadline();
     beginUntil(returnsAt[index] as number, replay, timeline, members);
     if (replay.end(index)) continue;
-    const culprits = replay.sinceQuiet().map((place) => members[place] as number);
+    const conflicting = replay.sinceQuiet().map((place) => members[place] as number);
     const later = members.subarray(replay.begun);
-    const relevant = new Int32Array(culprits.length + later.length);
-    relevant.set(culprits);
-    relevant.set(later, culprits.length);
-    return { result: "illegal", culprits: [...culprits], relevant };
+    const relevant = new Int32Array(conflicting.length + later.length);
+    relevant.set(conflicting);
+    relevant.set(later, conflicting.length);
+    return { result: "illegal", conflicting: [...conflicting], relevant };
   }
   return { result: "ok", order: replay.order().map((index) => members[index] as number) };
 }
@@ -82,7 +80,7 @@ function beginUntil(
   }
 }
 
-/** Those that returned. */
+/** The indexes of the operations that returned, in return order. */
 function byReturn(returnsAt: Int32Array): Int32Array {
   const indexes = returnsAt.map((_, index) => index);
   const returned = indexes.filter((index) => returnsAt[index] !== NEVER);

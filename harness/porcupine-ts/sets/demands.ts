@@ -10,27 +10,25 @@ import {
 } from "../register/actions.ts";
 import { NEVER } from "../timeline.ts";
 
-/** Which of its two values the register has: 0 is the initial one. */
+/** One of the register's two values; 0 is the initial value. */
 export type Side = 0 | 1;
 
-/** What an operation demands of its side. Never returned, and changes nothing: nothing. */
+/** What an operation requires of its side. IDLE: nothing, as it never returned and does not change the value. */
 export const IDLE = 0;
-/** That the value is there at some time. */
+/** The register must have that value at some point during the operation. */
 export const LOOK = 1;
-/** That it goes there, from the other side. */
+/** The operation must change the register from the other value to that value. */
 export const MOVE = 2;
-/** Never returned: it may go there. */
+/** The operation never returned, and may change the register to that value. */
 export const OPTION = 3;
 
-/** In arrays by place in the order of calls. */
+/** Arrays indexed in call order. */
 export interface Demands {
   readonly kind: Uint8Array;
   readonly side: Uint8Array;
 }
 
-/**
- * Null when the register has more than two values, a write returned, or an operation contradicts itself.
- */
+/** Returns null if the register has more than two values, a write returned, or an operation contradicts itself. */
 export function demandsOf(actions: Actions, returnsAt: Int32Array): Demands | null {
   if (actions.values.length > 2) return null;
   const kind = new Uint8Array(actions.kind.length);

@@ -1,4 +1,4 @@
-/** A binary heap of operations: the one that returns first is at the top. */
+/** A min-heap of operations by return position. Not tinyqueue, which is ESM-only: Jest could not `require` it. */
 export class EarliestFirst {
   readonly #returnAt: Int32Array;
   readonly #heap: number[] = [];

@@ -1,9 +1,9 @@
 import type { RegisterAction, RegisterView } from "../model.ts";
 
-/** What an operation on one element of a set does, and whether it found the element there. */
+/** An operation on one element of a set, and whether it found the element present. */
 export interface MembershipAction {
   readonly kind: "add" | "remove" | "contains";
-  /** Null when it does not tell, or never returned. A contains that does not tell says nothing, whatever stands here. */
+  /** Null if the operation did not report this, or never returned. Ignored for a contains that never returned. */
   readonly found: boolean | null;
 }
 
@@ -11,10 +11,10 @@ const PRESENT = true;
 const ABSENT = false;
 
 /**
- * One element of a set is a register that holds whether the element is there: a successful add swaps "absent" for
- * "present", an unsuccessful one is a read, and one that does not tell is a write.
+ * Models one element of a set as a boolean register. A successful add is a compare-and-set from absent to present, an
+ * unsuccessful add is a read, and an add that does not report its result is a write.
  *
- * @param actionOf what the operation does; all operations work on one element, which is absent at first.
+ * @param actionOf describes an operation. All operations must use the same element, which is initially absent.
  */
 export function membership<Input, Output>(
   actionOf: (input: Input, output: Output | undefined) => MembershipAction,

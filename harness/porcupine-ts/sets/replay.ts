@@ -3,27 +3,27 @@ import { EarliestFirst } from "./earliest-first.ts";
 
 const NOWHERE = -1;
 
-/** Carries out a history of a two-valued register. Operations are indexes, in the order of their calls. */
+/** Linearizes the history of a two-valued register, event by event. Operations are indexes in call order. */
 export class Replay {
   readonly #demands: Demands;
-  /** How many moves came before each operation, its own included; NOWHERE: it has no place yet. */
+  /** For each operation, the number of moves up to and including it; NOWHERE if it is not linearized yet. */
   readonly #placeOf: Int32Array;
   /** The operation that made each move. */
   readonly #moves: number[] = [];
-  /** For each side: operations without a place that are content when the value is there. */
+  /** For each side, the open reads that are waiting for that value. */
   readonly #waiting: readonly [number[], number[]] = [[], []];
-  /** For each side: those that can move the value there and must. */
+  /** For each side, the open operations that must move the value to that side. */
   readonly #movers: readonly [EarliestFirst, EarliestFirst];
-  /** For each side: those that never returned. */
+  /** For each side, the operations that never returned and may move the value to that side. */
   readonly #optional: readonly [number[], number[]] = [[], []];
   #side: Side = 0;
   #begun = 0;
   #open = 0;
-  /** No operation that never returned has begun: nothing old can move the value. */
+  /** True until an operation that never returned is called. Such an operation can move the value at any later time. */
   #isCertain = true;
-  /** What had begun and moved when, the last time, nothing was open and all was certain. */
+  /** The numbers of calls and moves at the last quiescent point: no operation open, and `#isCertain` true. */
   #quiet = { begun: 0, moves: 0 };
-  /** Such a moment, the last after which an odd number of moves was made until the next one. */
+  /** The last quiescent point that was followed by an odd number of moves before the next quiescent point. */
   #anchor = { begun: 0, moves: 0 };
 
   constructor(demands: Demands, returnsAt: Int32Array) {
@@ -32,7 +32,7 @@ export class Replay {
     this.#movers = [new EarliestFirst(returnsAt), new EarliestFirst(returnsAt)];
   }
 
-  /** How many have begun. */
+  /** The number of operations called so far. */
   get begun(): number {
     return this.#begun;
   }
@@ -57,7 +57,7 @@ export class Replay {
     }
   }
 
-  /** Finds a place for an operation that is about to return, if it has none. False when there is none in any order. */
+  /** Linearizes an operation that is about to return, if needed. Returns false if no order allows that. */
   end(index: number): boolean {
     this.#open--;
     if (this.#placeOf[index] !== NOWHERE) return true;
@@ -66,12 +66,12 @@ export class Replay {
   }
 
   /**
-   * In the order of their calls: what began since nothing was open, and the moves before that which show on which side the value
-   * was then, and that it had been on the other.
+   * The counterexample, in call order: the operations called since the last quiescent point, and the earlier moves that
+   * establish the value at that point and show that the register had held the other value.
    *
-   * The last move alone does not show it: with `cas 0 to 2` before them, `cas 0 to 2` and `cas 2 to 0` at the same time end at
-   * 2, but leave out the first and they may as well end at 0. All moves between two such points show it if their
-   * number is odd. In every order, whatever else there was, they end on the same side; and what was before came before them.
+   * The last move alone is not enough. After `cas 0 to 2`, a concurrent `cas 0 to 2` and `cas 2 to 0` end at 2, but
+   * without the first operation they could end at 0. An odd number of moves between two quiescent points is enough:
+   * they end on the same side in every order, and all earlier operations precede them.
    */
   sinceQuiet(): Int32Array {
     const { begun, moves } = this.#anchor;
@@ -81,9 +81,9 @@ export class Replay {
     return Int32Array.from(shown);
   }
 
-  /** Everything that has a place, in a legal order. */
+  /** The linearized operations, in a legal order. */
   order(): Int32Array {
-    // Behind each move those that look, in the order of their calls: where each begins, counted.
+    // A counting sort: each move is followed by the reads that observed it, in call order.
     const nextAt = new Int32Array(this.#moves.length + 2);
     for (const place of this.#placeOf) {
       if (place !== NOWHERE) nextAt[place + 1] = (nextAt[place + 1] as number) + 1;

@@ -3,13 +3,13 @@ import type { Operation } from "../operation.ts";
 import { joinSteps, type Step, step, stepText } from "../step.ts";
 import { type Cluster, firstReturn } from "./chains.ts";
 
-/** Why a stream cannot be linearizable. */
-export interface Accusation {
-  /** One step a line. */
+/** Explains why a stream is not linearizable. */
+export interface StreamViolation {
+  /** One step of the argument per line. */
   readonly explanation: readonly string[];
-  /** The same steps with the ids of operations kept apart from the text. */
+  /** The same steps with operation ids separate from the text. */
   readonly steps: readonly Step[];
-  /** The operations that it speaks of, in the order of their calls. */
+  /** The operations involved, in call order. */
   readonly ids: readonly number[];
 }
 
@@ -18,81 +18,85 @@ type Described<Input, Output> = Pick<
   "describeId" | "describeOperation"
 >;
 
-/** `operation` found a value that was not there: never written, or replaced for good before it began. */
-export function accuseValue<I, O>(
+/** `operation` observed a value that was never written, or was overwritten before the operation was called. */
+export function missingValueViolation<I, O>(
   model: Described<I, O>,
   view: RegisterView<I, O>,
   operation: Operation<I, O>,
   value: Value,
   wasWritten: boolean,
-): Accusation {
+): StreamViolation {
   const text = view.describeValue(value);
   const why = wasWritten
-    ? `${text} had been replaced before the operation began, and is written once`
-    : `nobody had written ${text} when it returned`;
-  return accusation(model, [step`${name(model, operation)}, but ${why}`], [operation]);
+    ? `${text} was written only once, and was overwritten before this operation was invoked`
+    : `no operation had written ${text} by the time it completed`;
+  return violation(
+    model,
+    [step`${name(model, operation)} cannot be linearized: ${why}`],
+    [operation],
+  );
 }
 
 /** `operation` contradicts itself. */
-export function accuseItself<I, O>(
+export function impossibleViolation<I, O>(
   model: Described<I, O>,
   operation: Operation<I, O>,
   why: string,
-): Accusation {
-  return accusation(model, [step`operation ${[{ id: operation.id }]}: ${why}`], [operation]);
+): StreamViolation {
+  return violation(model, [step`operation ${[{ id: operation.id }]}: ${why}`], [operation]);
 }
 
-/** Two compare-and-sets found the same value. */
-export function accuseSecondCas<I, O>(
+/** Two compare-and-sets replaced the same value. */
+export function doubleCasViolation<I, O>(
   model: Described<I, O>,
   view: RegisterView<I, O>,
   before: Cluster<I, O>,
   second: Cluster<I, O>,
-): Accusation {
+): StreamViolation {
   const operations = operationsOf([before.next?.producer, second.producer]);
   const value = view.describeValue(before.value);
   const names = joinSteps(
     operations.map((operation) => name(model, operation)),
     " and ",
   );
-  return accusation(
+  return violation(
     model,
-    [step`${names} both took effect on ${value}, which was there once`],
+    [step`${names} both replaced ${value}, which was written only once`],
     operations,
   );
 }
 
-/** Compare-and-sets whose values came from each other. */
-export function accuseCircle<I, O>(
+/** A cycle of compare-and-sets, each of which expects the value written by another. */
+export function cycleViolation<I, O>(
   model: Described<I, O>,
   view: RegisterView<I, O>,
-  circle: readonly Cluster<I, O>[],
-): Accusation {
-  const operations = operationsOf(circle.map(({ producer }) => producer));
-  const values = circle.map(({ value }) => view.describeValue(value)).join(", ");
+  cycle: readonly Cluster<I, O>[],
+): StreamViolation {
+  const operations = operationsOf(cycle.map(({ producer }) => producer));
+  const values = cycle.map(({ value }) => view.describeValue(value)).join(", ");
   const names = joinSteps(
     operations.map((operation) => name(model, operation)),
     ", ",
   );
-  return accusation(
+  return violation(
     model,
-    [step`${names}: ${values} came only from each other, so never`],
+    [step`${names} form a cycle: each of ${values} can only be written after another of them`],
     operations,
   );
 }
 
 /**
- * `left` had to be before `right`, and `right` before `left`. Of chains, the four ends: the first of one that returned
- * and the last of the other that was called, and the other way round.
+ * `left` must precede `right`, and `right` must precede `left`. For two chains, pass four clusters: the first to return
+ * in one chain and the last called in the other, then the same with the chains swapped.
  */
-export function accuseOrder<I, O>(
+export function orderViolation<I, O>(
   model: Described<I, O>,
   view: RegisterView<I, O>,
   ...[left, right, rightFirst = right, leftLast = left]: readonly Cluster<I, O>[]
-): Accusation {
+): StreamViolation {
   const steps = [ordered(left, right), ordered(rightFirst, leftLast)];
   const operations = operationsOf([left?.first, right?.last, rightFirst?.first, leftLast?.last]);
-  return accusation(
+  return violation(
     model,
     steps.filter((each) => each !== null),
     operations,
@@ -102,8 +106,8 @@ export function accuseOrder<I, O>(
     if (!before || !after?.last || firstReturn(before) >= after.last.call) return null;
     const was = view.describeValue(before.value);
     if (!before.first) return step`${was} was the initial value`;
-    const end = `so ${was} was there before ${view.describeValue(after.value)} was over`;
-    return step`${name(model, before.first)} had returned before ${name(model, after.last)} began, ${end}`;
+    const end = `so ${was} must precede ${view.describeValue(after.value)}`;
+    return step`${name(model, before.first)} completed before ${name(model, after.last)} was invoked, ${end}`;
   }
 }
 
@@ -121,11 +125,11 @@ function operationsOf<I, O>(
   return [...operations].sort((left, right) => left.call - right.call);
 }
 
-function accusation<I, O>(
+function violation<I, O>(
   model: Described<I, O>,
   steps: readonly Step[],
   operations: readonly Operation<I, O>[],
-): Accusation {
+): StreamViolation {
   const explanation = steps.map((each) => stepText(each, model.describeId));
   return { explanation, steps, ids: operations.map(({ id }) => id) };
 }

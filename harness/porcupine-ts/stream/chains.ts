@@ -7,54 +7,54 @@ export interface Running<Input, Output> extends Operation<Input, Output> {
   return: number | null;
 }
 
-/** A value with all that is known of the operations that wrote and saw it. */
+/** A value, and what is known about the operations that wrote and observed it. */
 export interface Cluster<Input, Output> {
   readonly value: Value;
   /** Null for the initial value. */
   readonly producer: Running<Input, Output> | null;
-  /** What the producer, a compare-and-set, found; undefined for a write. */
+  /** The expected value if the producer is a compare-and-set; undefined for a write. */
   readonly from: Value | undefined;
-  /** Of its operations that returned, the one that did so first: by then the value had been there. */
+  /** The operation of this cluster that returned first. The value was written before that return. */
   first: Running<Input, Output> | null;
-  /** The one called last: at its call the value, or its write, was still to come or there. */
+  /** The operation of this cluster that was called last. The value was not overwritten before that call. */
   last: Running<Input, Output> | null;
-  /** Null while nobody knows whether the producer took effect. */
+  /** Null until the producer is known to have taken effect. */
   chain: Chain<Input, Output> | null;
-  /** The value that a compare-and-set put in its place. */
+  /** The value that replaced this one through a compare-and-set. */
   next: Cluster<Input, Output> | null;
 }
 
-/** Values that followed each other by compare-and-set, from one plain write on: nothing can come between them. */
+/** A plain write and the values that followed it through compare-and-sets. No other value can come between them. */
 export interface Chain<Input, Output> {
-  /** In order; those that no operation can see any more are gone from the front. */
+  /** In order. Clusters that no operation can observe anymore are dropped from the front. */
   clusters: Cluster<Input, Output>[];
-  /** Of those gone, the one whose last operation was called last. */
+  /** The dropped cluster with the latest call. */
   gone: Cluster<Input, Output> | null;
-  /** The clusters, gone ones included, that returned first and were called last. */
+  /** The clusters with the earliest return and the latest call, including dropped ones. */
   first: Cluster<Input, Output>;
   last: Cluster<Input, Output>;
 }
 
-/** When the value had been there at the latest: -Infinity for the initial one, Infinity while nobody knows. */
+/** The latest time at which the value can have been written: -Infinity for the initial value, Infinity if unknown. */
 export function firstReturn<I, O>({ producer, first }: Cluster<I, O>): number {
   if (producer === null) return Number.NEGATIVE_INFINITY;
   return first?.return ?? Number.POSITIVE_INFINITY;
 }
 
-/** When it was still there, or still to come. */
+/** The earliest time at which the value can have been overwritten. */
 export function lastCall<I, O>({ last }: Cluster<I, O>): number {
   return last?.call ?? Number.NEGATIVE_INFINITY;
 }
 
-/** One of these operations had to be before the other, and after it: their values, each once with the other's. */
+/** Two values, each of which must precede the other. */
 export interface Conflict<Input, Output> {
   readonly left: Cluster<Input, Output>;
   readonly right: Cluster<Input, Output>;
 }
 
 /**
- * Two values of one chain whose order the operations contradict, `changed` being one of them: a later one had been there
- * before an operation on an earlier one began.
+ * Finds a value in the chain of `changed` whose order relative to `changed` contradicts real time: an operation on the
+ * later value returned before an operation on the earlier value was called.
  */
 export function conflictWithin<I, O>(changed: Cluster<I, O>): Conflict<I, O> | null {
   const chain = changed.chain;
@@ -72,7 +72,7 @@ export function conflictWithin<I, O>(changed: Cluster<I, O>): Conflict<I, O> | n
   return null;
 }
 
-/** Whether operations say of each of two chains that it was before the other. */
+/** True if real-time order requires each of the two chains to precede the other. */
 export function contradict<I, O>(left: Chain<I, O>, right: Chain<I, O>): boolean {
   return (
     firstReturn(left.first) < lastCall(right.last) && firstReturn(right.first) < lastCall(left.last)

@@ -20,7 +20,7 @@ it("tutorial: a verdict after every event", () => {
   expect(stream.verdict).toEqual({
     result: "illegal",
     explanation: [
-      "operation 3 (read -> 1), but 1 had been replaced before the operation began, and is written once",
+      "operation 3 (read -> 1) cannot be linearized: 1 was written only once, and was overwritten before this operation was invoked",
     ],
     steps: [expect.arrayContaining([{ id: 3 }])],
     ids: [3],
@@ -44,8 +44,8 @@ it("says which operations contradict each other", () => {
   expect(stream.verdict).toEqual({
     result: "illegal",
     explanation: [
-      "operation 3 (read -> 1) had returned before operation 4 (read -> 2) began, so 1 was there before 2 was over",
-      "operation 4 (read -> 2) had returned before operation 5 (read -> 1) began, so 2 was there before 1 was over",
+      "operation 3 (read -> 1) completed before operation 4 (read -> 2) was invoked, so 1 must precede 2",
+      "operation 4 (read -> 2) completed before operation 5 (read -> 1) was invoked, so 2 must precede 1",
     ],
     steps: [
       expect.arrayContaining([{ id: 3 }, { id: 4 }]),
@@ -71,7 +71,7 @@ function eventsOf(operations: readonly RegisterOperation[]): readonly Event[] {
   return [...events].sort((l, r) => l.time - r.time || Number(l.isReturn) - Number(r.isReturn));
 }
 
-/** The history as it stood after some of its events. */
+/** The history after the given events. */
 function prefix(events: readonly Event[]): readonly RegisterOperation[] {
   return events.flatMap(({ operation, isReturn }) => {
     if (isReturn) return [];
@@ -80,7 +80,7 @@ function prefix(events: readonly Event[]): readonly RegisterOperation[] {
   });
 }
 
-describe("after each event, a stream says what the checker says of the events so far", () => {
+describe("after each event, a stream agrees with check() on the events so far", () => {
   it.each([7, 14])("up to %i operations", (maxLength) => {
     const seen = { ok: 0, illegal: 0, unknown: 0 };
     fc.assert(
@@ -111,29 +111,33 @@ describe("after each event, a stream says what the checker says of the events so
       maxLength: 8,
     });
     fc.assert(
-      fc.property(registerHistories({ unique: true, maxLength: 7 }), ends, (operations, fates) => {
-        const stream = new RegisterStream(model);
-        const fate = ({ id }: RegisterOperation) => fates[id % 8] ?? "keep";
-        for (const { isReturn, operation } of eventsOf(operations)) {
-          if (!isReturn) stream.call(operation.id, operation.input);
-          else if (fate(operation) === "keep")
-            stream.return(operation.id, operation.output ?? null);
-          else if (fate(operation) === "crash") stream.crash(operation.id);
-          else stream.withdraw(operation.id);
-        }
-        if (stream.verdict.result === "unknown") return;
-        const left = operations.flatMap((operation): readonly RegisterOperation[] => {
-          if (operation.return === null || fate(operation) === "keep") return [operation];
-          return fate(operation) === "crash" ? [{ ...operation, return: null }] : [];
-        });
-        expect(stream.verdict.result).toBe(check(model, left).result);
-      }),
+      fc.property(
+        registerHistories({ unique: true, maxLength: 7 }),
+        ends,
+        (operations, outcomes) => {
+          const stream = new RegisterStream(model);
+          const outcome = ({ id }: RegisterOperation) => outcomes[id % 8] ?? "keep";
+          for (const { isReturn, operation } of eventsOf(operations)) {
+            if (!isReturn) stream.call(operation.id, operation.input);
+            else if (outcome(operation) === "keep")
+              stream.return(operation.id, operation.output ?? null);
+            else if (outcome(operation) === "crash") stream.crash(operation.id);
+            else stream.withdraw(operation.id);
+          }
+          if (stream.verdict.result === "unknown") return;
+          const left = operations.flatMap((operation): readonly RegisterOperation[] => {
+            if (operation.return === null || outcome(operation) === "keep") return [operation];
+            return outcome(operation) === "crash" ? [{ ...operation, return: null }] : [];
+          });
+          expect(stream.verdict.result).toBe(check(model, left).result);
+        },
+      ),
       { numRuns },
     );
   });
 });
 
-it("holds no more in a long history than in a short one", () => {
+it("keeps a bounded number of values in a long history", () => {
   const stream = new RegisterStream(model);
   let most = 0;
   for (let value = 1; value <= 20_000; value++) {
@@ -151,7 +155,7 @@ it("holds no more in a long history than in a short one", () => {
   expect(most).toBeLessThan(10);
 });
 
-it("cannot decide what needs a search, and says so", () => {
+it("reports unknown for a history that needs a search", () => {
   const twice = new RegisterStream(model);
   twice.call(1, { f: "write", value: 1 });
   twice.call(2, { f: "write", value: 1 });
@@ -161,6 +165,6 @@ it("cannot decide what needs a search, and says so", () => {
   silent.return(1, false);
   expect(silent.verdict).toMatchObject({
     result: "unknown",
-    reason: expect.stringContaining("does not tell"),
+    reason: expect.stringContaining("did not report"),
   });
 });

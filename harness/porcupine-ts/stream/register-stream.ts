@@ -1,11 +1,11 @@
 import type { Model, RegisterAction, RegisterView, Value } from "../model.ts";
 import {
-  type Accusation,
-  accuseCircle,
-  accuseItself,
-  accuseOrder,
-  accuseSecondCas,
-  accuseValue,
+  cycleViolation,
+  doubleCasViolation,
+  impossibleViolation,
+  missingValueViolation,
+  orderViolation,
+  type StreamViolation,
 } from "./accusation.ts";
 import {
   type Chain,
@@ -19,23 +19,21 @@ import {
 
 export type StreamVerdict =
   | { readonly result: "ok" }
-  | ({ readonly result: "illegal" } & Accusation)
-  /** The history is not of the kind that a stream can decide. */
+  | ({ readonly result: "illegal" } & StreamViolation)
+  /** The history needs a search, which a stream cannot do. */
   | { readonly result: "unknown"; readonly reason: string };
 
 /**
- * Decides whether the history of one register is linearizable while it grows, from its calls and returns in the order in
- * which they happen, and forgets what can play no part any more: it holds the open operations, those that never
- * returned, a few values, and the names of all values ever written.
+ * Checks the history of one register incrementally. Pass it calls and returns in the order in which they happen. It
+ * keeps only the open operations, those that never returned, a few recent values, and the set of all written values.
  *
- * After each event, `verdict` is what `check` says of the events so far. Each value must be written once; a history
- * with one that is written twice, or with a failed compare-and-set that does not tell what it found, is unknown.
+ * After each event, `verdict` matches the result of `check` for the events so far. The verdict is unknown if a value is
+ * written twice, or if a failed compare-and-set does not report the value that it found.
  *
- * How: the zones of `zones/`, after Gibbons and Korach, "Testing shared memories" (1997), kept up to date. Let T be the
- * call of the oldest open operation, so that all that is still to return was called at T or later. A value A can be
- * forgotten as soon as some other value B had been there before T, and B was still to come when A had been there: an
- * operation that saw A and returns from now on would have to come after B and before it. So whoever sees a forgotten
- * value has found a violation, and the value need not be known to say so.
+ * The algorithm is an incremental version of `zones/` (Gibbons and Korach, "Testing shared memories", 1997). Let T be
+ * the call time of the oldest open operation. A value A can be forgotten once another value B is known to follow A and
+ * to have been written before T. An operation that returns later and observes A would have to come both before and
+ * after B. Observing a forgotten value is therefore always a violation.
  */
 export class RegisterStream<State, Input, Output> {
   verdict: StreamVerdict = { result: "ok" };
@@ -45,13 +43,14 @@ export class RegisterStream<State, Input, Output> {
   readonly #values = new Map<Value, Cluster<Input, Output>>();
   readonly #written = new Set<Value>();
   readonly #chains = new Set<Chain<Input, Output>>();
-  /** Of the chains that were forgotten, the one called last. */
+  /** The forgotten chain with the latest call. */
   #forgotten: Chain<Input, Output> | null = null;
   #time = 0;
 
-  /** @throws RangeError for a model that is no register. */
+  /** @throws RangeError if the model is not a register. */
   constructor(model: Model<State, Input, Output>) {
-    if (!model.register) throw new RangeError(`A ${model.name} cannot be checked as a stream`);
+    if (!model.register)
+      throw new RangeError(`RegisterStream needs a register model, not ${model.name}; use check()`);
     this.#model = model;
     this.#view = model.register;
     const { initial } = this.#view;
@@ -59,15 +58,16 @@ export class RegisterStream<State, Input, Output> {
     this.#takeEffect(this.#values.get(initial) as Cluster<Input, Output>);
   }
 
-  /** How many values are held. */
+  /** The number of values whose operations are still in memory. */
   get heldCount(): number {
     return this.#values.size;
   }
 
-  /** An operation begins, under a name that no other open one has. */
+  /** Records a call. `id` must differ from the ids of all open operations. */
   call(id: number, input: Input, process?: number | string): void {
     if (this.verdict.result !== "ok") return;
-    if (this.#open.has(id)) throw new RangeError(`Operation ${id} is open already`);
+    if (this.#open.has(id))
+      throw new RangeError(`Operation ${id} is already open; use a unique id`);
     const call = ++this.#time;
     const named = process === undefined ? {} : { process };
     const operation: Running<Input, Output> = { id, ...named, input, call, return: null };
@@ -77,7 +77,7 @@ export class RegisterStream<State, Input, Output> {
     else if (action.kind === "cas") this.#addValue(action.to, operation, action.from);
   }
 
-  /** It returned. */
+  /** Records that the operation returned `output`. */
   return(id: number, output: Output): void {
     const operation = this.#end(id);
     if (!operation) return;
@@ -86,16 +86,16 @@ export class RegisterStream<State, Input, Output> {
     const action = this.#view.action(operation.input, output);
     const produced = this.#producedBy(operation);
     if (produced && action.kind !== "write" && action.kind !== "cas") this.#withdraw(produced);
-    this.#judge(operation, action);
+    this.#checkReturn(operation, action);
     if (this.verdict.result === "ok") this.#forget();
   }
 
-  /** It will never return: it may take effect at any later time, or never. */
+  /** Records that the operation will never return. It may take effect at any later time, or not at all. */
   crash(id: number): void {
     if (this.#end(id)) this.#forget();
   }
 
-  /** It certainly did not happen, and never will. */
+  /** Records that the operation definitely did not take effect and never will. */
   withdraw(id: number): void {
     const operation = this.#end(id);
     const produced = operation && this.#producedBy(operation);
@@ -106,37 +106,37 @@ export class RegisterStream<State, Input, Output> {
   #end(id: number): Running<Input, Output> | null {
     if (this.verdict.result !== "ok") return null;
     const operation = this.#open.get(id);
-    if (!operation) throw new RangeError(`Operation ${id} is not open`);
+    if (!operation) throw new RangeError(`Operation ${id} is not open; record its call first`);
     this.#open.delete(id);
     return operation;
   }
 
-  #judge(operation: Running<Input, Output>, action: RegisterAction): void {
+  #checkReturn(operation: Running<Input, Output>, action: RegisterAction): void {
     switch (action.kind) {
       case "read":
-        this.#see(action.value, operation);
+        this.#observe(action.value, operation);
         break;
       case "write":
-        this.#see(action.value, operation);
+        this.#observe(action.value, operation);
         break;
       case "cas":
-        this.#see(action.to, operation);
+        this.#observe(action.to, operation);
         break;
       case "differs":
-        this.#giveUp(`operation ${operation.id} does not tell which value it found`);
+        this.#giveUp(`operation ${operation.id} did not report which value it found`);
         break;
       case "impossible":
-        this.#accuse(accuseItself(this.#model, operation, action.why));
+        this.#reportViolation(impossibleViolation(this.#model, operation, action.why));
         break;
     }
   }
 
-  /** `operation`, just returned, wrote or saw `value`. */
-  #see(value: Value, operation: Running<Input, Output>): void {
+  /** Records that `operation`, which just returned, wrote or observed `value`. */
+  #observe(value: Value, operation: Running<Input, Output>): void {
     const cluster = this.#values.get(value);
     if (!cluster) {
-      this.#accuse(
-        accuseValue(this.#model, this.#view, operation, value, this.#written.has(value)),
+      this.#reportViolation(
+        missingValueViolation(this.#model, this.#view, operation, value, this.#written.has(value)),
       );
       return;
     }
@@ -149,12 +149,12 @@ export class RegisterStream<State, Input, Output> {
     this.#lookForConflict(cluster, chain);
   }
 
-  /** Puts a value that is now known to have been there into its chain, after those that it came from. */
+  /** Adds a value that is now known to have been written to its chain, after the values that it replaced. */
   #takeEffect(cluster: Cluster<Input, Output>): boolean {
     const waiting: Cluster<Input, Output>[] = [];
     for (let current = cluster; !current.chain; ) {
       if (waiting.includes(current)) {
-        this.#accuse(accuseCircle(this.#model, this.#view, waiting));
+        this.#reportViolation(cycleViolation(this.#model, this.#view, waiting));
         return false;
       }
       waiting.push(current);
@@ -167,12 +167,14 @@ export class RegisterStream<State, Input, Output> {
     return true;
   }
 
-  /** What a compare-and-set that took effect found. */
+  /** The cluster of the value that a successful compare-and-set replaced. */
   #valueBefore({ from = null, producer }: Cluster<Input, Output>): Cluster<Input, Output> | null {
     const before = this.#values.get(from);
     if (before) return before;
     const operation = producer as Running<Input, Output>;
-    this.#accuse(accuseValue(this.#model, this.#view, operation, from, this.#written.has(from)));
+    this.#reportViolation(
+      missingValueViolation(this.#model, this.#view, operation, from, this.#written.has(from)),
+    );
     return null;
   }
 
@@ -184,7 +186,7 @@ export class RegisterStream<State, Input, Output> {
     }
     const before = this.#values.get(cluster.from) as Cluster<Input, Output>;
     if (before.next) {
-      this.#accuse(accuseSecondCas(this.#model, this.#view, before, cluster));
+      this.#reportViolation(doubleCasViolation(this.#model, this.#view, before, cluster));
       return false;
     }
     const chain = before.chain as Chain<Input, Output>;
@@ -199,20 +201,20 @@ export class RegisterStream<State, Input, Output> {
   #lookForConflict(changed: Cluster<Input, Output>, chain: Chain<Input, Output>): void {
     const within = conflictWithin(changed);
     if (within) {
-      this.#accuse(accuseOrder(this.#model, this.#view, within.left, within.right));
+      this.#reportViolation(orderViolation(this.#model, this.#view, within.left, within.right));
       return;
     }
     for (const other of this.#chains) {
       if (other === chain || !contradict(chain, other)) continue;
-      this.#accuse(
-        accuseOrder(this.#model, this.#view, chain.first, other.last, other.first, chain.last),
+      this.#reportViolation(
+        orderViolation(this.#model, this.#view, chain.first, other.last, other.first, chain.last),
       );
       return;
     }
     const forgotten = this.#forgotten;
     if (forgotten && firstReturn(chain.first) < lastCall(forgotten.last))
-      this.#accuse(
-        accuseOrder(
+      this.#reportViolation(
+        orderViolation(
           this.#model,
           this.#view,
           chain.first,
@@ -240,15 +242,16 @@ export class RegisterStream<State, Input, Output> {
     return cluster?.producer === operation ? cluster : null;
   }
 
-  /** The producer did not happen: whoever saw its value saw what was never there. */
+  /** Removes a value whose producer did not take effect. Any operation that observed the value is a violation. */
   #withdraw({ value, first, chain, next }: Cluster<Input, Output>): void {
     const witness = first ?? next?.producer;
-    if (chain && witness) this.#accuse(accuseValue(this.#model, this.#view, witness, value, false));
+    if (chain && witness)
+      this.#reportViolation(missingValueViolation(this.#model, this.#view, witness, value, false));
     this.#values.delete(value);
     this.#written.delete(value);
   }
 
-  /** Forgets what nobody can see any more without contradicting what is known. */
+  /** Drops the values that no operation can legally observe anymore. */
   #forget(): void {
     const oldest = this.#open.values().next().value?.call ?? this.#time + 1;
     for (const chain of this.#chains) {
@@ -261,7 +264,7 @@ export class RegisterStream<State, Input, Output> {
     }
   }
 
-  /** Within a chain, a value is over when a later one had been there before the oldest open call. */
+  /** Drops a value from a chain if a later value in the chain was written before the oldest open call. */
   #shorten(chain: Chain<Input, Output>, oldest: number): void {
     let keepFrom = chain.clusters.length - 1;
     while (keepFrom > 0 && !(firstReturn(at(chain, keepFrom)) < oldest)) keepFrom--;
@@ -288,8 +291,8 @@ export class RegisterStream<State, Input, Output> {
     if (this.verdict.result === "ok") this.verdict = { result: "unknown", reason };
   }
 
-  #accuse(accusation: Accusation): void {
-    if (this.verdict.result === "ok") this.verdict = { result: "illegal", ...accusation };
+  #reportViolation(violation: StreamViolation): void {
+    if (this.verdict.result === "ok") this.verdict = { result: "illegal", ...violation };
   }
 }
 

@@ -2,8 +2,8 @@ import type { Model } from "../model.ts";
 import { type Operation, outputOf } from "../operation.ts";
 
 /**
- * The definition of linearizability and nothing else: tries every order. The twin of every clever algorithm here;
- * good for up to about eight operations.
+ * Checks linearizability by trying every order. This is the oracle for the tests of all other algorithms, and is
+ * practical for up to about eight operations.
  */
 export function isLinearizable<State, Input, Output>(
   model: Model<State, Input, Output>,

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 
-/** Where an operation takes effect, and how long before and after that it is open. */
+/** An operation's linearization point, and how long the operation is open before and after that point. */
 export interface DrawnTimes {
   readonly point: number;
   readonly before: number;
@@ -8,7 +8,7 @@ export interface DrawnTimes {
   readonly returns: boolean;
 }
 
-/** Few time steps, so that many times are equal. */
+/** Uses a small range, so that many times are equal. */
 export const drawnTimes: fc.Arbitrary<DrawnTimes> = fc.record({
   point: fc.integer({ min: 0, max: 14 }),
   before: fc.integer({ min: 0, max: 4 }),

@@ -6,32 +6,32 @@ import type { Operation } from "../operation.ts";
 import { whyNotLinearization } from "../verify.ts";
 import { isLinearizable } from "./brute-force.ts";
 
-/** The object as one would write it without a checker in mind. */
+/** A straightforward sequential implementation to compare a model with. */
 export interface Reference<Input, Output> {
-  /** Does it, and answers. */
+  /** Executes the operation and returns its output. */
   apply(input: Input): Output;
-  /** What is in it: equal states are equal JSON. */
+  /** The current state. Equal states must serialize to equal JSON. */
   contents(): unknown;
 }
 
 export interface ModelCase<State, Input, Output> {
   readonly model: Model<State, Input, Output>;
   readonly reference: () => Reference<Input, Output>;
-  /** An input with some answer, mostly a wrong one. */
+  /** An input with a random output, which is usually wrong. */
   readonly operation: fc.Arbitrary<readonly [Input, Output]>;
-  /** Whether `claimed` may stand for the true answer. Default: only when it is the same. */
+  /** Whether the model should accept `claimed` when the true output is `answer`. Default: only if they are equal. */
   readonly accepts?: (answer: Output, claimed: Output, input: Input) => boolean;
-  /** False when the outcome of an operation without an answer is not a single state. Default: true. */
-  readonly foresees?: boolean;
+  /** False if an operation without an output can lead to more than one state. Default: true. */
+  readonly isDeterministic?: boolean;
 }
 
 const numRuns = Number(process.env.PORCUPINE_CASES ?? 500);
 
-/** One client at a time: the model does, and accepts, exactly what the reference does and answers. */
+/** Asserts that, for sequential operations, the model has the same states and outputs as the reference. */
 export function expectSequentialAgreement<State, Input, Output>(
   subject: ModelCase<State, Input, Output>,
 ): void {
-  const { model, accepts = sameJson, foresees = true } = subject;
+  const { model, accepts = sameJson, isDeterministic = true } = subject;
   const keys = new Map<string, unknown>();
   const contents = new Map<unknown, string>();
   fc.assert(
@@ -55,12 +55,12 @@ export function expectSequentialAgreement<State, Input, Output>(
             same(model.canLeadTo?.(earlier, input, answer) ?? true, true);
         }
         since = model.overwrites?.(input) ? [state] : [...since, state];
-        if (foresees && (after !== before || guess !== null))
+        if (isDeterministic && (after !== before || guess !== null))
           same(guess && model.stateKey(guess), after);
-        const said = `${model.describeOperation(input, answer)}: ${model.describeState(state)}`;
-        same(/undefined|object/.test(said), false);
+        const description = `${model.describeOperation(input, answer)}: ${model.describeState(state)}`;
+        same(/undefined|object/.test(description), false);
       }
-      // Equal states, and no others, have the same key.
+      // Two states have the same key exactly when they are equal.
       const inside = JSON.stringify(reference.contents());
       const key = model.stateKey(state);
       same(keys.has(inside) ? keys.get(inside) : key, key);
@@ -72,12 +72,12 @@ export function expectSequentialAgreement<State, Input, Output>(
   );
 }
 
-/** An `expect` that costs nothing when it holds: it is asked a hundred times in each case. */
+/** Calls `expect` only on a mismatch, because this runs about a hundred times per case. */
 function same(actual: unknown, expected: unknown): void {
   if (!Object.is(actual, expected)) expect(actual).toBe(expected);
 }
 
-/** Several clients at a time: the checker says what trying every order says. */
+/** Asserts that, for concurrent operations, the checker agrees with brute force. */
 export function expectConcurrentAgreement<State, Input, Output>(
   subject: ModelCase<State, Input, Output>,
   maxLength = 6,
@@ -100,11 +100,11 @@ export function expectConcurrentAgreement<State, Input, Output>(
     }),
     { numRuns },
   );
-  // A test that has seen one kind only has seen nothing.
+  // The test is meaningful only if it saw both results.
   expect(Math.min(seen.ok, seen.illegal)).toBeGreaterThan(numRuns / 100);
 }
 
-/** By the definition, partition by partition. */
+/** Checks each partition by brute force. */
 export function isLegal<State, Input, Output>(
   model: Model<State, Input, Output>,
   operations: readonly Operation<Input, Output>[],
@@ -122,8 +122,8 @@ function partitionsOf<State, Input, Output>(
 }
 
 /**
- * Histories with many equal times. Answers are those of the reference in the order of moments inside the operations,
- * but for one in six, which is made up; one operation in five never returned.
+ * Generates histories with many equal times. Outputs come from running the reference in linearization order, except
+ * that one in six is random. One operation in five never returns.
  */
 export function historiesOf<Input, Output>(
   { operation, reference }: Pick<ModelCase<unknown, Input, Output>, "operation" | "reference">,
@@ -136,7 +136,7 @@ export function historiesOf<Input, Output>(
     after: fc.integer({ min: 0, max: 4 }),
     returns: fc.integer({ min: 0, max: 4 }).map((n) => n > 0),
     happens: fc.boolean(),
-    honest: fc.integer({ min: 0, max: 5 }).map((n) => n > 0),
+    isCorrect: fc.integer({ min: 0, max: 5 }).map((n) => n > 0),
   });
   return fc.array(draw, { minLength: 1, maxLength, size: "max" }).map((draws) => {
     const object = reference();
@@ -147,7 +147,7 @@ export function historiesOf<Input, Output>(
       return {
         id,
         input,
-        output: one.honest ? output : claimed,
+        output: one.isCorrect ? output : claimed,
         call: one.point - one.before,
         return: one.returns ? one.point + one.after : null,
       };
@@ -160,7 +160,7 @@ export function sameJson(left: unknown, right: unknown): boolean {
   return JSON.stringify(left) === JSON.stringify(right);
 }
 
-/** Operations one after the other, numbered from 1. */
+/** Builds a sequential history with ids from 1. */
 export function inSequence<Input, Output>(
   ...steps: readonly (readonly [Input, Output])[]
 ): readonly Operation<Input, Output>[] {

@@ -6,17 +6,17 @@ export type RegisterOperation = Operation<ReadInput | WriteInput | CasInput, Reg
 
 interface Draw {
   readonly f: "read" | "write" | "cas";
-  /** Where it takes effect, and how long before and after that it is open. */
+  /** The linearization point, and how long the operation is open before and after it. */
   readonly point: number;
   readonly before: number;
   readonly after: number;
   readonly a: number;
   readonly b: number;
   readonly returns: boolean;
-  /** Otherwise the output is made up. */
-  readonly honest: boolean;
-  /** A failed cas tells what it found. */
-  readonly tells: boolean;
+  /** If false, the output is random. */
+  readonly isCorrect: boolean;
+  /** Whether a failed cas reports the value that it found. */
+  readonly reports: boolean;
 }
 
 const draw: fc.Arbitrary<Draw> = fc.record({
@@ -27,13 +27,13 @@ const draw: fc.Arbitrary<Draw> = fc.record({
   a: fc.integer({ min: 0, max: 2 }),
   b: fc.integer({ min: 0, max: 2 }),
   returns: fc.integer({ min: 0, max: 4 }).map((n) => n > 0),
-  honest: fc.integer({ min: 0, max: 3 }).map((n) => n > 0),
-  tells: fc.boolean(),
+  isCorrect: fc.integer({ min: 0, max: 3 }).map((n) => n > 0),
+  reports: fc.boolean(),
 });
 
 /**
- * Histories of one cas-register with initial value 0: carried out honestly for the most part, so that about half of
- * them are linearizable, with few time steps, so that many times are equal. `unique` gives every write its own value.
+ * Generates histories of a cas-register that starts at 0. Outputs are mostly correct, so about half of the histories
+ * are linearizable. Many times are equal. `unique` gives every write a distinct value.
  */
 export function registerHistories({
   unique,
@@ -44,11 +44,11 @@ export function registerHistories({
 }): fc.Arbitrary<readonly RegisterOperation[]> {
   return fc
     .array(draw, { maxLength, size: "max" })
-    .map((draws) => carryOut(draws, unique))
+    .map((draws) => simulate(draws, unique))
     .chain((operations) => fc.shuffledSubarray([...operations], { minLength: operations.length }));
 }
 
-function carryOut(draws: readonly Draw[], unique: boolean): readonly RegisterOperation[] {
+function simulate(draws: readonly Draw[], unique: boolean): readonly RegisterOperation[] {
   let state = 0;
   let fresh = 0;
   const inOrder = [...draws].sort((left, right) => left.point - right.point);
@@ -59,19 +59,19 @@ function carryOut(draws: readonly Draw[], unique: boolean): readonly RegisterOpe
       return: one.returns ? one.point + one.after : null,
     };
     const value = unique ? ++fresh : one.a;
-    const takesEffect = one.returns || one.tells;
+    const takesEffect = one.returns || one.reports;
     if (one.f === "read") {
-      return { ...times, input: { f: "read" }, output: one.honest ? state : one.a };
+      return { ...times, input: { f: "read" }, output: one.isCorrect ? state : one.a };
     }
     if (one.f === "write") {
       if (takesEffect) state = value;
       return { ...times, input: { f: "write", value }, output: null };
     }
-    const from = one.honest && one.b > 0 ? state : one.b;
+    const from = one.isCorrect && one.b > 0 ? state : one.b;
     const found = state;
-    const swaps = one.honest ? from === state : one.before % 2 === 0;
+    const swaps = one.isCorrect ? from === state : one.before % 2 === 0;
     if (swaps && takesEffect) state = value;
-    const output = swaps || (one.tells ? { observed: found } : false);
+    const output = swaps || (one.reports ? { observed: found } : false);
     return { ...times, input: { f: "cas", from, to: value }, output };
   });
 }

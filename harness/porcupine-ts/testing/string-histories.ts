@@ -4,7 +4,7 @@ import type { Operation } from "../operation.ts";
 
 type StringOperation = Operation<StringKvInput, StringKvOutput>;
 
-/** Histories of one string of few letters, with made-up outputs: many are linearizable by chance. */
+/** Generates histories of one short string with random outputs. Many are linearizable by chance. */
 export const stringHistories: fc.Arbitrary<readonly StringOperation[]> = fc
   .array(
     fc.record({

@@ -1,13 +1,13 @@
 import { expect } from "vitest";
 import type { Model } from "../model.ts";
 import type { CheckOptions } from "../result.ts";
-import { judge, type RecordedHistory } from "./judge.ts";
+import { checkHistory, type RecordedHistory } from "./judge.ts";
 
 declare module "vitest" {
   interface Matchers<T> {
     /**
-     * Passes when the history, a list of operations or of events, is linearizable by the model. Fails with the reason
-     * and the operations that are illegal by themselves. When the budget runs out first, it fails with `not` too.
+     * Passes if the history (an array of operations or events) is linearizable under the model. A failure shows the
+     * counterexample and its explanation. If the check reaches a limit, the assertion fails, even with `not`.
      */
     toBeLinearizable: <State, Input, Output>(
       model: Model<State, Input, Output>,
@@ -22,8 +22,8 @@ expect.extend({
     model: Model<State, Input, Output>,
     options: CheckOptions = {},
   ) {
-    const { result, message } = judge(received, model, options);
-    // What vitest calls a pass is a failure under `not`: an unknown fails either way.
+    const { result, message } = checkHistory(received, model, options);
+    // Vitest inverts `pass` under `not`, and an unknown result must fail either way.
     const pass = result === "unknown" ? this.isNot : result === "ok";
     return { pass, message: () => message };
   },

@@ -8,11 +8,11 @@ export type RecordedHistory<Input, Output> =
   | readonly Operation<Input, Output>[]
   | readonly HistoryEvent<Input, Output>[];
 
-/** A counterexample that is longer is shown up to here. */
+/** Maximum number of counterexample operations shown. */
 const MOST_ROWS = 20;
 
-/** The verdict, and what a failing test says. */
-export function judge<State, Input, Output>(
+/** Checks the history, and returns the result with the message for a failed assertion. */
+export function checkHistory<State, Input, Output>(
   history: RecordedHistory<Input, Output>,
   model: Model<State, Input, Output>,
   options: CheckOptions,
@@ -24,18 +24,21 @@ export function judge<State, Input, Output>(
   const subject = `the history of ${count} operation${count === 1 ? "" : "s"}`;
   switch (result) {
     case "ok":
-      return { result, message: `expected ${subject} not to be linearizable by ${model.name}` };
+      return {
+        result,
+        message: `expected ${subject} not to be linearizable under the ${model.name} model`,
+      };
     case "unknown":
       return {
         result,
-        message: `undecided whether ${subject} is linearizable by ${model.name}: ${verdict.reason ?? ""}`,
+        message: `could not determine whether ${subject} is linearizable under the ${model.name} model: ${verdict.reason ?? ""}`,
       };
     case "illegal":
       return {
         result,
         message: [
-          `expected ${subject} to be linearizable by ${model.name}`,
-          ...story(model, verdict),
+          `expected ${subject} to be linearizable under the ${model.name} model`,
+          ...describeCounterexample(model, verdict),
         ].join("\n\n"),
       };
   }
@@ -45,7 +48,7 @@ function asOperations<Input, Output>(
   history: RecordedHistory<Input, Output>,
 ): readonly Operation<Input, Output>[] {
   if (!Array.isArray(history))
-    throw new TypeError(`A history is a list of operations or events, not ${String(history)}`);
+    throw new TypeError(`Expected an array of operations or events, but got ${String(history)}`);
   return isEvents(history) ? operationsOf(history) : history;
 }
 
@@ -56,7 +59,7 @@ function isEvents<Input, Output>(
   return first !== undefined && "kind" in first;
 }
 
-function story<State, Input, Output>(
+function describeCounterexample<State, Input, Output>(
   model: Model<State, Input, Output>,
   { counterexample }: CheckResult<State, Input, Output>,
 ): readonly string[] {

@@ -28,12 +28,12 @@ const good: readonly Operation<Input, RegisterOutput>[] = [write, look(2, 0, 1),
 const bad: readonly Operation<Input, RegisterOutput>[] = [write, look(2, 1, 1), look(3, 0, 5)];
 
 describe("toBeLinearizable", () => {
-  it("judges a list of operations", () => {
+  it("checks a list of operations", () => {
     expect(good).toBeLinearizable(register(0));
     expect(bad).not.toBeLinearizable(register(0));
   });
 
-  it("judges a list of events", () => {
+  it("checks a list of events", () => {
     const events = (output: number): readonly HistoryEvent<Input, RegisterOutput>[] => [
       { kind: "call", id: 1, value: { f: "write", value: 1 } },
       { kind: "return", id: 1 },
@@ -45,11 +45,11 @@ describe("toBeLinearizable", () => {
     expect([]).toBeLinearizable(mutex);
   });
 
-  it("fails with the reason, and the operations that show it", () => {
+  it("fails with the explanation and the counterexample", () => {
     expect(() => expect(bad).toBeLinearizable(register(0))).toThrowErrorMatchingInlineSnapshot(`
-      [Error: expected the history of 3 operations to be linearizable by register
+      [Error: expected the history of 3 operations to be linearizable under the register model
 
-      read 3 returned 0, but read 2, which returned 1, had finished before read 3 began, and nothing wrote 0 after it
+      read 3 returned 0, but read 2, which returned 1, completed before read 3 was invoked, and no operation wrote 0 after read 2
       0 was the initial value
 
         id  process  operation  call  return
@@ -59,16 +59,16 @@ describe("toBeLinearizable", () => {
     `);
   });
 
-  it("names the partition, and leaves out what cannot help", () => {
+  it("names the partition and omits irrelevant operations", () => {
     const history = [
       { id: 4, input: { f: "put", key: "k", value: "new" }, call: 1, return: null },
       { id: 5, input: { f: "get", key: "k" }, output: "odd", call: 2, return: 3 },
     ] as const;
     expect(() => expect(history).toBeLinearizable(stringKv)).toThrowErrorMatchingInlineSnapshot(`
-      [Error: expected the history of 2 operations to be linearizable by kv
+      [Error: expected the history of 2 operations to be linearizable under the kv model
 
       In partition k:
-      operation 5 was get k -> "odd", but only "" or "new" is possible until it finished, whatever the others did
+      operation 5 (get k -> "odd") cannot be linearized: the state before it can only be "" or "new", even allowing for the operations not shown
 
         id  operation       call  return
         5   get k -> "odd"  2     3]
@@ -82,25 +82,26 @@ describe("toBeLinearizable", () => {
     ).toThrow(/1 +a +write 1 +0 +never/);
   });
 
-  it("refuses what is no list", () => {
+  it("rejects a value that is not an array", () => {
     expect(() => expect(undefined).toBeLinearizable(mutex)).toThrow(
-      "A history is a list of operations or events, not undefined",
+      "Expected an array of operations or events, but got undefined",
     );
   });
 
-  it("fails under `not` when there is nothing wrong", () => {
+  it("fails under `not` for a linearizable history", () => {
     expect(() => expect(good).not.toBeLinearizable(register(0))).toThrow(
-      "expected the history of 3 operations not to be linearizable by register",
+      "expected the history of 3 operations not to be linearizable under the register model",
     );
   });
 
-  it("fails in both senses when it cannot tell", () => {
+  it("fails with and without `not` if the result is unknown", () => {
     const twice = ["a", "b"].map((value, id) => {
       return { id, input: { f: "put", key: "k", value }, call: 0, return: 9 } as const;
     });
     const none = { memoryMb: 0 };
-    const reason = "undecided whether the history of 2 operations is linearizable by kv:";
+    const reason =
+      "could not determine whether the history of 2 operations is linearizable under the kv model:";
     expect(() => expect(twice).toBeLinearizable(stringKv, none)).toThrow(reason);
-    expect(() => expect(twice).not.toBeLinearizable(stringKv, none)).toThrow("its memory was full");
+    expect(() => expect(twice).not.toBeLinearizable(stringKv, none)).toThrow("the memory limit");
   });
 });

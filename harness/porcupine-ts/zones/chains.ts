@@ -7,19 +7,19 @@ import type { Clusters } from "./clusters.ts";
 export const ALWAYS_BEFORE = -1;
 
 /**
- * Clusters that must stand directly one after the other, each value replaced by a cas that found it. `from` is the first
- * return in it and `to` the last call, each with its operation. When `from < to`, the chain must hold at all times in
- * between (a forward zone); otherwise it fits at any single time from `to` to `from` (a backward zone).
+ * A sequence of clusters in which each value is replaced by the next through a cas, so they must be adjacent in any
+ * linearization. If its first return precedes its last call, the chain occupies the register for that whole interval (a
+ * forward zone). Otherwise it fits at any instant between the last call and the first return (a backward zone).
  */
 export interface Chain {
   readonly firstReturnAt: number;
-  /** NONE for the initial value, which was there before everything. */
+  /** NONE for the initial value, which precedes all operations. */
   readonly firstReturn: number;
   readonly lastCallAt: number;
   readonly lastCall: number;
 }
 
-/** All chains of a register, in arrays by chain number. */
+/** All chains of a register, as arrays indexed by chain number. */
 export interface Chains {
   readonly count: number;
   /** The number of the first value. */
@@ -30,32 +30,32 @@ export interface Chains {
   readonly lastCallAt: Int32Array;
 }
 
-/** Operation `early` had finished before `late` began, although it must come after it. */
+/** Operation `early` returned before `late` was called, but must be linearized after it. */
 export interface Inversion {
   readonly kind: "inversion";
   readonly early: number;
   readonly late: number;
 }
 
-/** Two compare-and-sets took effect on a value that was there only once; or values that only come from each other. */
+/** A violation found while linking values into chains, such as two compare-and-sets that replaced the same value. */
 export type Broken =
   | Inversion
   | { readonly kind: "taken-twice"; readonly value: number; readonly by: readonly [number, number] }
-  | { readonly kind: "circle"; readonly value: number }
+  | { readonly kind: "cycle"; readonly value: number }
   | { readonly kind: "thin-air"; readonly operation: number; readonly value: Value };
 
-/** Which values were certainly there, and what replaced each by a cas: by value number. */
+/** By value number: whether the value was definitely written, and which value replaced it through a cas. */
 export interface Links {
   readonly live: Uint8Array;
   readonly successor: Int32Array;
-  /** What was found impossible; the rest is as far as it got. */
+  /** The violation found, if any. The arrays are then incomplete. */
   readonly broken: Broken | null;
 }
 
 /**
- * Finds the values that were certainly there: produced by an operation that returned, read, or found by the cas that
- * produced another such value. A write or cas that never returned and is not among their producers need not have
- * happened, and is left out.
+ * Finds the values that were definitely written: those that were read, written by an operation that returned, or
+ * replaced by the cas that wrote another such value. Any other write or cas never returned and need not have taken
+ * effect, so it is omitted.
  */
 export function link(clusters: Clusters, timeline: Timeline): Links {
   const { values, producer, source, firstRead } = clusters;
@@ -87,7 +87,7 @@ export function link(clusters: Clusters, timeline: Timeline): Links {
   return { live, successor, broken: null };
 }
 
-/** Walks each chain and narrows it to its zone. */
+/** Walks each chain and computes its zone. */
 export function chainsOf(
   clusters: Clusters,
   { live, successor }: Links,
@@ -109,7 +109,7 @@ export function chainsOf(
     if (inversion) return inversion;
   }
   for (let value = 0; value < live.length; value++) {
-    if (live[value] === 1 && reached[value] === 0) return { kind: "circle", value };
+    if (live[value] === 1 && reached[value] === 0) return { kind: "cycle", value };
   }
   return chains;
 }
@@ -133,8 +133,8 @@ function headsOf({ source }: Clusters, live: Uint8Array): Int32Array {
 }
 
 /**
- * Of the reads of one value only two count: the one that returned first, which may have returned before something that
- * must come earlier was called, and the one that was called last.
+ * Only two reads of each value matter: the first to return, which may have returned before an operation that must
+ * precede it was called, and the last to be called.
  */
 function walk(
   chains: Chains,

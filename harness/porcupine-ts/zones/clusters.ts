@@ -14,27 +14,27 @@ import { NEVER, type Timeline } from "../timeline.ts";
 export { NONE };
 
 /**
- * The operations of one register by the value they produce or find: a cluster is a write or successful cas and all reads
- * of its value. Arrays are by value number, with operation numbers in them.
+ * The operations of one register, grouped by value. A cluster is a write or successful cas plus all reads of its value.
+ * Arrays are indexed by value number and contain operation numbers.
  */
 export interface Clusters {
   readonly values: readonly Value[];
-  /** The operation that puts the value there, or NONE. */
+  /** The operation that writes the value, or NONE. */
   readonly producer: Int32Array;
-  /** For a value that a cas puts there: the value it replaced. Otherwise NONE. */
+  /** For a value written by a cas, the value that it replaced. Otherwise NONE. */
   readonly source: Int32Array;
-  /** Of the reads of the value: the first that returned, or NONE. */
+  /** The read of the value that returned first, or NONE. */
   readonly firstRead: Int32Array;
-  /** The last one that was called, or NONE. */
+  /** The read of the value that was called last, or NONE. */
   readonly lastRead: Int32Array;
-  /** Operations that found another value than this one, in the order of their calls. */
+  /** Failed compare-and-sets that did not report the value they found, in call order. */
   readonly differing: readonly Differing[];
-  /** All operations in the order of their calls, and what they do. */
+  /** All operations in call order, and their actions. */
   readonly members: ArrayLike<number>;
   readonly actions: Actions;
 }
 
-/** A failed cas that does not tell what it found, and the value it did not find. */
+/** A failed cas that did not report the value it found, and the value that it expected. */
 export interface Differing {
   readonly operation: number;
   readonly value: number;
@@ -42,14 +42,14 @@ export interface Differing {
 
 export type Clustering =
   | { readonly kind: "clusters"; readonly clusters: Clusters }
-  /** Some value is produced twice: which write a read saw is not known. */
+  /** A value is written twice, so it is unknown which write a read observed. */
   | { readonly kind: "ambiguous" }
-  /** Returned, and contradicts itself. */
+  /** An operation's output contradicts its input. */
   | { readonly kind: "impossible"; readonly operation: number }
-  /** An operation that took effect found a value that nobody produces. */
+  /** An operation that took effect observed a value that no operation writes. */
   | { readonly kind: "thin-air"; readonly operation: number; readonly value: Value };
 
-/** @param members operation numbers in the order of their calls, which is that of the actions. */
+/** @param members operation numbers in call order, parallel to `actions`. */
 export function cluster(
   actions: Actions,
   { returnAt }: Timeline,

@@ -1,7 +1,7 @@
 import type { Broken, Chain } from "./chains.ts";
 import type { Refusal } from "./refusal.ts";
 
-/** Two chains that each must come before the other. */
+/** Two chains, each of which must precede the other. */
 export interface Crossing {
   readonly kind: "crossing";
   readonly one: Chain;

@@ -4,8 +4,8 @@ import type { Links } from "./chains.ts";
 import type { Clusters } from "./clusters.ts";
 import type { Contradiction } from "./contradiction.ts";
 
-/** The operations of a contradiction, and those without which it would be another one, by call. */
-export function culpritsOf(
+/** The operations of a contradiction, plus the writes and reads needed to reproduce it, in call order. */
+export function conflictingOf(
   contradiction: Contradiction,
   clusters: Clusters | null,
   links: Links | null,
@@ -13,7 +13,7 @@ export function culpritsOf(
 ): readonly number[] {
   const chosen = new Set(directly(contradiction, clusters).filter((one) => one !== NONE));
   if (clusters) {
-    // A set that grows while it is walked: what is added is looked at too.
+    // `chosen` grows during the iteration, so added operations are processed too.
     for (const operation of chosen) {
       const value = valueBy(operation, clusters);
       if (value === NONE) continue;
@@ -25,23 +25,24 @@ export function culpritsOf(
 }
 
 /**
- * The culprits, and every operation without which some of them would mean something else: the producers of what they
- * found, the producers of what those found, and so on. Values are produced once, so that is one line back for each
- * culprit; it is followed for as many steps as there are culprits, as nobody looks for larger sets. A failed cas that
- * does not tell what it found may need anything.
+ * Extends a counterexample with the operations that it depends on: the writers of the values that it observed, their
+ * writers, and so on. Values are written once, so each operation has one line of ancestors. It is followed for about as
+ * many steps as the counterexample has operations, because shrinking never tries larger sets. A failed cas that did not
+ * report the value it found can depend on any operation.
  */
 export function relevantTo(
-  culprits: readonly number[],
+  conflicting: readonly number[],
   clusters: Clusters | null,
   timeline: Timeline,
 ): Int32Array {
-  if (!clusters) return Int32Array.from(culprits);
+  if (!clusters) return Int32Array.from(conflicting);
   const unsure = new Set(clusters.differing.map(({ operation }) => operation));
-  if (culprits.some((operation) => unsure.has(operation))) return Int32Array.from(clusters.members);
-  const chosen = new Set(culprits);
-  for (const culprit of culprits) {
-    let value = valueBy(culprit, clusters);
-    for (let steps = 0; value !== NONE && steps <= culprits.length + 1; steps++) {
+  if (conflicting.some((operation) => unsure.has(operation)))
+    return Int32Array.from(clusters.members);
+  const chosen = new Set(conflicting);
+  for (const member of conflicting) {
+    let value = valueBy(member, clusters);
+    for (let steps = 0; value !== NONE && steps <= conflicting.length + 1; steps++) {
       const producer = clusters.producer[value] as number;
       if (producer === NONE) break;
       chosen.add(producer);
@@ -64,7 +65,7 @@ function directly(contradiction: Contradiction, clusters: Clusters | null): read
       return [contradiction.early, contradiction.late];
     case "taken-twice":
       return [...contradiction.by];
-    case "circle":
+    case "cycle":
       return [clusters?.producer[contradiction.value] ?? NONE];
     case "crossing": {
       const { one, other } = contradiction;
@@ -75,7 +76,7 @@ function directly(contradiction: Contradiction, clusters: Clusters | null): read
   }
 }
 
-/** The value that an operation produces or, as the first or last one, reads; NONE when there is none. */
+/** The value that the operation writes, or of which it is the first or last read; otherwise NONE. */
 function valueBy(operation: number, { producer, firstRead, lastRead }: Clusters): number {
   for (const operations of [producer, firstRead, lastRead]) {
     const value = operations.indexOf(operation);
@@ -84,7 +85,7 @@ function valueBy(operation: number, { producer, firstRead, lastRead }: Clusters)
   return NONE;
 }
 
-/** Without the operation that wrote what another one found, that one would contradict itself out of thin air. */
+/** Adds the writer of the value that an operation observed. Without it, the value would seem never written. */
 function addProducers(chosen: Set<number>, clusters: Clusters, operation: number, value: number) {
   const producer = clusters.producer[value] as number;
   if (producer !== NONE) chosen.add(producer);
@@ -94,7 +95,7 @@ function addProducers(chosen: Set<number>, clusters: Clusters, operation: number
   if (before !== NONE) chosen.add(before);
 }
 
-/** An operation that never returned counts only if something shows that it took effect. */
+/** For a write that never returned, adds the operations that prove that it took effect. */
 function addWitness(
   chosen: Set<number>,
   clusters: Clusters,

@@ -1,11 +1,12 @@
 import { NONE, READ } from "../register/actions.ts";
+import { countUpTo } from "../sorted.ts";
 import type { Timeline } from "../timeline.ts";
 import { ALWAYS_BEFORE, type Chains, type Links } from "./chains.ts";
 import type { Clusters, Differing } from "./clusters.ts";
 
 /**
- * The operations of the chains one after the other, and each failed cas at some place where another value is there. Null
- * when one of those fits nowhere: another order of the chains may still do.
+ * Concatenates the chains, and inserts each failed cas at a point where the value differs from the one that it
+ * expected. Returns null if one cannot be inserted; a different order of the chains may still be legal.
  *
  * @param sorted chain numbers in the order of their zones.
  */
@@ -21,7 +22,7 @@ export function placeAll(
   return insert(order, values, clusters.differing, timeline);
 }
 
-/** Operation numbers, and the number of the value that is there after each. */
+/** Operation numbers, and the register's value number after each operation. */
 interface Sequence {
   readonly order: Int32Array;
   readonly values: Int32Array;
@@ -54,7 +55,7 @@ function concatenate(
   return { order: order.subarray(0, length), values: values.subarray(0, length) };
 }
 
-/** The reads of value 0 in the order of their calls, then those of value 1, and where those of each value end. */
+/** The reads sorted by value number and then by call, and the index at which each value's reads end. */
 function readsByValue({ values, members, actions: { kind, value } }: Clusters) {
   const nextAt = new Int32Array(values.length + 1);
   for (let i = 0; i < kind.length; i++) {
@@ -75,8 +76,8 @@ function readsByValue({ values, members, actions: { kind, value } }: Clusters) {
 }
 
 /**
- * Puts each operation of the order at the earliest time it can have: its call, or the time of the one before it. Between
- * those times the value stands still, and a failed cas goes behind any of them within its own interval.
+ * Gives each ordered operation its earliest possible time: its call, or its predecessor's time. The value is constant
+ * between these times, so a failed cas can follow any of them that falls within its own interval.
  */
 function insert(
   order: Int32Array,
@@ -92,8 +93,8 @@ function insert(
   }
   const behind: number[][] = [];
   for (const { operation, value } of differing) {
-    // The last one placed before the call; -1 stands for the initial value.
-    let at = lastAtOrBefore(times, callAt[operation] as number);
+    // The last operation linearized before the call; -1 means the initial value.
+    let at = countUpTo(times, callAt[operation] as number) - 1;
     while ((at < 0 ? 0 : values[at]) === value) {
       at++;
       if (at >= order.length || (times[at] as number) > (returnAt[operation] as number))
@@ -109,15 +110,4 @@ function insert(
     for (const operation of behind[i] ?? []) inserted[length++] = operation;
   }
   return inserted;
-}
-
-function lastAtOrBefore(times: Int32Array, limit: number): number {
-  let low = 0;
-  let high = times.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((times[middle] as number) <= limit) low = middle + 1;
-    else high = middle;
-  }
-  return low - 1;
 }

@@ -3,20 +3,20 @@ import type { Timeline } from "../timeline.ts";
 import { ALWAYS_BEFORE, type Links } from "./chains.ts";
 import type { Clusters } from "./clusters.ts";
 
-/** A cas failed, although the value that it expected was there all the while: from `since` to `until`. */
+/** A cas failed although the register held the expected value throughout, from `since` to `until`. */
 export interface Refusal {
   readonly kind: "refusal";
   readonly operation: number;
   readonly value: number;
-  /** The operation with whose return the value was surely there. NONE: it was there from the beginning. */
+  /** The value was written by the time this operation returned. NONE for the initial value. */
   readonly since: number;
-  /** The operation at whose call the value was still there. */
+  /** The register still held the value when this operation was called. */
   readonly until: number;
 }
 
 /**
- * A value that is produced once is there for one stretch of time. It includes all times between a return and a call of
- * operations that produce, read or replace it.
+ * A value that is written once occupies the register for one interval. That interval runs at least from the first
+ * return to the last call of the operations that write, read or replace the value.
  */
 export function findRefusal(
   clusters: Clusters,
@@ -38,7 +38,7 @@ export function findRefusal(
   return null;
 }
 
-/** Of the reads, those that matter here. */
+/** The operations that write, read or replace the value. Only the first and last reads matter. */
 function usersOf(
   { producer, firstRead, lastRead }: Clusters,
   { successor }: Links,

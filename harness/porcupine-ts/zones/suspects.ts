@@ -12,46 +12,46 @@ import type { Timeline } from "../timeline.ts";
 import { cluster } from "./clusters.ts";
 import { decideClusters } from "./zones.ts";
 
-/** What the operations of many registers did, in columns: one row an operation, in the order of their calls. */
+/** The operations of many registers in columnar form, with one row per operation, in call order. */
 export interface RegisterRows {
   readonly count: number;
   readonly registerCount: number;
   readonly valueCount: number;
-  /** The number of its register. */
+  /** The register that each operation uses. */
   readonly register: Int32Array;
   /** One of `REGISTER_KINDS`. */
   readonly kind: Uint8Array;
-  /** What a read found, a failed cas did not find, a write or cas left. Values are numbered, the initial one is 0. */
+  /** The value that a read returned, a failed cas expected, or a write or cas stored. Value 0 is the initial one. */
   readonly value: Int32Array;
-  /** What a cas found; of others it is not looked at. */
+  /** The value that a cas replaced. Ignored for other operations. */
   readonly from: Int32Array;
-  /** Places in the history, without ties. */
+  /** Positions in the history, without ties. */
   readonly callAt: Int32Array;
-  /** `NEVER`: it is not known to have returned. */
+  /** `NEVER` if the operation is not known to have returned. */
   readonly returnAt: Int32Array;
 }
 
 /**
- * The numbers of those registers whose histories are not proven linearizable at a glance: they are wrong, or need a search, such
- * as where a value was written twice. `check` tells which. Of millions of operations this looks at nothing but the arrays.
+ * Returns the registers that the zone algorithm cannot prove linearizable. Each is either illegal or needs a search
+ * (for example, if a value is written twice); run `check` on it. Uses only typed arrays, to scale to millions of rows.
  */
 export function suspectRegisters(rows: RegisterRows): readonly number[] {
   const { callAt, registerCount, returnAt } = rows;
   const timeline: Timeline = { callAt, returnAt, byCall: EMPTY };
   const { members, starts } = byRegister(rows);
   const localOf = new Int32Array(rows.valueCount).fill(NONE);
-  const suspects: number[] = [];
+  const unproven: number[] = [];
   for (let number = 0; number < registerCount; number++) {
     const own = members.subarray(starts[number], starts[number + 1]);
     const clustering = cluster(actionsOf(rows, own, localOf), timeline, own);
     const outcome =
       clustering.kind === "clusters" ? decideClusters(clustering.clusters, timeline, false) : null;
-    if (outcome?.result !== "ok") suspects.push(number);
+    if (outcome?.result !== "ok") unproven.push(number);
   }
-  return suspects;
+  return unproven;
 }
 
-/** What a row did; `nothing` also stands for what certainly did not happen, and for reads without an answer. */
+/** The kinds of rows. Use `nothing` for operations that definitely failed, and for reads that never returned. */
 export const REGISTER_KINDS = {
   nothing: NOTHING,
   read: READ,
@@ -62,7 +62,7 @@ export const REGISTER_KINDS = {
 
 const EMPTY = new Int32Array(0);
 
-/** Rows by register, each in the order of calls, and where each register's begin. */
+/** The rows sorted by register and then by call, and the index at which each register's rows start. */
 function byRegister({ count, register, registerCount }: RegisterRows) {
   const starts = new Int32Array(registerCount + 1);
   for (let row = 0; row < count; row++) {
@@ -82,7 +82,7 @@ function byRegister({ count, register, registerCount }: RegisterRows) {
   return { members, starts };
 }
 
-/** @param localOf by value: its number in this register. It comes and goes full of `NONE`. */
+/** @param localOf scratch map from global to per-register value numbers. All `NONE` on entry and on return. */
 function actionsOf(
   { from, kind, value }: RegisterRows,
   rows: Int32Array,

@@ -12,7 +12,7 @@ const model = casRegister(0);
 const view = model.register as NonNullable<typeof model.register>;
 
 describe("zones", () => {
-  it.each([true, false])("agree with trying every order: unique %s", (unique) => {
+  it.each([true, false])("agree with brute force: unique %s", (unique) => {
     const seen = { ok: 0, illegal: 0, none: 0 };
     fc.assert(
       fc.property(registerHistories({ unique, maxLength: 7 }), (operations) => {
@@ -29,7 +29,7 @@ describe("zones", () => {
       }),
       { numRuns },
     );
-    // Neither answer is so rare that it goes untested, and unique values are nearly always decided.
+    // Both results must occur often, and the fast path must decide nearly all histories with unique values.
     expect(Math.min(seen.ok, seen.illegal)).toBeGreaterThan(numRuns / 20);
     if (unique) expect(seen.none).toBeLessThan(numRuns / 20);
   });

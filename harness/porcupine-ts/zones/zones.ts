@@ -1,54 +1,54 @@
 import type { RegisterView } from "../model.ts";
 import type { Operation } from "../operation.ts";
 import { actionsOf } from "../register/actions.ts";
-import type { AskClock, Timeline } from "../timeline.ts";
+import type { CheckDeadline, Timeline } from "../timeline.ts";
 import { type Chains, chainAt, chainsOf, type Links, link } from "./chains.ts";
 import { type Clusters, cluster } from "./clusters.ts";
 import type { Contradiction, Crossing } from "./contradiction.ts";
-import { culpritsOf, relevantTo } from "./culprits.ts";
+import { conflictingOf, relevantTo } from "./culprits.ts";
 import { placeAll } from "./order.ts";
 import { findRefusal } from "./refusal.ts";
 
 export type ZonesOutcome =
   | {
       readonly result: "ok";
-      /** Operation numbers in a legal order; null when it was not asked for. */
+      /** Operation numbers in a legal order; null if no order was requested. */
       readonly order: Int32Array | null;
     }
   | {
       readonly result: "illegal";
       readonly contradiction: Contradiction;
-      /** Operation numbers, in the order of their calls, that are illegal by themselves. */
-      readonly culprits: readonly number[];
-      /** The culprits, and all operations that could be needed beside some of them. */
+      /** The operation numbers of an illegal subset, in call order. */
+      readonly conflicting: readonly number[];
+      /** That subset plus all operations that it may depend on. */
       readonly relevant: Int32Array;
-      /** Null when the contradiction lies in a single operation. */
+      /** Null if the contradiction involves a single operation. */
       readonly clusters: Clusters | null;
     };
 
 export interface ZonesOptions {
   /** Default: true. */
   readonly wantsOrder?: boolean;
-  readonly askClock?: AskClock;
+  readonly checkDeadline?: CheckDeadline;
 }
 
 /**
- * Decides a register whose every value is produced at most once, in O(n log n) (Gibbons and Korach, "Testing shared
- * memories", 1997, extended by compare-and-set chains and operations that never returned). Null when a value is
- * produced twice, or a failed cas that does not tell what it found does not fit the order at hand.
+ * Checks a register in O(n log n), provided that each value is written at most once (Gibbons and Korach, "Testing
+ * shared memories", 1997, extended with compare-and-set chains and operations that never returned). Returns null if a
+ * value is written twice, or if a failed cas that did not report the value it found does not fit the order.
  *
- * @param members operation numbers in the order of their calls.
+ * @param members operation numbers in call order.
  */
 export function decideByZones<Input, Output>(
   register: RegisterView<Input, Output>,
   operations: readonly Operation<Input, Output>[],
   timeline: Timeline,
   members: ArrayLike<number>,
-  { wantsOrder = true, askClock = () => {} }: ZonesOptions = {},
+  { wantsOrder = true, checkDeadline = () => {} }: ZonesOptions = {},
 ): ZonesOutcome | null {
-  const actions = actionsOf(register, operations, timeline, members, askClock);
+  const actions = actionsOf(register, operations, timeline, members, checkDeadline);
   const clustering = cluster(actions, timeline, members);
-  askClock();
+  checkDeadline();
   switch (clustering.kind) {
     case "ambiguous":
       return null;
@@ -62,30 +62,30 @@ export function decideByZones<Input, Output>(
     case "thin-air":
       return illegal(clustering, null, null, timeline);
     case "clusters":
-      return decideClusters(clustering.clusters, timeline, wantsOrder, askClock);
+      return decideClusters(clustering.clusters, timeline, wantsOrder, checkDeadline);
   }
 }
 
-/** The same of operations whose values were already sorted out. */
+/** Like `decideByZones`, for operations that are already grouped into clusters. */
 export function decideClusters(
   clusters: Clusters,
   timeline: Timeline,
   wantsOrder: boolean,
-  askClock: AskClock = () => {},
+  checkDeadline: CheckDeadline = () => {},
 ): ZonesOutcome | null {
   const links = link(clusters, timeline);
   if (links.broken) return illegal(links.broken, clusters, links, timeline);
-  askClock();
+  checkDeadline();
   const chains = chainsOf(clusters, links, timeline);
   if ("kind" in chains) return illegal(chains, clusters, links, timeline);
-  askClock();
+  checkDeadline();
   const sorted = byBeginning(chains);
   const crossing = findCrossing(chains, sorted);
   if (crossing) return illegal(crossing, clusters, links, timeline);
   const refusal = findRefusal(clusters, links, timeline);
   if (refusal) return illegal(refusal, clusters, links, timeline);
   if (!wantsOrder && clusters.differing.length === 0) return { result: "ok", order: null };
-  askClock();
+  checkDeadline();
   const order = placeAll(clusters, links, timeline, chains, sorted);
   return order && { result: "ok", order };
 }
@@ -96,17 +96,17 @@ function illegal(
   links: Links | null,
   timeline: Timeline,
 ): ZonesOutcome {
-  const culprits = culpritsOf(contradiction, clusters, links, timeline);
-  const relevant = relevantTo(culprits, clusters, timeline);
-  return { result: "illegal", contradiction, culprits, relevant, clusters };
+  const conflicting = conflictingOf(contradiction, clusters, links, timeline);
+  const relevant = relevantTo(conflicting, clusters, timeline);
+  return { result: "illegal", contradiction, conflicting, relevant, clusters };
 }
 
 /**
- * Chain numbers in the order of where each zone begins. When no two cross, this is a legal order: if a chain had to come
- * before one that begins earlier, its first return would lie inside the other's zone, and that is a crossing.
+ * Chain numbers sorted by the start of their zones. If no two chains cross, this is a legal order: a chain that had to
+ * precede an earlier-starting one would have its first return inside that chain's zone, which is a crossing.
  */
 function byBeginning({ count, firstReturnAt, lastCallAt }: Chains): Int32Array {
-  // One number holds position and chain; typed arrays sort numbers without calling back.
+  // Pack position and chain into one number, because typed arrays sort faster without a comparator.
   const keys = new Float64Array(count);
   for (let chain = 0; chain < count; chain++) {
     const beginning = Math.min(firstReturnAt[chain] as number, lastCallAt[chain] as number);
@@ -116,16 +116,15 @@ function byBeginning({ count, firstReturnAt, lastCallAt }: Chains): Int32Array {
 }
 
 /**
- * A chain must come before another when some operation of it returned before some operation of the other was called:
- * `a.firstReturnAt < b.lastCallAt`. A circle of such demands contains a circle of two, and two zones demand it of each
- * other exactly when two forward zones overlap, or a backward zone lies inside a forward one.
+ * Chain a must precede chain b if `a.firstReturnAt < b.lastCallAt`. Any cycle of these constraints contains a cycle of
+ * length two. That occurs exactly when two forward zones overlap, or a backward zone lies inside a forward zone.
  */
 function findCrossing(chains: Chains, sorted: Int32Array): Crossing | null {
   const { firstReturnAt, lastCallAt } = chains;
   let forward = -1;
   let forwardTo = -1;
   for (const chain of sorted) {
-    // That the forward one must come before this one follows from the order of beginnings.
+    // The sort order already implies that the forward chain must precede this one.
     if ((firstReturnAt[chain] as number) < forwardTo)
       return { kind: "crossing", one: chainAt(chains, forward), other: chainAt(chains, chain) };
     if ((firstReturnAt[chain] as number) >= (lastCallAt[chain] as number)) continue;
