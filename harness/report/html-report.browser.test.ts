@@ -63,7 +63,7 @@ describe("a report in a browser", () => {
       .poll(() => page.locator(".search output").innerText())
       .toBe("0 of 2,004 operations");
     await page.getByRole("button", { name: "indeterminate" }).click();
-    await page.getByText("Operation list").click();
+    await page.getByText("Operation list", { exact: true }).click();
     await expect.poll(() => page.locator(".operations tbody tr[aria-rowindex]").count()).toBe(4);
     await page.locator(".operations button", { hasText: "read k9 → 70" }).click();
     await expect.poll(() => page.locator(".selection").innerText()).toMatch(/^D read k9 → 70/);

@@ -63,12 +63,7 @@ export function CausalDrawing({ trace, names, maxColumns, marked = NONE }: Causa
         <MessageArrows trace={trace} frame={frame} names={names} byId={byId} />
         {trace.events.map((event) =>
           event.kind === "violation" ? (
-            <ViolationMarker
-              key={event.id}
-              frame={frame}
-              event={event}
-              what={eventText(event, byId)}
-            />
+            <Violation key={event.id} frame={frame} event={event} what={eventText(event, byId)} />
           ) : null,
         )}
       </svg>
@@ -130,14 +125,14 @@ function OrderAxis({ frame }: { readonly frame: CausalFrame }) {
   );
 }
 
-interface ViolationMarkerProps {
+interface ViolationProps {
   readonly frame: CausalFrame;
   readonly event: TraceEvent;
   readonly what: string;
 }
 
 /** Marks an invariant violation with a line across all lanes and a ring on the violating node. */
-function ViolationMarker({ frame, event, what }: ViolationMarkerProps) {
+function Violation({ frame, event, what }: ViolationProps) {
   const x = frame.x(event);
   const y = frame.y(event.lane);
   return (

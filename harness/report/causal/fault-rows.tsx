@@ -68,14 +68,12 @@ function FaultBar({
 
 /** Injecting a fault again before it is healed starts a new bar. */
 function faultSpans({ events }: Trace): readonly FaultSpan[] {
-  const actions = events.filter(
+  const steps = events.filter(
     (event): event is Fault =>
       event.kind === "fault" && (event.outcome === "installed" || event.outcome === "healed"),
   );
-  return actions.flatMap((start, i) => {
+  return steps.flatMap((start, i) => {
     if (start.outcome !== "installed") return [];
-    return [
-      { start, end: actions.slice(i + 1).find(({ fault }) => fault === start.fault) ?? null },
-    ];
+    return [{ start, end: steps.slice(i + 1).find(({ fault }) => fault === start.fault) ?? null }];
   });
 }

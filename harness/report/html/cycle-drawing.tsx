@@ -24,11 +24,7 @@ interface CycleDrawingProps {
 export function CycleDrawing({ graph, operations }: CycleDrawingProps) {
   const { nodes, edges } = graph;
   if (nodes.length > MAX_NODES)
-    return (
-      <p class="note">
-        This cycle of {nodes.length} transactions is too large to draw. See the explanation.
-      </p>
-    );
+    return <p class="note">Cycle too large to draw ({nodes.length} transactions).</p>;
   const { boxes, texts, width, height } = placed(graph, operations);
   const label = `Cycle of ${nodes.length} transactions: ${edges.map(edgeWords).join(", ")}`;
   return (

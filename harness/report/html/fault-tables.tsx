@@ -17,10 +17,7 @@ export function FaultTable({ exposures }: { readonly exposures: readonly FaultEx
     "#Overlapping operations",
   ];
   return (
-    <Table
-      caption="Faults by type. Verified means that Faultline confirmed that the fault took effect."
-      columns={columns}
-    >
+    <Table caption="Faults by type (verified: confirmed to have taken effect)" columns={columns}>
       {exposures.map(({ fault, counts, windows, activeNs, operationCount }) => (
         <tr key={fault}>
           <th scope="row">{oneLine(fault, 60)}</th>

@@ -43,11 +43,7 @@ export function IncidentsSection({ data: { verdict } }: { readonly data: RunData
         </>
       )}
       <MessageCounts messages={messages} />
-      <Notes
-        notes={
-          cut > 0 ? [`See verdict.json for ${countOf(cut, "more entry", "more entries")}.`] : []
-        }
-      />
+      <Notes notes={cut > 0 ? [`See verdict.json for ${countOf(cut, "more row")}.`] : []} />
     </Section>
   );
 }

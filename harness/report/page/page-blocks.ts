@@ -20,14 +20,12 @@ export function pageBlocks(
   windows: readonly FaultWindow[],
 ): string {
   const all = data.history.operations;
-  const { operations, omissions } = around(all, findings);
+  const { operations, notes } = around(all, findings);
   const { block, valueChars } = smallEnough(operations);
   if (valueChars < VALUE_CHARS[0])
-    omissions.push(
-      `Values are truncated to ${valueChars} characters. See history.jsonl for the full values.`,
-    );
+    notes.push(`Values are truncated to ${valueChars} characters. See history.jsonl.`);
   const rows = new Map(operations.map(({ invoke }, row) => [invoke.index, row]));
-  const facts = pageFacts(data, findings, windows, (index) => rows.get(index), omissions);
+  const facts = pageFacts(data, findings, windows, (index) => rows.get(index), notes);
   return `${dataBlock("facts", JSON.stringify(facts))}
 ${block}`;
 }
@@ -36,8 +34,8 @@ ${block}`;
 function around(
   all: readonly Operation[],
   findings: readonly Proof[],
-): { operations: readonly Operation[]; omissions: string[] } {
-  if (all.length <= MAX_OPERATIONS) return { operations: all, omissions: [] };
+): { operations: readonly Operation[]; notes: string[] } {
+  if (all.length <= MAX_OPERATIONS) return { operations: all, notes: [] };
   const last = findings.find(({ operations }) => operations.length > 0)?.operations.at(-1);
   const middle = last ? all.indexOf(last) : 0;
   const from = Math.max(0, Math.min(middle - MAX_OPERATIONS / 2, all.length - MAX_OPERATIONS));
@@ -45,9 +43,7 @@ function around(
   const cut = countOf(all.length - operations.length, "more operation");
   return {
     operations,
-    omissions: [
-      `Showing ${countText(operations.length)} operations. See history.jsonl for ${cut}.`,
-    ],
+    notes: [`Showing ${countText(operations.length)} operations. See history.jsonl for ${cut}.`],
   };
 }
 

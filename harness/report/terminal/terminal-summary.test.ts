@@ -71,7 +71,7 @@ describe("renderTerminalSummary", () => {
     expect(renderTerminalSummary(unknownRun(), PLAIN)).toMatchInlineSnapshot(`
       "? UNKNOWN  raft-kv / register on local · seed 42 · 19.2 s
         reason          The run is inconclusive. No kill fault was verified.
-        ? linearizable  Timed out after 60 s on key k2 (812 operations).
+        ? linearizable  Timed out after 60 s on key k2.
         ? nemesis       No kill fault was verified.
         faults          partition 3, pause 2: all verified and healed
                         kill 0 of 2 verified, 0 healed, 2 failed

@@ -125,10 +125,7 @@ export function unknownRun(): RunData {
     valid: "unknown",
     reason: `The run is inconclusive. ${reason}`,
     checkers: {
-      linearizable: {
-        valid: "unknown",
-        reason: "Timed out after 60 s on key k2 (812 operations).",
-      },
+      linearizable: { valid: "unknown", reason: "Timed out after 60 s on key k2." },
       ...otherCheckers(),
       nemesis: { valid: "unknown", reason },
     },

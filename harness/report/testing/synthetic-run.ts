@@ -58,7 +58,7 @@ function clientLines(options: SyntheticOptions): readonly Line[] {
       const completion = completionOf(invoke, {
         node: options.nodes[worker % options.nodes.length] ?? "n1",
         latencyNs: Math.min(latencyNs(isFaulty, rng.below(1000)), Math.floor(stepNs / 2)),
-        outcomeRoll: rng.below(100) + (isFaulty ? 22 : 0),
+        roll: rng.below(100) + (isFaulty ? 22 : 0),
         read: rng.below(operationCount),
       });
       lines.push(invoke, completion);
@@ -83,18 +83,15 @@ function invocation(
 interface CompletionOptions {
   readonly node: string;
   readonly latencyNs: number;
-  readonly outcomeRoll: number;
+  readonly roll: number;
   readonly read: number;
 }
 
-function completionOf(
-  invoke: Line,
-  { node, latencyNs, outcomeRoll, read }: CompletionOptions,
-): Line {
+function completionOf(invoke: Line, { node, latencyNs, roll, read }: CompletionOptions): Line {
   const base = { ...invoke, time: invoke.time + latencyNs, node };
-  if (outcomeRoll > 115) return { ...base, type: "info", error: "timeout" };
-  if (outcomeRoll > 108) return { ...base, type: "fail", error: "not-leader" };
-  if (invoke.f === "cas" && outcomeRoll % 2 === 0)
+  if (roll > 115) return { ...base, type: "info", error: "timeout" };
+  if (roll > 108) return { ...base, type: "fail", error: "not-leader" };
+  if (invoke.f === "cas" && roll % 2 === 0)
     return { ...base, type: "fail", error: "precondition-failed", observed: read };
   return { ...base, type: "ok", value: invoke.f === "read" ? read : invoke.value };
 }

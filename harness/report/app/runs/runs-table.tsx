@@ -67,9 +67,7 @@ export function RunsTable({ runs, chosen, onChoose }: RunsTableProps) {
           </tbody>
         </table>
       </div>
-      {cut > 0 ? (
-        <p class="note">{countText(cut)} more not shown. Use the filter to find them.</p>
-      ) : null}
+      {cut > 0 ? <p class="note">{countText(cut)} more runs. Filter to see them.</p> : null}
     </section>
   );
 }

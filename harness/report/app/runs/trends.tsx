@@ -16,14 +16,7 @@ export function Trends({ runs }: { readonly runs: readonly RunEntry[] }) {
       <h2>Trend</h2>
       <Table
         caption="Recent verdicts by system and workload, newest on the right"
-        columns={[
-          "System / workload",
-          "",
-          "#Invalid",
-          "#Unknown",
-          "#Median operations",
-          "#Indeterminate",
-        ]}
+        columns={["Test", "", "#Invalid", "#Unknown", "#Median operations", "#Indeterminate"]}
       >
         {groups.map(([name, group]) => (
           <TrendRow key={name} name={name} runs={group} />
@@ -36,12 +29,9 @@ export function Trends({ runs }: { readonly runs: readonly RunEntry[] }) {
 function TrendRow({ name, runs }: { readonly name: string; readonly runs: readonly RunEntry[] }) {
   const count = (outcome: string): number =>
     runs.filter((run) => outcomeOfRun(run) === outcome).length;
-  const opCounts = runs.flatMap(({ ops }) => ops ?? []);
-  const invoked = opCounts.reduce((sum, ops) => sum + ops.invoked, 0);
-  const indeterminate = opCounts.reduce(
-    (sum, { invoked, ok, fail }) => sum + invoked - ok - fail,
-    0,
-  );
+  const counts = runs.flatMap(({ ops }) => ops ?? []);
+  const invoked = counts.reduce((sum, ops) => sum + ops.invoked, 0);
+  const unknown = counts.reduce((sum, { invoked, ok, fail }) => sum + invoked - ok - fail, 0);
   return (
     <tr>
       <th scope="row">{name}</th>
@@ -55,9 +45,9 @@ function TrendRow({ name, runs }: { readonly name: string; readonly runs: readon
       </NumberCell>
       <NumberCell name="unknown">{count("unknown")}</NumberCell>
       <NumberCell name="median operations">
-        {countText(median(opCounts.map((ops) => ops.invoked)))}
+        {countText(median(counts.map((ops) => ops.invoked)))}
       </NumberCell>
-      <NumberCell name="indeterminate">{shareText(indeterminate, invoked)}</NumberCell>
+      <NumberCell name="indeterminate">{shareText(unknown, invoked)}</NumberCell>
     </tr>
   );
 }

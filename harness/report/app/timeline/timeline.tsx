@@ -103,15 +103,9 @@ function followPointer(
         return;
       event.preventDefault();
       const isSideways = Math.abs(event.deltaX) > Math.abs(event.deltaY);
-      const { fromUs, toUs } = store.state.view;
-      if (isSideways)
-        store.set({
-          view: panned(
-            store.state.view,
-            (event.deltaX / 1000) * (toUs - fromUs),
-            store.facts.endUs,
-          ),
-        });
+      const { view } = store.state;
+      const byUs = (event.deltaX / 1000) * (view.toUs - view.fromUs);
+      if (isSideways) store.set({ view: panned(view, byUs, store.facts.endUs) });
       else zoom(store, 1.0018 ** event.deltaY, timeOf(event));
     },
     { signal, passive: false },
