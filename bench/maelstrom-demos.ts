@@ -40,44 +40,44 @@ async function main(): Promise<void> {
 
 interface Job {
   readonly demo: Demo;
-  readonly hasPartitions: boolean;
+  readonly partitioned: boolean;
   text: string;
 }
 
 function rowOf(demo: Demo) {
   return {
     demo,
-    withoutPartitions: { demo, hasPartitions: false, text: "" },
-    withPartitions: { demo, hasPartitions: true, text: "" },
+    withoutPartitions: { demo, partitioned: false, text: "" },
+    withPartitions: { demo, partitioned: true, text: "" },
   };
 }
 
 async function fill(job: Job, programs: string, out: string): Promise<void> {
-  const { demo, hasPartitions } = job;
+  const { demo, partitioned } = job;
   let verdict = "unknown";
   // On a busy machine, a run can be inconclusive.
   for (let tries = 0; verdict === "unknown" && tries < 3; tries++)
     verdict = await verdictOf(job, programs, out);
-  const expected = hasPartitions ? demo.withPartitions : demo.withoutPartitions;
+  const expected = partitioned ? demo.withPartitions : demo.withoutPartitions;
   const isAsExpected = expected === null || verdict === (expected ? "valid" : "invalid");
   job.text = isAsExpected ? verdict : `**${verdict}**`;
   if (!isAsExpected) process.exitCode = 1;
   console.error(
-    `${demo.path} -w ${demo.workload}${hasPartitions ? ", with partitions" : ""}: ${job.text}`,
+    `${demo.path} -w ${demo.workload}${partitioned ? " (partitions)" : ""}: ${job.text}`,
   );
 }
 
 async function verdictOf(
-  { demo, hasPartitions }: Job,
+  { demo, partitioned }: Job,
   programs: string,
   out: string,
 ): Promise<string> {
   const flags = new Map([
     ["--node-count", "5"],
     ["--rate", "20"],
-    ["--time-limit", hasPartitions ? "20" : "10"],
+    ["--time-limit", partitioned ? "20" : "10"],
     ["--init-timeout", "60"],
-    ["--nemesis", hasPartitions ? "partition" : "none"],
+    ["--nemesis", partitioned ? "partition" : "none"],
     ["--out", out],
   ]);
   for (let at = 0; at < demo.flags.length; at += 2)

@@ -96,11 +96,7 @@ function writeHistory(
     const place = { index, time: 25_000 * index + rng.below(20_000), process: client };
     if (invocation === undefined) {
       invoked++;
-      const op = randomInvocation(
-        rng,
-        keys,
-        valueCount === undefined ? invoked : rng.below(valueCount),
-      );
+      const op = randomOp(rng, keys, valueCount === undefined ? invoked : rng.below(valueCount));
       open.set(client, op);
       lines.push(write({ ...place, type: "invoke", ...op }));
     } else {
@@ -128,11 +124,7 @@ interface Invocation {
   readonly value: unknown;
 }
 
-function randomInvocation(
-  rng: Random,
-  keys: readonly (number | null)[],
-  value: number,
-): Invocation {
+function randomOp(rng: Random, keys: readonly (number | null)[], value: number): Invocation {
   const key = rng.below(KEYS);
   const kind = rng.below(4);
   if (kind < 2) return { f: "read", key, value: null };

@@ -63,9 +63,7 @@ process.stdout.write(
 async function work(): Promise<void> {
   for (let next = missing.shift(); next !== undefined; next = missing.shift()) {
     const { args, seed } = next;
-    const verdict = await playConfiguration([...args, "--seed", String(seed)]).catch(
-      unknownVerdict,
-    );
+    const verdict = await playConfiguration([...args, "--seed", String(seed)]).catch(asUnknown);
     const { reason, valid } = verdict;
     const { models } = modelOutcomesOf(verdict.checkers);
     const broken = Object.keys(models).filter((model) => models[model] === false);
@@ -77,7 +75,7 @@ async function work(): Promise<void> {
 }
 
 /** Records a run that threw as unknown, so that one server that fails to start does not stop the others. */
-function unknownVerdict(thrown: Error): Pick<VerdictDocument, "checkers" | "reason" | "valid"> {
+function asUnknown(thrown: Error): Pick<VerdictDocument, "checkers" | "reason" | "valid"> {
   return { valid: "unknown", reason: thrown.message, checkers: {} };
 }
 

@@ -39,9 +39,7 @@ export function operationsOf<Input, Output>(
       throw new RangeError(`Event ${position} (${kind} of operation ${id}): ${problem}`);
     };
     if ((time !== undefined) !== timed)
-      fail(
-        `it has ${timed ? "no" : "a"} time, unlike the first event; set a time on all events or none`,
-      );
+      fail(`it has ${timed ? "no" : "a"} time, unlike the first event; time all events or none`);
     const at = time ?? position;
     const called = operations.get(id);
     if (event.kind === "call") {

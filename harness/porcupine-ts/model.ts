@@ -26,9 +26,7 @@ export interface Model<State, Input, Output> {
   /** True if the operation never changes the state. The search does not branch on such operations. */
   readonly readOnly?: (input: Input, output: Output | undefined) => boolean;
 
-  /**
-   * Inputs with the same key have the same effect. The search then treats those that never returned as interchangeable.
-   */
+  /** Inputs with equal keys have the same effect, so operations that never returned are interchangeable. */
   readonly inputKey?: (input: Input) => unknown;
 
   /** True if the state after the operation does not depend on the state before it. */

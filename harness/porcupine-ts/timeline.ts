@@ -125,10 +125,7 @@ function byComparing(times: Float64Array): Uint32Array {
   return events.sort((a, b) => (times[a] as number) - (times[b] as number) || a - b);
 }
 
-/**
- * A radix sort on the bits of the times, 16 at a time, lowest first. It is stable, and calls precede returns in the
- * input, so calls come first on ties.
- */
+/** A radix sort, 16 bits at a time. It is stable and the input lists calls first, so calls win ties. */
 export function byDigits(
   times: Float64Array<ArrayBuffer>,
   checkDeadline: CheckDeadline,

@@ -104,10 +104,7 @@ function measure({ name, initial, histories: make, expected }: Case, seed: numbe
   });
   const peakMb = process.resourceUsage().maxRSS / 1_024;
   const wrong = results.find((result) => expected && result !== "unknown" && result !== expected);
-  if (wrong)
-    throw new Error(
-      `${name}: the result is ${wrong}, but the history is ${expected} by construction`,
-    );
+  if (wrong) throw new Error(`${name}: expected ${expected}, but the result is ${wrong}`);
   return columns(
     name,
     String(histories.reduce((sum, { length }) => sum + length, 0)),
@@ -147,9 +144,7 @@ function inGo(
     const { Ok, Illegal, Unknown, CpuMs, PeakMb } = go.check(histories, initial);
     const illegalHere = results.filter((result) => result === "illegal").length;
     if (Unknown === 0 && !results.includes("unknown") && Illegal !== illegalHere)
-      throw new Error(
-        `Porcupine found ${Ok} ok and ${Illegal} illegal, but porcupine-ts found ${illegalHere} illegal`,
-      );
+      throw new Error(`Mismatch: ${Ok} ok and ${Illegal} illegal in Go, ${illegalHere} here`);
     const verdict = Unknown > 0 ? " no verdict" : "";
     return [CpuMs.toFixed(0) + verdict, PeakMb.toFixed(0), (CpuMs / checkMs).toFixed(1)];
   } finally {

@@ -169,10 +169,7 @@ function* suffixes<State, Input, Output>(
     const { input, output } = operations[write] as Operation<Input, Output>;
     if (returnAt[write] === NEVER || register.action(input, output).kind !== "write") continue;
     const since = returnAt[write] as number;
-    yield [
-      write,
-      ...conflicting.slice(i + 1).filter((member) => (callAt[member] as number) > since),
-    ];
+    yield [write, ...conflicting.slice(i + 1).filter((one) => (callAt[one] as number) > since)];
   }
 }
 

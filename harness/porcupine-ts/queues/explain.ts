@@ -3,7 +3,7 @@ import { type Operation, outputOf } from "../operation.ts";
 import { NONE } from "../register/actions.ts";
 import { joinSteps, type Step, step } from "../step.ts";
 import type { Timeline } from "../timeline.ts";
-import type { QueueEntry } from "./lives.ts";
+import type { Entry } from "./lives.ts";
 import { decideQueue, type QueueViolation } from "./queue.ts";
 
 /** Formats operations for explanations. */
@@ -81,18 +81,14 @@ function explainViolation(names: QueueNames, violation: QueueViolation): readonl
     case "lost": {
       const { lost, overtakers, unreturned } = violation;
       return [
-        ...lost.map((stay, i) => explainLoss(names, stay, overtakers[i] as QueueEntry)),
+        ...lost.map((stay, i) => explainLoss(names, stay, overtakers[i] as Entry)),
         explainTakers(names, lost, unreturned),
       ];
     }
   }
 }
 
-function explainOvertaking(
-  names: QueueNames,
-  first: QueueEntry,
-  second: QueueEntry,
-): readonly Step[] {
+function explainOvertaking(names: QueueNames, first: Entry, second: Entry): readonly Step[] {
   const { short, value } = names;
   const stillThere =
     first.dequeue === NONE
@@ -104,21 +100,21 @@ function explainOvertaking(
   ];
 }
 
-function explainEntry(names: QueueNames, { enqueue, dequeue }: QueueEntry): Step {
+function explainEntry(names: QueueNames, { enqueue, dequeue }: Entry): Step {
   const since = step`${names.value(enqueue)} was in the queue after ${names.short(enqueue)} completed`;
   return dequeue === NONE
     ? step`${since}, and no dequeue returned it`
     : step`${since}, at least until ${names.short(dequeue)} was invoked`;
 }
 
-function explainLoss(names: QueueNames, lost: QueueEntry, overtaker: QueueEntry): Step {
+function explainLoss(names: QueueNames, lost: Entry, overtaker: Entry): Step {
   const { short, value } = names;
   return step`${value(lost.enqueue)} was ahead of ${value(overtaker.enqueue)}, which ${short(overtaker.dequeue)} returned, but no dequeue returned ${value(lost.enqueue)}`;
 }
 
 function explainTakers(
   { short }: QueueNames,
-  lost: readonly QueueEntry[],
+  lost: readonly Entry[],
   unreturned: readonly number[],
 ): Step {
   const only = `${unreturned.length} of these ${lost.length}`;

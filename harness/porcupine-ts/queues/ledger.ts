@@ -5,9 +5,7 @@ import { ValueNumbers } from "../register/value-numbers.ts";
 import { type CheckDeadline, CLOCK_MASK, NEVER, type Timeline } from "../timeline.ts";
 import { type Lifetimes, lifetimesOf } from "./lives.ts";
 
-/**
- * A queue partition with each enqueue paired with its dequeue. Each value is enqueued once and dequeued at most once.
- */
+/** Enqueues paired with their dequeues. Each value is enqueued once and dequeued at most once. */
 export interface Pairing {
   readonly lifetimes: Lifetimes;
   /** Dequeues that found the queue empty, in call order. */

@@ -43,12 +43,12 @@ export function takenOf({ enqueue, dequeue }: Lifetimes, timeline: Timeline): Li
 }
 
 /** The operation numbers of the enqueue and the dequeue of one value. */
-export interface QueueEntry {
+export interface Entry {
   readonly enqueue: number;
   /** NONE if the value was not dequeued. */
   readonly dequeue: number;
 }
 
-export function entryOf({ enqueue, dequeue }: Lifetimes, value: number): QueueEntry {
+export function entryOf({ enqueue, dequeue }: Lifetimes, value: number): Entry {
   return { enqueue: enqueue[value] as number, dequeue: dequeue[value] as number };
 }

@@ -2,7 +2,7 @@ import { NONE } from "../register/actions.ts";
 import { countUpTo, sortedBy } from "../sorted.ts";
 import { NEVER, type Timeline } from "../timeline.ts";
 import type { Pairing } from "./ledger.ts";
-import { entryOf, type Lifetimes, type QueueEntry } from "./lives.ts";
+import { type Entry, entryOf, type Lifetimes } from "./lives.ts";
 import type { Overtaking } from "./violations.ts";
 
 /**
@@ -11,9 +11,9 @@ import type { Overtaking } from "./violations.ts";
  */
 export interface Loss {
   readonly kind: "lost";
-  readonly lost: readonly QueueEntry[];
+  readonly lost: readonly Entry[];
   /** For each lost value, a value that was enqueued after it and then dequeued. */
-  readonly overtakers: readonly QueueEntry[];
+  readonly overtakers: readonly Entry[];
   readonly unreturned: readonly number[];
 }
 

@@ -3,7 +3,7 @@ import type { Operation } from "../operation.ts";
 import { NONE } from "../register/actions.ts";
 import type { CheckDeadline, Timeline } from "../timeline.ts";
 import { type Pairing, pairOperations, type ValueFault } from "./ledger.ts";
-import { type Lifetimes, lifetimesOf, type QueueEntry, takenOf } from "./lives.ts";
+import { type Entry, type Lifetimes, lifetimesOf, takenOf } from "./lives.ts";
 import { assign, type Loss } from "./losses.ts";
 import { placeAll } from "./order.ts";
 import { findViolation, type NeverEmpty, type Overtaking } from "./violations.ts";
@@ -103,6 +103,6 @@ function conflictingOf(violation: QueueViolation): readonly number[] {
   }
 }
 
-function operationsOf(stays: readonly QueueEntry[]): readonly number[] {
+function operationsOf(stays: readonly Entry[]): readonly number[] {
   return stays.flatMap(({ enqueue, dequeue }) => [enqueue, dequeue]);
 }

@@ -1,20 +1,20 @@
 import { NONE } from "../register/actions.ts";
 import { sortedBy } from "../sorted.ts";
 import type { Timeline } from "../timeline.ts";
-import { entryOf, type Lifetimes, type QueueEntry } from "./lives.ts";
+import { type Entry, entryOf, type Lifetimes } from "./lives.ts";
 
 /** A FIFO violation: `first` was ahead of `second`, but was still in the queue after `second` was dequeued. */
 export interface Overtaking {
   readonly kind: "overtaken";
-  readonly first: QueueEntry;
-  readonly second: QueueEntry;
+  readonly first: Entry;
+  readonly second: Entry;
 }
 
 /** A dequeue found the queue empty, but at least one of these values was in the queue throughout the dequeue. */
 export interface NeverEmpty {
   readonly kind: "never-empty";
   readonly empty: number;
-  readonly stays: readonly QueueEntry[];
+  readonly stays: readonly Entry[];
 }
 
 /** For each empty dequeue, a position right after which the queue may have been empty. */

@@ -19,7 +19,7 @@ type Described<Input, Output> = Pick<
 >;
 
 /** `operation` observed a value that was never written, or was overwritten before the operation was called. */
-export function missingValueViolation<I, O>(
+export function valueViolation<I, O>(
   model: Described<I, O>,
   view: RegisterView<I, O>,
   operation: Operation<I, O>,
@@ -30,11 +30,8 @@ export function missingValueViolation<I, O>(
   const why = wasWritten
     ? `${text} was written only once, and was overwritten before this operation was invoked`
     : `no operation had written ${text} by the time it completed`;
-  return violation(
-    model,
-    [step`${name(model, operation)} cannot be linearized: ${why}`],
-    [operation],
-  );
+  const line = step`${name(model, operation)} cannot be linearized: ${why}`;
+  return violation(model, [line], [operation]);
 }
 
 /** `operation` contradicts itself. */

@@ -3,9 +3,9 @@ import {
   cycleViolation,
   doubleCasViolation,
   impossibleViolation,
-  missingValueViolation,
   orderViolation,
   type StreamViolation,
+  valueViolation,
 } from "./accusation.ts";
 import {
   type Chain,
@@ -136,7 +136,7 @@ export class RegisterStream<State, Input, Output> {
     const cluster = this.#values.get(value);
     if (!cluster) {
       this.#reportViolation(
-        missingValueViolation(this.#model, this.#view, operation, value, this.#written.has(value)),
+        valueViolation(this.#model, this.#view, operation, value, this.#written.has(value)),
       );
       return;
     }
@@ -173,7 +173,7 @@ export class RegisterStream<State, Input, Output> {
     if (before) return before;
     const operation = producer as Running<Input, Output>;
     this.#reportViolation(
-      missingValueViolation(this.#model, this.#view, operation, from, this.#written.has(from)),
+      valueViolation(this.#model, this.#view, operation, from, this.#written.has(from)),
     );
     return null;
   }
@@ -246,7 +246,7 @@ export class RegisterStream<State, Input, Output> {
   #withdraw({ value, first, chain, next }: Cluster<Input, Output>): void {
     const witness = first ?? next?.producer;
     if (chain && witness)
-      this.#reportViolation(missingValueViolation(this.#model, this.#view, witness, value, false));
+      this.#reportViolation(valueViolation(this.#model, this.#view, witness, value, false));
     this.#values.delete(value);
     this.#written.delete(value);
   }

@@ -1,10 +1,7 @@
 import type { Model } from "../model.ts";
 import { type Operation, outputOf } from "../operation.ts";
 
-/**
- * Checks linearizability by trying every order. This is the oracle for the tests of all other algorithms, and is
- * practical for up to about eight operations.
- */
+/** The oracle for all other algorithms: tries every order. Practical for up to about eight operations. */
 export function isLinearizable<State, Input, Output>(
   model: Model<State, Input, Output>,
   operations: readonly Operation<Input, Output>[],

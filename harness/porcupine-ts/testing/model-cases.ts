@@ -136,7 +136,7 @@ export function historiesOf<Input, Output>(
     after: fc.integer({ min: 0, max: 4 }),
     returns: fc.integer({ min: 0, max: 4 }).map((n) => n > 0),
     happens: fc.boolean(),
-    isCorrect: fc.integer({ min: 0, max: 5 }).map((n) => n > 0),
+    correct: fc.integer({ min: 0, max: 5 }).map((n) => n > 0),
   });
   return fc.array(draw, { minLength: 1, maxLength, size: "max" }).map((draws) => {
     const object = reference();
@@ -147,7 +147,7 @@ export function historiesOf<Input, Output>(
       return {
         id,
         input,
-        output: one.isCorrect ? output : claimed,
+        output: one.correct ? output : claimed,
         call: one.point - one.before,
         return: one.returns ? one.point + one.after : null,
       };

@@ -14,7 +14,7 @@ interface Draw {
   /** Whether the operation takes effect if it never returns. */
   readonly happens: boolean;
   /** If false, a dequeue returns `made`. */
-  readonly isCorrect: boolean;
+  readonly correct: boolean;
   readonly made: number | null;
   /** Whether a dequeue that never returns names its element in `of`. */
   readonly reports: boolean;
@@ -26,14 +26,12 @@ const draw: fc.Arbitrary<Draw> = fc.record({
   value: fc.integer({ min: 1, max: 3 }),
   losses: fc.integer({ min: 0, max: 2 }),
   happens: fc.boolean(),
-  isCorrect: fc.integer({ min: 0, max: 3 }).map((n) => n > 0),
+  correct: fc.integer({ min: 0, max: 3 }).map((n) => n > 0),
   made: fc.option(fc.integer({ min: 1, max: 4 }), { freq: 2 }),
   reports: fc.boolean(),
 });
 
-/**
- * `equal`: values can repeat. `lossy`: values are distinct and some are lost, as if by dequeues that never returned.
- */
+/** `equal`: values can repeat. `lossy`: values are distinct, and some are lost. */
 export type Flavour = "different" | "equal" | "lossy";
 
 /** Generates queue histories with mostly correct outputs, so that many of them are linearizable. */
@@ -51,22 +49,20 @@ function simulate(draws: readonly Draw[], flavor: Flavour): readonly QueueOperat
   const queue: number[] = [];
   let fresh = 0;
   const inOrder = [...draws].sort((left, right) => left.times.point - right.times.point);
-  return inOrder.map(
-    ({ f, times, value: drawn, losses, happens, isCorrect, made, reports }, id) => {
-      const base = { id, ...timesOf(times) };
-      const takesEffect = times.returns || happens;
-      if (f === "enqueue") {
-        const value = flavor === "equal" ? drawn : ++fresh;
-        if (takesEffect) queue.push(value);
-        return { ...base, input: { f, value }, output: null };
-      }
-      if (flavor === "lossy") queue.splice(0, losses);
-      const front = queue[0] ?? null;
-      if (takesEffect) queue.shift();
-      const output = isCorrect ? (takesEffect ? front : null) : made;
-      const wanted = isCorrect ? front : made;
-      const namesElement = !times.returns && reports && wanted !== null;
-      return { ...base, input: { f, ...(namesElement && { of: wanted }) }, output };
-    },
-  );
+  return inOrder.map(({ f, times, value: drawn, losses, happens, correct, made, reports }, id) => {
+    const base = { id, ...timesOf(times) };
+    const takesEffect = times.returns || happens;
+    if (f === "enqueue") {
+      const value = flavor === "equal" ? drawn : ++fresh;
+      if (takesEffect) queue.push(value);
+      return { ...base, input: { f, value }, output: null };
+    }
+    if (flavor === "lossy") queue.splice(0, losses);
+    const front = queue[0] ?? null;
+    if (takesEffect) queue.shift();
+    const output = correct ? (takesEffect ? front : null) : made;
+    const wanted = correct ? front : made;
+    const namesElement = !times.returns && reports && wanted !== null;
+    return { ...base, input: { f, ...(namesElement && { of: wanted }) }, output };
+  });
 }

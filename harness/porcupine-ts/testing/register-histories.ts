@@ -14,7 +14,7 @@ interface Draw {
   readonly b: number;
   readonly returns: boolean;
   /** If false, the output is random. */
-  readonly isCorrect: boolean;
+  readonly correct: boolean;
   /** Whether a failed cas reports the value that it found. */
   readonly reports: boolean;
 }
@@ -27,7 +27,7 @@ const draw: fc.Arbitrary<Draw> = fc.record({
   a: fc.integer({ min: 0, max: 2 }),
   b: fc.integer({ min: 0, max: 2 }),
   returns: fc.integer({ min: 0, max: 4 }).map((n) => n > 0),
-  isCorrect: fc.integer({ min: 0, max: 3 }).map((n) => n > 0),
+  correct: fc.integer({ min: 0, max: 3 }).map((n) => n > 0),
   reports: fc.boolean(),
 });
 
@@ -61,15 +61,15 @@ function simulate(draws: readonly Draw[], unique: boolean): readonly RegisterOpe
     const value = unique ? ++fresh : one.a;
     const takesEffect = one.returns || one.reports;
     if (one.f === "read") {
-      return { ...times, input: { f: "read" }, output: one.isCorrect ? state : one.a };
+      return { ...times, input: { f: "read" }, output: one.correct ? state : one.a };
     }
     if (one.f === "write") {
       if (takesEffect) state = value;
       return { ...times, input: { f: "write", value }, output: null };
     }
-    const from = one.isCorrect && one.b > 0 ? state : one.b;
+    const from = one.correct && one.b > 0 ? state : one.b;
     const found = state;
-    const swaps = one.isCorrect ? from === state : one.before % 2 === 0;
+    const swaps = one.correct ? from === state : one.before % 2 === 0;
     if (swaps && takesEffect) state = value;
     const output = swaps || (one.reports ? { observed: found } : false);
     return { ...times, input: { f: "cas", from, to: value }, output };

@@ -12,7 +12,7 @@ interface Draw {
   readonly f: "add" | "remove" | "contains";
   readonly times: DrawnTimes;
   readonly happens: boolean;
-  readonly isCorrect: boolean;
+  readonly correct: boolean;
   readonly reports: boolean;
 }
 
@@ -20,7 +20,7 @@ const draw: fc.Arbitrary<Draw> = fc.record({
   f: fc.constantFrom("add", "remove", "contains"),
   times: drawnTimes,
   happens: fc.boolean(),
-  isCorrect: fc.integer({ min: 0, max: 5 }).map((n) => n > 0),
+  correct: fc.integer({ min: 0, max: 5 }).map((n) => n > 0),
   reports: fc.boolean(),
 });
 
@@ -41,8 +41,8 @@ export function elementHistories({
 function simulate(draws: readonly Draw[], reporting: Reporting): readonly SetOperation[] {
   let isThere = false;
   const inOrder = [...draws].sort((left, right) => left.times.point - right.times.point);
-  return inOrder.map(({ f, times, happens, isCorrect, reports }, id) => {
-    const found = isThere === isCorrect;
+  return inOrder.map(({ f, times, happens, correct, reports }, id) => {
+    const found = isThere === correct;
     if (f !== "contains" && (times.returns || happens)) isThere = f === "add";
     const answer = f === "add" ? !found : found;
     const isReported =

@@ -22,22 +22,20 @@ export function checkHistory<State, Input, Output>(
   const { result } = verdict;
   const count = operations.length;
   const subject = `the history of ${count} operation${count === 1 ? "" : "s"}`;
+  const claim = `linearizable under the ${model.name} model`;
   switch (result) {
     case "ok":
-      return {
-        result,
-        message: `expected ${subject} not to be linearizable under the ${model.name} model`,
-      };
+      return { result, message: `expected ${subject} not to be ${claim}` };
     case "unknown":
       return {
         result,
-        message: `could not determine whether ${subject} is linearizable under the ${model.name} model: ${verdict.reason ?? ""}`,
+        message: `could not determine whether ${subject} is ${claim}: ${verdict.reason ?? ""}`,
       };
     case "illegal":
       return {
         result,
         message: [
-          `expected ${subject} to be linearizable under the ${model.name} model`,
+          `expected ${subject} to be ${claim}`,
           ...describeCounterexample(model, verdict),
         ].join("\n\n"),
       };
