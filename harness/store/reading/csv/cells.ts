@@ -3,7 +3,7 @@ import { splitValue } from "../jepsen/operation-line.ts";
 import { jsonIn } from "../json-entry.ts";
 
 /** How programs, databases and spreadsheets write "no value". */
-const NOTHING = /^(?:|null|NULL|nil|<nil>|None|\\N)$/;
+const NOTHING = /^(?:|null|NULL|nil|<nil>|None|NA|N\/A|NaN|\\N)$/;
 const LIKE_JSON = /^(?:["[{]|-?(?:0|[1-9]\d*)(?:\.\d+)?$)/;
 const LIKE_EDN = /^(?:[:[{(]|#[{a-z])/;
 
@@ -25,4 +25,9 @@ export function damageTo(cell: string): string | null {
     return "a number that was rounded to scientific notation";
   if (/^#(?:N\/A|REF!|VALUE!|NAME\?|NUM!|DIV\/0!|#+)$/.test(cell)) return "a spreadsheet error";
   return null;
+}
+
+/** `1,500` or `1,5`: a spreadsheet formats a number in a cell of its own, and not the same number inside a list. */
+export function isLocalNumber(cell: string): boolean {
+  return /^-?\d+,\d+$|^-?\d{1,3}(?:[,.'\s]\d{3})+[.,]\d+$|^-?\d{1,3}(?:[,'\s]\d{3})+$/.test(cell);
 }

@@ -64,6 +64,7 @@ test.each([
   [CLEAN.replaceAll('"', ""), "some.csv:2: the row has 7 cells, but the header has 6"],
   [CLEAN.replace(']"', "]"), "some.csv:2: a quoted cell is not closed"],
   [CLEAN.replace("4,1", "1.7E+18,1"), "some.csv:5: 1.7E+18 in column"],
+  [CLEAN.replace("ok,read,7,", 'ok,read,7,"1,500"'), "some.csv:5: 1,500 in column"],
   [CLEAN.replace("time", "key"), 'some.csv:1: two columns are named "key"'],
   [CLEAN.slice(0, -2), "some.csv:5: this successful read has no value field"],
   ["1,0,invoke,read,a,", "some.csv:1: no header row found"],

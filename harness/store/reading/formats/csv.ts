@@ -2,7 +2,7 @@ import { CsvError, parse } from "csv-parse/sync";
 import { UsageError } from "../../../core/errors.ts";
 import { wordOf } from "../../../core/exact.ts";
 import type { Json } from "../../../core/json.ts";
-import { damageTo, valueOfCell } from "../csv/cells.ts";
+import { damageTo, isLocalNumber, valueOfCell } from "../csv/cells.ts";
 import { findHeader, type Header } from "../csv/header.ts";
 import type { EntrySink, Format, Names } from "../format.ts";
 import { type Field, fieldNamed, mappingsOf, plainName } from "../records/field-names.ts";
@@ -63,6 +63,9 @@ function readTable(text: string, sink: EntrySink, names: Names): void {
   const columns = columnsOf(heads, `${file}:${header.line}`);
   const fields = fieldsOf(columns, names);
   const isOfText = holdsText(rows, fields.indexOf("f"), names);
+  const hasLists = rows.some(({ cells }) =>
+    cells.some((cell, at) => fields[at] !== undefined && cell.startsWith("[")),
+  );
   const records = new RecordReader(sink, names, "csv");
   for (const { cells, line } of rows) {
     if (cells.every((cell, at) => cell === heads[at])) continue;
@@ -85,6 +88,13 @@ function readTable(text: string, sink: EntrySink, names: Names): void {
         });
       const value = valueOfCell(cell, file);
       const isValue = field === "value" || field === "input" || field === "output";
+      if (isValue && hasLists && isLocalNumber(cell))
+        throw new UsageError(
+          `${file}:${line}: ${cell} in column "${column}" cannot be compared with the numbers in lists`,
+          {
+            hint: "Write numbers without thousands separators and with a decimal point. Write a list as [1 2].",
+          },
+        );
       const isNumber = /^-?\d/.test(cell);
       record[column] = isOfText && isValue && isNumber ? cell : value;
     }

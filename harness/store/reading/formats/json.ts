@@ -3,6 +3,7 @@ import type { Json } from "../../../core/json.ts";
 import type { Format } from "../format.ts";
 import { JsonElements } from "../json-elements.ts";
 import { jsonIn, recordOfJson } from "../json-entry.ts";
+import { JsonScanner } from "../json-scanner.ts";
 import { RecordReader } from "../records/record-reader.ts";
 
 /** Operations as JSON objects in one array, or one after another, on as many lines as each takes. */
@@ -14,14 +15,23 @@ export const json: Format = {
   hasFields: true,
   read(sink, names) {
     const records = new RecordReader(sink, names, "json");
+    const scanner = new JsonScanner();
     const elements = new JsonElements(sink.file, {
       levelOf: (first) => (first === "[" ? 1 : 0),
-      visit: (text, line, isFollowed) =>
+      visit(text, line, isFollowed) {
+        const entry = records.mayScan ? scanner.entry(text, 0, line) : null;
+        if (
+          entry !== null &&
+          scanner.at === text.length &&
+          records.takeScanned(entry, scanner.index)
+        )
+          return;
         records.take(
           recordOfJson(parsed(text, line, sink.file), line, sink.file),
           line,
           isFollowed,
-        ),
+        );
+      },
     });
     return {
       take: (piece) => elements.take(piece),

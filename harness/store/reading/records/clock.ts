@@ -23,6 +23,8 @@ export class Clock {
   read(record: FileRecord, field: Field): number | bigint | undefined {
     const value = record.get(field);
     if (isEmpty(value)) return undefined;
+    if (this.isOfNumbers && !this.#hasUnits(record, field) && Number.isSafeInteger(value))
+      return value as number;
     const name = record.nameOf(field);
     const unit = this.#unitOf(name);
     const date = dateOf(value);
@@ -60,6 +62,10 @@ export class Clock {
       );
     const isWhole = [start, duration].every((it) => typeof it === "bigint" || Number.isInteger(it));
     return isWhole ? BigInt(start) + BigInt(duration) : Number(start) + Number(duration);
+  }
+
+  #hasUnits(record: FileRecord, field: Field): boolean {
+    return this.#unitOf(record.layout.byField.get(field) ?? field) !== undefined;
   }
 
   #unitOf(name: string): number | undefined {

@@ -8,6 +8,10 @@ import { typeNamed } from "./outcomes.ts";
 export interface Layout {
   /** The record's name for each field that it has. */
   readonly names: { readonly [field in Field]?: string };
+  /** The same as `names`, and faster when the field is a variable. */
+  readonly byField: ReadonlyMap<string, string>;
+  /** Whether it has only fields that every kind of record uses. */
+  readonly isPlain: boolean;
   /** More parts of the key, from `--field key=table,id`. */
   readonly keyParts: readonly string[];
   /** The usual value field next to a mapped one. It counts where the mapped one is empty, as on writes after `value=got`. */
@@ -18,6 +22,8 @@ export interface Layout {
 /** Jepsen gives its own keywords a fixed meaning, so a synonym next to one of them is extra data of the test. */
 const JEPSEN_NAMES = [":process", ":type", ":f", ":value", ":time", ":error"];
 
+const CONDITIONAL: readonly Field[] = ["expected", "new", "start", "end", "duration", "status"];
+
 /** Works out the layouts of a file's records, and tracks which mappings were used. */
 export class Layouts {
   readonly #file: string;
@@ -25,6 +31,7 @@ export class Layouts {
   readonly #used = new Set<Mapping>();
   readonly #known = new Map<string, Layout>();
   readonly #seen = new Set<string>();
+  #last: { readonly names: readonly string[]; readonly layout: Layout } | null = null;
 
   constructor(file: string, mappings: readonly Mapping[]) {
     this.#file = file;
@@ -34,12 +41,16 @@ export class Layouts {
   /** @throws UsageError where two names mean the same field. */
   of(record: JsonObject, line: number): Layout {
     const names = Object.keys(record);
+    const last = this.#last;
+    if (names.length === last?.names.length && names.every((name, at) => name === last.names[at]))
+      return last.layout;
     const shape = names.join("\n");
     let layout = this.#known.get(shape);
     if (layout === undefined) {
       layout = this.#layoutOf(names, record, line);
       this.#known.set(shape, layout);
     }
+    this.#last = { names, layout };
     return layout;
   }
 
@@ -114,7 +125,9 @@ export class Layouts {
       }
       names[field] = name;
     }
-    return { names, keyParts: moreKey, secondValue, unrecognized };
+    const byField = new Map(Object.entries(names));
+    const isPlain = !CONDITIONAL.some((field) => byField.has(field));
+    return { names, byField, isPlain, keyParts: moreKey, secondValue, unrecognized };
   }
 
   /** A field that the user mapped is not also taken from its usual names, except for the value. */

@@ -36,12 +36,17 @@ export function errorMeaning(error: Json | undefined): "none" | "no-key" | "refu
   return word === "preconditionfailed" || word === "version" ? "refused" : "unclear";
 }
 
+const READS = new Set(
+  "read final-read strong-read get r txn dequeue drain pop poll generate".split(" "),
+);
+const WRITES = new Set("write put w cas append add enqueue push transfer send txn".split(" "));
+
 /** Operations whose result is in the value of their completion. */
 export function isRead(f: string): boolean {
-  return /^(?:(?:final|strong)-read|read|get|r|txn|dequeue|drain|pop|poll|generate)$/.test(f);
+  return READS.has(f);
 }
 
 /** Operations that mean nothing without an argument. */
 export function isWrite(f: string): boolean {
-  return /^(?:write|put|w|cas|append|add|enqueue|push|transfer|send|txn)$/.test(f);
+  return WRITES.has(f);
 }

@@ -66,15 +66,16 @@ export class RecordReader {
    */
   takeScanned(entry: Entry, index: number): boolean {
     const { f, line, process, time, type, value } = entry;
-    if (this.#shape !== "events" || this.#sharesLines || line === this.#line) return false;
+    if (this.#shape !== "events" || (line === this.#line && !this.#sharesLines)) return false;
     if (f.charCodeAt(0) < LOWER_A || (time !== undefined && !this.#clock.isOfNumbers)) return false;
     if (value === undefined && type === "ok" && isRead(this.#meant(f))) return false;
-    this.#count++;
+    const arrayIndex = this.#count++;
     this.#line = line;
     if (index !== -1) this.#order.follow(index, line);
     if (process !== NEMESIS) this.#unrecognized.watch(entry);
     const isNull = value === undefined && (type === "invoke" || this.#syntax === "edn");
-    this.#sink.entry(isNull ? { ...entry, value: null } : entry);
+    const whole = isNull ? { ...entry, value: null } : entry;
+    this.#sink.entry(this.#sharesLines ? Object.assign(whole, { arrayIndex }) : whole);
     return true;
   }
 
@@ -85,7 +86,7 @@ export class RecordReader {
   take(fields: JsonObject, line: number, isFollowed = false): void {
     this.#sharesLines ||= isFollowed || line === this.#line;
     this.#line = line;
-    const place = this.#sharesLines ? { line, arrayIndex: this.#count } : { line };
+    const place = { line, arrayIndex: this.#sharesLines ? this.#count : undefined };
     this.#count++;
     if (!PorcupineEvents.isEvent(fields)) this.#read(fields, place);
     else {
@@ -124,13 +125,14 @@ export class RecordReader {
     if (process !== NEMESIS) this.#shape ??= shapeOf(record, stated);
     const key = record.key;
     const node = record.get("node");
-    const base = {
-      ...place,
+    const base: Base = {
+      line,
+      arrayIndex: place.arrayIndex,
       process,
       f: this.#nameOf(record, line),
       key: this.#syntax === "csv" ? (key ?? undefined) : key,
-      node: typeof node === "string" ? this.#plain(node) : undefined,
-    } as Base;
+      node: typeof node === "string" ? String(this.#plain(node)) : undefined,
+    };
     const entry =
       this.#shape === "spans" || (process === NEMESIS && stated === undefined)
         ? this.#span(record, base, stated, flat !== null)
@@ -289,21 +291,30 @@ export class RecordReader {
     const observed = record.get("observed");
     const isCsv = this.#syntax === "csv";
     const isNemesis = base.process === NEMESIS && value !== undefined;
-    return {
-      ...base,
+    // Spreading `base` here would double the time that it takes to read a file.
+    const entry: Entry = {
+      line: base.line,
+      arrayIndex: base.arrayIndex,
+      process: base.process,
+      f: base.f,
+      key: base.key,
+      node: base.node,
       type,
       value: isNemesis ? this.#plain(value) : this.#value(value),
       time,
       error: error === undefined || (isCsv && error === null) ? undefined : this.#plain(error),
       observed: isCsv ? (observed ?? undefined) : observed,
-      ...(record.get("final") === true && { final: true }),
     };
+    return record.get("final") === true ? { ...entry, final: true } : entry;
   }
 
   #nameOf(record: FileRecord, line: number): string {
     const written = record.get("f");
     if (typeof written === "number") return this.#numbered(record, written, line);
-    if (written === undefined && record.layout.unrecognized.length > 0) {
+    if (
+      written === undefined &&
+      (this.#syntax === "csv" || record.layout.unrecognized.length > 0)
+    ) {
       const value = record.get("value") ?? record.get("input");
       if (!Array.isArray(value) && record.get("process") !== ":nemesis")
         throw record.error("the record does not name its operation", record.mapHint("f"));
@@ -311,6 +322,7 @@ export class RecordReader {
     const f = wordOf(written ?? (this.#syntax === "csv" && written === null ? "" : "txn"));
     if (typeof f !== "string" || f === "")
       throw record.error("f: it must be a name", "Name the operation, such as read or write.");
+    if (f.charCodeAt(0) >= LOWER_A) return f;
     const lower = f.toLowerCase();
     return f !== lower && !this.#ops.has(f) && (USUAL.test(lower) || this.#ops.has(lower))
       ? lower
@@ -332,6 +344,7 @@ export class RecordReader {
   /** Unrecognized fields, and recognized ones that this record has no use for. */
   #unusedIn(record: FileRecord, { f, type }: Entry): readonly string[] {
     const { names, unrecognized } = record.layout;
+    if (record.layout.isPlain) return unrecognized;
     const unused: Field[] = this.#meant(f) === "cas" ? [] : [...OF_CAS];
     if (this.#shape === "events" && names.time !== undefined) unused.push(...OF_SPANS);
     else if (this.#shape === "events" || names.end !== undefined) unused.push("duration");

@@ -22,7 +22,7 @@ export class FileRecord {
   }
 
   get(field: Field): Json | undefined {
-    const name = this.layout.names[field];
+    const name = this.layout.byField.get(field);
     if (name === undefined) return undefined;
     const second = field === "value" ? this.layout.secondValue : undefined;
     return second === undefined ? this.fields[name] : (this.fields[name] ?? this.fields[second]);

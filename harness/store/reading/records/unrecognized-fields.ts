@@ -28,6 +28,7 @@ class Survey {
   readonly name: string;
   readonly plain: string;
   readonly note: LeftOut;
+  readonly isMetadata: boolean;
   /** The first line on which a client's record has a value in it, and that value. */
   example: readonly [line: number, value: Json] | null = null;
   /** How many operations start with a value in it, and the first distinct values. */
@@ -49,6 +50,7 @@ class Survey {
   constructor(name: string) {
     this.name = wordOf(name);
     this.plain = plainName(name.slice(name.indexOf(".") + 1));
+    this.isMetadata = METADATA.test(this.plain);
     this.note = {
       what: `field "${this.name}"`,
       why: `Faultline does not use this field; --field ignore=${this.name} hides this note`,
@@ -130,7 +132,7 @@ export class UnrecognizedFields {
       this.#surveys.set(name, survey);
       this.#sink.setAside(survey.note, line);
       const value = record[name] ?? null;
-      if (entry !== null && !isEmpty(value))
+      if (entry !== null && !survey.isMetadata && !isEmpty(value))
         survey.take(value, entry, entry.type === "invoke" || !this.#hasInvocations);
     }
   }
@@ -140,8 +142,8 @@ export class UnrecognizedFields {
     const ofEvents = this.#hasInvocations ? "complete" : "no-start";
     const timing = spans !== "none" ? spans : this.#hasTime ? ofEvents : "none";
     for (const survey of this.#surveys.values()) {
-      const { example, name, plain } = survey;
-      if (example === null || METADATA.test(plain)) continue;
+      const { example, name } = survey;
+      if (example === null) continue;
       const field = this.#couldBe(survey, example[1], timing);
       if (field === null) continue;
       const shown = `${this.#sink.file}:${example[0]}: the field "${name}" (${canonicalJson(example[1]).slice(0, 60)}) is not recognized`;
