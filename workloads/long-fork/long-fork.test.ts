@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { BUDGET } from "../../harness/checkers/testing/histories.ts";
 import { txnHistory } from "../../harness/checkers/transactions/testing/txn-lines.ts";
 import { renderText } from "../../harness/core/render.ts";
 import { anomaliesAtLevels, levelsWith } from "../transactions/testing/at-levels.ts";
@@ -10,7 +11,7 @@ const reads = (a: number | null, b: number | null) => [
   ["r", 1, b],
 ];
 
-test("tutorial: two readers who saw two writes come in two orders", () => {
+test("tutorial: two readers who saw two writes come in two orders", async () => {
   const history = txnHistory([
     [1, "invoke", reads(null, null)],
     [2, "invoke", reads(null, null)],
@@ -20,6 +21,9 @@ test("tutorial: two readers who saw two writes come in two orders", () => {
   const [fork] = findLongForks(transactionsOf(history));
   expect(fork).toMatchObject({ anomaly: "G-nonadjacent", ops: [0, 2, 1, 3], key: ["0", "1"] });
   expect(renderText(fork.message, history)).toContain("line 1 saw key 0 written and key 1 not");
+  const check = (model) => longFork.checkers([model], {})[0].check(history, BUDGET);
+  expect((await check("prefix")).valid).toBe(false);
+  expect((await check("parallel-snapshot-isolation")).valid).toBe(true);
 });
 
 test("readers who agree on which came first show nothing", () => {

@@ -54,6 +54,7 @@ function longForkOf(
   return [
     {
       anomaly: "G-nonadjacent",
+      violates: "prefix",
       message,
       ops: [...reader.ops, ...otherReader.ops],
       key: [key, otherKey],

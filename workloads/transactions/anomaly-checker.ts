@@ -1,8 +1,18 @@
 import type { Checker } from "../../harness/checkers/checker.ts";
 import type { AnomalyName } from "../../harness/checkers/transactions/anomalies/anomaly.ts";
 import { TRANSACTION_ANOMALIES } from "../../harness/checkers/transactions/anomalies/meanings.ts";
-import { forbiddenFirst, judgeModels } from "../../harness/checkers/transactions/models.ts";
-import { type PromisedModel, transactionModelsIn } from "../../harness/core/consistency.ts";
+import {
+  forbiddenFirst,
+  modelsBrokenBy,
+  modelsImpliedBy,
+  verdictOn,
+} from "../../harness/checkers/transactions/models.ts";
+import {
+  type PromisedModel,
+  TRANSACTION_MODELS,
+  type TransactionModel,
+  transactionModelsIn,
+} from "../../harness/core/consistency.ts";
 import { type History, outcomeOf } from "../../harness/core/history.ts";
 import type { DraftFinding } from "../../harness/core/render.ts";
 import { renderFinding } from "../../harness/core/render.ts";
@@ -11,6 +21,8 @@ import { type Transaction, transactionsOf } from "./transactions-of.ts";
 /** Something in a history that no serial run would show, by the name that transaction checkers give it. */
 export interface FoundAnomaly extends DraftFinding {
   readonly anomaly: AnomalyName;
+  /** A model that this instance violates although the name of the anomaly does not rule it out. */
+  readonly violates?: TransactionModel;
 }
 
 /** So many findings are told; all are counted. */
@@ -38,8 +50,15 @@ export function anomalyChecker(
         models,
         ({ anomaly }) => anomaly,
       );
-      const { alsoNot, not, strongest } = judgeModels(findings.map(({ anomaly }) => anomaly));
-      const violated = models.filter((model) => not.includes(model) || alsoNot.includes(model));
+      const extra = new Set(findings.flatMap(({ violates }) => violates ?? []));
+      const broken = new Set([
+        ...modelsBrokenBy(findings.map(({ anomaly }) => anomaly)),
+        ...TRANSACTION_MODELS.filter((model) =>
+          [model, ...modelsImpliedBy(model)].some((each) => extra.has(each)),
+        ),
+      ]);
+      const { alsoNot, not, strongest } = verdictOn(broken);
+      const violated = models.filter((model) => broken.has(model));
       const anomalies: Record<string, number> = {};
       for (const { anomaly } of findings) anomalies[anomaly] = (anomalies[anomaly] ?? 0) + 1;
       const found = Object.keys(anomalies).join(", ");
@@ -49,9 +68,17 @@ export function anomalyChecker(
           reason: `${violated.join(", ")} cannot hold. Found: ${found}.`,
         }),
         ...(findings.length > 0 && {
-          findings: findings.slice(0, MAX_TOLD).map((draft) => renderFinding(draft, history)),
+          findings: findings
+            .slice(0, MAX_TOLD)
+            .map(({ violates: _, ...draft }) => renderFinding(draft, history)),
         }),
-        details: { anomalies, not, alsoNot, strongest },
+        details: {
+          anomalies,
+          not,
+          alsoNot,
+          strongest,
+          models: Object.fromEntries([...broken].map((model) => [model, false])),
+        },
       };
     },
   };

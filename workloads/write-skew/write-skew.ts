@@ -42,6 +42,7 @@ export function findWriteSkews(transactions: readonly Transaction[]): readonly F
       const message = text`${transaction.name} saw key ${otherKey} empty and wrote key ${key}; ${other.name} saw key ${key} empty and wrote key ${otherKey}: each must come before the other.`;
       found.push({
         anomaly: "G2-item",
+        violates: "update-serializable",
         message,
         ops: [...transaction.ops, ...other.ops],
         key: [key, otherKey],

@@ -17,8 +17,14 @@ test("tutorial: what one database holds says nothing of another", async () => {
   const other = ["[2 [[:r :x nil]]]", "[2 [[:r :x []]]]"] as const;
   expect(await check(append, other)).toMatchObject({ valid: true });
   const own = ["[1 [[:r :x nil]]]", "[1 [[:r :x []]]]"] as const;
-  const { findings, reason, valid } = await check(other, append, own);
+  const { details, findings, reason, valid } = await check(other, append, own);
   expect(valid).toBe(false);
   expect(reason).toMatch(/^Key 1: strict-serializable cannot hold/);
   expect(findings?.[0]?.ops).toEqual([2, 3, 4, 5]);
+  expect(details?.models).toMatchObject({ serializable: true });
+  const garbage = ["[3 [[:r :x nil]]]", "[3 [[:r :x [7]]]]"] as const;
+  expect((await check(append, own, garbage)).details).toMatchObject({
+    not: ["read-uncommitted"],
+    models: { serializable: false },
+  });
 });

@@ -102,3 +102,13 @@ it("stays valid when the budget runs out, and says what was ruled out", async ()
     incomplete: { models: ["serializable"], anomaliesRuledOut: expect.arrayContaining(["G1c"]) },
   });
 });
+
+it("still finds a fractured read when the history is too long to decide serializability", async () => {
+  const writes = Array.from({ length: 5_000 }, (_, at) => `w z ${at + 1}`);
+  const history = registers("w x 1, w y 1", "w x 2, w y 2", "r x 1, r y 2", ...writes);
+  const { findings } = await rwRegister({ consistencyModels: ["serializable"] }).check(
+    history,
+    BUDGET,
+  );
+  expect(findings[0].anomaly).toBe("fractured-read");
+});

@@ -21,6 +21,8 @@ export interface Decider {
 const STEPS = 10_000_000;
 /** A long history gets this many steps per micro-operation instead, which is enough for the linear-time checks. */
 const STEPS_PER_OPERATION = 40;
+/** The budget for at least ruling out fractured reads when a stronger model remains undecided. */
+const FALLBACK_STEPS = 500_000;
 /** The budget of all other models together. They only refine the report, and simulator runs must stay fast. */
 const SURVEY_STEPS = 100_000;
 
@@ -55,6 +57,12 @@ export class ModelDecisions {
     for (const model of requested)
       for (const each of [...decider.shortcuts(model), model])
         if (!this.#known.has(model)) decide(each, new WorkBudget(steps));
+    if (
+      requested.some(
+        (model) => !this.#known.has(model) && modelsImpliedBy(model).has("read-atomic"),
+      )
+    )
+      decide("read-atomic", new WorkBudget(FALLBACK_STEPS));
     const survey = new WorkBudget(SURVEY_STEPS);
     for (const model of TRANSACTION_MODELS) decide(model, survey);
   }
