@@ -31,3 +31,8 @@ export function damageTo(cell: string): string | null {
 export function isLocalNumber(cell: string): boolean {
   return /^-?\d+,\d+$|^-?\d{1,3}(?:[,.'\s]\d{3})+[.,]\d+$|^-?\d{1,3}(?:[,'\s]\d{3})+$/.test(cell);
 }
+
+/** `1,5`, and not `1,500`, in which the comma may separate thousands. */
+export function hasDecimalComma(cell: string): boolean {
+  return /^\d+,\d+$/.test(cell) && !/^[1-9]\d{0,2},\d{3}$/.test(cell);
+}

@@ -71,3 +71,8 @@ test.each([
 ])("a damaged table is refused with the cause: %#", (text, message) => {
   expect(() => read(text)).toThrow(message);
 });
+
+test("a result column may hold both outcomes and values, and times may have a decimal comma", () => {
+  const { ops } = read("op;value;result;start;end\nwrite;1;timeout;1,5;2\nread;;1;3;4");
+  expect(ops).toMatchObject([{ time: 0 }, { type: "info" }, { time: 1.5e9 }, { value: 1 }]);
+});

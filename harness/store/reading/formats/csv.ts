@@ -2,7 +2,7 @@ import { CsvError, parse } from "csv-parse/sync";
 import { UsageError } from "../../../core/errors.ts";
 import { wordOf } from "../../../core/exact.ts";
 import type { Json } from "../../../core/json.ts";
-import { damageTo, isLocalNumber, valueOfCell } from "../csv/cells.ts";
+import { damageTo, hasDecimalComma, isLocalNumber, valueOfCell } from "../csv/cells.ts";
 import { findHeader, type Header } from "../csv/header.ts";
 import type { EntrySink, Format, Names } from "../format.ts";
 import { type Field, fieldNamed, mappingsOf, plainName } from "../records/field-names.ts";
@@ -39,6 +39,8 @@ function delimiterOf(beginning: string, names: Names): string | undefined {
   const start = /^[[(]\s*$/.test(firstLines[0] ?? "") ? firstLines.join("") : (firstLines[0] ?? "");
   return OTHER_FORMAT.test(start) ? undefined : findHeader(beginning, names)?.delimiter;
 }
+
+const TIMES: readonly (string | undefined)[] = ["time", "start", "end", "duration"];
 
 interface Row {
   readonly cells: readonly string[];
@@ -86,7 +88,8 @@ function readTable(text: string, sink: EntrySink, names: Names): void {
         throw new UsageError(`${file}:${line}: ${cell} in column "${column}" is ${damage}`, {
           hint: "Use the original file, or format the column as text before the spreadsheet imports it.",
         });
-      const value = valueOfCell(cell, file);
+      const isDecimal = header.delimiter === ";" && TIMES.includes(field) && hasDecimalComma(cell);
+      const value = valueOfCell(isDecimal ? cell.replace(",", ".") : cell, file);
       const isValue = field === "value" || field === "input" || field === "output";
       if (isValue && hasLists && isLocalNumber(cell))
         throw new UsageError(

@@ -12,6 +12,8 @@ export interface Layout {
   readonly byField: ReadonlyMap<string, string>;
   /** Whether it has only fields that every kind of record uses. */
   readonly isPlain: boolean;
+  /** Whether `"result": "ok"` is a status: the record has a value field, and no other field for its outcome. */
+  readonly mayHoldStatus: boolean;
   /** More parts of the key, from `--field key=table,id`. */
   readonly keyParts: readonly string[];
   /** The usual value field next to a mapped one. It counts where the mapped one is empty, as on writes after `value=got`. */
@@ -126,8 +128,10 @@ export class Layouts {
       names[field] = name;
     }
     const byField = new Map(Object.entries(names));
+    const hasOutcome = byField.has("type") || byField.has("status");
+    const mayHoldStatus = byField.has("value") && !hasOutcome && !this.#isMapped("output");
     const isPlain = !CONDITIONAL.some((field) => byField.has(field));
-    return { names, byField, isPlain, keyParts: moreKey, secondValue, unrecognized };
+    return { names, byField, isPlain, mayHoldStatus, keyParts: moreKey, secondValue, unrecognized };
   }
 
   /** A field that the user mapped is not also taken from its usual names, except for the value. */
@@ -140,7 +144,7 @@ export class Layouts {
     return this.#mappings.some((it) => it.field === field);
   }
 
-  /** `"type": "read"` names the operation, `"op": "invoke"` the type, and `"result": "ok"` the status. */
+  /** `"type": "read"` names the operation, and `"op": "invoke"` names the type. */
   #settleByValue(claims: Map<Field, string[]>, record: JsonObject): void {
     const move = (from: Field, to: Field, when: (value: Json) => boolean) => {
       const names = claims.get(from) ?? [];
@@ -157,7 +161,6 @@ export class Layouts {
     if (count("f") > 1) move("f", "type", isType);
     if (count("type") > 1 || claims.has("status") || claims.has("start"))
       move("type", "f", (value) => value !== null && !isType(value));
-    if (count("type") === 0 && claims.has("value")) move("output", "status", isType);
   }
 
   #twice(field: Field, one: string, other: string, line: number): UsageError {

@@ -4,7 +4,7 @@ import { isJsonArray, type Json, type JsonObject } from "../../../core/json.ts";
 import { fieldNamed } from "./field-names.ts";
 import type { Layout, Layouts } from "./layout.ts";
 
-export function isObject(value: Json | undefined): value is JsonObject {
+function isObject(value: Json | undefined): value is JsonObject {
   return typeof value === "object" && value !== null && !isJsonArray(value);
 }
 

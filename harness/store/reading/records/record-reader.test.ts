@@ -37,6 +37,7 @@ describe("field names", () => {
     [pair({ logged: "2025-01-02T10:00:01Z" }, {}), "time=logged"],
     [pair({ key: 1, Key: 1 }, {}), "ignore=Key"],
     [pair({}, {}, { value: 1, result: 2 }), "ignore=result"],
+    [pair({}, {}, { value: 1, status: "timeout" }), "ignore=status"],
     [lines({ process: 0, f: "read", value: 1, start: 1, until: 2 }), "end=until"],
   ])("a field that could matter is refused: %# names %s", (text, option) => {
     const hint = expect.stringContaining(`--field ${option}`);

@@ -17,7 +17,7 @@ import { enterSpans, type Span } from "./spans.ts";
 import { isEmpty, UnrecognizedFields } from "./unrecognized-fields.ts";
 
 /** In EDN a missing field is nil. In CSV an empty cell is a missing field, except for the result of a read. */
-export type Syntax = "json" | "edn" | "csv";
+type Syntax = "json" | "edn" | "csv";
 
 type Place = Pick<Entry, "line" | "arrayIndex">;
 

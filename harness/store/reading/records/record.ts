@@ -22,10 +22,18 @@ export class FileRecord {
   }
 
   get(field: Field): Json | undefined {
-    const name = this.layout.byField.get(field);
+    const name = this.layout.byField.get(this.#sourceOf(field));
     if (name === undefined) return undefined;
     const second = field === "value" ? this.layout.secondValue : undefined;
     return second === undefined ? this.fields[name] : (this.fields[name] ?? this.fields[second]);
+  }
+
+  /** A word such as `ok` or `timeout` in the output may be the status. The same column holds data in other records. */
+  #sourceOf(field: Field): string {
+    const { mayHoldStatus, names } = this.layout;
+    if (!mayHoldStatus || (field !== "status" && field !== "output")) return field;
+    if (typeNamed(this.fields[names.output ?? ""]) === undefined) return field;
+    return field === "status" ? "output" : "status";
   }
 
   /** The file's name for a field. */
@@ -45,6 +53,12 @@ export class FileRecord {
     const [type, status] = [this.get("type"), this.get("status")];
     const stated = typeNamed(type);
     if (stated === undefined && !isEmpty(type)) throw this.wrongType("type");
+    const denied = status === false ? "fail" : typeNamed(status);
+    if (type === "ok" && (denied === "fail" || denied === "info"))
+      throw this.error(
+        `the fields "${this.nameOf("type")}" and "${this.nameOf("status")}" contradict each other`,
+        `Ignore the one that is not the outcome, as in --field ignore=${this.nameOf("status")}.`,
+      );
     if (stated !== undefined && stated !== RETURNED) return stated;
     if (isEmpty(status)) return stated;
     if (status === true) return "ok";
