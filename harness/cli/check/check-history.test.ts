@@ -104,6 +104,7 @@ describe.each([
     [COUNTER, "--checker ladder", "--checker counter"],
     ['["add",1]', "", "--checker counter"],
     ['["push",1], ["pop",null,1]', "", "--model stack"],
+    ['["put",1], ["get",null,1]', "", "--op get=read"],
     ['["frobnicate",1]', "", "--op frobnicate="],
   ])("%s %s is refused with the hint %s", async (operations, flags, hint) => {
     expect(await run(operations, flags)).toMatchObject({

@@ -67,6 +67,11 @@ const KV: DataType = {
   hint: "Use --model kv for strings, or --op get=read --op put=write for registers.",
 };
 
+const OTHER_KV: DataType = {
+  has: "get, put or append operations with values that are not strings",
+  hint: "Use --op get=read --op put=write for registers, or --model log for appends to a log.",
+};
+
 const KAFKA: DataType = { has: "Kafka operations (send, poll)", checker: "kafka" };
 
 const DISGUISED: Readonly<Record<Disguised, DataType>> = {
@@ -102,7 +107,7 @@ export function dataTypeOf(history: History, initial: Json): DataType {
   if (has("send", "assign", "subscribe") || (has("poll") && !has("append"))) return KAFKA;
   if (has("add")) return addType(history, has("remove"));
   if (has("get", "put") || (has("append") && names.size === 1 && !hasTransactions(history)))
-    return KV;
+    return holdsStrings(history) ? KV : OTHER_KV;
   if (has("txn") || hasTransactions(history)) return transactionType(history);
   if (has("append"))
     return {
@@ -122,6 +127,12 @@ function registerType(history: History, initial: Json): DataType {
   if (disguised === null) return REGISTERS;
   const type = disguised === "transactions" ? transactionType(history) : null;
   return type?.checker === "list-append" ? type : DISGUISED[disguised];
+}
+
+function holdsStrings({ operations }: History): boolean {
+  return operations.every(
+    ({ invoke: { f, value } }) => (f !== "put" && f !== "append") || typeof value === "string",
+  );
 }
 
 function hasTransactions({ operations }: History): boolean {
