@@ -9,7 +9,7 @@ import { isRead, isWrite } from "./outcomes.ts";
 
 /** Names that describe how an operation was run or logged, and never what it did. */
 const METADATA =
-  /^(?:(?:trace|span|request|req|op|operation|txn|tx|msg|correlation|run|test)id|host(?:name)?|server|endpoint|peer|ip|port|node(?:id|name)|client(?:id)?|region|zone|dc|datacenter|replica|leader|term|notes?|comments?|msg|message|level|logger|debug|exception|stacktrace|attempts?|retry|retries|(?:latency|elapsed|duration|timeout)\w*|seq|seqnum|sequence|line|row|column1|unnamed0|meta(?:data)?)$/;
+  /^(?:(?:trace|span|request|req|op|operation|txn|tx|msg|correlation|run|test)id|host(?:name)?|server|endpoint|peer|ip|port|node(?:id|name)|client(?:id)?|region|zone|dc|datacenter|replica|leader|term|notes?|comments?|remarks?|description|msg|message|level|logger|debug|exception|stacktrace|attempts?|retry|retries|(?:latency|elapsed|duration|timeout)\w*|seq|seqnum|sequence|line|row|column1|unnamed0|meta(?:data)?)$/;
 const LIKE_A_KEY =
   /key|register|object|^(?:reg|obj|table|bucket|namespace|collection|path|item|cell|var|variable|resource)(?:id|name)?$/;
 const LIKE_A_TIME =
