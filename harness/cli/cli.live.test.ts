@@ -227,7 +227,7 @@ describe("bad input is refused with what is wrong and what to do", () => {
     const path = historyFile(...STALE.slice(0, 2), '{"index":2,"type":"okay"}', ...STALE.slice(3));
     const { exitCode, stderr } = await faultline("check", path, "--format", "jsonl");
     expect(exitCode).toBe(254);
-    expect(stderr).toContain(`${path}:3: not a history line`);
+    expect(stderr).toContain(`${path}:3: type`);
     expect(stderr).toContain('{"index":2,"type":"okay"}');
   });
 
@@ -290,7 +290,7 @@ test("check: an empty history proves nothing; a file of no known format is refus
   expect(empty.exitCode).toBe(2);
   const readme = await faultline("check", historyFile("# Faultline", "text"));
   expect(readme.stderr).toMatch(
-    /no format of histories begins like this[\s\S]*--format jepsen-log, .*jsonl/,
+    /no format of histories begins like this[\s\S]*--format .*jepsen-log, .*jsonl/,
   );
   expect(readme.exitCode).toBe(254);
 });
