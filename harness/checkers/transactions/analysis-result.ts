@@ -53,7 +53,10 @@ export function resultOf(
     doubt === null
       ? ANOMALY_NAMES.filter(
           (name) =>
-            !found.includes(name) && unfinished.some((model) => modelsBrokenBy([name]).has(model)),
+            !found.includes(name) &&
+            // Only the complete check looks for fractured reads.
+            (name !== "fractured-read" || decisions.of("read-atomic") === true) &&
+            unfinished.some((model) => modelsBrokenBy([name]).has(model)),
         )
       : [];
   const reason = [
