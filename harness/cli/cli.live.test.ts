@@ -227,7 +227,7 @@ describe("bad input is rejected with the problem and a hint", () => {
     const path = historyFile(...STALE.slice(0, 2), '{"index":2,"type":"okay"}', ...STALE.slice(3));
     const { exitCode, stderr } = await faultline("check", path, "--format", "jsonl");
     expect(exitCode).toBe(254);
-    expect(stderr).toContain(`${path}:3: `);
+    expect(stderr).toContain(`${path}:3: type`);
     expect(stderr).toContain('{"index":2,"type":"okay"}');
   });
 
@@ -289,7 +289,9 @@ test("check: an empty history is UNKNOWN, and a file in an unknown format is rej
   expect(empty.stdout).toMatch(/^UNKNOWN {2}0 operations/);
   expect(empty.exitCode).toBe(2);
   const readme = await faultline("check", historyFile("# Faultline", "text"));
-  expect(readme.stderr).toMatch(/--format[\s\S]*jepsen-log/);
+  expect(readme.stderr).toMatch(
+    /no format of histories begins like this[\s\S]*--format .*jepsen-log, .*jsonl/,
+  );
   expect(readme.exitCode).toBe(254);
 });
 

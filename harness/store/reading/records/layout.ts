@@ -8,6 +8,12 @@ import { typeNamed } from "./outcomes.ts";
 export interface Layout {
   /** The record's name for each field that it has. */
   readonly names: { readonly [field in Field]?: string };
+  /** The same as `names`, and faster when the field is a variable. */
+  readonly byField: ReadonlyMap<string, string>;
+  /** Whether it has only fields that every kind of record uses. */
+  readonly isPlain: boolean;
+  /** Whether `"result": "ok"` is a status: the record has a value field, and no other field for its outcome. */
+  readonly mayHoldStatus: boolean;
   /** More parts of the key, from `--field key=table,id`. */
   readonly keyParts: readonly string[];
   /** The usual value field next to a mapped one. It counts where the mapped one is empty, as on writes after `value=got`. */
@@ -18,6 +24,8 @@ export interface Layout {
 /** Jepsen gives its own keywords a fixed meaning, so a synonym next to one of them is extra data of the test. */
 const JEPSEN_NAMES = [":process", ":type", ":f", ":value", ":time", ":error"];
 
+const CONDITIONAL: readonly Field[] = ["expected", "new", "start", "end", "duration", "status"];
+
 /** Works out the layouts of a file's records, and tracks which mappings were used. */
 export class Layouts {
   readonly #file: string;
@@ -25,6 +33,7 @@ export class Layouts {
   readonly #used = new Set<Mapping>();
   readonly #known = new Map<string, Layout>();
   readonly #seen = new Set<string>();
+  #last: { readonly names: readonly string[]; readonly layout: Layout } | null = null;
 
   constructor(file: string, mappings: readonly Mapping[]) {
     this.#file = file;
@@ -34,12 +43,16 @@ export class Layouts {
   /** @throws UsageError where two names mean the same field. */
   of(record: JsonObject, line: number): Layout {
     const names = Object.keys(record);
+    const last = this.#last;
+    if (names.length === last?.names.length && names.every((name, at) => name === last.names[at]))
+      return last.layout;
     const shape = names.join("\n");
     let layout = this.#known.get(shape);
     if (layout === undefined) {
       layout = this.#layoutOf(names, record, line);
       this.#known.set(shape, layout);
     }
+    this.#last = { names, layout };
     return layout;
   }
 
@@ -114,7 +127,11 @@ export class Layouts {
       }
       names[field] = name;
     }
-    return { names, keyParts: moreKey, secondValue, unrecognized };
+    const byField = new Map(Object.entries(names));
+    const hasOutcome = byField.has("type") || byField.has("status");
+    const mayHoldStatus = byField.has("value") && !hasOutcome && !this.#isMapped("output");
+    const isPlain = !CONDITIONAL.some((field) => byField.has(field));
+    return { names, byField, isPlain, mayHoldStatus, keyParts: moreKey, secondValue, unrecognized };
   }
 
   /** A field that the user mapped is not also taken from its usual names, except for the value. */
@@ -127,7 +144,7 @@ export class Layouts {
     return this.#mappings.some((it) => it.field === field);
   }
 
-  /** `"type": "read"` names the operation, `"op": "invoke"` the type, and `"result": "ok"` the status. */
+  /** `"type": "read"` names the operation, and `"op": "invoke"` names the type. */
   #settleByValue(claims: Map<Field, string[]>, record: JsonObject): void {
     const move = (from: Field, to: Field, when: (value: Json) => boolean) => {
       const names = claims.get(from) ?? [];
@@ -144,7 +161,6 @@ export class Layouts {
     if (count("f") > 1) move("f", "type", isType);
     if (count("type") > 1 || claims.has("status") || claims.has("start"))
       move("type", "f", (value) => value !== null && !isType(value));
-    if (count("type") === 0 && claims.has("value")) move("output", "status", isType);
   }
 
   #twice(field: Field, one: string, other: string, line: number): UsageError {

@@ -9,7 +9,7 @@ import { isRead, isWrite } from "./outcomes.ts";
 
 /** Names that describe how an operation was run or logged, and never what it did. */
 const METADATA =
-  /^(?:(?:trace|span|request|req|op|operation|txn|tx|msg|correlation|run|test)id|host(?:name)?|server|endpoint|peer|ip|port|node(?:id|name)|client(?:id)?|region|zone|dc|datacenter|replica|leader|term|notes?|comments?|msg|message|level|logger|debug|exception|stacktrace|attempts?|retry|retries|(?:latency|elapsed|duration|timeout)\w*|seq|seqnum|sequence|line|row|column1|unnamed0|meta(?:data)?)$/;
+  /^(?:(?:trace|span|request|req|op|operation|txn|tx|msg|correlation|run|test)id|host(?:name)?|server|endpoint|peer|ip|port|node(?:id|name)|client(?:id)?|region|zone|dc|datacenter|replica|leader|term|notes?|comments?|remarks?|description|msg|message|level|logger|debug|exception|stacktrace|attempts?|retry|retries|(?:latency|elapsed|duration|timeout)\w*|seq|seqnum|sequence|line|row|column1|unnamed0|meta(?:data)?)$/;
 const LIKE_A_KEY =
   /key|register|object|^(?:reg|obj|table|bucket|namespace|collection|path|item|cell|var|variable|resource)(?:id|name)?$/;
 const LIKE_A_TIME =
@@ -28,6 +28,7 @@ class Survey {
   readonly name: string;
   readonly plain: string;
   readonly note: LeftOut;
+  readonly isMetadata: boolean;
   /** The first line on which a client's record has a value in it, and that value. */
   example: readonly [line: number, value: Json] | null = null;
   /** How many operations start with a value in it, and the first distinct values. */
@@ -49,6 +50,7 @@ class Survey {
   constructor(name: string) {
     this.name = wordOf(name);
     this.plain = plainName(name.slice(name.indexOf(".") + 1));
+    this.isMetadata = METADATA.test(this.plain);
     this.note = {
       what: `field "${this.name}"`,
       why: `Faultline does not use this field; --field ignore=${this.name} hides this note`,
@@ -130,7 +132,7 @@ export class UnrecognizedFields {
       this.#surveys.set(name, survey);
       this.#sink.setAside(survey.note, line);
       const value = record[name] ?? null;
-      if (entry !== null && !isEmpty(value))
+      if (entry !== null && !survey.isMetadata && !isEmpty(value))
         survey.take(value, entry, entry.type === "invoke" || !this.#hasInvocations);
     }
   }
@@ -140,8 +142,8 @@ export class UnrecognizedFields {
     const ofEvents = this.#hasInvocations ? "complete" : "no-start";
     const timing = spans !== "none" ? spans : this.#hasTime ? ofEvents : "none";
     for (const survey of this.#surveys.values()) {
-      const { example, name, plain } = survey;
-      if (example === null || METADATA.test(plain)) continue;
+      const { example, name } = survey;
+      if (example === null) continue;
       const field = this.#couldBe(survey, example[1], timing);
       if (field === null) continue;
       const shown = `${this.#sink.file}:${example[0]}: the field "${name}" (${canonicalJson(example[1]).slice(0, 60)}) is not recognized`;
