@@ -2,9 +2,9 @@ import { availableParallelism } from "node:os";
 import { defineConfig } from "vitest/config";
 import { WITHOUT_CERTIFICATES } from "./harness/node/without-certificates.ts";
 import { LongestFirst } from "./harness/testing/longest-first.ts";
-import { tellLeftOut } from "./harness/testing/tell-left-out.ts";
-import { tellRetried } from "./harness/testing/tell-retried.ts";
-import { tellSlowest } from "./harness/testing/tell-slowest.ts";
+import { skippedKindsReporter } from "./harness/testing/tell-left-out.ts";
+import { retriedTestsReporter } from "./harness/testing/tell-retried.ts";
+import { slowestFilesReporter } from "./harness/testing/tell-slowest.ts";
 import { filesOf, missingKinds, PROJECTS, TEST_KINDS } from "./harness/testing/test-kinds.ts";
 
 const ALL = "{harness,workloads,systems-under-test,bench}/**/*.test.{ts,tsx}";
@@ -61,9 +61,9 @@ export default defineConfig(async () => {
       expect: { poll: { timeout: 60_000 } },
       reporters: [
         "default",
-        ...(SLOWEST > 0 ? [tellSlowest(SLOWEST)] : []),
-        tellLeftOut(missing),
-        tellRetried(),
+        ...(SLOWEST > 0 ? [slowestFilesReporter(SLOWEST)] : []),
+        skippedKindsReporter(missing),
+        retriedTestsReporter(),
       ],
       projects: [fast, ...slow].map((test) => ({ extends: true as const, test })),
     },

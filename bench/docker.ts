@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import type { Session } from "../harness/client/client.ts";
-import type { Cluster, Grudge, Proof } from "../harness/cluster/cluster.ts";
+import type { Cluster, Grudge, Verification } from "../harness/cluster/cluster.ts";
 import { createDockerCluster } from "../harness/cluster/docker/docker-cluster.ts";
 import { connectEngine, type Engine } from "../harness/cluster/docker/engine.ts";
 import { ensureImages } from "../harness/cluster/docker/images/images.ts";
@@ -88,7 +88,7 @@ async function firstWrite(session: Session): Promise<void> {
 }
 
 /** Times a fault. @throws Error if the fault was not verified, because its timing would be meaningless. */
-async function timeFault(what: string, work: () => Promise<Proof>): Promise<void> {
+async function timeFault(what: string, work: () => Promise<Verification>): Promise<void> {
   const { holds, evidence } = await timed(what, work);
   if (!holds) throw new Error(`${what}: the fault was not verified: ${JSON.stringify(evidence)}`);
 }

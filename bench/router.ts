@@ -74,7 +74,7 @@ async function measureRouter(latencyMs: number): Promise<Rate> {
     dataRoot,
     seed: 1,
     clock,
-    onlooker: recorder,
+    observer: recorder,
     linkConditions: {
       latency: { kind: "exponential", meanMs: latencyMs },
       lossPpm: 0,

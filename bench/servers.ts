@@ -7,7 +7,7 @@ import { SYSTEMS } from "../systems-under-test/registry.ts";
 import {
   anomaliesIn,
   argumentsOf,
-  playConfiguration,
+  runServerConfiguration,
 } from "../systems-under-test/servers/testing/play-configuration.ts";
 import type { Configuration, System } from "../systems-under-test/system.ts";
 
@@ -63,7 +63,7 @@ process.stdout.write(
 async function work(): Promise<void> {
   for (let next = missing.shift(); next !== undefined; next = missing.shift()) {
     const { args, seed } = next;
-    const verdict = await playConfiguration([...args, "--seed", String(seed)]).catch(asUnknown);
+    const verdict = await runServerConfiguration([...args, "--seed", String(seed)]).catch(asUnknown);
     const { reason, valid } = verdict;
     const { models } = modelOutcomesOf(verdict.checkers);
     const broken = Object.keys(models).filter((model) => models[model] === false);

@@ -9,7 +9,7 @@ import type { History } from "../harness/core/history.ts";
 import type { Json } from "../harness/core/json.ts";
 import { type Random, random } from "../harness/core/random.ts";
 import { readHistoryFile } from "../harness/store/history-file.ts";
-import { besideElle } from "./fixtures/elle.ts";
+import { compareWithElle } from "./fixtures/elle.ts";
 
 /**
  * Measures the transaction checkers on long histories, including reading the file: 20 clients, 1 to 4 micro-operations
@@ -79,7 +79,7 @@ async function measure(name: CaseName): Promise<void> {
     console.log(
       `${name}: ${result.valid}; ${all} ms of CPU time, ${reading} of them for reading; ${(all / bare).toFixed(1)} times JSON.parse of its lines; ${memory} MB`,
     );
-    if (isForElle(CASES[name])) console.log(`  ${besideElle(path, all - reading)}`);
+    if (isForElle(CASES[name])) console.log(`  ${compareWithElle(path, all - reading)}`);
     for (const { anomaly, ops } of (result.findings ?? []).slice(0, 40))
       console.log(`  ${anomaly}: ${ops.length / 2} transactions`);
   } finally {

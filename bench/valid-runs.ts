@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { trialOf } from "../harness/cli/every-bug/measure.ts";
-import { whereItShows } from "../harness/cli/every-bug/trial-queue.ts";
+import { withBugConditions } from "../harness/cli/every-bug/trial-queue.ts";
 import { liveTrials, simulatedTrials } from "../harness/cli/every-bug/trial-runner.ts";
 import { parseRunFlags } from "../harness/cli/run-flags.ts";
 import { appendTrial, conditionsOf, readTrials } from "../harness/detection/trials.ts";
@@ -90,7 +90,7 @@ async function setupsOf(name: string) {
   });
   const found = new Map(
     system.bugs.map((bug) => {
-      const flags = whereItShows(common, bug);
+      const flags = withBugConditions(common, bug);
       return [JSON.stringify([flags.workload, flags.set]), { abilities, flags }] as const;
     }),
   );

@@ -6,7 +6,7 @@ import { afterAll, expect, test } from "vitest";
 import { engineAddress } from "../cluster/docker/engine-address.ts";
 import { FaultlineError, UsageError } from "../core/errors.ts";
 import { readTrials } from "../detection/trials.ts";
-import { ABLE_TO_ALL, planOf } from "../lab/plan.ts";
+import { ALL_CAPABILITIES, planOf } from "../lab/plan.ts";
 import { readRecording } from "../lab/recording.ts";
 import { RUN_DEFAULTS } from "../lab/run-request.ts";
 import { parseFaults } from "../nemesis/packages.ts";
@@ -14,7 +14,7 @@ import { readHistoryFile } from "../store/history-file.ts";
 import { parseHistoryLine } from "../store/history-line.ts";
 import { listRunsAt } from "../store/list-runs.ts";
 import { parseConfig } from "../suite/config.ts";
-import { parseLedger } from "../suite/ledger.ts";
+import { parseResultsLog } from "../suite/ledger.ts";
 import { SuiteFolder } from "../suite/suite-folder.ts";
 import { BROKEN_INPUTS, brokenTexts } from "../testing/broken-texts.ts";
 import { parseBisectFlags } from "./bisect/bisect-flags.ts";
@@ -31,7 +31,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 const run = { ...RUN_DEFAULTS, system: "raft-kv", json: false };
 const planWith = (flags) =>
-  planOf(parseRunFlags({ ...run, ...flags }), 7, new Date("2026-11-20"), ABLE_TO_ALL);
+  planOf(parseRunFlags({ ...run, ...flags }), 7, new Date("2026-11-20"), ALL_CAPABILITIES);
 /** Writes a file and returns its path. */
 const written = (name, text) => {
   const path = join(folder, name);
@@ -64,7 +64,7 @@ const PARSERS = {
     samples: [
       '{"schema":1,"suite":"s","night":"2026-11-20","task":"t","cell":"c","why":"fill","outcome":"passed","reason":""}\n{"schema":1,"suite":"s"}\n',
     ],
-    parse: (text) => parseLedger(text, "some.file"),
+    parse: (text) => parseResultsLog(text, "some.file"),
     names: /^some\.file, line \d+: /,
   },
   "plan.json": {

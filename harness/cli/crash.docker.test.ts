@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { connectEngine } from "../cluster/docker/engine.ts";
-import { crash, expectNothingLost, hasAnswer, REAPED_MS } from "./testing/crash.ts";
+import { crash, expectNothingLost, hasOkOperation, REAPED_MS } from "./testing/crash.ts";
 import { waitUntil } from "./testing/wait-until.ts";
 
 /** Total number of kills, shared with crash.live.test.ts. Use 50 for a thorough search. */
@@ -55,7 +55,7 @@ const CASES = [
   {
     name: "while nodes are partitioned and paused",
     args: run,
-    hasBegun: hasAnswer,
+    hasBegun: hasOkOperation,
     withinMs: 12_000,
   },
   {

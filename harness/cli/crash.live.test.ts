@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { execa } from "execa";
 import { describe, expect, test } from "vitest";
 import { compiledEntry } from "../node/compiled-entry.ts";
-import { crash, expectNothingLost, hasAnswer, processesOf, REAPED_MS } from "./testing/crash.ts";
+import { crash, expectNothingLost, hasOkOperation, processesOf, REAPED_MS } from "./testing/crash.ts";
 import { waitUntil } from "./testing/wait-until.ts";
 
 /** Total number of kills, shared with crash.docker.test.ts. Use 50 for a thorough search. */
@@ -31,13 +31,13 @@ const CASES = [
       "--seed",
       seed,
     ],
-    hasBegun: hasAnswer,
+    hasBegun: hasOkOperation,
     withinMs: 8_000,
   },
   {
     name: "run --on sim",
     args: (seed) => ["run", "raft-kv", "--on", "sim", "--time-limit", "600", "--seed", seed],
-    hasBegun: hasAnswer,
+    hasBegun: hasOkOperation,
     withinMs: 4_000,
   },
   {
@@ -70,7 +70,7 @@ describe.skipIf(!existsSync("/proc/self/environ"))("kill -9", () => {
     async ({ course, seed }) => {
       const crashed = await crash(course, seed);
       const count = await expectNothingLost(crashed);
-      if (course.hasBegun === hasAnswer) expect(count).toBe(1);
+      if (course.hasBegun === hasOkOperation) expect(count).toBe(1);
     },
     240_000,
   );

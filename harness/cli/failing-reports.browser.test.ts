@@ -2,7 +2,7 @@ import type { Locator, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it, test } from "vitest";
 import { BUILT_IN } from "../../systems-under-test/registry.ts";
 import type { Settings } from "../../systems-under-test/system.ts";
-import { SIM_ABILITIES } from "../cluster/sim/sim-disturbances.ts";
+import { SIM_CAPABILITIES } from "../cluster/sim/sim-disturbances.ts";
 import { checkersOf } from "../lab/analyse.ts";
 import { caseOf } from "../lab/case.ts";
 import { CHECKERS } from "../lab/checkers.ts";
@@ -31,7 +31,7 @@ function usedByRuns(): readonly string[] {
       const set = Object.entries(settings).map((pair) => pair.join("="));
       const given = { system, workload, set, on: "sim", json: false };
       const flags = parseRunFlags({ ...RUN_DEFAULTS, ...given });
-      return checkersOf(caseOf(planOf(flags, 1, new Date(0), SIM_ABILITIES))).map(
+      return checkersOf(caseOf(planOf(flags, 1, new Date(0), SIM_CAPABILITIES))).map(
         ({ name }) => name,
       );
     });

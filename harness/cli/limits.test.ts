@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { ABLE_TO_ALL, planOf } from "../lab/plan.ts";
+import { ALL_CAPABILITIES, planOf } from "../lab/plan.ts";
 import { RUN_DEFAULTS } from "../lab/run-request.ts";
 import { parseRunFlags } from "./run-flags.ts";
 
@@ -13,7 +13,7 @@ const run = { ...RUN_DEFAULTS, system: "raft-kv", json: false };
 const planWith = (flag, value) => {
   const name = flag.replace(/-./g, ([, letter]) => letter.toUpperCase());
   const flags = parseRunFlags({ ...run, [name]: String(value) });
-  return planOf(flags, 7, new Date("2026-11-20"), ABLE_TO_ALL);
+  return planOf(flags, 7, new Date("2026-11-20"), ALL_CAPABILITIES);
 };
 
 test("the documentation has limits", () => expect(LIMITS.length).toBeGreaterThan(9));

@@ -1,4 +1,4 @@
-import type { Onlooker } from "../cluster/local/onlooker.ts";
+import type { MessageObserver } from "../cluster/local/onlooker.ts";
 import type { RunFlags } from "../lab/run-request.ts";
 import { countOf } from "../report/text/numbers.ts";
 import { clip } from "../report/text/visible.ts";
@@ -8,7 +8,7 @@ const MAX_LINE_CHARS = 10_000;
 const MAX_BACKLOG_BYTES = 4 * 1024 * 1024;
 
 interface MessageLog {
-  readonly onlooker: Onlooker;
+  readonly onlooker: MessageObserver;
   /** Prints how many messages were dropped. */
   end(): void;
 }

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { BUILT_IN } from "../../systems-under-test/registry.ts";
 import { WORKLOADS } from "../../workloads/registry.ts";
-import { SIM_ABILITIES } from "../cluster/sim/sim-disturbances.ts";
+import { SIM_CAPABILITIES } from "../cluster/sim/sim-disturbances.ts";
 import { planOf } from "../lab/plan.ts";
 import { RUN_DEFAULTS } from "../lab/run-request.ts";
 import { simulate } from "../lab/simulate.ts";
@@ -36,7 +36,7 @@ async function passingRunOf(workload: string): Promise<RunData> {
   const faults = { nemesis: "partition,kill,pause", nemesisInterval: 1 };
   const flags = parseRunFlags({ ...RUN_DEFAULTS, ...given, ...faults });
   for (let seed = 7; ; seed++) {
-    const plan = planOf(flags, seed, new Date(0), SIM_ABILITIES);
+    const plan = planOf(flags, seed, new Date(0), SIM_CAPABILITIES);
     const { history, trace, verdict } = await simulate(plan, { trace: workload === "register" });
     // Such a short run may be UNKNOWN because it missed a fault.
     if (verdict.valid === "unknown" && seed < LAST_SEED) continue;

@@ -41,7 +41,7 @@ export async function runOnce(
   try {
     progress.say(introduction(plan));
     if (telemetry) progress.say(`Trace ${telemetry.traceId}`);
-    sayLeftOut(plan, progress.say);
+    saySkippedFaults(plan, progress.say);
     const { history, messages, problems } = await execute({
       testCase,
       driver,
@@ -74,7 +74,7 @@ export async function runOnce(
   }
 }
 
-export function sayLeftOut(
+export function saySkippedFaults(
   { leftOutFaults }: Pick<Plan, "leftOutFaults">,
   say: (message: string) => void,
 ): void {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { askAll } from "./ask-all.ts";
+import { broadcastSession } from "./ask-all.ts";
 import { CallTimeout, NodeUnreachable } from "./client.ts";
 
 const NODES = ["n1", "n2", "n3", "n4"];
@@ -18,7 +18,7 @@ async function ask(wanted, ...answers) {
       return answer;
     },
   };
-  const outcome = await askAll(session, { nodes: NODES, wanted })
+  const outcome = await broadcastSession(session, { nodes: NODES, wanted })
     .call("n1", { type: "read" }, 100)
     .catch((thrown) => thrown);
   expect([...ids]).toEqual(["1 true"]);

@@ -2,9 +2,9 @@ import type { NodeId } from "../core/ids.ts";
 import { canonicalJson } from "../core/json.ts";
 import type { Body } from "../node/message.ts";
 import { CallTimeout, NodeUnreachable, type Session } from "./client.ts";
-import { isAboutRequest, TEMPORARILY_UNAVAILABLE } from "./outcomes.ts";
+import { settlesRequest, TEMPORARILY_UNAVAILABLE } from "./outcomes.ts";
 
-export interface Electorate {
+export interface BroadcastQuorum {
   readonly nodes: readonly NodeId[];
   /** The number of nodes that must return the same response. */
   readonly wanted: number;
@@ -15,7 +15,7 @@ export interface Electorate {
  * only for systems that deduplicate requests.
  * If every node refuses the request, the refusal is returned. If too few nodes agree, the call throws CallTimeout.
  */
-export function askAll(session: Session, { nodes, wanted }: Electorate): Session {
+export function broadcastSession(session: Session, { nodes, wanted }: BroadcastQuorum): Session {
   let nextId = 1;
   return {
     id: session.id,
@@ -25,7 +25,7 @@ export function askAll(session: Session, { nodes, wanted }: Electorate): Session
         const answers: (Body | Error)[] = [];
         const take = (answer: Body | Error): void => {
           answers.push(answer);
-          if (!(answer instanceof Error) && isAboutRequest(answer)) {
+          if (!(answer instanceof Error) && settlesRequest(answer)) {
             const text = canonicalJson({ ...answer, msg_id: null });
             const count = (counts.get(text) ?? 0) + 1;
             counts.set(text, count);

@@ -11,7 +11,7 @@ interface PooledClient {
  * Keeps one server client per Faultline client. A client that is still busy when the next request arrives has timed
  * out. It is replaced, because two requests on one connection could end up in the same transaction.
  */
-export class ClientsOfServer {
+export class ServerClientPool {
   readonly #clients: Server["client"];
   readonly #endpoint: ServerEndpoint;
   readonly #pool = new Map<string, PooledClient>();

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { Sessions } from "../cluster/common/sessions.ts";
 import { createRealClock } from "../runner/real-clock.ts";
-import { sayingGoodbye } from "./goodbye.ts";
+import { notifyingOnClose } from "./goodbye.ts";
 
 test("tutorial: each contacted node is notified once when the client closes, even if another node is down", async () => {
   const heard = [];
@@ -9,7 +9,7 @@ test("tutorial: each contacted node is notified once when the client closes, eve
     if (node !== "n1") heard.push(`${src} to ${node}: ${body.type}`);
     return node !== "n1";
   });
-  const session = sayingGoodbye(sessions.open());
+  const session = notifyingOnClose(sessions.open());
   const calls = ["n1", "n2", "n2"].map((node) => session.call(node, { type: "read" }, 60_000));
   session.close();
   session.close();

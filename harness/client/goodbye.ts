@@ -2,13 +2,13 @@ import type { NodeId } from "../core/ids.ts";
 import type { Session } from "./client.ts";
 
 /** The message type that notifies a node that a client has closed. */
-export const GOODBYE = "faultline.goodbye";
+export const CLIENT_CLOSED = "faultline.goodbye";
 
 /**
  * A session that, when closed, notifies every node that it has used. A client is replaced after each timeout, so
  * without this a server would run out of connections.
  */
-export function sayingGoodbye(session: Session): Session {
+export function notifyingOnClose(session: Session): Session {
   const contacted = new Set<NodeId>();
   return {
     id: session.id,
@@ -18,7 +18,7 @@ export function sayingGoodbye(session: Session): Session {
     },
     close() {
       // Do not wait for replies, and ignore errors: a node that is down has no connections to close.
-      for (const node of contacted) session.call(node, { type: GOODBYE }, 0).catch(() => {});
+      for (const node of contacted) session.call(node, { type: CLIENT_CLOSED }, 0).catch(() => {});
       contacted.clear();
       session.close();
     },

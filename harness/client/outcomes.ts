@@ -37,7 +37,7 @@ export function errorMeaning(code: Json | undefined): ErrorMeaning {
 }
 
 /** Whether a reply settles the request's outcome, rather than only the outcome of one retry. */
-export function isAboutRequest({ type, code }: Body): boolean {
+export function settlesRequest({ type, code }: Body): boolean {
   if (type !== "error") return true;
   return code !== TEMPORARILY_UNAVAILABLE && errorMeaning(code).definite;
 }

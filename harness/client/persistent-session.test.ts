@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import type { Clock } from "../core/clock.ts";
 import type { Body } from "../node/message.ts";
 import { CallTimeout, NodeUnreachable, type Session } from "./client.ts";
-import { persistentSession } from "./persistent-session.ts";
+import { retryingSession } from "./persistent-session.ts";
 
 type Answer = Body | Error;
 
@@ -36,7 +36,7 @@ async function callWith(more: { readonly repeats?: boolean }, ...answers: readon
     },
   };
   const nodes = ["n1", "n2", "n3"];
-  const persistent = persistentSession(session, { clock, nodes, copies: 4, ...more });
+  const persistent = retryingSession(session, { clock, nodes, copies: 4, ...more });
   const outcome = await persistent.call("n1", { type: "write" }, 1_000).catch((thrown) => thrown);
   return { asked, outcome, persistent };
 }

@@ -3,10 +3,10 @@ import type { NodeId } from "../core/ids.ts";
 import { sleep } from "../core/waiting.ts";
 import type { Body } from "../node/message.ts";
 import { CallTimeout, NodeUnreachable, type Session } from "./client.ts";
-import { isAboutRequest } from "./outcomes.ts";
+import { settlesRequest } from "./outcomes.ts";
 import { type Call, Repeater } from "./repeater.ts";
 
-export interface Persistence {
+export interface RetryOptions {
   readonly clock: Clock;
   readonly nodes: readonly NodeId[];
   /** Maximum attempts per request, including the first. A single attempt gets the call's full timeout. */
@@ -26,7 +26,7 @@ const PAUSE_MS = 50;
  * A call throws CallTimeout if one attempt timed out and no other attempt settled the request: a node that refuses a
  * retry says nothing about earlier attempts. NodeUnreachable and refusals on the first attempt are passed through.
  */
-export function persistentSession(session: Session, options: Persistence): Session {
+export function retryingSession(session: Session, options: RetryOptions): Session {
   const repeater = options.repeats ? new Repeater(session, options.clock) : null;
   const fraction = options.copies === 1 ? 1 : ATTEMPT_TIMEOUT_FRACTION;
   let nextId = 1;
@@ -37,7 +37,7 @@ export function persistentSession(session: Session, options: Persistence): Sessi
       // Most calls get a reply on the first attempt and skip the retry logic.
       return session.call(node, body, call.attemptTimeoutMs, call.id).then(
         (answer) => {
-          if (isAboutRequest(answer)) repeater?.onAnswered(call);
+          if (settlesRequest(answer)) repeater?.onAnswered(call);
           return answer;
         },
         (thrown: unknown) => {
@@ -55,7 +55,7 @@ async function retryOnOtherNodes(
   session: Session,
   { node: first, body, id, attemptTimeoutMs }: Call,
   failure: CallTimeout | NodeUnreachable,
-  { clock, copies, nodes }: Persistence,
+  { clock, copies, nodes }: RetryOptions,
 ): Promise<Body> {
   if (failure instanceof NodeUnreachable) throw failure;
   let timeout = failure;
@@ -70,7 +70,7 @@ async function retryOnOtherNodes(
       answer = failureOf(thrown);
     }
     if (answer instanceof CallTimeout) timeout = answer;
-    else if (!(answer instanceof NodeUnreachable) && isAboutRequest(answer)) return answer;
+    else if (!(answer instanceof NodeUnreachable) && settlesRequest(answer)) return answer;
   }
   throw timeout;
 }

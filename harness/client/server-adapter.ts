@@ -2,12 +2,12 @@ import type { Clock } from "../core/clock.ts";
 import { NS_PER_MS } from "../core/ids.ts";
 import { sleep } from "../core/waiting.ts";
 import type { Body, Message } from "../node/message.ts";
-import { ClientsOfServer, textOf } from "./clients-of-server.ts";
+import { ServerClientPool, textOf } from "./clients-of-server.ts";
 import { correlated } from "./correlation.ts";
-import { GOODBYE } from "./goodbye.ts";
+import { CLIENT_CLOSED } from "./goodbye.ts";
 import { TEMPORARILY_UNAVAILABLE } from "./outcomes.ts";
 import type { Server, ServerEndpoint } from "./server.ts";
-import { administer, CHANGE_MEMBERS, DO_CHORE, HAND_OVER } from "./server-administration.ts";
+import { administer, CHANGE_MEMBERS, MAINTENANCE_REQUEST, TRANSFER_LEADER_REQUEST } from "./server-administration.ts";
 import { callClient, errorReply } from "./server-requests.ts";
 
 const PROBE_TIMEOUT_MS = 1_000;
@@ -17,7 +17,7 @@ const NOT_SUPPORTED = 10;
 const CRASH = 13;
 
 /** The parts of a server definition that the adapter needs. */
-export type Spoken = Pick<
+export type AdaptedServer = Pick<
   Server,
   "administration" | "client" | "leads" | "ready" | "readyTimeoutMs"
 >;
@@ -25,16 +25,16 @@ export type Spoken = Pick<
 /** Speaks the Maelstrom protocol on behalf of one incarnation of a server node. `init` runs the readiness probe. */
 export class ServerAdapter {
   readonly #clock: Clock;
-  readonly #server: Spoken;
+  readonly #server: AdaptedServer;
   readonly #endpoint: ServerEndpoint;
-  readonly #clients: ClientsOfServer;
+  readonly #clients: ServerClientPool;
   readonly #closed = new AbortController();
 
-  constructor(clock: Clock, server: Spoken, endpoint: ServerEndpoint) {
+  constructor(clock: Clock, server: AdaptedServer, endpoint: ServerEndpoint) {
     this.#clock = clock;
     this.#server = server;
     this.#endpoint = endpoint;
-    this.#clients = new ClientsOfServer(server.client, endpoint);
+    this.#clients = new ServerClientPool(server.client, endpoint);
   }
 
   /** Replies to a message. Never rejects: an exception from the user's client becomes an error reply. */
@@ -54,12 +54,12 @@ export class ServerAdapter {
         return this.#init();
       case "faultline.inspect":
         return this.#inspect();
-      case GOODBYE:
+      case CLIENT_CLOSED:
         this.#clients.dismiss(src);
-        return { type: `${GOODBYE}_ok` };
+        return { type: `${CLIENT_CLOSED}_ok` };
       case CHANGE_MEMBERS:
-      case HAND_OVER:
-      case DO_CHORE:
+      case TRANSFER_LEADER_REQUEST:
+      case MAINTENANCE_REQUEST:
         return administer(this.#server.administration, this.#endpoint, body);
       default:
         return correlated(body.traceparent, () =>

@@ -4,8 +4,8 @@ import type { Body } from "../node/message.ts";
 import type { Server, ServerAdministration, ServerEndpoint } from "./server.ts";
 
 export const CHANGE_MEMBERS = "faultline.change-members";
-export const HAND_OVER = "faultline.hand-over";
-export const DO_CHORE = "faultline.do-chore";
+export const TRANSFER_LEADER_REQUEST = "faultline.hand-over";
+export const MAINTENANCE_REQUEST = "faultline.do-chore";
 
 const nodesSchema = z.array(z.string()).readonly();
 const viewSchema = z.object({ members: nodesSchema });
@@ -21,8 +21,8 @@ export function serverAdministration({ administration }: Server): Administration
     membersAtStart: (nodes) => nodes,
     membersIn: (view) => viewSchema.safeParse(view).data?.members ?? null,
     changeRequest: (change) => ({ type: CHANGE_MEMBERS, ...change }),
-    ...(administration.handOver && { transferRequest: (to) => ({ type: HAND_OVER, to }) }),
-    chores: Object.fromEntries(chores.map((chore) => [chore, { type: DO_CHORE, chore }])),
+    ...(administration.handOver && { transferRequest: (to) => ({ type: TRANSFER_LEADER_REQUEST, to }) }),
+    chores: Object.fromEntries(chores.map((chore) => [chore, { type: MAINTENANCE_REQUEST, chore }])),
   };
 }
 
@@ -32,9 +32,9 @@ export async function administer(
   endpoint: ServerEndpoint,
   request: Body,
 ): Promise<Body> {
-  if (request.type === DO_CHORE)
+  if (request.type === MAINTENANCE_REQUEST)
     await administration?.[maintenanceSchema.parse(request).chore]?.(endpoint);
-  else if (request.type === HAND_OVER)
+  else if (request.type === TRANSFER_LEADER_REQUEST)
     await administration?.handOver?.(endpoint, transferSchema.parse(request).to);
   else await administration?.changeMembers(endpoint, changeSchema.parse(request));
   return { type: `${request.type}_ok` };

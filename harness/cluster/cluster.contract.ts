@@ -1,22 +1,22 @@
 import { afterEach, describe } from "vitest";
 import { describeDisks } from "./contract/disks.contract.ts";
 import { describeDisturbances } from "./contract/disturbances.contract.ts";
-import { describeInability } from "./contract/inability.contract.ts";
+import { describeUnsupportedFaults } from "./contract/inability.contract.ts";
 import { describeNetwork } from "./contract/network.contract.ts";
 import { describeProcesses } from "./contract/processes.contract.ts";
 import { describeService } from "./contract/service.contract.ts";
-import { type ClusterUnderTest, createStage } from "./contract/testing/stage.ts";
+import { type ClusterUnderTest, createContractFixture } from "./contract/testing/stage.ts";
 
 /** The contract test suite that every driver must pass. */
 export function describeCluster(driver: ClusterUnderTest): void {
   describe(`${driver.name} cluster`, () => {
-    const stage = createStage(driver);
+    const stage = createContractFixture(driver);
     afterEach(({ task }) => stage.clear(task.result?.state === "fail"));
     describeService(stage);
     describeNetwork(stage);
     describeProcesses(stage);
     describeDisks(stage);
     describeDisturbances(stage);
-    describeInability(stage);
+    describeUnsupportedFaults(stage);
   });
 }

@@ -72,7 +72,7 @@ export type Loss = "cut" | "loss" | "clogged" | "receiver-down";
 export type Grudge = ReadonlyMap<NodeId, ReadonlySet<NodeId>>;
 
 /** The result of verifying that a fault, or its healing, took effect. */
-export interface Proof {
+export interface Verification {
   readonly holds: boolean;
   readonly evidence: Json;
   /** Why verification did not hold, if that is not a failure: this machine lacks some or all of the support. */
@@ -81,16 +81,16 @@ export interface Proof {
 
 export interface Network {
   /** Replaces the current partition with `grudge` and reopens all other links. Verified by probing every link. */
-  cut(grudge: Grudge): Promise<Proof>;
+  cut(grudge: Grudge): Promise<Verification>;
   /** Reopens every link. Idempotent. Verified by probing every link between running nodes. */
-  heal(): Promise<Proof>;
+  heal(): Promise<Verification>;
   /**
    * Replaces the set of clogged links with `clogs`; an empty list unclogs all links. A clogged link buffers new and
    * in-flight messages and later delivers them in order, all at once. Messages are lost only if the buffer overflows.
    * Verified on the links whose clog starts immediately. The evidence of the next call reports how many messages were
    * buffered on each link. Absent if the driver does not support clogs.
    */
-  readonly clog?: (clogs: readonly Clog[]) => Promise<Proof>;
+  readonly clog?: (clogs: readonly Clog[]) => Promise<Verification>;
 }
 
 /** A directed link that temporarily buffers messages instead of delivering them. */
@@ -129,46 +129,46 @@ export const PERFECT_LINKS: LinkConditions = {
 /** Process-level faults. An operation that the driver does not support rejects with a HarnessError. */
 export interface Processes {
   /** Sends SIGKILL to the node and its children. Verifies that the process is gone. No effect if it is down. */
-  kill(node: NodeId): Promise<Proof>;
+  kill(node: NodeId): Promise<Verification>;
   /** Sends SIGTERM, then SIGKILL after a few seconds if needed. Verified like {@link kill}. */
-  terminate(node: NodeId): Promise<Proof>;
+  terminate(node: NodeId): Promise<Verification>;
   /** Kills the node and discards its unsynced writes. Verified like {@link kill}; the evidence lists the losses. */
-  losePower(node: NodeId): Promise<Proof>;
+  losePower(node: NodeId): Promise<Verification>;
   /**
    * Lets `afterSyncs` more syncs complete, then blocks all syncs until the node exits. Verified by the response of the
    * node's host. Absent for third-party programs.
    */
-  readonly stallDisk?: (node: NodeId, afterSyncs: number) => Promise<Proof>;
+  readonly stallDisk?: (node: NodeId, afterSyncs: number) => Promise<Verification>;
   /**
    * Kills the node and permanently corrupts its disk. Verified by reading the files back. Returns null, and leaves the
    * node running, if the disk has no data that this kind of corruption applies to.
    */
-  corrupt(node: NodeId, damage: FileDamage): Promise<Proof | null>;
+  corrupt(node: NodeId, damage: FileCorruption): Promise<Verification | null>;
   /** Whether {@link corrupt} left corruption that the node's host detects, so that the node refuses to start. */
   isDamaged(node: NodeId): boolean;
   /** Restarts a stopped node on its existing data and waits until it is ready. Verified by its response. */
-  restart(node: NodeId): Promise<Proof>;
+  restart(node: NodeId): Promise<Verification>;
   /**
    * Stops the node as {@link terminate} does and starts the version in the `upgrade` setting, which later restarts also
    * use. Verified like {@link restart}. Absent if the driver cannot run other versions.
    */
-  readonly upgrade?: (node: NodeId) => Promise<Proof>;
+  readonly upgrade?: (node: NodeId) => Promise<Verification>;
   /** Sends SIGSTOP. Verified by the process state. */
-  pause(node: NodeId): Promise<Proof>;
+  pause(node: NodeId): Promise<Verification>;
   /** Sends SIGCONT. Verified by the process state. */
-  resume(node: NodeId): Promise<Proof>;
+  resume(node: NodeId): Promise<Verification>;
   /** Pauses the node's container, including all child processes. Verified by the state that Docker reports. */
-  freeze(node: NodeId): Promise<Proof>;
-  thaw(node: NodeId): Promise<Proof>;
+  freeze(node: NodeId): Promise<Verification>;
+  thaw(node: NodeId): Promise<Verification>;
   state(node: NodeId): ProcessState;
   /**
    * Resolves after the given number of disk writes, while the last one is still unsynced, or after a timeout. A crash
    * at that moment is most likely to lose data. Absent if the driver cannot observe writes.
    */
-  readonly untilWriting?: (nodes: readonly NodeId[], patience: Patience) => Promise<void>;
+  readonly untilWriting?: (nodes: readonly NodeId[], patience: WriteWait) => Promise<void>;
 }
 
-export interface Patience {
+export interface WriteWait {
   readonly withinMs: number;
   /** The number of writes to wait for, summed over all nodes. */
   readonly writes: number;
@@ -183,14 +183,14 @@ export type ProcessState = "running" | "paused" | "frozen" | "down";
 export const DAMAGE_KINDS = ["bit-flip", "misdirected", "truncate", "wipe"] as const;
 
 /** A corruption to inject. `seed` determines the file and the offset. */
-export interface FileDamage {
+export interface FileCorruption {
   /**
    * `misdirected`: a record overwrites another record instead of going to its own position. `truncate`: the end of a
    * file is lost, which looks like a crash to the host. `wipe`: all files are emptied, so the node restarts with its
    * old identity and no state. The last two are undetectable, so they require the bound `none`.
    */
   readonly kind: (typeof DAMAGE_KINDS)[number];
-  readonly bound: DamageBound;
+  readonly bound: CorruptionBound;
   readonly seed: Seed;
 }
 
@@ -201,21 +201,21 @@ export interface FileDamage {
  * them on less than a majority, which no consensus protocol is guaranteed to survive (Alagappan et al., "Protocol-Aware
  * Recovery for Consensus-Based Storage", FAST 2018).
  */
-export type DamageBound = "found-out" | "none";
+export type CorruptionBound = "found-out" | "none";
 
-export interface DamageProof extends Proof {
+export interface CorruptionVerification extends Verification {
   readonly isFoundOut: boolean;
 }
 
 /** Faults that stay active on a single node. A node has at most one of each kind. */
 export interface Disturbances {
   /** Injects the fault, replacing any of the same kind. Verified by reading settings back and by probing. */
-  impose(node: NodeId, disturbance: Disturbance): Promise<Proof>;
+  impose(node: NodeId, disturbance: Disturbance): Promise<Verification>;
   /**
    * Heals the fault and restarts the node if the fault crashed it. Idempotent. Verified by reading settings back and,
    * after a restart, by the node's response.
    */
-  lift(node: NodeId, kind: Disturbance["kind"]): Promise<Proof>;
+  lift(node: NodeId, kind: Disturbance["kind"]): Promise<Verification>;
 }
 
 export type Disturbance =
@@ -248,4 +248,4 @@ export const DISTURBANCES = [
 ] as const satisfies readonly Disturbance["kind"][];
 
 /** For each fault: null if the driver can inject it on this machine, otherwise the reason why it cannot. */
-export type Abilities = Readonly<Record<FaultName, string | null>>;
+export type Capabilities = Readonly<Record<FaultName, string | null>>;

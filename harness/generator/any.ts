@@ -1,5 +1,5 @@
 import type { Context, Generator, GeneratorEvent, Next } from "./generator.ts";
-import { type SideBySide, type Slots, soonest, updateSlots } from "./soonest.ts";
+import { type SlotOwner, type Slots, soonest, updateSlots } from "./soonest.ts";
 
 /**
  * Runs all of `gs` concurrently, always taking the operation that can start soonest. Generators that are ready at the
@@ -9,7 +9,7 @@ export function any(...gs: readonly Generator[]): Generator {
   return new Any(gs, 0);
 }
 
-class Any implements Generator, SideBySide {
+class Any implements Generator, SlotOwner {
   readonly #slots: Slots;
   /** The index of the generator to poll first. */
   readonly #turn: number;

@@ -7,7 +7,7 @@ import type { Context, GeneratedOp, Generator, GeneratorEvent, Next } from "./ge
  * Generators on the hot path are classes because a new one is allocated for every operation. An object with two
  * closures took four times the memory (1.5 kB of the 4.9 kB per simulated event).
  */
-export abstract class Around implements Generator {
+export abstract class WrappingGenerator implements Generator {
   protected readonly inner: Generator;
 
   constructor(inner: Generator) {

@@ -1,5 +1,5 @@
 import { checkCount } from "./arguments.ts";
-import { Around } from "./around.ts";
+import { WrappingGenerator } from "./around.ts";
 import { nothing } from "./emit.ts";
 import type { GeneratedOp, Generator, Next } from "./generator.ts";
 
@@ -14,7 +14,7 @@ export function once(g: Generator): Generator {
   return limit(1, g);
 }
 
-class Limited extends Around {
+class Limited extends WrappingGenerator {
   readonly #count: number;
 
   constructor(count: number, inner: Generator) {

@@ -1,6 +1,6 @@
 import type { TimeNs } from "../core/ids.ts";
 import { durationNs } from "./arguments.ts";
-import { Around } from "./around.ts";
+import { WrappingGenerator } from "./around.ts";
 import type {
   Context,
   GeneratedOp,
@@ -40,7 +40,7 @@ interface Remaining {
 
 const NONE: Remaining = { successes: 0, untilNs: 0 };
 
-class MappedAfter extends Around {
+class MappedAfter extends WrappingGenerator {
   readonly #rule: Rule;
   readonly #left: Remaining;
 

@@ -1,7 +1,7 @@
 import { NS_PER_MS, type TimeNs } from "../core/ids.ts";
 import { deriveSeed, drawBelow, type Seed } from "../core/random.ts";
 import { durationNs } from "./arguments.ts";
-import { Around, opAt } from "./around.ts";
+import { WrappingGenerator, opAt } from "./around.ts";
 import type { GeneratedOp, Generator, Next } from "./generator.ts";
 
 /**
@@ -33,7 +33,7 @@ interface Staggering {
   readonly spread: TimeNs;
 }
 
-class Staggered extends Around {
+class Staggered extends WrappingGenerator {
   readonly #staggering: Staggering;
   /** When the next operation is due. Null before the first operation, which is not delayed. */
   readonly #due: TimeNs | null;
@@ -62,7 +62,7 @@ class Staggered extends Around {
   }
 }
 
-class Delayed extends Around {
+class Delayed extends WrappingGenerator {
   readonly #interval: TimeNs;
   readonly #due: TimeNs | null;
 

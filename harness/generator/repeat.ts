@@ -1,5 +1,5 @@
 import { checkCount } from "./arguments.ts";
-import { Around } from "./around.ts";
+import { WrappingGenerator } from "./around.ts";
 import { nothing } from "./emit.ts";
 import { followedBy } from "./followed-by.ts";
 import type { GeneratedOp, Generator, Next } from "./generator.ts";
@@ -10,7 +10,7 @@ export function repeat(g: Generator, count?: number): Generator {
   return count === 0 ? nothing : new Repeated(g, count ?? Infinity);
 }
 
-class Repeated extends Around {
+class Repeated extends WrappingGenerator {
   readonly #leftCount: number;
 
   constructor(inner: Generator, leftCount: number) {

@@ -4,7 +4,7 @@ import type { Context, Generator, GeneratorEvent, Next } from "./generator.ts";
 export type Slots = readonly (Generator | null)[];
 
 /** The combinator that owns the slots. */
-export interface SideBySide {
+export interface SlotOwner {
   /** Polls the generator in a slot. */
   ask(generator: Generator, context: Context, index: number): Next;
   /** The combinator's next state. `taken` is the slot that made the offer, or null if there was no offer. */
@@ -17,7 +17,7 @@ export interface SideBySide {
  *
  * This runs for every operation, so it is deliberately one function that keeps its state in local variables.
  */
-export function soonest(all: SideBySide, slots: Slots, first: number, context: Context): Next {
+export function soonest(all: SlotOwner, slots: Slots, first: number, context: Context): Next {
   const { length } = slots;
   const now = context.time;
   let own: (Generator | null)[] | null = null;

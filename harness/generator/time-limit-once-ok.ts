@@ -1,4 +1,4 @@
-import { Around } from "./around.ts";
+import { WrappingGenerator } from "./around.ts";
 import type { Context, GeneratedOp, Generator, GeneratorEvent, Next } from "./generator.ts";
 import { timeLimit } from "./time-limit.ts";
 
@@ -7,7 +7,7 @@ export function timeLimitOnceOk(durationMs: number, g: Generator): Generator {
   return new LimitedOnceOk(durationMs, g);
 }
 
-class LimitedOnceOk extends Around {
+class LimitedOnceOk extends WrappingGenerator {
   readonly #durationMs: number;
 
   constructor(durationMs: number, inner: Generator) {

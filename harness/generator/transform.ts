@@ -1,5 +1,5 @@
 import { UsageError } from "../core/errors.ts";
-import { Around } from "./around.ts";
+import { WrappingGenerator } from "./around.ts";
 import type { Context, GeneratedOp, Generator, InvokeOp, Next } from "./generator.ts";
 
 /** After this many consecutive rejections, assume that no operation will ever pass the filter. */
@@ -18,7 +18,7 @@ export function filterOps(accepts: (op: InvokeOp) => boolean, g: Generator): Gen
   return new Filtered(accepts, g);
 }
 
-class Mapped extends Around {
+class Mapped extends WrappingGenerator {
   readonly #transform: (op: InvokeOp) => InvokeOp;
 
   constructor(transform: (op: InvokeOp) => InvokeOp, inner: Generator) {
@@ -36,7 +36,7 @@ class Mapped extends Around {
   }
 }
 
-class Filtered extends Around {
+class Filtered extends WrappingGenerator {
   readonly #accepts: (op: InvokeOp) => boolean;
 
   constructor(accepts: (op: InvokeOp) => boolean, inner: Generator) {

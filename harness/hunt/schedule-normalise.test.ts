@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { Plan } from "../core/plan.ts";
 import type { ScheduledFault } from "../core/schedule.ts";
-import { normalise } from "./schedule-normalise.ts";
+import { normalizePlan } from "./schedule-normalise.ts";
 
 const planOf = (faults: readonly ScheduledFault[]): Plan =>
   ({
@@ -26,7 +26,7 @@ const kill = (startAtMs: number, stopAtMs: number, ...nodes: string[]): Schedule
 });
 
 test("tutorial: impossible operations and faults are removed", () => {
-  const { schedule, faults } = normalise(
+  const { schedule, faults } = normalizePlan(
     planOf([kill(5, 9, "n2", "n7"), kill(1, 2, "n8"), kill(4, 4, "n1")]),
   );
   expect(schedule?.operations.map(({ thread }) => thread)).toEqual([1, 0]);
@@ -35,13 +35,13 @@ test("tutorial: impossible operations and faults are removed", () => {
 });
 
 test("faults of the same type do not overlap", () => {
-  const { schedule } = normalise(planOf([kill(1, 5, "n1"), kill(3, 8, "n2"), kill(2, 4, "n3")]));
+  const { schedule } = normalizePlan(planOf([kill(1, 5, "n1"), kill(3, 8, "n2"), kill(2, 4, "n3")]));
   expect(schedule?.faults).toEqual([kill(1, 5, "n1"), kill(5, 8, "n2")]);
 });
 
 test("partitions keep only links between existing nodes", () => {
   const cut = { ...kill(1, 2), fault: "partition" as const };
-  const { schedule } = normalise(
+  const { schedule } = normalizePlan(
     planOf([{ ...cut, value: { grudge: { n1: ["n2", "n5"], n5: ["n1"] } } }]),
   );
   expect(schedule?.faults[0]?.value).toEqual({ grudge: { n1: ["n2"] } });
@@ -55,7 +55,7 @@ test("permanent damage from all faults is limited to a minority, unless it is un
     value: { nodes: [node], seeds: { [node]: at } },
   });
   const plan = planOf([harm(1, "n1"), harm(2, "n2"), harm(3, "n1")]);
-  expect(normalise(plan).schedule?.faults).toEqual([harm(1, "n1"), harm(3, "n1")]);
+  expect(normalizePlan(plan).schedule?.faults).toEqual([harm(1, "n1"), harm(3, "n1")]);
   const unbounded = { ...plan, unboundedDamage: true };
-  expect(normalise(unbounded).schedule?.faults).toEqual(plan.schedule?.faults);
+  expect(normalizePlan(unbounded).schedule?.faults).toEqual(plan.schedule?.faults);
 });

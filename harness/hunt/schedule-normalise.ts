@@ -10,7 +10,7 @@ import { effectParts, partsOn, valueOfParts } from "../nemesis/effect-values.ts"
  * Permanent damage is limited to a minority of nodes, because no system survives more, unless the plan sets
  * `unboundedDamage`. A plan without a schedule is returned unchanged.
  */
-export function normalise(plan: Plan): Plan {
+export function normalizePlan(plan: Plan): Plan {
   const { schedule } = plan;
   if (schedule === null) return plan;
   const operations = schedule.operations

@@ -116,7 +116,7 @@ function stopUnderWayNs(fault: string, invokedAt: ReadonlyMap<string, TimeNs>): 
 }
 
 function mayHaveWaited({ fault }: FaultRecord): boolean {
-  return !FAULTS.some(({ name, isAct }) => name === fault && isAct);
+  return !FAULTS.some(({ name, isAdminOperation }) => name === fault && isAdminOperation);
 }
 
 /** How long disks stalled before a crash. The fault starts when the stall does. */

@@ -2,7 +2,7 @@ import { test } from "vitest";
 import { quorumKv } from "../../systems-under-test/quorum-kv/system.ts";
 import { raftKv } from "../../systems-under-test/raft-kv/system.ts";
 import { openDockerDriver } from "./drivers/docker.ts";
-import { expectAdministered } from "./testing/administered.ts";
+import { expectAdminOperations } from "./testing/administered.ts";
 
 test.each([
   { system: raftKv },
@@ -16,7 +16,7 @@ test.each([
   async ({ system, ...request }) => {
     const driver = await openDockerDriver(system, {}, () => {});
     // On a busy machine, requests to containers take seconds, and admin operations that time out are skipped.
-    await expectAdministered(driver, {
+    await expectAdminOperations(driver, {
       ...request,
       system: system.name,
       on: "docker",

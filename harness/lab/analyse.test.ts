@@ -3,16 +3,16 @@ import { parseRunFlags } from "../cli/run-flags.ts";
 import { History } from "../core/history.ts";
 import { type HarnessNote, noteOp } from "../core/notes.ts";
 import type { Op } from "../core/op.ts";
-import { analyse } from "./analyse.ts";
+import { analyze } from "./analyse.ts";
 import { caseOf } from "./case.ts";
-import { ABLE_TO_ALL, planOf } from "./plan.ts";
+import { ALL_CAPABILITIES, planOf } from "./plan.ts";
 import { RUN_DEFAULTS } from "./run-request.ts";
 
 const plan = planOf(
   parseRunFlags({ ...RUN_DEFAULTS, json: false, system: "raft-kv", nemesis: "none" }),
   7,
   new Date("2026-11-20T10:00:00Z"),
-  ABLE_TO_ALL,
+  ALL_CAPABILITIES,
 );
 const FINISHED: HarnessNote = { note: "finished", messages: { sent: 1, delivered: 1, dropped: 0 } };
 
@@ -25,7 +25,7 @@ const GOOD = [...done("write", 1), ...done("read", 1), ...done("cas", [1, 2]), .
 
 function verdictOf(lines: readonly Line[], ...notes: readonly HarnessNote[]) {
   const all = [...lines, ...notes.map(noteOp)];
-  return analyse(
+  return analyze(
     new History(all.map((line, index) => ({ index, time: index * 1e6, ...line }))),
     caseOf(plan),
   );

@@ -20,7 +20,7 @@ import { type HarnessNote, harnessNotes } from "../core/notes.ts";
 import type { Plan } from "../core/plan.ts";
 import type { CheckerResult, Validity } from "../core/verdict.ts";
 import type { VerdictDocument } from "../core/verdict-document.ts";
-import { answersWanted } from "./answers-wanted.ts";
+import { matchingResponsesNeeded } from "./answers-wanted.ts";
 import type { Case } from "./case.ts";
 import { claimedBy } from "./claims.ts";
 import { wantsAllNodes } from "./wants-all-nodes.ts";
@@ -28,7 +28,7 @@ import { wantsAllNodes } from "./wants-all-nodes.ts";
 export const CHECKER_MEMORY_MB = 1_024;
 
 /** Runs all checkers of the case on a history. The verdict depends only on these two arguments. */
-export async function analyse(history: History, testCase: Case): Promise<VerdictDocument> {
+export async function analyze(history: History, testCase: Case): Promise<VerdictDocument> {
   const { plan } = testCase;
   const results = await composeCheckers(checkersOf(testCase), history, {
     timeoutMs: plan.checkerTimeoutMs,
@@ -39,7 +39,7 @@ export async function analyse(history: History, testCase: Case): Promise<Verdict
 }
 
 /** An UNKNOWN verdict with the run's statistics, for a history that has not been checked. */
-export function unjudged(history: History, plan: Plan, reason: string): VerdictDocument {
+export function uncheckedVerdict(history: History, plan: Plan, reason: string): VerdictDocument {
   return documentOf(history, plan, { valid: "unknown", reason, results: {} });
 }
 
@@ -99,7 +99,7 @@ export function checkersOf(testCase: Case): readonly Checker[] {
     availability(),
     nemesisCoverage(coverageOf(testCase)),
     ...(measuresBlocking(testCase) ? [blocking()] : []),
-    ...(isOneOfMany || answersWanted(testCase) !== null
+    ...(isOneOfMany || matchingResponsesNeeded(testCase) !== null
       ? []
       : [partitionSides({ nodes: plan.nodes, roundTripMs: roundTripMsOf(plan) })]),
     nodeIncidents({

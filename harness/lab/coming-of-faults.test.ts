@@ -1,13 +1,13 @@
 import { expect, test } from "vitest";
 import { parseRunFlags } from "../cli/run-flags.ts";
-import { ABLE_TO_ALL, planOf } from "./plan.ts";
+import { ALL_CAPABILITIES, planOf } from "./plan.ts";
 
 const planned = (more) =>
   planOf(
     parseRunFlags({ bin: "./node", json: false, nemesis: "partition", ...more }),
     1,
     new Date(0),
-    ABLE_TO_ALL,
+    ALL_CAPABILITIES,
   );
 
 test("tutorial: by default, faults follow scenarios and the run ends with a recovery period", () => {

@@ -13,7 +13,7 @@ const JEPSEN_PARTITIONS = ["one", "minority-third", "halves", "majorities-ring"]
  * Chooses the timing and targets of faults: scenarios designed to expose bugs, or, with `--flip-flop`, random times as
  * in Maelstrom, where a fault can stay active until the run ends.
  */
-export function comingOfFaults(
+export function faultTimingOf(
   { flipFlop, timeLimit }: RunFlags,
   { hasLeaders }: System,
   { faults, nodes }: Pick<Plan, "faults" | "nodes">,

@@ -5,7 +5,7 @@ import { defaultsOf } from "./run-request.ts";
  * The command that repeats a run. In older plans, `--bin` programs had the same defaults as other systems, so the
  * stored command omits flags that are needed today. This adds them, and leaves current commands unchanged.
  */
-export function commandAsMeant(plan: Plan): string {
+export function updatedReproduceCommand(plan: Plan): string {
   const { binary, concurrency, nodes, reproduce } = plan;
   const seedAt = reproduce.indexOf(" --seed ");
   if (binary === null || seedAt < 0) return reproduce;

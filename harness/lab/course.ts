@@ -8,11 +8,11 @@ import { deriveSeed } from "../core/random.ts";
 import type { Schedule } from "../core/schedule.ts";
 import type { Generator } from "../generator/generator.ts";
 import { clients, mapAfter, restAfter, type Spell, sleep, stagger } from "../generator/index.ts";
-import { normalise } from "../hunt/schedule-normalise.ts";
+import { normalizePlan } from "../hunt/schedule-normalise.ts";
 import { scheduledOperations } from "../hunt/scheduled-operations.ts";
 import {
   type Administered,
-  createCampaign,
+  createScenarioScheduler,
   createNemesisPackages,
   createScheduledPackages,
   type NemesisOptions,
@@ -20,7 +20,7 @@ import {
 import { FINAL_TIMEOUT_MS, type RunOptions } from "../runner/run.ts";
 import { administrationOf } from "./administration.ts";
 import type { Case } from "./case.ts";
-import type { Stage } from "./drivers/driver.ts";
+import type { ClusterSetup } from "./drivers/driver.ts";
 import { votersOf } from "./voters.ts";
 import { wantsAllNodes } from "./wants-all-nodes.ts";
 
@@ -45,7 +45,7 @@ const READ_AFTER_FAULTS: Spell = {
 };
 
 /** The client operations, faults and time limits of a run. */
-export type Course = Pick<
+export type RunActivity = Pick<
   RunOptions,
   | "generator"
   | "finalGenerator"
@@ -57,14 +57,14 @@ export type Course = Pick<
 >;
 
 /** Follows the plan's fixed schedule if it has one. Otherwise generates operations and faults from the seed. */
-export function courseOf(
+export function activityOf(
   testCase: Case,
-  { clock, cluster }: Pick<Stage, "clock" | "cluster">,
+  { clock, cluster }: Pick<ClusterSetup, "clock" | "cluster">,
   options: WorkloadOptions,
-): Course {
+): RunActivity {
   const { plan } = testCase;
   const administered = administeredBy(testCase, clock);
-  const { schedule } = normalise(plan);
+  const { schedule } = normalizePlan(plan);
   return schedule === null
     ? generated(testCase, { clock, cluster, administered }, options)
     : scheduled(plan, schedule, { clock, cluster, administered });
@@ -76,7 +76,7 @@ interface FaultContext {
   readonly administered: Administered | undefined;
 }
 
-function generated(testCase: Case, context: FaultContext, options: WorkloadOptions): Course {
+function generated(testCase: Case, context: FaultContext, options: WorkloadOptions): RunActivity {
   const { definedFaults: defined = [], plan, system, workload } = testCase;
   const { faults, faultTargets: targets = {}, nemesisIntervalMs: intervalMs } = plan;
   const { flipFlops = false, quickRestarts = false, scenes = false } = plan;
@@ -115,7 +115,7 @@ function generated(testCase: Case, context: FaultContext, options: WorkloadOptio
     // The last fault may have hit the leader, so allow time for a failover.
     finalTimeoutMs: (workload.finalTimeoutMs ?? FINAL_TIMEOUT_MS) + (system.failoverMs ?? 0),
     nemeses: createNemesisPackages(nemesis),
-    campaign: scenes ? createCampaign(nemesis, timeLimitMs - healthyMs) : null,
+    scheduler: scenes ? createScenarioScheduler(nemesis, timeLimitMs - healthyMs) : null,
     timeLimitMs,
     recoveryMs,
   };
@@ -125,7 +125,7 @@ function generated(testCase: Case, context: FaultContext, options: WorkloadOptio
  * A fixed schedule ends by itself, so the time limit is never reached: it includes the final operations, and each lane
  * heals after its last fault. With a liveness check, faults that outlast the plan's time stay active.
  */
-function scheduled(plan: Plan, { operations, faults }: Schedule, context: FaultContext): Course {
+function scheduled(plan: Plan, { operations, faults }: Schedule, context: FaultContext): RunActivity {
   const times = [...operations.map(({ atMs }) => atMs), ...faults.map(({ stopAtMs }) => stopAtMs)];
   const lastMs = times.reduce((last, atMs) => Math.max(last, atMs), plan.timeLimitMs);
   return {

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { parseRunFlags } from "../cli/run-flags.ts";
-import { localAbilities } from "../cluster/local/abilities.ts";
+import { localCapabilities } from "../cluster/local/abilities.ts";
 import { planOf } from "./plan.ts";
 import { RUN_DEFAULTS } from "./run-request.ts";
 import { simulate } from "./simulate.ts";
@@ -8,7 +8,7 @@ import { simulate } from "./simulate.ts";
 /** Simulates the default `faultline run SYSTEM`, without invariants. */
 async function defaultRun(system: string, seed: number, more: object = {}) {
   const flags = parseRunFlags({ ...RUN_DEFAULTS, system, json: false, ...more });
-  const plan = planOf(flags, seed, new Date(0), localAbilities("program"));
+  const plan = planOf(flags, seed, new Date(0), localCapabilities("program"));
   const { verdict } = await simulate({ ...plan, ignoresInvariants: true });
   return verdict;
 }

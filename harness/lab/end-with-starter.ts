@@ -5,7 +5,7 @@ import { compiledEntry } from "../node/compiled-entry.ts";
  * Kills this process as soon as its parent exits. The `disconnect` event is not enough, because a checker can block the
  * event loop for a minute, so a worker thread also polls for the parent.
  */
-export function endWithStarter(): () => void {
+export function exitWithParent(): () => void {
   const end = (): void => {
     process.kill(process.pid, "SIGKILL");
   };

@@ -1,11 +1,11 @@
 import type { WorkloadOptions } from "../../workloads/workload.ts";
-import { askAll } from "../client/ask-all.ts";
+import { broadcastSession } from "../client/ask-all.ts";
 import type { Session } from "../client/client.ts";
-import { sayingGoodbye } from "../client/goodbye.ts";
-import { persistentSession } from "../client/persistent-session.ts";
+import { notifyingOnClose } from "../client/goodbye.ts";
+import { retryingSession } from "../client/persistent-session.ts";
 import { initTimeoutMsOf } from "../client/server.ts";
 import { MessageRecorder } from "../cluster/local/message-recorder.ts";
-import { bothOnlookers, type Onlooker } from "../cluster/local/onlooker.ts";
+import { bothMessageObservers, type MessageObserver } from "../cluster/local/onlooker.ts";
 import { SERVICE_NAMES } from "../cluster/services/service.ts";
 import { HarnessError } from "../core/errors.ts";
 import type { History } from "../core/history.ts";
@@ -21,10 +21,10 @@ import { HistoryWriter } from "../store/history-writer.ts";
 import type { RunFolder } from "../store/run-folder.ts";
 import type { Telemetry } from "../telemetry/telemetry.ts";
 import { administrationOf } from "./administration.ts";
-import { answersWanted } from "./answers-wanted.ts";
+import { matchingResponsesNeeded } from "./answers-wanted.ts";
 import type { Case } from "./case.ts";
-import { courseOf } from "./course.ts";
-import type { Driver, Stage } from "./drivers/driver.ts";
+import { activityOf } from "./course.ts";
+import type { Driver, ClusterSetup } from "./drivers/driver.ts";
 import { votersOf } from "./voters.ts";
 
 /** A client that follows redirects makes several calls for one operation. */
@@ -40,7 +40,7 @@ export interface ExecuteOptions {
   readonly onPhase: (phase: RunPhase) => void;
   readonly log: (message: string) => void;
   /** Passed to `Driver.stage`. */
-  readonly onlooker?: Onlooker | undefined;
+  readonly onlooker?: MessageObserver | undefined;
   readonly telemetry?: Telemetry | null | undefined;
 }
 
@@ -110,8 +110,8 @@ function record(
     telemetry?.onOp(op);
     options.onOp(op);
   };
-  const observer = onlooker && recorder ? bothOnlookers(onlooker, recorder) : recorder;
-  return play(testCase, driver.stage(testCase, folder, observer ?? onlooker), {
+  const observer = onlooker && recorder ? bothMessageObservers(onlooker, recorder) : recorder;
+  return runOnCluster(testCase, driver.stage(testCase, folder, observer ?? onlooker), {
     interrupt,
     sink,
     onPhase,
@@ -123,9 +123,9 @@ function record(
 }
 
 /** Runs a plan on a cluster that has been set up for it. @throws as `runPlan`. */
-export function play(
+export function runOnCluster(
   testCase: Case,
-  stage: Stage,
+  stage: ClusterSetup,
   { onSession, traceparentOf, ...observers }: Observers,
 ): Promise<History> {
   const { clock, cluster, watch } = stage;
@@ -138,7 +138,7 @@ export function play(
       watch,
       seed: deriveSeed(plan.seed, "threads"),
       concurrency: plan.concurrency,
-      ...courseOf(testCase, stage, workloadOptions),
+      ...activityOf(testCase, stage, workloadOptions),
       openClient: async (process, node) => {
         const session = traced(sessionFor(process, testCase, stage), () =>
           system.nodes.kind === "server" ? traceparentOf?.(process) : undefined,
@@ -161,15 +161,15 @@ export function play(
  * scenarios, every fourth client waits for its first response instead, because a deposed leader may send a late, wrong
  * one. All clients then also resend some requests that already got a response.
  */
-function sessionFor(process: Process, testCase: Case, { clock, cluster }: Stage): Session {
+function sessionFor(process: Process, testCase: Case, { clock, cluster }: ClusterSetup): Session {
   const { nodes, requestCopies: copies = 1, scenes = false } = testCase.plan;
   const isServer = testCase.system.nodes.kind === "server";
-  const opened = isServer ? sayingGoodbye(cluster.openSession()) : cluster.openSession();
-  const wanted = process === NEMESIS ? null : answersWanted(testCase);
-  const session = wanted === null ? opened : askAll(opened, { nodes, wanted });
+  const opened = isServer ? notifyingOnClose(cluster.openSession()) : cluster.openSession();
+  const wanted = process === NEMESIS ? null : matchingResponsesNeeded(testCase);
+  const session = wanted === null ? opened : broadcastSession(opened, { nodes, wanted });
   const waitsForResponse = scenes && process !== NEMESIS && process % WAITING_CLIENT_EVERY === 0;
   if (copies === 1) return session;
-  return persistentSession(session, {
+  return retryingSession(session, {
     clock,
     nodes,
     copies: waitsForResponse ? 1 : copies,

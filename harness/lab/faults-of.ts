@@ -1,6 +1,6 @@
 import { SYSTEMS } from "../../systems-under-test/registry.ts";
 import type { System } from "../../systems-under-test/system.ts";
-import type { Abilities } from "../cluster/cluster.ts";
+import type { Capabilities } from "../cluster/cluster.ts";
 import { UsageError } from "../core/errors.ts";
 import type { FaultName } from "../core/faults.ts";
 import type { NodeId } from "../core/ids.ts";
@@ -21,7 +21,7 @@ export function faultsOf(
     abilities,
     nodes,
     settings,
-  }: Pick<Plan, "nodes" | "settings"> & { readonly abilities: Abilities },
+  }: Pick<Plan, "nodes" | "settings"> & { readonly abilities: Capabilities },
 ): Pick<Plan, "faults" | "faultsBeyondClaim" | "leftOutFaults" | "unboundedDamage"> {
   const tolerated = toleratedFaults(flags, system, settings);
   const able = {
@@ -104,7 +104,7 @@ function nothingUnbounded(): UsageError {
 function defaultFaults(
   { nodes }: System,
   tolerated: readonly FaultName[],
-  abilities: Abilities,
+  abilities: Capabilities,
 ): string {
   const usual = nodes.kind === "server" ? DEFAULT_FAULTS.filter(isForServers) : DEFAULT_FAULTS;
   const faults = usual.filter((fault) => tolerated.includes(fault) && abilities[fault] === null);

@@ -8,12 +8,12 @@ import { staleRead } from "../report/testing/stale-read.ts";
 import { createRunFolder } from "../store/run-folder.ts";
 import { caseOf } from "./case.ts";
 import { finish } from "./finish.ts";
-import { ABLE_TO_ALL, planOf } from "./plan.ts";
+import { ALL_CAPABILITIES, planOf } from "./plan.ts";
 import { RUN_DEFAULTS } from "./run-request.ts";
 import { simulate } from "./simulate.ts";
 
 const flags = parseRunFlags({ ...RUN_DEFAULTS, json: false, system: "raft-kv" });
-const plan = planOf(flags, 7, new Date("2026-11-20T10:00:00Z"), ABLE_TO_ALL);
+const plan = planOf(flags, 7, new Date("2026-11-20T10:00:00Z"), ALL_CAPABILITIES);
 
 test("tutorial: the verdict and reports are written to the run folder", async () => {
   const folder = createRunFolder(mkdtempSync(`${tmpdir()}/faultline-finish-`), plan);
@@ -64,7 +64,7 @@ describe("a valid run", () => {
     nemesis: "none",
     timeLimit: 2,
   });
-  const calm = planOf(valid, 7, new Date("2026-11-20T10:00:00Z"), ABLE_TO_ALL);
+  const calm = planOf(valid, 7, new Date("2026-11-20T10:00:00Z"), ALL_CAPABILITIES);
 
   test("is UNKNOWN if its files are incomplete, and VALID when checked again later", async () => {
     const { history } = await simulate(calm);

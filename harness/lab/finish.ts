@@ -10,9 +10,9 @@ import { asJson } from "../report/text/as-json.ts";
 import { appendTo, writeWhole } from "../store/files.ts";
 import { packMessages, readMessages } from "../store/messages-file.ts";
 import { type RunFile, type RunFolder, readNodeLogTails } from "../store/run-folder.ts";
-import { analyse } from "./analyse.ts";
+import { analyze } from "./analyse.ts";
 import type { Case } from "./case.ts";
-import { plantedBugsAround } from "./planted-bugs.ts";
+import { plantedBugDetection } from "./planted-bugs.ts";
 
 const LOG_TAIL_BYTES = 32 * 1024;
 
@@ -35,7 +35,7 @@ export async function finish(
   history: History,
   recorded: Recorded | null = null,
 ): Promise<RunData> {
-  const verdict = await analyse(history, testCase);
+  const verdict = await analyze(history, testCase);
   const checked: RunData = {
     plan: testCase.plan,
     verdict,
@@ -44,7 +44,7 @@ export async function finish(
     messages: recorded === null ? readMessages(folder) : (recorded.messages ?? null),
     nodeLogs: readNodeLogTails(folder, LOG_TAIL_BYTES),
     runFolder: relative(process.cwd(), folder.path),
-    plantedBugs: plantedBugsAround(folder, testCase),
+    plantedBugs: plantedBugDetection(folder, testCase),
   };
   const unwritten = [...(recorded?.problems ?? []), ...writeFiles(folder, checked)];
   let data = checked;

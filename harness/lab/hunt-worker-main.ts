@@ -2,7 +2,7 @@ import { setFlagsFromString } from "node:v8";
 import { messageOf } from "../core/errors.ts";
 import { planSchema } from "../core/plan.ts";
 import { lostRun, type RunSummary } from "../hunt/run-summary.ts";
-import { endWithStarter } from "./end-with-starter.ts";
+import { exitWithParent } from "./end-with-starter.ts";
 import { modelOutcomesOf } from "./model-outcomes.ts";
 import { type SimulatedRun, simulate } from "./simulate.ts";
 
@@ -15,7 +15,7 @@ if (process.versions.v8.startsWith("11.")) setFlagsFromString("--interrupt-budge
 
 // Ctrl-C in a terminal signals the whole process group. Ignore it: the parent stops this worker.
 for (const signal of ["SIGINT", "SIGHUP"] as const) process.on(signal, () => {});
-endWithStarter();
+exitWithParent();
 
 /** Queues plans, because a process can simulate only one at a time. */
 let last = Promise.resolve();

@@ -8,7 +8,7 @@ import { caseOf } from "./case.ts";
 import { finish } from "./finish.ts";
 import { simulate } from "./simulate.ts";
 
-export interface KeptRun {
+export interface SavedRun {
   readonly plan: Plan;
   /** Identifies the violation. Null if there is none. */
   readonly fingerprint: string | null;
@@ -26,19 +26,19 @@ export interface KeptRun {
  * Simulates a plan and writes a complete run folder for it.
  * @throws HarnessError if the folder cannot be created.
  */
-export async function keepRun(plan: Plan, out: string): Promise<KeptRun> {
-  const { data, fingerprint, folder, hash } = await playAndKeep(plan, out);
+export async function saveRun(plan: Plan, out: string): Promise<SavedRun> {
+  const { data, fingerprint, folder, hash } = await simulateAndSave(plan, out);
   const { problems, reason } = data.verdict;
   const path = relative(process.cwd(), folder.path);
   const report = existsSync(folder.file("report.html")) ? join(path, "report.html") : null;
   return { plan, fingerprint, reason, hash, problems, folder: path, report };
 }
 
-/** Like `keepRun`, but returns all the data behind the report. */
-export async function playAndKeep(
+/** Like `saveRun`, but returns all the data behind the report. */
+export async function simulateAndSave(
   plan: Plan,
   out: string,
-): Promise<Pick<KeptRun, "fingerprint" | "hash"> & { data: RunData; folder: RunFolder }> {
+): Promise<Pick<SavedRun, "fingerprint" | "hash"> & { data: RunData; folder: RunFolder }> {
   const { fingerprint, hash, history, trace } = await simulate(plan, { trace: true });
   const folder = createRunFolder(out, plan);
   const writer = new HistoryWriter(folder.file("history.jsonl"));

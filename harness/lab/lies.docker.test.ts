@@ -1,9 +1,9 @@
 import { test } from "vitest";
 import { pbftKv } from "../../systems-under-test/pbft-kv/system.ts";
 import { openDockerDriver } from "./drivers/docker.ts";
-import { expectLiesToBeTold } from "./testing/lied-to.ts";
+import { expectByzantineTolerated } from "./testing/lied-to.ts";
 
 test("in containers, the history stays linearizable with a Byzantine node", async () => {
   const driver = await openDockerDriver(pbftKv, {}, () => {});
-  await expectLiesToBeTold(driver, { on: "docker", timeLimit: 12 });
+  await expectByzantineTolerated(driver, { on: "docker", timeLimit: 12 });
 });

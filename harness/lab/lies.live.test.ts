@@ -1,8 +1,8 @@
 import { test } from "vitest";
 import { pbftKv } from "../../systems-under-test/pbft-kv/system.ts";
 import { openLocalDriver } from "./drivers/local.ts";
-import { expectLiesToBeTold } from "./testing/lied-to.ts";
+import { expectByzantineTolerated } from "./testing/lied-to.ts";
 
 test("on child processes, the history stays linearizable with a Byzantine node", async () => {
-  await expectLiesToBeTold(await openLocalDriver(pbftKv, 4), { timeLimit: 6 });
+  await expectByzantineTolerated(await openLocalDriver(pbftKv, 4), { timeLimit: 6 });
 });

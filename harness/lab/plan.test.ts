@@ -1,13 +1,13 @@
 import { expect, test } from "vitest";
 import { parseRunFlags } from "../cli/run-flags.ts";
-import { commandAsMeant } from "./command-as-meant.ts";
-import { ABLE_TO_ALL, planOf } from "./plan.ts";
+import { updatedReproduceCommand } from "./command-as-meant.ts";
+import { ALL_CAPABILITIES, planOf } from "./plan.ts";
 
 const DATE = new Date("2026-11-20T10:00:00Z");
 
 /** The plan for these flags, with the CLI's defaults. */
 function plan(flags: Readonly<Record<string, unknown>>) {
-  return planOf(parseRunFlags({ json: false, ...flags }), 7, DATE, ABLE_TO_ALL);
+  return planOf(parseRunFlags({ json: false, ...flags }), 7, DATE, ALL_CAPABILITIES);
 }
 
 test("tutorial: a system and nothing else", () => {
@@ -70,13 +70,13 @@ test("a --bin program gets Maelstrom's default load, unless flags override it", 
 
 test("an old stored command gets the flags that it needs today, and a current one is unchanged", () => {
   const today = plan({ bin: "./node", rate: 200, nemesisInterval: 5, "--": ["--rate", "9"] });
-  expect(commandAsMeant(today)).toBe(today.reproduce);
+  expect(updatedReproduceCommand(today)).toBe(today.reproduce);
   const before = { ...today, reproduce: "npx faultline run --bin ./node --seed 7 -- --rate 9" };
-  expect(commandAsMeant(before)).toBe(
+  expect(updatedReproduceCommand(before)).toBe(
     "npx faultline run --bin ./node --nemesis-interval 5 --rate 200 --seed 7 -- --rate 9",
   );
   const builtIn = plan({ system: "raft-kv", rate: 9 });
-  expect(commandAsMeant({ ...builtIn, reproduce: "x --seed 7" })).toBe("x --seed 7");
+  expect(updatedReproduceCommand({ ...builtIn, reproduce: "x --seed 7" })).toBe("x --seed 7");
 });
 
 test("the nodes of a --bin program get Maelstrom's names and timeouts", () => {

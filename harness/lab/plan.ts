@@ -4,14 +4,14 @@ import { register } from "../../workloads/register/register.ts";
 import { WORKLOADS } from "../../workloads/registry.ts";
 import type { Workload } from "../../workloads/workload.ts";
 import { requestsOf } from "../client/server-requests.ts";
-import type { Abilities } from "../cluster/cluster.ts";
+import type { Capabilities } from "../cluster/cluster.ts";
 import { UsageError } from "../core/errors.ts";
 import { FAULT_NAMES } from "../core/faults.ts";
 import { MOST } from "../core/limits.ts";
 import type { Plan, TransactionShape } from "../core/plan.ts";
 import { unknownName } from "../core/unknown-name.ts";
 import { packageVersion } from "../node/compiled-entry.ts";
-import { comingOfFaults } from "./coming-of-faults.ts";
+import { faultTimingOf } from "./coming-of-faults.ts";
 import { faultsOf } from "./faults-of.ts";
 import { builtInOrGiven } from "./find-system.ts";
 import { findNamed } from "./names.ts";
@@ -21,9 +21,9 @@ import type { RunFlags } from "./run-request.ts";
 import { promisedModelsNamed } from "./transaction-models.ts";
 
 /** Capabilities that allow every fault, for validating flags before a driver is open. */
-export const ABLE_TO_ALL = Object.fromEntries(
+export const ALL_CAPABILITIES = Object.fromEntries(
   FAULT_NAMES.map((fault) => [fault, null]),
-) as Abilities;
+) as Capabilities;
 
 const MIN_CALL_TIMEOUT_MS = 1_000;
 /** Attempts per request: a client without a response tries the next node, which also exposes double execution. */
@@ -42,7 +42,7 @@ export function planOf(
   flags: RunFlags,
   seed: number,
   startedAt: Date,
-  abilities: Abilities,
+  abilities: Capabilities,
   system: System = builtInOrGiven(flags),
   ownWorkload: Workload | null = null,
 ): Plan {
@@ -80,7 +80,7 @@ export function planOf(
     duplicatePpm: flags.duplicate,
     reorderPpm: flags.reorder,
     ...faults,
-    ...comingOfFaults(flags, system, { faults: faults.faults, nodes }),
+    ...faultTimingOf(flags, system, { faults: faults.faults, nodes }),
     readers: true,
     ...(system.carriesOutOnce ? { requestCopies: REQUEST_COPIES } : {}),
     partitionPorts: flags.partitionPort,

@@ -17,7 +17,7 @@ const MAX_RUNS = 200;
  * order: the last `faultline run --every-bug` in this results folder, the measurements shipped with Faultline, and
  * neighboring runs with the same faults and driver. Skipped for the runs of a hunt.
  */
-export function plantedBugsAround(folder: RunFolder, testCase: Case): readonly PlantedBug[] {
+export function plantedBugDetection(folder: RunFolder, testCase: Case): readonly PlantedBug[] {
   const { plan, system } = testCase;
   const { bugs } = system;
   if (plan.isOneOfMany || bugs.length === 0) return [];

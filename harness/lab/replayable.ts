@@ -1,4 +1,4 @@
-import type { Abilities } from "../cluster/cluster.ts";
+import type { Capabilities } from "../cluster/cluster.ts";
 import type { Plan } from "../core/plan.ts";
 import { scheduleOf } from "../hunt/schedule-of.ts";
 import type { Recording } from "./recording.ts";
@@ -16,7 +16,7 @@ export interface Replayable {
 export function replayable(
   { plan, history }: Recording,
   driver: Plan["driver"],
-  abilities: Abilities,
+  abilities: Capabilities,
 ): Replayable {
   const isExact = driver === "sim" && plan.driver === "sim";
   if (isExact) return { plan, remarks: [] };

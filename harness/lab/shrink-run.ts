@@ -3,7 +3,7 @@ import { FaultlineError, messageOf } from "../core/errors.ts";
 import { NS_PER_MS } from "../core/ids.ts";
 import { type Shrunk, shrink } from "../hunt/shrink/shrink.ts";
 import { commandToReplay } from "./command-to-replay.ts";
-import { type KeptRun, keepRun } from "./keep-run.ts";
+import { type SavedRun, saveRun } from "./keep-run.ts";
 import { simulate } from "./simulate.ts";
 
 /** The smallest run with the same violation, or the reason why shrinking failed. */
@@ -11,7 +11,7 @@ export type ShrunkRun =
   | {
       readonly kind: "shrunk";
       readonly shrunk: Shrunk;
-      readonly run: KeptRun;
+      readonly run: SavedRun;
       readonly elapsedMs: number;
     }
   | { readonly kind: "failed"; readonly why: string };
@@ -28,7 +28,7 @@ export const SHRINK_BUDGET = { runs: 10_000, events: 8_000_000 } as const;
 
 /** Shrinks a failing run and saves the result. Failure is returned, not thrown: the original is still useful. */
 export async function shrinkRun(
-  { plan, fingerprint }: KeptRun,
+  { plan, fingerprint }: SavedRun,
   { out, clock, onProgress }: ShrinkRunOptions,
 ): Promise<ShrunkRun> {
   if (fingerprint === null) return { kind: "failed", why: "the run has no violation" };
@@ -38,7 +38,7 @@ export async function shrinkRun(
     const elapsedMs = (clock.now() - startedNs) / NS_PER_MS;
     // A new start time gives the shrunk run its own folder, next to the original.
     const smaller = { ...shrunk.plan, startedAt: new Date().toISOString() };
-    const run = await keepRun({ ...smaller, reproduce: commandToReplay(smaller, out) }, out);
+    const run = await saveRun({ ...smaller, reproduce: commandToReplay(smaller, out) }, out);
     return { kind: "shrunk", shrunk, run, elapsedMs };
   } catch (thrown) {
     if (thrown instanceof FaultlineError) return { kind: "failed", why: messageOf(thrown) };

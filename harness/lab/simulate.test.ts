@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { parseRunFlags } from "../cli/run-flags.ts";
 import { wasNotServed } from "../client/outcomes.ts";
 import type { SimObserver } from "../cluster/sim/sim-cluster.ts";
-import { SIM_ABILITIES } from "../cluster/sim/sim-disturbances.ts";
+import { SIM_CAPABILITIES } from "../cluster/sim/sim-disturbances.ts";
 import { NS_PER_MS } from "../core/ids.ts";
 import { harnessNotes } from "../core/notes.ts";
 import type { Plan } from "../core/plan.ts";
@@ -14,7 +14,7 @@ import { simulate } from "./simulate.ts";
 function planWith(flags: object, more: Partial<Plan> = {}): Plan {
   const given = { system: "raft-kv", on: "sim", timeLimit: 3, nemesisInterval: 1, json: false };
   const parsed = parseRunFlags({ ...RUN_DEFAULTS, ...given, ...flags });
-  const plan = planOf(parsed, parsed.seed ?? 7, new Date(0), SIM_ABILITIES);
+  const plan = planOf(parsed, parsed.seed ?? 7, new Date(0), SIM_CAPABILITIES);
   return { ...plan, livenessMs: 10_000, isOneOfMany: true, ...more };
 }
 

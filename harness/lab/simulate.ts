@@ -9,10 +9,10 @@ import type { Trace } from "../core/trace.ts";
 import type { VerdictDocument } from "../core/verdict-document.ts";
 import { fingerprintOf } from "../hunt/fingerprint.ts";
 import type { Breach } from "../runner/watch.ts";
-import { analyse } from "./analyse.ts";
+import { analyze } from "./analyse.ts";
 import { caseOf } from "./case.ts";
-import { type SimStageOptions, stageSim } from "./drivers/sim.ts";
-import { play } from "./execute.ts";
+import { type SimSetupOptions, setUpSim } from "./drivers/sim.ts";
+import { runOnCluster } from "./execute.ts";
 
 export interface SimulatedRun {
   readonly history: History;
@@ -32,7 +32,7 @@ export interface SimulatedRun {
 }
 
 /** Observers must not affect the run. */
-export interface SimulateOptions extends SimStageOptions {
+export interface SimulateOptions extends SimSetupOptions {
   readonly interrupt?: AbortSignal;
   /** Records a full trace. This costs time and memory, so use it only for runs that will be inspected. */
   readonly trace?: boolean;
@@ -55,9 +55,9 @@ export async function simulate(plan: Plan, options: SimulateOptions = {}): Promi
     recorders.push(recorder);
     return bothObservers(onlooker, recorder.observer);
   };
-  const stage = stageSim(testCase, { ...options, look });
+  const stage = setUpSim(testCase, { ...options, look });
   const [recorder] = recorders;
-  const history = await play(testCase, stage, {
+  const history = await runOnCluster(testCase, stage, {
     interrupt: options.interrupt ?? new AbortController().signal,
     sink: (op) => recorder?.onOp(op),
     onSession: (process, session) => recorder?.onSession(process, session),
@@ -66,7 +66,7 @@ export async function simulate(plan: Plan, options: SimulateOptions = {}): Promi
   });
   const { world, watch, marks } = stage;
   const { eventCount, nowUs } = world;
-  const verdict = await analyse(history, { ...testCase, plan: { ...plan, driver: "sim" } });
+  const verdict = await analyze(history, { ...testCase, plan: { ...plan, driver: "sim" } });
   return {
     history,
     verdict,

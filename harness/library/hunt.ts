@@ -1,9 +1,9 @@
 import type { FaultName } from "../core/faults.ts";
 import type { Validity } from "../core/verdict.ts";
-import { huntForFew } from "../lab/hunt/hunt-easier.ts";
+import { huntForSmallest } from "../lab/hunt/hunt-easier.ts";
 import { huntReport } from "../lab/hunt/hunt-report.ts";
 import { huntFlagsOf, huntFlagsSchema } from "../lab/hunt/hunt-request.ts";
-import { bringHome, searchSeeds } from "../lab/hunt/search-seeds.ts";
+import { saveAndShrink, searchSeeds } from "../lab/hunt/search-seeds.ts";
 import { parsedOptions, type RunOptions, requestOf } from "./run-options.ts";
 
 /** What is looked for, and how long: each option is a flag of `faultline hunt`, and has its default. Times are seconds. */
@@ -60,8 +60,8 @@ export async function hunt(options: HuntOptions): Promise<HuntResult> {
   const asked = { jobs, keepGoing, runTime, seeds, shrink, timeLimit };
   const limits = parsedOptions(huntFlagsSchema, asked, "hunt");
   const interrupt = signal ?? new AbortController().signal;
-  const { catches, result } = await huntForFew(huntFlagsOf(limits, flags), (each) =>
-    searchSeeds(each, { interrupt, say: log }, bringHome),
+  const { catches, result } = await huntForSmallest(huntFlagsOf(limits, flags), (each) =>
+    searchSeeds(each, { interrupt, say: log }, saveAndShrink),
   );
   return {
     valid: catches.length > 0 ? false : result.tally.unknown > 0 ? "unknown" : true,

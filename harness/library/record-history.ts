@@ -1,6 +1,6 @@
 import { caseOf } from "../lab/case.ts";
 import { finish } from "../lab/finish.ts";
-import { ABLE_TO_ALL, firstSeed, planOf } from "../lab/plan.ts";
+import { ALL_CAPABILITIES, firstSeed, planOf } from "../lab/plan.ts";
 import { unknownSystem } from "../lab/systems.ts";
 import { Journal } from "../runner/journal.ts";
 import { createRealClock } from "../runner/real-clock.ts";
@@ -41,7 +41,7 @@ export async function recordHistory(
   } as const;
   const { flags } = await requestOf(asked);
   const seed = firstSeed(flags);
-  const drawn = planOf(flags, seed, new Date(), ABLE_TO_ALL, system, workload);
+  const drawn = planOf(flags, seed, new Date(), ALL_CAPABILITIES, system, workload);
   const plan = { ...drawn, nodes: [], reproduce: testCommand(seed) };
   const folder = createRunFolder(flags.out, plan);
   const writer = new HistoryWriter(folder.file("history.jsonl"));

@@ -1,10 +1,10 @@
 import type { System } from "../../systems-under-test/system.ts";
 import type { Workload } from "../../workloads/workload.ts";
-import { SIM_ABILITIES } from "../cluster/sim/sim-disturbances.ts";
+import { SIM_CAPABILITIES } from "../cluster/sim/sim-disturbances.ts";
 import { caseOf } from "../lab/case.ts";
 import { commandToReplay } from "../lab/command-to-replay.ts";
 import { openDriver } from "../lab/drivers/open-driver.ts";
-import { playAndKeep } from "../lab/keep-run.ts";
+import { simulateAndSave } from "../lab/keep-run.ts";
 import { readRecording } from "../lab/recording.ts";
 import { replayable } from "../lab/replayable.ts";
 import { isOnlyHere } from "../lab/systems.ts";
@@ -34,10 +34,10 @@ export async function replay(recorded: string, options: ReplayOptions = {}): Pro
   const { on = recording.plan.driver } = options;
   const startedAt = new Date().toISOString();
   if (on === "sim") {
-    const { plan, remarks } = replayable(recording, on, SIM_ABILITIES);
+    const { plan, remarks } = replayable(recording, on, SIM_CAPABILITIES);
     for (const remark of remarks) log(remark);
     const reproduce = commandToReplay(plan, out);
-    const { data, folder } = await playAndKeep({ ...plan, startedAt, reproduce }, out);
+    const { data, folder } = await simulateAndSave({ ...plan, startedAt, reproduce }, out);
     return resultOf(data, folder);
   }
   const { nodes, settings } = recording.plan;

@@ -4,7 +4,7 @@ import { openDriver } from "../lab/drivers/open-driver.ts";
 import { execute } from "../lab/execute.ts";
 import { finish } from "../lab/finish.ts";
 import { openTelemetry } from "../lab/open-telemetry.ts";
-import { ABLE_TO_ALL, firstSeed, nodeCountOf, planOf } from "../lab/plan.ts";
+import { ALL_CAPABILITIES, firstSeed, nodeCountOf, planOf } from "../lab/plan.ts";
 import { isOnlyHere } from "../lab/systems.ts";
 import { createRunFolder } from "../store/run-folder.ts";
 import { testCommand } from "./command-to-repeat.ts";
@@ -19,7 +19,7 @@ import { type RunResult, resultOf } from "./run-result.ts";
 export async function run(options: RunOptions): Promise<RunResult> {
   const { definedFaults, flags, system, workload } = await requestOf(options);
   // Mistakes are told before anything starts.
-  const { settings } = planOf(flags, 0, new Date(), ABLE_TO_ALL, system, workload);
+  const { settings } = planOf(flags, 0, new Date(), ALL_CAPABILITIES, system, workload);
   const driver = await openDriver(system, {
     settings,
     on: flags.on,

@@ -2,7 +2,7 @@ import type { ServerEndpoint } from "../client/server.ts";
 import { caseOf } from "../lab/case.ts";
 import { openDriver } from "../lab/drivers/open-driver.ts";
 import { finish } from "../lab/finish.ts";
-import { ABLE_TO_ALL, firstSeed, planOf } from "../lab/plan.ts";
+import { ALL_CAPABILITIES, firstSeed, planOf } from "../lab/plan.ts";
 import { Journal } from "../runner/journal.ts";
 import { RunClock } from "../runner/run-clock.ts";
 import { HistoryWriter } from "../store/history-writer.ts";
@@ -44,7 +44,7 @@ export async function withCluster(
   const { endpointOf, system } = listening(given.system);
   const { on } = flags;
   const say = options.log ?? (() => {});
-  const { nodes, settings } = planOf(flags, 0, new Date(), ABLE_TO_ALL, system, workload);
+  const { nodes, settings } = planOf(flags, 0, new Date(), ALL_CAPABILITIES, system, workload);
   const driver = await openDriver(system, { on, nodeCount: nodes.length, settings, say });
   const seed = firstSeed(flags);
   const drawn = planOf(flags, seed, new Date(), driver.abilities, system, workload);

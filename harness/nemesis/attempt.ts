@@ -1,10 +1,10 @@
 import type { z } from "zod";
-import type { Proof } from "../cluster/cluster.ts";
+import type { Verification } from "../cluster/cluster.ts";
 import { HarnessError, messageOf } from "../core/errors.ts";
 import type { Json } from "../core/json.ts";
 
 /** Runs a driver action and returns its verification. An exception counts as unverified, with the error as evidence. */
-export async function attempt<P extends Proof | null>(run: () => Promise<P>): Promise<P | Proof> {
+export async function attempt<P extends Verification | null>(run: () => Promise<P>): Promise<P | Verification> {
   try {
     return await run();
   } catch (thrown) {
@@ -13,12 +13,12 @@ export async function attempt<P extends Proof | null>(run: () => Promise<P>): Pr
 }
 
 /** What a start operation affects: a named target such as `one`, or an explicit list of nodes or links. */
-export type Aim<T extends string, E> =
+export type TargetSpec<T extends string, E> =
   | { readonly kind: "target"; readonly target: T }
   | { readonly kind: "explicit"; readonly explicit: E };
 
 /** The values that a start operation accepts. */
-export interface AimFormat<T extends string, E> {
+export interface TargetSpecFormat<T extends string, E> {
   readonly targets: readonly T[];
   readonly explicit: z.ZodType<E>;
   /** An example of an explicit value, for messages. */
@@ -29,11 +29,11 @@ export interface AimFormat<T extends string, E> {
  * Parses the value of a start operation: `{"target":"one"}`, or an explicit value that needs no random choices.
  * @throws HarnessError if the value has neither form.
  */
-export function parseAim<T extends string, E>(
+export function parseTargetSpec<T extends string, E>(
   f: string,
   value: Json,
-  { targets, explicit, example }: AimFormat<T, E>,
-): Aim<T, E> {
+  { targets, explicit, example }: TargetSpecFormat<T, E>,
+): TargetSpec<T, E> {
   const named = targets.find((target) => target === namedTarget(value));
   if (named !== undefined) return { kind: "target", target: named };
   const parsed = explicit.safeParse(value);

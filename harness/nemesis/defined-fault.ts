@@ -1,19 +1,19 @@
 import type { ServerEndpoint } from "../client/server.ts";
-import type { Cluster, Proof } from "../cluster/cluster.ts";
+import type { Cluster, Verification } from "../cluster/cluster.ts";
 import type { FaultRecord } from "../core/faults.ts";
 import type { NodeId } from "../core/ids.ts";
 import type { Json } from "../core/json.ts";
 import { random } from "../core/random.ts";
-import { attempt, parseAim } from "./attempt.ts";
+import { attempt, parseTargetSpec } from "./attempt.ts";
 import {
   type Effect,
-  type EffectWords,
+  type EffectLabels,
   nodesWith,
   recordOfStart,
   recordOfStop,
 } from "./effects.ts";
 import { EXPLICIT, explicitNodesSchema } from "./explicit-values.ts";
-import type { Fault, Means } from "./fault.ts";
+import type { Fault, NemesisContext } from "./fault.ts";
 import type { Nemesis } from "./package.ts";
 import { chooseNodes, firstNodeTargets, leadersFor, type NodeTarget } from "./targets.ts";
 
@@ -49,7 +49,7 @@ class DefinedNemesis implements Nemesis {
   readonly #fault: FaultDefinition;
   readonly #endpointOf: (node: NodeId) => ServerEndpoint;
   readonly #cluster: Cluster;
-  readonly #context: Means;
+  readonly #context: NemesisContext;
   readonly #affected = new Set<NodeId>();
   #target: string = "none";
   #starts = 0;
@@ -57,7 +57,7 @@ class DefinedNemesis implements Nemesis {
   constructor(
     fault: FaultDefinition,
     endpointOf: (node: NodeId) => ServerEndpoint,
-    context: Means,
+    context: NemesisContext,
   ) {
     this.#fault = fault;
     this.#endpointOf = endpointOf;
@@ -72,7 +72,7 @@ class DefinedNemesis implements Nemesis {
   async #start(f: string, value: Json): Promise<FaultRecord> {
     const { name, targets = ["one"] } = this.#fault;
     const example = '{"nodes":["n1"]}';
-    const spec = parseAim(f, value, { targets, explicit: explicitNodesSchema, example });
+    const spec = parseTargetSpec(f, value, { targets, explicit: explicitNodesSchema, example });
     const { nodes } = this.#cluster;
     const isUp = (node: NodeId): boolean => this.#cluster.processes.state(node) === "running";
     const order = random(this.#context.seed, name, this.#starts++).shuffle(nodes);
@@ -120,7 +120,7 @@ class DefinedNemesis implements Nemesis {
     return { node, result: isGone ? "superseded" : "unverified", evidence };
   }
 
-  async #verified(step: "act" | "cure", node: ServerEndpoint): Promise<Proof> {
+  async #verified(step: "act" | "cure", node: ServerEndpoint): Promise<Verification> {
     await this.#fault[step](node);
     const proof = await this.#fault.proof(node);
     return {
@@ -130,7 +130,7 @@ class DefinedNemesis implements Nemesis {
   }
 }
 
-const LABELS: Readonly<Record<FaultRecord["phase"], EffectWords>> = {
+const LABELS: Readonly<Record<FaultRecord["phase"], EffectLabels>> = {
   start: {
     verified: (nodes) => `on ${nodes.join(" ")}`,
     unverified: "not verified as active",

@@ -5,16 +5,16 @@ import type { Json } from "../core/json.ts";
 import { disturbancesAsJson } from "./disturbances/disturbance-json.ts";
 import {
   explicitClogsSchema,
-  explicitCutSchema,
+  explicitPartitionSchema,
   explicitDisturbancesSchema,
   explicitNodesSchema,
 } from "./explicit-values.ts";
 import {
-  type ExplicitHandOver,
-  explicitHandOverSchema,
+  type ExplicitLeaderTransfer,
+  explicitLeaderTransferSchema,
 } from "./faults/hand-over/hand-over-nemesis.ts";
 import {
-  type AskedChange,
+  type RequestedChange,
   changesAsJson,
   explicitChangesSchema,
 } from "./faults/membership/membership-changes.ts";
@@ -31,8 +31,8 @@ export type EffectParts =
     }
   | { readonly kind: "disturbances"; readonly disturbances: readonly Disturbed[] }
   | { readonly kind: "clogs"; readonly clogs: readonly Clog[] }
-  | { readonly kind: "changes"; readonly changes: readonly AskedChange[] }
-  | { readonly kind: "hand-over"; readonly handOver: ExplicitHandOver["handOver"] | null };
+  | { readonly kind: "changes"; readonly changes: readonly RequestedChange[] }
+  | { readonly kind: "hand-over"; readonly handOver: ExplicitLeaderTransfer["handOver"] | null };
 
 export interface Link {
   readonly to: NodeId;
@@ -43,7 +43,7 @@ type Seeds = Readonly<Record<NodeId, number>>;
 
 /** Splits the value of a start operation into parts. Returns null if the value only names a target. */
 export function effectParts(value: Json): EffectParts | null {
-  const cut = explicitCutSchema.safeParse(value);
+  const cut = explicitPartitionSchema.safeParse(value);
   if (cut.success) {
     const links = Object.entries(cut.data.grudge).flatMap(([to, blocked]) =>
       blocked.map((from) => ({ to, from })),
@@ -65,7 +65,7 @@ export function effectParts(value: Json): EffectParts | null {
 function administrativeParts(value: Json): EffectParts | null {
   const asked = explicitChangesSchema.safeParse(value);
   if (asked.success) return { kind: "changes", changes: asked.data.changes };
-  const handed = explicitHandOverSchema.safeParse(value);
+  const handed = explicitLeaderTransferSchema.safeParse(value);
   return handed.success ? { kind: "hand-over", handOver: handed.data.handOver } : null;
 }
 
@@ -146,7 +146,7 @@ export function effectSize(value: Json): number {
 }
 
 /** A few smaller variants of an effect, with fewer nodes, links or impairments. The list is not exhaustive. */
-export function lesserEffects(value: Json): readonly Json[] {
+export function smallerEffects(value: Json): readonly Json[] {
   const parts = effectParts(value);
   if (parts === null) return [];
   switch (parts.kind) {
@@ -187,9 +187,9 @@ function smallerClogs(clogs: readonly Clog[]): readonly (readonly Clog[])[] {
 
 /** Removes the nodes that are not kept, and any change that becomes empty. */
 function changesOn(
-  changes: readonly AskedChange[],
+  changes: readonly RequestedChange[],
   isKept: (node: NodeId) => boolean,
-): readonly AskedChange[] {
+): readonly RequestedChange[] {
   return changes
     .filter(({ ask }) => isKept(ask))
     .map((each) => ({ ...each, add: each.add.filter(isKept), remove: each.remove.filter(isKept) }))
@@ -197,7 +197,7 @@ function changesOn(
 }
 
 /** Variants with one change removed, or with one node removed from a change. */
-function smallerChanges(changes: readonly AskedChange[]): readonly (readonly AskedChange[])[] {
+function smallerChanges(changes: readonly RequestedChange[]): readonly (readonly RequestedChange[])[] {
   const fewer = changes.map((left) => changes.filter((each) => each !== left));
   const smaller = changes.flatMap((change, at) => {
     const nodes = [...change.add, ...change.remove];

@@ -13,7 +13,7 @@ export interface Effect {
 }
 
 /** Labels for each result in a record's description. Each label is followed by the node names. */
-export interface EffectWords {
+export interface EffectLabels {
   readonly verified: (nodes: readonly NodeId[]) => string;
   readonly unverified: string;
   readonly superseded: string;
@@ -22,20 +22,20 @@ export interface EffectWords {
 }
 
 /** The parts of a start or stop record that do not depend on the results. */
-export interface Act {
+export interface RecordDetails {
   readonly fault: string;
   readonly target: string;
-  readonly labels: EffectWords;
+  readonly labels: EffectLabels;
   readonly remark?: string | null;
 }
 
 /** The outcome is `failed` if any node is unverified, `installed` if at least one is verified, else `skipped`. */
-export function recordOfStart(effects: readonly Effect[], details: Act): FaultRecord {
+export function recordOfStart(effects: readonly Effect[], details: RecordDetails): FaultRecord {
   const isHit = nodesWith(effects, "verified").length > 0;
   return recordOf("start", isHit ? "installed" : "skipped", effects, details);
 }
 
-export function recordOfStop(effects: readonly Effect[], details: Act): FaultRecord {
+export function recordOfStop(effects: readonly Effect[], details: RecordDetails): FaultRecord {
   return recordOf("stop", "healed", effects, details);
 }
 
@@ -43,7 +43,7 @@ function recordOf(
   phase: FaultRecord["phase"],
   outcome: FaultOutcome,
   effects: readonly Effect[],
-  { fault, target, labels, remark = null }: Act,
+  { fault, target, labels, remark = null }: RecordDetails,
 ): FaultRecord {
   return {
     fault,
@@ -63,7 +63,7 @@ export function nodesWith(effects: readonly Effect[], result: Effect["result"]):
 /** For example: `paused n1 n2; not verified as paused: n4; went down in the meantime: n5`. */
 function describeEffects(
   effects: readonly Effect[],
-  labels: EffectWords,
+  labels: EffectLabels,
   remark: string | null,
 ): string {
   const verified = nodesWith(effects, "verified");

@@ -8,7 +8,7 @@ export const EXPLICIT = "explicit";
 const nodesSchema = z.array(z.string()).readonly();
 
 /** Maps each node to the nodes whose messages it drops: `{"grudge":{"n1":["n2"]}}`. */
-export const explicitCutSchema = z
+export const explicitPartitionSchema = z
   .object({ grudge: z.record(z.string(), nodesSchema).readonly() })
   .readonly();
 
@@ -71,7 +71,7 @@ const clogSchema = z
 export const explicitClogsSchema = z.object({ clogs: z.array(clogSchema).readonly() }).readonly();
 
 export type ExplicitClogs = z.infer<typeof explicitClogsSchema>;
-export type ExplicitCut = z.infer<typeof explicitCutSchema>;
+export type ExplicitPartition = z.infer<typeof explicitPartitionSchema>;
 export type ExplicitNodes = z.infer<typeof explicitNodesSchema>;
 export type ExplicitDisturbances = z.infer<typeof explicitDisturbancesSchema>;
 

@@ -23,7 +23,7 @@ export interface Fault<Name extends string = FaultName> {
   readonly start: string;
   readonly stop: string;
   /** True for admin operations. They are scheduled independently of faults and undone once, at the end. */
-  readonly isAct?: true;
+  readonly isAdminOperation?: true;
   /** Whether the fault is sometimes injected and healed several times in one turn. */
   readonly flaps?: true;
   /** Whether the fault crashes nodes, which may be restarted within milliseconds. */
@@ -31,10 +31,10 @@ export interface Fault<Name extends string = FaultName> {
   /** A variant without the limit that keeps the fault survivable. Omitted if the fault has no such limit. */
   readonly unbounded?: Fault;
   /** @throws UsageError if the system does not support this fault. */
-  create(context: Means): Nemesis;
+  create(context: NemesisContext): Nemesis;
 }
 
-export interface Means {
+export interface NemesisContext {
   readonly cluster: Cluster;
   readonly seed: Seed;
   readonly holds: NodeHolds;

@@ -21,7 +21,7 @@ const INTERVAL_MS = 5_000;
 const LATENCY_MS = 50;
 
 /** The faults that apply to any system, without admin operations or multiple versions. */
-const DRIVEN = FAULTS.filter(({ isAct }) => !isAct).map(({ name }) => name);
+const DRIVEN = FAULTS.filter(({ isAdminOperation }) => !isAdminOperation).map(({ name }) => name);
 
 const laneOf = ({ name, nemesis, generator }: NemesisPackage): VirtualLane => ({
   name,

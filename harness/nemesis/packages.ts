@@ -13,12 +13,12 @@ import { FAULTS, TURNS } from "./faults/registry.ts";
 import { NodeHolds } from "./node-holds.ts";
 import type { NemesisPackage } from "./package.ts";
 import { faultsNamed } from "./parse-faults.ts";
-import { drawVictims } from "./processes/victims.ts";
+import { pickVictims } from "./processes/victims.ts";
 import type { Administered } from "./requests.ts";
-import { campaign } from "./scenes/campaign.ts";
-import type { CampaignOptions } from "./scenes/campaign-options.ts";
-import { drawnActs, scheduledActs } from "./schedule/acts.ts";
-import { cureUntilHealed } from "./schedule/cure.ts";
+import { scenarioScheduler } from "./scenes/campaign.ts";
+import type { ScenarioSchedulerOptions } from "./scenes/campaign-options.ts";
+import { randomAdminOperations, scheduledAdminOperations } from "./schedule/acts.ts";
+import { stopUntilHealed } from "./schedule/cure.ts";
 import { faultRounds } from "./schedule/schedule.ts";
 import { scheduledFaults } from "./schedule/scheduled-faults.ts";
 
@@ -55,11 +55,11 @@ export interface NemesisOptions {
   readonly clock?: Clock | undefined;
   /** Operation types that may be unavailable during any fault. Scenarios wait for all others. Default: none. */
   readonly mayStop?: (f: string) => boolean;
-  /** See {@link CampaignOptions}. */
-  readonly failoverMs?: CampaignOptions["failoverMs"];
-  readonly rejoinMs?: CampaignOptions["rejoinMs"];
-  readonly isSharded?: CampaignOptions["isSharded"];
-  /** Whether {@link createCampaign} schedules the faults. Admin operations always have their own schedule. */
+  /** See {@link ScenarioSchedulerOptions}. */
+  readonly failoverMs?: ScenarioSchedulerOptions["failoverMs"];
+  readonly rejoinMs?: ScenarioSchedulerOptions["rejoinMs"];
+  readonly isSharded?: ScenarioSchedulerOptions["isSharded"];
+  /** Whether {@link createScenarioScheduler} schedules the faults. Admin operations always have their own schedule. */
   readonly scenes?: boolean;
   /** Start and stop each fault at independent random times, as Jepsen does, instead of taking turns. */
   readonly flipFlops?: boolean;
@@ -100,17 +100,17 @@ export function createNemesisPackages(options: NemesisOptions): readonly Nemesis
     return {
       name,
       nemesis: fault.create({ ...options, holds, endangered }),
-      generator: fault.isAct ? drawnActs(plan) : turns.includes(name) ? faultRounds(plan) : null,
+      generator: fault.isAdminOperation ? randomAdminOperations(plan) : turns.includes(name) ? faultRounds(plan) : null,
       finalGenerator: healerOf(fault),
     };
   });
 }
 
 /** Creates the scenario scheduler, which chooses the timing and targets of these faults until `endMs`. */
-export function createCampaign(options: NemesisOptions, endMs: number): Generator {
+export function createScenarioScheduler(options: NemesisOptions, endMs: number): Generator {
   const { cluster, faults: names, targets = {} } = options;
   const { voters = cluster.nodes } = options;
-  const faults = FAULTS.filter(({ isAct, name }) => !isAct && names.includes(name)).map(
+  const faults = FAULTS.filter(({ isAdminOperation, name }) => !isAdminOperation && names.includes(name)).map(
     (fault) => ({
       ...fault,
       targets: targets[fault.name] ?? boundedBy(fault, options).targets,
@@ -118,7 +118,7 @@ export function createCampaign(options: NemesisOptions, endMs: number): Generato
   );
   const membersChange =
     voters.length < cluster.nodes.length || LOSING_MEMBERS.some((name) => names.includes(name));
-  return campaign({ ...options, endMs, faults, membersChange });
+  return scenarioScheduler({ ...options, endMs, faults, membersChange });
 }
 
 /** Selects the fault's unbounded variant if the options request it and the fault has one. */
@@ -157,8 +157,8 @@ export function createScheduledPackages(options: ScheduledOptions): readonly Nem
     return {
       name,
       nemesis: fault.create({ ...options, holds }),
-      generator: fault.isAct
-        ? scheduledActs({ lane: name, start, acts: own })
+      generator: fault.isAdminOperation
+        ? scheduledAdminOperations({ lane: name, start, acts: own })
         : scheduledFaults({ lane: name, start, stop, faults: own, endMs }),
       finalGenerator: healerOf(fault),
     };
@@ -168,8 +168,8 @@ export function createScheduledPackages(options: ScheduledOptions): readonly Nem
 /** After the other faults are healed, a system may need time before it accepts admin requests. */
 const MAX_RESTORE_ATTEMPTS = 20;
 
-function healerOf({ name, stop, isAct }: Fault<string>): Generator {
-  return isAct ? cureUntilHealed(name, stop, MAX_RESTORE_ATTEMPTS) : cureUntilHealed(name, stop);
+function healerOf({ name, stop, isAdminOperation }: Fault<string>): Generator {
+  return isAdminOperation ? stopUntilHealed(name, stop, MAX_RESTORE_ATTEMPTS) : stopUntilHealed(name, stop);
 }
 
 /** The nodes that corruption may affect. Null for rounds, so that existing plans still produce the same runs. */
@@ -178,7 +178,7 @@ function endangeredBy(options: NemesisOptions): readonly NodeId[] | null {
   if (!scenes) return null;
   if (!faults.includes("corruption")) return [];
   const { nodes } = cluster;
-  return drawVictims(nodes, voters ?? nodes, random(seed, "corruption", "victims"));
+  return pickVictims(nodes, voters ?? nodes, random(seed, "corruption", "victims"));
 }
 
 function targetsNamed(

@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
-import type { Abilities } from "../cluster/cluster.ts";
+import type { Capabilities } from "../cluster/cluster.ts";
 import { UsageError } from "../core/errors.ts";
 import { FAULT_NAMES } from "../core/faults.ts";
 import { DEFAULT_FAULTS, parseFaults } from "./parse-faults.ts";
 
-const ABLE = Object.fromEntries(FAULT_NAMES.map((fault) => [fault, null])) as Abilities;
+const ABLE = Object.fromEntries(FAULT_NAMES.map((fault) => [fault, null])) as Capabilities;
 
 const usageErrorOf = (act: () => unknown): UsageError => {
   try {

@@ -1,4 +1,4 @@
-import type { Abilities } from "../cluster/cluster.ts";
+import type { Capabilities } from "../cluster/cluster.ts";
 import { type Administration, CHORES, type Chore } from "../core/administration.ts";
 import { UsageError } from "../core/errors.ts";
 import { ADMINISTRATIVE_FAULTS, FAULT_NAMES, type FaultName } from "../core/faults.ts";
@@ -16,7 +16,7 @@ export const DEFAULT_FAULTS: readonly FaultName[] = [
 
 export interface FaultLimits {
   /** The driver's capabilities. Default: it supports every fault. */
-  readonly abilities?: Abilities;
+  readonly abilities?: Capabilities;
   /** The faults that the system claims to tolerate. Default: all faults. */
   readonly tolerated?: readonly FaultName[];
 }
@@ -73,18 +73,18 @@ export function faultsNamed(names: readonly string[]): readonly FaultName[] {
 
 /** Restricts the driver's capabilities to the admin operations that the system supports, if it has any. */
 export function withAdministration(
-  abilities: Abilities,
+  abilities: Capabilities,
   administration: Administration | undefined,
-): Abilities {
+): Capabilities {
   const admin = ADMINISTRATIVE_FAULTS.map((fault) => [
     fault,
-    abilities[fault] ?? whyNotAsked(fault, administration),
+    abilities[fault] ?? whyNotAdministrable(fault, administration),
   ]);
   return { ...abilities, ...Object.fromEntries(admin) };
 }
 
 /** Why the system does not support this admin operation, or null if it does. */
-export function whyNotAsked(
+export function whyNotAdministrable(
   fault: FaultName,
   administration: Administration | undefined,
 ): string | null {

@@ -6,7 +6,7 @@ import type { Clock } from "../core/clock.ts";
 import { UsageError } from "../core/errors.ts";
 import type { FaultName } from "../core/faults.ts";
 import type { NodeId } from "../core/ids.ts";
-import { whyNotAsked } from "./parse-faults.ts";
+import { whyNotAdministrable } from "./parse-faults.ts";
 
 /** The system's admin operations and its initial members. */
 export interface Administered {
@@ -20,7 +20,7 @@ export function administeredFor(
   fault: FaultName,
   administered: Administered | undefined,
 ): Administered {
-  const why = whyNotAsked(fault, administered?.administration);
+  const why = whyNotAdministrable(fault, administered?.administration);
   if (administered && why === null) return administered;
   throw new UsageError(`The fault '${fault}' is not supported here: ${why}`, {
     hint: "Remove it, or choose a system that supports this admin operation.",
@@ -28,13 +28,13 @@ export function administeredFor(
 }
 
 /** `open`: the outcome is unknown, and the request may take effect at any later time. */
-export interface Answer {
+export interface AdminResponse {
   readonly kind: "done" | "refused" | "open";
   readonly text: string;
 }
 
 /** Sends admin requests to nodes over its own session, which is opened on first use. */
-export class Requests {
+export class AdminRequests {
   readonly #cluster: Cluster;
   #session: Session | null = null;
 
@@ -43,7 +43,7 @@ export class Requests {
   }
 
   /** Does not reject on errors of the system under test. */
-  async ask(node: NodeId, request: AdministrationRequest, timeoutMs: number): Promise<Answer> {
+  async ask(node: NodeId, request: AdministrationRequest, timeoutMs: number): Promise<AdminResponse> {
     this.#session ??= this.#cluster.openSession();
     try {
       const reply = await this.#session.call(node, request, timeoutMs);

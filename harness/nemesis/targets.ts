@@ -58,7 +58,7 @@ export interface Choice {
   readonly remark: string | null;
 }
 
-export interface Choosing {
+export interface ChooseNodesOptions {
   readonly target: NodeTarget;
   /** All nodes of the cluster. */
   readonly nodes: readonly NodeId[];
@@ -73,7 +73,7 @@ export interface Choosing {
 }
 
 /** Chooses the nodes to inject a fault on. It is synchronous, so the caller can take them before another lane does. */
-export function chooseNodes(options: Choosing): Choice {
+export function chooseNodes(options: ChooseNodesOptions): Choice {
   const { target, nodes, leaders, order, canHit, atMost, dispensable = [] } = options;
   if (target === "leaders") {
     const remark = leaders.length === 0 ? "no running node reports being the leader" : null;

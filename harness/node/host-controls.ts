@@ -1,7 +1,7 @@
 import { z } from "zod";
 import type { Body } from "./message.ts";
 import type { NodeDisk } from "./node-disk.ts";
-import { RIGHT, type SkewedClock } from "./skewed-clock.ts";
+import { NO_SKEW, type SkewedClock } from "./skewed-clock.ts";
 
 /**
  * Control requests that the host handles itself instead of passing them to the node program:
@@ -40,7 +40,7 @@ export class HostControls {
     if (!parsed.success) return malformed(parsed.error);
     const { offsetMs, driftPpm } = parsed.data;
     if (offsetMs !== undefined || driftPpm !== undefined)
-      this.#clock.skew({ ...RIGHT, ...parsed.data });
+      this.#clock.skew({ ...NO_SKEW, ...parsed.data });
     const [realtimeMs, monotonicMs] = [this.#clock.realtime(), this.#clock.monotonic()];
     return { type: "faultline.clock_ok", realtimeMs, monotonicMs };
   }

@@ -6,14 +6,14 @@ export interface ClockSkew {
   readonly driftPpm: number;
 }
 
-export const RIGHT: ClockSkew = { offsetMs: 0, driftPpm: 0 };
+export const NO_SKEW: ClockSkew = { offsetMs: 0, driftPpm: 0 };
 
 const ONE_MILLION = 1_000_000;
 
 /** A clock whose wall time has an adjustable skew. Its monotonic time always comes from `base` unchanged. */
 export class SkewedClock implements NodeClock {
   readonly #base: NodeClock;
-  #skew: ClockSkew = RIGHT;
+  #skew: ClockSkew = NO_SKEW;
   #sinceMs = 0;
 
   constructor(base: NodeClock, skew: ClockSkew) {

@@ -4,7 +4,7 @@ import type { Random } from "../core/random.ts";
 import { helloLine } from "./tcp-incoming.ts";
 import type { Note } from "./tcp-lines.ts";
 import { LineQueue } from "./tcp-queue.ts";
-import { LEAST_PATIENCE_CHECKS, StallDetector } from "./tcp-stall-detector.ts";
+import { MIN_STALL_CHECKS, StallDetector } from "./tcp-stall-detector.ts";
 
 /** Long enough for one SYN retransmission, which happens after one second. */
 const CONNECT_TIMEOUT_MS = 2_000;
@@ -37,8 +37,8 @@ export class PeerLink {
   #started = false;
   /** Whether the connection is established and accepts more data. */
   #writable = false;
-  #stallChecks = LEAST_PATIENCE_CHECKS;
-  #stalls = new StallDetector(LEAST_PATIENCE_CHECKS);
+  #stallChecks = MIN_STALL_CHECKS;
+  #stalls = new StallDetector(MIN_STALL_CHECKS);
   /** Whether this side closed the last connection because it stalled. */
   #stalled = false;
   #checkedBytes = 0;
@@ -118,7 +118,7 @@ export class PeerLink {
     this.#stallChecks =
       this.#failures === 0
         ? Math.min(MAX_STALL_CHECKS, this.#stallChecks * 2)
-        : LEAST_PATIENCE_CHECKS;
+        : MIN_STALL_CHECKS;
   }
 
   #closed(sinceDialMs: number, failure: Error | null): void {

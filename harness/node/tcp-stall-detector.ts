@@ -1,5 +1,5 @@
 /** A connection is stalled after this many checks without progress, following the check that first saw queued data. */
-export const LEAST_PATIENCE_CHECKS = 2;
+export const MIN_STALL_CHECKS = 2;
 
 /** A snapshot of a connection's send state. Byte counts are measured from when it was opened. */
 export interface SendState {

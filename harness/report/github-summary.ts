@@ -1,10 +1,10 @@
 import { positionText } from "../core/op.ts";
 import { commandsOf } from "./facts/commands.ts";
-import { happeningIn, happeningOf, happeningText } from "./facts/happening.ts";
-import { headlineOf, objections } from "./facts/headline.ts";
-import { type Proof, proofsOf } from "./facts/proof.ts";
+import { transactionAnomalyIn, anomalyLabelOf, anomalyLabelText } from "./facts/happening.ts";
+import { headlineOf, nonValidResults } from "./facts/headline.ts";
+import { type ReportFinding, reportFindingsOf } from "./facts/proof.ts";
 import { indeterminateCount } from "./facts/service.ts";
-import { setAsideTexts } from "./facts/set-aside.ts";
+import { skippedOperationTexts } from "./facts/set-aside.ts";
 import type { RunData } from "./run-data.ts";
 import { code } from "./text/markdown.ts";
 import { countText, shareText } from "./text/numbers.ts";
@@ -24,16 +24,16 @@ export function renderGithubSummary(data: RunData): string {
   const { tone, word } = headlineOf(verdict.valid);
   const interrupted = verdict.interrupted ? " (interrupted)" : "";
   const subject = `${code(verdict.system)} / ${code(verdict.workload)} on ${code(verdict.driver)}, seed ${verdict.seed}`;
-  const findings = proofsOf(data);
-  const anomaly = happeningIn(findings);
+  const findings = reportFindingsOf(data);
+  const anomaly = transactionAnomalyIn(findings);
   const lines = [
     `### ${EMOJI[tone]} ${word}${interrupted}: ${subject}`,
     "",
-    ...(anomaly === null ? [] : [`**${happeningText(anomaly)}**`, ""]),
+    ...(anomaly === null ? [] : [`**${anomalyLabelText(anomaly)}**`, ""]),
     code(verdict.reason, 1_000),
     "",
     ...objectionLines(data),
-    ...setAsideTexts(data).map((text) => `- not checked: ${code(text)}`),
+    ...skippedOperationTexts(data).map((text) => `- not checked: ${code(text)}`),
     ...counterexampleLines(findings),
     coverageLine(data),
     `- reproduce: ${code(commandsOf(data).reproduce, 2_000)}`,
@@ -42,7 +42,7 @@ export function renderGithubSummary(data: RunData): string {
 }
 
 function objectionLines({ verdict }: RunData): readonly string[] {
-  return objections(verdict)
+  return nonValidResults(verdict)
     .filter(({ reason }) => reason !== verdict.reason)
     .slice(0, MAX_OBJECTIONS)
     .map(
@@ -51,7 +51,7 @@ function objectionLines({ verdict }: RunData): readonly string[] {
     );
 }
 
-function counterexampleLines(findings: readonly Proof[]): readonly string[] {
+function counterexampleLines(findings: readonly ReportFinding[]): readonly string[] {
   const finding = findings.find(({ valid }) => valid === false);
   if (!finding) return [];
   const operations = finding.operations.slice(0, MAX_OPERATIONS).map((operation) => {
@@ -60,7 +60,7 @@ function counterexampleLines(findings: readonly Proof[]): readonly string[] {
   });
   const conclusion = finding.steps.at(-1) ?? "";
   const context = finding.faultContext === null ? [] : [`  - ${code(finding.faultContext)}`];
-  const anomalyName = happeningText(happeningOf(finding));
+  const anomalyName = anomalyLabelText(anomalyLabelOf(finding));
   return [`- ${code(anomalyName)}: ${code(conclusion)}`, ...operations, ...context];
 }
 

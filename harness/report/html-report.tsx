@@ -4,17 +4,17 @@ import { CausesSection } from "./causal/causes-section.tsx";
 import { MessagesSection } from "./causal/messages-section.tsx";
 import { faultExposures } from "./facts/exposure.ts";
 import { headlineOf } from "./facts/headline.ts";
-import { type Proof, proofsOf } from "./facts/proof.ts";
+import { type ReportFinding, reportFindingsOf } from "./facts/proof.ts";
 import { CheckersSection } from "./html/checkers-section.tsx";
 import { htmlDocument, type PageOptions } from "./html/document.ts";
-import { EffortSection } from "./html/effort-section.tsx";
+import { CoverageSection } from "./html/effort-section.tsx";
 import { ExplorerSection } from "./html/explorer-section.tsx";
 import { FaultLogSection } from "./html/fault-log-section.tsx";
 import { HeadlineSection } from "./html/headline-section.tsx";
 import { IncidentsSection } from "./html/incidents-section.tsx";
 import { LogsSection } from "./html/logs-section.tsx";
-import { ProofSection } from "./html/proof-section.tsx";
-import { RawSection } from "./html/raw-section.tsx";
+import { CounterexampleSection } from "./html/proof-section.tsx";
+import { PlanSection } from "./html/raw-section.tsx";
 import { ReproduceSection } from "./html/reproduce-section.tsx";
 import { pageBlocks } from "./page/page-blocks.ts";
 import type { RunData } from "./run-data.ts";
@@ -29,7 +29,7 @@ export function renderHtmlReport(data: RunData, options: PageOptions = {}): stri
   const { word } = headlineOf(verdict.valid, data.unjudged);
   const title = `${word} · ${verdict.system} / ${verdict.workload} · seed ${verdict.seed}`;
   const windows = faultWindows(history);
-  const findings = proofsOf(data);
+  const findings = reportFindingsOf(data);
   const body = renderToString(<Report data={data} findings={findings} windows={windows} />);
   const blocks = history.operations.length === 0 ? "" : pageBlocks(data, findings, windows);
   const titleElement = renderToString(<title>{oneLine(title, 200)}</title>);
@@ -38,7 +38,7 @@ export function renderHtmlReport(data: RunData, options: PageOptions = {}): stri
 
 interface ReportProps {
   readonly data: RunData;
-  readonly findings: readonly Proof[];
+  readonly findings: readonly ReportFinding[];
   readonly windows: readonly FaultWindow[];
 }
 
@@ -46,13 +46,13 @@ function Report({ data, findings, windows }: ReportProps) {
   const exposures = faultExposures(data, windows);
   const isInvalid = data.verdict.valid === false;
   const isCoverageLast = isInvalid || data.unjudged !== undefined;
-  const coverage = <EffortSection data={data} exposures={exposures} />;
+  const coverage = <CoverageSection data={data} exposures={exposures} />;
   return (
     <main>
       <HeadlineSection data={data} findings={findings} />
       <Contents data={data} hasFinding={findings.length > 0 || isInvalid} />
       {isCoverageLast ? null : coverage}
-      <ProofSection findings={findings} windows={windows} invalid={isInvalid} />
+      <CounterexampleSection findings={findings} windows={windows} invalid={isInvalid} />
       <ExplorerSection data={data} />
       {data.trace && isInvalid ? <CausesSection data={data} trace={data.trace} /> : null}
       {data.messages ? <MessagesSection data={data} messages={data.messages} /> : null}
@@ -62,7 +62,7 @@ function Report({ data, findings, windows }: ReportProps) {
       <FaultLogSection data={data} />
       <IncidentsSection data={data} />
       <LogsSection data={data} />
-      <RawSection data={data} />
+      <PlanSection data={data} />
       <Hatch />
     </main>
   );

@@ -2,9 +2,9 @@ import { assertNever } from "../core/assert.ts";
 import { lineOf } from "../core/op.ts";
 import type { CheckerResult } from "../core/verdict.ts";
 import { commandsOf } from "./facts/commands.ts";
-import { type Happening, happeningIn, happeningText } from "./facts/happening.ts";
-import { type Proof, proofsOf } from "./facts/proof.ts";
-import { setAsideTexts } from "./facts/set-aside.ts";
+import { type AnomalyLabel, transactionAnomalyIn, anomalyLabelText } from "./facts/happening.ts";
+import { type ReportFinding, reportFindingsOf } from "./facts/proof.ts";
+import { skippedOperationTexts } from "./facts/set-aside.ts";
 import type { RunData } from "./run-data.ts";
 import { nameText } from "./text/operations.ts";
 import { clip } from "./text/visible.ts";
@@ -30,7 +30,7 @@ export function renderJunit(data: RunData): string {
     ["skipped", "0"],
     ["time", (verdict.durationMs / 1000).toFixed(3)],
   ];
-  const findings = proofsOf(data);
+  const findings = reportFindingsOf(data);
   const suite = element(
     "testsuite",
     [...totals, ["timestamp", verdict.startedAt]],
@@ -78,7 +78,7 @@ function properties(data: RunData): string {
 
 function testCase(
   { verdict }: RunData,
-  findings: readonly Proof[],
+  findings: readonly ReportFinding[],
   name: string,
   result: CheckerResult,
 ): string {
@@ -87,17 +87,17 @@ function testCase(
     ["name", name],
     ["time", "0"],
   ];
-  const anomaly = happeningIn(findings.filter(({ checker }) => checker === name));
+  const anomaly = transactionAnomalyIn(findings.filter(({ checker }) => checker === name));
   return element("testcase", attributes, outcome(result, anomaly));
 }
 
 function outcome(
   { valid, reason, findings = [] }: CheckerResult,
-  anomaly: Happening | null,
+  anomaly: AnomalyLabel | null,
 ): readonly string[] {
   const first = findings[0];
   const reasonText = reason ?? first?.message ?? "No reason given.";
-  const message = anomaly === null ? reasonText : `${happeningText(anomaly)}: ${reasonText}`;
+  const message = anomaly === null ? reasonText : `${anomalyLabelText(anomaly)}: ${reasonText}`;
   switch (valid) {
     case true:
       return [];
@@ -128,7 +128,7 @@ function outcomeElement(name: string, type: string, message: string, text: strin
 function problemOutput(data: RunData): readonly string[] {
   const { incidents, problems } = data.verdict;
   const lines = [
-    ...setAsideTexts(data).map((text) => `not checked: ${text}`),
+    ...skippedOperationTexts(data).map((text) => `not checked: ${text}`),
     ...problems.map((problem) => `harness: ${problem}`),
     ...incidents.map(({ node, kind, message }) => `${node}: ${kind}: ${message}`),
   ];

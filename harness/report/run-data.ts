@@ -15,7 +15,7 @@ export interface RunData {
   /** Messages captured between real nodes. Null or undefined if none were captured. */
   readonly messages?: Trace | null;
   /** The state of a run that has not been checked. Undefined for a checked run. */
-  readonly unjudged?: Unjudged;
+  readonly unjudged?: UncheckedState;
   /** Detection rates of planted bugs in earlier runs with the same faults and driver, if available. */
   readonly plantedBugs?: readonly PlantedBug[];
   /** The run folder as the user would type it. Default: commands assume that they run inside the folder. */
@@ -23,7 +23,7 @@ export interface RunData {
 }
 
 /** `running`: the run is in progress. `stopped`: the run ended without being checked. */
-export type Unjudged = "running" | "stopped";
+export type UncheckedState = "running" | "stopped";
 
 /** The tail of a node's log. */
 export interface NodeLog {

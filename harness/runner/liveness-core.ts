@@ -27,7 +27,7 @@ interface Subject {
  * Picks the core: a random set of enough voters, which half of the time is exactly the minimum. It includes a node with
  * a client if possible. Returns null if too few voters can start.
  */
-export function drawCore(
+export function pickCore(
   { cluster, liveness: { needed, seed, voters } }: Subject,
   homes: readonly NodeId[],
 ): readonly NodeId[] | null {
@@ -44,7 +44,7 @@ export function drawCore(
 }
 
 /** Heals the core, extended as needed for a majority, and isolates the rest. Null if too few nodes can start. */
-export async function wholeCore(
+export async function healCore(
   { cluster, liveness }: Subject,
   core: readonly NodeId[],
 ): Promise<readonly NodeId[] | null> {
@@ -58,7 +58,7 @@ export async function wholeCore(
     if (able.length < missing) return null;
     const more = able.slice(0, missing);
     const grown = cluster.nodes.filter((node) => core.includes(node) || more.includes(node));
-    return wholeCore({ cluster, liveness }, grown);
+    return healCore({ cluster, liveness }, grown);
   }
   return core;
 }

@@ -7,7 +7,7 @@ import { clients, emitEach, type Generator, limit, nothing } from "../generator/
 import { FakeCluster } from "../nemesis/testing/fake-cluster.ts";
 import { Interpreter } from "./interpreter.ts";
 import { Journal } from "./journal.ts";
-import { demandProgress, type LivenessOptions } from "./liveness.ts";
+import { requireProgress, type LivenessOptions } from "./liveness.ts";
 import { VirtualClock } from "./testing/virtual-clock.ts";
 import type { Worker } from "./workers.ts";
 
@@ -50,7 +50,7 @@ async function demand(setting: Setting = {}) {
   const { before = nothing, isWhole = true } = setting;
   await clock.runUntil(interpreter.run(before));
   setting.onBegin?.();
-  const phase = demandProgress({
+  const phase = requireProgress({
     cluster,
     journal,
     homes,

@@ -4,7 +4,7 @@ import { canonicalJson, type Json, type JsonObject } from "../core/json.ts";
 import type { Generator, OpTemplate } from "../generator/generator.ts";
 import { any, delay, emitEach, inTurn, onThreads, timeLimit, untilOk } from "../generator/index.ts";
 import type { Journal } from "./journal.ts";
-import { type CoreOptions, damagedOf, drawCore, servedNodes, wholeCore } from "./liveness-core.ts";
+import { type CoreOptions, damagedOf, pickCore, servedNodes, healCore } from "./liveness-core.ts";
 
 export interface LivenessOptions extends CoreOptions {
   /** The time that the core's clients have to complete their operations. */
@@ -48,14 +48,14 @@ const MAX_ATTEMPTS = 10_000;
  * Nodes that cannot start because of disk corruption are never in the core. If there is no majority without them,
  * progress is not required, and the history records that.
  */
-export async function demandProgress(phase: LivenessPhase): Promise<void> {
-  const picked = drawCore(phase, phase.homes);
-  const core = picked && (await wholeCore(phase, picked));
+export async function requireProgress(phase: LivenessPhase): Promise<void> {
+  const picked = pickCore(phase, phase.homes);
+  const core = picked && (await healCore(phase, picked));
   if (!core) return noteProgressNotRequired(phase);
   phase.journal.note({ note: "liveness", core: [...core] });
   if ((await servedNodes(phase, core)).length > 0) return requireOf(phase, core);
   if (!(await settle(phase, core))) return;
-  const settled = await wholeCore(phase, core);
+  const settled = await healCore(phase, core);
   return settled ? requireOf(phase, settled) : noteProgressNotRequired(phase);
 }
 
@@ -67,7 +67,7 @@ async function requireOf(phase: LivenessPhase, initialCore: readonly NodeId[]): 
     const before = journal.history().operations.length;
     if (!(await phase.drive(requiredOperations(liveness.budgetMs, demands)))) return;
     const done = journal.history().operations.slice(before);
-    const grown = await wholeCore(phase, core);
+    const grown = await healCore(phase, core);
     if (!grown) return noteProgressNotRequired(phase);
     const served = await servedNodes(phase, grown);
     const unmet = demands.flatMap(({ thread, node, opsOf }) => {

@@ -13,7 +13,7 @@ import { timeLimitOnceOk } from "../generator/time-limit-once-ok.ts";
 import type { Nemesis, NemesisPackage } from "../nemesis/package.ts";
 import { Interpreter } from "./interpreter.ts";
 import { Journal } from "./journal.ts";
-import { demandProgress, type LivenessOptions } from "./liveness.ts";
+import { requireProgress, type LivenessOptions } from "./liveness.ts";
 import { RunClock } from "./run-clock.ts";
 import type { Watch } from "./watch.ts";
 import {
@@ -50,7 +50,7 @@ export interface RunOptions {
   readonly startMs?: number | undefined;
   readonly nemeses: readonly NemesisPackage[];
   /** The scenario scheduler, which drives all packages that have no generator. It also sees client events. */
-  readonly campaign?: Generator | null;
+  readonly scheduler?: Generator | null;
   readonly timeLimitMs: number;
   /** The fault-free period at the end of the time limit, in which the cluster must recover. */
   readonly recoveryMs: number;
@@ -171,7 +171,7 @@ async function end(options: RunOptions, journal: Journal, interpreter: Interpret
       await interpreter.run(generator, interrupt);
       return !interpreter.isHalted && !interrupt.aborted;
     };
-    await demandProgress({ liveness, cluster, journal, homes, drive });
+    await requireProgress({ liveness, cluster, journal, homes, drive });
   } else if (options.finalGenerator) {
     onPhase("final");
     const final = onLiveNodes(options, options.finalGenerator);
@@ -196,7 +196,7 @@ function onLiveNodes({ cluster, concurrency }: RunOptions, generator: Generator)
 
 /** Each lane heals its faults when they end, while the clients continue. With a liveness phase, nothing is healed. */
 function mainGenerator(options: RunOptions): Generator {
-  const { campaign = null, liveness = null, nemeses, recoveryMs, timeLimitMs } = options;
+  const { scheduler = null, liveness = null, nemeses, recoveryMs, timeLimitMs } = options;
   const clients = timeLimit(timeLimitMs, options.generator);
   const faultsMs = liveness ? timeLimitMs : timeLimitMs - recoveryMs;
   const thenHeal = (faults: Generator, packages: readonly NemesisPackage[]): Generator => {
@@ -209,7 +209,7 @@ function mainGenerator(options: RunOptions): Generator {
       : [thenHeal(onLane(own.name, timeLimit(faultsMs, own.generator)), [own])],
   );
   const scheduled = nemeses.filter(({ generator }) => generator === null);
-  return any(clients, nemesis(any(...lanes)), thenHeal(campaign ?? nothing, scheduled));
+  return any(clients, nemesis(any(...lanes)), thenHeal(scheduler ?? nothing, scheduled));
 }
 
 function createWorkers(options: RunOptions, journal: Journal): ReadonlyMap<ThreadId, Worker> {

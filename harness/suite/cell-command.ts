@@ -1,7 +1,7 @@
-import type { Cell } from "./cells.ts";
+import type { SuiteJob } from "./cells.ts";
 
 /** Returns the `faultline` arguments that run a job, for the child process or for a user to copy. */
-export function cellCommand(job: Cell, seed: number): readonly string[] {
+export function jobCommand(job: SuiteJob, seed: number): readonly string[] {
   const { bug, driver, nemesis, settings, system, workload } = job;
   return [
     "run",

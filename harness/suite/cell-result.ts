@@ -8,7 +8,7 @@ export type Outcome = (typeof OUTCOMES)[number];
 export const REASONS_TO_RUN = ["canary", "failing", "regression", "stalest", "fill"] as const;
 export type ReasonToRun = (typeof REASONS_TO_RUN)[number];
 
-export const cellResultSchema = z
+export const jobResultSchema = z
   .object({
     /** The raw outcome, before it is compared with the job's expected outcome. */
     outcome: z.enum(["violation", "unknown", "infrastructure", "passed"]),
@@ -31,10 +31,10 @@ export const cellResultSchema = z
   .readonly();
 
 /** The summary of one attempt at a job. Histories and reports stay in the run folder. */
-export type CellResult = z.infer<typeof cellResultSchema>;
+export type JobResult = z.infer<typeof jobResultSchema>;
 
 /** One attempt at a job. It is plain data, so it can be sent to another machine. */
-export interface CellJob {
+export interface JobAttempt {
   readonly suite: string;
   readonly night: string;
   readonly cell: string;
@@ -47,4 +47,4 @@ export interface CellJob {
 }
 
 /** Runs a job locally or remotely. Rejects only when aborted: every other failure is returned as a result. */
-export type CellRunner = (job: CellJob, abort: AbortSignal) => Promise<CellResult>;
+export type JobRunner = (job: JobAttempt, abort: AbortSignal) => Promise<JobResult>;

@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from "node:util";
 import { UsageError } from "../core/errors.ts";
-import type { CellMatch, Suite } from "./config.ts";
+import type { JobMatch, Suite } from "./config.ts";
 
 /** A job: one combination of system, topology, workload and faults, independent of the seed. */
-export interface Cell {
+export interface SuiteJob {
   /** Stable across suite runs, for example `raft-kv/register/partition/local/5n`. */
   readonly id: string;
   readonly system: string;
@@ -30,31 +30,31 @@ export interface Cell {
 }
 
 /** Information about built-in systems that a suite's configuration does not repeat. */
-export interface Catalogue {
+export interface SystemCatalog {
   /** Returns the settings and workload that expose a planted bug, or null if unknown. Canaries default to them. */
   readonly whereItShows: (
     system: string,
     bug: string,
-  ) => { readonly settings?: Cell["settings"]; readonly workload?: string } | null;
+  ) => { readonly settings?: SuiteJob["settings"]; readonly workload?: string } | null;
   readonly configurationsOf: (system: string) => readonly KnownConfiguration[];
 }
 
 /** A configuration of a built-in system, with its run defaults. `shows` names its known anomaly. */
 export interface KnownConfiguration
-  extends Pick<Cell, "settings" | "workload" | "nemesis" | "nodeCount">,
-    Partial<Pick<Cell, "concurrency" | "nemesisInterval" | "timeLimit">> {
+  extends Pick<SuiteJob, "settings" | "workload" | "nemesis" | "nodeCount">,
+    Partial<Pick<SuiteJob, "concurrency" | "nemesisInterval" | "timeLimit">> {
   readonly shows?: string | undefined;
   readonly theory: string;
 }
 
-const EMPTY_CATALOG: Catalogue = { whereItShows: () => null, configurationsOf: () => [] };
+const EMPTY_CATALOG: SystemCatalog = { whereItShows: () => null, configurationsOf: () => [] };
 
 /**
  * Returns all jobs of a suite: its canaries, its known configurations, and the product of its axes minus exclusions.
  *
  * @throws UsageError if no job is left or a job appears twice.
  */
-export function cellsOf(suite: Suite, catalog = EMPTY_CATALOG): readonly Cell[] {
+export function jobsOfSuite(suite: Suite, catalog = EMPTY_CATALOG): readonly SuiteJob[] {
   const jobs = [
     ...canariesOf(suite, catalog),
     ...configurationsOf(suite, catalog),
@@ -72,11 +72,11 @@ export function cellsOf(suite: Suite, catalog = EMPTY_CATALOG): readonly Cell[] 
 
 /** The fields of a job that `match` rules are compared with. */
 type Coordinates = Pick<
-  Cell,
+  SuiteJob,
   "system" | "settings" | "workload" | "nemesis" | "driver" | "nodeCount" | "bug"
 >;
 
-function canariesOf({ canaries, run }: Suite, { whereItShows }: Catalogue): readonly Cell[] {
+function canariesOf({ canaries, run }: Suite, { whereItShows }: SystemCatalog): readonly SuiteJob[] {
   return canaries.map((canary) => {
     const { nemesis = null, timeLimit = run.timeLimit, testCount } = canary;
     const { system, bug, driver, nodeCount } = canary;
@@ -91,7 +91,7 @@ function canariesOf({ canaries, run }: Suite, { whereItShows }: Catalogue): read
 /** A known anomaly can take a few runs to appear. */
 const RUNS_PER_CANARY = 3;
 
-function configurationsOf(suite: Suite, catalog: Catalogue): readonly Cell[] {
+function configurationsOf(suite: Suite, catalog: SystemCatalog): readonly SuiteJob[] {
   const { axes, exclude, run } = suite;
   return suite.configurationsOf.flatMap((system) =>
     catalog.configurationsOf(system).flatMap(({ shows, theory, ...usual }) =>
@@ -115,7 +115,7 @@ function configurationsOf(suite: Suite, catalog: Catalogue): readonly Cell[] {
   );
 }
 
-function productOf({ axes, exclude, expectations, run, weights }: Suite): readonly Cell[] {
+function productOf({ axes, exclude, expectations, run, weights }: Suite): readonly SuiteJob[] {
   const coordinates: Coordinates[] = [];
   for (const { name: system, settings } of axes.system)
     for (const workload of axes.workload)
@@ -137,10 +137,10 @@ function productOf({ axes, exclude, expectations, run, weights }: Suite): readon
     });
 }
 
-function matches(coordinates: Coordinates, match: CellMatch): boolean {
+function matches(coordinates: Coordinates, match: JobMatch): boolean {
   return Object.entries(match).every(
     ([key, value]) =>
-      value === undefined || isDeepStrictEqual(coordinates[key as keyof CellMatch], value),
+      value === undefined || isDeepStrictEqual(coordinates[key as keyof JobMatch], value),
   );
 }
 

@@ -25,7 +25,7 @@ const matchSchema = z.strictObject({
   driver: driverSchema.optional(),
   nodeCount: z.number().int().positive().optional(),
 });
-export type CellMatch = z.infer<typeof matchSchema>;
+export type JobMatch = z.infer<typeof matchSchema>;
 
 /** Flags of `faultline run` that apply to all jobs of a suite. */
 const runSchema = z.strictObject({

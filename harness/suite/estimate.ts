@@ -1,13 +1,13 @@
 import { assertNever } from "../core/assert.ts";
 import { median } from "../core/statistics.ts";
-import type { Cell } from "./cells.ts";
-import type { LedgerLine } from "./ledger.ts";
+import type { SuiteJob } from "./cells.ts";
+import type { ResultLine } from "./ledger.ts";
 
 /** Number of recent results that an estimate is based on. */
 const LAST_RUNS = 7;
 
 /** Estimates a job's duration: the median of its recent results, or a guess from its flags. */
-export function estimateMs(job: Cell, log: readonly LedgerLine[]): number {
+export function estimateMs(job: SuiteJob, log: readonly ResultLine[]): number {
   const last = log
     .filter((line) => line.cell === job.id && line.outcome !== "not-run")
     .slice(-LAST_RUNS)
@@ -16,7 +16,7 @@ export function estimateMs(job: Cell, log: readonly LedgerLine[]): number {
 }
 
 /** A canary finds its bug in about two runs. Other jobs use all their runs. */
-function firstGuessMs({ driver, isCanary, testCount, timeLimit }: Cell): number {
+function firstGuessMs({ driver, isCanary, testCount, timeLimit }: SuiteJob): number {
   const runs = isCanary ? Math.min(2, testCount) : testCount;
   switch (driver) {
     case "sim":

@@ -2,11 +2,11 @@ import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import type { CellJob, CellResult } from "./cell-result.ts";
+import type { JobAttempt, JobResult } from "./cell-result.ts";
 import type { Config } from "./config.ts";
-import { readLedger } from "./ledger.ts";
+import { readResultsLog } from "./ledger.ts";
 import { SuiteFolder } from "./suite-folder.ts";
-import { playNight } from "./testing/play-night.ts";
+import { runScriptedSuite } from "./testing/play-night.ts";
 import { passing, violating } from "./testing/scripted.ts";
 
 const AXES = {
@@ -36,12 +36,12 @@ describe("an expected violation", () => {
       },
     },
   });
-  const nightOf = async (config: Config, shows: (job: CellJob) => CellResult) => {
+  const nightOf = async (config: Config, shows: (job: JobAttempt) => JobResult) => {
     const folder = newFolder();
-    const night = await playNight(folder, config, 1, (job) =>
+    const night = await runScriptedSuite(folder, config, 1, (job) =>
       job.cell.startsWith("quorum-kv/") ? shows(job) : passing(job),
     );
-    const line = readLedger(folder.ledger).find(({ cell }) => cell === EXPECTED);
+    const line = readResultsLog(folder.log).find(({ cell }) => cell === EXPECTED);
     return { ...night, line };
   };
 
@@ -86,8 +86,8 @@ test("runs all configurations of a system, starting with those that have a known
     suites: { nightly: { budget: 600, axes: AXES, configurationsOf: ["redis"] } },
   };
   const known = "redis/redis-2/default/sim/3n";
-  const play = (runner: (job: CellJob) => CellResult) =>
-    playNight(newFolder(), config, 1, runner, [], catalogue);
+  const play = (runner: (job: JobAttempt) => JobResult) =>
+    runScriptedSuite(newFolder(), config, 1, runner, [], catalogue);
   const { code, jobs } = await play((job) =>
     job.cell === known ? violating(job, "lost-write") : passing(job),
   );
@@ -115,7 +115,7 @@ test("samples jobs in proportion to their weight", async () => {
   const folder = newFolder();
   const runs = new Map<string, number>();
   for (let n = 1; n <= 28; n++) {
-    const { judged } = await playNight(folder, config, n, passing);
+    const { judged } = await runScriptedSuite(folder, config, n, passing);
     for (const { line, task } of judged.cells)
       if (line !== null && task.why === "fill")
         runs.set(task.cell.id, (runs.get(task.cell.id) ?? 0) + 1);

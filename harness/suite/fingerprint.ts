@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
-import type { CellResult } from "./cell-result.ts";
-import type { Cell } from "./cells.ts";
+import type { JobResult } from "./cell-result.ts";
+import type { SuiteJob } from "./cells.ts";
 
 /** Hex digits. Among a million fingerprints, the chance of a collision is about 1 in 500. */
 const DIGITS = 12;
@@ -10,8 +10,8 @@ const DIGITS = 12;
  * Values, times, seeds, nodes and the driver are ignored. Equal fingerprints most likely have the same cause.
  */
 export function violationFingerprint(
-  { nemesis, settings, system }: Pick<Cell, "system" | "settings" | "nemesis">,
-  { anomaly, checker, shape, workload }: NonNullable<CellResult["violation"]>,
+  { nemesis, settings, system }: Pick<SuiteJob, "system" | "settings" | "nemesis">,
+  { anomaly, checker, shape, workload }: NonNullable<JobResult["violation"]>,
 ): string {
   const set = Object.entries(settings)
     .map(([name, value]) => `${name}=${value}`)

@@ -1,4 +1,4 @@
-import type { NightCell } from "./judge-night.ts";
+import type { TaskResult } from "./judge-night.ts";
 
 /** The outcome of each combination of workload and faults. */
 export interface Grid {
@@ -12,7 +12,7 @@ export interface Grid {
 }
 
 /** Returns null unless there are at least two workloads and two fault sets. Omits planted bugs and rerun seeds. */
-export function gridOf(jobs: readonly NightCell[]): Grid | null {
+export function gridOf(jobs: readonly TaskResult[]): Grid | null {
   const planned = jobs.filter(({ task }) => task.id === task.cell.id && task.cell.bug === null);
   const columns = unique(planned.map(({ task }) => task.cell.nemesis ?? "default"));
   const workloads = unique(planned.map(({ task }) => task.cell.workload));
@@ -33,11 +33,11 @@ export function gridOf(jobs: readonly NightCell[]): Grid | null {
 }
 
 /** Returns the job's ID without the faults. */
-function rowOf({ task: { cell } }: NightCell): string {
+function rowOf({ task: { cell } }: TaskResult): string {
   return cell.id.replace(`/${(cell.nemesis ?? "default").replaceAll(",", "+")}/`, "/");
 }
 
-function textOf(job: NightCell | undefined): string {
+function textOf(job: TaskResult | undefined): string {
   // Most combinations do not exist in a suite with servers, so a dash keeps the table readable.
   if (job === undefined) return "-";
   const { line, standing } = job;

@@ -1,29 +1,29 @@
 import type { Quarantine } from "./config.ts";
-import type { LedgerLine } from "./ledger.ts";
-import { compareNights, dayOf } from "./nights.ts";
+import type { ResultLine } from "./ledger.ts";
+import { compareRunNames, dayOf } from "./nights.ts";
 import type { Task } from "./order.ts";
 import { type TrackRecord, trackRecords } from "./track-record.ts";
 
 /** A task with its result. `line` is null if the task was not run. */
-export interface NightCell {
-  readonly task: NightTask;
-  readonly line: LedgerLine | null;
+export interface TaskResult {
+  readonly task: RecordedTask;
+  readonly line: ResultLine | null;
   /** The status of the violation, if there is one. */
-  readonly standing: Standing | null;
+  readonly standing: ViolationStatus | null;
 }
 
 /** The fields of a task that are needed to evaluate a suite run. */
-export type NightTask = Pick<Task, "id" | "why" | "seed" | "estimateMs"> & {
+export type RecordedTask = Pick<Task, "id" | "why" | "seed" | "estimateMs"> & {
   readonly cell: Pick<Task["cell"], "id" | "system" | "workload" | "nemesis" | "driver" | "bug">;
 };
 
 /** `new`: not seen in an earlier suite run. `quarantined`: reported, but does not fail the suite run. */
-export type Standing = "new" | "known" | "quarantined" | "quarantine-expired";
+export type ViolationStatus = "new" | "known" | "quarantined" | "quarantine-expired";
 
-export interface NightJudgement {
+export interface SuiteRunResult {
   readonly suite: string;
   readonly night: string;
-  readonly cells: readonly NightCell[];
+  readonly cells: readonly TaskResult[];
   readonly records: readonly TrackRecord[];
   readonly quarantine: readonly (Quarantine & { readonly isExpired: boolean })[];
   readonly counts: {
@@ -45,12 +45,12 @@ export interface Objection {
   readonly cell: string | null;
 }
 
-export interface NightFacts {
+export interface SuiteRunFacts {
   readonly suite: string;
   readonly night: string;
-  readonly tasks: readonly NightTask[];
+  readonly tasks: readonly RecordedTask[];
   /** The results of all suite runs, including this one. Later suite runs are ignored. */
-  readonly ledger: readonly LedgerLine[];
+  readonly log: readonly ResultLine[];
   readonly quarantine: readonly Quarantine[];
   /** Other problems with the suite run, such as missing shards. */
   readonly problems?: readonly string[];
@@ -61,9 +61,9 @@ export interface NightFacts {
  * an infrastructure error (255), and an inconclusive result (2). A missed canary or an expired quarantine makes the
  * whole suite run inconclusive.
  */
-export function judgeNight(facts: NightFacts): NightJudgement {
+export function evaluateSuiteRun(facts: SuiteRunFacts): SuiteRunResult {
   const { night, suite, tasks } = facts;
-  const log = facts.ledger.filter((line) => compareNights(line.night, night) <= 0);
+  const log = facts.log.filter((line) => compareRunNames(line.night, night) <= 0);
   const records = trackRecords(log);
   const quarantine = facts.quarantine.map((entry) => ({
     ...entry,
@@ -77,7 +77,7 @@ export function judgeNight(facts: NightFacts): NightJudgement {
     return { task, line, standing: statusOf(line, records, quarantine) };
   });
   const canaries = jobs.filter(({ task }) => task.why === "canary");
-  const of = (outcome: LedgerLine["outcome"]) =>
+  const of = (outcome: ResultLine["outcome"]) =>
     jobs.filter(({ line }) => line?.outcome === outcome).length;
   const quarantined = jobs.filter(({ standing }) => standing === "quarantined").length;
   return {
@@ -103,10 +103,10 @@ export function judgeNight(facts: NightFacts): NightJudgement {
 }
 
 function statusOf(
-  line: LedgerLine | null,
+  line: ResultLine | null,
   records: readonly TrackRecord[],
-  quarantine: NightJudgement["quarantine"],
-): Standing | null {
+  quarantine: SuiteRunResult["quarantine"],
+): ViolationStatus | null {
   if (line?.outcome !== "violation") return null;
   const entry = quarantine.find(({ fingerprint }) => fingerprint === line.fingerprint);
   if (entry) return entry.isExpired ? "quarantine-expired" : "quarantined";
@@ -115,8 +115,8 @@ function statusOf(
 }
 
 function objectionsTo(
-  jobs: readonly NightCell[],
-  quarantine: NightJudgement["quarantine"],
+  jobs: readonly TaskResult[],
+  quarantine: SuiteRunResult["quarantine"],
   problems: readonly string[],
 ): readonly Objection[] {
   const objections: Objection[] = [];

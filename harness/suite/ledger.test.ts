@@ -2,7 +2,7 @@ import { appendFileSync, mkdtempSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { appendToLedger, type LedgerLine, readLedger } from "./ledger.ts";
+import { appendToResultsLog, type ResultLine, readResultsLog } from "./ledger.ts";
 import { passing } from "./testing/scripted.ts";
 
 const JOB = {
@@ -14,7 +14,7 @@ const JOB = {
   attempt: 1,
   limitMs: 1,
 };
-const line = (task: string): LedgerLine => ({
+const line = (task: string): ResultLine => ({
   schema: 1,
   suite: "s",
   night: "2026-11-20",
@@ -41,18 +41,18 @@ const line = (task: string): LedgerLine => ({
 
 test("ignores a line truncated by a crash, and appends on a new line", () => {
   const file = join(mkdtempSync(join(tmpdir(), "faultline-ledger-")), "ledger.jsonl");
-  expect(readLedger(file)).toEqual([]);
-  appendToLedger(file, line("a"));
+  expect(readResultsLog(file)).toEqual([]);
+  appendToResultsLog(file, line("a"));
   appendFileSync(file, JSON.stringify(line("b")).slice(0, 100));
-  expect(readLedger(file)).toEqual([line("a")]);
-  appendToLedger(file, line("c"));
-  expect(readLedger(file)).toEqual([line("a"), line("c")]);
+  expect(readResultsLog(file)).toEqual([line("a")]);
+  appendToResultsLog(file, line("c"));
+  expect(readResultsLog(file)).toEqual([line("a"), line("c")]);
   expect(readFileSync(file, "utf8").split("\n")).toHaveLength(4);
 });
 
 test("reports any other malformed line with its line number", () => {
   const file = join(mkdtempSync(join(tmpdir(), "faultline-ledger-")), "ledger.jsonl");
-  appendToLedger(file, line("a"));
+  appendToResultsLog(file, line("a"));
   appendFileSync(file, `${JSON.stringify({ ...line("b"), outcome: "fine" })}\n`);
-  expect(() => readLedger(file)).toThrow(/ledger\.jsonl, line 2: outcome: /);
+  expect(() => readResultsLog(file)).toThrow(/ledger\.jsonl, line 2: outcome: /);
 });

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { appendLine, type LineFormat, parseLines, readLines } from "../store/json-lines.ts";
-import { cellResultSchema, OUTCOMES, REASONS_TO_RUN } from "./cell-result.ts";
+import { jobResultSchema, OUTCOMES, REASONS_TO_RUN } from "./cell-result.ts";
 
 const resultLineSchema = z
   .object({
@@ -28,7 +28,7 @@ const resultLineSchema = z
     /** The failing seed reproduced in `hits` of `tries` runs, including the first. Both are 0 without a violation. */
     hits: z.number().int().nonnegative(),
     tries: z.number().int().nonnegative(),
-    result: cellResultSchema,
+    result: jobResultSchema,
     /** Time since the suite run started, excluding the time between a crash and the resumption. */
     elapsedMs: z.number().nonnegative(),
     /** ISO 8601, UTC. */
@@ -39,9 +39,9 @@ const resultLineSchema = z
   .readonly();
 
 /** A line of the results log: the permanent record of one task. `night` is the name of the suite run. */
-export type LedgerLine = z.infer<typeof resultLineSchema>;
+export type ResultLine = z.infer<typeof resultLineSchema>;
 
-const FORMAT: LineFormat<LedgerLine> = {
+const FORMAT: LineFormat<ResultLine> = {
   schema: resultLineSchema,
   hint: "A results log must contain one JSON object per line, as written by `faultline suite run`.",
 };
@@ -52,21 +52,21 @@ const FORMAT: LineFormat<LedgerLine> = {
  *
  * @throws UsageError naming the file and line of any other malformed entry.
  */
-export function readLedger(file: string): readonly LedgerLine[] {
+export function readResultsLog(file: string): readonly ResultLine[] {
   return deduplicate(readLines(file, FORMAT));
 }
 
-export function parseLedger(text: string, file: string): readonly LedgerLine[] {
+export function parseResultsLog(text: string, file: string): readonly ResultLine[] {
   return deduplicate(parseLines(text, file, FORMAT));
 }
 
 /** Appends a line and syncs it, so that the task never runs again. @throws HarnessError if the write fails. */
-export function appendToLedger(file: string, line: LedgerLine): void {
+export function appendToResultsLog(file: string, line: ResultLine): void {
   appendLine(file, line);
 }
 
-function deduplicate(lines: readonly LedgerLine[]): readonly LedgerLine[] {
-  const byTask = new Map<string, LedgerLine>();
+function deduplicate(lines: readonly ResultLine[]): readonly ResultLine[] {
+  const byTask = new Map<string, ResultLine>();
   for (const line of lines) {
     const key = JSON.stringify([line.suite, line.night, line.task]);
     if (!byTask.has(key)) byTask.set(key, line);

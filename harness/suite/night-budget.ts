@@ -7,7 +7,7 @@ const OVERTIME_SHARE = 0.1;
 const MAX_OVERTIME_MS = 60_000;
 
 /** The wall-clock time budget of a suite run. */
-export class NightBudget {
+export class SuiteBudget {
   readonly #clock: Clock;
   readonly #startedNs: number;
   readonly #budgetMs: number;

@@ -2,14 +2,14 @@ import { mkdtempSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import type { CellJob, CellResult } from "./cell-result.ts";
+import type { JobAttempt, JobResult } from "./cell-result.ts";
 import type { Config, Quarantine } from "./config.ts";
-import type { NightJudgement } from "./judge-night.ts";
-import { readLedger } from "./ledger.ts";
-import { renderNightJunit } from "./render-junit.ts";
-import { renderNightText } from "./render-text.ts";
+import type { SuiteRunResult } from "./judge-night.ts";
+import { readResultsLog } from "./ledger.ts";
+import { renderSuiteJunit } from "./render-junit.ts";
+import { renderSuiteText } from "./render-text.ts";
 import { SuiteFolder } from "./suite-folder.ts";
-import { type Night, nightName, playNight } from "./testing/play-night.ts";
+import { type ScriptedSuiteRun, suiteRunName, runScriptedSuite } from "./testing/play-night.ts";
 import { passing, violating } from "./testing/scripted.ts";
 
 const CONFIG: Config = {
@@ -29,16 +29,16 @@ const CONFIG: Config = {
 const night = (
   folder: SuiteFolder,
   n: number,
-  script: (job: CellJob) => CellResult,
+  script: (job: JobAttempt) => JobResult,
   quarantine: readonly Quarantine[] = [],
-): Promise<Night> => playNight(folder, CONFIG, n, script, quarantine);
+): Promise<ScriptedSuiteRun> => runScriptedSuite(folder, CONFIG, n, script, quarantine);
 
-const isCanary = ({ args }: CellJob): boolean => args.includes("--bug");
+const isCanary = ({ args }: JobAttempt): boolean => args.includes("--bug");
 
 describe("fourteen suite runs, with a bug introduced in the fifth and fixed in the ninth", () => {
   const CELL = "raft-kv/register/partition/local/5n";
   /** The bug appears in the first run of a seed, and in one of three reruns. */
-  const script = (n: number) => (job: CellJob) => {
+  const script = (n: number) => (job: JobAttempt) => {
     if (isCanary(job)) return violating(job, "nonlinearizable");
     const isThere = n >= 5 && n < 9 && job.cell.split("#")[0] === CELL;
     return isThere && job.attempt % 3 === 1 ? violating(job, "stale-read") : passing(job);
@@ -47,7 +47,7 @@ describe("fourteen suite runs, with a bug introduced in the fifth and fixed in t
   test("exit codes, first and last seen, hit rate, order, quarantine and trend", async () => {
     const folder = new SuiteFolder(mkdtempSync(join(tmpdir(), "faultline-nights-")), "nightly");
     const quarantine: Quarantine[] = [];
-    const nights: Night[] = [];
+    const nights: ScriptedSuiteRun[] = [];
     for (let n = 1; n <= 14; n++) {
       nights.push(await night(folder, n, script(n), quarantine));
       const [record] = nights.at(-1)?.judged.records ?? [];
@@ -56,7 +56,7 @@ describe("fourteen suite runs, with a bug introduced in the fifth and fixed in t
         quarantine.push({
           fingerprint: record.fingerprint,
           owner: "ada",
-          until: nightName(7),
+          until: suiteRunName(7),
           link: "https://example.org/28",
         });
     }
@@ -72,12 +72,12 @@ describe("fourteen suite runs, with a bug introduced in the fifth and fixed in t
     expect(record).toMatchObject({
       anomaly: "stale-read",
       cells: [CELL],
-      quietNights: 6,
-      firstSeen: { night: nightName(5), commit: "c0ffee5" },
-      lastSeen: { night: nightName(8), commit: "c0ffee8" },
+      runsSinceSeen: 6,
+      firstSeen: { night: suiteRunName(5), commit: "c0ffee5" },
+      lastSeen: { night: suiteRunName(8), commit: "c0ffee8" },
     });
     // Each violation appeared once, and then in one of three reruns.
-    const violations = readLedger(folder.ledger).filter(({ outcome }) => outcome === "violation");
+    const violations = readResultsLog(folder.log).filter(({ outcome }) => outcome === "violation");
     expect(violations.every(({ hits, tries }) => hits === 2 && tries === 4)).toBe(true);
     expect(record?.hits).toBe(2 * violations.length);
     expect(record?.hitRate.low).toBeGreaterThan(0.1);
@@ -93,9 +93,9 @@ describe("fourteen suite runs, with a bug introduced in the fifth and fixed in t
     const page = readFileSync(join(folder.path, "index.html"), "utf8");
     const rows = page.split("<tr>").map((row) => row.replace(/<[^>]*>/g, ""));
     expect(rows.find((row) => row.startsWith(CELL))).toContain("✓✓✓✓qqqq✓✓✓✓✓✓");
-    expect(page).toContain(`${nightName(8)} (c0ffee8), not seen for 6 suite runs`);
+    expect(page).toContain(`${suiteRunName(8)} (c0ffee8), not seen for 6 suite runs`);
     expect(page).toContain("ada, expired 2026-11-07");
-    expect(renderNightJunit(nights[6]?.judged as NightJudgement)).toContain('type="quarantined"');
+    expect(renderSuiteJunit(nights[6]?.judged as SuiteRunResult)).toContain('type="quarantined"');
   });
 });
 
@@ -146,7 +146,7 @@ test("a run with too little fault coverage is retried once, and other unknown ru
   expect(line("/set/kill/")).toMatchObject({ outcome: "unknown", attempts: 2 });
   expect(line("/set/pause/")).toMatchObject({ outcome: "passed", attempts: 2 });
   expect(line("/register/kill/")).toMatchObject({ outcome: "unknown", attempts: 1 });
-  expect(renderNightText(judged)).toContain("2 jobs needed a second attempt");
+  expect(renderSuiteText(judged)).toContain("2 jobs needed a second attempt");
 });
 
 test("reports jobs that did not fit into the budget first, and is unknown if no job ran", async () => {
@@ -156,17 +156,17 @@ test("reports jobs that did not fit into the budget first, and is unknown if no 
   );
   expect(judged.counts).toMatchObject({ passed: 1, notRun: 6 });
   expect(judged.canaries).toEqual({ planned: 1, found: 1 });
-  expect(renderNightJunit(judged)).toMatch(/<testcase [^>]*><skipped message="Only 0 of 6 jobs/);
-  expect(renderNightText(judged)).toMatch(/^0 of 6 jobs were run: UNKNOWN {2}nightly, run/);
+  expect(renderSuiteJunit(judged)).toMatch(/<testcase [^>]*><skipped message="Only 0 of 6 jobs/);
+  expect(renderSuiteText(judged)).toMatch(/^0 of 6 jobs were run: UNKNOWN {2}nightly, run/);
   expect(code).toBe(2);
   // The next suite run starts with the least recently run job.
-  const slow = (job: CellJob) =>
+  const slow = (job: JobAttempt) =>
     isCanary(job) ? { ...violating(job, "nonlinearizable"), durationMs: 570_000 } : passing(job);
   const next = await night(folder, 2, slow);
   const third = await night(folder, 3, slow);
   expect(next.code).toBe(0);
-  expect(renderNightText(next.judged)).toMatch(/^1 of 6 jobs was run: PASS/);
-  const ran = ({ judged: { cells } }: Night) =>
+  expect(renderSuiteText(next.judged)).toMatch(/^1 of 6 jobs was run: PASS/);
+  const ran = ({ judged: { cells } }: ScriptedSuiteRun) =>
     cells.filter(({ line, task }) => line && task.why !== "canary").map(({ task }) => task.id);
   expect(ran(next)).toHaveLength(1);
   // The job that is known to be quick still fits after it.
@@ -178,7 +178,7 @@ test("reports jobs that did not fit into the budget first, and is unknown if no 
 test("aborts jobs that overrun the budget, including canaries", async () => {
   const folder = new SuiteFolder(mkdtempSync(join(tmpdir(), "faultline-late-")), "nightly");
   /** Every job hangs until it is stopped. */
-  const hanging = (job: CellJob) =>
+  const hanging = (job: JobAttempt) =>
     passing(job, { outcome: "infrastructure", reason: "it hung", durationMs: job.limitMs });
   const missed = await night(folder, 1, (job) => hanging(job));
   const spentMs = missed.jobs.reduce((sum, { limitMs }) => sum + limitMs, 0);

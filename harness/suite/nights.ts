@@ -4,7 +4,7 @@ import { compareTexts } from "../core/text-order.ts";
 const RUN_NAME = /^(\d{4}-\d{2}-\d{2})(?:-(\d+))?$/;
 
 /** @throws UsageError unless the name is a date with an optional sequence number, such as `2026-11-20-2`. */
-export function checkedNight(text: string): string {
+export function validatedRunName(text: string): string {
   if (RUN_NAME.test(text) && !Number.isNaN(Date.parse(dayOf(text)))) return text;
   throw new UsageError(`'${text}' is not a valid name for a suite run`, {
     hint: "Use a date with an optional sequence number, such as 2026-11-20 or 2026-11-20-2.",
@@ -17,12 +17,12 @@ export function dayOf(name: string): string {
 }
 
 /** Sorts suite run names chronologically. */
-export function compareNights(left: string, right: string): number {
+export function compareRunNames(left: string, right: string): number {
   return compareTexts(dayOf(left), dayOf(right)) || numberOf(left) - numberOf(right);
 }
 
 /** Returns the name of the next suite run on the same day. */
-export function nextNight(name: string): string {
+export function nextRunName(name: string): string {
   return `${dayOf(name)}-${numberOf(name) + 1}`;
 }
 

@@ -1,14 +1,14 @@
 import { deriveSeed, random } from "../core/random.ts";
 import type { ReasonToRun } from "./cell-result.ts";
-import type { Cell } from "./cells.ts";
+import type { SuiteJob } from "./cells.ts";
 import { estimateMs } from "./estimate.ts";
-import type { LedgerLine } from "./ledger.ts";
+import type { ResultLine } from "./ledger.ts";
 
 /** A job with a seed: one unit of work in a suite run. */
 export interface Task {
   /** Unique within the suite run, and unchanged when it resumes after a crash. */
   readonly id: string;
-  readonly cell: Cell;
+  readonly cell: SuiteJob;
   readonly seed: number;
   readonly why: ReasonToRun;
   readonly estimateMs: number;
@@ -26,19 +26,19 @@ const SEEDS = 2 ** 31;
  * by weight. The order depends only on the arguments, and ignores this suite run's own results.
  */
 export function orderOf(
-  jobs: readonly Cell[],
-  fullLog: readonly LedgerLine[],
+  jobs: readonly SuiteJob[],
+  fullLog: readonly ResultLine[],
   runName: string,
 ): readonly Task[] {
   const log = fullLog.filter((line) => line.night !== runName);
   const estimates = new Map(jobs.map((cell) => [cell, estimateMs(cell, log)]));
-  const task = (cell: Cell, why: ReasonToRun, seed?: number): Task => ({
+  const task = (cell: SuiteJob, why: ReasonToRun, seed?: number): Task => ({
     id: seed === undefined ? cell.id : `${cell.id}#${seed}`,
     why,
     estimateMs: estimates.get(cell) ?? 0,
     // A known seed runs only once, even if the job normally has several runs.
     cell: seed === undefined ? cell : { ...cell, testCount: 1 },
-    seed: seed ?? nightlySeed(runName, cell),
+    seed: seed ?? seedOfJob(runName, cell),
   });
   const regular = jobs.filter(({ isCanary }) => !isCanary);
   const seeds = knownSeeds(regular, log);
@@ -54,13 +54,13 @@ export function orderOf(
 }
 
 /** Derives a job's seed, which differs in every suite run but is known before the job starts. */
-export function nightlySeed(runName: string, { id }: Cell): number {
+export function seedOfJob(runName: string, { id }: SuiteJob): number {
   return deriveSeed(0, "night", runName, id) % SEEDS;
 }
 
 /** A seed that failed in an earlier suite run. */
 interface KnownSeed {
-  readonly cell: Cell;
+  readonly cell: SuiteJob;
   readonly seed: number;
   readonly fingerprint: string;
   /** The duration of the seed's fastest failing run. */
@@ -70,7 +70,7 @@ interface KnownSeed {
   readonly lastAt: number;
 }
 
-function knownSeeds(jobs: readonly Cell[], log: readonly LedgerLine[]): readonly KnownSeed[] {
+function knownSeeds(jobs: readonly SuiteJob[], log: readonly ResultLine[]): readonly KnownSeed[] {
   const byId = new Map(jobs.map((cell) => [cell.id, cell]));
   const known = new Map<string, KnownSeed>();
   log.forEach((line, lastAt) => {
@@ -88,7 +88,7 @@ function knownSeeds(jobs: readonly Cell[], log: readonly LedgerLine[]): readonly
 }
 
 /** Inconclusive and skipped runs give no information about a job. */
-function isConclusive({ outcome }: LedgerLine): boolean {
+function isConclusive({ outcome }: ResultLine): boolean {
   return outcome === "violation" || outcome === "passed";
 }
 
@@ -111,13 +111,13 @@ function regressions(seeds: readonly KnownSeed[]): readonly KnownSeed[] {
     .slice(0, REGRESSIONS_PER_RUN);
 }
 
-function stalestOfPairs(jobs: readonly Cell[], log: readonly LedgerLine[]): readonly Cell[] {
+function stalestOfPairs(jobs: readonly SuiteJob[], log: readonly ResultLine[]): readonly SuiteJob[] {
   const lastAt = new Map<string, number>();
   log.forEach((line, at) => {
     if (isConclusive(line)) lastAt.set(line.cell, at);
   });
-  const lastOf = ({ id }: Cell): number => lastAt.get(id) ?? -1;
-  const pairs = new Map<string, Cell[]>();
+  const lastOf = ({ id }: SuiteJob): number => lastAt.get(id) ?? -1;
+  const pairs = new Map<string, SuiteJob[]>();
   for (const cell of jobs) {
     const pair = JSON.stringify([cell.workload, cell.nemesis]);
     pairs.set(pair, [...(pairs.get(pair) ?? []), cell]);
@@ -132,7 +132,7 @@ function stalestOfPairs(jobs: readonly Cell[], log: readonly LedgerLine[]): read
 }
 
 /** Weighted sampling without replacement (Efraimidis and Spirakis, IPL 97, 2006): the largest u^(1/w) comes first. */
-function sampledByWeight(jobs: readonly Cell[], runName: string): readonly Cell[] {
+function sampledByWeight(jobs: readonly SuiteJob[], runName: string): readonly SuiteJob[] {
   return jobs
     .map((cell) => {
       const u = (1 + random(0, "fill", runName, cell.id).below(2 ** 30)) / 2 ** 30;

@@ -1,18 +1,18 @@
 import { expect, test } from "vitest";
-import type { NightJudgement } from "./judge-night.ts";
-import { judgeNight } from "./judge-night.ts";
-import type { LedgerLine } from "./ledger.ts";
-import { annotations, renderNightSummary } from "./render-github.ts";
+import type { SuiteRunResult } from "./judge-night.ts";
+import { evaluateSuiteRun } from "./judge-night.ts";
+import type { ResultLine } from "./ledger.ts";
+import { annotations, renderSuiteSummary } from "./render-github.ts";
 import { violating } from "./testing/scripted.ts";
 
 const NIGHT = "2026-11-20";
 
 /** A suite run in which every job has a violation, with a reason that contains markup. */
-function badNight(cells: number, reason: string): NightJudgement {
+function badNight(cells: number, reason: string): SuiteRunResult {
   const ids = Array.from({ length: cells }, (_, n) => `cell-${n}`);
   const job = { suite: "s", night: NIGHT, cell: "", args: [], seed: 1, attempt: 1, limitMs: 1 };
-  const ledger = ids.map(
-    (id): LedgerLine => ({
+  const log = ids.map(
+    (id): ResultLine => ({
       schema: 1,
       suite: "s",
       night: NIGHT,
@@ -41,11 +41,11 @@ function badNight(cells: number, reason: string): NightJudgement {
     ...({ id, why: "fill", seed: 1, estimateMs: 1 } as const),
     cell: { id, system: "x", workload: null, nemesis: null, driver: "sim", bug: null } as const,
   }));
-  return judgeNight({ suite: "s", night: NIGHT, tasks, ledger, quarantine: [] });
+  return evaluateSuiteRun({ suite: "s", night: NIGHT, tasks, log, quarantine: [] });
 }
 
 test("tutorial: the verdict comes first, then the jobs, then the commands to reproduce", () => {
-  const summary = renderNightSummary(badNight(1, "stale | read"));
+  const summary = renderSuiteSummary(badNight(1, "stale | read"));
   expect(summary).toMatch(/^### ❌ FAIL: `s`, run `2026-11-20`/);
   expect(summary).toContain("| `cell-0` | violation, new | `stale \\| read` |");
   expect(summary).toContain("reproduce: `npx faultline");
@@ -53,11 +53,11 @@ test("tutorial: the verdict comes first, then the jobs, then the commands to rep
 
 test("a summary stays within GitHub's size limit and counts the omitted jobs", () => {
   const night = badNight(5_000, "r".repeat(290));
-  const summary = renderNightSummary(night, 100_000);
+  const summary = renderSuiteSummary(night, 100_000);
   expect(Buffer.byteLength(summary)).toBeLessThanOrEqual(100_000);
   expect(summary).toMatch(/4\d\d\d more jobs /);
   expect(summary).toContain("reproduce: ");
-  expect(Buffer.byteLength(renderNightSummary(night))).toBeLessThan(1_024 * 1_024);
+  expect(Buffer.byteLength(renderSuiteSummary(night))).toBeLessThan(1_024 * 1_024);
 });
 
 test("writes at most ten annotations of a kind, and a reason cannot inject one", () => {

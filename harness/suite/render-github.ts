@@ -1,15 +1,15 @@
 import { code } from "../report/text/markdown.ts";
 import { oneLine } from "../report/text/visible.ts";
 import { gridOf } from "./grid.ts";
-import type { NightCell, NightJudgement } from "./judge-night.ts";
+import type { TaskResult, SuiteRunResult } from "./judge-night.ts";
 import {
   anomalyText,
   countsText,
   hitText,
-  type NightWord,
-  outcomeWord,
+  type SuiteVerdict,
+  outcomeLabel,
   verdictText,
-  wordOf,
+  suiteVerdictOf,
 } from "./words.ts";
 
 /** GitHub discards a summary larger than 1 MiB, and all steps of a workflow job share that limit. */
@@ -17,7 +17,7 @@ const MAX_SUMMARY_BYTES = 900 * 1024;
 /** GitHub shows at most this many annotations of each kind per step. */
 const MAX_ANNOTATIONS = 10;
 const MESSAGE_CHARS = 500;
-const EMOJI: Readonly<Record<NightWord, string>> = {
+const EMOJI: Readonly<Record<SuiteVerdict, string>> = {
   PASS: "✅",
   FAIL: "❌",
   UNKNOWN: "❔",
@@ -29,13 +29,13 @@ const EMOJI: Readonly<Record<NightWord, string>> = {
  *
  * @param roomBytes The space left in the summary.
  */
-export function renderNightSummary(
-  suiteRun: NightJudgement,
+export function renderSuiteSummary(
+  suiteRun: SuiteRunResult,
   roomBytes = MAX_SUMMARY_BYTES,
 ): string {
   const { objections, records } = suiteRun;
   const head = [
-    `### ${EMOJI[wordOf(suiteRun)]} ${verdictText(suiteRun)}: ${code(suiteRun.suite)}, run ${code(suiteRun.night)}`,
+    `### ${EMOJI[suiteVerdictOf(suiteRun)]} ${verdictText(suiteRun)}: ${code(suiteRun.suite)}, run ${code(suiteRun.night)}`,
     "",
     `${countsText(suiteRun)}.`,
     "",
@@ -53,12 +53,12 @@ export function renderNightSummary(
     .toSorted((left, right) => weightOf(left) - weightOf(right))
     .map(
       (job) =>
-        `| ${cellText(job.task.id)} | ${outcomeWord(job)} | ${cellText(job.line?.reason ?? "")} |`,
+        `| ${cellText(job.task.id)} | ${outcomeLabel(job)} | ${cellText(job.line?.reason ?? "")} |`,
     );
   return fitted([...head], rows, ["", ...tail], roomBytes);
 }
 
-function gridLines({ cells }: NightJudgement): readonly string[] {
+function gridLines({ cells }: SuiteRunResult): readonly string[] {
   const grid = gridOf(cells);
   if (grid === null) return [];
   const row = (texts: readonly string[]) => `| ${texts.join(" | ")} |`;
@@ -71,7 +71,7 @@ function gridLines({ cells }: NightJudgement): readonly string[] {
 }
 
 /** Returns workflow commands that annotate failures, worst first. Untrusted text cannot start a new line. */
-export function annotations({ objections, suite }: NightJudgement): string {
+export function annotations({ objections, suite }: SuiteRunResult): string {
   const lines = { error: 0, warning: 0 };
   return objections
     .map(({ cell, exitCode, message }) => {
@@ -104,7 +104,7 @@ function fitted(
   return `${[...head, ...shownRows, ...more, ...shownTail].join("\n")}\n`;
 }
 
-function weightOf({ line, standing }: NightCell): number {
+function weightOf({ line, standing }: TaskResult): number {
   if (line === null) return 4;
   if (line.outcome === "violation") return standing === "quarantined" ? 3 : 0;
   return ["infrastructure", "unknown"].includes(line.outcome) ? 1 : 5;

@@ -1,12 +1,12 @@
 import { type Attributes, element, escapedXml } from "../report/text/xml.ts";
-import type { NightCell, NightJudgement } from "./judge-night.ts";
+import type { TaskResult, SuiteRunResult } from "./judge-night.ts";
 import { anomalyText, coverageText } from "./words.ts";
 
 /**
  * Renders a suite run as JUnit XML, with one test case per job. Unknown outcomes and infrastructure errors become
  * errors, because CI tools show skipped tests as green. Only quarantined jobs and jobs that did not run are skipped.
  */
-export function renderNightJunit(suiteRun: NightJudgement): string {
+export function renderSuiteJunit(suiteRun: SuiteRunResult): string {
   const { cells, objections, suite } = suiteRun;
   const cases = cells.map(testCase);
   const general = objections
@@ -49,7 +49,7 @@ export function renderNightJunit(suiteRun: NightJudgement): string {
 }
 
 /** Returns a leading skipped test case if the suite run did not execute all planned jobs. */
-function coverageCase(suiteRun: NightJudgement): readonly string[] {
+function coverageCase(suiteRun: SuiteRunResult): readonly string[] {
   const coverage = coverageText(suiteRun);
   if (coverage === null) return [];
   const skipped = outcomeElement("skipped", "not-run", `Only ${coverage}.`, "");
@@ -65,7 +65,7 @@ function coverageCase(suiteRun: NightJudgement): readonly string[] {
   ];
 }
 
-function testCase(job: NightCell): string {
+function testCase(job: TaskResult): string {
   const { line, task } = job;
   const attributes: Attributes = [
     ["classname", `${task.cell.system}.${task.cell.workload ?? "default"}`],
@@ -75,7 +75,7 @@ function testCase(job: NightCell): string {
   return element("testcase", attributes, contentOf(job));
 }
 
-function contentOf({ line, standing }: NightCell): readonly string[] {
+function contentOf({ line, standing }: TaskResult): readonly string[] {
   if (line === null)
     return [outcomeElement("skipped", "not-run", "The job did not fit into the budget.", "")];
   const { outcome, reason, result } = line;

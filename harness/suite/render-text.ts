@@ -1,6 +1,6 @@
 import { oneLine, showHidden } from "../report/text/visible.ts";
 import { type Grid, gridOf } from "./grid.ts";
-import type { NightJudgement } from "./judge-night.ts";
+import type { SuiteRunResult } from "./judge-night.ts";
 import { anomalyText, countsText, hitText, verdictText } from "./words.ts";
 
 const MAX_OBJECTIONS = 20;
@@ -8,7 +8,7 @@ const TEXT_CHARS = 200;
 const COMMAND_CHARS = 2_000;
 
 /** Renders a suite run for the terminal: the verdict and counts, then the problems, then the report paths. */
-export function renderNightText(suiteRun: NightJudgement): string {
+export function renderSuiteText(suiteRun: SuiteRunResult): string {
   const { cells, objections, records } = suiteRun;
   const lines = [
     `${verdictText(suiteRun)}  ${suiteRun.suite}, run ${suiteRun.night}`,

@@ -1,32 +1,32 @@
 import type { Clock } from "../core/clock.ts";
-import { cellCommand } from "./cell-command.ts";
-import type { CellJob, CellResult, CellRunner, Outcome } from "./cell-result.ts";
+import { jobCommand } from "./cell-command.ts";
+import type { JobAttempt, JobResult, JobRunner, Outcome } from "./cell-result.ts";
 import { violationFingerprint } from "./fingerprint.ts";
-import type { LedgerLine } from "./ledger.ts";
-import { NightBudget } from "./night-budget.ts";
+import type { ResultLine } from "./ledger.ts";
+import { SuiteBudget } from "./night-budget.ts";
 import type { Task } from "./order.ts";
 
-export interface NightOptions {
+export interface SuiteRunOptions {
   readonly suite: string;
   readonly night: string;
   /** In the order in which they should start. */
   readonly tasks: readonly Task[];
   /** The results recorded before the suite run was resumed. */
-  readonly finished: readonly LedgerLine[];
+  readonly finished: readonly ResultLine[];
   readonly budgetMs: number;
   /** Number of tasks to run in parallel. */
   readonly jobs: number;
   /** Number of reruns after a violation. */
   readonly remeasure: number;
   readonly commit: string | null;
-  readonly runCell: CellRunner;
+  readonly runJob: JobRunner;
   readonly clock: Clock;
   /** Returns the current time (ISO 8601, UTC). */
   readonly timestamp: () => string;
   readonly interrupt: AbortSignal;
   readonly onStart: (task: Task) => void;
   /** Called once per finished task, before the next task takes its slot. */
-  readonly onLine: (line: LedgerLine) => void;
+  readonly onLine: (line: ResultLine) => void;
 }
 
 /** One retry, because an infrastructure error can be transient. */
@@ -41,10 +41,10 @@ const LIMIT_MS = 120_000;
  *
  * @returns The results of all finished tasks, including those from before a resumption.
  */
-export async function runNight(options: NightOptions): Promise<readonly LedgerLine[]> {
+export async function runSuiteTasks(options: SuiteRunOptions): Promise<readonly ResultLine[]> {
   const { budgetMs, clock, finished, interrupt, jobs, tasks } = options;
   const spentBeforeMs = Math.max(0, ...finished.map(({ elapsedMs }) => elapsedMs));
-  const budget = new NightBudget(clock, budgetMs, spentBeforeMs);
+  const budget = new SuiteBudget(clock, budgetMs, spentBeforeMs);
   const isFinished = new Set(finished.map(({ task }) => task));
   const pending = tasks.filter(({ id }) => !isFinished.has(id));
   const lines = [...finished];
@@ -66,16 +66,16 @@ export async function runNight(options: NightOptions): Promise<readonly LedgerLi
 /** Returns null if the task was interrupted or ran out of budget. The task then counts as not run. */
 async function runTask(
   task: Task,
-  options: NightOptions,
-  budget: NightBudget,
-): Promise<LedgerLine | null> {
-  const { commit, interrupt, night, runCell, suite, timestamp } = options;
+  options: SuiteRunOptions,
+  budget: SuiteBudget,
+): Promise<ResultLine | null> {
+  const { commit, interrupt, night, runJob, suite, timestamp } = options;
   const { cell, id, why } = task;
   let attempt = 0;
-  let result: CellResult;
+  let result: JobResult;
   do {
     attempt++;
-    result = await runCell(attemptOf(task, options, attempt, budget), interrupt);
+    result = await runJob(attemptOf(task, options, attempt, budget), interrupt);
     if (interrupt.aborted) return null;
     if (result.outcome === "infrastructure" && budget.leftMs() === 0) {
       if (why !== "canary") return null;
@@ -113,17 +113,17 @@ async function runTask(
 }
 
 /** Never retries evidence against the system: a violation, a crashed node or an undecided history. */
-function shouldRetry(result: CellResult, budget: NightBudget): boolean {
+function shouldRetry(result: JobResult, budget: SuiteBudget): boolean {
   if (result.outcome === "infrastructure") return budget.leftMs() > 0;
   return result.isTooThin === true && budget.hasRoomFor(result.durationMs);
 }
 
 function attemptOf(
   { cell, seed, estimateMs, id }: Task,
-  options: NightOptions,
+  options: SuiteRunOptions,
   attempt: number,
-  budget: NightBudget,
-): CellJob {
+  budget: SuiteBudget,
+): JobAttempt {
   const { night, suite } = options;
   return {
     suite,
@@ -131,7 +131,7 @@ function attemptOf(
     cell: id,
     seed,
     attempt,
-    args: cellCommand(cell, seed),
+    args: jobCommand(cell, seed),
     limitMs: Math.min(LIMIT_MS + LIMIT_FACTOR * estimateMs, budget.leftMs()),
   };
 }
@@ -142,17 +142,17 @@ function attemptOf(
  */
 async function measure(
   task: Task,
-  found: CellResult,
+  found: JobResult,
   attempts: number,
-  options: NightOptions,
-  budget: NightBudget,
-): Promise<Pick<LedgerLine, "hits" | "tries">> {
+  options: SuiteRunOptions,
+  budget: SuiteBudget,
+): Promise<Pick<ResultLine, "hits" | "tries">> {
   const counts = { hits: 1, tries: 1 };
   const again = { ...task, seed: found.seed, cell: { ...task.cell, testCount: 1 } };
   for (let n = 1; n <= options.remeasure && !options.interrupt.aborted; n++) {
     if (!budget.hasRoomFor(found.durationMs / Math.max(1, found.runs))) break;
     const job = attemptOf(again, options, attempts + n, budget);
-    const result = await options.runCell(job, options.interrupt);
+    const result = await options.runJob(job, options.interrupt);
     if (result.outcome === "infrastructure") continue;
     counts.tries++;
     if (result.outcome === "violation") counts.hits++;
@@ -163,7 +163,7 @@ async function measure(
 /** Adjusts the outcome of a job that had to find a planted bug or an expected violation. */
 function applyExpectation(
   { cell: { bug, expected } }: Task,
-  { outcome, reason, runs, violation }: CellResult,
+  { outcome, reason, runs, violation }: JobResult,
 ): { readonly outcome: Outcome; readonly reason: string } {
   if (outcome === "infrastructure" || (bug === null && expected === null))
     return { outcome, reason };

@@ -6,11 +6,11 @@ import { asJson } from "../report/text/as-json.ts";
 import { makeFolder, writeWhole } from "../store/files.ts";
 import { REASONS_TO_RUN } from "./cell-result.ts";
 import type { Quarantine } from "./config.ts";
-import { judgeNight, type NightJudgement } from "./judge-night.ts";
-import { readLedger } from "./ledger.ts";
-import { compareNights } from "./nights.ts";
+import { evaluateSuiteRun, type SuiteRunResult } from "./judge-night.ts";
+import { readResultsLog } from "./ledger.ts";
+import { compareRunNames } from "./nights.ts";
 import type { Shard, Task } from "./order.ts";
-import { renderNightJunit } from "./render-junit.ts";
+import { renderSuiteJunit } from "./render-junit.ts";
 import { trendOf } from "./trend.ts";
 import { renderTrendPage } from "./trend-page.tsx";
 
@@ -55,36 +55,36 @@ const suiteRunPlanSchema = z.object({
   ),
 });
 /** The tasks of one shard of a suite run. Written to disk before the first task starts. */
-export type NightPlan = Omit<z.infer<typeof suiteRunPlanSchema>, "tasks"> & {
+export type SuiteRunPlan = Omit<z.infer<typeof suiteRunPlanSchema>, "tasks"> & {
   readonly tasks: readonly Task[];
 };
 
 /** The folder `<out>/<suite>`, which holds the files of all runs of one suite. */
 export class SuiteFolder {
   readonly path: string;
-  readonly ledger: string;
+  readonly log: string;
 
   constructor(out: string, suite: string) {
     this.path = join(out, suite);
-    this.ledger = join(this.path, "ledger.jsonl");
+    this.log = join(this.path, "ledger.jsonl");
   }
 
-  nightPath(runName: string): string {
+  runPath(runName: string): string {
     return join(this.path, "nights", runName);
   }
 
   /** Returns the names of the suite runs that have a plan, oldest first. */
-  nights(): readonly string[] {
+  runNames(): readonly string[] {
     const folder = join(this.path, "nights");
     if (!existsSync(folder)) return [];
     return readdirSync(folder)
       .filter((runName) => this.plans(runName).length > 0)
-      .sort(compareNights);
+      .sort(compareRunNames);
   }
 
   /** Returns the plans of a suite run, one per shard. @throws UsageError if a plan file is malformed. */
-  plans(runName: string): readonly NightPlan[] {
-    const folder = this.nightPath(runName);
+  plans(runName: string): readonly SuiteRunPlan[] {
+    const folder = this.runPath(runName);
     if (!existsSync(folder)) return [];
     return readdirSync(folder)
       .filter((file) => /^plan-\d+of\d+\.json$/.test(file))
@@ -93,20 +93,20 @@ export class SuiteFolder {
   }
 
   /** Returns null if the shard has not started this suite run. */
-  plan(runName: string, shard: Shard): NightPlan | null {
-    const file = join(this.nightPath(runName), planName(shard));
+  plan(runName: string, shard: Shard): SuiteRunPlan | null {
+    const file = join(this.runPath(runName), planName(shard));
     return existsSync(file) ? readPlan(file) : null;
   }
 
-  writePlan(plan: NightPlan): void {
-    const folder = this.nightPath(plan.night);
+  writePlan(plan: SuiteRunPlan): void {
+    const folder = this.runPath(plan.night);
     makeFolder(folder);
     writeWhole(join(folder, planName(plan.shard)), asJson(plan));
   }
 
   /** Whether the shard has finished its part of the suite run. */
   isFinished(runName: string, shard: Shard): boolean {
-    return existsSync(join(this.nightPath(runName), resultName(shard)));
+    return existsSync(join(this.runPath(runName), resultName(shard)));
   }
 
   /**
@@ -118,22 +118,22 @@ export class SuiteFolder {
     runName: string,
     shard: Shard | null,
     quarantine: readonly Quarantine[],
-  ): NightJudgement {
+  ): SuiteRunResult {
     const plans =
       shard === null ? this.plans(runName) : [this.plan(runName, shard)].flatMap(toList);
-    const log = readLedger(this.ledger);
-    const suiteRun = judgeNight({
+    const log = readResultsLog(this.log);
+    const suiteRun = evaluateSuiteRun({
       suite: plans[0]?.suite ?? "",
       night: runName,
-      ledger: log,
+      log: log,
       quarantine,
       tasks: plans.flatMap(({ tasks }) => tasks),
       problems: shard === null ? missingShards(plans) : [],
     });
     const { records: _, ...document } = suiteRun;
     const all = { index: 1, count: 1 };
-    writeWhole(join(this.nightPath(runName), resultName(shard ?? all)), asJson(document));
-    writeWhole(join(this.path, "junit.xml"), renderNightJunit(suiteRun));
+    writeWhole(join(this.runPath(runName), resultName(shard ?? all)), asJson(document));
+    writeWhole(join(this.path, "junit.xml"), renderSuiteJunit(suiteRun));
     writeWhole(join(this.path, "index.html"), renderTrendPage(suiteRun, trendOf(suiteRun, log)));
     return suiteRun;
   }
@@ -151,7 +151,7 @@ function resultName({ count, index }: Shard): string {
   return `night-${index}of${count}.json`;
 }
 
-function readPlan(file: string): NightPlan {
+function readPlan(file: string): SuiteRunPlan {
   try {
     return suiteRunPlanSchema.parse(JSON.parse(readFileSync(file, "utf8")));
   } catch (cause) {
@@ -160,7 +160,7 @@ function readPlan(file: string): NightPlan {
 }
 
 /** Reports the shards that have no plan, based on the shard count in the other plans. */
-function missingShards(plans: readonly NightPlan[]): readonly string[] {
+function missingShards(plans: readonly SuiteRunPlan[]): readonly string[] {
   const count = Math.max(0, ...plans.map(({ shard }) => shard.count));
   return Array.from({ length: count }, (_, at) => at + 1)
     .filter((index) => !plans.some(({ shard }) => shard.index === index))

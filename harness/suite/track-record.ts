@@ -1,6 +1,6 @@
 import { type Interval, wilson } from "../core/statistics.ts";
-import type { LedgerLine } from "./ledger.ts";
-import { compareNights } from "./nights.ts";
+import type { ResultLine } from "./ledger.ts";
+import { compareRunNames } from "./nights.ts";
 
 /** The history of one fingerprint across suite runs. */
 export interface TrackRecord {
@@ -20,9 +20,9 @@ export interface TrackRecord {
   /** The 95% Wilson score interval. */
   readonly hitRate: Interval;
   /** Number of suite runs since the last sighting in which one of those jobs had a conclusive result. */
-  readonly quietNights: number;
+  readonly runsSinceSeen: number;
   /** The most recent result with this violation. */
-  readonly example: LedgerLine;
+  readonly example: ResultLine;
 }
 
 export interface Sighting {
@@ -31,9 +31,9 @@ export interface Sighting {
 }
 
 /** Returns one record per fingerprint, most recently seen first. */
-export function trackRecords(unsorted: readonly LedgerLine[]): readonly TrackRecord[] {
-  const log = unsorted.toSorted((left, right) => compareNights(left.night, right.night));
-  const byFingerprint = new Map<string, LedgerLine[]>();
+export function trackRecords(unsorted: readonly ResultLine[]): readonly TrackRecord[] {
+  const log = unsorted.toSorted((left, right) => compareRunNames(left.night, right.night));
+  const byFingerprint = new Map<string, ResultLine[]>();
   for (const line of log) {
     if (line.fingerprint === null) continue;
     const seen = byFingerprint.get(line.fingerprint);
@@ -42,26 +42,26 @@ export function trackRecords(unsorted: readonly LedgerLine[]): readonly TrackRec
   }
   return [...byFingerprint]
     .map(([fingerprint, seen]) => recordOf(fingerprint, seen, log))
-    .toSorted((left, right) => compareNights(right.lastSeen.night, left.lastSeen.night));
+    .toSorted((left, right) => compareRunNames(right.lastSeen.night, left.lastSeen.night));
 }
 
 function recordOf(
   fingerprint: string,
-  seen: readonly LedgerLine[],
-  log: readonly LedgerLine[],
+  seen: readonly ResultLine[],
+  log: readonly ResultLine[],
 ): TrackRecord {
-  const first = seen[0] as LedgerLine;
-  const last = seen.at(-1) as LedgerLine;
+  const first = seen[0] as ResultLine;
+  const last = seen.at(-1) as ResultLine;
   const cells = [...new Set(seen.map(({ cell }) => cell))];
   const conclusive = log.filter(
     (line) =>
       cells.includes(line.cell) &&
-      compareNights(line.night, first.night) >= 0 &&
+      compareRunNames(line.night, first.night) >= 0 &&
       (line.outcome === "violation" || line.outcome === "passed"),
   );
   const hits = seen.reduce((sum, line) => sum + line.hits, 0);
   const tries = conclusive.reduce((sum, line) => sum + (line.tries || line.result.runs), 0);
-  const later = conclusive.filter(({ night }) => compareNights(night, last.night) > 0);
+  const later = conclusive.filter(({ night }) => compareRunNames(night, last.night) > 0);
   const { violation } = last.result;
   return {
     fingerprint,
@@ -77,6 +77,6 @@ function recordOf(
     nemesis: last.nemesis,
     firstSeen: { night: first.night, commit: first.commit },
     lastSeen: { night: last.night, commit: last.commit },
-    quietNights: new Set(later.map(({ night }) => night)).size,
+    runsSinceSeen: new Set(later.map(({ night }) => night)).size,
   };
 }

@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
 import { tagsOf, withoutScripts } from "../report/testing/markup.ts";
-import { pageOfBadNight } from "./testing/bad-night.ts";
+import { pageOfFailedSuiteRun } from "./testing/bad-night.ts";
 
-const page = withoutScripts(pageOfBadNight());
+const page = withoutScripts(pageOfFailedSuiteRun());
 const words = (markup: string) => markup.replace(/<[^>]*>/g, " ").replace(/\s+/g, " ");
 const rowOf = (cell: string) => page.split("<tr").find((row) => words(row).includes(cell)) ?? "";
 

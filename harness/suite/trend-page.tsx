@@ -1,22 +1,22 @@
 import { renderToString } from "preact-render-to-string";
 import { htmlDocument } from "../report/html/document.ts";
 import { showHidden } from "../report/text/visible.ts";
-import type { NightJudgement } from "./judge-night.ts";
-import { CellsSection } from "./page/cells-section.tsx";
+import type { SuiteRunResult } from "./judge-night.ts";
+import { JobsSection } from "./page/cells-section.tsx";
 import { EffortSection } from "./page/effort-section.tsx";
-import { NightHeadline } from "./page/night-headline.tsx";
+import { SuiteHeadline } from "./page/night-headline.tsx";
 import { ViolationsSection } from "./page/violations-section.tsx";
 import type { Trend } from "./trend.ts";
 import { verdictText } from "./words.ts";
 
 /** Renders a suite's index.html: the latest suite run, the history of each job, and every violation so far. */
-export function renderTrendPage(suiteRun: NightJudgement, trend: Trend): string {
+export function renderTrendPage(suiteRun: SuiteRunResult, trend: Trend): string {
   const title = `${verdictText(suiteRun)} · ${suiteRun.suite} · run ${suiteRun.night}`;
   const body = renderToString(
     <main>
-      <NightHeadline night={suiteRun} />
+      <SuiteHeadline night={suiteRun} />
       <EffortSection trend={trend} />
-      <CellsSection night={suiteRun} trend={trend} />
+      <JobsSection night={suiteRun} trend={trend} />
       <ViolationsSection night={suiteRun} />
     </main>,
   );

@@ -1,22 +1,22 @@
 import { median } from "../core/statistics.ts";
-import type { NightJudgement } from "./judge-night.ts";
-import type { LedgerLine } from "./ledger.ts";
-import { compareNights } from "./nights.ts";
+import type { SuiteRunResult } from "./judge-night.ts";
+import type { ResultLine } from "./ledger.ts";
+import { compareRunNames } from "./nights.ts";
 
 /** Number of suite runs shown in each row. */
-export const NIGHTS_SHOWN = 14;
+export const SUITE_RUNS_SHOWN = 14;
 
 /** The results of one job over the recent suite runs. */
 export interface TrendRow {
   readonly cell: string;
   /** Oldest first. Null where the job was not run. */
-  readonly nights: readonly (TrendMark | null)[];
+  readonly suiteRuns: readonly (TrendMark | null)[];
   readonly violations: number;
   readonly runs: number;
 }
 
 export interface TrendMark {
-  readonly outcome: LedgerLine["outcome"] | "quarantined";
+  readonly outcome: ResultLine["outcome"] | "quarantined";
   readonly night: string;
   readonly reason: string;
   readonly fingerprint: string | null;
@@ -32,7 +32,7 @@ export interface TrendEffort {
 }
 
 export interface Trend {
-  readonly nights: readonly string[];
+  readonly suiteRuns: readonly string[];
   readonly rows: readonly TrendRow[];
   readonly effort: readonly TrendEffort[];
   /** The median number of operations in the suite runs before the latest one. */
@@ -40,11 +40,11 @@ export interface Trend {
 }
 
 /** Returns the recent suite runs up to the given one. Jobs with violations come first. */
-export function trendOf(suiteRun: NightJudgement, fullLog: readonly LedgerLine[]): Trend {
-  const log = fullLog.filter(({ night }) => compareNights(night, suiteRun.night) <= 0);
+export function trendOf(suiteRun: SuiteRunResult, fullLog: readonly ResultLine[]): Trend {
+  const log = fullLog.filter(({ night }) => compareRunNames(night, suiteRun.night) <= 0);
   const suiteRuns = [...new Set([...log.map(({ night }) => night), suiteRun.night])]
-    .toSorted(compareNights)
-    .slice(-NIGHTS_SHOWN);
+    .toSorted(compareRunNames)
+    .slice(-SUITE_RUNS_SHOWN);
   const names = new Set([
     ...suiteRun.cells.map(({ task }) => task.cell.id),
     ...log.filter(({ night }) => suiteRuns.includes(night)).map(({ cell }) => cell),
@@ -66,7 +66,7 @@ export function trendOf(suiteRun: NightJudgement, fullLog: readonly LedgerLine[]
   });
   const effort = suiteRuns.map((night) => effortOf(night, log));
   return {
-    nights: suiteRuns,
+    suiteRuns: suiteRuns,
     effort,
     rows: rows.toSorted((left, right) => rank(left) - rank(right)),
     medianOps: median(effort.slice(0, -1).map(({ ops }) => ops)),
@@ -77,7 +77,7 @@ const BY_SEVERITY = ["violation", "infrastructure", "unknown", "quarantined", "n
 
 /** A job that ran with several seeds shows its worst outcome. */
 function worstMark(
-  lines: readonly LedgerLine[],
+  lines: readonly ResultLine[],
   quarantined: ReadonlySet<string>,
 ): TrendMark | null {
   const marks = lines.map(({ fingerprint, night, outcome, reason }) => {
@@ -94,15 +94,15 @@ function worstMark(
 }
 
 /** Sorts jobs that did not pass in the latest suite run first, then jobs with earlier violations, then the rest. */
-function rank({ nights, violations }: TrendRow): number {
-  const last = nights.at(-1);
+function rank({ suiteRuns, violations }: TrendRow): number {
+  const last = suiteRuns.at(-1);
   if (last && last.outcome !== "passed") return BY_SEVERITY.indexOf(last.outcome);
   return violations > 0 ? BY_SEVERITY.length : BY_SEVERITY.length + 1;
 }
 
-function effortOf(night: string, log: readonly LedgerLine[]): TrendEffort {
+function effortOf(night: string, log: readonly ResultLine[]): TrendEffort {
   const lines = log.filter((line) => line.night === night);
-  const sum = (of: (line: LedgerLine) => number) => lines.reduce((all, line) => all + of(line), 0);
+  const sum = (of: (line: ResultLine) => number) => lines.reduce((all, line) => all + of(line), 0);
   const ops = sum(({ result }) => result.ops.invoked);
   return {
     night,

@@ -1,12 +1,12 @@
 import { plainNameOf } from "../core/anomaly-names.ts";
 import { countOf, countText } from "../report/text/numbers.ts";
-import type { NightCell, NightJudgement } from "./judge-night.ts";
+import type { TaskResult, SuiteRunResult } from "./judge-night.ts";
 import type { TrackRecord } from "./track-record.ts";
 
-export type NightWord = "PASS" | "FAIL" | "UNKNOWN" | "ERROR";
+export type SuiteVerdict = "PASS" | "FAIL" | "UNKNOWN" | "ERROR";
 
 /** Returns the one-word verdict of a suite run. */
-export function wordOf({ objections }: Pick<NightJudgement, "objections">): NightWord {
+export function suiteVerdictOf({ objections }: Pick<SuiteRunResult, "objections">): SuiteVerdict {
   switch (objections[0]?.exitCode) {
     case 1:
       return "FAIL";
@@ -20,13 +20,13 @@ export function wordOf({ objections }: Pick<NightJudgement, "objections">): Nigh
 }
 
 /** Returns the verdict, prefixed with the coverage if that is incomplete: `3 of 43 jobs were run: PASS`. */
-export function verdictText(suiteRun: NightJudgement): string {
+export function verdictText(suiteRun: SuiteRunResult): string {
   const coverage = coverageText(suiteRun);
-  return coverage === null ? wordOf(suiteRun) : `${coverage}: ${wordOf(suiteRun)}`;
+  return coverage === null ? suiteVerdictOf(suiteRun) : `${coverage}: ${suiteVerdictOf(suiteRun)}`;
 }
 
 /** Describes how many planned jobs ran, not counting canaries. Returns null if all of them ran. */
-export function coverageText({ cells }: Pick<NightJudgement, "cells">): string | null {
+export function coverageText({ cells }: Pick<SuiteRunResult, "cells">): string | null {
   const planned = cells.filter(({ task }) => task.why !== "canary");
   const run = planned.filter(({ line }) => line !== null).length;
   if (run === planned.length) return null;
@@ -34,7 +34,7 @@ export function coverageText({ cells }: Pick<NightJudgement, "cells">): string |
 }
 
 /** Lists the number of jobs with each outcome. Omits zero counts, except for "passed". */
-export function countsText({ canaries, counts, cells }: NightJudgement): string {
+export function countsText({ canaries, counts, cells }: SuiteRunResult): string {
   const fresh = cells.filter(({ standing }) => standing === "new").length;
   const parts: readonly (readonly [number, string])[] = [
     [counts.violation, `failed${fresh > 0 ? ` (${fresh} new)` : ""}`],
@@ -57,7 +57,7 @@ export function countsText({ canaries, counts, cells }: NightJudgement): string 
 }
 
 /** Returns a short label for a job's outcome. */
-export function outcomeWord({ line, standing }: NightCell): string {
+export function outcomeLabel({ line, standing }: TaskResult): string {
   if (line === null) return "not run";
   if (line.outcome !== "violation") return line.outcome;
   return standing === "quarantined" ? "quarantined" : `violation, ${standing ?? ""}`;

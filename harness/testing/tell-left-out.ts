@@ -5,7 +5,7 @@ import { PROJECTS, TEST_KINDS } from "./test-kinds.ts";
  * Reports which kinds of tests were skipped, why, and how to run them. With FAULTLINE_MUST_RUN=all, a missing
  * prerequisite is an error before any test runs.
  */
-export function tellLeftOut(missing: ReadonlyMap<string, string>): Reporter {
+export function skippedKindsReporter(missing: ReadonlyMap<string, string>): Reporter {
   let vitest: Vitest;
   const isSelected = (kind: string): boolean =>
     vitest.projects.some(({ name }) => PROJECTS[name]?.includes(kind));

@@ -1,7 +1,7 @@
 import type { Reporter } from "vitest/node";
 
 /** Prints the tests that passed only on a retry, with the error from the first attempt. */
-export function tellRetried(): Reporter {
+export function retriedTestsReporter(): Reporter {
   return {
     onTestRunEnd(modules) {
       const tests = modules.flatMap((module) => [...module.children.allTests("passed")]);

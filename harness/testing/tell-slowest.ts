@@ -2,7 +2,7 @@ import { relative } from "node:path";
 import type { Reporter, TestModule } from "vitest/node";
 
 /** Prints the slowest test files. The times include loading their imports. */
-export function tellSlowest(count: number): Reporter {
+export function slowestFilesReporter(count: number): Reporter {
   return {
     onTestRunEnd(modules) {
       const slowest = modules.toSorted((a, b) => tookMs(b) - tookMs(a)).slice(0, count);

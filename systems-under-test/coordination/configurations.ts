@@ -1,7 +1,7 @@
-import type { Compared } from "../kit/define-system.ts";
+import type { ConfigurationSpec } from "../kit/define-system.ts";
 
 /** What `faultline hunt coordination --every-configuration` compares. */
-export const COORDINATION_CONFIGURATIONS: readonly Compared[] = [
+export const COORDINATION_CONFIGURATIONS: readonly ConfigurationSpec[] = [
   {
     name: "local reads",
     breaks: ["linearizable"],

@@ -12,8 +12,8 @@ import { Sessions as Replies } from "../building-blocks/key-value/sessions.ts";
 import { CONNECTIONS_TIMER } from "../kit/connections.ts";
 import { requestName } from "../kit/recent-requests.ts";
 import type { Command } from "./command.ts";
-import { type Demand, parseRequest } from "./requests.ts";
-import { SessionKeeper } from "./session-keeper.ts";
+import { type ParsedRequest, parseRequest } from "./requests.ts";
+import { SessionTracker } from "./session-keeper.ts";
 import { WaitingClients } from "./waiting-clients.ts";
 import { Watches } from "./watches.ts";
 import type { CoordinationSetup } from "./zab/common.ts";
@@ -29,7 +29,7 @@ export class CoordinationNode implements NodeProgram {
   readonly #setup: CoordinationSetup;
   readonly #watches: Watches;
   readonly #awaiting: WaitingClients;
-  readonly #sessions: SessionKeeper;
+  readonly #sessions: SessionTracker;
   /** The requests to answer when Zab delivers their commands, by request name. */
   readonly #waiting = new Map<string, { readonly request: Request; readonly read: Read | null }>();
   #znodes: Znodes;
@@ -44,7 +44,7 @@ export class CoordinationNode implements NodeProgram {
     this.#watches = new Watches(setup.bugs.has("data-before-watch"));
     this.#znodes = new Znodes(setup.bugs);
     this.#awaiting = new WaitingClients(env, setup.settings.sessionMs / 2);
-    this.#sessions = new SessionKeeper(env, setup);
+    this.#sessions = new SessionTracker(env, setup);
   }
 
   /** Exposed for invariants. Null until the node has started. */
@@ -57,7 +57,7 @@ export class CoordinationNode implements NodeProgram {
       deliver: (proposal) => this.#deliver(proposal),
       save: () => ({ ...this.#znodes.save(), replies: this.#replies.all() }),
       restore: (snapshot) => this.#restore(snapshot),
-      onSessions: (alive) => this.#sessions.hear(alive),
+      onSessions: (alive) => this.#sessions.touch(alive),
     });
     this.#zab.start();
   }
@@ -70,12 +70,12 @@ export class CoordinationNode implements NodeProgram {
     this.#zab?.onTimer(name);
     const part = this.#zab?.part;
     if (name !== CONNECTIONS_TIMER) return;
-    this.#sessions.hear(this.#awaiting.sessions);
+    this.#sessions.touch(this.#awaiting.sessions);
     this.#wake(new Set());
-    if (!part?.isReady) this.#sessions.takeHeard();
-    else if (part instanceof Following) part.tellSessions(this.#sessions.takeHeard());
+    if (!part?.isReady) this.#sessions.takeActive();
+    else if (part instanceof Following) part.reportSessions(this.#sessions.takeActive());
     else
-      for (const command of this.#sessions.endSilent(this.#znodes.sessions)) part.propose(command);
+      for (const command of this.#sessions.expireIdle(this.#znodes.sessions)) part.propose(command);
   }
 
   onRequest(request: Request): void {
@@ -95,7 +95,7 @@ export class CoordinationNode implements NodeProgram {
       this.#env.reply(request, { type: "error", code: 11, text: `${self} ${why}` });
       return;
     }
-    if (typeof request.body.session === "number") this.#sessions.hear([request.body.session]);
+    if (typeof request.body.session === "number") this.#sessions.touch([request.body.session]);
     const isCurrent =
       settings.reads === "local" || (bugs.has("sync-asks-nobody") && part instanceof Leading);
     if (parsed.kind === "read" && parsed.type === "await" && this.#znodes.get(parsed.path)) {
@@ -192,4 +192,4 @@ export class CoordinationNode implements NodeProgram {
   }
 }
 
-type Read = Demand & { readonly kind: "read" };
+type Read = ParsedRequest & { readonly kind: "read" };

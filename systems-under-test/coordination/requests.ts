@@ -4,7 +4,7 @@ import type { Body } from "../../harness/node/message.ts";
 import type { Request } from "../../harness/node/program.ts";
 import { type Command, operationSchema } from "./command.ts";
 
-export type Demand =
+export type ParsedRequest =
   | { readonly kind: "change"; readonly command: Command }
   | { readonly kind: "read"; readonly type: string; readonly path: string; readonly body: Body }
   | { readonly kind: "refused"; readonly reply: Body };
@@ -22,7 +22,7 @@ function pathOf(key: Json): string {
 }
 
 /** Parses a ZooKeeper-style request, a Maelstrom `lin-kv` request, or a request of the `watch` workload. */
-export function parseRequest({ body, client, id }: Request): Demand {
+export function parseRequest({ body, client, id }: Request): ParsedRequest {
   const { type, key } = body;
   if (![...READS, ...CHANGES].includes(type))
     return refused(10, `unknown request '${type}'; use: ${[...READS, ...CHANGES].join(", ")}`);
@@ -49,6 +49,6 @@ function operationsOf(body: Body, path: Json | undefined): Json | undefined {
   return [{ ...body, op: type }];
 }
 
-function refused(code: number, text: string): Demand {
+function refused(code: number, text: string): ParsedRequest {
   return { kind: "refused", reply: { type: "error", code, text } };
 }

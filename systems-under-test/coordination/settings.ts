@@ -1,4 +1,4 @@
-import { choice, defineSettings, type ValuesOf, whole } from "../kit/settings.ts";
+import { choice, defineSettings, type ValuesOf, integer } from "../kit/settings.ts";
 
 export const COORDINATION_SETTINGS = defineSettings("coordination", {
   reads: choice(
@@ -6,11 +6,11 @@ export const COORDINATION_SETTINGS = defineSettings("coordination", {
     "local",
     "local: a node reads its local state; sync: a node first catches up with all committed changes",
   ),
-  "tick-ms": whole(50, "heartbeat interval; eight misses close a connection", {
+  "tick-ms": integer(50, "heartbeat interval; eight misses close a connection", {
     least: 5,
   }),
-  "snapshot-every": whole(100, "number of changes between snapshots"),
-  "session-ms": whole(1_000, "how long a client can be idle before its session expires"),
+  "snapshot-every": integer(100, "number of changes between snapshots"),
+  "session-ms": integer(1_000, "how long a client can be idle before its session expires"),
 });
 
 export type CoordinationSettings = ValuesOf<typeof COORDINATION_SETTINGS>;

@@ -27,4 +27,4 @@ export const stateSchema = z.object({
 });
 export type State = Readonly<z.infer<typeof stateSchema>>;
 
-export const BEGINNING: State = { znodes: [], sessions: [], replies: [] };
+export const INITIAL_STATE: State = { znodes: [], sessions: [], replies: [] };

@@ -2,7 +2,7 @@ import { assertNever } from "../../harness/core/assert.ts";
 import { type Json, jsonEqual } from "../../harness/core/json.ts";
 import type { CoordinationBug } from "./bugs.ts";
 import type { Operation } from "./command.ts";
-import { BEGINNING, type State } from "./state.ts";
+import { INITIAL_STATE, type State } from "./state.ts";
 
 export interface Znode {
   readonly data: Json;
@@ -65,7 +65,7 @@ export class Znodes {
   #nodes = new Map<string, Znode>([["", { ...EMPTY, zxid: 0 }]]);
 
   /** @param state a result of {@link Znodes.save}. */
-  constructor(bugs: ReadonlySet<CoordinationBug>, state: ZnodesState = BEGINNING) {
+  constructor(bugs: ReadonlySet<CoordinationBug>, state: ZnodesState = INITIAL_STATE) {
     this.#bugs = bugs;
     this.#sessions = new Set(state.sessions);
     const childrenOf = new Map<string, Set<string>>();

@@ -1,4 +1,4 @@
-import type { Algorithm, Office } from "./office.ts";
+import type { Algorithm, LeadershipState } from "./office.ts";
 import type { Ranks } from "./ranks.ts";
 
 const ANSWER_TIMER = "answer";
@@ -7,7 +7,7 @@ const ANSWER_TIMER = "answer";
  * The bully algorithm (Garcia-Molina, "Elections in a Distributed Computing System", IEEE Transactions on Computers,
  * 1982). A node that loses its leader challenges all higher-ranked nodes, and becomes leader if none responds.
  */
-export function createBully(leadership: Office, ranks: Ranks): Algorithm {
+export function createBully(leadership: LeadershipState, ranks: Ranks): Algorithm {
   const { env, setup } = leadership;
   let isChallenging = false;
   const stand = (): void => {

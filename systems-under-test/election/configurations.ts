@@ -1,7 +1,7 @@
-import type { Compared } from "../kit/define-system.ts";
+import type { ConfigurationSpec } from "../kit/define-system.ts";
 
 /** What `faultline hunt election --every-configuration` compares. */
-export const ELECTION_CONFIGURATIONS: readonly Compared[] = [
+export const ELECTION_CONFIGURATIONS: readonly ConfigurationSpec[] = [
   {
     name: "quorum",
     theory:

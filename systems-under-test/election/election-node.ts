@@ -15,7 +15,7 @@ import {
   type Algorithm,
   type ElectionSetup,
   HEARTBEAT_TIMER,
-  Office,
+  LeadershipState,
   SILENCE_TIMER,
 } from "./office.ts";
 import { Quorum } from "./quorum.ts";
@@ -29,12 +29,12 @@ const IGNORED = Object.fromEntries(
 
 /** A node that takes part in leader election and reports the current leader to clients. */
 export class ElectionNode implements NodeProgram {
-  readonly #leadership: Office;
+  readonly #leadership: LeadershipState;
   #algorithm: Algorithm | null = null;
   #peers: Peers<ElectionMessage> | null = null;
 
   constructor(env: Env, setup: ElectionSetup) {
-    this.#leadership = new Office(env, setup);
+    this.#leadership = new LeadershipState(env, setup);
   }
 
   /** Exposed for invariants. Null if the algorithm is not `quorum` or the node has not started. */
@@ -84,7 +84,7 @@ export class ElectionNode implements NodeProgram {
   }
 }
 
-function createAlgorithm(leadership: Office, recovered: DiskContents): Algorithm {
+function createAlgorithm(leadership: LeadershipState, recovered: DiskContents): Algorithm {
   const { algorithm } = leadership.setup.settings;
   if (algorithm === "quorum") return new Quorum(leadership, recovered);
   const ranks = new Ranks(leadership, recovered);

@@ -25,7 +25,7 @@ export interface Algorithm {
 }
 
 /** The state that all algorithms share: the current leader and term, as this node sees them. */
-export class Office {
+export class LeadershipState {
   readonly env: Env;
   readonly setup: ElectionSetup;
   leader: NodeId | null = null;

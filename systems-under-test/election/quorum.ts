@@ -2,7 +2,7 @@ import { z } from "zod";
 import type { NodeId } from "../../harness/core/ids.ts";
 import type { DiskContents } from "../../harness/node/program.ts";
 import { readRecords } from "../kit/read-records.ts";
-import { type Algorithm, HEARTBEAT_TIMER, type Office } from "./office.ts";
+import { type Algorithm, HEARTBEAT_TIMER, type LeadershipState } from "./office.ts";
 
 const FILE = "vote";
 /** Each of two clocks with millisecond resolution can be off by up to 1 ms. */
@@ -16,7 +16,7 @@ const recordSchema = z.object({ term: z.number().int(), votedFor: z.string().nul
  * vote for a fixed time. The leader's lease is slightly shorter, so it expires before another node can win.
  */
 export class Quorum implements Algorithm {
-  readonly #leadership: Office;
+  readonly #leadership: LeadershipState;
   #term: number;
   #votedFor: NodeId | null;
   readonly #votes = new Set<NodeId>();
@@ -26,7 +26,7 @@ export class Quorum implements Algorithm {
   /** For each follower, the local send time of the last heartbeat that it acknowledged. */
   readonly #followedAtMs = new Map<NodeId, number>();
 
-  constructor(leadership: Office, recovered: DiskContents) {
+  constructor(leadership: LeadershipState, recovered: DiskContents) {
     const [record] = readRecords("election", recovered, FILE, recordSchema);
     this.#leadership = leadership;
     this.#term = record?.term ?? 0;

@@ -2,7 +2,7 @@ import { z } from "zod";
 import type { NodeId } from "../../harness/core/ids.ts";
 import type { DiskContents } from "../../harness/node/program.ts";
 import { readRecords } from "../kit/read-records.ts";
-import { HEARTBEAT_TIMER, type Office } from "./office.ts";
+import { HEARTBEAT_TIMER, type LeadershipState } from "./office.ts";
 
 const FILE = "term";
 const recordSchema = z.object({ term: z.number().int() });
@@ -11,10 +11,10 @@ const recordSchema = z.object({ term: z.number().int() });
 export class Ranks {
   /** All nodes, lowest rank first. */
   readonly order: readonly NodeId[];
-  readonly #leadership: Office;
+  readonly #leadership: LeadershipState;
   #latestTerm: number;
 
-  constructor(leadership: Office, recovered: DiskContents) {
+  constructor(leadership: LeadershipState, recovered: DiskContents) {
     const { peers, self } = leadership.env;
     this.order = [self, ...peers].sort();
     this.#leadership = leadership;

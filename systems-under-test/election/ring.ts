@@ -1,5 +1,5 @@
 import type { NodeId } from "../../harness/core/ids.ts";
-import type { Algorithm, Office } from "./office.ts";
+import type { Algorithm, LeadershipState } from "./office.ts";
 import type { Ranks } from "./ranks.ts";
 
 /**
@@ -8,14 +8,14 @@ import type { Ranks } from "./ranks.ts";
  * becomes leader. A node that does not acknowledge in time is skipped, to tolerate failures.
  */
 export class Ring implements Algorithm {
-  readonly #leadership: Office;
+  readonly #leadership: LeadershipState;
   readonly #ranks: Ranks;
   /** For each unacknowledged candidate, how many positions ahead in the ring it was sent. */
   readonly #inFlight = new Map<NodeId, { readonly places: number; readonly hops: number }>();
   /** Whether this node's own name is circulating, so that lower candidates can be dropped. */
   #isParticipant = false;
 
-  constructor(leadership: Office, ranks: Ranks) {
+  constructor(leadership: LeadershipState, ranks: Ranks) {
     this.#leadership = leadership;
     this.#ranks = ranks;
   }

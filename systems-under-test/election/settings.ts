@@ -1,4 +1,4 @@
-import { choice, defineSettings, flag, type ValuesOf, whole } from "../kit/settings.ts";
+import { choice, defineSettings, flag, type ValuesOf, integer } from "../kit/settings.ts";
 
 export const ELECTION_SETTINGS = defineSettings(
   "election",
@@ -12,8 +12,8 @@ export const ELECTION_SETTINGS = defineSettings(
       true,
       "true: responses include the leader's term, which a resource can use to reject earlier leaders",
     ),
-    "heartbeat-ms": whole(50, "interval between a leader's heartbeats"),
-    "patience-ms": whole(400, "minimum time without heartbeats before a leader is replaced"),
+    "heartbeat-ms": integer(50, "interval between a leader's heartbeats"),
+    "patience-ms": integer(400, "minimum time without heartbeats before a leader is replaced"),
   },
   ({ heartbeatMs, patienceMs }) =>
     heartbeatMs * 4 > patienceMs

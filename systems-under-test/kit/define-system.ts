@@ -3,12 +3,12 @@ import type { NodeId } from "../../harness/core/ids.ts";
 import { unknownName } from "../../harness/core/unknown-name.ts";
 import type { Env, NodeProgram, ProgramOptions } from "../../harness/node/program.ts";
 import type { BuiltIn, Claim, Configuration, PlantedBug, Program, System } from "../system.ts";
-import { type Draws, drawFrom } from "./draws.ts";
+import { type SettingSamples, sampleSettings } from "./draws.ts";
 import type { SettingsTable } from "./settings.ts";
 
 /** Not tolerated by default: corruption destroys a node's only state, and most systems assume honest nodes. */
 const NOT_TOLERATED: readonly FaultName[] = ["corruption", "byzantine"];
-export const SURVIVED = FAULT_NAMES.filter((fault) => !NOT_TOLERATED.includes(fault));
+export const DEFAULT_TOLERATED_FAULTS = FAULT_NAMES.filter((fault) => !NOT_TOLERATED.includes(fault));
 
 /** A node's configuration: its settings and the enabled planted bugs. */
 export interface Setup<Values, Bug extends string> {
@@ -17,7 +17,7 @@ export interface Setup<Values, Bug extends string> {
 }
 
 /** A {@link Configuration} with defaults: no settings, the first workload, and no models expected to break. */
-export type Compared = Pick<Configuration, "name" | "theory"> & Partial<Configuration>;
+export type ConfigurationSpec = Pick<Configuration, "name" | "theory"> & Partial<Configuration>;
 
 /** The definition of a built-in system. {@link System} documents the fields that have no comment here. */
 export interface Definition<Values, Bug extends string, Node extends NodeProgram>
@@ -28,7 +28,7 @@ export interface Definition<Values, Bug extends string, Node extends NodeProgram
   readonly bugs: readonly (PlantedBug & { readonly name: Bug })[];
   readonly start: (env: Env, setup: Setup<Values, Bug>) => Node;
   /** Starts the Byzantine variant of the node; see {@link Program.createLiar}. */
-  readonly startLiar?: (env: Env, setup: Setup<Values, Bug>) => NodeProgram;
+  readonly startByzantine?: (env: Env, setup: Setup<Values, Bug>) => NodeProgram;
   readonly invariants?: () => { observe(node: NodeId, program: NoInfer<Node>): string | null };
   readonly clockDriftPpm?: (settings: Values) => number;
   /** The first is the default. */
@@ -36,11 +36,11 @@ export interface Definition<Values, Bug extends string, Node extends NodeProgram
   readonly workloadsFor?: (settings: Values) => readonly string[];
   readonly neededToServe?: (voterCount: number, settings: Values) => number;
   readonly answersWanted?: (nodeCount: number, settings: Values) => number | null;
-  /** `tolerates` defaults to {@link SURVIVED}. */
+  /** `tolerates` defaults to {@link DEFAULT_TOLERATED_FAULTS}. */
   readonly claimOf: (settings: Values) => Omit<Claim, "tolerates"> & Partial<Claim>;
-  readonly configurations?: readonly Compared[];
+  readonly configurations?: readonly ConfigurationSpec[];
   /** The settings that hunts vary. They must not affect the system's guarantee. */
-  readonly draws?: Draws;
+  readonly draws?: SettingSamples;
 }
 
 /** A built-in system that exposes its node type, so that tests can inspect nodes. */
@@ -52,7 +52,7 @@ export interface DefinedSystem<Node extends NodeProgram> extends BuiltIn {
 export function defineSystem<Values, Bug extends string, Node extends NodeProgram>(
   definition: Definition<Values, Bug, Node>,
 ): DefinedSystem<Node> {
-  const { claimOf, clockDriftPpm, draws, invariants, notesBlocking, startLiar, ...others } =
+  const { claimOf, clockDriftPpm, draws, invariants, notesBlocking, startByzantine, ...others } =
     definition;
   const { answersWanted, configurations, neededToServe, settings, start, workloadsFor, ...rest } =
     others;
@@ -67,7 +67,7 @@ export function defineSystem<Values, Bug extends string, Node extends NodeProgra
     nodes: {
       kind: "program",
       create: (env, given) => start(env, setupOf(given)),
-      ...(startLiar && { createLiar: (env, given) => startLiar(env, setupOf(given)) }),
+      ...(startByzantine && { createLiar: (env, given) => startByzantine(env, setupOf(given)) }),
       entry: `systems-under-test/${name}/main.js`,
       ...(invariants && { invariants }),
       ...(notesBlocking && { notesBlocking }),
@@ -75,7 +75,7 @@ export function defineSystem<Values, Bug extends string, Node extends NodeProgra
     },
     settings: settings.list,
     checkSettings: settings.read,
-    claimOf: (given) => ({ tolerates: SURVIVED, ...claimOf(settings.read(given)) }),
+    claimOf: (given) => ({ tolerates: DEFAULT_TOLERATED_FAULTS, ...claimOf(settings.read(given)) }),
     ...(configurations && { configurations: configurations.map((it) => ({ ...defaults, ...it })) }),
     ...(workloadsFor && { workloadsFor: (given) => workloadsFor(settings.read(given)) }),
     ...(neededToServe && {
@@ -84,7 +84,7 @@ export function defineSystem<Values, Bug extends string, Node extends NodeProgra
     ...(answersWanted && {
       answersWanted: (count, given) => answersWanted(count, settings.read(given)),
     }),
-    ...(draws && { drawSettings: (stream, nodeCount) => drawFrom(draws, stream, nodeCount) }),
+    ...(draws && { drawSettings: (stream, nodeCount) => sampleSettings(draws, stream, nodeCount) }),
   };
 }
 

@@ -4,12 +4,12 @@ import type { Settings } from "../system.ts";
 type Value = string | number;
 
 /** For each setting, the values that hunts try, or a function that samples one. */
-export type Draws = Readonly<
+export type SettingSamples = Readonly<
   Record<string, readonly Value[] | ((stream: Random, nodeCount: number) => Value)>
 >;
 
 /** Samples the settings for one run. Each setting keeps its default with probability 1/2. */
-export function drawFrom(draws: Draws, stream: Random, nodeCount: number): Settings {
+export function sampleSettings(draws: SettingSamples, stream: Random, nodeCount: number): Settings {
   const settings: Record<string, string> = {};
   for (const [name, values] of Object.entries(draws)) {
     if (!stream.chance(1, 2)) continue;

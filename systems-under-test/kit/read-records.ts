@@ -16,14 +16,14 @@ export function readRecords<Record>(
   return (contents.get(file) ?? []).map((raw, position) => {
     const parsed = schema.safeParse(raw);
     if (parsed.success) return parsed.data;
-    throw foreignDisk(
+    throw incompatibleDisk(
       system,
       `record ${position + 1} of disk file '${file}' has an unexpected format: ${JSON.stringify(raw)}`,
     );
   });
 }
 
-export function foreignDisk(system: string, problem: string): HarnessError {
+export function incompatibleDisk(system: string, problem: string): HarnessError {
   return new HarnessError(`${system}: ${problem}`, {
     hint: "Check that this node's data folder was written by the same system, settings and version.",
   });

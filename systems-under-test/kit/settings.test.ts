@@ -1,13 +1,13 @@
 import { expect, test } from "vitest";
 import { UsageError } from "../../harness/core/errors.ts";
-import { choice, countOrAll, defineSettings, flag, whole } from "./settings.ts";
+import { choice, countOrAll, defineSettings, flag, integer } from "./settings.ts";
 
 const TABLE = defineSettings(
   "store",
   {
     isolation: choice(["causal", "snapshot-isolation"], "causal", "how well"),
-    "retry-ms": whole(100, "when to ask again", { most: 9_999 }),
-    "hint-ms": whole(5, "how often", { least: 0 }),
+    "retry-ms": integer(100, "when to ask again", { most: 9_999 }),
+    "hint-ms": integer(5, "how often", { least: 0 }),
     "initial-members": countOrAll("who begins"),
     sloppy: flag(false, "whether"),
   },

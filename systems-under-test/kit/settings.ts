@@ -3,7 +3,7 @@ import { meant, unknownName } from "../../harness/core/unknown-name.ts";
 import type { Setting, Settings } from "../system.ts";
 
 /** One setting (`--set name=value`): its parser and its description. */
-export interface Kind<Value> {
+export interface SettingType<Value> {
   readonly summary: string;
   /** The default value, as text. */
   readonly initial: string;
@@ -26,7 +26,7 @@ export interface SettingsTable<Values> {
 /** The type of the parsed values of a settings table. */
 export type ValuesOf<Table> = Table extends SettingsTable<infer Values> ? Values : never;
 
-type Kinds = Readonly<Record<string, Kind<unknown>>>;
+type Kinds = Readonly<Record<string, SettingType<unknown>>>;
 
 /** `retry-ms` is read as `retryMs`. */
 type InCamelCase<Name extends string> = Name extends `${infer Head}-${infer Tail}`
@@ -34,7 +34,7 @@ type InCamelCase<Name extends string> = Name extends `${infer Head}-${infer Tail
   : Name;
 
 type Read<Of extends Kinds> = {
-  readonly [Name in keyof Of & string as InCamelCase<Name>]: Of[Name] extends Kind<infer Value>
+  readonly [Name in keyof Of & string as InCamelCase<Name>]: Of[Name] extends SettingType<infer Value>
     ? Value
     : never;
 };
@@ -74,11 +74,11 @@ export function defineSettings<Of extends Kinds>(
 }
 
 /** An integer setting. The default minimum is 1. */
-export function whole(
+export function integer(
   initial: number,
   summary: string,
   { least = 1, most = 999_999 }: { readonly least?: number; readonly most?: number } = {},
-): Kind<number> {
+): SettingType<number> {
   return {
     summary,
     initial: String(initial),
@@ -91,8 +91,8 @@ export function whole(
 }
 
 /** A setting that selects the first N nodes. `all` is parsed as null. */
-export function countOrAll(summary: string): Kind<number | null> {
-  const { expected, read } = whole(1, summary);
+export function countOrAll(summary: string): SettingType<number | null> {
+  const { expected, read } = integer(1, summary);
   return {
     summary,
     initial: "all",
@@ -101,7 +101,7 @@ export function countOrAll(summary: string): Kind<number | null> {
   };
 }
 
-export function flag(initial: boolean, summary: string): Kind<boolean> {
+export function flag(initial: boolean, summary: string): SettingType<boolean> {
   const { read, ...kind } = choice(["true", "false"], initial ? "true" : "false", summary);
   return {
     ...kind,
@@ -116,12 +116,12 @@ export function choice<const Value extends string>(
   choices: readonly Value[],
   initial: NoInfer<Value>,
   summary: string,
-): Kind<Value> {
+): SettingType<Value> {
   const read = (text: string): Value | undefined => choices.find((each) => each === text);
   return { summary, initial, read, choices, expected: `one of ${choices.join(", ")}` };
 }
 
-function readOne(system: string, name: string, kind: Kind<unknown>, given?: string): unknown {
+function readOne(system: string, name: string, kind: SettingType<unknown>, given?: string): unknown {
   const { choices = [], expected, initial, read } = kind;
   const value = read(given ?? initial);
   if (value !== undefined) return value;

@@ -1,10 +1,10 @@
-import { type Compared, SURVIVED } from "../kit/define-system.ts";
+import { type ConfigurationSpec, DEFAULT_TOLERATED_FAULTS } from "../kit/define-system.ts";
 
 const PAUSES =
   "a client that pauses for longer than its lease resumes while another client holds the lock";
 
 /** What `faultline hunt lock-service --every-configuration` compares. */
-export const LOCK_CONFIGURATIONS: readonly Compared[] = [
+export const LOCK_CONFIGURATIONS: readonly ConfigurationSpec[] = [
   {
     name: "lease",
     settings: { kind: "lease" },
@@ -30,7 +30,7 @@ export const LOCK_CONFIGURATIONS: readonly Compared[] = [
     theory: "clients never wait: the last client to acquire the lock wins, and the others retry",
   },
   ...(["lease", "redlock"] as const).map(
-    (kind): Compared => ({
+    (kind): ConfigurationSpec => ({
       name: `${kind}, wrong clocks`,
       settings: { kind },
       breaks: ["regular"],
@@ -41,4 +41,4 @@ export const LOCK_CONFIGURATIONS: readonly Compared[] = [
 ];
 
 /** Leases rely on wall clocks, so they do not tolerate the clock fault. */
-export const WITH_RIGHT_CLOCKS = SURVIVED.filter((fault) => fault !== "clock");
+export const WITH_RIGHT_CLOCKS = DEFAULT_TOLERATED_FAULTS.filter((fault) => fault !== "clock");

@@ -11,7 +11,7 @@ const FILE = "locks";
 export type LockSetup = Setup<LockSettings, LockBug>;
 
 /** Identifies a request. Clients use increasing IDs, so a delayed duplicate can be recognized. */
-export interface Asker {
+export interface Requester {
   readonly client: string;
   readonly id: number;
 }
@@ -51,7 +51,7 @@ export class LockTable {
    *
    * @param done receives the token once the grant is durable, or null if the lock is held.
    */
-  take(key: Json, { client, id }: Asker, done: (token: number | null) => void): void {
+  take(key: Json, { client, id }: Requester, done: (token: number | null) => void): void {
     const name = canonicalJson(key);
     const holder = this.#holderOf(name);
     const isDuplicate = holder?.client === client && holder.id === id;
@@ -76,7 +76,7 @@ export class LockTable {
   }
 
   /** Releases a lock. `done` receives whether this client was still its latest holder. */
-  release(key: Json, { client, id }: Asker, done: (wasHeld: boolean) => void): void {
+  release(key: Json, { client, id }: Requester, done: (wasHeld: boolean) => void): void {
     const name = canonicalJson(key);
     const lock = this.#locks.get(name);
     const isTheirs = lock !== undefined && lock.client === client && lock.id < id;

@@ -21,7 +21,7 @@ type LockMessage = Readonly<z.infer<typeof messageSchema>>;
 
 interface Attempt {
   readonly request: Request;
-  readonly begunAtMs: number;
+  readonly startedAtMs: number;
   readonly given: Set<NodeId>;
   readonly refused: Set<NodeId>;
 }
@@ -57,7 +57,7 @@ export class Redlock {
     const startedAtMs = this.#env.clock.monotonic();
     this.#attempts.set(name, {
       request,
-      begunAtMs: startedAtMs,
+      startedAtMs: startedAtMs,
       given: new Set(),
       refused: new Set(),
     });
@@ -95,10 +95,10 @@ export class Redlock {
     else if (refused.size >= majority) this.#end(name, attempt, false);
   }
 
-  #end(name: string, { begunAtMs, request }: Attempt, isGiven: boolean): void {
+  #end(name: string, { startedAtMs, request }: Attempt, isGiven: boolean): void {
     this.#attempts.delete(name);
     this.#env.clearTimer(name);
-    const isInTime = this.#env.clock.monotonic() - begunAtMs < this.#validityMs;
+    const isInTime = this.#env.clock.monotonic() - startedAtMs < this.#validityMs;
     if (isGiven && isInTime) {
       this.#env.reply(request, { type: "acquire_ok", lease_ms: this.#validityMs });
       return;

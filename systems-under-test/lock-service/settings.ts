@@ -1,4 +1,4 @@
-import { choice, defineSettings, type ValuesOf, whole } from "../kit/settings.ts";
+import { choice, defineSettings, type ValuesOf, integer } from "../kit/settings.ts";
 
 export const LOCK_SETTINGS = defineSettings("lock-service", {
   kind: choice(
@@ -6,10 +6,10 @@ export const LOCK_SETTINGS = defineSettings("lock-service", {
     "fenced",
     "lease: one node grants expiring locks; fenced: leases with fencing tokens; redlock: leases from a majority; optimistic: no waiting, the last client wins",
   ),
-  "lease-ms": whole(300, "lease duration: how long a lock is held unless it is released", {
+  "lease-ms": integer(300, "lease duration: how long a lock is held unless it is released", {
     least: 20,
   }),
-  "answer-ms": whole(100, "redlock: how long each node has to sync a lock and respond"),
+  "answer-ms": integer(100, "redlock: how long each node has to sync a lock and respond"),
 });
 
 export type LockSettings = ValuesOf<typeof LOCK_SETTINGS>;

@@ -1,7 +1,7 @@
-import type { Compared } from "../kit/define-system.ts";
+import type { ConfigurationSpec } from "../kit/define-system.ts";
 
 /** What `faultline hunt paxos-kv --every-configuration` compares. They differ in latency, not in guarantees. */
-export const PAXOS_CONFIGURATIONS: readonly Compared[] = [
+export const PAXOS_CONFIGURATIONS: readonly ConfigurationSpec[] = [
   { name: "multi-paxos", theory: "at most one value is chosen per slot (Lamport 2001)" },
   {
     name: "flexible",

@@ -47,7 +47,7 @@ export class Coordinator {
   }
 
   /** Whether `round` is later than both of the coordinator's rounds. */
-  isOutrunBy(round: Round): boolean {
+  isSupersededBy(round: Round): boolean {
     return this.#role !== "none" && fastOf(round) > this.#round;
   }
 

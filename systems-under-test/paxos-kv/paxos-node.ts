@@ -155,7 +155,7 @@ export class PaxosNode implements NodeProgram {
   #promise(from: NodeId, round: Round): boolean {
     const { bugs, send } = this.#shared;
     this.#seen = Math.max(this.#seen, round);
-    if (this.coordinator.isOutrunBy(round)) this.coordinator.stepDown();
+    if (this.coordinator.isSupersededBy(round)) this.coordinator.stepDown();
     if (fastOf(round) > this.acceptor.promised) this.#leader = null;
     if (this.acceptor.promise(round) || bugs.has("vote-against-promise")) return true;
     const { promised } = this.acceptor;
@@ -173,7 +173,7 @@ export class PaxosNode implements NodeProgram {
   /** A leader superseded by a round that has no leader starts a new round instead of stepping down. */
   #onRefused({ isLed, round }: PeerMessageOf<"refused">): void {
     this.#seen = Math.max(this.#seen, round);
-    if (!this.coordinator.isOutrunBy(round)) return;
+    if (!this.coordinator.isSupersededBy(round)) return;
     if (this.coordinator.isLeading && !isLed) this.coordinator.prepare(this.#seen);
     else this.coordinator.stepDown();
   }

@@ -1,4 +1,4 @@
-import { choice, defineSettings, flag, type ValuesOf, whole } from "../kit/settings.ts";
+import { choice, defineSettings, flag, type ValuesOf, integer } from "../kit/settings.ts";
 
 export const PAXOS_SETTINGS = defineSettings("paxos-kv", {
   quorums: choice(
@@ -10,12 +10,12 @@ export const PAXOS_SETTINGS = defineSettings("paxos-kv", {
     false,
     "true: clients send to all nodes, and the leader only counts votes (Fast Paxos)",
   ),
-  "election-timeout-ms": whole(
+  "election-timeout-ms": integer(
     300,
     "a node starts a new round after 1 to 2 times this long without a leader",
     { least: 20 },
   ),
-  "heartbeat-ms": whole(50, "interval between a leader's heartbeats and retransmissions"),
+  "heartbeat-ms": integer(50, "interval between a leader's heartbeats and retransmissions"),
 });
 
 export type PaxosSettings = ValuesOf<typeof PAXOS_SETTINGS>;

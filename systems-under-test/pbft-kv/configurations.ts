@@ -1,7 +1,7 @@
-import type { Compared } from "../kit/define-system.ts";
+import type { ConfigurationSpec } from "../kit/define-system.ts";
 
 /** What `faultline hunt pbft-kv --every-configuration` compares. */
-export const PBFT_CONFIGURATIONS: readonly Compared[] = [
+export const PBFT_CONFIGURATIONS: readonly ConfigurationSpec[] = [
   {
     name: "up to f liars",
     theory: "any two quorums of 2f + 1 nodes share an honest node (Castro and Liskov 1999)",

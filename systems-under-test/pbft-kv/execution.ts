@@ -104,7 +104,7 @@ export class Execution {
   }
 
   /** Sends a lagging node the stable checkpoint and the executed batches that its status shows it lacks. */
-  help(node: NodeId, { next, stable }: PeerMessageOf<"status">): void {
+  sendCatchUp(node: NodeId, { next, stable }: PeerMessageOf<"status">): void {
     const { send } = this.#shared;
     const snapshot = this.#snapshots.get(this.#stable.seq);
     if (stable < this.#stable.seq && snapshot)
@@ -119,7 +119,7 @@ export class Execution {
   }
 
   /** Resends this node's checkpoints that are not stable yet. */
-  repeat(): void {
+  resend(): void {
     for (const [seq, snapshot] of this.#snapshots)
       if (seq > this.#stable.seq) this.#sendCheckpoint(snapshot);
   }

@@ -23,7 +23,7 @@ const REMEMBERED = 64;
  * A Byzantine node. It runs an honest node internally and tampers with its output: it equivocates, forges results,
  * drops messages and replays old ones. It never forges another node's signature.
  */
-export class Liar implements NodeProgram {
+export class ByzantinePbftNode implements NodeProgram {
   readonly #env: Env;
   readonly #node: PbftNode;
   readonly #batches: Batch[] = [];

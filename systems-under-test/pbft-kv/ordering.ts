@@ -23,7 +23,7 @@ interface Slot {
   /** The latest proposal that a quorum accepted. */
   prepared: Prepared | null;
   /** A proposal whose commands are not yet known to come from clients. */
-  doubtful: PeerMessageOf<"pre_prepare"> | null;
+  unverified: PeerMessageOf<"pre_prepare"> | null;
   readonly prepares: Map<NodeId, Vote>;
   readonly commits: Map<NodeId, Vote>;
   /** Whether the slot already existed at the last status message. */
@@ -86,7 +86,7 @@ export class Ordering {
     if (view !== at.view || !at.isActive || seq <= at.settled) return;
     const slot = this.#slotAt(seq);
     if (slot.taken?.view === view && !bugs.has("second-proposal")) return;
-    slot.doubtful = message;
+    slot.unverified = message;
     this.#check(seq, slot);
   }
 
@@ -107,8 +107,8 @@ export class Ordering {
   }
 
   /** Rechecks unverified proposals after a client request arrives. */
-  onAskedFor(): void {
-    for (const [seq, slot] of this.#slots) if (slot.doubtful) this.#check(seq, slot);
+  onClientRequest(): void {
+    for (const [seq, slot] of this.#slots) if (slot.unverified) this.#check(seq, slot);
   }
 
   /** Starts a view by proposing again the batches that earlier views may have committed. */
@@ -119,7 +119,7 @@ export class Ordering {
   }
 
   /** Resends the votes for slots that have been pending since the last call. */
-  repeat(): void {
+  resend(): void {
     for (const [seq, slot] of this.#slots) {
       if (slot.isOld && seq > this.#execution.executed) this.#sendVotes(slot, this.#shared.sendAll);
       slot.isOld = true;
@@ -127,7 +127,7 @@ export class Ordering {
   }
 
   /** Resends votes for executed slots to a lagging node, in case fewer than f + 1 nodes have executed them. */
-  help(node: NodeId, next: number): void {
+  sendCatchUp(node: NodeId, next: number): void {
     for (const [seq, slot] of this.#slots)
       if (seq >= next && seq <= this.#execution.executed && slot.isOld)
         this.#sendVotes(slot, (message) => this.#shared.send(node, message));
@@ -163,13 +163,13 @@ export class Ordering {
   /** Accepts an unverified proposal once this node has seen its requests or f + 1 nodes have accepted it. */
   #acceptIfVerified(seq: number, slot: Slot): void {
     const { at, sizes } = this.#shared;
-    const { doubtful } = slot;
-    if (doubtful === null || doubtful.view !== at.view || !at.isActive) return;
-    const { batch } = doubtful;
+    const { unverified } = slot;
+    if (unverified === null || unverified.view !== at.view || !at.isActive) return;
+    const { batch } = unverified;
     const digest = digestOf(batch);
     const matching = votesFor(slot.prepares, at.view, digest).length;
     if (!this.#isRequested(batch) && matching < sizes.witnesses) return;
-    slot.doubtful = null;
+    slot.unverified = null;
     this.#accept(seq, slot, batch);
   }
 
@@ -226,7 +226,7 @@ export class Ordering {
     const slot = this.#slots.get(seq) ?? {
       taken: null,
       prepared: null,
-      doubtful: null,
+      unverified: null,
       prepares: new Map(),
       commits: new Map(),
       isOld: false,

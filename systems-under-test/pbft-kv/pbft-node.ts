@@ -70,9 +70,9 @@ export class PbftNode implements NodeProgram {
       view_change: (from, message) => this.#views.onViewChange(from, message),
       new_view: (_, message) => this.#views.onNewView(message),
       status: (from, message) => {
-        this.#views.help(from, message.view);
-        this.execution.help(from, message);
-        this.#ordering.help(from, message.next);
+        this.#views.sendCatchUp(from, message.view);
+        this.execution.sendCatchUp(from, message);
+        this.#ordering.sendCatchUp(from, message.next);
       },
       executed: (from, message) => this.execution.onExecuted(from, message),
       state: (_, message) => this.execution.onState(message),
@@ -139,7 +139,7 @@ export class PbftNode implements NodeProgram {
       return;
     }
     this.#pending.set(request.client, { command, isProposed: false, suspected: 0 });
-    this.#ordering.onAskedFor();
+    this.#ordering.onClientRequest();
     this.#propose();
     this.#updateTimer();
   }
@@ -153,9 +153,9 @@ export class PbftNode implements NodeProgram {
     // Report the last view known to have started, so that other nodes forward any newer `new_view`.
     const view = at.isActive ? at.view : at.view - 1;
     sendAll({ type: "status", view, next: executed + 1, stable: stable.seq });
-    this.#ordering.repeat();
-    this.execution.repeat();
-    this.#views.repeat();
+    this.#ordering.resend();
+    this.execution.resend();
+    this.#views.resend();
     this.#propose();
     env.setTimer(STATUS_TIMER, STATUS_MS);
   }

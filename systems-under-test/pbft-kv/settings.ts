@@ -1,4 +1,4 @@
-import { choice, defineSettings, type ValuesOf, whole } from "../kit/settings.ts";
+import { choice, defineSettings, type ValuesOf, integer } from "../kit/settings.ts";
 
 export const PBFT_SETTINGS = defineSettings("pbft-kv", {
   liars: choice(
@@ -6,12 +6,12 @@ export const PBFT_SETTINGS = defineSettings("pbft-kv", {
     "tolerated",
     "tolerated: up to f of 3f + 1 nodes can be Byzantine; none: f = 0, so clients trust any one reply",
   ),
-  "request-timeout-ms": whole(
+  "request-timeout-ms": integer(
     400,
     "how long a node waits for a request to execute before it asks for a view change",
     { least: 50 },
   ),
-  "checkpoint-every": whole(
+  "checkpoint-every": integer(
     16,
     "number of batches between checkpoints, at which nodes compare states and truncate their logs",
   ),

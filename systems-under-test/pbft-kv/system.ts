@@ -1,8 +1,8 @@
-import { defineSystem, SURVIVED } from "../kit/define-system.ts";
+import { defineSystem, DEFAULT_TOLERATED_FAULTS } from "../kit/define-system.ts";
 import { PBFT_BUGS } from "./bugs.ts";
 import { PBFT_CONFIGURATIONS } from "./configurations.ts";
 import { createPbftInvariants } from "./invariants.ts";
-import { Liar } from "./liar.ts";
+import { ByzantinePbftNode } from "./liar.ts";
 import { PbftNode } from "./pbft-node.ts";
 import { PBFT_SETTINGS } from "./settings.ts";
 import { sizesOf } from "./shared.ts";
@@ -13,7 +13,7 @@ export const pbftKv = defineSystem({
   settings: PBFT_SETTINGS,
   bugs: PBFT_BUGS,
   start: (env, setup) => new PbftNode(env, setup),
-  startLiar: (env, setup) => new Liar(env, setup),
+  startByzantine: (env, setup) => new ByzantinePbftNode(env, setup),
   invariants: createPbftInvariants,
   workloads: ["register", "queue"],
   configurations: PBFT_CONFIGURATIONS,
@@ -23,7 +23,7 @@ export const pbftKv = defineSystem({
   neededToServe: (nodeCount, settings) => sizesOf(nodeCount, settings).quorum,
   claimOf: ({ liars }) => ({
     models: ["linearizable"],
-    tolerates: liars === "tolerated" ? [...SURVIVED, "byzantine"] : SURVIVED,
+    tolerates: liars === "tolerated" ? [...DEFAULT_TOLERATED_FAULTS, "byzantine"] : DEFAULT_TOLERATED_FAULTS,
     assumptions:
       "At most f of 3f + 1 nodes are ever Byzantine (none with liars=none), and signatures cannot be forged. Synced data is never lost. " +
       "Nodes can crash, restart and pause, clocks can be wrong, and messages can be lost, delayed, duplicated and reordered. " +

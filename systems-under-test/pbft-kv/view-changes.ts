@@ -85,12 +85,12 @@ export class ViewChanges {
   }
 
   /** Resends the view-change message while a view change is in progress. */
-  repeat(): void {
+  resend(): void {
     if (!this.#shared.at.isActive) this.#sendViewChange();
   }
 
   /** Forwards the latest `new_view` to a node that missed it. */
-  help(node: NodeId, view: number): void {
+  sendCatchUp(node: NodeId, view: number): void {
     if (this.#latest && view < this.#latest.view) this.#shared.send(node, this.#latest);
   }
 

@@ -1,5 +1,5 @@
 import type { ConsistencyModel } from "../../harness/core/consistency.ts";
-import { SURVIVED } from "../kit/define-system.ts";
+import { DEFAULT_TOLERATED_FAULTS } from "../kit/define-system.ts";
 import type { Claim } from "../system.ts";
 import { isStrict, type QuorumSettings } from "./settings.ts";
 
@@ -7,7 +7,7 @@ import { isStrict, type QuorumSettings } from "./settings.ts";
 export function claimOf(settings: QuorumSettings): Claim {
   return {
     models: modelsOf(settings),
-    tolerates: SURVIVED.filter((fault) => isTolerated(fault, settings)),
+    tolerates: DEFAULT_TOLERATED_FAULTS.filter((fault) => isTolerated(fault, settings)),
     assumptions: `Synced data is never lost. ${assumptionsOf(settings)}`,
   };
 }

@@ -11,7 +11,7 @@ export interface Copy {
   readonly state: State | null;
 }
 
-export interface Gathering {
+export interface QuorumReadOptions {
   readonly key: Key;
   readonly timeoutMs: number;
   /** Called when `r` copies have arrived. */
@@ -25,7 +25,7 @@ export interface Gathering {
 export type FetchRounds = Rounds<PeerMessageOf<"fetched">["state"]>;
 
 /** Reads a key from its home nodes. With sloppy quorums, fallback nodes replace those that do not respond. */
-export function gather(quorum: Quorum, rounds: FetchRounds, options: Gathering): void {
+export function readQuorum(quorum: Quorum, rounds: FetchRounds, options: QuorumReadOptions): void {
   const { env, placement, settings } = quorum;
   const { key, timeoutMs } = options;
   const copies: Copy[] = [];

@@ -2,8 +2,8 @@ import type { NodeId } from "../../harness/core/ids.ts";
 import { countOf } from "../building-blocks/version-vector.ts";
 import { ChangeRegistry } from "./invariants/change-registry.ts";
 import { eventCounts } from "./invariants/changes-in.ts";
-import { ClientPromises } from "./invariants/client-promises.ts";
-import { NodeLedger } from "./invariants/node-ledger.ts";
+import { ClientGuarantees } from "./invariants/client-promises.ts";
+import { NodeStateTracker } from "./invariants/node-ledger.ts";
 import { isForgettable, knows, type Rules, rulesOf } from "./invariants/rules.ts";
 import type { QuorumNode } from "./quorum-node.ts";
 import { hintName } from "./storage.ts";
@@ -36,8 +36,8 @@ export function createQuorumInvariants(): QuorumInvariants {
 class Invariants {
   readonly #rules: Rules;
   readonly #changes: ChangeRegistry;
-  readonly #clients: ClientPromises;
-  readonly #trackers = new Map<NodeId, NodeLedger>();
+  readonly #clients: ClientGuarantees;
+  readonly #trackers = new Map<NodeId, NodeStateTracker>();
   /** Whether the membership has never changed. After a change, quorums need not intersect. */
   #isSettled = true;
   #violation: string | null = null;
@@ -45,13 +45,13 @@ class Invariants {
   constructor(rules: Rules) {
     this.#rules = rules;
     this.#changes = new ChangeRegistry(rules);
-    this.#clients = new ClientPromises(rules);
+    this.#clients = new ClientGuarantees(rules);
   }
 
   observe(node: NodeId, program: QuorumNode): string | null {
     let tracker = this.#trackers.get(node);
     if (!tracker) {
-      tracker = new NodeLedger(node, this.#rules.values);
+      tracker = new NodeStateTracker(node, this.#rules.values);
       this.#trackers.set(node, tracker);
     }
     if (tracker.program === program) tracker.settle();
@@ -60,7 +60,7 @@ class Invariants {
   }
 
   /** Starts tracking a new incarnation, which has already recovered its state. */
-  #begin(tracker: NodeLedger, program: QuorumNode): void {
+  #begin(tracker: NodeStateTracker, program: QuorumNode): void {
     this.#report(this.#forgotten(tracker, program));
     tracker.begin(program);
     program.quorum.watched.watcher = this.#watcherOf(tracker);
@@ -69,7 +69,7 @@ class Invariants {
         this.#report(this.#unknownEvents(other, key, state));
   }
 
-  #watcherOf(tracker: NodeLedger): Watcher {
+  #watcherOf(tracker: NodeStateTracker): Watcher {
     const { node } = tracker;
     return {
       onPut: (key, state) => {
@@ -103,7 +103,7 @@ class Invariants {
   }
 
   /** Checks that synced data survived a restart. */
-  #forgotten(tracker: NodeLedger, program: QuorumNode): string | null {
+  #forgotten(tracker: NodeStateTracker, program: QuorumNode): string | null {
     const { kept, keptHints, node } = tracker;
     const { storage } = program.quorum;
     for (const [key, state] of kept)
@@ -116,7 +116,7 @@ class Invariants {
   }
 
   /** Checks that each event is known to its author. An author that has lost an event will reuse its dot. */
-  #unknownEvents({ node }: NodeLedger, key: Key, state: State): string | null {
+  #unknownEvents({ node }: NodeStateTracker, key: Key, state: State): string | null {
     const { settings } = this.#rules;
     for (const [kind, counts] of eventCounts(settings, state).entries())
       for (const [author, count] of Object.entries(counts)) {
@@ -134,7 +134,7 @@ class Invariants {
   }
 
   /** A hint can be discarded only if it is durable on its target or is kept for the key's current home nodes. */
-  #dropped(tracker: NodeLedger, to: NodeId, key: Key, state: State): string | null {
+  #dropped(tracker: NodeStateTracker, to: NodeId, key: Key, state: State): string | null {
     const homes = tracker.program?.quorum.placement.homesOf(key) ?? [];
     const arrived = knows(this.#rules, this.#trackers.get(to)?.kept.get(key), state);
     if (arrived || homes.every((home) => this.#isCovered(tracker, home, key, state))) return null;
@@ -142,7 +142,7 @@ class Invariants {
   }
 
   /** A node that is no longer a home node of a key that it stores must hand the key off. */
-  #notHandedOver(tracker: NodeLedger): string | null {
+  #notHandedOver(tracker: NodeStateTracker): string | null {
     const { hintMs } = this.#rules.settings;
     const placement = tracker.program?.quorum.placement;
     if (!placement || hintMs === 0) return null;
@@ -156,7 +156,7 @@ class Invariants {
     return null;
   }
 
-  #isCovered({ current, hints, node }: NodeLedger, home: NodeId, key: Key, state: State): boolean {
+  #isCovered({ current, hints, node }: NodeStateTracker, home: NodeId, key: Key, state: State): boolean {
     const own = home === node ? current.get(key) : hints.get(hintName(home, key))?.state;
     return (
       knows(this.#rules, own, state) ||

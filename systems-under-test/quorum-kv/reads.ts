@@ -1,11 +1,11 @@
 import type { NodeId } from "../../harness/core/ids.ts";
 import { jsonEqual } from "../../harness/core/json.ts";
 import type { Request } from "../../harness/node/program.ts";
-import { type Copy, type FetchRounds, gather, holdersOf, mergeOf } from "./gathering.ts";
+import { type Copy, type FetchRounds, readQuorum, holdersOf, mergeOf } from "./gathering.ts";
 import type { Quorum } from "./node.ts";
 import type { Replica } from "./replica.ts";
 import { errorReply } from "./replies.ts";
-import { type ReplicateRounds, spread } from "./spreading.ts";
+import { type ReplicateRounds, writeQuorum } from "./spreading.ts";
 import type { Key, State } from "./values.ts";
 
 export interface CoordinatorParts {
@@ -29,7 +29,7 @@ export class Reads {
     const startedMs = env.clock.monotonic();
     watched.watcher?.onBegun(request, key);
     let newest: State | null = null;
-    gather(this.#quorum, this.#parts.fetches, {
+    readQuorum(this.#quorum, this.#parts.fetches, {
       key,
       timeoutMs: settings.requestTimeoutMs,
       onQuorum: (copies) => {
@@ -62,7 +62,7 @@ export class Reads {
       answer();
       return;
     }
-    spread(this.#quorum, this.#spreaders, {
+    writeQuorum(this.#quorum, this.#spreaders, {
       key,
       state: newest,
       fresh: false,

@@ -5,7 +5,7 @@ import type { Body } from "../../harness/node/message.ts";
 import { errorReply } from "./replies.ts";
 import type { Key, Values } from "./values.ts";
 
-export type Demand =
+export type ParsedRequest =
   | { readonly kind: "read"; readonly key: Key }
   | { readonly kind: "change"; readonly key: Key }
   | { readonly kind: "members" }
@@ -21,7 +21,7 @@ const nodes = z.array(z.string()).readonly().default([]);
 const memberChangeSchema = z.object({ add: nodes, remove: nodes }).readonly();
 
 /** Parses a request, or rejects it with error 10 (unknown type) or 12 (missing or malformed field). */
-export function parseRequest(body: Body, values: Values): Demand {
+export function parseRequest(body: Body, values: Values): ParsedRequest {
   if (body.type === "quorum.members") return { kind: "members" };
   if (body.type === "quorum.change") return parseMemberChange(body);
   const fields = body.type === "read" ? [] : values.changes.get(body.type);
@@ -35,12 +35,12 @@ export function parseRequest(body: Body, values: Values): Demand {
   return { kind: body.type === "read" ? "read" : "change", key };
 }
 
-function parseMemberChange(body: Body): Demand {
+function parseMemberChange(body: Body): ParsedRequest {
   const change = memberChangeSchema.safeParse(body);
   if (change.success) return { kind: "change-members", ...change.data };
   return refused(12, "'quorum.change' takes lists of nodes: 'add', 'remove' or both");
 }
 
-function refused(code: number, text: string): Demand {
+function refused(code: number, text: string): ParsedRequest {
   return { kind: "refused", reply: errorReply(code, text) };
 }

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { TestEnv } from "../kit/testing/test-env.ts";
-import { type Question, Rounds } from "./rounds.ts";
+import { type RoundRequest, Rounds } from "./rounds.ts";
 
 function startRounds(countsTwice = false) {
   const env = new TestEnv("n1", ["n2", "n3"]);
@@ -13,7 +13,7 @@ function startRounds(countsTwice = false) {
     askSelf: (body) => asked.push(String(body.id)),
   });
   const seen: string[] = [];
-  const question: Question<string> = {
+  const question: RoundRequest<string> = {
     targets: ["n1", "n2", "n3"],
     timeoutMs: 250,
     bodyFor: () => ({ type: "hello" }),

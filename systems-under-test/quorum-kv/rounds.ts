@@ -3,7 +3,7 @@ import type { Body } from "../../harness/node/message.ts";
 import type { Env } from "../../harness/node/program.ts";
 
 /** One request that is sent to several nodes. */
-export interface Question<A> {
+export interface RoundRequest<A> {
   readonly targets: readonly NodeId[];
   readonly timeoutMs: number;
   /** The request body for a target, without the round ID. */
@@ -25,7 +25,7 @@ export interface Round {
 
 interface OpenRound<A> {
   readonly id: string;
-  readonly question: Question<A>;
+  readonly question: RoundRequest<A>;
   readonly deadlineMs: number;
   readonly targets: NodeId[];
   readonly answered: Set<NodeId>;
@@ -63,7 +63,7 @@ export class Rounds<A> {
     return this.#open.size;
   }
 
-  begin(question: Question<A>): void {
+  begin(question: RoundRequest<A>): void {
     const { boot, env } = this.#options;
     const id = `${boot()}.${++this.#count}`;
     const round: OpenRound<A> = {

@@ -1,4 +1,4 @@
-import { choice, countOrAll, defineSettings, flag, type ValuesOf, whole } from "../kit/settings.ts";
+import { choice, countOrAll, defineSettings, flag, type ValuesOf, integer } from "../kit/settings.ts";
 
 export const CONFLICTS = ["lww-hlc", "lww-wall", "siblings", "abd"] as const;
 
@@ -18,9 +18,9 @@ const OR_ZERO = { least: 0 };
 export const QUORUM_SETTINGS = defineSettings(
   "quorum-kv",
   {
-    n: whole(3, "number of replicas per key, capped at the number of members", COPIES),
-    r: whole(2, "number of replicas that must respond to a read", COPIES),
-    w: whole(2, "number of replicas that must sync a write before it is acknowledged", COPIES),
+    n: integer(3, "number of replicas per key, capped at the number of members", COPIES),
+    r: integer(2, "number of replicas that must respond to a read", COPIES),
+    w: integer(2, "number of replicas that must sync a write before it is acknowledged", COPIES),
     conflict: choice(
       CONFLICTS,
       "lww-hlc",
@@ -29,16 +29,16 @@ export const QUORUM_SETTINGS = defineSettings(
     value: choice(VALUE_TYPES, "register", `the data type of values: ${VALUE_TYPES.join(", ")}`),
     sloppy: flag(false, "true: fallback nodes replace replicas that do not respond"),
     "read-repair": flag(true, "true: reads repair stale replicas"),
-    "anti-entropy-ms": whole(200, "mean interval between anti-entropy rounds; 0: off", OR_ZERO),
-    "hint-ms": whole(200, "interval between hinted handoffs; 0: no hints", OR_ZERO),
-    "tombstone-ms": whole(
+    "anti-entropy-ms": integer(200, "mean interval between anti-entropy rounds; 0: off", OR_ZERO),
+    "hint-ms": integer(200, "interval between hinted handoffs; 0: no hints", OR_ZERO),
+    "tombstone-ms": integer(
       5_000,
       "age at which a tombstone is collected if all replicas have it (lww only); 0: never",
       OR_ZERO,
     ),
-    vnodes: whole(8, "number of virtual nodes per node on the hash ring", COPIES),
-    "request-timeout-ms": whole(800, "how long a coordinator waits for a quorum"),
-    "retry-ms": whole(100, "how long a coordinator waits before it resends a request to a replica"),
+    vnodes: integer(8, "number of virtual nodes per node on the hash ring", COPIES),
+    "request-timeout-ms": integer(800, "how long a coordinator waits for a quorum"),
+    "retry-ms": integer(100, "how long a coordinator waits before it resends a request to a replica"),
     "initial-members": countOrAll(
       "number of nodes, starting from n1, that store data at the start",
     ),

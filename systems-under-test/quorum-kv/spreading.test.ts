@@ -1,18 +1,18 @@
 import { expect, test } from "vitest";
 import type { Quorum } from "./node.ts";
 import type { Replica } from "./replica.ts";
-import type { Question } from "./rounds.ts";
-import { type ReplicateRounds, spread } from "./spreading.ts";
+import type { RoundRequest } from "./rounds.ts";
+import { type ReplicateRounds, writeQuorum } from "./spreading.ts";
 import type { Stamp } from "./stamps.ts";
 
 /** A write to n1, n2 and n3, with fallbacks n4 and n5. `answer` and `silence` simulate the nodes' behavior. */
 function spreading({ w, bugs = [] }: { w: number; bugs?: readonly string[] }) {
-  let question: Question<Stamp | null> | null = null;
+  let question: RoundRequest<Stamp | null> | null = null;
   let isDurable = false;
   const added: string[] = [];
   const hinted: string[] = [];
   const round = { add: (targets: readonly string[]) => added.push(...targets), abandon: () => {} };
-  spread(
+  writeQuorum(
     {
       bugs: new Set(bugs),
       settings: { w, sloppy: true },
@@ -36,7 +36,7 @@ function spreading({ w, bugs = [] }: { w: number; bugs?: readonly string[] }) {
       onFailure: () => {},
     },
   );
-  const asked = (): Question<Stamp | null> => {
+  const asked = (): RoundRequest<Stamp | null> => {
     if (question === null) throw new Error("no request was sent");
     return question;
   };

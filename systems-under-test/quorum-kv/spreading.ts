@@ -5,7 +5,7 @@ import type { Rounds } from "./rounds.ts";
 import type { Stamp } from "./stamps.ts";
 import type { Key, State } from "./values.ts";
 
-export interface Spreading {
+export interface QuorumWriteOptions {
   readonly key: Key;
   readonly state: State;
   /** Whether it is a client's new write. */
@@ -25,10 +25,10 @@ export type ReplicateRounds = Rounds<Stamp | null>;
  * Writes a state to the home nodes of its key. This node keeps a hint for each unreachable home node. With sloppy
  * quorums, a fallback node keeps the hint instead and counts toward the quorum.
  */
-export function spread(
+export function writeQuorum(
   quorum: Quorum,
   { rounds, replica }: { rounds: ReplicateRounds; replica: Replica },
-  options: Spreading,
+  options: QuorumWriteOptions,
 ): void {
   const { bugs, placement, settings } = quorum;
   const { key, state, fresh, timeoutMs } = options;

@@ -2,7 +2,7 @@ import { z } from "zod";
 import type { NodeId } from "../../harness/core/ids.ts";
 import type { DiskContents, Env } from "../../harness/node/program.ts";
 import type { DurableWrites } from "../kit/durable-writes.ts";
-import { foreignDisk, readRecords } from "../kit/read-records.ts";
+import { incompatibleDisk, readRecords } from "../kit/read-records.ts";
 import { type Members, membersSchema } from "./members.ts";
 import { type Key, type State, stateSchema, type Values } from "./values.ts";
 import type { Watched } from "./watcher.ts";
@@ -106,7 +106,7 @@ export class Storage {
     const last = new Map(records.map((it) => [it.to ? hintName(it.to, it.key) : it.key, it]));
     for (const { key, state, to } of last.values()) {
       if (state !== null && this.#values.read(state) === null)
-        throw foreignDisk(
+        throw incompatibleDisk(
           SYSTEM,
           `disk file '${DATA_FILE}' holds a state with an unexpected format: ${JSON.stringify(state)}`,
         );

@@ -1,5 +1,5 @@
 import { jsonEqual } from "../../harness/core/json.ts";
-import { type FetchRounds, gather } from "./gathering.ts";
+import { type FetchRounds, readQuorum } from "./gathering.ts";
 import type { Quorum } from "./node.ts";
 import type { Key, State } from "./values.ts";
 
@@ -62,7 +62,7 @@ export class Tombstones {
       if (other !== null && !jsonEqual(other, state)) return;
       if (++agreed === homes.length) this.#collect(key, state);
     };
-    gather(this.#quorum, this.#fetches, {
+    readQuorum(this.#quorum, this.#fetches, {
       key,
       timeoutMs: settings.requestTimeoutMs,
       onQuorum: (copies) => {

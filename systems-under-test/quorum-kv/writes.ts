@@ -1,11 +1,11 @@
 import { assertNever } from "../../harness/core/assert.ts";
 import type { Body } from "../../harness/node/message.ts";
 import type { Request } from "../../harness/node/program.ts";
-import { gather, mergeOf } from "./gathering.ts";
+import { readQuorum, mergeOf } from "./gathering.ts";
 import type { Quorum } from "./node.ts";
 import type { CoordinatorParts } from "./reads.ts";
 import { errorReply } from "./replies.ts";
-import { spread } from "./spreading.ts";
+import { writeQuorum } from "./spreading.ts";
 import { compareStamps, type Stamp } from "./stamps.ts";
 import type { GrowingValues, Key, StampedValues, State } from "./values.ts";
 
@@ -65,7 +65,7 @@ export class Writes {
   /** Reads from a quorum before writing. Nothing has been written yet, so a failure here is definite. */
   #readFirst(change: Change, then: (newest: State | null) => void): void {
     const { env, settings } = this.#quorum;
-    gather(this.#quorum, this.#parts.fetches, {
+    readQuorum(this.#quorum, this.#parts.fetches, {
       key: change.key,
       timeoutMs: this.#leftMs(change),
       onQuorum: (copies) => {
@@ -132,7 +132,7 @@ export class Writes {
     const { env, settings, watched } = this.#quorum;
     const { key, request } = change;
     const { replica, replications: rounds } = this.#parts;
-    spread(
+    writeQuorum(
       this.#quorum,
       { rounds, replica },
       {

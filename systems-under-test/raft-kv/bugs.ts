@@ -1,4 +1,4 @@
-import { ANSWER_BUGS } from "./bugs/answers.ts";
+import { REPLY_BUGS } from "./bugs/answers.ts";
 import { ELECTION_BUGS } from "./bugs/elections.ts";
 import { LOG_BUGS } from "./bugs/log.ts";
 import { MEMBERSHIP_BUGS } from "./bugs/membership.ts";
@@ -6,7 +6,7 @@ import { SNAPSHOT_BUGS } from "./bugs/snapshots.ts";
 
 /** The planted bugs of raft-kv. Search for a bug's name to find the code that it changes. */
 export const RAFT_BUGS = [
-  ...ANSWER_BUGS,
+  ...REPLY_BUGS,
   ...ELECTION_BUGS,
   ...LOG_BUGS,
   ...SNAPSHOT_BUGS,

@@ -2,23 +2,23 @@ import { assertNever } from "../../harness/core/assert.ts";
 import type { Body } from "../../harness/node/message.ts";
 import type { Request } from "../../harness/node/program.ts";
 import type { Command } from "./entry.ts";
-import type { Handover } from "./handover.ts";
+import type { LeadershipTransfer } from "./handover.ts";
 import type { Membership } from "./membership.ts";
 import type { PendingChanges } from "./pending.ts";
 import type { Reads } from "./reads.ts";
-import { type Demand, parseRequest } from "./requests.ts";
+import { type ParsedRequest, parseRequest } from "./requests.ts";
 import type { Raft } from "./state.ts";
 
 interface Parts {
   readonly pending: PendingChanges;
   readonly reads: Reads;
   readonly membership: Membership;
-  readonly handover: Handover;
+  readonly handover: LeadershipTransfer;
   /** Called when a new entry is durable on this node. */
   readonly onProgress: () => void;
 }
 
-type LeaderRequest = Exclude<Demand, { kind: "refused" | "members" }>;
+type LeaderRequest = Exclude<ParsedRequest, { kind: "refused" | "members" }>;
 
 /** Handles client requests. */
 export class Clients {
@@ -71,7 +71,7 @@ export class Clients {
   #propose(request: Request, command: Command): void {
     const { bugs, env, log, state, storage } = this.#raft;
     const { handover, onProgress, pending } = this.#parts;
-    if (handover.underWay) {
+    if (handover.inProgress) {
       const text = "a leadership transfer is in progress";
       env.reply(request, { type: "error", code: 11, text });
       return;

@@ -17,7 +17,7 @@ interface ActiveTransfer {
  * to date, and tells the target to start an election immediately. If the target is not the leader within one election
  * timeout, the old leader resumes normal operation.
  */
-export class Handover {
+export class LeadershipTransfer {
   readonly #raft: Raft;
   #current: ActiveTransfer | null = null;
 
@@ -25,7 +25,7 @@ export class Handover {
     this.#raft = raft;
   }
 
-  get underWay(): boolean {
+  get inProgress(): boolean {
     return this.#current !== null;
   }
 

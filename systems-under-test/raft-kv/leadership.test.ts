@@ -39,7 +39,7 @@ test("voters of both configurations and learners are sent the log", () => {
   const leadership = lead();
   const joint = { voters: ["n1", "n2"], next: ["n1", "n3"] };
   expect(leadership.targets(joint)).toEqual(["n2", "n3"]);
-  leadership.teach(["n5"], 9, 2_000);
+  leadership.setLearners(["n5"], 9, 2_000);
   expect(leadership.targets(joint)).toEqual(["n2", "n3", "n5"]);
   expect(leadership.of("n5")).toMatchObject({ nextIndex: 9, matchIndex: 0, probing: true });
 });

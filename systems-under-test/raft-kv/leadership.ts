@@ -75,7 +75,7 @@ export class Leadership {
   }
 
   /** Sets the learners and resets their progress, because they may have been absent for a long time. */
-  teach(learners: readonly NodeId[], nextIndex: number, nowMs: number): void {
+  setLearners(learners: readonly NodeId[], nextIndex: number, nowMs: number): void {
     this.#learners = learners;
     this.#targetsFor = null;
     for (const learner of learners) this.#progress.set(learner, startOf(nextIndex, nowMs));

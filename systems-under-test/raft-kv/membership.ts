@@ -77,7 +77,7 @@ export class Membership {
     const learning = new Map(added.map((node) => [node, { untilIndex, sinceMs }]));
     this.#change = { request, voters, sinceMs, learning, entered: false };
     env.note("change-begun", { voters });
-    leadership.teach(
+    leadership.setLearners(
       added.filter((node) => node !== env.self),
       log.lastIndex + 1,
       sinceMs,
@@ -139,7 +139,7 @@ export class Membership {
     for (const [node, round] of change.learning)
       this.#checkCatchUp(change, leadership, node, round);
     if (change.learning.size > 0) return;
-    leadership.teach([], 0, 0);
+    leadership.setLearners([], 0, 0);
     change.entered = true;
     const { voters } = log.configuration;
     if (bugs.has("single-server-race") && isSingle(voters, change.voters)) {
@@ -176,7 +176,7 @@ export class Membership {
   #abort(why: string): void {
     const { env, state } = this.#raft;
     if (this.#change) env.reply(this.#change.request, error(11, why));
-    state.leadership?.teach([], 0, 0);
+    state.leadership?.setLearners([], 0, 0);
     this.#change = null;
   }
 }

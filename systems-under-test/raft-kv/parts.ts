@@ -6,7 +6,7 @@ import { Clients } from "./clients.ts";
 import { Commit } from "./commit.ts";
 import { initialConfiguration } from "./configuration.ts";
 import { Election } from "./election.ts";
-import { Handover } from "./handover.ts";
+import { LeadershipTransfer } from "./handover.ts";
 import { Installation } from "./installation.ts";
 import { Membership } from "./membership.ts";
 import { PendingChanges } from "./pending.ts";
@@ -25,7 +25,7 @@ export interface Parts {
   readonly clients: Clients;
   readonly commit: Commit;
   readonly election: Election;
-  readonly handover: Handover;
+  readonly handover: LeadershipTransfer;
   readonly installation: Installation;
   readonly membership: Membership;
   readonly replication: Replication;
@@ -45,7 +45,7 @@ export function createParts(env: Env, setup: RaftSetup): Parts {
   const machine = new KeyValueStore();
   const pending = new PendingChanges(env);
   const replication = new Replication(raft);
-  const handover = new Handover(raft);
+  const handover = new LeadershipTransfer(raft);
   const reads = new Reads(raft, machine, () => replication.sendHeartbeats());
   const commit = new Commit(raft, machine, (entry, reply) => pending.settle(entry, reply));
   const election: Election = new Election(raft, () => roles.lead());

@@ -2,7 +2,7 @@ import { z } from "zod";
 import type { NodeId } from "../../harness/core/ids.ts";
 import type { Json } from "../../harness/core/json.ts";
 import type { DiskContents } from "../../harness/node/program.ts";
-import { foreignDisk } from "../kit/read-records.ts";
+import { incompatibleDisk } from "../kit/read-records.ts";
 import { entrySchema, naturalSchema } from "./entry.ts";
 import type { Log } from "./log.ts";
 import { isPlainEntry } from "./plain-entry.ts";
@@ -41,7 +41,7 @@ export function recover(contents: DiskContents, log: Log): Recovered {
   readLog(contents.get(LOG_FILE) ?? [], log);
   const snapshot = readSnapshot(contents.get(SNAPSHOT_FILE) ?? []);
   if (log.baseIndex > (snapshot?.lastIndex ?? 0)) {
-    throw foreignDisk(
+    throw incompatibleDisk(
       "raft-kv",
       `disk file '${LOG_FILE}' starts after entry ${log.baseIndex}, but no snapshot covers the earlier entries`,
     );
@@ -66,7 +66,7 @@ function readSnapshot(records: readonly Json[]): Snapshot | null {
   if (records.length === 0) return null;
   const snapshot = parseSnapshot(records);
   if (!snapshot)
-    throw foreignDisk("raft-kv", `disk file '${SNAPSHOT_FILE}' has an unexpected format`);
+    throw incompatibleDisk("raft-kv", `disk file '${SNAPSHOT_FILE}' has an unexpected format`);
   return snapshot;
 }
 
@@ -84,7 +84,7 @@ function readHardState([saved]: readonly Json[], log: Log): HardState {
 function parseRecord<T>(schema: z.ZodType<T>, file: string, position: number, raw: Json): T {
   const parsed = schema.safeParse(raw);
   if (parsed.success) return parsed.data;
-  throw foreignDisk(
+  throw incompatibleDisk(
     "raft-kv",
     `record ${position + 1} of disk file '${file}' has an unexpected format: ${JSON.stringify(raw)}`,
   );

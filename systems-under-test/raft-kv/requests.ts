@@ -6,7 +6,7 @@ import type { Request } from "../../harness/node/program.ts";
 import { commandOf } from "../building-blocks/key-value/requests.ts";
 import type { Command } from "./entry.ts";
 
-export type Demand =
+export type ParsedRequest =
   | { readonly kind: "read"; readonly key: Json }
   | { readonly kind: "change"; readonly command: Command }
   | { readonly kind: "members" }
@@ -28,7 +28,7 @@ const memberChangeSchema = z.object({ add: nodes, remove: nodes }).readonly();
  * Parses a Maelstrom `lin-kv` request or an admin request. Anything else is rejected with error 10 (unknown type) or 12
  * (missing or malformed field).
  */
-export function parseRequest(request: Request): Demand {
+export function parseRequest(request: Request): ParsedRequest {
   if (ADMINISTRATION.includes(request.body.type)) return parseAdministration(request.body);
   const command = commandOf(request, "raft-kv", ADMINISTRATION);
   if ("refused" in command) return { kind: "refused", reply: command.refused };
@@ -36,7 +36,7 @@ export function parseRequest(request: Request): Demand {
   return { kind: "change", command };
 }
 
-function parseAdministration(body: Body): Demand {
+function parseAdministration(body: Body): ParsedRequest {
   if (body.type === "raft.members") return { kind: "members" };
   if (body.type === "raft.transfer") {
     if (typeof body.to === "string") return { kind: "transfer", to: body.to };
@@ -48,6 +48,6 @@ function parseAdministration(body: Body): Demand {
   return malformed("'raft.change' takes lists of nodes: 'add', 'remove' or both");
 }
 
-function malformed(text: string): Demand {
+function malformed(text: string): ParsedRequest {
   return { kind: "refused", reply: { type: "error", code: 12, text } };
 }

@@ -1,4 +1,4 @@
-import { defineSystem, SURVIVED } from "../kit/define-system.ts";
+import { defineSystem, DEFAULT_TOLERATED_FAULTS } from "../kit/define-system.ts";
 import { RAFT_ADMINISTRATION } from "./administration.ts";
 import { RAFT_BUGS } from "./bugs.ts";
 import { createElectability } from "./electability.ts";
@@ -20,7 +20,7 @@ export const raftKv = defineSystem({
   carriesOutOnce: true,
   claimOf: () => ({
     models: ["linearizable"],
-    tolerates: [...SURVIVED, "corruption"],
+    tolerates: [...DEFAULT_TOLERATED_FAULTS, "corruption"],
     assumptions:
       "Synced data is never lost, or a minority of nodes detect corruption and refuse to start: a node that silently " +
       "loses log entries can help elect a leader that lacks them. Nodes can crash, restart and pause, clocks can be wrong, and " +

@@ -1,7 +1,7 @@
 import type { TransactionModel } from "../../harness/core/consistency.ts";
 
 /** Which transactions are visible to a transaction. */
-export type Sight =
+export type ReadVisibility =
   /** Each read sees the newest value, even if it is uncommitted. */
   | "uncommitted"
   /** Each read sees the newest committed value. */
@@ -19,7 +19,7 @@ export interface Level {
   readonly name: string;
   /** The guaranteed consistency model, under Jepsen's name for it. */
   readonly model: TransactionModel;
-  readonly sight: Sight;
+  readonly sight: ReadVisibility;
   /** The keys validated at commit. The transaction aborts if another one has written them since its snapshot. */
   readonly validates: "nothing" | "writes" | "reads";
   /** The models that this level does not imply. The list-append checker must find them violated. */

@@ -1,4 +1,4 @@
-import { choice, defineSettings, flag, type ValuesOf, whole } from "../kit/settings.ts";
+import { choice, defineSettings, flag, type ValuesOf, integer } from "../kit/settings.ts";
 import { LEVEL_NAMES } from "./levels.ts";
 
 export const REFERENCE_SETTINGS = defineSettings("reference-store", {
@@ -7,7 +7,7 @@ export const REFERENCE_SETTINGS = defineSettings("reference-store", {
     "strict-serializable",
     `the isolation level: ${LEVEL_NAMES.join(", ")}`,
   ),
-  "step-ms": whole(10, "maximum pause between two micro-operations of a transaction", {
+  "step-ms": integer(10, "maximum pause between two micro-operations of a transaction", {
     most: 9_999,
   }),
   sessions: flag(

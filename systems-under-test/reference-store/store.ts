@@ -14,7 +14,7 @@ import { type Commit, Committed, type Version } from "./committed.ts";
 import { type Level, levelNamed } from "./levels.ts";
 import type { ReferenceSettings } from "./settings.ts";
 import { Transaction } from "./transaction.ts";
-import { drawView } from "./views.ts";
+import { sampleView } from "./views.ts";
 
 /** The result of one step of a transaction. `commits` holds the commits that the step produced. */
 export type Progress =
@@ -53,7 +53,7 @@ export class Store {
     const { sessions: keepsSession } = this.#settings;
     const { sight } = this.#level;
     const reader = { session: request.client, sight, keepsSession, bugs: this.#bugs };
-    const view = drawView(this.committed, reader, rng);
+    const view = sampleView(this.committed, reader, rng);
     const transaction = new Transaction(++this.#begun, request, operations, view);
     this.#open.add(transaction);
     return transaction;

@@ -3,21 +3,21 @@ import type { Random } from "../../harness/core/random.ts";
 import type { Key } from "../building-blocks/transaction-operations.ts";
 import type { ReferenceBug } from "./bugs.ts";
 import type { Committed, View } from "./committed.ts";
-import type { Sight } from "./levels.ts";
+import type { ReadVisibility } from "./levels.ts";
 
 /** A view can omit commits only from among this many most recent ones. */
 const RECENT = 12;
 
-export interface Onlooker {
+export interface ViewOptions {
   readonly session: string;
-  readonly sight: Sight;
+  readonly sight: ReadVisibility;
   /** Whether the view must include everything that the session saw before. */
   readonly keepsSession: boolean;
   readonly bugs: ReadonlySet<ReferenceBug>;
 }
 
 /** Samples a new transaction's view: half of the time all commits, otherwise a stale view that its level allows. */
-export function drawView(committed: Committed, options: Onlooker, rng: Random): View {
+export function sampleView(committed: Committed, options: ViewOptions, rng: Random): View {
   const { bugs, sight } = options;
   const isFresh = rng.chance(1, 2);
   switch (sight) {
@@ -37,14 +37,14 @@ export function drawView(committed: Committed, options: Onlooker, rng: Random): 
   }
 }
 
-function olderView(committed: Committed, options: Onlooker, rng: Random): View {
+function olderView(committed: Committed, options: ViewOptions, rng: Random): View {
   const least = options.keepsSession ? committed.seenBy(options.session) : 0;
   const upTo = Math.max(0, least, committed.count - rng.between(1, RECENT));
   return { upTo, hidden: new Set() };
 }
 
 /** A view without one recent commit and the commits that depend on it. */
-function viewWithout(committed: Committed, options: Onlooker, rng: Random): View {
+function viewWithout(committed: Committed, options: ViewOptions, rng: Random): View {
   const all = committed.everything;
   if (all.upTo === 0) return all;
   const first = Math.max(1, all.upTo - rng.below(RECENT));
@@ -60,7 +60,7 @@ function viewWithout(committed: Committed, options: Onlooker, rng: Random): View
 function dependentsOf(
   first: number,
   committed: Committed,
-  { bugs, sight }: Onlooker,
+  { bugs, sight }: ViewOptions,
 ): ReadonlySet<number> {
   const hidden = new Set<number>();
   const keys = new Set<Key>();

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { modelOutcomesOf } from "../../harness/lab/model-outcomes.ts";
 import { SYSTEMS } from "../registry.ts";
-import { anomaliesIn, argumentsOf, playConfiguration } from "./testing/play-configuration.ts";
+import { anomaliesIn, argumentsOf, runServerConfiguration } from "./testing/play-configuration.ts";
 
 /** Maximum number of runs to get the expected result, allowing for a very busy machine. */
 const MAX_RUNS = 4;
@@ -38,7 +38,7 @@ export function describeServers(driver, names = SERVERS.map(({ name }) => name))
       const reasons = [];
       while (unseen.size > 0 && reasons.length < MAX_RUNS) {
         const seed = ["--seed", String(reasons.length + 1)];
-        const verdict = await playConfiguration([
+        const verdict = await runServerConfiguration([
           ...argumentsOf(system, configuration),
           ...how,
           ...seed,

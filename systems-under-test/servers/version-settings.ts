@@ -1,10 +1,10 @@
-import type { Kind } from "../kit/settings.ts";
+import type { SettingType } from "../kit/settings.ts";
 
 const VERSION = {
   initial: "installed",
   expected: "a version, such as 1.7.3",
   read: (text: string) => text,
-} satisfies Omit<Kind<string>, "summary">;
+} satisfies Omit<SettingType<string>, "summary">;
 
 /** Settings for servers that have a `versionedPackage` or a public image. */
 export const VERSION_SETTINGS = {

@@ -1,11 +1,11 @@
 import type { FaultName } from "../../harness/core/faults.ts";
-import { SURVIVED } from "../kit/define-system.ts";
+import { DEFAULT_TOLERATED_FAULTS } from "../kit/define-system.ts";
 import type { Claim } from "../system.ts";
 import type { TwoPhaseSettings } from "./settings.ts";
 
 const TWO_PHASES: Claim = {
   models: ["strict-serializable"],
-  tolerates: SURVIVED,
+  tolerates: DEFAULT_TOLERATED_FAULTS,
   assumptions:
     "Synced data is never lost. Nodes can crash, restart and pause, clocks can be wrong, and messages can be lost, " +
     "delayed, duplicated and reordered. The protocol blocks: a transaction needs every node whose keys it uses, and a " +

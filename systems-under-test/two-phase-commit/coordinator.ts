@@ -158,7 +158,7 @@ export class Coordinator {
     this.#decisions.commit(id, [...shares.keys()], () => {
       this.#attempts.delete(id);
       this.#shared.env.reply(request, replyTo(attempt));
-      this.#decisions.tell(id, true);
+      this.#decisions.sendDecision(id, true);
     });
   }
 

@@ -23,7 +23,7 @@ export class Decisions {
     this.#shared = shared;
   }
 
-  get untoldCount(): number {
+  get unacknowledgedCount(): number {
     return this.#unacknowledged.size;
   }
 
@@ -44,7 +44,7 @@ export class Decisions {
   start(): void {
     for (const id of this.#unacknowledged.keys()) {
       this.#shared.mark({ kind: "told", id, isDurable: true });
-      this.tell(id, true);
+      this.sendDecision(id, true);
     }
   }
 
@@ -86,7 +86,7 @@ export class Decisions {
     else log.sync(finish);
   }
 
-  tell(id: string, commit: boolean): void {
+  sendDecision(id: string, commit: boolean): void {
     for (const node of this.#unacknowledged.get(id) ?? [])
       this.#shared.send(node, { type: "decision", id, commit });
   }
@@ -114,7 +114,7 @@ export class Decisions {
   onDecision({ commit, id }: PeerMessageOf<"decision">): void {
     if (!this.#inDoubt.delete(id)) return;
     const participants = this.#preCommitted.get(id) ?? [];
-    if (commit) this.commit(id, participants, () => this.tell(id, true));
+    if (commit) this.commit(id, participants, () => this.sendDecision(id, true));
     else {
       this.#preCommitted.delete(id);
       this.#end(id);
@@ -122,7 +122,7 @@ export class Decisions {
   }
 
   onTimer(isOpen: (id: string) => boolean): void {
-    for (const id of this.#unacknowledged.keys()) if (!isOpen(id)) this.tell(id, true);
+    for (const id of this.#unacknowledged.keys()) if (!isOpen(id)) this.sendDecision(id, true);
     for (const id of this.#inDoubt)
       for (const node of this.#preCommitted.get(id) ?? [])
         this.#shared.send(node, { type: "inquire", id });

@@ -1,4 +1,4 @@
-import { choice, defineSettings, type ValuesOf, whole } from "../kit/settings.ts";
+import { choice, defineSettings, type ValuesOf, integer } from "../kit/settings.ts";
 
 export const TWO_PHASE_SETTINGS = defineSettings("two-phase-commit", {
   protocol: choice(
@@ -11,10 +11,10 @@ export const TWO_PHASE_SETTINGS = defineSettings("two-phase-commit", {
     "wound-wait",
     "the deadlock prevention scheme: wound-wait or wait-die",
   ),
-  "request-timeout-ms": whole(400, "how long a coordinator waits for votes before it aborts"),
-  "retry-ms": whole(80, "interval between retries of unanswered messages"),
-  "suspect-after-ms": whole(600, "three-phase: time until a silent node is presumed down"),
-  "checkpoint-every": whole(200, "number of log records between checkpoints"),
+  "request-timeout-ms": integer(400, "how long a coordinator waits for votes before it aborts"),
+  "retry-ms": integer(80, "interval between retries of unanswered messages"),
+  "suspect-after-ms": integer(600, "three-phase: time until a silent node is presumed down"),
+  "checkpoint-every": integer(200, "number of log records between checkpoints"),
 });
 
 export type TwoPhaseSettings = ValuesOf<typeof TWO_PHASE_SETTINGS>;

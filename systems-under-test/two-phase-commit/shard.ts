@@ -144,7 +144,7 @@ export class Shard {
   }
 
   /** Counts an inquiry about the outcome, and notes `blocked` the first time for an in-doubt transaction. */
-  noteQuestion(branch: Branch): void {
+  noteInquiry(branch: Branch): void {
     const { env } = this.#shared;
     branch.questions++;
     if (branch.isBlocked || !branch.hasVoted) return;

@@ -111,7 +111,7 @@ export class TwoPhaseNode implements NodeProgram {
       role: "node",
       leader: false,
       coordinating: this.#coordinator.openCount,
-      unacknowledged: this.#decisions.untoldCount,
+      unacknowledged: this.#decisions.unacknowledgedCount,
       locks: this.shard.lockCount,
       inDoubt: this.shard.inDoubt.map((each) => ({ ...each })),
     };

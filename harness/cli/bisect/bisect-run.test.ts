@@ -3,9 +3,9 @@ import { mkdtempSync, realpathSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, expect, test, vi } from "vitest";
-import { appendToLedger } from "../../suite/ledger.ts";
+import { appendToResultsLog } from "../../suite/ledger.ts";
 import { violating } from "../../suite/testing/scripted.ts";
-import { bisectCell } from "./bisect-run.ts";
+import { bisectJob } from "./bisect-run.ts";
 
 afterEach(() => vi.restoreAllMocks());
 
@@ -42,7 +42,7 @@ test("finds the bad commit, using separate checkouts and repeated runs", async (
     attempt: 1,
     limitMs: 1,
   };
-  appendToLedger(join(cwd, "out", "s", "ledger.jsonl"), {
+  appendToResultsLog(join(cwd, "out", "s", "ledger.jsonl"), {
     schema: 1,
     suite: "s",
     night: "2026-11-20",
@@ -76,7 +76,7 @@ test("finds the bad commit, using separate checkouts and repeated runs", async (
     out: join(cwd, "out"),
   };
   const abort = new AbortController().signal;
-  const found = await bisectCell({ ...flags, cell: "0123456789ab" }, abort, () => {});
+  const found = await bisectJob({ ...flags, cell: "0123456789ab" }, abort, () => {});
   expect(found).toMatchObject({ cell: "c", repeats: 5, command: "sh harness.sh run x" });
   // Commit 4 was skipped, so either 4 or 5 could be the first bad commit.
   expect(found.suspects).toEqual(commits.slice(3, 6));
@@ -85,7 +85,7 @@ test("finds the bad commit, using separate checkouts and repeated runs", async (
     execFileSync("git", ["worktree", "list"], { cwd, encoding: "utf8" }).trim().split("\n"),
   ).toHaveLength(1);
 
-  const attempt = (more: object) => bisectCell({ ...flags, cell: "c", ...more }, abort, () => {});
+  const attempt = (more: object) => bisectJob({ ...flags, cell: "c", ...more }, abort, () => {});
   await expect(attempt({ cell: "d" })).rejects.toMatchObject({ exitCode: 254 });
   await expect(attempt({ good: commits[7], bad: commits[0] })).rejects.toThrow(
     /No commits lead from --good/,

@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { HarnessError, UsageError } from "../../core/errors.ts";
 import { unknownName } from "../../core/unknown-name.ts";
 import { type BisectResult, bisect, repeatsFor, type StepOutcome } from "../../suite/bisect.ts";
-import type { LedgerLine } from "../../suite/ledger.ts";
-import { readLedger } from "../../suite/ledger.ts";
+import type { ResultLine } from "../../suite/ledger.ts";
+import { readResultsLog } from "../../suite/ledger.ts";
 import { SuiteFolder } from "../../suite/suite-folder.ts";
 import type { BisectFlags } from "./bisect-flags.ts";
 import { runCommand } from "./run-command.ts";
@@ -24,7 +24,7 @@ const RUN_LIMIT_MS = 30 * 60_000;
  *
  * @throws UsageError if the job never failed, or if the good commit is not an ancestor of the bad one.
  */
-export async function bisectCell(
+export async function bisectJob(
   flags: BisectFlags,
   abort: AbortSignal,
   say: (message: string) => void,
@@ -47,8 +47,8 @@ export async function bisectCell(
 }
 
 /** Returns the most recent violation of the given job or fingerprint. */
-function failingLine({ cell, out, suite }: BisectFlags): LedgerLine {
-  const log = readLedger(new SuiteFolder(out, suite).ledger);
+function failingLine({ cell, out, suite }: BisectFlags): ResultLine {
+  const log = readResultsLog(new SuiteFolder(out, suite).log);
   const failed = log.filter(({ fingerprint }) => fingerprint !== null);
   const line = failed.findLast((each) => each.cell === cell || each.fingerprint === cell);
   if (line) return line;

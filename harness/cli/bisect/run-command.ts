@@ -7,7 +7,7 @@ export interface CommandOptions {
   readonly abort?: AbortSignal;
 }
 
-export interface EndedCommand {
+export interface ShellResult {
   /** Null if the command was killed or could not be started. */
   readonly exitCode: number | null;
   readonly stdout: string;
@@ -18,7 +18,7 @@ export interface EndedCommand {
 export function runCommand(
   line: string,
   { abort, cwd, env, limitMs }: CommandOptions,
-): Promise<EndedCommand> {
+): Promise<ShellResult> {
   return new Promise((resolve) => {
     const child = spawn("sh", ["-c", line], {
       cwd,

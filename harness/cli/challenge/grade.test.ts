@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { parseRunFlags } from "../../cli/run-flags.ts";
-import { ABLE_TO_ALL, planOf } from "../../lab/plan.ts";
+import { ALL_CAPABILITIES, planOf } from "../../lab/plan.ts";
 import { RUN_DEFAULTS } from "../../lab/run-request.ts";
 import { CHALLENGES } from "./challenges.ts";
 import { gradeLines, gradesOf } from "./grade.ts";
@@ -34,7 +34,7 @@ test("an unmeasured metric fails its limit, and is omitted if it has no limit", 
 test.each(CHALLENGES)("the settings of challenge $name make a plan", ({ runs }) => {
   for (const settings of runs) {
     const flags = parseRunFlags({ ...RUN_DEFAULTS, bin: "./node", json: false, ...settings });
-    const plan = planOf(flags, 1, new Date(0), ABLE_TO_ALL);
+    const plan = planOf(flags, 1, new Date(0), ALL_CAPABILITIES);
     expect(plan.nodes[0]).toBe("n0");
     expect(plan.timeLimitMs).toBe(1_000 * settings.timeLimit);
   }

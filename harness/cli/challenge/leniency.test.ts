@@ -1,21 +1,21 @@
 import { expect, test } from "vitest";
 import { txnHistory } from "../../checkers/transactions/testing/txn-lines.ts";
 import { History } from "../../core/history.ts";
-import { analyse } from "../../lab/analyse.ts";
+import { analyze } from "../../lab/analyse.ts";
 import { caseOf } from "../../lab/case.ts";
-import { ABLE_TO_ALL, planOf } from "../../lab/plan.ts";
+import { ALL_CAPABILITIES, planOf } from "../../lab/plan.ts";
 import { RUN_DEFAULTS } from "../../lab/run-request.ts";
 import { parseRunFlags } from "../run-flags.ts";
 import { CHALLENGES } from "./challenges.ts";
-import { judgeLeniently } from "./leniency.ts";
+import { checkLeniently } from "./leniency.ts";
 
 /** Returns the strict verdict, the challenge's lenient verdict, and the number of advice lines. */
 async function verdictsOf(history, challenge) {
   const { runs } = CHALLENGES.find(({ name }) => name === challenge);
   const flags = parseRunFlags({ ...RUN_DEFAULTS, bin: "./node", json: false, ...runs[0] });
-  const testCase = caseOf(planOf(flags, 1, new Date(0), ABLE_TO_ALL));
-  const verdict = await analyse(history, testCase);
-  const lenient = await judgeLeniently(verdict, history, testCase);
+  const testCase = caseOf(planOf(flags, 1, new Date(0), ALL_CAPABILITIES));
+  const verdict = await analyze(history, testCase);
+  const lenient = await checkLeniently(verdict, history, testCase);
   return [verdict.valid, lenient?.verdict.valid, lenient?.advice.length];
 }
 

@@ -2,7 +2,7 @@ import { History, type Operation } from "../../core/history.ts";
 import { type Json, jsonEqual } from "../../core/json.ts";
 import type { Op } from "../../core/op.ts";
 import type { VerdictDocument } from "../../core/verdict-document.ts";
-import { analyse } from "../../lab/analyse.ts";
+import { analyze } from "../../lab/analyse.ts";
 import type { Case } from "../../lab/case.ts";
 
 /** A mistake in responses that Maelstrom does not check for. */
@@ -40,7 +40,7 @@ export interface LenientVerdict {
 }
 
 /** Rechecks the history without the mistakes that Maelstrom accepts. Returns null if there are none. */
-export async function judgeLeniently(
+export async function checkLeniently(
   verdict: VerdictDocument,
   history: History,
   testCase: Case,
@@ -58,7 +58,7 @@ export async function judgeLeniently(
     const ops = repaired.ops.map((op) => changed.get(op.index) ?? op);
     repaired = new History(ops, history.facts);
   }
-  return { verdict: await analyse(repaired, testCase), advice };
+  return { verdict: await analyze(repaired, testCase), advice };
 }
 
 /** If the response lacks only reads, removes those reads from the invocation too. */

@@ -1,7 +1,7 @@
 import { UsageError } from "../../core/errors.ts";
 import { setAsideText } from "../../core/set-aside.ts";
 import { caseOf } from "../../lab/case.ts";
-import { commandAsMeant } from "../../lab/command-as-meant.ts";
+import { updatedReproduceCommand } from "../../lab/command-as-meant.ts";
 import { finish } from "../../lab/finish.ts";
 import { asJson } from "../../report/text/as-json.ts";
 import { readHistory } from "../../store/reading/read-history.ts";
@@ -19,7 +19,7 @@ export async function checkRun(path: string, flags: CheckFlags): Promise<ExitCod
   const { checkerTimeout } = flags;
   const plan = {
     ...planned,
-    reproduce: commandAsMeant(planned),
+    reproduce: updatedReproduceCommand(planned),
     ...(checkerTimeout === undefined
       ? {}
       : { checkerTimeoutMs: Math.round(checkerTimeout * 1_000) }),

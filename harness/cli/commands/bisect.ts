@@ -1,6 +1,6 @@
 import { asJson } from "../../report/text/as-json.ts";
 import { parseBisectFlags } from "../bisect/bisect-flags.ts";
-import { type Bisected, bisectCell } from "../bisect/bisect-run.ts";
+import { type Bisected, bisectJob } from "../bisect/bisect-run.ts";
 import type { Command } from "../command.ts";
 import { listenForInterrupts } from "../interrupts.ts";
 import { print, say } from "../output.ts";
@@ -33,7 +33,7 @@ export const bisectCommand: Command = {
     const flags = parseBisectFlags(argv);
     const interrupts = listenForInterrupts(say, "Stopping.");
     try {
-      const found = await bisectCell(flags, interrupts.signal, say);
+      const found = await bisectJob(flags, interrupts.signal, say);
       print(flags.json ? asJson(found) : bisectText(found));
     } finally {
       interrupts.stop();

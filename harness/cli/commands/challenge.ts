@@ -9,7 +9,7 @@ import { RUN_DEFAULTS, type RunFlags } from "../../lab/run-request.ts";
 import { asJson } from "../../report/text/as-json.ts";
 import { CHALLENGES, type Challenge, type Limits } from "../challenge/challenges.ts";
 import { type Grade, gradeLines, gradesOf } from "../challenge/grade.ts";
-import { judgeLeniently } from "../challenge/leniency.ts";
+import { checkLeniently } from "../challenge/leniency.ts";
 import type { Command } from "../command.ts";
 import { type ExitCode, exitCodeOf, worstExitCode } from "../exit-code.ts";
 import { print, say } from "../output.ts";
@@ -99,7 +99,7 @@ async function run(flags: RunFlags, limits: Limits): Promise<Result> {
   const plan = planOf(flags, firstSeed(flags), new Date(), driver.abilities, system);
   const testCase = caseOf(plan, system);
   const { code, history, verdict } = await runOnce(testCase, driver, flags);
-  const lenient = code === 1 ? await judgeLeniently(verdict, history, testCase) : null;
+  const lenient = code === 1 ? await checkLeniently(verdict, history, testCase) : null;
   const finalVerdict = lenient?.verdict ?? verdict;
   const grades = gradesOf(finalVerdict, limits);
   const isMet = grades.every((grade) => grade.isMet);

@@ -1,5 +1,5 @@
 import { connectEngine } from "../../cluster/docker/engine.ts";
-import { mendImages } from "../../cluster/docker/images/mend-images.ts";
+import { repairImages } from "../../cluster/docker/images/mend-images.ts";
 import { ensureServerImage } from "../../cluster/docker/images/server-image.ts";
 import { installPackages } from "../../cluster/local/install-packages.ts";
 import { asJson } from "../../report/text/as-json.ts";
@@ -58,6 +58,6 @@ async function installMissing(servers: readonly PackagedServer[]): Promise<void>
   const engine = await connectEngine().catch(() => null);
   if (engine === null) return;
   const building = { engine, onProgress: say };
-  const { base } = await mendImages(building);
+  const { base } = await repairImages(building);
   for (const { packages } of servers) await ensureServerImage(building, base, packages);
 }

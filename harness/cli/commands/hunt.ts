@@ -3,11 +3,11 @@ import type { Configuration } from "../../../systems-under-test/system.ts";
 import { UsageError } from "../../core/errors.ts";
 import { worst } from "../../core/verdict.ts";
 import type { HuntResult } from "../../hunt/hunt.ts";
-import { huntForFew } from "../../lab/hunt/hunt-easier.ts";
+import { huntForSmallest } from "../../lab/hunt/hunt-easier.ts";
 import { huntedSystem } from "../../lab/hunt/hunt-plan.ts";
 import { huntDocument, huntReport } from "../../lab/hunt/hunt-report.ts";
 import type { HuntFlags } from "../../lab/hunt/hunt-request.ts";
-import { bringHome } from "../../lab/hunt/search-seeds.ts";
+import { saveAndShrink } from "../../lab/hunt/search-seeds.ts";
 import type { Command } from "../command.ts";
 import { type ExitCode, worstExitCode } from "../exit-code.ts";
 import { type BugRow, bugDocument, bugTable, isAsDeclared } from "../hunt/hunt-bugs.ts";
@@ -18,7 +18,7 @@ import {
   configurationTable,
 } from "../hunt/hunt-configurations.ts";
 import { declareHuntFlags, parseHuntFlags } from "../hunt/hunt-flags.ts";
-import { watchedHunt } from "../hunt/hunt-search.ts";
+import { huntWithProgress } from "../hunt/hunt-search.ts";
 import { print } from "../output.ts";
 
 export const huntCommand: Command = {
@@ -54,10 +54,10 @@ function modeOf({ everyBug, everyConfiguration }: HuntFlags): typeof huntOnce {
   return everyConfiguration ? compareConfigurations : huntOnce;
 }
 
-const huntAndSave = (flags: HuntFlags) => watchedHunt(flags, bringHome);
+const huntAndSave = (flags: HuntFlags) => huntWithProgress(flags, saveAndShrink);
 
 async function huntOnce(flags: HuntFlags): Promise<ExitCode> {
-  const { result, catches, isInterrupted } = await huntForFew(flags, huntAndSave);
+  const { result, catches, isInterrupted } = await huntForSmallest(flags, huntAndSave);
   const render = flags.run.json ? huntDocument : huntReport;
   print(render(result, catches));
   return exitCodeOf(result, isInterrupted);
@@ -72,7 +72,7 @@ async function huntEveryBug(flags: HuntFlags): Promise<ExitCode> {
   let isInterrupted = false;
   for (const { name, seenAs } of huntedSystem(flags.run).bugs) {
     const run = { ...flags.run, bug: [...flags.run.bug, name] };
-    const { isInterrupted: isStopped, ...hunted } = await huntForFew(
+    const { isInterrupted: isStopped, ...hunted } = await huntForSmallest(
       { ...flags, run },
       huntAndSave,
     );
@@ -111,7 +111,7 @@ async function compareConfigurations(flags: HuntFlags): Promise<ExitCode> {
   let isInterrupted = false;
   for (const configuration of configurations) {
     const { faults, settings } = configuration;
-    const once = await watchedHunt(flagsOf(flags, configuration));
+    const once = await huntWithProgress(flagsOf(flags, configuration));
     const claimed = faults === undefined ? (claimOf(settings).models ?? []) : [];
     rows.push({ configuration, claimed, tally: once.result.tally, finds: once.result.finds });
     isInterrupted = once.isInterrupted;

@@ -1,11 +1,11 @@
-import { SIM_ABILITIES } from "../../cluster/sim/sim-disturbances.ts";
+import { SIM_CAPABILITIES } from "../../cluster/sim/sim-disturbances.ts";
 import { UsageError } from "../../core/errors.ts";
 import type { Plan } from "../../core/plan.ts";
 import { type Shrunk, shrink } from "../../hunt/shrink/shrink.ts";
 import { caseOf } from "../../lab/case.ts";
 import { commandToReplay } from "../../lab/command-to-replay.ts";
 import { openDriver } from "../../lab/drivers/open-driver.ts";
-import { type KeptRun, keepRun } from "../../lab/keep-run.ts";
+import { type SavedRun, saveRun } from "../../lab/keep-run.ts";
 import { type Recording, readRecording } from "../../lab/recording.ts";
 import { replayable } from "../../lab/replayable.ts";
 import { type SimulatedRun, simulate } from "../../lab/simulate.ts";
@@ -17,7 +17,7 @@ import { type ExitCode, exitCodeOf, worstExitCode } from "../exit-code.ts";
 import { print, say } from "../output.ts";
 import { sayProblems } from "../print-summary.ts";
 import { declareReplayFlags, parseReplayFlags, type ReplayFlags } from "../replay/replay-flags.ts";
-import { runOnce, sayLeftOut } from "../run-once.ts";
+import { runOnce, saySkippedFaults } from "../run-once.ts";
 
 export const replayCommand: Command = {
   builder: (yargs) => declareReplayFlags(yargs),
@@ -61,12 +61,12 @@ async function replayInSimulator(recording: Recording, flags: ReplayFlags): Prom
       },
     );
   }
-  const { plan, remarks } = replayable(recording, "sim", SIM_ABILITIES);
+  const { plan, remarks } = replayable(recording, "sim", SIM_CAPABILITIES);
   for (const remark of remarks) say(remark);
-  sayLeftOut(plan, say);
+  saySkippedFaults(plan, say);
   const run = await simulate(plan);
   const shrunk = flags.shrink ? await shrinkTo(plan, run, flags) : null;
-  const kept = await keepRun(asNewRun(shrunk?.plan ?? plan, flags.out), flags.out);
+  const kept = await saveRun(asNewRun(shrunk?.plan ?? plan, flags.out), flags.out);
   const comparison = compare(recording, run);
   print(
     flags.json
@@ -123,7 +123,7 @@ function asNewRun(recorded: Plan, out: string): Plan {
 function textOf(
   { fingerprint, hash }: SimulatedRun,
   { sameFingerprint, sameHash }: Comparison,
-  kept: KeptRun,
+  kept: SavedRun,
   shrunk: Shrunk | null,
 ): string {
   const lines = [
@@ -154,7 +154,7 @@ function documentOf(
   { planFile, found }: Recording,
   { fingerprint, hash, verdict }: SimulatedRun,
   comparison: Comparison,
-  kept: KeptRun,
+  kept: SavedRun,
   shrunk: Shrunk | null,
 ): object {
   const { valid, reason } = verdict;

@@ -5,7 +5,7 @@ import { caseOf } from "../../lab/case.ts";
 import { checkDeterminism } from "../../lab/determinism.ts";
 import { openDriver } from "../../lab/drivers/open-driver.ts";
 import { findSystem } from "../../lab/find-system.ts";
-import { ABLE_TO_ALL, firstSeed, nodeCountOf, planOf } from "../../lab/plan.ts";
+import { ALL_CAPABILITIES, firstSeed, nodeCountOf, planOf } from "../../lab/plan.ts";
 import type { RunFlags } from "../../lab/run-request.ts";
 import { simulate } from "../../lab/simulate.ts";
 import { asJson } from "../../report/text/as-json.ts";
@@ -62,7 +62,7 @@ async function runTests(flags: RunFlags, measure: MeasureFlags | null): Promise<
   const system = await findSystem(flags);
   assertCanLogMessages(flags);
   // Validate the flags first, so that a typo is reported before connecting to Docker or building an image.
-  const { settings } = planOf(flags, 0, new Date(), ABLE_TO_ALL, system);
+  const { settings } = planOf(flags, 0, new Date(), ALL_CAPABILITIES, system);
   const driver = await openDriver(system, {
     settings,
     on: flags.on,

@@ -2,8 +2,8 @@ import type { Argv, CommandModule } from "yargs";
 import { asJson } from "../../report/text/as-json.ts";
 import type { Command } from "../command.ts";
 import { print } from "../output.ts";
-import { prepareNight } from "../suite/prepare-night.ts";
-import { workOnCells } from "../suite/redis/suite-work.ts";
+import { prepareSuiteRun } from "../suite/prepare-night.ts";
+import { runSuiteWorker } from "../suite/redis/suite-work.ts";
 import { declareSuiteFlags, parseSuiteFlags } from "../suite/suite-flags.ts";
 import { mergeSuites } from "../suite/suite-merge.ts";
 import { plannedDocument, plannedText } from "../suite/suite-plan.ts";
@@ -30,7 +30,7 @@ const planCommand: CommandModule = {
   builder: (yargs) => withJobs(declareSuiteFlags(yargs)),
   handler: async (argv) => {
     const flags = parseSuiteFlags(argv);
-    const { budgetMs, jobs, plan } = await prepareNight(flags, new Date());
+    const { budgetMs, jobs, plan } = await prepareSuiteRun(flags, new Date());
     const planned = { ...plan, budgetMs, jobs };
     print(flags.json ? asJson(plannedDocument(planned)) : plannedText(planned));
   },
@@ -80,7 +80,7 @@ const workCommand: CommandModule = {
       redis,
     } = parseSuiteFlags({ ...argv, name: "", config: "", json: false });
     // Exit explicitly: the Redis client would otherwise retry a lost connection forever.
-    process.exit(await workOnCells({ jobs, out, redis }));
+    process.exit(await runSuiteWorker({ jobs, out, redis }));
   },
 };
 

@@ -1,6 +1,6 @@
-import { probeAbilities } from "../../cluster/docker/abilities.ts";
+import { probeDockerCapabilities } from "../../cluster/docker/abilities.ts";
 import { connectEngine, type Engine } from "../../cluster/docker/engine.ts";
-import { lookAtImages } from "../../cluster/docker/images/images.ts";
+import { findImages } from "../../cluster/docker/images/images.ts";
 import { FaultlineError, messageOf } from "../../core/errors.ts";
 import { faultsOn } from "./faults.ts";
 import type { Finding } from "./finding.ts";
@@ -23,7 +23,7 @@ function engineFound(engine: Engine): Finding {
 
 async function examineImages(engine: Engine): Promise<readonly Finding[]> {
   try {
-    const { base, image } = await lookAtImages(engine);
+    const { base, image } = await findImages(engine);
     if (image === null) return [notBuilt(base)];
     const built: Finding = { name: "images", state: "ok", message: `${image}, based on ${base}` };
     return [built, await examineFaults(engine, image)];
@@ -34,7 +34,7 @@ async function examineImages(engine: Engine): Promise<readonly Finding[]> {
 
 async function examineFaults(engine: Engine, image: string): Promise<Finding> {
   try {
-    return faultsOn("docker", await probeAbilities(engine, image));
+    return faultsOn("docker", await probeDockerCapabilities(engine, image));
   } catch (thrown) {
     return unusable("faults, docker", thrown);
   }

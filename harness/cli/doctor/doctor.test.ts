@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, expect, it, vi } from "vitest";
-import { localAbilities } from "../../cluster/local/abilities.ts";
+import { localCapabilities } from "../../cluster/local/abilities.ts";
 import { FAULT_NAMES } from "../../core/faults.ts";
 import { examineDocker } from "./docker.ts";
 import { faultsOn, localFaults } from "./faults.ts";
@@ -27,7 +27,7 @@ it("tutorial: one line per finding, with its fix below", () => {
 });
 
 it("lists every fault of a driver, and gives each reason once", () => {
-  const able = localAbilities("program");
+  const able = localCapabilities("program");
   const faults = { ...able, cpu: "no cgroups", memory: "no cgroups", clock: "no libfaketime" };
   const finding = faultsOn("docker", faults);
   expect(finding.state).toBe("limited");

@@ -1,10 +1,10 @@
-import type { Abilities } from "../../cluster/cluster.ts";
-import { localAbilities } from "../../cluster/local/abilities.ts";
+import type { Capabilities } from "../../cluster/cluster.ts";
+import { localCapabilities } from "../../cluster/local/abilities.ts";
 import { FAULT_NAMES } from "../../core/faults.ts";
 import type { Finding } from "./finding.ts";
 
 /** Reports which faults a driver can inject on this machine. */
-export function faultsOn(driver: "local" | "docker", faults: Abilities): Finding {
+export function faultsOn(driver: "local" | "docker", faults: Capabilities): Finding {
   const able = FAULT_NAMES.filter((fault) => faults[fault] === null);
   const count = FAULT_NAMES.length;
   const message = able.length === count ? `all ${count}` : `${able.length} of ${count}`;
@@ -18,5 +18,5 @@ export function faultsOn(driver: "local" | "docker", faults: Abilities): Finding
 }
 
 export function localFaults(): Finding {
-  return faultsOn("local", localAbilities("program"));
+  return faultsOn("local", localCapabilities("program"));
 }

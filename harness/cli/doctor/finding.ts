@@ -1,4 +1,4 @@
-import type { Abilities } from "../../cluster/cluster.ts";
+import type { Capabilities } from "../../cluster/cluster.ts";
 
 /** One requirement of runs, and its state on this machine. */
 export interface Finding {
@@ -9,7 +9,7 @@ export interface Finding {
   /** How to fix the problem. */
   readonly fix?: string;
   /** For each fault, null if it can be injected here, or else the reason why not. */
-  readonly faults?: Abilities;
+  readonly faults?: Capabilities;
 }
 
 const MARKS: Readonly<Record<Finding["state"], string>> = {
@@ -32,7 +32,7 @@ export function asText(findings: readonly Finding[]): string {
 }
 
 /** Groups the unavailable faults by reason, one line per reason. */
-function whyNot(faults: Abilities): readonly string[] {
+function whyNot(faults: Capabilities): readonly string[] {
   const byReason = new Map<string, string[]>();
   for (const [fault, reason] of Object.entries(faults)) {
     if (reason !== null) byReason.set(reason, [...(byReason.get(reason) ?? []), fault]);

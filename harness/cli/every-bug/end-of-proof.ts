@@ -9,7 +9,7 @@ import { readHistoryFile } from "../../store/history-file.ts";
  * Returns the time at which the earliest counterexample of a run was complete, in milliseconds since the run started.
  * Returns null if no checker reported the operations of a counterexample.
  */
-export function endOfProofMs(folder: string): number | null {
+export function counterexampleEndMs(folder: string): number | null {
   const { checkers }: VerdictDocument = JSON.parse(
     readFileSync(join(folder, "verdict.json"), "utf8"),
   );

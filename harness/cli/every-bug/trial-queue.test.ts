@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { twoPhaseCommit } from "../../../systems-under-test/two-phase-commit/system.ts";
-import { SIM_ABILITIES } from "../../cluster/sim/sim-disturbances.ts";
+import { SIM_CAPABILITIES } from "../../cluster/sim/sim-disturbances.ts";
 import { RUN_DEFAULTS } from "../../lab/run-request.ts";
 import { parseRunFlags } from "../run-flags.ts";
 import { parseMeasureFlags } from "./measure-flags.ts";
@@ -16,7 +16,7 @@ const flags = parseRunFlags({
   json: false,
 });
 const queue = (done: Parameters<typeof trialQueue>[4] = []) =>
-  trialQueue(flags, 7, BUGS, { abilities: SIM_ABILITIES }, done);
+  trialQueue(flags, 7, BUGS, { abilities: SIM_CAPABILITIES }, done);
 const argsOf = (tasks: ReturnType<typeof queue>) => tasks.map(({ args }) => args);
 
 test("tries every bug with one seed before the next seed, under the bug's own conditions", () => {

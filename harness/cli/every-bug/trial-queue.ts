@@ -30,7 +30,7 @@ export function trialQueue(
   const seeds = Array.from({ length: flags.testCount }, (_, test) => firstSeed + test);
   const tasks = seeds.flatMap((seed) =>
     bugs.map((bug): TrialTask => {
-      const run = { ...whereItShows(flags, bug), bug: [...flags.bug, bug.name], testCount: 1 };
+      const run = { ...withBugConditions(flags, bug), bug: [...flags.bug, bug.name], testCount: 1 };
       const plan = planOf(run, seed, new Date(), abilities);
       const args = runArguments(run, seed);
       return { bug: bug.name, seed, conditions: conditionsOf(plan), args, plan };
@@ -44,7 +44,7 @@ export function trialQueue(
 }
 
 /** Applies the settings and workload that the bug needs, unless the user has specified them. */
-export function whereItShows(flags: RunFlags, { settings = {}, workload }: PlantedBug): RunFlags {
+export function withBugConditions(flags: RunFlags, { settings = {}, workload }: PlantedBug): RunFlags {
   const own = Object.entries(settings).map(([name, value]) => `${name}=${value}`);
   return {
     ...flags,

@@ -2,9 +2,9 @@ import { rmSync } from "node:fs";
 import { join } from "node:path";
 import type { Trial } from "../../detection/trials.ts";
 import { startHuntWorker } from "../../lab/hunt-worker.ts";
-import type { CellResult } from "../../suite/cell-result.ts";
-import { cellsInProcesses } from "../suite/run-cell.ts";
-import { endOfProofMs } from "./end-of-proof.ts";
+import type { JobResult } from "../../suite/cell-result.ts";
+import { childProcessRunner } from "../suite/run-cell.ts";
+import { counterexampleEndMs } from "./end-of-proof.ts";
 import type { TrialTask } from "./trial-queue.ts";
 
 export type TrialResult = Pick<Trial, "outcome" | "reason" | "fingerprint" | "foundAfterMs">;
@@ -20,7 +20,7 @@ const MAX_OVERHEAD_MS = 120_000;
 
 /** Executes each live run in a separate process. Deletes the folders of valid runs. */
 export function liveTrials(root: string, configFile: string, series: string): TrialRunner {
-  const runJob = cellsInProcesses(root, configFile);
+  const runJob = childProcessRunner(root, configFile);
   const night = series.replace(/[-:]/g, "");
   return {
     async run({ args, bug, conditions: { timeLimitMs }, seed }, abort) {
@@ -36,12 +36,12 @@ export function liveTrials(root: string, configFile: string, series: string): Tr
   };
 }
 
-function resultOf({ folder, outcome, reason, violation }: CellResult, root: string): TrialResult {
+function resultOf({ folder, outcome, reason, violation }: JobResult, root: string): TrialResult {
   return {
     outcome: outcome === "violation" ? "found" : outcome === "passed" ? "missed" : "unknown",
     reason,
     fingerprint: violation && `${violation.checker}/${violation.anomaly}`,
-    foundAfterMs: violation && folder ? endOfProofMs(join(root, folder)) : null,
+    foundAfterMs: violation && folder ? counterexampleEndMs(join(root, folder)) : null,
   };
 }
 

@@ -1,11 +1,11 @@
 import type { HuntResult } from "../../hunt/hunt.ts";
-import type { Catch } from "../../lab/hunt/hunt-report.ts";
+import type { SavedViolation } from "../../lab/hunt/hunt-report.ts";
 import { asJson } from "../../report/text/as-json.ts";
 
 /** The result of one hunt. */
 interface Outcome {
   readonly result: HuntResult;
-  readonly catches: readonly Catch[];
+  readonly catches: readonly SavedViolation[];
 }
 
 /** The result of hunting for one planted bug. */

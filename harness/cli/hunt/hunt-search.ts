@@ -1,11 +1,11 @@
 import type { HuntFlags } from "../../lab/hunt/hunt-request.ts";
-import { type Bring, type Hunted, searchSeeds } from "../../lab/hunt/search-seeds.ts";
+import { type SaveViolation, type HuntOutcome, searchSeeds } from "../../lab/hunt/search-seeds.ts";
 import { createRealClock } from "../../runner/real-clock.ts";
 import { listenForInterrupts } from "../interrupts.ts";
 import { huntLine, startHuntProgress } from "./hunt-progress.ts";
 
 /** Hunts with progress on stderr. Ctrl-C stops after the current runs. Without `bring`, no run is saved. */
-export async function watchedHunt(flags: HuntFlags, bring?: Bring): Promise<Hunted> {
+export async function huntWithProgress(flags: HuntFlags, bring?: SaveViolation): Promise<HuntOutcome> {
   const progress = startHuntProgress(process.stderr, createRealClock());
   const { signal: interrupt, stop } = listenForInterrupts(
     progress.say,
@@ -15,7 +15,7 @@ export async function watchedHunt(flags: HuntFlags, bring?: Bring): Promise<Hunt
     interrupt,
     say: progress.say,
     onStart: progress.watch,
-    onEnd({ elapsedMs, tally }: Hunted["result"]) {
+    onEnd({ elapsedMs, tally }: HuntOutcome["result"]) {
       progress.stop();
       progress.say(huntLine(tally, elapsedMs / 1_000));
     },

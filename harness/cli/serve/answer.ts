@@ -1,5 +1,5 @@
 /** An HTTP response. */
-export interface Answer {
+export interface PageResponse {
   readonly status: number;
   readonly type: string;
   readonly body: string | Uint8Array;
@@ -9,7 +9,7 @@ export interface Answer {
 
 export const HTML = "text/html";
 
-export function notFound(): Answer {
+export function notFound(): PageResponse {
   return {
     status: 404,
     type: "text/plain",

@@ -2,9 +2,9 @@ import { existsSync } from "node:fs";
 import { relative } from "node:path";
 import { History } from "../../core/history.ts";
 import { harnessNotes } from "../../core/notes.ts";
-import { unjudged } from "../../lab/analyse.ts";
+import { uncheckedVerdict } from "../../lab/analyse.ts";
 import { renderHtmlReport } from "../../report/html-report.tsx";
-import type { Unjudged } from "../../report/run-data.ts";
+import type { UncheckedState } from "../../report/run-data.ts";
 import { momentText } from "../../report/text/numbers.ts";
 import { readHistoryFile } from "../../store/history-file.ts";
 import { listRunsAt } from "../../store/list-runs.ts";
@@ -14,20 +14,20 @@ import {
   readNodeLogTails,
   readPlan,
 } from "../../store/run-folder.ts";
-import { type Answer, HTML, notFound } from "./answer.ts";
+import { type PageResponse, HTML, notFound } from "./answer.ts";
 import { insideOf } from "./run-file.ts";
-import { sparing } from "./sparing.ts";
+import { cachedByCost } from "./sparing.ts";
 
 const LOG_TAIL_BYTES = 8 * 1024;
 
 /** Cached, because browsers poll every two seconds and an hour of history takes several seconds to render. */
-const runningPage = sparing((path) => pageOf(openRunFolder(path), "running"));
+const runningPage = cachedByCost((path) => pageOf(openRunFolder(path), "running"));
 
 /**
  * Renders the history so far of a run that has no verdict, with the same state (running or stopped) as in the list of
  * runs. Redirects to the report or verdict once there is one.
  */
-export function livePage(results: string, path: string, nowMs: number): Answer {
+export function livePage(results: string, path: string, nowMs: number): PageResponse {
   const real = insideOf(results, path);
   if (real === null) return notFound();
   const folder = openRunFolder(real);
@@ -40,7 +40,7 @@ export function livePage(results: string, path: string, nowMs: number): Answer {
   return { status: 200, type: HTML, body };
 }
 
-function pageOf(folder: RunFolder, state: Unjudged): string {
+function pageOf(folder: RunFolder, state: UncheckedState): string {
   const plan = readPlan(folder);
   const file = folder.file("history.jsonl");
   const history = existsSync(file) ? readHistoryFile(file).history : new History([]);
@@ -54,7 +54,7 @@ function pageOf(folder: RunFolder, state: Unjudged): string {
     trace: null,
     unjudged: state,
     nodeLogs: readNodeLogTails(folder, LOG_TAIL_BYTES),
-    verdict: { ...unjudged(history, plan, reason), interrupted: false },
+    verdict: { ...uncheckedVerdict(history, plan, reason), interrupted: false },
     runFolder: relative(process.cwd(), folder.path),
   };
   return renderHtmlReport(data, { isLive: state === "running" });

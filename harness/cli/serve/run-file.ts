@@ -1,12 +1,12 @@
 import { readFileSync, realpathSync, statSync } from "node:fs";
 import { join, sep } from "node:path";
-import { type Answer, HTML, notFound } from "./answer.ts";
+import { type PageResponse, HTML, notFound } from "./answer.ts";
 
 /**
  * Serves a file from the results folder. Reports have their own content security policy and are served as HTML. Any
  * other file may have been written by the system under test, so it is served as plain text.
  */
-export function runFile(results: string, path: string): Answer {
+export function runFile(results: string, path: string): PageResponse {
   const file = insideOf(results, path);
   if (file === null || !statSync(file).isFile()) return notFound();
   const isPage = /(^|[/\\])(report|index)\.html$/.test(path) && !path.includes("/nodes/");

@@ -3,7 +3,7 @@ import type { AddressInfo } from "node:net";
 import { messageOf, UsageError } from "../../core/errors.ts";
 import { renderRunsPage } from "../../report/runs/runs-page.tsx";
 import { listRuns } from "../../store/list-runs.ts";
-import { type Answer, HTML, notFound } from "./answer.ts";
+import { type PageResponse, HTML, notFound } from "./answer.ts";
 import { livePage } from "./live-page.ts";
 import { runFile } from "./run-file.ts";
 
@@ -62,7 +62,7 @@ function responseTo(
   { method, url = "/", headers }: IncomingMessage,
   results: string,
   isLocal: boolean,
-): Answer {
+): PageResponse {
   if (method !== "GET" && method !== "HEAD")
     return { status: 405, type: "text/plain", body: "GET\n" };
   if (isLocal && !LOOPBACK.test(headers.host ?? ""))
@@ -87,7 +87,7 @@ function responseTo(
   }
 }
 
-function respond(response: ServerResponse, { status, type, body, location }: Answer): void {
+function respond(response: ServerResponse, { status, type, body, location }: PageResponse): void {
   response.writeHead(status, {
     "content-type": `${type}; charset=utf-8`,
     "x-content-type-options": "nosniff",

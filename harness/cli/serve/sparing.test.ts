@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
-import { sparing } from "./sparing.ts";
+import { cachedByCost } from "./sparing.ts";
 
 test("a result that took 3 s to compute is cached for 30 s", () => {
   let nowMs = 0;
   const made = [];
-  const get = sparing(
+  const get = cachedByCost(
     (key) => {
       nowMs += 3_000;
       made.push(key);

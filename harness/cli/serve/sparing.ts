@@ -6,7 +6,7 @@ interface CacheEntry<T> {
 }
 
 /** Caches each result for ten times as long as it took to compute, so that frequent polling stays cheap. */
-export function sparing<T>(
+export function cachedByCost<T>(
   make: (key: string) => T,
   nowMs: () => number = () => performance.now(),
 ): (key: string) => T {

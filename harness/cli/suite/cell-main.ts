@@ -1,8 +1,8 @@
-import { endWithStarter } from "../../lab/end-with-starter.ts";
+import { exitWithParent } from "../../lab/end-with-starter.ts";
 
 // A job is one `faultline run` in a separate process, which exits as soon as its parent does. The reaper processes then
 // clean up the job's nodes and containers.
-const stopWatchingParent = endWithStarter();
+const stopWatchingParent = exitWithParent();
 
 await import("../main.ts");
 

@@ -4,20 +4,20 @@ import type { System } from "../../../systems-under-test/system.ts";
 import { FaultlineError, UsageError } from "../../core/errors.ts";
 import { assertStartable, builtInOrGiven } from "../../lab/find-system.ts";
 import { findNamed } from "../../lab/names.ts";
-import { ABLE_TO_ALL, planOf } from "../../lab/plan.ts";
+import { ALL_CAPABILITIES, planOf } from "../../lab/plan.ts";
 import { systemDefinedIn } from "../../lab/systems.ts";
-import { cellCommand } from "../../suite/cell-command.ts";
-import { type Catalogue, type Cell, cellsOf } from "../../suite/cells.ts";
+import { jobCommand } from "../../suite/cell-command.ts";
+import { type SystemCatalog, type SuiteJob, jobsOfSuite } from "../../suite/cells.ts";
 import type { ResolvedConfig, Suite } from "../../suite/config.ts";
 import { declareRunFlags, parseRunFlags } from "../run-flags.ts";
 
 /** Returns the jobs of a suite. @throws UsageError naming the first job that `run` would reject. */
-export function checkedCells(
+export function validatedJobs(
   suite: Suite,
   systems: ResolvedConfig["systems"],
   config: string,
-): readonly Cell[] {
-  const jobs = cellsOf(suite, CATALOG);
+): readonly SuiteJob[] {
+  const jobs = jobsOfSuite(suite, CATALOG);
   for (const job of jobs) {
     try {
       const defined = systems[job.system];
@@ -33,7 +33,7 @@ export function checkedCells(
   return jobs;
 }
 
-const CATALOG: Catalogue = {
+const CATALOG: SystemCatalog = {
   whereItShows: (system, bug) =>
     SYSTEMS.find(({ name }) => name === system)?.bugs.find(({ name }) => name === bug) ?? null,
   configurationsOf(name) {
@@ -51,13 +51,13 @@ const CATALOG: Catalogue = {
   },
 };
 
-function check(job: Cell, defined: System | undefined): void {
-  const [, system, ...args] = cellCommand(job, 0);
+function check(job: SuiteJob, defined: System | undefined): void {
+  const [, system, ...args] = jobCommand(job, 0);
   const argv = declareRunFlags(
     yargs([...args]).parserConfiguration({ "duplicate-arguments-array": true }),
   ).parseSync();
   const flags = parseRunFlags({ ...argv, system });
   const found = defined ?? builtInOrGiven(flags);
   assertStartable(found, flags.on);
-  planOf(flags, 0, new Date(), ABLE_TO_ALL, found);
+  planOf(flags, 0, new Date(), ALL_CAPABILITIES, found);
 }

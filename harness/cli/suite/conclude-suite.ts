@@ -3,8 +3,8 @@ import { renderRunsPage } from "../../report/runs/runs-page.tsx";
 import { writeWhole } from "../../store/files.ts";
 import { listRunsAt } from "../../store/list-runs.ts";
 import type { Quarantine } from "../../suite/config.ts";
-import type { NightJudgement } from "../../suite/judge-night.ts";
-import { readLedger } from "../../suite/ledger.ts";
+import type { SuiteRunResult } from "../../suite/judge-night.ts";
+import { readResultsLog } from "../../suite/ledger.ts";
 import type { Shard } from "../../suite/order.ts";
 import { RUNS_PAGE } from "../../suite/page/night-headline.tsx";
 import type { SuiteFolder } from "../../suite/suite-folder.ts";
@@ -19,9 +19,9 @@ export function concludeSuite(
   runName: string,
   shard: Shard | null,
   quarantine: readonly Quarantine[],
-): NightJudgement {
+): SuiteRunResult {
   const suiteRun = folder.conclude(runName, shard, quarantine);
-  const runs = readLedger(folder.ledger).flatMap(({ result }) => result.folder ?? []);
+  const runs = readResultsLog(folder.log).flatMap(({ result }) => result.folder ?? []);
   const page = join(folder.path, RUNS_PAGE);
   writeWhole(page, renderRunsPage(listRunsAt(folder.path, [...new Set(runs)], Date.now())));
   return suiteRun;

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { SuiteFolder } from "../../suite/suite-folder.ts";
-import { prepareNight } from "./prepare-night.ts";
+import { prepareSuiteRun } from "./prepare-night.ts";
 import { parseSuiteFlags } from "./suite-flags.ts";
 
 const CONFIG = `
@@ -25,7 +25,7 @@ function prepare(config: string | null, now: string, more: Readonly<Record<strin
   const file = join(folder, "faultline.config.ts");
   if (config !== null) writeFileSync(file, config);
   const flags = { name: "small", config: file, out: join(folder, "out"), json: false, ...more };
-  return prepareNight(parseSuiteFlags(flags), new Date(now));
+  return prepareSuiteRun(parseSuiteFlags(flags), new Date(now));
 }
 
 test("tutorial: a TypeScript configuration becomes the tasks of a suite run", async () => {

@@ -2,17 +2,17 @@ import { cpus } from "node:os";
 import { UsageError } from "../../core/errors.ts";
 import { loadConfig, suiteNamed } from "../../lab/load-config.ts";
 import type { Suite } from "../../suite/config.ts";
-import { readLedger } from "../../suite/ledger.ts";
-import { compareNights, nextNight } from "../../suite/nights.ts";
+import { readResultsLog } from "../../suite/ledger.ts";
+import { compareRunNames, nextRunName } from "../../suite/nights.ts";
 import { orderOf, shardOf } from "../../suite/order.ts";
-import { type NightPlan, SuiteFolder } from "../../suite/suite-folder.ts";
-import { checkedCells } from "./checked-cells.ts";
+import { type SuiteRunPlan, SuiteFolder } from "../../suite/suite-folder.ts";
+import { validatedJobs } from "./checked-cells.ts";
 import type { SuiteFlags } from "./suite-flags.ts";
 
-export interface PreparedNight {
+export interface PreparedSuiteRun {
   readonly suite: Suite;
   readonly folder: SuiteFolder;
-  readonly plan: NightPlan;
+  readonly plan: SuiteRunPlan;
   /** Whether this continues an interrupted suite run. */
   readonly isResumed: boolean;
   readonly budgetMs: number;
@@ -28,10 +28,10 @@ const MAX_QUEUED_JOBS = 64;
  *
  * @throws UsageError if the configuration is invalid or the named suite run has already finished.
  */
-export async function prepareNight(flags: SuiteFlags, now: Date): Promise<PreparedNight> {
+export async function prepareSuiteRun(flags: SuiteFlags, now: Date): Promise<PreparedSuiteRun> {
   const config = await loadConfig(flags.config);
   const suite = suiteNamed(config, flags.name);
-  const suiteJobs = checkedCells(suite, config.systems, flags.config);
+  const suiteJobs = validatedJobs(suite, config.systems, flags.config);
   const folder = new SuiteFolder(flags.out, flags.name);
   const budgetMs = 1_000 * (flags.budget ?? suite.budget);
   const jobs = flags.jobs ?? parallelismOf(flags, suite);
@@ -39,7 +39,7 @@ export async function prepareNight(flags: SuiteFlags, now: Date): Promise<Prepar
   if (open) return { suite, folder, plan: open, isResumed: true, budgetMs, jobs };
   const { shard } = flags;
   const runName = flags.night ?? newRunName(folder, flags, now);
-  const tasks = shardOf(orderOf(suiteJobs, readLedger(folder.ledger), runName), shard);
+  const tasks = shardOf(orderOf(suiteJobs, readResultsLog(folder.log), runName), shard);
   const plan = { suite: flags.name, night: runName, shard, tasks, startedAt: now.toISOString() };
   return { suite, folder, plan: { schema: 1, ...plan }, isResumed: false, budgetMs, jobs };
 }
@@ -51,15 +51,15 @@ function parallelismOf({ engine }: SuiteFlags, { jobs }: Suite): number {
 }
 
 /** Returns the plan of the suite run that this shard has started but not finished. */
-function openRun(folder: SuiteFolder, { night, shard }: SuiteFlags, now: Date): NightPlan | null {
+function openRun(folder: SuiteFolder, { night, shard }: SuiteFlags, now: Date): SuiteRunPlan | null {
   if (night !== undefined) {
     if (!folder.isFinished(night, shard)) return folder.plan(night, shard);
     throw new UsageError(`The suite run ${night} has already finished`, {
       hint: "Omit --night to start a new suite run.",
     });
   }
-  const started = folder.nights().filter((each) => folder.plan(each, shard) !== null);
-  const last = started.toSorted(compareNights).at(-1);
+  const started = folder.runNames().filter((each) => folder.plan(each, shard) !== null);
+  const last = started.toSorted(compareRunNames).at(-1);
   if (last === undefined || folder.isFinished(last, shard)) return null;
   const plan = folder.plan(last, shard);
   const isRecent = plan && now.getTime() - Date.parse(plan.startedAt) < RESUME_WITHIN_MS;
@@ -69,6 +69,6 @@ function openRun(folder: SuiteFolder, { night, shard }: SuiteFlags, now: Date): 
 /** Names a new suite run: today's date, with a sequence number if this shard has already used that name. */
 function newRunName(folder: SuiteFolder, { shard }: SuiteFlags, now: Date): string {
   let runName = now.toISOString().slice(0, "2026-11-20".length);
-  while (folder.plan(runName, shard) !== null) runName = nextNight(runName);
+  while (folder.plan(runName, shard) !== null) runName = nextRunName(runName);
   return runName;
 }

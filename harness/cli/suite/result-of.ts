@@ -3,10 +3,10 @@ import type { JsonObject } from "../../core/json.ts";
 import { transactionProofsIn } from "../../core/transaction-proof.ts";
 import { fingerprintOf } from "../../hunt/fingerprint.ts";
 import { shellWord } from "../../lab/run-arguments.ts";
-import type { CellJob, CellResult } from "../../suite/cell-result.ts";
+import type { JobAttempt, JobResult } from "../../suite/cell-result.ts";
 
 /** The exit status and output of a job's process. */
-export interface EndedCell {
+export interface JobExit {
   readonly exitCode: number | null;
   readonly signal: string | null;
   /** Whether the process was stopped for exceeding its time limit. */
@@ -43,9 +43,9 @@ const STDERR_LINES = 6;
 
 /** Derives a job's result from its process's output. A violation counts even if the process failed later. */
 export function resultOf(
-  job: CellJob,
-  ended: EndedCell & Pick<CellResult, "durationMs" | "folder">,
-): CellResult {
+  job: JobAttempt,
+  ended: JobExit & Pick<JobResult, "durationMs" | "folder">,
+): JobResult {
   const { durationMs, folder, isLate, stderr } = ended;
   const verdicts = verdictsIn(ended.stdout);
   const last = verdicts.at(-1);
@@ -93,14 +93,14 @@ function verdictsIn(stdout: string): readonly Verdict[] {
   }
 }
 
-function violationIn(verdict: Verdict): CellResult["violation"] {
+function violationIn(verdict: Verdict): JobResult["violation"] {
   const [checker = "", anomaly = "invalid"] = (fingerprintOf(verdict) ?? "").split("/");
   const [cycle] = transactionProofsIn(verdict.checkers[checker]?.details);
   const shape = cycle === undefined ? "" : cycle.edges.map(({ kind }) => kind).join("-");
   return { checker, anomaly, shape, workload: verdict.workload };
 }
 
-function failureReason({ exitCode, signal, stderr }: EndedCell, last: Verdict | undefined): string {
+function failureReason({ exitCode, signal, stderr }: JobExit, last: Verdict | undefined): string {
   const [problem] = last?.problems ?? [];
   if (problem !== undefined) return problem;
   return `the job exited with ${signal ?? `exit code ${exitCode}`}: ${stderrTail(stderr)}`;

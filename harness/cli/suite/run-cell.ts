@@ -3,8 +3,8 @@ import { realpathSync } from "node:fs";
 import { join, relative } from "node:path";
 import { compiledEntry } from "../../node/compiled-entry.ts";
 import { makeFolder } from "../../store/files.ts";
-import type { CellJob, CellRunner } from "../../suite/cell-result.ts";
-import { type EndedCell, resultOf } from "./result-of.ts";
+import type { JobAttempt, JobRunner } from "../../suite/cell-result.ts";
+import { type JobExit, resultOf } from "./result-of.ts";
 
 /** Number of characters kept from the end of a job's stderr, to explain a failure. */
 const TAIL_CHARS = 4_000;
@@ -18,7 +18,7 @@ const GRACE_MS = 30_000;
  * runs out of memory therefore affects no other job. `config` is the file that defines the user's systems. The child
  * process exits whenever this process does, even after a kill.
  */
-export function cellsInProcesses(root: string, config: string): CellRunner {
+export function childProcessRunner(root: string, config: string): JobRunner {
   return async (job, abort) => {
     const out = join(root, folderOf(job));
     makeFolder(out);
@@ -29,7 +29,7 @@ export function cellsInProcesses(root: string, config: string): CellRunner {
   };
 }
 
-function runToEnd(job: CellJob, out: string, abort: AbortSignal): Promise<EndedCell> {
+function runToEnd(job: JobAttempt, out: string, abort: AbortSignal): Promise<JobExit> {
   const { GITHUB_STEP_SUMMARY: _, ...env } = process.env;
   const args = [...job.args, "--out", out, "--json"];
   const child = fork(compiledEntry("harness/cli/suite/cell-main.js"), args, {
@@ -89,7 +89,7 @@ function latestIn(out: string, root: string): string | null {
 }
 
 /** Each attempt at a job gets its own folder. */
-function folderOf({ attempt, cell, night, seed }: CellJob): string {
+function folderOf({ attempt, cell, night, seed }: JobAttempt): string {
   const name = cell.replace(/[^A-Za-z0-9._=+-]+/g, "_");
   return join("nights", night, "cells", name, `seed${seed}-attempt${attempt}`);
 }

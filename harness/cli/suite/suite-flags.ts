@@ -3,7 +3,7 @@ import { z } from "zod";
 import { UsageError } from "../../core/errors.ts";
 import { MOST } from "../../core/limits.ts";
 import { CONFIG_FILE } from "../../lab/load-config.ts";
-import { checkedNight } from "../../suite/nights.ts";
+import { validatedRunName } from "../../suite/nights.ts";
 import type { Shard } from "../../suite/order.ts";
 
 /** Declares the flags shared by the `suite` subcommands. {@link parseSuiteFlags} validates their values. */
@@ -61,6 +61,6 @@ export function parseSuiteFlags(argv: Readonly<Record<string, unknown>>): SuiteF
       hint: "faultline suite run --help lists all flags.",
     });
   }
-  if (parsed.data.night !== undefined) checkedNight(parsed.data.night);
+  if (parsed.data.night !== undefined) validatedRunName(parsed.data.night);
   return parsed.data;
 }

@@ -2,10 +2,10 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test, vi } from "vitest";
-import { appendToLedger, readLedger } from "../../suite/ledger.ts";
-import { runNight } from "../../suite/run-night.ts";
+import { appendToResultsLog, readResultsLog } from "../../suite/ledger.ts";
+import { runSuiteTasks } from "../../suite/run-night.ts";
 import { passing, scriptedClock } from "../../suite/testing/scripted.ts";
-import { prepareNight } from "./prepare-night.ts";
+import { prepareSuiteRun } from "./prepare-night.ts";
 import { parseSuiteFlags } from "./suite-flags.ts";
 import { mergeSuites } from "./suite-merge.ts";
 
@@ -20,10 +20,10 @@ export default defineConfig({
 
 async function runShard(config: string, out: string, shard: string): Promise<void> {
   const flags = { name: "small", config, out, json: true, shard, night: "2026-11-20" };
-  const { folder, plan } = await prepareNight(parseSuiteFlags(flags), new Date());
+  const { folder, plan } = await prepareSuiteRun(parseSuiteFlags(flags), new Date());
   folder.writePlan(plan);
   const { clock, runCell } = scriptedClock((job) => passing(job));
-  await runNight({
+  await runSuiteTasks({
     suite: "small",
     night: plan.night,
     tasks: plan.tasks,
@@ -32,12 +32,12 @@ async function runShard(config: string, out: string, shard: string): Promise<voi
     jobs: 1,
     remeasure: 0,
     commit: null,
-    runCell,
+    runJob: runCell,
     clock,
     timestamp: () => "2026-11-20T03:00:00Z",
     interrupt: new AbortController().signal,
     onStart: () => {},
-    onLine: (line) => appendToLedger(folder.ledger, line),
+    onLine: (line) => appendToResultsLog(folder.log, line),
   });
   folder.conclude(plan.night, plan.shard, []);
 }
@@ -73,7 +73,7 @@ test("merging two shards gives each job once, and a missing shard fails the suit
     readFileSync(join(out, "small", "ledger.jsonl")),
   );
   writeFileSync(ledger, Buffer.concat(files));
-  expect(readLedger(ledger)).toHaveLength(6);
+  expect(readResultsLog(ledger)).toHaveLength(6);
 });
 
 test("merges the partial output of failed shards and reports what is missing", async () => {

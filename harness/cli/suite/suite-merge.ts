@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { UsageError } from "../../core/errors.ts";
 import { loadConfig, suiteNamed } from "../../lab/load-config.ts";
 import { makeFolder } from "../../store/files.ts";
-import { appendToLedger, readLedger } from "../../suite/ledger.ts";
+import { appendToResultsLog, readResultsLog } from "../../suite/ledger.ts";
 import { SuiteFolder } from "../../suite/suite-folder.ts";
 import type { ExitCode } from "../exit-code.ts";
 import { say } from "../output.ts";
@@ -25,7 +25,7 @@ export async function mergeSuites(flags: SuiteFlags, from: readonly string[]): P
       say(`${out} has no results for ${flags.name}: that shard failed before it started`);
     return isThere;
   });
-  const runName = flags.night ?? folder.nights().at(-1);
+  const runName = flags.night ?? folder.runNames().at(-1);
   if (found.length === 0 || runName === undefined || folder.plans(runName).length === 0)
     throw new UsageError(`No run of ${flags.name} is in ${[flags.out, ...from].join(", ")}`, {
       hint: "Pass the --out folder of each shard.",
@@ -41,11 +41,11 @@ export async function mergeSuites(flags: SuiteFlags, from: readonly string[]): P
  */
 function mergeOne(part: SuiteFolder, whole: SuiteFolder): boolean {
   const runsFolder = join(part.path, "nights");
-  if (!existsSync(part.ledger) && !existsSync(runsFolder)) return false;
+  if (!existsSync(part.log) && !existsSync(runsFolder)) return false;
   if (realpathSync(part.path) === realpathSync(whole.path)) return true;
-  const known = new Set(readLedger(whole.ledger).map(keyOf));
-  for (const line of readLedger(part.ledger))
-    if (!known.has(keyOf(line))) appendToLedger(whole.ledger, line);
+  const known = new Set(readResultsLog(whole.log).map(keyOf));
+  for (const line of readResultsLog(part.log))
+    if (!known.has(keyOf(line))) appendToResultsLog(whole.log, line);
   if (existsSync(runsFolder)) cpSync(runsFolder, join(whole.path, "nights"), { recursive: true });
   return true;
 }

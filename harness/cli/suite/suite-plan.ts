@@ -1,8 +1,8 @@
-import { cellCommand } from "../../suite/cell-command.ts";
+import { jobCommand } from "../../suite/cell-command.ts";
 import type { Task } from "../../suite/order.ts";
 
 /** The tasks and budget of a suite run that has not started. */
-export interface PlannedNight {
+export interface PlannedSuiteRun {
   readonly suite: string;
   readonly night: string;
   readonly budgetMs: number;
@@ -11,7 +11,7 @@ export interface PlannedNight {
 }
 
 /** Returns the tasks that fit into the budget, according to their estimated durations. */
-export function fitting({ budgetMs, jobs, tasks }: PlannedNight): ReadonlySet<Task> {
+export function fitting({ budgetMs, jobs, tasks }: PlannedSuiteRun): ReadonlySet<Task> {
   const busyMs = new Array<number>(jobs).fill(0);
   const fit = new Set<Task>();
   for (const task of tasks) {
@@ -25,7 +25,7 @@ export function fitting({ budgetMs, jobs, tasks }: PlannedNight): ReadonlySet<Ta
 }
 
 /** The output of `suite plan --json`. */
-export function plannedDocument(planned: PlannedNight): object {
+export function plannedDocument(planned: PlannedSuiteRun): object {
   const { budgetMs, jobs, night, suite, tasks } = planned;
   const fit = fitting(planned);
   return {
@@ -41,13 +41,13 @@ export function plannedDocument(planned: PlannedNight): object {
       seed: task.seed,
       estimatedSeconds: Math.round(task.estimateMs / 1_000),
       fits: fit.has(task),
-      command: ["faultline", ...cellCommand(task.cell, task.seed)],
+      command: ["faultline", ...jobCommand(task.cell, task.seed)],
     })),
   };
 }
 
 /** The text output of `suite plan`. */
-export function plannedText(planned: PlannedNight): string {
+export function plannedText(planned: PlannedSuiteRun): string {
   const { budgetMs, jobs, night, suite, tasks } = planned;
   const fit = fitting(planned);
   const totalMs = tasks.reduce((sum, { estimateMs }) => sum + estimateMs, 0);

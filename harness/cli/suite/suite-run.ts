@@ -5,19 +5,19 @@ import { prepareEngine } from "../../lab/drivers/docker.ts";
 import { asJson } from "../../report/text/as-json.ts";
 import { createRealClock } from "../../runner/real-clock.ts";
 import { appendTo } from "../../store/files.ts";
-import type { CellRunner } from "../../suite/cell-result.ts";
-import type { NightJudgement } from "../../suite/judge-night.ts";
-import { appendToLedger, readLedger } from "../../suite/ledger.ts";
-import { annotations, renderNightSummary } from "../../suite/render-github.ts";
-import { renderNightText } from "../../suite/render-text.ts";
-import { runNight } from "../../suite/run-night.ts";
+import type { JobRunner } from "../../suite/cell-result.ts";
+import type { SuiteRunResult } from "../../suite/judge-night.ts";
+import { appendToResultsLog, readResultsLog } from "../../suite/ledger.ts";
+import { annotations, renderSuiteSummary } from "../../suite/render-github.ts";
+import { renderSuiteText } from "../../suite/render-text.ts";
+import { runSuiteTasks } from "../../suite/run-night.ts";
 import { type ExitCode, worstExitCode } from "../exit-code.ts";
 import { listenForInterrupts } from "../interrupts.ts";
 import { annotate, print, say } from "../output.ts";
 import { concludeSuite } from "./conclude-suite.ts";
-import { type PreparedNight, prepareNight } from "./prepare-night.ts";
-import { type CellsElsewhere, cellsThroughRedis } from "./redis/cells-through-redis.ts";
-import { cellsInProcesses } from "./run-cell.ts";
+import { type PreparedSuiteRun, prepareSuiteRun } from "./prepare-night.ts";
+import { type JobExecutor, redisJobExecutor } from "./redis/cells-through-redis.ts";
+import { childProcessRunner } from "./run-cell.ts";
 import type { SuiteFlags } from "./suite-flags.ts";
 
 /** GitHub discards a larger job summary. */
@@ -25,7 +25,7 @@ const SUMMARY_LIMIT_BYTES = 1_000 * 1_024;
 
 /** Starts or resumes a suite run, then evaluates it and reports the result. */
 export async function runSuite(flags: SuiteFlags): Promise<ExitCode> {
-  const prepared = await prepareNight(flags, new Date());
+  const prepared = await prepareSuiteRun(flags, new Date());
   const { folder, plan, suite } = prepared;
   folder.writePlan(plan);
   const interrupts = listenForInterrupts(
@@ -36,7 +36,7 @@ export async function runSuite(flags: SuiteFlags): Promise<ExitCode> {
     if (flags.engine === "local" && needsDocker(prepared)) await prepareEngine(say);
     const engine = await openExecutor(flags, prepared, say);
     try {
-      await runJobs(prepared, engine.runCell, interrupts.signal, say);
+      await runJobs(prepared, engine.runJob, interrupts.signal, say);
     } finally {
       await engine.close();
     }
@@ -50,40 +50,40 @@ export async function runSuite(flags: SuiteFlags): Promise<ExitCode> {
 }
 
 /** Prints the result of a suite run. In GitHub Actions, also writes annotations and the job summary. */
-export function report(suiteRun: NightJudgement, { json, out, name }: SuiteFlags): void {
+export function report(suiteRun: SuiteRunResult, { json, out, name }: SuiteFlags): void {
   const { records: _, ...document } = suiteRun;
   if (json) print(asJson(document));
-  else print(`${renderNightText(suiteRun)}trend: ${out}/${name}/index.html\n`);
+  else print(`${renderSuiteText(suiteRun)}trend: ${out}/${name}/index.html\n`);
   if (process.env.GITHUB_ACTIONS) annotate(annotations(suiteRun));
   const summary = process.env.GITHUB_STEP_SUMMARY;
   if (!summary) return;
   const used = existsSync(summary) ? statSync(summary).size : 0;
-  appendTo(summary, renderNightSummary(suiteRun, Math.max(0, SUMMARY_LIMIT_BYTES - used)));
+  appendTo(summary, renderSuiteSummary(suiteRun, Math.max(0, SUMMARY_LIMIT_BYTES - used)));
 }
 
-export function exitCodeOf({ objections }: NightJudgement): ExitCode {
+export function exitCodeOf({ objections }: SuiteRunResult): ExitCode {
   return worstExitCode(objections.map(({ exitCode }) => exitCode));
 }
 
 /** If any job uses Docker, images are built once up front, before parallel jobs need them. */
-function needsDocker({ plan }: PreparedNight): boolean {
+function needsDocker({ plan }: PreparedSuiteRun): boolean {
   return plan.tasks.some(({ cell }) => cell.driver === "docker");
 }
 
 async function runJobs(
-  { budgetMs, folder, isResumed, jobs, plan, suite }: PreparedNight,
-  runJob: CellRunner,
+  { budgetMs, folder, isResumed, jobs, plan, suite }: PreparedSuiteRun,
+  runJob: JobRunner,
   interrupt: AbortSignal,
   say: (message: string) => void,
 ): Promise<void> {
   const { night, tasks } = plan;
-  const finished = readLedger(folder.ledger).filter(
+  const finished = readResultsLog(folder.log).filter(
     (line) => line.night === night && tasks.some(({ id }) => id === line.task),
   );
   const resumed = isResumed ? `, resuming after ${finished.length} finished jobs` : "";
   say(`${plan.suite}, run ${night}: ${tasks.length} jobs, ${jobs} at a time${resumed}`);
   let count = finished.length;
-  await runNight({
+  await runSuiteTasks({
     suite: plan.suite,
     night,
     tasks,
@@ -93,12 +93,12 @@ async function runJobs(
     interrupt,
     remeasure: suite.remeasure,
     commit: currentCommit(),
-    runCell: runJob,
+    runJob: runJob,
     clock: createRealClock(),
     timestamp: () => new Date().toISOString(),
     onStart: ({ id, why }) => say(`  started: ${id} (${why})`),
     onLine: (line) => {
-      appendToLedger(folder.ledger, line);
+      appendToResultsLog(folder.log, line);
       const seconds = (line.result.durationMs / 1_000).toFixed(1);
       say(`  ${++count}/${tasks.length} ${line.outcome}: ${line.task} in ${seconds} s`);
     },
@@ -107,14 +107,14 @@ async function runJobs(
 
 async function openExecutor(
   { config, engine, redis }: SuiteFlags,
-  { budgetMs, folder }: PreparedNight,
+  { budgetMs, folder }: PreparedSuiteRun,
   say: (message: string) => void,
-): Promise<CellsElsewhere> {
+): Promise<JobExecutor> {
   switch (engine) {
     case "local":
-      return { runCell: cellsInProcesses(folder.path, config), close: async () => {} };
+      return { runJob: childProcessRunner(folder.path, config), close: async () => {} };
     case "bullmq":
-      return cellsThroughRedis(redis, budgetMs, say);
+      return redisJobExecutor(redis, budgetMs, say);
     default:
       return assertNever(engine);
   }

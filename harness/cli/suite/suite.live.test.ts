@@ -11,7 +11,7 @@ import { join } from "node:path";
 import { execa } from "execa";
 import { expect, test } from "vitest";
 import { compiledEntry } from "../../node/compiled-entry.ts";
-import { readLedger } from "../../suite/ledger.ts";
+import { readResultsLog } from "../../suite/ledger.ts";
 
 const MAIN = compiledEntry("harness/cli/main.js");
 const CONFIG = `
@@ -72,7 +72,7 @@ test("tutorial: plan a suite, run it, and inspect its output", async () => {
   const folder = join(cwd, "results", "suites", "small");
   expect(readFileSync(join(folder, "junit.xml"), "utf8")).toContain('tests="4" failures="0"');
   expect(readFileSync(join(folder, "index.html"), "utf8")).toContain("PASS: small, run ");
-  for (const { result } of readLedger(ledgerOf(cwd)))
+  for (const { result } of readResultsLog(ledgerOf(cwd)))
     expect(existsSync(join(folder, result.folder ?? "", "report.html"))).toBe(true);
 });
 
@@ -80,14 +80,14 @@ test("resumes after kill -9 or Ctrl-C without rerunning finished jobs", async ()
   const cwd = project();
   const night = ["run", "small", "--night", "2026-11-20"] as const;
   const folder = join(cwd, "results", "suites", "small");
-  const isFinished = (count: number) => () => readLedger(ledgerOf(cwd)).length >= count;
+  const isFinished = (count: number) => () => readResultsLog(ledgerOf(cwd)).length >= count;
   // Interrupt during the first job, and again after some jobs have finished.
   await endWhen(() => existsSync(join(folder, "nights")), "SIGKILL", faultline(cwd, ...night));
-  expect(readLedger(ledgerOf(cwd))).toEqual([]);
+  expect(readResultsLog(ledgerOf(cwd))).toEqual([]);
   const stopped = await endWhen(isFinished(1), "SIGINT", faultline(cwd, ...night));
   expect(stopped).toMatchObject({ exitCode: 130, stderr: expect.stringContaining("Stopping") });
   await endWhen(isFinished(2), "SIGKILL", faultline(cwd, ...night));
-  const before = readLedger(ledgerOf(cwd));
+  const before = readResultsLog(ledgerOf(cwd));
   expect(before.length).toBeGreaterThanOrEqual(2);
   expect(before.length).toBeLessThan(4);
 
@@ -96,7 +96,7 @@ test("resumes after kill -9 or Ctrl-C without rerunning finished jobs", async ()
   expect(last.stderr).toContain(`resuming after ${before.length} finished jobs`);
   const lines = readFileSync(ledgerOf(cwd), "utf8").trim().split("\n");
   expect(lines).toHaveLength(4);
-  expect(readLedger(ledgerOf(cwd)).slice(0, before.length)).toEqual(before);
+  expect(readResultsLog(ledgerOf(cwd)).slice(0, before.length)).toEqual(before);
   // A job that ran again would have a second folder.
   const cells = join(folder, "nights", "2026-11-20", "cells");
   for (const { cell } of before.slice(1))

@@ -24,7 +24,7 @@ const BEGIN_MS = 90_000;
 export const REAPED_MS = 15_000;
 
 /** A command to kill while it runs. */
-export interface Course {
+export interface CrashCase {
   readonly name: string;
   readonly args: (seed: number) => readonly string[];
   /** The content of faultline.config.ts. */
@@ -44,7 +44,7 @@ export interface Crashed {
 }
 
 /** Kills the command with SIGKILL, and expects all its descendants to exit within `REAPED_MS`. */
-export async function crash(course: Course, seed: number): Promise<Crashed> {
+export async function crash(course: CrashCase, seed: number): Promise<Crashed> {
   const cwd = realpathSync(mkdtempSync(join(tmpdir(), "faultline-crash-")));
   if (course.config) writeFileSync(join(cwd, "faultline.config.ts"), course.config);
   const command = execa(process.execPath, [MAIN, ...course.args(seed)], {
@@ -101,7 +101,7 @@ export async function expectNothingLost({ cwd }: Crashed): Promise<number> {
 }
 
 /** Whether the latest run has completed an operation. */
-export function hasAnswer(cwd: string): boolean {
+export function hasOkOperation(cwd: string): boolean {
   try {
     return readFileSync(join(cwd, "results", "latest", "history.jsonl"), "utf8").includes('"ok"');
   } catch {

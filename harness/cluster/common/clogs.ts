@@ -1,6 +1,6 @@
 import type { Cancel } from "../../core/clock.ts";
 import type { NodeId } from "../../core/ids.ts";
-import type { Clog, Proof } from "../cluster.ts";
+import type { Clog, Verification } from "../cluster.ts";
 
 /** The number of messages that a clogged link buffers. Further messages are lost. */
 const MAX_BUFFERED = 200;
@@ -34,7 +34,7 @@ export class Clogs<T, L extends Cloggable<T>> {
   }
 
   /** Replaces all clogs and verifies those that start now. The evidence counts what the previous clogs buffered. */
-  replace(clogs: readonly Clog[]): Proof {
+  replace(clogs: readonly Clog[]): Verification {
     for (const cancel of this.#timers.splice(0)) cancel();
     for (const link of this.#links) this.#open(link);
     const waited = [...this.#held].map(([{ from, to }, count]) => [`${from}->${to}`, count]);

@@ -3,7 +3,7 @@ import type { JsonObject } from "../../core/json.ts";
 import { type Random, random } from "../../core/random.ts";
 import { decodeRecords } from "../../node/decode-records.ts";
 import { type ScannedLine, scanLines } from "../../node/record-line.ts";
-import type { FileDamage } from "../cluster.ts";
+import type { FileCorruption } from "../cluster.ts";
 
 export interface RecordFile {
   readonly file: string;
@@ -11,16 +11,16 @@ export interface RecordFile {
 }
 
 /** The new contents of the files that a corruption affects. */
-export interface DamageDraft {
+export interface CorruptionPlan {
   readonly damaged: readonly RecordFile[];
   readonly evidence: JsonObject;
 }
 
 /** Picks the file and offset from the seed. Returns null if this kind of corruption applies to no file. */
-export function draftDamage(
+export function planCorruption(
   files: readonly RecordFile[],
-  { bound, kind, seed }: FileDamage,
-): DamageDraft | null {
+  { bound, kind, seed }: FileCorruption,
+): CorruptionPlan | null {
   const rng = random(seed, "file-damage");
   switch (kind) {
     case "bit-flip":
@@ -58,7 +58,7 @@ function beforeGoodLine(files: readonly RecordFile[], rng: Random): Spot | null 
   return { ...chosen, offset: rng.between(start, end - 2) };
 }
 
-function draftFlip(spot: Spot | null, rng: Random): DamageDraft | null {
+function draftFlip(spot: Spot | null, rng: Random): CorruptionPlan | null {
   if (!spot) return null;
   const { file, offset, bytes } = spot;
   const before = bytes.readUInt8(offset);
@@ -67,14 +67,14 @@ function draftFlip(spot: Spot | null, rng: Random): DamageDraft | null {
   return { damaged, evidence: { file, offset, before, after } };
 }
 
-function draftTruncation(spot: Spot | null): DamageDraft | null {
+function draftTruncation(spot: Spot | null): CorruptionPlan | null {
   if (!spot) return null;
   const { file, offset, bytes } = spot;
   const damaged = [{ file, bytes: bytes.subarray(0, offset) }];
   return { damaged, evidence: { file, before: bytes.length, after: offset } };
 }
 
-function draftWipe(files: readonly RecordFile[]): DamageDraft | null {
+function draftWipe(files: readonly RecordFile[]): CorruptionPlan | null {
   const held = files.filter(({ bytes }) => bytes.length > 0);
   if (held.length === 0) return null;
   const damaged = held.map(({ file }) => ({ file, bytes: Buffer.alloc(0) }));
@@ -85,7 +85,7 @@ function draftWipe(files: readonly RecordFile[]): DamageDraft | null {
  * Moves one line on top of another and leaves its own position unwritten. The host can detect this even in the last two
  * lines of a file, because each line records where it belongs.
  */
-function draftMisdirected(files: readonly RecordFile[], rng: Random): DamageDraft | null {
+function draftMisdirected(files: readonly RecordFile[], rng: Random): CorruptionPlan | null {
   const lines = files.flatMap((each) => liveLines(each).map((line) => ({ ...each, ...line })));
   if (lines.length < 2) return null;
   const stray = rng.pick(lines);

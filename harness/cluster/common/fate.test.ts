@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { type LinkConditions, PERFECT_LINKS } from "../cluster.ts";
-import { fateOf } from "./fate.ts";
+import { messageOutcomeOf } from "./fate.ts";
 
 const baseline = { baseUs: 100, tailPpm: 0, tailUs: 0 };
 const COUNT = 4_000;
@@ -9,7 +9,7 @@ const COUNT = 4_000;
 /** The outcomes of many messages under these conditions. */
 function outcomes(conditions: Partial<LinkConditions>, seed = 1) {
   const all = [{ ...PERFECT_LINKS, ...conditions }];
-  return Array.from({ length: COUNT }, (_, i) => fateOf(seed, i, baseline, all));
+  return Array.from({ length: COUNT }, (_, i) => messageOutcomeOf(seed, i, baseline, all));
 }
 
 const mean = (numbers: readonly number[]) => numbers.reduce((a, b) => a + b, 0) / numbers.length;
@@ -54,9 +54,9 @@ describe("fateOf", () => {
     });
     fc.assert(
       fc.property(conditions, fc.nat(), fc.nat(), (all, stream, nth) => {
-        const outcome = fateOf(stream, nth, baseline, [all]);
-        expect(fateOf(stream, nth, baseline, [all])).toEqual(outcome);
-        const calm = fateOf(stream, nth, baseline, [{ ...all, lossPpm: 0, duplicatePpm: 0 }]);
+        const outcome = messageOutcomeOf(stream, nth, baseline, [all]);
+        expect(messageOutcomeOf(stream, nth, baseline, [all])).toEqual(outcome);
+        const calm = messageOutcomeOf(stream, nth, baseline, [{ ...all, lossPpm: 0, duplicatePpm: 0 }]);
         if (outcome.delayUs !== null) expect(outcome.delayUs).toBe(calm.delayUs);
       }),
     );

@@ -16,7 +16,7 @@ const DRAWS_PER_CONDITION = 4;
 const DRAWS_PER_MESSAGE = 64;
 
 /** Baseline delay and jitter that apply under all conditions, because real network delays always vary. */
-export interface LinkCharacter {
+export interface LinkBaseline {
   /** The minimum delay, and also the maximum jitter, in microseconds. */
   readonly baseUs: number;
   /** Parts per million of messages that take up to `tailUs` longer. */
@@ -25,7 +25,7 @@ export interface LinkCharacter {
 }
 
 /** The delivery outcome of a message. */
-export interface Fate {
+export interface MessageOutcome {
   /** Null if the message is lost. */
   readonly delayUs: number | null;
   /** The delay of the duplicate, or null if there is none. */
@@ -34,7 +34,7 @@ export interface Fate {
   readonly overtaken: boolean;
 }
 
-const LOST: Fate = { delayUs: null, secondUs: null, overtaken: false };
+const LOST: MessageOutcome = { delayUs: null, secondUs: null, overtaken: false };
 
 /**
  * Decides the outcome of the `nth` message of a stream. `stream` is the seed for all messages of one kind on one link.
@@ -42,12 +42,12 @@ const LOST: Fate = { delayUs: null, secondUs: null, overtaken: false };
  * message from a run therefore leaves other outcomes unchanged, and impossible outcomes cost nothing.
  * @param conditions at most 14, with the network-wide conditions first.
  */
-export function fateOf(
+export function messageOutcomeOf(
   stream: Seed,
   nth: number,
-  baseline: LinkCharacter,
+  baseline: LinkBaseline,
   conditions: readonly LinkConditions[],
-): Fate {
+): MessageOutcome {
   const first = nth * DRAWS_PER_MESSAGE;
   let delayUs = baseline.baseUs + drawBelow(stream, first + DRAW.jitter, baseline.baseUs + 1);
   if (happens(stream, first + DRAW.tail, baseline.tailPpm))

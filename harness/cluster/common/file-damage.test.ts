@@ -6,7 +6,7 @@ import { afterAll, beforeEach, expect, it } from "vitest";
 import { folderIo } from "../../node/disk-io.ts";
 import { DiskSpace } from "../../node/disk-space.ts";
 import { openFileDisk } from "../../node/file-disk.ts";
-import { canDamage, damageFiles } from "./file-damage.ts";
+import { canCorruptFiles, corruptRecordFiles } from "./file-damage.ts";
 
 const folder = mkdtempSync(path.join(tmpdir(), "faultline-damage-"));
 beforeEach(() => {
@@ -26,7 +26,7 @@ it.each(KINDS)("corruption with the bound found-out is always detected by the ho
     fc.property(seed, (drawn) => {
       restore(log, vote);
       const damage = { kind, bound: "found-out", seed: drawn } as const;
-      expect(damageFiles(folder, damage)).toMatchObject({ holds: true, isFoundOut: true });
+      expect(corruptRecordFiles(folder, damage)).toMatchObject({ holds: true, isFoundOut: true });
       expect(open).toThrow(/^The disk of this node is damaged/);
     }),
   );
@@ -36,7 +36,7 @@ it("flips one bit and reports where", () => {
   const before = contentOf("log");
   const vote = contentOf("vote");
   const flip = { kind: "bit-flip", bound: "found-out", seed: 3 } as const;
-  const { evidence } = damageFiles(folder, flip);
+  const { evidence } = corruptRecordFiles(folder, flip);
   const { file, offset, ...bytes } = evidence as Record<string, number> & { file: string };
   const expected = Buffer.from(file === "log" ? before : vote);
   expect(expected[offset ?? -1]).toBe(bytes.before);
@@ -50,7 +50,7 @@ it("a misdirected write overwrites another record and leaves its own position em
   const vote = contentOf("vote");
   for (let seed = 0; ; seed++) {
     restore(log, vote);
-    const { evidence } = damageFiles(folder, { kind: "misdirected", bound: "found-out", seed });
+    const { evidence } = corruptRecordFiles(folder, { kind: "misdirected", bound: "found-out", seed });
     const { file, landedAt, landedIn, offset } = evidence as Record<string, number | string>;
     if (file !== "log" || landedIn !== "vote" || offset !== 0) continue;
     const end = log.indexOf("\n") + 1;
@@ -64,23 +64,23 @@ it("a misdirected write overwrites another record and leaves its own position em
 
 it("truncates only with the bound none, and the host does not detect it", () => {
   const [log, vote] = [contentOf("log"), contentOf("vote")];
-  expect(canDamage(folder, { kind: "truncate", bound: "found-out", seed: 1 })).toBe(false);
+  expect(canCorruptFiles(folder, { kind: "truncate", bound: "found-out", seed: 1 })).toBe(false);
   const logs = new Set<string>();
   for (let seed = 0; seed < 60; seed++) {
     restore(log, vote);
     const damage = { kind: "truncate", bound: "none", seed } as const;
-    expect(damageFiles(folder, damage)).toMatchObject({ holds: true, isFoundOut: false });
+    expect(corruptRecordFiles(folder, damage)).toMatchObject({ holds: true, isFoundOut: false });
     logs.add(JSON.stringify(open().recovered.get("log")));
   }
   expect(logs).toEqual(new Set(["[]", "[0]", "[0,1]", "[0,1,2]", "[0,1,2,3]"]));
 });
 
 it("wipes all files only with the bound none, and the host starts empty", () => {
-  expect(canDamage(folder, { kind: "wipe", bound: "found-out", seed: 1 })).toBe(false);
+  expect(canCorruptFiles(folder, { kind: "wipe", bound: "found-out", seed: 1 })).toBe(false);
   const damage = { kind: "wipe", bound: "none", seed: 1 } as const;
-  expect(damageFiles(folder, damage)).toMatchObject({ holds: true, isFoundOut: false });
+  expect(corruptRecordFiles(folder, damage)).toMatchObject({ holds: true, isFoundOut: false });
   expect([...open().recovered.values()].flat()).toEqual([]);
-  expect(canDamage(folder, damage)).toBe(false);
+  expect(canCorruptFiles(folder, damage)).toBe(false);
 });
 
 it("applies the same corruption for the same seed", () => {
@@ -88,10 +88,10 @@ it("applies the same corruption for the same seed", () => {
   for (const kind of KINDS) {
     const damage = { kind, bound: "none", seed: 3 } as const;
     restore(log, vote);
-    const { evidence } = damageFiles(folder, damage);
+    const { evidence } = corruptRecordFiles(folder, damage);
     const damaged = [contentOf("log"), contentOf("vote")];
     restore(log, vote);
-    expect(damageFiles(folder, damage).evidence).toEqual(evidence);
+    expect(corruptRecordFiles(folder, damage).evidence).toEqual(evidence);
     expect([contentOf("log"), contentOf("vote")]).toEqual(damaged);
   }
 });
@@ -101,8 +101,8 @@ it("reports failure if the disk has too little data to corrupt", () => {
   for (const kind of KINDS) {
     const damage = { kind, bound: "found-out", seed: 1 } as const;
     for (const place of [folder, path.join(folder, "never written")]) {
-      expect(canDamage(place, damage)).toBe(false);
-      expect(damageFiles(place, damage)).toMatchObject({ holds: false, isFoundOut: false });
+      expect(canCorruptFiles(place, damage)).toBe(false);
+      expect(corruptRecordFiles(place, damage)).toMatchObject({ holds: false, isFoundOut: false });
     }
   }
 });

@@ -10,18 +10,18 @@ import {
 import path from "node:path";
 import { decodeRecords } from "../../node/decode-records.ts";
 import { RECORDS_SUFFIX, recordFiles } from "../../node/durable-length.ts";
-import type { DamageProof, FileDamage } from "../cluster.ts";
-import { draftDamage, type RecordFile } from "./damage-draft.ts";
+import type { CorruptionVerification, FileCorruption } from "../cluster.ts";
+import { planCorruption, type RecordFile } from "./damage-draft.ts";
 
 /** Whether the folder has any data that this kind of corruption applies to. */
-export function canDamage(folder: string, damage: FileDamage): boolean {
-  return draftDamage(filesIn(folder), damage) !== null;
+export function canCorruptFiles(folder: string, damage: FileCorruption): boolean {
+  return planCorruption(filesIn(folder), damage) !== null;
 }
 
 /** Permanently corrupts the disk of a stopped node. Verified by reading it back as the node's host will. */
-export function damageFiles(folder: string, damage: FileDamage): DamageProof {
+export function corruptRecordFiles(folder: string, damage: FileCorruption): CorruptionVerification {
   const { bound, kind } = damage;
-  const draft = draftDamage(filesIn(folder), damage);
+  const draft = planCorruption(filesIn(folder), damage);
   if (draft === null) {
     const error = "the disk has no data that this kind of corruption applies to";
     return { holds: false, isFoundOut: false, evidence: { kind, error } };

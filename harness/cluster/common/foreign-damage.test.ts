@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readFileSync, statSync, writeFileSync } from "n
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { canDamageForeign, damageForeign } from "./foreign-damage.ts";
+import { canCorruptServerFiles, corruptServerFiles } from "./foreign-damage.ts";
 
 /** A server's data folder: a log with preallocated space, and a file in a subfolder. */
 function folder() {
@@ -19,7 +19,7 @@ test("tutorial: flips one bit of a server's data, never of its preallocated spac
   for (let seed = 0; seed < 20; seed++) {
     const path = folder();
     const before = contentOf(path);
-    const proof = damageForeign(path, { kind: "bit-flip", bound: "none", seed });
+    const proof = corruptServerFiles(path, { kind: "bit-flip", bound: "none", seed });
     expect(proof).toMatchObject({ holds: true, isFoundOut: false });
     const after = contentOf(path);
     const changed = [...before.keys()].filter((at) => before[at] !== after[at]);
@@ -30,7 +30,7 @@ test("tutorial: flips one bit of a server's data, never of its preallocated spac
 
 test("truncates a file in the middle of its data", () => {
   const path = folder();
-  const { evidence } = damageForeign(path, { kind: "truncate", bound: "none", seed: 1 });
+  const { evidence } = corruptServerFiles(path, { kind: "truncate", bound: "none", seed: 1 });
   expect(statSync(join(path, evidence.file)).size).toBe(evidence.size);
   expect(evidence.size).toBeLessThan(7);
 });
@@ -38,7 +38,7 @@ test("truncates a file in the middle of its data", () => {
 test("cannot corrupt an empty folder, and does not support misdirected writes for servers", () => {
   const empty = mkdtempSync(join(tmpdir(), "faultline-foreign-"));
   const damage = { kind: "bit-flip", bound: "none", seed: 1 };
-  expect(canDamageForeign(empty, damage)).toBe(false);
-  expect(canDamageForeign(folder(), damage)).toBe(true);
-  expect(canDamageForeign(folder(), { ...damage, kind: "misdirected" })).toBe(false);
+  expect(canCorruptServerFiles(empty, damage)).toBe(false);
+  expect(canCorruptServerFiles(folder(), damage)).toBe(true);
+  expect(canCorruptServerFiles(folder(), { ...damage, kind: "misdirected" })).toBe(false);
 });

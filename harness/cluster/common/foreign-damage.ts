@@ -10,7 +10,7 @@ import {
 } from "node:fs";
 import path from "node:path";
 import { type Random, random } from "../../core/random.ts";
-import type { DamageProof, FileDamage } from "../cluster.ts";
+import type { CorruptionVerification, FileCorruption } from "../cluster.ts";
 
 const BLOCK_BYTES = 4_096;
 const EMPTY = Buffer.alloc(BLOCK_BYTES);
@@ -21,8 +21,8 @@ interface Block {
   readonly offset: number;
 }
 
-/** Whether {@link damageForeign} would find any data to corrupt. */
-export function canDamageForeign(folder: string, { kind }: FileDamage): boolean {
+/** Whether {@link corruptServerFiles} would find any data to corrupt. */
+export function canCorruptServerFiles(folder: string, { kind }: FileCorruption): boolean {
   return (kind === "bit-flip" || kind === "truncate") && blocksIn(folder).length > 0;
 }
 
@@ -30,7 +30,7 @@ export function canDamageForeign(folder: string, { kind }: FileDamage): boolean 
  * Permanently corrupts the data of a stopped third-party server by flipping one bit or truncating a file. The server
  * may or may not detect this. Verified by reading the file back.
  */
-export function damageForeign(folder: string, { kind, seed }: FileDamage): DamageProof {
+export function corruptServerFiles(folder: string, { kind, seed }: FileCorruption): CorruptionVerification {
   const rng = random(seed, "foreign-damage");
   const block = rng.pick(blocksIn(folder));
   const fd = openSync(path.join(folder, block.file), "r+");

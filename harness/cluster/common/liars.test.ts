@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { Liars } from "./liars.ts";
+import { ByzantineNodes } from "./liars.ts";
 
 /** A clock whose timers fire immediately. */
 const clock = {
@@ -17,13 +17,13 @@ function start(lies) {
     done.push(`${name} ${node}${byzantine.has(node) ? " as Byzantine" : ""}`);
     return { holds: true, evidence: name };
   };
-  const byzantine = new Liars({
+  const byzantine = new ByzantineNodes({
     clock,
     processes: { kill: record("kill"), restart: record("restart"), state: () => "running" },
     inspect: async () => ({ role: "liar", leader: false, lies: lies.shift() ?? 0 }),
   });
   const others = { impose: record("impose"), lift: record("lift") };
-  return { disturbances: byzantine.beside(others), done };
+  return { disturbances: byzantine.addTo(others), done };
 }
 
 test("tutorial: a Byzantine program replaces the node until the fault is healed", async () => {

@@ -2,9 +2,9 @@ import type { Clock } from "../../core/clock.ts";
 import type { NodeId } from "../../core/ids.ts";
 import { sleep } from "../../core/waiting.ts";
 import type { NodeView } from "../../node/program.ts";
-import type { Disturbances, Processes, Proof } from "../cluster.ts";
+import type { Disturbances, Processes, Verification } from "../cluster.ts";
 
-export interface LiarsOptions {
+export interface ByzantineNodesOptions {
   readonly clock: Clock;
   readonly processes: Pick<Processes, "kill" | "restart" | "state">;
   readonly inspect: (node: NodeId) => Promise<NodeView | null>;
@@ -15,11 +15,11 @@ const VERIFY_TIMEOUT_MS = 3_000;
 const POLL_MS = 50;
 
 /** Tracks which nodes are Byzantine. The driver checks this to choose the program when it starts a node. */
-export class Liars {
-  readonly #options: LiarsOptions;
+export class ByzantineNodes {
+  readonly #options: ByzantineNodesOptions;
   readonly #nodes = new Set<NodeId>();
 
-  constructor(options: LiarsOptions) {
+  constructor(options: ByzantineNodesOptions) {
     this.#options = options;
   }
 
@@ -28,7 +28,7 @@ export class Liars {
   }
 
   /** Adds the Byzantine fault to a driver's other faults. */
-  beside(others: Disturbances): Disturbances {
+  addTo(others: Disturbances): Disturbances {
     return {
       impose: (node, disturbance) =>
         disturbance.kind === "byzantine" ? this.#impose(node) : others.impose(node, disturbance),
@@ -37,7 +37,7 @@ export class Liars {
   }
 
   /** Verified by the number of false messages that the Byzantine program reports having sent. */
-  async #impose(node: NodeId): Promise<Proof> {
+  async #impose(node: NodeId): Promise<Verification> {
     const { clock } = this.#options;
     this.#nodes.add(node);
     const start = await this.#killAndRestart(node);
@@ -51,7 +51,7 @@ export class Liars {
   }
 
   /** Restarts the node with the correct program, on whatever data the Byzantine program left. */
-  async #lift(node: NodeId): Promise<Proof> {
+  async #lift(node: NodeId): Promise<Verification> {
     if (!this.#nodes.has(node)) return { holds: true, evidence: null };
     const lies = await this.#liesOf(node);
     this.#nodes.delete(node);
@@ -61,7 +61,7 @@ export class Liars {
     return { holds, evidence: { lies, start: evidence } };
   }
 
-  async #killAndRestart(node: NodeId): Promise<Proof> {
+  async #killAndRestart(node: NodeId): Promise<Verification> {
     const { processes } = this.#options;
     const end = await processes.kill(node);
     return end.holds ? processes.restart(node) : end;

@@ -4,7 +4,7 @@ import { HarnessError, messageOf } from "../../core/errors.ts";
 import type { NodeId } from "../../core/ids.ts";
 import type { Body } from "../../node/message.ts";
 import type { NodeView } from "../../node/program.ts";
-import type { Proof } from "../cluster.ts";
+import type { Verification } from "../cluster.ts";
 
 const VIEW_TIMEOUT_MS = 500;
 const CLOCK_TIMEOUT_MS = 1_000;
@@ -41,7 +41,7 @@ export async function askToStallDisk(
   control: Session,
   node: NodeId,
   afterSyncs: number,
-): Promise<Proof> {
+): Promise<Verification> {
   try {
     const { type } = await control.call(
       node,

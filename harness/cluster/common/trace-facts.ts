@@ -11,17 +11,17 @@ const VALUE_CHARS = 60;
 const ENVELOPE_FIELDS = new Set(["type", "msg_id", "in_reply_to"]);
 
 /** A node's self-reported state, as truncated JSON for each field. */
-export type Account = ReadonlyMap<string, string>;
+export type StateSummary = ReadonlyMap<string, string>;
 
 /** Omits `leader`, which duplicates the role. */
-export function accountOf({ leader: _, ...view }: NodeView): Account {
+export function stateSummaryOf({ leader: _, ...view }: NodeView): StateSummary {
   return new Map(Object.entries<Json>(view).map(([name, value]) => [name, briefJson(value)]));
 }
 
 /** For a node's first report, lists only role and term, because every other field would count as changed. */
 export function changesBetween(
-  before: Account | undefined,
-  after: Account,
+  before: StateSummary | undefined,
+  after: StateSummary,
 ): readonly StateChange[] {
   if (!before) {
     return ["role", "term"].flatMap((name) => {

@@ -1,9 +1,9 @@
 import { messageOf } from "../../core/errors.ts";
 import type { JsonObject } from "../../core/json.ts";
-import type { Proof } from "../cluster.ts";
+import type { Verification } from "../cluster.ts";
 
 /** Runs asynchronous actions one at a time, in request order. A failed action does not block later ones. */
-export class Turns {
+export class SerialQueue {
   #last: Promise<unknown> = Promise.resolve();
 
   take<T>(action: () => Promise<T>): Promise<T> {
@@ -19,11 +19,11 @@ export class Turns {
  * @param start resolves to what the node is still waiting for, or null when it is ready.
  * @param incarnationOf identifies the new incarnation in the evidence.
  */
-export async function proveRestart(
+export async function restartAndVerify(
   running: JsonObject | null,
   start: () => Promise<string | null>,
   incarnationOf: () => JsonObject,
-): Promise<Proof> {
+): Promise<Verification> {
   if (running) return { holds: false, evidence: { ...running, error: "the node was not down" } };
   const startMs = performance.now();
   try {

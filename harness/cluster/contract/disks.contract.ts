@@ -4,10 +4,10 @@ import type { Json } from "../../core/json.ts";
 import type { Body } from "../../node/message.ts";
 import { expectToHold } from "./testing/expectations.ts";
 import { PATIENT_MS } from "./testing/patience.ts";
-import type { Stage } from "./testing/stage.ts";
+import type { ContractFixture } from "./testing/stage.ts";
 
 /** Disk faults: power loss, corruption and a full disk. */
-export function describeDisks(stage: Stage): void {
+export function describeDisks(stage: ContractFixture): void {
   const { skip, start, play, played, eventually, recovered } = stage;
 
   it.skipIf(skip.includes("power-loss"))(

@@ -5,12 +5,12 @@ import { PERFECT_LINKS } from "../cluster.ts";
 import { expectToHold } from "./testing/expectations.ts";
 import { grudgeOf } from "./testing/grudges.ts";
 import { PATIENT_MS } from "./testing/patience.ts";
-import type { Stage } from "./testing/stage.ts";
+import type { ContractFixture } from "./testing/stage.ts";
 
 const HOUR_MS = 3_600_000;
 
 /** Faults that stay active on one running node. */
-export function describeDisturbances(stage: Stage): void {
+export function describeDisturbances(stage: ContractFixture): void {
   const { skip, start, played, eventually, expectBlocked } = stage;
 
   stage.sharing("faults that can be healed", () => {

@@ -2,11 +2,11 @@ import { expect, it } from "vitest";
 import { assertNever } from "../../core/assert.ts";
 import { HarnessError } from "../../core/errors.ts";
 import type { FaultName } from "../../core/faults.ts";
-import { type Cluster, PERFECT_LINKS, type Proof } from "../cluster.ts";
-import type { Stage } from "./testing/stage.ts";
+import { type Cluster, PERFECT_LINKS, type Verification } from "../cluster.ts";
+import type { ContractFixture } from "./testing/stage.ts";
 
 /** A driver rejects a fault that it does not support, and changes nothing. */
-export function describeInability(stage: Stage): void {
+export function describeUnsupportedFaults(stage: ContractFixture): void {
   const { skip, start, play } = stage;
 
   if (skip.length === 0) return;
@@ -25,7 +25,7 @@ export function describeInability(stage: Stage): void {
 function attempt(
   { processes, disturbances, network }: Cluster,
   fault: FaultName,
-): Promise<Proof | null> {
+): Promise<Verification | null> {
   switch (fault) {
     case "partition":
       return network.cut(new Map());

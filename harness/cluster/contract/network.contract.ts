@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import type { NodeId } from "../../core/ids.ts";
 import { grudgeOf, isolate, linksOf } from "./testing/grudges.ts";
 import { PATIENT_MS } from "./testing/patience.ts";
-import type { Stage } from "./testing/stage.ts";
+import type { ContractFixture } from "./testing/stage.ts";
 
 const NODES = ["n1", "n2", "n3", "n4", "n5"];
 
@@ -24,7 +24,7 @@ const PARTITIONS: Readonly<Record<string, Readonly<Record<NodeId, readonly NodeI
 };
 
 /** Partitions and clogs: which links deliver messages. */
-export function describeNetwork(stage: Stage): void {
+export function describeNetwork(stage: ContractFixture): void {
   const { start, played, expectBlocked } = stage;
 
   stage.sharing("five nodes", () => {

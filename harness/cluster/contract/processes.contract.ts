@@ -3,10 +3,10 @@ import { CallTimeout, NodeUnreachable } from "../../client/client.ts";
 import { expectToHold } from "./testing/expectations.ts";
 import { grudgeOf } from "./testing/grudges.ts";
 import { PATIENT_MS, SHORT_MS } from "./testing/patience.ts";
-import type { Stage } from "./testing/stage.ts";
+import type { ContractFixture } from "./testing/stage.ts";
 
 /** Process faults: kill, terminate, pause and freeze. */
-export function describeProcesses(stage: Stage): void {
+export function describeProcesses(stage: ContractFixture): void {
   const { skip, start, played, recovered } = stage;
 
   describe.skipIf(skip.includes("kill"))("kill", () => {

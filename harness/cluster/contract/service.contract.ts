@@ -1,10 +1,10 @@
 import { expect, it } from "vitest";
 import { CallTimeout } from "../../client/client.ts";
 import { PATIENT_MS, SHORT_MS } from "./testing/patience.ts";
-import type { Stage } from "./testing/stage.ts";
+import type { ContractFixture } from "./testing/stage.ts";
 
 /** Client calls, and what a cluster reports about its nodes. */
-export function describeService(stage: Stage): void {
+export function describeService(stage: ContractFixture): void {
   const { start, played, eventually } = stage;
 
   it(

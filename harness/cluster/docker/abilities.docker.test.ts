@@ -1,12 +1,12 @@
 import { expect, it } from "vitest";
-import { probeAbilities } from "./abilities.ts";
+import { probeDockerCapabilities } from "./abilities.ts";
 import { RUN_LABEL } from "./labels.ts";
 import { dockerForTests } from "./testing/docker-for-tests.ts";
 
 it("finds out which faults Docker supports, and leaves no container behind", async () => {
   const { engine, image } = await dockerForTests();
   const startedMs = performance.now();
-  const abilities = await probeAbilities(engine, image);
+  const abilities = await probeDockerCapabilities(engine, image);
   if (process.env.FAULTLINE_FIGURES)
     console.info("probing took ms", Math.round(performance.now() - startedMs), abilities);
   // These faults work on every machine that can run a pod.

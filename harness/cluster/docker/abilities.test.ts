@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
 import { FAULT_NAMES } from "../../core/faults.ts";
-import type { AgentAbilities } from "../network/agent/protocol.ts";
-import { abilitiesOf } from "./abilities.ts";
+import type { AgentCapabilities } from "../network/agent/protocol.ts";
+import { dockerCapabilitiesOf } from "./abilities.ts";
 
-const NETWORK: AgentAbilities = {
+const NETWORK: AgentCapabilities = {
   iptables: null,
   netem: "Specified qdisc kind is unknown",
   queue: null,
@@ -15,7 +15,7 @@ const STORAGE = { powerLoss: null, diskFull: null, corruption: null };
 const LIMITS = { cpu: true, memory: true, freezer: true };
 
 it("supports every fault if all mechanisms are available, even without netem", () => {
-  const abilities = abilitiesOf(NETWORK, STORAGE, LIMITS);
+  const abilities = dockerCapabilitiesOf(NETWORK, STORAGE, LIMITS);
   expect(Object.keys(abilities).sort()).toEqual([...FAULT_NAMES].sort());
   const missing = Object.entries(abilities).filter(([, reason]) => reason !== null);
   // On TCP, a partition does what a clog would.
@@ -23,7 +23,7 @@ it("supports every fault if all mechanisms are available, even without netem", (
 });
 
 it("gives the reason for each unsupported fault", () => {
-  const withoutRules = abilitiesOf({ ...NETWORK, iptables: "no such table" }, STORAGE, LIMITS);
+  const withoutRules = dockerCapabilitiesOf({ ...NETWORK, iptables: "no such table" }, STORAGE, LIMITS);
   const reason = "packets cannot be filtered: no such table";
   expect(withoutRules).toMatchObject({
     partition: reason,
@@ -34,7 +34,7 @@ it("gives the reason for each unsupported fault", () => {
     clock: null,
   });
   expect(
-    abilitiesOf(
+    dockerCapabilitiesOf(
       { ...NETWORK, queue: "no such target", shaper: "no htb", libfaketime: null },
       { ...STORAGE, powerLoss: "no loop device" },
       { cpu: false, memory: false, freezer: false },

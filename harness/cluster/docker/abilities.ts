@@ -1,13 +1,13 @@
 import type Dockerode from "dockerode";
 import { z } from "zod";
-import type { Abilities } from "../cluster.ts";
-import type { AgentAbilities } from "../network/agent/protocol.ts";
-import { trafficAbilities } from "../network/traffic-abilities.ts";
+import type { Capabilities } from "../cluster.ts";
+import type { AgentCapabilities } from "../network/agent/protocol.ts";
+import { trafficCapabilities } from "../network/traffic-abilities.ts";
 import { startAgent } from "./agent-container.ts";
-import { askEngine } from "./ask-engine.ts";
-import { isWithoutRights } from "./engine-facts.ts";
+import { dockerRequest } from "./ask-engine.ts";
+import { reportsRootless } from "./engine-facts.ts";
 import { labelsOf } from "./labels.ts";
-import type { StorageAbilities } from "./storage/node-disk.ts";
+import type { StorageCapabilities } from "./storage/node-disk.ts";
 import { probeStorage } from "./storage/probe-storage.ts";
 import { inTrialRun } from "./trial-run.ts";
 
@@ -17,27 +17,27 @@ import { inTrialRun } from "./trial-run.ts";
  * @param image the image that nodes run.
  * @throws HarnessError if the daemon cannot run the probe containers.
  */
-export function probeAbilities(
+export function probeDockerCapabilities(
   engine: { readonly docker: Dockerode },
   image: string,
-): Promise<Abilities> {
+): Promise<Capabilities> {
   return inTrialRun(async (runId) => {
     const network = probeNetwork(engine.docker, image, runId);
     const storage = probeStorage(engine, image, runId);
     // Wait for both, so that a failed probe cannot exit the process before the other has cleaned up.
     await Promise.allSettled([network, storage]);
-    return abilitiesOf(await network, await storage, await findLimits(engine.docker));
+    return dockerCapabilitiesOf(await network, await storage, await findLimits(engine.docker));
   });
 }
 
 /** Derives the support for each fault from the probe results. */
-export function abilitiesOf(
-  network: AgentAbilities,
-  storage: StorageAbilities,
+export function dockerCapabilitiesOf(
+  network: AgentCapabilities,
+  storage: StorageCapabilities,
   limits: Limits,
-): Abilities {
+): Capabilities {
   return {
-    ...trafficAbilities(network),
+    ...trafficCapabilities(network),
     clog: "use a partition instead, which has the same effect on TCP: data is buffered and retransmitted",
     // These three need only a Docker daemon.
     kill: null,
@@ -77,8 +77,8 @@ const infoSchema = z.looseObject({
 });
 
 async function findLimits(docker: Dockerode): Promise<Limits> {
-  const info = infoSchema.parse(await askEngine("report its configuration", docker.info()));
-  const isRootless = isWithoutRights(info.SecurityOptions);
+  const info = infoSchema.parse(await dockerRequest("report its configuration", docker.info()));
+  const isRootless = reportsRootless(info.SecurityOptions);
   // Only root can use cgroups, unless cgroups v2 delegates some of them.
   const freezer = !isRootless || (info.CgroupVersion === "2" && info.CgroupDriver !== "none");
   return { cpu: info.CpuCfsQuota, memory: info.MemoryLimit, freezer };
@@ -89,7 +89,7 @@ async function probeNetwork(
   docker: Dockerode,
   image: string,
   runId: string,
-): Promise<AgentAbilities> {
+): Promise<AgentCapabilities> {
   const name = `faultline-${runId}-network`;
   const { agent, remove } = await startAgent(docker, name, "a probe container", {
     Image: image,

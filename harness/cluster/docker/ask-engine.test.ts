@@ -1,13 +1,13 @@
 import { expect, it } from "vitest";
 import { HarnessError } from "../../core/errors.ts";
-import { askEngine, statusOf } from "./ask-engine.ts";
+import { dockerRequest, statusOf } from "./ask-engine.ts";
 
 it("returns the daemon's response", async () => {
-  expect(await askEngine("list", Promise.resolve(7))).toBe(7);
+  expect(await dockerRequest("list", Promise.resolve(7))).toBe(7);
 });
 
 it("times out", async () => {
-  const error = await failureOf(askEngine("start x", new Promise(() => {}), 20));
+  const error = await failureOf(dockerRequest("start x", new Promise(() => {}), 20));
   expect(error.message).toContain("did not respond within 20 ms to a request to start x");
   expect(error.hint).toContain("faultline heal");
 });
@@ -19,7 +19,7 @@ it.each([
   ["something else", "faultline heal"],
 ])("turns the refusal '%s' into an error with a hint", async (said, hint) => {
   const refusal = Object.assign(new Error(said), { statusCode: 404 });
-  const error = await failureOf(askEngine("do it", Promise.reject(refusal)));
+  const error = await failureOf(dockerRequest("do it", Promise.reject(refusal)));
   expect(error.message).toContain(said);
   expect(error.hint).toContain(hint);
   expect(statusOf(error)).toBe(404);
@@ -27,7 +27,7 @@ it.each([
 
 it("distinguishes an unreachable daemon from one that refuses", async () => {
   const lost = Object.assign(new Error("connect ECONNREFUSED"), { code: "ECONNREFUSED" });
-  const error = await failureOf(askEngine("do it", Promise.reject(lost)));
+  const error = await failureOf(dockerRequest("do it", Promise.reject(lost)));
   expect(error.message).toContain("is unreachable");
   expect(statusOf(error)).toBeNull();
 });

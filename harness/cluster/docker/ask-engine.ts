@@ -11,7 +11,7 @@ const CLEAN_UP = "Once Docker is back, run `faultline heal` to remove what this 
  * @param what the action, for the error message, such as `start container x`.
  * @throws HarnessError on a timeout, or on a failure with the original error as its cause.
  */
-export async function askEngine<T>(
+export async function dockerRequest<T>(
   what: string,
   request: Promise<T>,
   timeoutMs: number = ENGINE_TIMEOUT_MS,

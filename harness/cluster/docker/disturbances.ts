@@ -2,10 +2,10 @@ import type Dockerode from "dockerode";
 import { assertNever } from "../../core/assert.ts";
 import { HarnessError } from "../../core/errors.ts";
 import type { FaultName } from "../../core/faults.ts";
-import type { Disturbance, Proof } from "../cluster.ts";
+import type { Disturbance, Verification } from "../cluster.ts";
 import { waitUntil } from "../common/process-state.ts";
 import type { TrafficDisturbances } from "../network/traffic-disturbances.ts";
-import type { WrongClock } from "./clock/faulty-clock.ts";
+import type { SkewableClock } from "./clock/faulty-clock.ts";
 import type { DockerNode } from "./docker-node.ts";
 import { type Limits, limitsOf } from "./limits/limits.ts";
 import type { Ended } from "./node-container.ts";
@@ -17,7 +17,7 @@ export interface DisturbancesOptions {
   readonly traffic: TrafficDisturbances;
   readonly disk: NodeDisk;
   /** Null if the image has no libfaketime. */
-  readonly clock: WrongClock | null;
+  readonly clock: SkewableClock | null;
 }
 
 type Kind = Disturbance["kind"];
@@ -31,7 +31,7 @@ function noByzantineProgram(): HarnessError {
 /** Docker reports exits with a delay, and a node that crashed just before healing must be restarted too. */
 const EXIT_REPORT_DELAY_MS = 750;
 const OUT_OF_SPACE = /ENOSPC|no space left/i;
-const NODE_IS_DOWN: Proof = { holds: false, evidence: { state: "down" } };
+const NODE_IS_DOWN: Verification = { holds: false, evidence: { state: "down" } };
 
 /** The active faults of one node. */
 export class NodeDisturbances {
@@ -46,7 +46,7 @@ export class NodeDisturbances {
   }
 
   /** @throws HarnessError if an agent or the Docker daemon fails. */
-  async impose(disturbance: Disturbance): Promise<Proof> {
+  async impose(disturbance: Disturbance): Promise<Verification> {
     const isReplaced = this.#imposed.has(disturbance.kind);
     this.#imposed.set(disturbance.kind, disturbance);
     switch (disturbance.kind) {
@@ -59,7 +59,7 @@ export class NodeDisturbances {
         return this.#limit(disturbance);
       case "clock":
         // A skew is relative to the clock's current value, so reset the previous one to replace it.
-        if (isReplaced) await this.#clock().mend();
+        if (isReplaced) await this.#clock().reset();
         return this.#clock().skew(disturbance);
       case "disk-full":
         return this.#options.disk.fill();
@@ -71,7 +71,7 @@ export class NodeDisturbances {
   }
 
   /** @throws HarnessError if an agent or the Docker daemon fails. */
-  async lift(kind: Kind): Promise<Proof> {
+  async lift(kind: Kind): Promise<Verification> {
     const proof = await this.#liftNow(kind);
     const { node } = this.#options;
     if (kind === "disk-full" || kind === "memory")
@@ -99,7 +99,7 @@ export class NodeDisturbances {
     return OUT_OF_SPACE.test(lastOutput) && this.#imposed.has("disk-full") ? "disk-full" : null;
   }
 
-  #liftNow(kind: Kind): Promise<Proof> {
+  #liftNow(kind: Kind): Promise<Verification> {
     switch (kind) {
       case "packet":
       case "bandwidth":
@@ -120,7 +120,7 @@ export class NodeDisturbances {
     }
   }
 
-  async #limit(disturbance: Of<"cpu"> | Of<"memory">): Promise<Proof> {
+  async #limit(disturbance: Of<"cpu"> | Of<"memory">): Promise<Verification> {
     const { docker, node } = this.#options;
     if (!node.container) return NODE_IS_DOWN;
     const limits = limitsOf(docker, node.container.container);
@@ -131,13 +131,13 @@ export class NodeDisturbances {
   }
 
   /** A node that is down has no container, and its next container starts without limits. */
-  async #unlimited(lift: (limits: Limits) => Promise<Proof>): Promise<Proof> {
+  async #unlimited(lift: (limits: Limits) => Promise<Verification>): Promise<Verification> {
     const { docker, node } = this.#options;
     if (!node.container) return { holds: true, evidence: { state: "down" } };
     return lift(limitsOf(docker, node.container.container));
   }
 
-  #clock(): WrongClock {
+  #clock(): SkewableClock {
     const { clock } = this.#options;
     if (clock) return clock;
     throw new HarnessError("Cannot skew clocks: the image has no libfaketime.", {
@@ -146,10 +146,10 @@ export class NodeDisturbances {
   }
 
   /** A node that is not running cannot report its time, but will have the correct time when it runs again. */
-  async #resetClock(): Promise<Proof> {
+  async #resetClock(): Promise<Verification> {
     const { clock, node } = this.#options;
     if (!clock) return { holds: true, evidence: null };
-    const proof = await clock.mend();
+    const proof = await clock.reset();
     return node.state === "running" ? proof : { ...proof, holds: true };
   }
 }

@@ -5,7 +5,7 @@ import { afterAll } from "vitest";
 import { FAULT_NAMES } from "../../core/faults.ts";
 import { createRealClock } from "../../runner/real-clock.ts";
 import { describeCluster } from "../cluster.contract.ts";
-import { probeAbilities } from "./abilities.ts";
+import { probeDockerCapabilities } from "./abilities.ts";
 import { createDockerCluster } from "./docker-cluster.ts";
 import { dockerForTests } from "./testing/docker-for-tests.ts";
 
@@ -15,7 +15,7 @@ afterAll(() => rmSync(root, { recursive: true }));
 const docker = await dockerForTests();
 let clusters = 0;
 
-const abilities = await probeAbilities(docker.engine, docker.image);
+const abilities = await probeDockerCapabilities(docker.engine, docker.image);
 
 describeCluster({
   name: "docker",

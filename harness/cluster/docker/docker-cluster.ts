@@ -13,19 +13,19 @@ import type {
   Incident,
   Network,
   Processes,
-  Proof,
+  Verification,
 } from "../cluster.ts";
 import { IncidentLog } from "../common/incident-log.ts";
-import { Liars } from "../common/liars.ts";
+import { ByzantineNodes } from "../common/liars.ts";
 import { readNodeNotes } from "../common/node-notes.ts";
 import { askToStallDisk, askView } from "../common/node-questions.ts";
 import { Sessions } from "../common/sessions.ts";
 import { within } from "../common/within.ts";
-import { cutLinks } from "../network/partition.ts";
+import { partitionLinks } from "../network/partition.ts";
 import { incidentSchema, type Member, type MemberEvents, Members } from "./members.ts";
 import type { DockerClusterOptions } from "./options.ts";
 import { type Reaper, startReaper } from "./reaper.ts";
-import { removeTraces, tracesOf } from "./removal.ts";
+import { removeRunObjects, listRunObjects } from "./removal.ts";
 import { createResources, stderrFileOf } from "./run-resources.ts";
 
 const RUN_ID_CHARS = 12;
@@ -62,7 +62,7 @@ class DockerCluster implements Cluster {
       this.#members.accept(node, JSON.stringify(message)),
     );
     this.#control = this.#sessions.open();
-    const byzantine = new Liars({
+    const byzantine = new ByzantineNodes({
       clock: options.clock,
       processes: {
         kill: (node) => this.processes.kill(node),
@@ -97,7 +97,7 @@ class DockerCluster implements Cluster {
       thaw: async (node) => of(node).node.thaw(),
       state: (node) => this.#members.state(node),
     };
-    this.disturbances = byzantine.beside({
+    this.disturbances = byzantine.addTo({
       impose: async (node, disturbance) => of(node).disturbances.impose(disturbance),
       lift: async (node, kind) => of(node).disturbances.lift(kind),
     });
@@ -174,13 +174,13 @@ class DockerCluster implements Cluster {
   /** @returns whether a second check confirms that nothing is left. */
   async #remove(): Promise<boolean> {
     const { docker } = this.#options.engine;
-    const traces = await tracesOf(docker, this.#runId);
-    await Promise.all(traces.map((each) => removeTraces(docker, each)));
-    return (await tracesOf(docker, this.#runId)).length === 0;
+    const traces = await listRunObjects(docker, this.#runId);
+    await Promise.all(traces.map((each) => removeRunObjects(docker, each)));
+    return (await listRunObjects(docker, this.#runId)).length === 0;
   }
 
-  #cut(grudge: Grudge): Promise<Proof> {
-    return cutLinks(this.#members.list(), grudge, this.#members.cutPorts);
+  #cut(grudge: Grudge): Promise<Verification> {
+    return partitionLinks(this.#members.list(), grudge, this.#members.cutPorts);
   }
 
   #memberEvents(): Omit<MemberEvents, "isByzantine"> {

@@ -15,7 +15,7 @@ import { createDockerCluster } from "./docker-cluster.ts";
 import { labelsOf } from "./labels.ts";
 import { createNetwork } from "./network.ts";
 import type { ProgramsInContainers } from "./options.ts";
-import { removeTraces, tracesOf } from "./removal.ts";
+import { removeRunObjects, listRunObjects } from "./removal.ts";
 import { healEngine, sweepDeadRuns } from "./sweep.ts";
 import { type DockerForTests, dockerForTests } from "./testing/docker-for-tests.ts";
 
@@ -141,7 +141,7 @@ function describeDeadControllers({ engine, image }: DockerForTests): void {
     const report = await healEngine(engine);
     expect(report.runs).toContain(runId);
     expect(report.problems).toEqual([]);
-    expect(await tracesOf(engine.docker, runId)).toEqual([]);
+    expect(await listRunObjects(engine.docker, runId)).toEqual([]);
   });
 }
 
@@ -199,8 +199,8 @@ function describeNetworks({ engine }: DockerForTests): void {
       expect(error.message).toContain("in use");
       expect(error.hint).toContain("docker network prune");
     } finally {
-      for (const traces of await tracesOf(engine.docker, runId))
-        await removeTraces(engine.docker, traces);
+      for (const traces of await listRunObjects(engine.docker, runId))
+        await removeRunObjects(engine.docker, traces);
     }
   });
 }
@@ -223,7 +223,7 @@ function create(options: Partial<ProgramsInContainers> = {}): Cluster {
 
 /** The Docker resources of this process, or of controller `pid`. Other tests may share the daemon. */
 async function ownRuns(engine: Dockerode, pid = process.pid) {
-  const runs = await tracesOf(engine);
+  const runs = await listRunObjects(engine);
   return runs.filter(({ labels }) => labels["faultline.pid"] === String(pid));
 }
 

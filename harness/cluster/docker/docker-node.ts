@@ -2,14 +2,14 @@ import { HarnessError, messageOf } from "../../core/errors.ts";
 import type { FaultName } from "../../core/faults.ts";
 import type { NodeId } from "../../core/ids.ts";
 import type { Message } from "../../node/message.ts";
-import type { FileDamage, ProcessState, Proof } from "../cluster.ts";
-import { proveRestart, Turns } from "../common/turns.ts";
+import type { FileCorruption, ProcessState, Verification } from "../cluster.ts";
+import { restartAndVerify, SerialQueue } from "../common/turns.ts";
 import { within } from "../common/within.ts";
 import { ClientLink, type ClientLinkOptions } from "./client-link.ts";
 import { Incarnation } from "./incarnation.ts";
 import { type Ended, NodeContainer, type NodeContainerSpec } from "./node-container.ts";
 import type { ServerLink } from "./server-link.ts";
-import { freezeProof, pauseProof, resumeProof, thawProof } from "./stopping.ts";
+import { freezeContainer, pauseContainer, resumeContainer, thawContainer } from "./stopping.ts";
 import type { NodeDisk } from "./storage/node-disk.ts";
 
 const TERMINATE_GRACE_MS = 3_000;
@@ -52,7 +52,7 @@ export class DockerNode {
   /** The most recent container, even if it has exited. */
   #newest: NodeContainer | null = null;
   #incarnations = 0;
-  readonly #queue = new Turns();
+  readonly #queue = new SerialQueue();
   #isStopped = false;
   #abandonStart: (() => void) | null = null;
   /** The fault that caused the last exit. Cleared when the node runs again. */
@@ -100,17 +100,17 @@ export class DockerNode {
     });
   }
 
-  kill(): Promise<Proof> {
+  kill(): Promise<Verification> {
     return this.#end((incarnation) => this.#killNow(incarnation, "SIGKILL", 0));
   }
 
-  terminate(): Promise<Proof> {
+  terminate(): Promise<Verification> {
     return this.#end((incarnation) => this.#killNow(incarnation, "SIGTERM", TERMINATE_GRACE_MS));
   }
 
-  losePower(): Promise<Proof> {
+  losePower(): Promise<Verification> {
     return this.#end(async (incarnation) => {
-      let end: Proof = NOT_KILLED;
+      let end: Verification = NOT_KILLED;
       const lost = await this.#options.disk.losePower(async () => {
         end = await this.#killNow(incarnation, "SIGKILL", 0);
       });
@@ -119,7 +119,7 @@ export class DockerNode {
   }
 
   /** Returns null if the disk has no data that this kind of corruption applies to. */
-  corrupt(damage: FileDamage): Promise<Proof | null> {
+  corrupt(damage: FileCorruption): Promise<Verification | null> {
     const { disk } = this.#options;
     return this.#queue.take(async () => {
       if (!(await disk.canCorrupt(damage))) return null;
@@ -133,9 +133,9 @@ export class DockerNode {
     });
   }
 
-  restart(): Promise<Proof> {
+  restart(): Promise<Verification> {
     return this.#queue.take(() =>
-      proveRestart(
+      restartAndVerify(
         this.#current && { container: this.#current.container.name },
         () => this.#startNow(),
         () => ({ incarnation: this.#incarnations }),
@@ -143,20 +143,20 @@ export class DockerNode {
     );
   }
 
-  pause(): Promise<Proof> {
-    return this.#whileUp("paused", pauseProof, { holds: false, evidence: { state: "down" } });
+  pause(): Promise<Verification> {
+    return this.#whileUp("paused", pauseContainer, { holds: false, evidence: { state: "down" } });
   }
 
-  resume(): Promise<Proof> {
-    return this.#whileUp("running", resumeProof, DOWN_ALREADY);
+  resume(): Promise<Verification> {
+    return this.#whileUp("running", resumeContainer, DOWN_ALREADY);
   }
 
-  freeze(): Promise<Proof> {
-    return this.#whileUp("frozen", freezeProof, { holds: false, evidence: { state: "down" } });
+  freeze(): Promise<Verification> {
+    return this.#whileUp("frozen", freezeContainer, { holds: false, evidence: { state: "down" } });
   }
 
-  thaw(): Promise<Proof> {
-    return this.#whileUp("running", thawProof, DOWN_ALREADY);
+  thaw(): Promise<Verification> {
+    return this.#whileUp("running", thawContainer, DOWN_ALREADY);
   }
 
   /** Prevents further starts. The cluster is responsible for removing the running container. */
@@ -169,21 +169,21 @@ export class DockerNode {
     this.#leave(incarnation);
   }
 
-  #end(end: (incarnation: Incarnation) => Promise<Proof>): Promise<Proof> {
+  #end(end: (incarnation: Incarnation) => Promise<Verification>): Promise<Verification> {
     return this.#queue.take(async () => (this.#current ? end(this.#current) : this.#stayDown()));
   }
 
   /** An explicit stop keeps the node down, even if a fault crashed it earlier and is healed later. */
-  #stayDown(): Proof {
+  #stayDown(): Verification {
     this.#endedBy = null;
     return DOWN_ALREADY;
   }
 
   #whileUp(
     mode: Incarnation["mode"],
-    action: (container: NodeContainer) => Promise<Proof>,
-    whenDown: Proof,
-  ): Promise<Proof> {
+    action: (container: NodeContainer) => Promise<Verification>,
+    whenDown: Verification,
+  ): Promise<Verification> {
     return this.#queue.take(async () => {
       const incarnation = this.#current;
       if (!incarnation) return whenDown;
@@ -198,7 +198,7 @@ export class DockerNode {
     incarnation: Incarnation,
     signal: "SIGKILL" | "SIGTERM",
     graceMs: number,
-  ): Promise<Proof> {
+  ): Promise<Verification> {
     const end = await incarnation.end(signal, graceMs);
     if (end.holds) this.#leave(incarnation);
     return end;
@@ -279,9 +279,9 @@ export class DockerNode {
   }
 }
 
-const DOWN_ALREADY: Proof = { holds: true, evidence: { state: "down", already: true } };
-const NOT_KILLED: Proof = { holds: false, evidence: { error: "the node was not killed" } };
+const DOWN_ALREADY: Verification = { holds: true, evidence: { state: "down", already: true } };
+const NOT_KILLED: Verification = { holds: false, evidence: { error: "the node was not killed" } };
 
-function both(end: Proof, disk: Proof): Proof {
+function both(end: Verification, disk: Verification): Verification {
   return { holds: end.holds && disk.holds, evidence: { end: end.evidence, disk: disk.evidence } };
 }

@@ -40,7 +40,7 @@ export function parseVersion(answer: unknown): EngineVersion {
 }
 
 /** The newest API version that both sides support, formatted for request paths. */
-export function spokenVersion(apiVersion: string): string {
+export function negotiatedVersion(apiVersion: string): string {
   return `v${isOlder(MAX_API_VERSION, apiVersion) ? MAX_API_VERSION : apiVersion}`;
 }
 
@@ -59,12 +59,12 @@ export function parseInfo(answer: unknown): EngineInfo {
     throw new HarnessError(`The Docker daemon is set up for ${OSType} containers.`, {
       hint: "Switch it to Linux containers.",
     });
-  const isRootless = isWithoutRights(info.SecurityOptions);
+  const isRootless = reportsRootless(info.SecurityOptions);
   return { kernel, cgroupVersion, isRootless };
 }
 
 /** Whether Docker or Podman reports that it runs rootless. */
-export function isWithoutRights(securityOptions: readonly string[] | null | undefined): boolean {
+export function reportsRootless(securityOptions: readonly string[] | null | undefined): boolean {
   return securityOptions?.includes("name=rootless") ?? false;
 }
 

@@ -8,7 +8,7 @@ import {
   type EngineVersion,
   parseInfo,
   parseVersion,
-  spokenVersion,
+  negotiatedVersion,
 } from "./engine-facts.ts";
 import { engineFailure } from "./engine-failure.ts";
 import { agentOverSsh } from "./engine-over-ssh.ts";
@@ -49,7 +49,7 @@ export async function connectEngine(
       });
     const version = parseVersion(await ask(new Client(options).version()));
     // Without an explicit version, the daemon interprets requests by its own newest API version.
-    const docker = new Client({ ...options, version: spokenVersion(version.apiVersion) });
+    const docker = new Client({ ...options, version: negotiatedVersion(version.apiVersion) });
     const info = parseInfo(await ask(docker.info()));
     const { endpoint, host } = address;
     const isLocal = isOnThisMachine(address) && info.kernel === os.release();

@@ -1,7 +1,7 @@
 import { PassThrough } from "node:stream";
 import type Dockerode from "dockerode";
 import type { HelperStreams } from "../common/requests/request-line.ts";
-import { askEngine } from "./ask-engine.ts";
+import { dockerRequest } from "./ask-engine.ts";
 import { COMPILED_ROOT } from "./options.ts";
 
 /** A container that runs one of Faultline's helper programs, attached to this process. */
@@ -32,13 +32,13 @@ export async function startHelper(
     AttachStderr: true,
     ...creation,
   });
-  const container = await askEngine(`create container ${name}`, request);
+  const container = await dockerRequest(`create container ${name}`, request);
   const remove = (): Promise<void> =>
-    askEngine(`remove ${name}`, container.remove({ force: true })).catch(() => {});
+    dockerRequest(`remove ${name}`, container.remove({ force: true })).catch(() => {});
   try {
     // Attach before starting, or the first output is lost.
-    const streams = await askEngine(`attach to ${name}`, attachedStreams(container));
-    await askEngine(`start container ${name}`, container.start());
+    const streams = await dockerRequest(`attach to ${name}`, attachedStreams(container));
+    await dockerRequest(`start container ${name}`, container.start());
     return { container, streams, remove };
   } catch (thrown) {
     await remove();

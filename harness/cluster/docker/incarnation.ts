@@ -1,5 +1,5 @@
 import type { Json } from "../../core/json.ts";
-import type { Proof } from "../cluster.ts";
+import type { Verification } from "../cluster.ts";
 import type { ClientLink } from "./client-link.ts";
 import type { Ended, NodeContainer } from "./node-container.ts";
 import type { ServerLink } from "./server-link.ts";
@@ -33,7 +33,7 @@ export class Incarnation {
   }
 
   /** After `SIGTERM`, the program has `graceMs` to exit before it is killed. */
-  async end(signal: "SIGKILL" | "SIGTERM", graceMs: number): Promise<Proof> {
+  async end(signal: "SIGKILL" | "SIGTERM", graceMs: number): Promise<Verification> {
     const { container } = this;
     this.isEndOrdered = true;
     const startMs = performance.now();

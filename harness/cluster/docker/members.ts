@@ -6,7 +6,7 @@ import { HarnessError } from "../../core/errors.ts";
 import type { FaultName } from "../../core/faults.ts";
 import type { NodeId } from "../../core/ids.ts";
 import type { Message } from "../../node/message.ts";
-import { PERFECT_LINKS, type ProcessState, type Proof } from "../cluster.ts";
+import { PERFECT_LINKS, type ProcessState, type Verification } from "../cluster.ts";
 import { askRealtime } from "../common/node-questions.ts";
 import type { Probed } from "../network/link-probes.ts";
 import { Traffic } from "../network/traffic.ts";
@@ -121,7 +121,7 @@ export class Members {
   }
 
   /** @throws HarnessError if no upgrade version is configured. */
-  async upgrade(id: NodeId): Promise<Proof> {
+  async upgrade(id: NodeId): Promise<Verification> {
     if (this.#options.upgraded === undefined)
       throw new HarnessError("There is no version to upgrade to.");
     const { node } = this.get(id);

@@ -3,7 +3,7 @@ import { networkInterfaces } from "node:os";
 import { HarnessError, messageOf } from "../../core/errors.ts";
 import type { NodeId } from "../../core/ids.ts";
 import { random } from "../../core/random.ts";
-import { askEngine } from "./ask-engine.ts";
+import { dockerRequest } from "./ask-engine.ts";
 import type { Engine } from "./engine.ts";
 import type { Labels } from "./labels.ts";
 
@@ -64,7 +64,7 @@ async function create({ engine, name, labels }: NetworkSpec, subnet: string): Pr
     IPAM: { Config: [{ Subnet: subnet }] },
     Labels: labels,
   });
-  return (await askEngine(`create network ${name} (${subnet})`, request)).id;
+  return (await dockerRequest(`create network ${name} (${subnet})`, request)).id;
 }
 
 /** Each run tries ranges in a different order, so concurrent runs rarely collide. */

@@ -4,7 +4,7 @@ import type Dockerode from "dockerode";
 import type { NodeId } from "../../core/ids.ts";
 import { NODE_SETTINGS_VARIABLE, type NodeSettings } from "../../node/node-settings.ts";
 import { within } from "../common/within.ts";
-import { askEngine, statusOf } from "./ask-engine.ts";
+import { dockerRequest, statusOf } from "./ask-engine.ts";
 import { type ContextFile, tarOf } from "./images/build-context.ts";
 import type { Labels } from "./labels.ts";
 import { NodeLogs } from "./node-logs.ts";
@@ -76,14 +76,14 @@ export class NodeContainer {
   static async start(spec: NodeContainerSpec): Promise<NodeContainer> {
     const { docker, files, name, program, stderrFile } = spec;
     const request = docker.createContainer(creationOf(spec));
-    const container = await askEngine(`create container ${name}`, request);
+    const container = await dockerRequest(`create container ${name}`, request);
     if (files.length > 0) {
-      await askEngine(`write files of ${name}`, container.putArchive(tarOf(files), { path: "/" }));
+      await dockerRequest(`write files of ${name}`, container.putArchive(tarOf(files), { path: "/" }));
       await spec.onFiles?.();
     }
     const logs = await NodeLogs.follow(container, stderrFile, program === null);
     try {
-      await askEngine(`start container ${name}`, container.start());
+      await dockerRequest(`start container ${name}`, container.start());
     } catch (thrown) {
       await discard(container);
       await logs.close();
@@ -112,7 +112,7 @@ export class NodeContainer {
   /** Returns false if the container had already exited. @throws HarnessError if Docker fails. */
   async signal(signal: NodeJS.Signals): Promise<boolean> {
     try {
-      await askEngine(`send ${signal} to ${this.name}`, this.#container.kill({ signal }));
+      await dockerRequest(`send ${signal} to ${this.name}`, this.#container.kill({ signal }));
       return true;
     } catch (thrown) {
       if (isNotRunning(thrown)) return false;
@@ -133,15 +133,15 @@ export class NodeContainer {
 
   /** Pauses the container with the cgroup freezer. */
   async freeze(): Promise<void> {
-    await askEngine(`pause ${this.name}`, this.#container.pause());
+    await dockerRequest(`pause ${this.name}`, this.#container.pause());
   }
 
   async thaw(): Promise<void> {
-    await askEngine(`unpause ${this.name}`, this.#container.unpause());
+    await dockerRequest(`unpause ${this.name}`, this.#container.unpause());
   }
 
   async state(): Promise<ContainerState> {
-    return (await askEngine(`inspect ${this.name}`, this.#container.inspect())).State;
+    return (await dockerRequest(`inspect ${this.name}`, this.#container.inspect())).State;
   }
 
   /** The main process's state letter from `ps` on the Docker host (`T` is stopped). Null if it is gone. */
@@ -158,7 +158,7 @@ export class NodeContainer {
   /** The pid and state of each process. */
   async #processes(): Promise<readonly (readonly string[])[]> {
     try {
-      const table = await askEngine(
+      const table = await dockerRequest(
         `list processes of ${this.name}`,
         this.#container.top({ ps_args: "-o pid,stat" }),
       );
@@ -201,7 +201,7 @@ const NO_STATUS = { exitCode: null, oomKilled: false, isLost: false } as const;
 /** Ignores failures. The next incarnation reports the name conflict, and the final cleanup removes the container. */
 async function discard(container: Dockerode.Container): Promise<void> {
   const request = container.remove({ force: true });
-  await askEngine(`remove container ${container.id}`, request).catch(() => {});
+  await dockerRequest(`remove container ${container.id}`, request).catch(() => {});
 }
 
 function creationOf(spec: NodeContainerSpec): Dockerode.ContainerCreateOptions {

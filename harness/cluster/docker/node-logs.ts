@@ -5,7 +5,7 @@ import type Dockerode from "dockerode";
 import { LineSplitter } from "../../node/line-splitter.ts";
 import { LastOutput } from "../common/last-output.ts";
 import { within } from "../common/within.ts";
-import { askEngine } from "./ask-engine.ts";
+import { dockerRequest } from "./ask-engine.ts";
 
 /** How long to wait for remaining output after a container exits. */
 const DRAIN_MS = 2_000;
@@ -60,7 +60,7 @@ export class NodeLogs {
 
   #attach(): Promise<NodeJS.ReadWriteStream> {
     const request = this.#container.attach({ stream: true, stdout: true, stderr: true });
-    return askEngine(`follow the output of ${this.#container.id}`, request);
+    return dockerRequest(`follow the output of ${this.#container.id}`, request);
   }
 
   /** Reattaches if the daemon drops the stream while the container is still running. */
@@ -77,7 +77,7 @@ export class NodeLogs {
   async #isRunning(): Promise<boolean> {
     try {
       const request = this.#container.inspect();
-      return (await askEngine(`inspect ${this.#container.id}`, request)).State.Running;
+      return (await dockerRequest(`inspect ${this.#container.id}`, request)).State.Running;
     } catch {
       return false;
     }

@@ -4,7 +4,7 @@ import type { NodeId } from "../../core/ids.ts";
 import type { AgentClient } from "../network/agent/agent-client.ts";
 import { CONNECTION_SYSCTLS } from "../network/long-lived-connections.ts";
 import { startAgent } from "./agent-container.ts";
-import { askEngine } from "./ask-engine.ts";
+import { dockerRequest } from "./ask-engine.ts";
 import type { Engine } from "./engine.ts";
 import type { Labels } from "./labels.ts";
 import type { PrivateNetwork } from "./network.ts";
@@ -67,7 +67,7 @@ export async function startPod(spec: PodSpec): Promise<Pod> {
 
 async function publishedPort(container: Dockerode.Container, spec: PodSpec): Promise<number> {
   const { name } = spec;
-  const { NetworkSettings: settings } = await askEngine(`inspect ${name}`, container.inspect());
+  const { NetworkSettings: settings } = await dockerRequest(`inspect ${name}`, container.inspect());
   const port = settings.Ports[portKeyOf(spec)]?.[0]?.HostPort;
   if (port) return Number(port);
   throw new HarnessError(`The Docker daemon did not publish the client port of ${name}.`, {

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { assert } from "../../core/assert.ts";
 import { connectEngine } from "./engine.ts";
 import { STOPPED } from "./reaper.ts";
-import { removeTraces, tracesOf } from "./removal.ts";
+import { removeRunObjects, listRunObjects } from "./removal.ts";
 
 /** A request sent just before the controller died can still complete later, so one empty check is not enough. */
 const EMPTY_CHECKS = 8;
@@ -35,8 +35,8 @@ async function reap(run: string, emptyChecks: number): Promise<void> {
 async function removeOnce(run: string): Promise<boolean> {
   try {
     const { docker } = await connectEngine();
-    const traces = await tracesOf(docker, run);
-    await Promise.all(traces.map((each) => removeTraces(docker, each)));
+    const traces = await listRunObjects(docker, run);
+    await Promise.all(traces.map((each) => removeRunObjects(docker, each)));
     return traces.length === 0;
   } catch {
     return false;

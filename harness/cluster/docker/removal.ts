@@ -2,14 +2,14 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type Dockerode from "dockerode";
 import { messageOf } from "../../core/errors.ts";
 import { within } from "../common/within.ts";
-import { askEngine, statusOf } from "./ask-engine.ts";
+import { dockerRequest, statusOf } from "./ask-engine.ts";
 import { type Labels, RUN_LABEL } from "./labels.ts";
 
 /** The label on a sidecar agent. Its value is the id of the user's container that the agent is attached to. */
-export const GUEST_LABEL = "faultline.beside";
+export const SIDECAR_LABEL = "faultline.beside";
 
 /** All Docker objects that have the label of one run. */
-export interface RunTraces {
+export interface RunObjects {
   readonly runId: string;
   /** The labels of one object. All objects of a run have the same run labels. */
   readonly labels: Labels;
@@ -38,13 +38,13 @@ const TRIES = 5;
 const RETRY_MS = 200;
 
 /** Lists the Docker objects of one run, or of all runs. @throws HarnessError if Docker fails. */
-export async function tracesOf(
+export async function listRunObjects(
   docker: Dockerode,
   runId: string | null = null,
-): Promise<readonly RunTraces[]> {
+): Promise<readonly RunObjects[]> {
   const label = runId === null ? RUN_LABEL : `${RUN_LABEL}=${runId}`;
   const filters = { label: [label] };
-  const [containers, networks, { Volumes: volumes }] = await askEngine(
+  const [containers, networks, { Volumes: volumes }] = await dockerRequest(
     "list the resources of runs",
     Promise.all([
       docker.listContainers({ all: true, filters }),
@@ -71,7 +71,7 @@ export async function tracesOf(
       networks: ids("networks"),
       volumes: ids("volumes"),
       guests: own.flatMap(({ id: agent, labels }) => {
-        const host = labels[GUEST_LABEL];
+        const host = labels[SIDECAR_LABEL];
         return host === undefined ? [] : [{ agent, host }];
       }),
     };
@@ -79,7 +79,7 @@ export async function tracesOf(
 }
 
 /** Removes all objects, including running containers. Never throws; failures are listed in `problems`. */
-export async function removeTraces(docker: Dockerode, traces: RunTraces): Promise<Removed> {
+export async function removeRunObjects(docker: Dockerode, traces: RunObjects): Promise<Removed> {
   const problems: string[] = [];
   await Promise.all(traces.guests.map((guest) => restore(docker, guest)));
   const removeAll = async (ids: readonly string[], remove: Remove): Promise<number> => {
@@ -119,7 +119,7 @@ type Remove = (id: string) => Promise<unknown>;
 async function removeOne(id: string, remove: Remove): Promise<string | null> {
   for (let attempt = 1; ; attempt++) {
     try {
-      await askEngine(`remove ${id}`, remove(id));
+      await dockerRequest(`remove ${id}`, remove(id));
       return null;
     } catch (thrown) {
       const status = statusOf(thrown);

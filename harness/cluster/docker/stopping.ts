@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Proof } from "../cluster.ts";
+import type { Verification } from "../cluster.ts";
 import type { ContainerState, NodeContainer } from "./node-container.ts";
 
 /** Pauses and resumes a node's container, and verifies the result. */
@@ -8,28 +8,28 @@ const TIMEOUT_MS = 2_000;
 const POLL_MS = 10;
 
 /** Sends SIGSTOP to the main process. If that has children, which the signal would miss, uses the freezer. */
-export async function pauseProof(container: NodeContainer): Promise<Proof> {
-  if ((await container.processCount()) > 1) return freezeProof(container);
+export async function pauseContainer(container: NodeContainer): Promise<Verification> {
+  if ((await container.processCount()) > 1) return freezeContainer(container);
   await container.signal("SIGSTOP");
   const state = await awaitState(container, (letter) => letter === "T" || letter === null);
   return { holds: state === "T", evidence: { signal: "SIGSTOP", state: state ?? "gone" } };
 }
 
-export async function resumeProof(container: NodeContainer): Promise<Proof> {
-  if ((await container.state()).Paused) return thawProof(container);
+export async function resumeContainer(container: NodeContainer): Promise<Verification> {
+  if ((await container.state()).Paused) return thawContainer(container);
   await container.signal("SIGCONT");
   const state = await awaitState(container, (letter) => letter !== "T");
   return { holds: state !== "T", evidence: { signal: "SIGCONT", state: state ?? "gone" } };
 }
 
 /** Uses the cgroup freezer, which stops the node and all its children without a signal. */
-export async function freezeProof(container: NodeContainer): Promise<Proof> {
+export async function freezeContainer(container: NodeContainer): Promise<Verification> {
   if (!(await container.state()).Paused) await container.freeze();
   const state = await container.state();
   return { holds: state.Paused, evidence: frozenEvidence(state) };
 }
 
-export async function thawProof(container: NodeContainer): Promise<Proof> {
+export async function thawContainer(container: NodeContainer): Promise<Verification> {
   if ((await container.state()).Paused) await container.thaw();
   const state = await container.state();
   return { holds: !state.Paused, evidence: frozenEvidence(state) };

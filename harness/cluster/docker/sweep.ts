@@ -1,6 +1,6 @@
 import type { Engine } from "./engine.ts";
 import { controllerOf } from "./labels.ts";
-import { type Removed, type RunTraces, removeTraces, tracesOf } from "./removal.ts";
+import { type Removed, type RunObjects, removeRunObjects, listRunObjects } from "./removal.ts";
 
 export interface HealReport extends Removed {
   /** The runs for which removal was attempted. */
@@ -25,11 +25,11 @@ export async function healEngine(
   engine: Engine,
   { all = false }: { readonly all?: boolean } = {},
 ): Promise<HealReport> {
-  const runs = await tracesOf(engine.docker);
-  const shouldRemove = ({ labels }: RunTraces): boolean =>
+  const runs = await listRunObjects(engine.docker);
+  const shouldRemove = ({ labels }: RunObjects): boolean =>
     all || controllerOf(labels, engine.isLocal) === "dead";
   const selected = runs.filter(shouldRemove);
-  const removed = await Promise.all(selected.map((run) => removeTraces(engine.docker, run)));
+  const removed = await Promise.all(selected.map((run) => removeRunObjects(engine.docker, run)));
   const total = (kind: "containers" | "networks" | "volumes"): number =>
     removed.reduce((sum, { [kind]: count }) => sum + count, 0);
   return {

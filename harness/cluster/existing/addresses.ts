@@ -3,13 +3,13 @@ import { UsageError } from "../../core/errors.ts";
 import { ADMINISTRATIVE_FAULTS } from "../../core/faults.ts";
 import type { NodeId } from "../../core/ids.ts";
 import type { ExistingNodes } from "./existing-cluster.ts";
-import { abilitiesOf, nothingElse, unable } from "./unable.ts";
+import { capabilitiesOf, unsupportedFaults, unable } from "./unable.ts";
 
 const WHY =
   "Faultline knows only the addresses of these nodes, so it cannot inject faults into them";
 
 /** Admin operations still work, because they use the system's own API. */
-export const ABILITIES_AT_ADDRESSES = abilitiesOf(ADMINISTRATIVE_FAULTS, WHY);
+export const ADDRESS_CAPABILITIES = capabilitiesOf(ADMINISTRATIVE_FAULTS, WHY);
 
 /** Nodes that are known only by their address, such as `http://10.0.0.1:8080` or `10.0.0.1:8080`. */
 export function nodesAt(
@@ -25,7 +25,7 @@ export function nodesAt(
     driver: "local",
     nodes,
     network: { cut: () => unable(WHY), heal: async () => ({ holds: true, evidence: null }) },
-    ...nothingElse(WHY, () => "running"),
+    ...unsupportedFaults(WHY, () => "running"),
     open: async () => {},
     endpointOf: async (node) => {
       const own = reached.find(({ name }) => name === node);

@@ -1,6 +1,6 @@
 import type { Session } from "../../client/client.ts";
 import type { ServerEndpoint } from "../../client/server.ts";
-import { ServerAdapter, type Spoken } from "../../client/server-adapter.ts";
+import { ServerAdapter, type AdaptedServer } from "../../client/server-adapter.ts";
 import type { Clock } from "../../core/clock.ts";
 import { HarnessError } from "../../core/errors.ts";
 import type { NodeId } from "../../core/ids.ts";
@@ -27,7 +27,7 @@ export interface ExistingNodes {
 
 export interface ExistingOptions {
   readonly clock: Clock;
-  readonly server: Spoken;
+  readonly server: AdaptedServer;
   readonly existing: ExistingNodes;
 }
 

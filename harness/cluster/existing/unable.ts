@@ -1,11 +1,11 @@
 import { HarnessError } from "../../core/errors.ts";
 import { FAULT_NAMES, type FaultName } from "../../core/faults.ts";
-import type { Abilities, Disturbances, Processes, ProcessState } from "../cluster.ts";
+import type { Capabilities, Disturbances, Processes, ProcessState } from "../cluster.ts";
 
 /** Marks the faults in `possible` as supported, and all others as unsupported for the reason `why`. */
-export function abilitiesOf(possible: readonly FaultName[], why: string): Abilities {
+export function capabilitiesOf(possible: readonly FaultName[], why: string): Capabilities {
   const all = FAULT_NAMES.map((fault) => [fault, possible.includes(fault) ? null : why]);
-  return Object.fromEntries(all) as Abilities;
+  return Object.fromEntries(all) as Capabilities;
 }
 
 /** Always rejects. The nemesis never picks an unsupported fault, but a user can request one manually. */
@@ -14,7 +14,7 @@ export async function unable(why: string): Promise<never> {
 }
 
 /** Stubs that reject every process and node fault, for drivers of existing nodes. */
-export function nothingElse(
+export function unsupportedFaults(
   why: string,
   state: Processes["state"] & (() => ProcessState),
 ): { readonly processes: Processes; readonly disturbances: Disturbances } {

@@ -1,10 +1,10 @@
 import { expect, it } from "vitest";
 import { FAULT_NAMES } from "../../core/faults.ts";
-import { localAbilities } from "./abilities.ts";
+import { localCapabilities } from "./abilities.ts";
 
 it("reports which faults are supported, with a reason for the others", () => {
-  const builtIn = localAbilities("program");
-  const foreign = localAbilities("binary");
+  const builtIn = localCapabilities("program");
+  const foreign = localCapabilities("binary");
   const able = (abilities: typeof builtIn) =>
     FAULT_NAMES.filter((fault) => abilities[fault] === null);
   expect(able(foreign)).toEqual([

@@ -1,7 +1,7 @@
 import { HarnessError } from "../../core/errors.ts";
 import { FAULT_NAMES, type FaultName } from "../../core/faults.ts";
-import type { Abilities } from "../cluster.ts";
-import type { TrafficAbilities } from "../network/traffic-abilities.ts";
+import type { Capabilities } from "../cluster.ts";
+import type { TrafficCapabilities } from "../network/traffic-abilities.ts";
 
 const OWN_CLOCK_AND_DISK =
   "needs a built-in system, because Faultline does not control the clock and disk of a third-party program";
@@ -19,12 +19,12 @@ const UNSUPPORTED: Partial<Record<FaultName, string>> = {
 };
 const BUILT_IN_ONLY: readonly FaultName[] = ["power-loss", "corruption", "clock", "disk-full"];
 /** The faults that the local driver supports on any machine. */
-export function localAbilities(kind: "program" | "binary"): Abilities {
+export function localCapabilities(kind: "program" | "binary"): Capabilities {
   const reason = (fault: FaultName): string | null =>
     kind === "binary" && BUILT_IN_ONLY.includes(fault)
       ? OWN_CLOCK_AND_DISK
       : (UNSUPPORTED[fault] ?? null);
-  return Object.fromEntries(FAULT_NAMES.map((fault) => [fault, reason(fault)])) as Abilities;
+  return Object.fromEntries(FAULT_NAMES.map((fault) => [fault, reason(fault)])) as Capabilities;
 }
 
 const OWN_DISK = "servers have their own disks only in containers; use --on docker";
@@ -34,9 +34,9 @@ const OWN_DISK = "servers have their own disks only in containers; use --on dock
  * @param network the network faults that this machine supports.
  * @param clock why clock skew is unsupported, or null if it is supported.
  */
-export function localServerAbilities(network: TrafficAbilities, clock: string | null): Abilities {
+export function localServerCapabilities(network: TrafficCapabilities, clock: string | null): Capabilities {
   const disk = { "power-loss": OWN_DISK, corruption: OWN_DISK, "disk-full": OWN_DISK };
-  return { ...localAbilities("binary"), ...network, ...disk, clog: CLOG, clock, upgrade: null };
+  return { ...localCapabilities("binary"), ...network, ...disk, clog: CLOG, clock, upgrade: null };
 }
 
 export function unable(fault: FaultName): HarnessError {

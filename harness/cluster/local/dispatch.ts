@@ -3,7 +3,7 @@ import type { Message } from "../../node/message.ts";
 import type { MessageCounts } from "../cluster.ts";
 import type { IncidentLog } from "../common/incident-log.ts";
 import type { Sessions } from "../common/sessions.ts";
-import type { Hearing } from "./hearing.ts";
+import type { OutputDiagnosis } from "./hearing.ts";
 import type { LocalClusterOptions } from "./options.ts";
 import type { Inlet, Router } from "./router.ts";
 
@@ -22,9 +22,9 @@ interface Receivers {
   readonly inlets: ReadonlyMap<string, Inlet>;
   readonly router: Router;
   readonly sessions: Sessions;
-  readonly hearing: Hearing | null;
+  readonly hearing: OutputDiagnosis | null;
   readonly incidents: IncidentLog;
-  readonly onlooker: LocalClusterOptions["onlooker"];
+  readonly observer: LocalClusterOptions["observer"];
 }
 
 /** Routes each message that a node prints to the network or to a client, and counts the outcomes. */
@@ -54,8 +54,8 @@ export class Dispatch {
 
   /** Reports a message between a client and a node to the observer. Such messages arrive immediately. */
   passBy(from: string, to: string, line: string): void {
-    const { onlooker } = this.#receivers;
-    onlooker?.onReceived(onlooker.onSent(from, to, line), from, to, line);
+    const { observer } = this.#receivers;
+    observer?.onReceived(observer.onSent(from, to, line), from, to, line);
   }
 
   counts(): LocalMessageCounts {

@@ -6,8 +6,8 @@ import { type NodeId, NS_PER_MS } from "../../core/ids.ts";
 import type { JsonObject } from "../../core/json.ts";
 import type { Body } from "../../node/message.ts";
 import type { NodeSettings } from "../../node/node-settings.ts";
-import { type ClockSkew, RIGHT, skewAfter } from "../../node/skewed-clock.ts";
-import type { Disturbance, Disturbances, Proof } from "../cluster.ts";
+import { type ClockSkew, NO_SKEW, skewAfter } from "../../node/skewed-clock.ts";
+import type { Disturbance, Disturbances, Verification } from "../cluster.ts";
 import type { TrafficDisturbances } from "../network/traffic-disturbances.ts";
 import { unable } from "./abilities.ts";
 import type { LocalNode } from "./local-node.ts";
@@ -44,11 +44,11 @@ export class LocalDisturbances implements Disturbances {
   constructor(options: LocalDisturbancesOptions) {
     this.#options = options;
     this.#states = new Map(
-      options.nodes.map((id) => [id, { skew: RIGHT, skewSinceNs: 0, diskFull: false }]),
+      options.nodes.map((id) => [id, { skew: NO_SKEW, skewSinceNs: 0, diskFull: false }]),
     );
   }
 
-  async impose(node: NodeId, disturbance: Disturbance): Promise<Proof> {
+  async impose(node: NodeId, disturbance: Disturbance): Promise<Verification> {
     const traffic = this.#options.trafficOf(node);
     switch (disturbance.kind) {
       case "packet":
@@ -75,7 +75,7 @@ export class LocalDisturbances implements Disturbances {
     }
   }
 
-  async lift(node: NodeId, kind: Disturbance["kind"]): Promise<Proof> {
+  async lift(node: NodeId, kind: Disturbance["kind"]): Promise<Verification> {
     const traffic = this.#options.trafficOf(node);
     switch (kind) {
       case "packet":
@@ -83,7 +83,7 @@ export class LocalDisturbances implements Disturbances {
         this.#options.router.disturb(node, null);
         return this.#probeLinks(node);
       case "clock":
-        return this.#skew(node, RIGHT);
+        return this.#skew(node, NO_SKEW);
       case "disk-full":
         return this.#freeDisk(node);
       case "bandwidth":
@@ -111,17 +111,17 @@ export class LocalDisturbances implements Disturbances {
     return this.#state(node).diskFull && lastOutput.includes("ENOSPC") ? "disk-full" : null;
   }
 
-  #probeLinks(node: NodeId): Promise<Proof> {
+  #probeLinks(node: NodeId): Promise<Verification> {
     const { router, clock, nodes } = this.#options;
     return probeDisturbance(router, clock, node, nodes);
   }
 
-  async #skew(node: NodeId, skew: ClockSkew): Promise<Proof> {
+  async #skew(node: NodeId, skew: ClockSkew): Promise<Verification> {
     const state = this.#state(node);
     const before = await this.#readClock(node, {});
     state.skew = skew;
     state.skewSinceNs = this.#options.clock.now();
-    if (this.#isDown(node)) return downProof(skew === RIGHT);
+    if (this.#isDown(node)) return downProof(skew === NO_SKEW);
     const after = await this.#readClock(node, skew);
     const evidence = { ...skew, before: before.evidence, after: after.evidence };
     return { holds: after.errorMs !== null && isAbout(skew.offsetMs, after), evidence };
@@ -139,14 +139,14 @@ export class LocalDisturbances implements Disturbances {
     return { errorMs, tookMs, evidence: { errorMs, tookMs } };
   }
 
-  async #setDiskFull(node: NodeId, full: boolean): Promise<Proof> {
+  async #setDiskFull(node: NodeId, full: boolean): Promise<Verification> {
     if (this.#isDown(node)) return downProof(!full);
     const reply = await this.#ask(node, { type: "faultline.disk", full });
     const { writable = null, error = null } = reply;
     return { holds: writable === !full, evidence: { full, writable, error } };
   }
 
-  async #freeDisk(node: NodeId): Promise<Proof> {
+  async #freeDisk(node: NodeId): Promise<Verification> {
     this.#state(node).diskFull = false;
     const first = await this.#setDiskFull(node, false);
     const member = this.#options.member(node);
@@ -189,10 +189,10 @@ function isAbout(offsetMs: number, { errorMs, tookMs }: ClockReading): boolean {
 }
 
 /** For a node that is down, healing counts as verified and injection does not. */
-function downProof(lifted: boolean): Proof {
+function downProof(lifted: boolean): Verification {
   return { holds: lifted, evidence: { state: "down" } };
 }
 
-function asObject(evidence: Proof["evidence"]): JsonObject {
+function asObject(evidence: Verification["evidence"]): JsonObject {
   return evidence as JsonObject;
 }

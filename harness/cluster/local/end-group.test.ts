@@ -1,6 +1,6 @@
 import { afterEach, expect, it, vi } from "vitest";
 import { signalGroup } from "../common/process-state.ts";
-import { endGroup } from "./end-group.ts";
+import { killGroup } from "./end-group.ts";
 
 afterEach(() => {
   vi.restoreAllMocks();
@@ -13,7 +13,7 @@ it("continues with the next group if signaling one is not permitted", () => {
     asked.push(pid);
     throw Object.assign(new Error("kill EPERM"), { code: "EPERM" });
   });
-  for (const group of [71, 72]) endGroup(group);
+  for (const group of [71, 72]) killGroup(group);
   expect(asked).toEqual([-71, -72]);
 });
 

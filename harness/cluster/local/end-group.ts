@@ -1,7 +1,7 @@
 import { signalGroup } from "../common/process-state.ts";
 
 /** Kills a process group. Ignores errors, so that one failure does not leave the remaining groups alive. */
-export function endGroup(groupId: number): void {
+export function killGroup(groupId: number): void {
   try {
     signalGroup(groupId, "SIGKILL");
   } catch {

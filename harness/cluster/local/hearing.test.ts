@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { NS_PER_MS } from "../../core/ids.ts";
-import { Hearing } from "./hearing.ts";
+import { OutputDiagnosis } from "./hearing.ts";
 
 const LINE = '{"src":"n1","dest":"c1","body":{}}';
 
@@ -8,12 +8,12 @@ const LINE = '{"src":"n1","dest":"c1","body":{}}';
 function listen(lines) {
   const told = [];
   const clock = { nowMs: 0, now: () => clock.nowMs * NS_PER_MS };
-  const node = { unendedMessage: null, hearOut: async () => lines };
+  const node = { unterminatedMessage: null, hearOut: async () => lines };
   const tell = (_, message) => told.push(message.split("\n")[0]);
-  const hearing = new Hearing({ clock, speaker: () => node, tell });
+  const hearing = new OutputDiagnosis({ clock, speaker: () => node, tell });
   const lateAt = (nowMs, line) => {
     clock.nowMs = nowMs;
-    node.unendedMessage = line;
+    node.unterminatedMessage = line;
     hearing.onLate("n1");
   };
   return { hearing, lateAt, told };
@@ -34,7 +34,7 @@ test("does not report a newline that is only delayed", async () => {
   lateAt(4_000, null);
   lateAt(6_000, LINE);
   hearing.onAnswer("n1", "read_ok", true);
-  await hearing.hearOut();
+  await hearing.flushOutput();
   expect(told).toEqual([]);
 });
 
@@ -42,13 +42,13 @@ test("flushes only the nodes that never responded in time", async () => {
   const silent = listen(3);
   silent.lateAt(0, null);
   silent.hearing.onAnswer("n1", "read_ok", false);
-  await silent.hearing.hearOut();
+  await silent.hearing.flushOutput();
   expect(silent.told).toEqual([expect.stringContaining("n1 buffers its responses")]);
 
   const served = listen(3);
   served.lateAt(0, null);
   served.hearing.onAnswer("n1", "read_ok", true);
-  await served.hearing.hearOut();
+  await served.hearing.flushOutput();
   expect(served.told).toEqual([]);
 });
 
@@ -56,5 +56,5 @@ test("lists the request types that the node has never responded to", () => {
   const { hearing } = listen(0);
   hearing.onAnswer("n1", "read_ok", true);
   hearing.onAnswer("n1", "error", true);
-  expect(hearing.strangeTo("n1", new Set(["read", "cas"]))).toEqual(["cas"]);
+  expect(hearing.unhandledTypes("n1", new Set(["read", "cas"]))).toEqual(["cas"]);
 });

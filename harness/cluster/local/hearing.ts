@@ -5,12 +5,12 @@ import { FLUSH } from "./start-hint.ts";
 /** The parts of a node's output that the diagnosis inspects. */
 interface NodeOutput {
   /** Output that contains complete messages but has no trailing newline. Null if there is none. */
-  readonly unendedMessage: string | null;
+  readonly unterminatedMessage: string | null;
   /** Closes the node's input. @returns the number of lines that it printed afterwards. */
-  hearOut(): Promise<number>;
+  flushOutput(): Promise<number>;
 }
 
-export interface HearingOptions {
+export interface OutputDiagnosisOptions {
   readonly clock: Pick<Clock, "now">;
   readonly speaker: (node: NodeId) => NodeOutput;
   /** Reports why clients cannot read a node's responses. */
@@ -25,8 +25,8 @@ const NEWLINE_NS = 3_000 * NS_PER_MS;
  * Diagnoses why clients get no responses from a user's program. The program may be responding without a newline, or
  * without flushing stdout.
  */
-export class Hearing {
-  readonly #options: HearingOptions;
+export class OutputDiagnosis {
+  readonly #options: OutputDiagnosisOptions;
   /** The response types that clients have received from each node. */
   readonly #responseTypes = new Map<NodeId, Set<string>>();
   /** The nodes that responded to at least one request in time. */
@@ -39,7 +39,7 @@ export class Hearing {
     { readonly line: string | null; readonly sinceNs: TimeNs }
   >();
 
-  constructor(options: HearingOptions) {
+  constructor(options: OutputDiagnosisOptions) {
     this.#options = options;
   }
 
@@ -54,7 +54,7 @@ export class Hearing {
   onLate(node: NodeId): void {
     this.#late.add(node);
     const { clock, speaker } = this.#options;
-    const line = speaker(node).unendedMessage;
+    const line = speaker(node).unterminatedMessage;
     const seen = this.#unterminated.get(node);
     if (line === null || !seen?.line || !line.startsWith(seen.line))
       this.#unterminated.set(node, { line, sinceNs: clock.now() });
@@ -71,24 +71,24 @@ export class Hearing {
   }
 
   /** The pending request types that the node has never responded to, and so may not support. */
-  strangeTo(node: NodeId, open: ReadonlySet<string>): readonly string[] {
+  unhandledTypes(node: NodeId, open: ReadonlySet<string>): readonly string[] {
     return [...open].filter((type) => !this.#responseTypes.get(node)?.has(`${type}_ok`));
   }
 
   /** Closes the input of nodes that never responded in time, to flush their output. Call this only at shutdown. */
-  async hearOut(): Promise<void> {
+  async flushOutput(): Promise<void> {
     const silent = [...this.#late].filter(
       (node) => !(this.#responsive.has(node) || this.#reported.has(node)),
     );
     await Promise.all(
       silent.map(async (node) => {
         const speaker = this.#options.speaker(node);
-        const { unendedMessage } = speaker;
-        if (unendedMessage !== null) {
-          this.#reportMissingNewline(node, unendedMessage);
+        const { unterminatedMessage } = speaker;
+        if (unterminatedMessage !== null) {
+          this.#reportMissingNewline(node, unterminatedMessage);
           return;
         }
-        const lines = await speaker.hearOut();
+        const lines = await speaker.flushOutput();
         if (lines === 0) return;
         this.#report(
           node,

@@ -6,7 +6,7 @@ import { FAULT_NAMES } from "../../core/faults.ts";
 import { compiledEntry } from "../../node/compiled-entry.ts";
 import { createRealClock } from "../../runner/real-clock.ts";
 import { describeCluster } from "../cluster.contract.ts";
-import { localAbilities } from "./abilities.ts";
+import { localCapabilities } from "./abilities.ts";
 import { createLocalCluster } from "./local-cluster.ts";
 
 const root = mkdtempSync(path.join(tmpdir(), "faultline-local-"));
@@ -14,7 +14,7 @@ afterAll(() => rmSync(root, { recursive: true }));
 
 let clusters = 0;
 
-const abilities = localAbilities("program");
+const abilities = localCapabilities("program");
 
 describeCluster({
   name: "local",

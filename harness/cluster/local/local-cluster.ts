@@ -8,13 +8,13 @@ import type { NodeView } from "../../node/program.ts";
 import type { Cluster, Disturbances, Incident, Network, Processes } from "../cluster.ts";
 import { PERFECT_LINKS } from "../cluster.ts";
 import { IncidentLog } from "../common/incident-log.ts";
-import { Liars } from "../common/liars.ts";
+import { ByzantineNodes } from "../common/liars.ts";
 import { readNodeNotes } from "../common/node-notes.ts";
 import { askView } from "../common/node-questions.ts";
 import { Sessions } from "../common/sessions.ts";
 import { Dispatch, type LocalMessageCounts } from "./dispatch.ts";
 import { LocalDisturbances } from "./disturbances.ts";
-import { Hearing } from "./hearing.ts";
+import { OutputDiagnosis } from "./hearing.ts";
 import { introduce } from "./introduce.ts";
 import { localNetwork } from "./local-network.ts";
 import { LocalNode } from "./local-node.ts";
@@ -55,9 +55,9 @@ class LocalCluster implements Cluster {
   readonly #control: Session;
   readonly #incidents = new IncidentLog();
   /** Null for Faultline's own hosts, whose output needs no diagnosis. */
-  readonly #diagnosis: Hearing | null;
+  readonly #diagnosis: OutputDiagnosis | null;
   readonly #upgraded = new Set<NodeId>();
-  readonly #byzantine: Liars;
+  readonly #byzantine: ByzantineNodes;
   #reaper: Reaper | null = null;
   #networks: OwnNetworks | null = null;
   #stopping: Promise<void> | null = null;
@@ -75,8 +75,8 @@ class LocalCluster implements Cluster {
       speaker: (node: NodeId) => this.#member(node),
       tell: (node: NodeId, message: string) => this.#incidents.unheard(node, message),
     };
-    this.#diagnosis = options.isForeign ? new Hearing(diagnosisOptions) : null;
-    this.#byzantine = new Liars({
+    this.#diagnosis = options.isForeign ? new OutputDiagnosis(diagnosisOptions) : null;
+    this.#byzantine = new ByzantineNodes({
       clock: options.clock,
       processes: {
         kill: (id) => this.processes.kill(id),
@@ -95,7 +95,7 @@ class LocalCluster implements Cluster {
         })
       : new Map();
     const inlets = new Map<string, Inlet>([...this.#members, ...services]);
-    this.#router = new Router(options.clock, options.seed, inlets, options.onlooker);
+    this.#router = new Router(options.clock, options.seed, inlets, options.observer);
     this.#router.shape(options.linkConditions ?? PERFECT_LINKS);
     this.#dispatch = new Dispatch({
       inlets,
@@ -103,7 +103,7 @@ class LocalCluster implements Cluster {
       sessions: this.#sessions,
       hearing: this.#diagnosis,
       incidents: this.#incidents,
-      onlooker: options.onlooker,
+      observer: options.observer,
     });
     this.network = localNetwork({
       nodes: options.nodes,
@@ -119,7 +119,7 @@ class LocalCluster implements Cluster {
       ask: (node, request, timeoutMs) => this.#control.call(node, request, timeoutMs),
       trafficOf: (node) => this.#networks?.disturbancesOf(node) ?? null,
     });
-    this.disturbances = this.#byzantine.beside(this.#disturbances);
+    this.disturbances = this.#byzantine.addTo(this.#disturbances);
     this.processes = localProcesses(options, {
       member: (node) => this.#member(node),
       introduce: (node) => this.#introduce(node),
@@ -186,7 +186,7 @@ class LocalCluster implements Cluster {
   async #stopNow(): Promise<void> {
     this.#router.close();
     this.#sessions.closeAll();
-    await this.#diagnosis?.hearOut();
+    await this.#diagnosis?.flushOutput();
     await Promise.allSettled([...this.#members.values()].map((node) => node.stop()));
     await this.#networks?.close();
     await this.#reaper?.close();
@@ -239,7 +239,7 @@ class LocalCluster implements Cluster {
         onBadOutput: (lineNumber, problem, line) =>
           this.#incidents.badOutput(id, lineNumber, problem, line),
         onExited: (how, lastOutput, cause) => {
-          const newTypes = this.#diagnosis?.strangeTo(id, this.#sessions.openTypes(id));
+          const newTypes = this.#diagnosis?.unhandledTypes(id, this.#sessions.openTypes(id));
           this.#incidents.exited(id, how, lastOutput, cause, cause === null ? newTypes : []);
         },
         causeOf: (lastOutput) => this.#disturbances.causeOf(id, lastOutput),

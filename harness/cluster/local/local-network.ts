@@ -1,6 +1,6 @@
 import type { NodeId } from "../../core/ids.ts";
 import type { JsonObject } from "../../core/json.ts";
-import type { Network, Proof } from "../cluster.ts";
+import type { Network, Verification } from "../cluster.ts";
 import type { OwnNetworks } from "./own-networks.ts";
 import { probeLinks } from "./probes.ts";
 import type { Router } from "./router.ts";
@@ -17,7 +17,7 @@ export interface LocalNetworkOptions {
 export function localNetwork({ isUp, nodes, ownNetworks, router }: LocalNetworkOptions): Network {
   /** The count of messages dropped by partitions when the current partition started. */
   let droppedBeforeCut = 0;
-  const probe = (facts: JsonObject): Promise<Proof> => {
+  const probe = (facts: JsonObject): Promise<Verification> => {
     const up = nodes.filter(isUp);
     return probeLinks(router, up, { down: nodes.filter((node) => !up.includes(node)), ...facts });
   };

@@ -5,9 +5,9 @@ import type { NodeId } from "../../core/ids.ts";
 import type { JsonObject } from "../../core/json.ts";
 import type { Message } from "../../node/message.ts";
 import { NOT_JSON, parseMessage, WITHOUT_NEWLINE } from "../../node/parse-message.ts";
-import type { ProcessState, Proof } from "../cluster.ts";
+import type { ProcessState, Verification } from "../cluster.ts";
 import { processExists, processState, waitUntil } from "../common/process-state.ts";
-import { proveRestart, Turns } from "../common/turns.ts";
+import { restartAndVerify, SerialQueue } from "../common/turns.ts";
 import { within } from "../common/within.ts";
 import type { ProcessSpec } from "./launch.ts";
 import { NodeProcess } from "./node-process.ts";
@@ -64,7 +64,7 @@ export class LocalNode implements Inlet {
   #pendingInit: PendingInit | null = null;
   /** Whether this incarnation has printed anything other than messages. */
   #hasBadLine = false;
-  readonly #queue = new Turns();
+  readonly #queue = new SerialQueue();
   #endedBy: FaultName | null = null;
   #stopped = false;
 
@@ -88,7 +88,7 @@ export class LocalNode implements Inlet {
   }
 
   /** Output that contains complete messages but has no trailing newline. Null if there is none. */
-  get unendedMessage(): string | null {
+  get unterminatedMessage(): string | null {
     const line = this.state === "running" ? (this.#process?.unfinishedLine ?? "") : "";
     if (line === "") return null;
     const parsed = parseMessage(line);
@@ -99,8 +99,8 @@ export class LocalNode implements Inlet {
    * Closes the node's input, so that it flushes its buffered output and exits.
    * @returns the number of lines that it printed.
    */
-  async hearOut(): Promise<number> {
-    return this.state === "running" ? ((await this.#process?.hearOut()) ?? 0) : 0;
+  async flushOutput(): Promise<number> {
+    return this.state === "running" ? ((await this.#process?.flushOutput()) ?? 0) : 0;
   }
 
   accept(line: string, isAnswer: boolean): boolean {
@@ -115,7 +115,7 @@ export class LocalNode implements Inlet {
   }
 
   /** Kills the node. `afterwards` runs once the process is gone and before the node can be restarted. */
-  kill(afterwards: () => Proof = nothing): Promise<Proof> {
+  kill(afterwards: () => Verification = nothing): Promise<Verification> {
     return this.#queue.take(async () => {
       this.#endedBy = null;
       const process = this.#process;
@@ -129,7 +129,7 @@ export class LocalNode implements Inlet {
     });
   }
 
-  terminate(): Promise<Proof> {
+  terminate(): Promise<Verification> {
     return this.#queue.take(async () => {
       this.#endedBy = null;
       const process = this.#process;
@@ -140,9 +140,9 @@ export class LocalNode implements Inlet {
     });
   }
 
-  restart(): Promise<Proof> {
+  restart(): Promise<Verification> {
     return this.#queue.take(() =>
-      proveRestart(
+      restartAndVerify(
         this.#process && { pid: this.#process.pid },
         () => this.#startNow(),
         () => ({ pid: this.#process?.pid ?? null }),
@@ -150,7 +150,7 @@ export class LocalNode implements Inlet {
     );
   }
 
-  pause(): Promise<Proof> {
+  pause(): Promise<Verification> {
     return this.#queue.take(async () => {
       const process = this.#process;
       if (!process) return { holds: false, evidence: { state: "down" } };
@@ -162,7 +162,7 @@ export class LocalNode implements Inlet {
     });
   }
 
-  resume(): Promise<Proof> {
+  resume(): Promise<Verification> {
     return this.#queue.take(async () => {
       const process = this.#process;
       if (!process) return { holds: true, evidence: { state: "down", already: true } };
@@ -207,7 +207,7 @@ export class LocalNode implements Inlet {
       const isInsideLine = process.unfinishedLine !== "";
       const linesInTime = process.lineCount;
       const isSilent = !(hasEnded || isInsideLine || this.#stopped) && linesInTime === 0;
-      const linesAfterwards = isSilent ? await process.hearOut() : 0;
+      const linesAfterwards = isSilent ? await process.flushOutput() : 0;
       await process.kill();
       const message = `${id} did not start: ${messageOf(thrown)}.\n${process.lastOutput()}`;
       const hasBadLine = this.#hasBadLine;
@@ -271,7 +271,7 @@ export class LocalNode implements Inlet {
   }
 }
 
-function nothing(): Proof {
+function nothing(): Verification {
   return { holds: true, evidence: {} };
 }
 

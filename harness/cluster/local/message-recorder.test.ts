@@ -57,7 +57,7 @@ test("records why a message was lost, and a node's exit and restart", () => {
 });
 
 test("samples heavy traffic and counts the unrecorded messages", () => {
-  const { begin, clock, recorder, say } = recording({ mostInSpell: 10 });
+  const { begin, clock, recorder, say } = recording({ maxPerWindow: 10 });
   begin();
   for (let at = 0; at < 1_000; at++) say("n0", "n1", "flood");
   clock.nowNs += 200_000_000;

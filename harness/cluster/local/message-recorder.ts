@@ -7,14 +7,14 @@ import type { Trace, TraceEvent } from "../../core/trace.ts";
 import type { Message } from "../../node/message.ts";
 import { factsOf } from "../common/trace-facts.ts";
 import { TraceLog } from "../common/trace-log.ts";
-import type { Onlooker } from "./onlooker.ts";
+import type { MessageObserver } from "./onlooker.ts";
 
 export interface MessageRecorderOptions {
   readonly clock: Clock;
   readonly nodes: readonly NodeId[];
   readonly services: readonly string[];
   /** The maximum number of messages recorded in each window of {@link WINDOW_MS}. */
-  readonly mostInSpell?: number;
+  readonly maxPerWindow?: number;
 }
 
 /** The number of most recent events to keep. */
@@ -36,7 +36,7 @@ const ENDING: readonly string[] = ["kill", "terminate", "power-loss", "corruptio
 const HALTING: readonly string[] = ["pause"];
 
 /** Records the messages of real nodes, along with operations and faults, for the message diagram. */
-export class MessageRecorder implements Onlooker {
+export class MessageRecorder implements MessageObserver {
   readonly #clock: Clock;
   readonly #maxPerWindow: number;
   readonly #log: TraceLog;
@@ -53,9 +53,9 @@ export class MessageRecorder implements Onlooker {
   #leftInWindow = 0;
   #unwrittenCount = 0;
 
-  constructor({ clock, mostInSpell = MAX_PER_WINDOW, nodes, services }: MessageRecorderOptions) {
+  constructor({ clock, maxPerWindow = MAX_PER_WINDOW, nodes, services }: MessageRecorderOptions) {
     this.#clock = clock;
-    this.#maxPerWindow = mostInSpell;
+    this.#maxPerWindow = maxPerWindow;
     this.#lanes = new Set(nodes);
     this.#services = new Set(services);
     const nowUs = (): number => Math.round((clock.now() - (this.#startNs ?? 0)) / NS_PER_US);

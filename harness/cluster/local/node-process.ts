@@ -127,7 +127,7 @@ export class NodeProcess {
   }
 
   /** Closes stdin, so that the program flushes its output and exits. @returns the number of lines that it printed. */
-  async hearOut(): Promise<number> {
+  async flushOutput(): Promise<number> {
     const before = this.lineCount;
     this.#endOrdered = true;
     this.#child.stdin.end();

@@ -1,7 +1,7 @@
 import type { Loss } from "../cluster.ts";
 
 /** Observes messages as they are routed. It is called synchronously for every message, so it must be fast. */
-export interface Onlooker {
+export interface MessageObserver {
   /** Called when a line is sent. The returned id is passed to `onReceived` or `onLost` as `sent`. */
   onSent(from: string, to: string, line: string): number;
   /** Called for each copy that arrives. */
@@ -10,7 +10,7 @@ export interface Onlooker {
 }
 
 /** Notifies both observers. The message ids come from `second`, so `first` must ignore them. */
-export function bothOnlookers(first: Onlooker, second: Onlooker): Onlooker {
+export function bothMessageObservers(first: MessageObserver, second: MessageObserver): MessageObserver {
   return {
     onSent(from, to, line) {
       first.onSent(from, to, line);

@@ -6,7 +6,7 @@ import type { Body } from "../../node/message.ts";
 import { NODE_SETTINGS_VARIABLE, type NodeSettings } from "../../node/node-settings.ts";
 import type { LinkConditions } from "../cluster.ts";
 import type { Command, ProcessSpec } from "./launch.ts";
-import type { Onlooker } from "./onlooker.ts";
+import type { MessageObserver } from "./onlooker.ts";
 import type { ListeningPorts } from "./own-networks.ts";
 import { RUN_VARIABLE } from "./reaper.ts";
 
@@ -37,7 +37,7 @@ export interface LocalClusterOptions {
   readonly introduction?: Body | undefined;
   readonly clock: Clock;
   /** Observes all messages between nodes, services and clients. Default: none. */
-  readonly onlooker?: Onlooker | undefined;
+  readonly observer?: MessageObserver | undefined;
 }
 
 /** The command and environment for one incarnation of a node, including its active faults. */

@@ -1,8 +1,8 @@
 import { assert } from "../../core/assert.ts";
 import type { NodeId } from "../../core/ids.ts";
-import type { Grudge, LinkConditions, ProcessState, Proof } from "../cluster.ts";
+import type { Grudge, LinkConditions, ProcessState, Verification } from "../cluster.ts";
 import { type Namespaces, openNamespaces } from "../network/namespaces.ts";
-import { type Cuttable, cutLinks } from "../network/partition.ts";
+import { type Partitionable, partitionLinks } from "../network/partition.ts";
 import { Traffic } from "../network/traffic.ts";
 import { TrafficDisturbances } from "../network/traffic-disturbances.ts";
 import type { Command } from "./launch.ts";
@@ -21,7 +21,7 @@ export interface OwnNetworksOptions extends ListeningPorts {
   readonly stateOf: (node: NodeId) => ProcessState;
 }
 
-interface Member extends Cuttable {
+interface Member extends Partitionable {
   readonly disturbances: TrafficDisturbances;
 }
 
@@ -51,8 +51,8 @@ export class OwnNetworks {
     return { ...command, file, args: [...enter, command.file, ...command.args] };
   }
 
-  cut(grudge: Grudge): Promise<Proof> {
-    return cutLinks(this.#members, grudge, this.#options.cutPorts);
+  cut(grudge: Grudge): Promise<Verification> {
+    return partitionLinks(this.#members, grudge, this.#options.cutPorts);
   }
 
   disturbancesOf(node: NodeId): TrafficDisturbances {

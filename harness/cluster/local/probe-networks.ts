@@ -1,19 +1,19 @@
 import { messageOf } from "../../core/errors.ts";
 import { openNamespaces } from "../network/namespaces.ts";
-import { type TrafficAbilities, trafficAbilities } from "../network/traffic-abilities.ts";
+import { type TrafficCapabilities, trafficCapabilities } from "../network/traffic-abilities.ts";
 import { isProgramHere } from "./program-in-path.ts";
 
 const PROGRAMS = ["ip", "iptables", "unshare", "nsenter"];
 
 /** Finds out which network faults this machine supports, by trying them in a temporary network namespace. */
-export async function probeNetworks(): Promise<TrafficAbilities> {
+export async function probeNetworks(): Promise<TrafficCapabilities> {
   const why = whyNoNetworks();
   if (why !== null) return unable(why);
   try {
     const { all, close } = await openNamespaces({ nodes: ["n1"] });
     try {
       const found = await all.get("n1")?.agent.abilities();
-      return found ? trafficAbilities({ ...found, queue: found.queue && NO_QUEUE }) : unable("");
+      return found ? trafficCapabilities({ ...found, queue: found.queue && NO_QUEUE }) : unable("");
     } finally {
       await close();
     }
@@ -31,6 +31,6 @@ function whyNoNetworks(): string | null {
   return missing === undefined ? null : `needs the program '${missing}', which is not installed`;
 }
 
-function unable(why: string): TrafficAbilities {
+function unable(why: string): TrafficCapabilities {
   return { partition: why, reset: why, packet: why, bandwidth: why };
 }

@@ -1,7 +1,7 @@
 import type { Clock } from "../../core/clock.ts";
 import { type NodeId, NS_PER_MS } from "../../core/ids.ts";
 import type { JsonObject } from "../../core/json.ts";
-import { PERFECT_LINKS, type Proof } from "../cluster.ts";
+import { PERFECT_LINKS, type Verification } from "../cluster.ts";
 import type { Router } from "./router.ts";
 
 /** An open link is considered blocked after this many lost probes. At 50% loss, that is a one in a million chance. */
@@ -15,7 +15,7 @@ export async function probeLinks(
   router: Router,
   nodes: readonly NodeId[],
   facts: JsonObject,
-): Promise<Proof> {
+): Promise<Verification> {
   const links = nodes.flatMap((from) =>
     nodes.filter((to) => to !== from).map((to) => ({ from, to, cut: router.isCut(from, to) })),
   );
@@ -56,7 +56,7 @@ export async function probeDisturbance(
   clock: Clock,
   from: NodeId,
   nodes: readonly NodeId[],
-): Promise<Proof> {
+): Promise<Verification> {
   const conditions = router.disturbanceOf(from) ?? PERFECT_LINKS;
   const others = nodes.filter((to) => to !== from && !router.isCut(from, to));
   const delaysByLink = await Promise.all(

@@ -2,8 +2,8 @@ import { existsSync } from "node:fs";
 import type { Session } from "../../client/client.ts";
 import type { NodeId } from "../../core/ids.ts";
 import { dropUnsynced } from "../../node/durable-length.ts";
-import type { Processes, Proof } from "../cluster.ts";
-import { canDamage, damageFiles } from "../common/file-damage.ts";
+import type { Processes, Verification } from "../cluster.ts";
+import { canCorruptFiles, corruptRecordFiles } from "../common/file-damage.ts";
 import { askToStallDisk } from "../common/node-questions.ts";
 import { unable } from "./abilities.ts";
 import type { LocalNode } from "./local-node.ts";
@@ -27,7 +27,7 @@ export function localProcesses(
   const diskOf = (node: NodeId): string => dataFolderOf(options, node);
   const isBuiltIn = !options.isForeign && !options.isServer;
   const damaged = new Set<NodeId>();
-  const restart = async (node: NodeId): Promise<Proof> => {
+  const restart = async (node: NodeId): Promise<Verification> => {
     const proof = await member(node).restart();
     // If the node exits again, that is reported as an incident.
     if (proof.holds) await introduce(node).catch(() => {});
@@ -41,9 +41,9 @@ export function localProcesses(
       ? { stallDisk: (node, afterSyncs) => askToStallDisk(control, node, afterSyncs) }
       : {}),
     corrupt: async (node, damage) => {
-      if (!canDamage(diskOf(node), damage)) return null;
+      if (!canCorruptFiles(diskOf(node), damage)) return null;
       return member(node).kill(() => {
-        const proof = damageFiles(diskOf(node), damage);
+        const proof = corruptRecordFiles(diskOf(node), damage);
         if (proof.isFoundOut) damaged.add(node);
         return proof;
       });
@@ -69,7 +69,7 @@ export function localProcesses(
   };
 }
 
-function loseUnsynced(folder: string): Proof {
+function loseUnsynced(folder: string): Verification {
   const lost = existsSync(folder) ? dropUnsynced(folder) : [];
   return { holds: true, evidence: { lost: lost.map((tail) => ({ ...tail })) } };
 }

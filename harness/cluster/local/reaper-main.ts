@@ -3,7 +3,7 @@ import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import { assert } from "../../core/assert.ts";
 import { processStartTicks } from "../common/process-state.ts";
-import { endGroup } from "./end-group.ts";
+import { killGroup } from "./end-group.ts";
 import { RUN_VARIABLE } from "./reaper.ts";
 
 const HAS_PROC = existsSync("/proc/self/environ");
@@ -31,7 +31,7 @@ lines.once("close", () => void reap(runId));
 /** Kills the registered groups, then any other process that has the run's marker in its environment. */
 async function reap(run: string): Promise<void> {
   for (const [groupId, startTicks] of groups) {
-    if (processStartTicks(groupId) === startTicks) endGroup(groupId);
+    if (processStartTicks(groupId) === startTicks) killGroup(groupId);
   }
   let quiet = 0;
   for (let scan = 0; HAS_PROC && scan < MAX_SCANS && quiet < EMPTY_SCANS; scan++) {

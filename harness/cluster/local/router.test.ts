@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import type { Clock } from "../../core/clock.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
 import { type Latency, type LinkConditions, PERFECT_LINKS } from "../cluster.ts";
-import type { Onlooker } from "./onlooker.ts";
+import type { MessageObserver } from "./onlooker.ts";
 import { type Inlet, Router } from "./router.ts";
 
 const NODES = ["n1", "n2", "n3"];
@@ -297,7 +297,7 @@ class ManualClock implements Clock {
   }
 }
 
-function network(conditions: LinkConditions, observer: Onlooker | null = null) {
+function network(conditions: LinkConditions, observer: MessageObserver | null = null) {
   const clock = new ManualClock();
   const arrived: string[] = [];
   const down = new Set<string>();

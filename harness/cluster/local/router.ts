@@ -8,12 +8,12 @@ import {
   type Grudge,
   type LinkConditions,
   PERFECT_LINKS,
-  type Proof,
+  type Verification,
 } from "../cluster.ts";
 import { type Cloggable, Clogs } from "../common/clogs.ts";
-import { fateOf, isPerfect } from "../common/fate.ts";
+import { messageOutcomeOf, isPerfect } from "../common/fate.ts";
 import { Flights } from "./flights.ts";
-import type { Onlooker } from "./onlooker.ts";
+import type { MessageObserver } from "./onlooker.ts";
 
 /** The input of a node or service. */
 export interface Inlet {
@@ -79,7 +79,7 @@ export class Router {
   /** Per-sender conditions, applied in addition to the network-wide conditions. */
   readonly #disturbances = new Map<NodeId, LinkConditions>();
   readonly #clogs: Clogs<RoutedMessage, Link>;
-  readonly #observer: Onlooker | null;
+  readonly #observer: MessageObserver | null;
   readonly counts = {
     sent: 0,
     delivered: 0,
@@ -93,7 +93,7 @@ export class Router {
     clock: Clock,
     seed: Seed,
     inlets: ReadonlyMap<NodeId, Inlet>,
-    observer: Onlooker | null = null,
+    observer: MessageObserver | null = null,
   ) {
     this.#clock = clock;
     this.#observer = observer;
@@ -152,7 +152,7 @@ export class Router {
   }
 
   /** Replaces the set of clogged links with `clogs`. */
-  clog(clogs: readonly Clog[]): Proof {
+  clog(clogs: readonly Clog[]): Verification {
     return this.#clogs.replace(clogs);
   }
 
@@ -205,7 +205,7 @@ export class Router {
     }
     const general = link.isService ? this.#serviceConditions : this.#conditions;
     const conditions = disturbance ? [general, disturbance] : [general];
-    const { delayUs, overtaken, secondUs } = fateOf(link.seed, link.count++, AT_ONCE, conditions);
+    const { delayUs, overtaken, secondUs } = messageOutcomeOf(link.seed, link.count++, AT_ONCE, conditions);
     if (delayUs === null) this.#lose(link, cargo);
     else if (delayUs === 0 && link.inOrderCount === 0) this.#arrive(link, cargo);
     else this.#launch(link, cargo, delayUs, !overtaken);

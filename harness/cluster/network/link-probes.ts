@@ -1,6 +1,6 @@
 import type { NodeId } from "../../core/ids.ts";
 import type { JsonObject } from "../../core/json.ts";
-import type { Proof } from "../cluster.ts";
+import type { Verification } from "../cluster.ts";
 import { meanMsOf } from "../common/fate.ts";
 import type { AgentClient } from "./agent/agent-client.ts";
 import type { ProbeOutcome, ProbeTarget } from "./agent/protocol.ts";
@@ -46,7 +46,7 @@ const TRIES = 5;
  * direction is blocked, connecting works but data must not arrive.
  * @throws HarnessError if an agent has exited.
  */
-export async function probeLinks(plan: ProbePlan): Promise<Proof> {
+export async function probeLinks(plan: ProbePlan): Promise<Verification> {
   const links = linksOf(plan);
   const slowestMs = Math.max(0, ...plan.nodes.map(({ traffic }) => meanMsOf(traffic.conditions)));
   const settled: Answer[] = [];

@@ -1,9 +1,9 @@
 import type { NodeId } from "../../core/ids.ts";
-import type { Grudge, ProcessState, Proof } from "../cluster.ts";
+import type { Grudge, ProcessState, Verification } from "../cluster.ts";
 import { type Probed, probeLinks } from "./link-probes.ts";
 import type { Unheard } from "./traffic.ts";
 
-export interface Cuttable extends Probed {
+export interface Partitionable extends Probed {
   readonly node: { readonly state: ProcessState };
 }
 
@@ -12,11 +12,11 @@ export interface Cuttable extends Probed {
  * every link between running nodes is probed.
  * @throws HarnessError if an agent has exited.
  */
-export async function cutLinks(
-  members: readonly Cuttable[],
+export async function partitionLinks(
+  members: readonly Partitionable[],
   grudge: Grudge,
   ports: readonly number[],
-): Promise<Proof> {
+): Promise<Verification> {
   const addresses = new Map(members.map(({ id, address }) => [id, address]));
   const isCut = (from: NodeId, to: NodeId): boolean => grudge.get(to)?.has(from) ?? false;
   const unheardBy = (node: NodeId): readonly Unheard[] =>

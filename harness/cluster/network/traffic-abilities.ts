@@ -1,14 +1,14 @@
-import type { Abilities } from "../cluster.ts";
-import type { AgentAbilities } from "./agent/protocol.ts";
+import type { Capabilities } from "../cluster.ts";
+import type { AgentCapabilities } from "./agent/protocol.ts";
 
-export type TrafficAbilities = Pick<Abilities, "partition" | "reset" | "packet" | "bandwidth">;
+export type TrafficCapabilities = Pick<Capabilities, "partition" | "reset" | "packet" | "bandwidth">;
 
 /** For each fault that an agent injects: null if it is supported, otherwise the reason why it is not. */
-export function trafficAbilities({
+export function trafficCapabilities({
   iptables,
   queue,
   shaper,
-}: Pick<AgentAbilities, "iptables" | "queue" | "shaper">): TrafficAbilities {
+}: Pick<AgentCapabilities, "iptables" | "queue" | "shaper">): TrafficCapabilities {
   const rules = because("packets cannot be filtered", iptables);
   return {
     partition: rules,

@@ -1,6 +1,6 @@
 import { assertNever } from "../../core/assert.ts";
 import type { Json } from "../../core/json.ts";
-import type { Disturbance, LinkConditions, Proof } from "../cluster.ts";
+import type { Disturbance, LinkConditions, Verification } from "../cluster.ts";
 import { meanMsOf } from "../common/fate.ts";
 import type { AgentClient } from "./agent/agent-client.ts";
 import { evidenceOf, type Traffic } from "./traffic.ts";
@@ -34,7 +34,7 @@ export class TrafficDisturbances {
     this.#options = options;
   }
 
-  impose(disturbance: TrafficDisturbance): Promise<Proof> {
+  impose(disturbance: TrafficDisturbance): Promise<Verification> {
     switch (disturbance.kind) {
       case "packet":
         return this.#disturbPackets(disturbance.conditions);
@@ -47,7 +47,7 @@ export class TrafficDisturbances {
     }
   }
 
-  lift(kind: TrafficDisturbance["kind"]): Promise<Proof> {
+  lift(kind: TrafficDisturbance["kind"]): Promise<Verification> {
     switch (kind) {
       case "packet":
         return this.#applied({ packet: null });
@@ -61,7 +61,7 @@ export class TrafficDisturbances {
   }
 
   /** Reverts a change that the agent rejects. Otherwise every later change to this node would fail too. */
-  async #set(change: Change, undo: Change): Promise<Proof> {
+  async #set(change: Change, undo: Change): Promise<Verification> {
     try {
       return await this.#applied(change);
     } catch (thrown) {
@@ -70,13 +70,13 @@ export class TrafficDisturbances {
     }
   }
 
-  async #applied(change: Change): Promise<Proof> {
+  async #applied(change: Change): Promise<Verification> {
     const applied = await this.#options.traffic.change(change);
     return { holds: applied.ok, evidence: evidenceOf(applied) };
   }
 
   /** Reads the rules back, and also verifies the delay by timing connections. */
-  async #disturbPackets(conditions: LinkConditions): Promise<Proof> {
+  async #disturbPackets(conditions: LinkConditions): Promise<Verification> {
     const { agent, peers, peerPort } = this.#options;
     const { holds, evidence } = await this.#set({ packet: conditions }, { packet: null });
     const [address] = peers;
@@ -95,7 +95,7 @@ export class TrafficDisturbances {
     return { holds: holds && isSlow, evidence: { rules: evidence, measured } };
   }
 
-  async #reset(): Promise<Proof> {
+  async #reset(): Promise<Verification> {
     const { agent, peers, peerPort } = this.#options;
     const { holds, evidence } = await this.#set({ reset: true }, { reset: false });
     const targets = peers.map((address) => ({ node: address, address, port: peerPort }));

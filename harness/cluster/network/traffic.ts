@@ -1,7 +1,7 @@
 import type { Json } from "../../core/json.ts";
 import { type LinkConditions, PERFECT_LINKS } from "../cluster.ts";
 import { isPerfect, meanMsOf } from "../common/fate.ts";
-import { Turns } from "../common/turns.ts";
+import { SerialQueue } from "../common/turns.ts";
 import type { AgentClient } from "./agent/agent-client.ts";
 import type { Applied, DesiredState } from "./agent/protocol.ts";
 
@@ -38,7 +38,7 @@ export interface TrafficOptions {
 export class Traffic {
   readonly #options: TrafficOptions;
   #faults: Faults = { unheard: [], packet: null, bandwidthKbit: null, reset: false };
-  readonly #queue = new Turns();
+  readonly #queue = new SerialQueue();
 
   constructor(options: TrafficOptions) {
     this.#options = options;

@@ -5,7 +5,7 @@ const FASTEST_US = 10;
 const SLOWEST_US = 500;
 
 /** One direction of the connection between a client and a node. Messages are never lost but can be reordered. */
-export class ClientWay {
+export class ClientRoute {
   readonly #seed: Seed;
   readonly #from: string;
   readonly #to: string;

@@ -1,7 +1,7 @@
 import { assertNever } from "../../core/assert.ts";
 import type { Json } from "../../core/json.ts";
 import { random } from "../../core/random.ts";
-import type { FileDamage } from "../cluster.ts";
+import type { FileCorruption } from "../cluster.ts";
 
 /** Models a real host's record file: one line per record, plus a header line if it was written by an overwrite. */
 export interface LinedFile {
@@ -25,11 +25,11 @@ export function cutOff(file: LinedFile, line: number): LinedFile {
 }
 
 /** Corruption that starts at one line of one file. */
-export interface LineDamage extends FileDamage {
-  readonly kind: Exclude<FileDamage["kind"], "wipe">;
+export interface LineDamage extends FileCorruption {
+  readonly kind: Exclude<FileCorruption["kind"], "wipe">;
 }
 
-export function isOfLine(damage: FileDamage): damage is LineDamage {
+export function isOfLine(damage: FileCorruption): damage is LineDamage {
   return damage.kind !== "wipe";
 }
 
@@ -42,7 +42,7 @@ export interface HitLine {
 }
 
 /** Picks a line to corrupt, given each file's line count. Null if this kind of corruption applies to no line. */
-export function drawHit(
+export function pickLineToCorrupt(
   lineCounts: ReadonlyMap<string, number>,
   { bound, kind, seed }: LineDamage,
 ): HitLine | null {

@@ -17,12 +17,12 @@ import {
   type Network,
   PERFECT_LINKS,
   type Processes,
-  type Proof,
+  type Verification,
 } from "../cluster.ts";
 import { IncidentLog } from "../common/incident-log.ts";
-import { Liars } from "../common/liars.ts";
+import { ByzantineNodes } from "../common/liars.ts";
 import { Sessions } from "../common/sessions.ts";
-import { ClientWay } from "./client-way.ts";
+import { ClientRoute } from "./client-way.ts";
 import { simDisturbances } from "./sim-disturbances.ts";
 import { type Parcel, SimNetwork } from "./sim-network.ts";
 import { type ProcessChange, SimNode } from "./sim-node.ts";
@@ -34,7 +34,7 @@ export interface SimClusterOptions {
   readonly nodes: readonly NodeId[];
   readonly createProgram: ProgramFactory;
   /** The program for a Byzantine node. Default: none, so no node can be Byzantine. */
-  readonly createLiar?: ProgramFactory | undefined;
+  readonly createByzantine?: ProgramFactory | undefined;
   readonly program: ProgramOptions;
   readonly linkConditions?: LinkConditions;
   readonly seed: Seed;
@@ -76,10 +76,10 @@ class SimCluster implements Cluster {
   readonly #network: SimNetwork;
   readonly #sessions: Sessions;
   readonly #incidents = new IncidentLog();
-  readonly #byzantine: Liars;
+  readonly #byzantine: ByzantineNodes;
   readonly #nodeNotes: NodeNote[] = [];
   /** Routes between clients and nodes, by sender and receiver. */
-  readonly #routes = new Map<string, Map<string, ClientWay>>();
+  readonly #routes = new Map<string, Map<string, ClientRoute>>();
   #toClientsCount = 0;
   #unknownDestinationCount = 0;
 
@@ -88,7 +88,7 @@ class SimCluster implements Cluster {
     this.#options = options;
     this.nodes = nodes;
     this.#sessions = new Sessions(world.clock, (node, message) => this.#submit(node, message));
-    this.#byzantine = new Liars({
+    this.#byzantine = new ByzantineNodes({
       clock: world.clock,
       processes: {
         kill: (id) => this.processes.kill(id),
@@ -117,7 +117,7 @@ class SimCluster implements Cluster {
       onGone: (id) => this.#onGone(id),
       onPowerLost: (id, lost, kept) => observer.onPowerLost?.(id, lost, kept),
     });
-    this.disturbances = this.#byzantine.beside(
+    this.disturbances = this.#byzantine.addTo(
       simDisturbances({ ...shared, network: this.#network }),
     );
   }
@@ -160,7 +160,7 @@ class SimCluster implements Cluster {
     };
   }
 
-  #cut(grudge: Grudge): Proof {
+  #cut(grudge: Grudge): Verification {
     this.#network.cut(grudge);
     const cutLinks = this.nodes.flatMap((from) =>
       this.nodes
@@ -221,11 +221,11 @@ class SimCluster implements Cluster {
     this.#sessions.nodeGone(node);
   }
 
-  #routeOf(from: string, to: string): ClientWay {
+  #routeOf(from: string, to: string): ClientRoute {
     const known = this.#routes.get(from)?.get(to);
     if (known) return known;
-    const route = new ClientWay(this.#options.seed, from, to);
-    const routes = this.#routes.get(from) ?? new Map<string, ClientWay>();
+    const route = new ClientRoute(this.#options.seed, from, to);
+    const routes = this.#routes.get(from) ?? new Map<string, ClientRoute>();
     this.#routes.set(from, routes.set(to, route));
     return route;
   }
@@ -237,7 +237,7 @@ class SimCluster implements Cluster {
   }
 
   #createNode(self: NodeId): SimNode {
-    const { world, nodes, seed, createLiar, program, observer = {} } = this.#options;
+    const { world, nodes, seed, createByzantine, program, observer = {} } = this.#options;
     const { clockDriftPpm = 0 } = this.#options;
     return new SimNode(world, {
       self,
@@ -245,7 +245,7 @@ class SimCluster implements Cluster {
       seed,
       createProgram: (env, options) => {
         const { createProgram } = this.#options;
-        return ((this.#byzantine.has(self) && createLiar) || createProgram)(env, options);
+        return ((this.#byzantine.has(self) && createByzantine) || createProgram)(env, options);
       },
       program,
       clockDriftPpm,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { FileDamage } from "../cluster.ts";
+import type { FileCorruption } from "../cluster.ts";
 import type { LineDamage } from "./lined-file.ts";
 import { SimDisk } from "./sim-disk.ts";
 
@@ -80,7 +80,7 @@ describe("SimDisk", () => {
   });
 
   describe("corruption", () => {
-    const damaged = (kind: LineDamage["kind"], bound: FileDamage["bound"], seed: number) => {
+    const damaged = (kind: LineDamage["kind"], bound: FileCorruption["bound"], seed: number) => {
       const { disk, store } = openDisk();
       store.append("log", 0);
       for (let record = 1; record < 4; record++) store.append("log", record);
@@ -133,7 +133,7 @@ describe("SimDisk", () => {
 
     it("is impossible if the disk has too little data", () => {
       const { disk, store } = openDisk();
-      const possible = (kind: FileDamage["kind"], bound: FileDamage["bound"]) =>
+      const possible = (kind: FileCorruption["kind"], bound: FileCorruption["bound"]) =>
         disk.canDamage({ kind, bound, seed: 1 });
       expect(possible("truncate", "none")).toBe(false);
       expect(disk.damage({ kind: "bit-flip", bound: "none", seed: 1 })).toBeNull();

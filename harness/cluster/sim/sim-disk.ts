@@ -3,10 +3,10 @@ import { random, type Seed } from "../../core/random.ts";
 import { copyJson } from "../../node/copy-json.ts";
 import type { DiskContents } from "../../node/program.ts";
 import type { RecordStore } from "../../node/record-store.ts";
-import type { FileDamage } from "../cluster.ts";
+import type { FileCorruption } from "../cluster.ts";
 import {
   cutOff,
-  drawHit,
+  pickLineToCorrupt,
   type HitLine,
   isOfLine,
   type LineDamage,
@@ -105,9 +105,9 @@ export class SimDisk {
   }
 
   /** Whether the disk has any data that this kind of corruption applies to. */
-  canDamage(damage: FileDamage): boolean {
+  canDamage(damage: FileCorruption): boolean {
     const counts = this.#lineCounts();
-    if (isOfLine(damage)) return drawHit(counts, damage) !== null;
+    if (isOfLine(damage)) return pickLineToCorrupt(counts, damage) !== null;
     return damage.bound === "none" && [...counts.values()].some((count) => count > 0);
   }
 
@@ -116,7 +116,7 @@ export class SimDisk {
    * of a file for a crash and truncates it. Returns null if this kind of corruption applies to no data.
    */
   damage(damage: LineDamage): HitLine | null {
-    const hit = drawHit(this.#lineCounts(), damage);
+    const hit = pickLineToCorrupt(this.#lineCounts(), damage);
     this.#settle();
     const held = hit && this.#synced.get(hit.file);
     if (!held) return null;

@@ -1,7 +1,7 @@
 import { HarnessError } from "../../core/errors.ts";
 import { FAULT_NAMES, type FaultName } from "../../core/faults.ts";
 import type { NodeId } from "../../core/ids.ts";
-import type { Abilities, Disturbance, Disturbances, Proof } from "../cluster.ts";
+import type { Capabilities, Disturbance, Disturbances, Verification } from "../cluster.ts";
 import type { SimNetwork } from "./sim-network.ts";
 import type { SimNode } from "./sim-node.ts";
 
@@ -20,9 +20,9 @@ const UNSUPPORTED: Partial<Record<FaultName, string>> = {
 };
 
 /** The faults that the simulator supports, which are the same on every machine. */
-export const SIM_ABILITIES = Object.fromEntries(
+export const SIM_CAPABILITIES = Object.fromEntries(
   FAULT_NAMES.map((fault) => [fault, UNSUPPORTED[fault] ?? null]),
-) as Abilities;
+) as Capabilities;
 
 export function simDisturbances(options: SimDisturbancesOptions): Disturbances {
   return {
@@ -35,7 +35,7 @@ function impose(
   { member, network }: SimDisturbancesOptions,
   id: NodeId,
   disturbance: Disturbance,
-): Proof {
+): Verification {
   switch (disturbance.kind) {
     case "packet":
       network.shape(id, disturbance.conditions);
@@ -63,7 +63,7 @@ function lift(
   { member, network }: SimDisturbancesOptions,
   id: NodeId,
   kind: Disturbance["kind"],
-): Proof {
+): Verification {
   const node = member(id);
   switch (kind) {
     case "packet":

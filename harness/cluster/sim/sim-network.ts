@@ -3,9 +3,9 @@ import type { NodeId } from "../../core/ids.ts";
 import { deriveSeed, drawBelow, type Seed } from "../../core/random.ts";
 import { copyJson } from "../../node/copy-json.ts";
 import type { Message } from "../../node/message.ts";
-import type { Clog, Grudge, LinkConditions, Loss, Proof } from "../cluster.ts";
+import type { Clog, Grudge, LinkConditions, Loss, Verification } from "../cluster.ts";
 import { type Cloggable, Clogs } from "../common/clogs.ts";
-import { fateOf, type LinkCharacter } from "../common/fate.ts";
+import { messageOutcomeOf, type LinkBaseline } from "../common/fate.ts";
 import { type EventLabel, eventLabel, type World } from "./world.ts";
 
 /** A message in flight between nodes. */
@@ -28,7 +28,7 @@ export interface NetworkEvents {
 
 interface Link extends Cloggable<InFlight> {
   readonly name: string;
-  readonly character: LinkCharacter;
+  readonly character: LinkBaseline;
   /** The streams of the sender's current `incarnation`, by message type. */
   readonly streams: Map<string, Stream>;
   incarnation: number;
@@ -103,7 +103,7 @@ export class SimNetwork {
     const flight: InFlight = { from, to, incarnation, message, link, label };
     this.counts.sent++;
     this.#events.onSent?.(flight);
-    const outcome = fateOf(stream.seed, stream.count++, link.character, this.#conditionsOf(from));
+    const outcome = messageOutcomeOf(stream.seed, stream.count++, link.character, this.#conditionsOf(from));
     if (outcome.delayUs === null) {
       this.counts.lost++;
       this.#events.onLost?.(flight, "loss");
@@ -128,7 +128,7 @@ export class SimNetwork {
   }
 
   /** Replaces the set of clogged links with `clogs`. */
-  clog(clogs: readonly Clog[]): Proof {
+  clog(clogs: readonly Clog[]): Verification {
     return this.#clogs.replace(clogs);
   }
 

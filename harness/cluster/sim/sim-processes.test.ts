@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { Patience } from "../cluster.ts";
+import type { WriteWait } from "../cluster.ts";
 import { SimDisk } from "./sim-disk.ts";
 import type { SimNode } from "./sim-node.ts";
 import { simProcesses } from "./sim-processes.ts";
@@ -19,8 +19,8 @@ function create() {
     member: (id) => ({ disk: disks[id as "n1"] }) as SimNode,
   });
   /** Returns when `untilWriting` resolved, in microseconds. */
-  const waitUs = async (more: Partial<Patience>, ...nodes: readonly string[]) => {
-    const patience: Patience = { withinMs: 100, writes: 1, kind: "any", lagMs: 0, ...more };
+  const waitUs = async (more: Partial<WriteWait>, ...nodes: readonly string[]) => {
+    const patience: WriteWait = { withinMs: 100, writes: 1, kind: "any", lagMs: 0, ...more };
     let atUs: number | null = null;
     void processes.untilWriting?.(nodes, patience).then(() => {
       atUs ??= world.nowUs;

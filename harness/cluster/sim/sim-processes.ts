@@ -2,7 +2,7 @@ import type { Clock } from "../../core/clock.ts";
 import { HarnessError } from "../../core/errors.ts";
 import { type NodeId, NS_PER_MS } from "../../core/ids.ts";
 import { deriveSeed, type Seed } from "../../core/random.ts";
-import type { FileDamage, Patience, Processes, Proof } from "../cluster.ts";
+import type { FileCorruption, WriteWait, Processes, Verification } from "../cluster.ts";
 import { isOfLine } from "./lined-file.ts";
 import type { SimNode } from "./sim-node.ts";
 
@@ -23,7 +23,7 @@ export function simProcesses(options: SimProcessesOptions): Processes {
     member(id).end();
     onGone(id);
   };
-  const unsupported = async (): Promise<Proof> => {
+  const unsupported = async (): Promise<Verification> => {
     throw new HarnessError("Simulated nodes cannot be frozen", {
       hint: "Use the 'pause' fault instead.",
     });
@@ -49,7 +49,7 @@ export function simProcesses(options: SimProcessesOptions): Processes {
       member(id).stallDisk(afterSyncs);
       return stateProof(member(id), "running");
     },
-    corrupt: async (id, damage: FileDamage) => {
+    corrupt: async (id, damage: FileCorruption) => {
       const node = member(id);
       if (!node.disk.canDamage(damage)) return null;
       end(id);
@@ -87,7 +87,7 @@ const MIN_LAG_NS = 1_000;
 function untilWriting(
   { clock, member }: SimProcessesOptions,
   ids: readonly NodeId[],
-  { withinMs, writes, kind, lagMs }: Patience,
+  { withinMs, writes, kind, lagMs }: WriteWait,
 ): Promise<void> {
   const disks = ids.map((id) => member(id).disk);
   const lagNs = Math.max(MIN_LAG_NS, Math.round(lagMs * NS_PER_MS));
@@ -107,6 +107,6 @@ function untilWriting(
   });
 }
 
-function stateProof(node: SimNode, wanted: SimNode["state"]): Proof {
+function stateProof(node: SimNode, wanted: SimNode["state"]): Verification {
   return { holds: node.state === wanted, evidence: { state: node.state } };
 }

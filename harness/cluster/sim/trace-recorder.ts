@@ -3,8 +3,8 @@ import type { Op } from "../../core/op.ts";
 import type { MessageReceived, Trace } from "../../core/trace.ts";
 import type { Message } from "../../node/message.ts";
 import {
-  type Account,
-  accountOf,
+  type StateSummary,
+  stateSummaryOf,
   briefJson,
   changesBetween,
   factsOf,
@@ -47,7 +47,7 @@ class Recorder implements TraceRecorder {
   readonly #nodes: readonly NodeId[];
   readonly #log: TraceLog;
   readonly #members = new Map<NodeId, SimNode>();
-  readonly #summaries = new Map<NodeId, Account>();
+  readonly #summaries = new Map<NodeId, StateSummary>();
   /** The id of the send event of each message object. */
   readonly #sendIds = new WeakMap<Message, number>();
   /** The message whose handler is running. */
@@ -144,7 +144,7 @@ class Recorder implements TraceRecorder {
   #recordState(node: SimNode): void {
     const view = node.inspect();
     if (view === null) return;
-    const summary = accountOf(view);
+    const summary = stateSummaryOf(view);
     const changes = changesBetween(this.#summaries.get(node.id), summary);
     if (changes.length === 0) return;
     this.#summaries.set(node.id, summary);

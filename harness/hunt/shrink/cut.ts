@@ -10,7 +10,7 @@ const SLACKS_MS = [1, 200, 1_000, 3_000];
 const FRACTIONS = [1 / 4, 1 / 2, 3 / 4];
 
 /** Removes everything that happened after the violation. */
-export async function cutAfterViolation(search: Search): Promise<void> {
+export async function truncateAfterViolation(search: Search): Promise<void> {
   const { timeLimitMs } = search.plan;
   const endMs = violatedAtMs(search.run);
   const ends =

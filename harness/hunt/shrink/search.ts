@@ -2,7 +2,7 @@ import { FaultlineError } from "../../core/errors.ts";
 import type { Plan } from "../../core/plan.ts";
 import { random } from "../../core/random.ts";
 import type { Schedule } from "../../core/schedule.ts";
-import { normalise } from "../schedule-normalise.ts";
+import { normalizePlan } from "../schedule-normalise.ts";
 import type { Simulate, Simulated } from "./simulated.ts";
 import { isSmaller, sizeOf } from "./size.ts";
 
@@ -72,7 +72,7 @@ export class Search {
 
   /** Applies `change` to the current plan, and keeps the result if it is smaller and has the same fingerprint. */
   async try(change: Partial<Plan>): Promise<boolean> {
-    const candidate = normalise({ ...this.#plan, ...change });
+    const candidate = normalizePlan({ ...this.#plan, ...change });
     if (!isSmaller(sizeOf(candidate, scheduleIn(candidate)), this.size)) return false;
     const { noiseSeed } = this.#plan;
     for (let attempt = 0; attempt <= this.retries && !this.isOver; attempt++) {

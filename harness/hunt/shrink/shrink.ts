@@ -1,9 +1,9 @@
 import { HarnessError } from "../../core/errors.ts";
 import type { Plan } from "../../core/plan.ts";
-import { normalise } from "../schedule-normalise.ts";
+import { normalizePlan } from "../schedule-normalise.ts";
 import { scheduleOf } from "../schedule-of.ts";
 import { dropClients, dropFaults, dropOperations, pairFaults } from "./contents.ts";
-import { cutAfterViolation } from "./cut.ts";
+import { truncateAfterViolation } from "./cut.ts";
 import { dropLiveness } from "./liveness.ts";
 import { dropNodes, renumberClients } from "./machines.ts";
 import { otherNoise, Search, type SearchOptions, type ShrinkBudget } from "./search.ts";
@@ -46,7 +46,7 @@ type Passes = readonly (readonly [name: string, pass: (search: Search) => Promis
  */
 const PASSES: Passes = [
   ["liveness", dropLiveness],
-  ["end", cutAfterViolation],
+  ["end", truncateAfterViolation],
   ["noise", quietNoise],
   ["faults", dropFaults],
   ["operations", dropOperations],
@@ -127,11 +127,11 @@ async function begin(plan: Plan, options: SearchOptions): Promise<Search> {
   const { fingerprint, simulate } = options;
   const original = await simulate(plan);
   if (original.fingerprint !== fingerprint) throw notReproducedError(fingerprint, original);
-  if (plan.schedule !== null) return new Search(options, normalise(plan), original, 1);
+  if (plan.schedule !== null) return new Search(options, normalizePlan(plan), original, 1);
   const schedule = scheduleOf(original.history, plan);
   for (let attempt = 0; attempt <= MAX_RETRIES; attempt++) {
     const noiseSeed = attempt === 0 ? plan.noiseSeed : otherNoise(plan.noiseSeed, attempt);
-    const explicit = normalise({ ...plan, schedule, noiseSeed });
+    const explicit = normalizePlan({ ...plan, schedule, noiseSeed });
     const run = await simulate(explicit);
     if (run.fingerprint === fingerprint) return new Search(options, explicit, run, attempt + 2);
   }

@@ -1,7 +1,7 @@
 import type { System } from "../../../systems-under-test/system.ts";
 import { initTimeoutMsOf, type Server } from "../../client/server.ts";
-import type { Abilities } from "../../cluster/cluster.ts";
-import { probeAbilities } from "../../cluster/docker/abilities.ts";
+import type { Capabilities } from "../../cluster/cluster.ts";
+import { probeDockerCapabilities } from "../../cluster/docker/abilities.ts";
 import { whyNoServerClocks } from "../../cluster/docker/clock/server-clock.ts";
 import { createDockerCluster } from "../../cluster/docker/docker-cluster.ts";
 import { connectEngine, type Engine } from "../../cluster/docker/engine.ts";
@@ -32,7 +32,7 @@ export async function openDockerDriver(
       ? await inImages({ engine, onProgress: say }, base, nodes, settings)
       : null;
   const [abilities, clock] = await Promise.all([
-    probeAbilities(engine, image),
+    probeDockerCapabilities(engine, image),
     servers && inTrialRun((runId) => whyNoServerClocks(engine, image, runId)),
   ]);
   return {
@@ -82,7 +82,7 @@ function entryOf(nodes: System["nodes"]): string {
 const NO_DISK = "this server has no persistent data: its definition names no data folder";
 
 /** Disables the disk faults for a server that has no data folder. */
-function disksOf({ dataFolder }: Server): Partial<Abilities> {
+function disksOf({ dataFolder }: Server): Partial<Capabilities> {
   if (dataFolder !== undefined) return {};
   return { "power-loss": NO_DISK, corruption: NO_DISK, "disk-full": NO_DISK };
 }

@@ -1,5 +1,5 @@
-import type { Abilities, Cluster } from "../../cluster/cluster.ts";
-import type { Onlooker } from "../../cluster/local/onlooker.ts";
+import type { Capabilities, Cluster } from "../../cluster/cluster.ts";
+import type { MessageObserver } from "../../cluster/local/onlooker.ts";
 import type { Clock } from "../../core/clock.ts";
 import type { Watch } from "../../runner/watch.ts";
 import type { RunFolder } from "../../store/run-folder.ts";
@@ -8,16 +8,16 @@ import type { Case } from "../case.ts";
 /** A driver that is ready to create clusters on this machine. */
 export interface Driver {
   /** The faults that the driver can inject on this machine. */
-  readonly abilities: Abilities;
+  readonly abilities: Capabilities;
   /**
    * Sets up a cluster for one run.
    * @param onlooker observes messages. Only the local driver routes messages through this process.
    */
-  stage(testCase: Case, folder: RunFolder, onlooker?: Onlooker): Stage;
+  stage(testCase: Case, folder: RunFolder, onlooker?: MessageObserver): ClusterSetup;
 }
 
 /** A cluster that has not been started yet, and its clock. */
-export interface Stage {
+export interface ClusterSetup {
   readonly clock: Clock;
   readonly cluster: Cluster;
   /** Undefined if the driver cannot inspect the nodes' internal state. */

@@ -1,6 +1,6 @@
 import type { ExistingServer, Server } from "../../client/server.ts";
-import { ABILITIES_IN_PROJECTS, projectNodes } from "../../cluster/docker/project/project-nodes.ts";
-import { ABILITIES_AT_ADDRESSES, nodesAt } from "../../cluster/existing/addresses.ts";
+import { PROJECT_CAPABILITIES, projectNodes } from "../../cluster/docker/project/project-nodes.ts";
+import { ADDRESS_CAPABILITIES, nodesAt } from "../../cluster/existing/addresses.ts";
 import { ExistingCluster } from "../../cluster/existing/existing-cluster.ts";
 import { createRealClock } from "../../runner/real-clock.ts";
 import { prepareEngine } from "./docker.ts";
@@ -15,7 +15,7 @@ export async function openExistingDriver(
   const isProject = "project" in existing;
   const prepared = isProject ? await prepareEngine(say) : null;
   return {
-    abilities: isProject ? ABILITIES_IN_PROJECTS : ABILITIES_AT_ADDRESSES,
+    abilities: isProject ? PROJECT_CAPABILITIES : ADDRESS_CAPABILITIES,
     stage({ plan: { nodes, settings } }) {
       const clock = createRealClock();
       const found =

@@ -1,9 +1,9 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import type { System } from "../../../systems-under-test/system.ts";
-import type { Abilities } from "../../cluster/cluster.ts";
-import { whyNoWrongClocks } from "../../cluster/common/vdso/probe-clocks.ts";
-import { localAbilities, localServerAbilities } from "../../cluster/local/abilities.ts";
+import type { Capabilities } from "../../cluster/cluster.ts";
+import { whyNoClockSkew } from "../../cluster/common/vdso/probe-clocks.ts";
+import { localCapabilities, localServerCapabilities } from "../../cluster/local/abilities.ts";
 import { createLocalCluster } from "../../cluster/local/local-cluster.ts";
 import type { LocalClusterOptions } from "../../cluster/local/options.ts";
 import { assert, assertNever } from "../../core/assert.ts";
@@ -35,14 +35,14 @@ export async function openLocalDriver(
   const { abilities, howNodesStart, definition } = await preparationOf(system, nodeCount, settings);
   return {
     abilities,
-    stage({ plan, workload }, folder, onlooker) {
+    stage({ plan, workload }, folder, observer) {
       const clock = createRealClock();
       const served = definition && serveDefinition(definition.server, definition.ports === null);
       const { nodes, latency, lossPpm, duplicatePpm, reorderPpm, bugs, settings } = plan;
       const cluster = createLocalCluster({
         nodes,
         clock,
-        onlooker,
+        observer,
         ...howNodesStart(plan, served?.path ?? null),
         introduction: workload.introduction?.(plan),
         dataRoot: folder.nodesPath,
@@ -70,7 +70,7 @@ type Start = Pick<
 >;
 
 interface Preparation {
-  readonly abilities: Abilities;
+  readonly abilities: Capabilities;
   readonly howNodesStart: (plan: Plan, socket: string | null) => Start;
   /** A server definition that exists only in this process, which the node processes request over a socket. */
   readonly definition?: LocalServer;
@@ -86,7 +86,7 @@ async function preparationOf(
     case "program": {
       const command = { file: process.execPath, args: [compiledEntry(nodes.entry)] };
       return {
-        abilities: localAbilities("program"),
+        abilities: localCapabilities("program"),
         howNodesStart: () => ({ command, nodeEnv: WITHOUT_CERTIFICATES }),
       };
     }
@@ -94,7 +94,7 @@ async function preparationOf(
       // As in Maelstrom, programs run in the current directory, because their arguments may be relative paths.
       const command = { file: nodes.path, args: nodes.args, folder: process.cwd() };
       return {
-        abilities: localAbilities("binary"),
+        abilities: localCapabilities("binary"),
         howNodesStart: ({ initTimeoutMs }) => ({
           command,
           isForeign: true,
@@ -106,7 +106,7 @@ async function preparationOf(
       assertVersions(nodes, settings);
       const local = await localServer(system, nodes, nodeCount);
       return {
-        abilities: localServerAbilities(local.network, await whyNoWrongClocks()),
+        abilities: localServerCapabilities(local.network, await whyNoClockSkew()),
         howNodesStart: (plan, socket) => serverNodes(local, plan, socket),
         ...(local.isOnlyHere && { definition: local }),
       };

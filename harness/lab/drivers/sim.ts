@@ -1,7 +1,7 @@
 import type { Invariants, Program, System } from "../../../systems-under-test/system.ts";
 import { guardRealWorld } from "../../cluster/sim/real-world.ts";
 import { createSimCluster, type SimObserver } from "../../cluster/sim/sim-cluster.ts";
-import { SIM_ABILITIES } from "../../cluster/sim/sim-disturbances.ts";
+import { SIM_CAPABILITIES } from "../../cluster/sim/sim-disturbances.ts";
 import type { SimNode } from "../../cluster/sim/sim-node.ts";
 import { runInVirtualTime } from "../../cluster/sim/virtual-time.ts";
 import { World } from "../../cluster/sim/world.ts";
@@ -9,30 +9,30 @@ import { UsageError } from "../../core/errors.ts";
 import { deriveSeed } from "../../core/random.ts";
 import type { Breach, Watch } from "../../runner/watch.ts";
 import type { Case } from "../case.ts";
-import type { Driver, Stage } from "./driver.ts";
+import type { Driver, ClusterSetup } from "./driver.ts";
 
 /** Opens the driver that runs nodes as objects in this process, in virtual time. */
 export function openSimDriver(): Driver {
-  return { abilities: SIM_ABILITIES, stage: (testCase) => stageSim(testCase) };
+  return { abilities: SIM_CAPABILITIES, stage: (testCase) => setUpSim(testCase) };
 }
 
-export interface SimStage extends Stage {
+export interface SimSetup extends ClusterSetup {
   readonly world: World;
   readonly watch: Watch;
   /** How often the nodes reported each coverage mark. */
   readonly marks: ReadonlyMap<string, number>;
 }
 
-export interface SimStageOptions {
+export interface SimSetupOptions {
   /** Creates an observer of all simulator events. */
   readonly look?: (world: World) => SimObserver;
 }
 
 /** Sets up a simulated cluster. */
-export function stageSim(
+export function setUpSim(
   { plan, system }: Case,
-  { look = () => ({}) }: SimStageOptions = {},
-): SimStage {
+  { look = () => ({}) }: SimSetupOptions = {},
+): SimSetup {
   const program = programOf(system);
   const {
     ignoresInvariants = false,
@@ -55,7 +55,7 @@ export function stageSim(
     world,
     nodes,
     createProgram: program.create,
-    createLiar: program.createLiar,
+    createByzantine: program.createLiar,
     program: { bugs: new Set(bugs), settings },
     seed: deriveSeed(plan.noiseSeed, "cluster"),
     clockDriftPpm: program.clockDriftPpm?.(settings) ?? 0,

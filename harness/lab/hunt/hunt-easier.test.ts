@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
 import { parseHuntFlags } from "../../cli/hunt/hunt-flags.ts";
 import { Tally } from "../../hunt/tally.ts";
-import { huntForFew } from "./hunt-easier.ts";
-import type { Catch } from "./hunt-report.ts";
+import { huntForSmallest } from "./hunt-easier.ts";
+import type { SavedViolation } from "./hunt-report.ts";
 import type { HuntFlags } from "./hunt-request.ts";
-import type { Hunted } from "./search-seeds.ts";
+import type { HuntOutcome } from "./search-seeds.ts";
 
 const FLAGS: HuntFlags = parseHuntFlags({
   system: "raft-kv",
@@ -28,7 +28,7 @@ async function huntEndingWith(
   operationCounts: readonly number[] = [],
 ) {
   const asked: HuntFlags[] = [];
-  const hunted = await huntForFew(flags, async (each) => {
+  const hunted = await huntForSmallest(flags, async (each) => {
     const faults = faultCounts[asked.length] ?? null;
     const operations = operationCounts[asked.length] ?? 1;
     asked.push(each);
@@ -39,7 +39,7 @@ async function huntEndingWith(
   return { left, asked };
 }
 
-function searchedWith(faults: number | null, operations: number): Hunted {
+function searchedWith(faults: number | null, operations: number): HuntOutcome {
   const tally = new Tally();
   tally.seeds = 100;
   const shrunk =
@@ -48,7 +48,7 @@ function searchedWith(faults: number | null, operations: number): Hunted {
       : { kind: "shrunk", shrunk: { faults, operations }, run: { plan: { faults: ["kill"] } } };
   const result = { tally, finds: [], elapsedMs: 10_000 };
   const plan = { faults: ["kill", "packet"] };
-  const found = { shrunk, run: { plan } } as unknown as Catch;
+  const found = { shrunk, run: { plan } } as unknown as SavedViolation;
   return { result, catches: [found], isInterrupted: false };
 }
 

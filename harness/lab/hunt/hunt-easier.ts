@@ -1,7 +1,7 @@
 import type { FaultName } from "../../core/faults.ts";
-import type { Catch } from "./hunt-report.ts";
+import type { SavedViolation } from "./hunt-report.ts";
 import type { HuntFlags } from "./hunt-request.ts";
-import type { Hunted } from "./search-seeds.ts";
+import type { HuntOutcome } from "./search-seeds.ts";
 
 /** A counterexample of this size is easy to follow and fits on one screen. */
 const FEW_FAULTS = 5;
@@ -13,10 +13,10 @@ const MAX_SEARCHES = 4;
  * timing or on many events, the remaining seeds and time go to finding a smaller one. Returns the smallest violation,
  * with the seed count and time of the first search.
  */
-export async function huntForFew(
+export async function huntForSmallest(
   flags: HuntFlags,
-  search: (flags: HuntFlags) => Promise<Hunted>,
-): Promise<Hunted> {
+  search: (flags: HuntFlags) => Promise<HuntOutcome>,
+): Promise<HuntOutcome> {
   const first = await search(flags);
   if (flags.keepGoing || !flags.shrink) return first;
   let best = first;
@@ -39,7 +39,7 @@ export async function huntForFew(
 const SHORT_RUN_MS = 2_500;
 
 /** Restricts the search to short runs and to the fault types in the smallest violation so far. */
-function narrowed(flags: HuntFlags, { catches }: Hunted): HuntFlags {
+function narrowed(flags: HuntFlags, { catches }: HuntOutcome): HuntFlags {
   const kinds = new Set(catches.flatMap(faultKindsOf));
   return {
     ...flags,
@@ -48,12 +48,12 @@ function narrowed(flags: HuntFlags, { catches }: Hunted): HuntFlags {
   };
 }
 
-function faultKindsOf({ run, shrunk }: Catch): readonly FaultName[] {
+function faultKindsOf({ run, shrunk }: SavedViolation): readonly FaultName[] {
   return (shrunk?.kind === "shrunk" ? shrunk.run : run).plan.faults;
 }
 
 /** The flags for a hunt's remaining seeds and time, or null if either is used up. */
-function restOf(flags: HuntFlags, { result: { elapsedMs, tally } }: Hunted): HuntFlags | null {
+function restOf(flags: HuntFlags, { result: { elapsedMs, tally } }: HuntOutcome): HuntFlags | null {
   const seedCount = flags.seedCount === null ? null : flags.seedCount - tally.seeds;
   const timeLimitMs = flags.timeLimitMs === null ? null : Math.round(flags.timeLimitMs - elapsedMs);
   if ((seedCount ?? 1) <= 0 || (timeLimitMs ?? 1) <= 0) return null;
@@ -61,7 +61,7 @@ function restOf(flags: HuntFlags, { result: { elapsedMs, tally } }: Hunted): Hun
 }
 
 /** Relative size of the counterexample: 1 or less is small enough. Infinite if shrinking failed. */
-function sizeOf({ catches }: Hunted): number {
+function sizeOf({ catches }: HuntOutcome): number {
   const sizes = catches.map(({ shrunk }) => {
     if (shrunk?.kind !== "shrunk") return Number.POSITIVE_INFINITY;
     const { faults, operations } = shrunk.shrunk;

@@ -1,6 +1,6 @@
 import { BUILT_IN } from "../../../systems-under-test/registry.ts";
 import type { BuiltIn, PlantedBug } from "../../../systems-under-test/system.ts";
-import { SIM_ABILITIES } from "../../cluster/sim/sim-disturbances.ts";
+import { SIM_CAPABILITIES } from "../../cluster/sim/sim-disturbances.ts";
 import { UsageError } from "../../core/errors.ts";
 import type { Plan } from "../../core/plan.ts";
 import type { Seed } from "../../core/random.ts";
@@ -24,7 +24,7 @@ export function huntPlans(flags: HuntFlags, startedAt: Date): (seed: Seed) => Pl
   const run = withBugDefaults(flags.run, planted);
   const runTimeMs = flags.runTimeMs ?? runTimeOf(planted);
   const base = {
-    ...withTargets(withCopies(planOf(run, 0, startedAt, SIM_ABILITIES, system), system), planted),
+    ...withTargets(withCopies(planOf(run, 0, startedAt, SIM_CAPABILITIES, system), system), planted),
     timeLimitMs: runTimeMs,
     scenes: false,
     ...(flags.invariants ? {} : { ignoresInvariants: true }),

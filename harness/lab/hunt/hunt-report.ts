@@ -2,13 +2,13 @@ import { NS_PER_MS } from "../../core/ids.ts";
 import type { HuntResult } from "../../hunt/hunt.ts";
 import { asJson } from "../../report/text/as-json.ts";
 import { countOf, countText, durationText } from "../../report/text/numbers.ts";
-import type { KeptRun } from "../keep-run.ts";
+import type { SavedRun } from "../keep-run.ts";
 import type { ShrunkRun } from "../shrink-run.ts";
 import type { HuntFlags } from "./hunt-request.ts";
 
 /** A violation that has been saved in run folders. */
-export interface Catch {
-  readonly run: KeptRun;
+export interface SavedViolation {
+  readonly run: SavedRun;
   /** Null if shrinking was disabled. */
   readonly shrunk: ShrunkRun | null;
 }
@@ -25,7 +25,7 @@ export function huntIntroduction(flags: HuntFlags): string {
 }
 
 /** Formats a hunt's result as text. */
-export function huntReport({ tally }: HuntResult, catches: readonly Catch[]): string {
+export function huntReport({ tally }: HuntResult, catches: readonly SavedViolation[]): string {
   const lines = catches.flatMap(violationLines);
   if (catches.length === 0)
     lines.push(
@@ -41,7 +41,7 @@ export function huntReport({ tally }: HuntResult, catches: readonly Catch[]): st
 }
 
 /** Formats a hunt's result as JSON. */
-export function huntDocument({ tally, elapsedMs }: HuntResult, catches: readonly Catch[]): string {
+export function huntDocument({ tally, elapsedMs }: HuntResult, catches: readonly SavedViolation[]): string {
   const { seeds, events, operations, violations, unknown, unknownRuns, virtualMs } = tally;
   return asJson({
     schema: 1,
@@ -61,7 +61,7 @@ export function huntDocument({ tally, elapsedMs }: HuntResult, catches: readonly
   });
 }
 
-function violationLines({ run, shrunk }: Catch): readonly string[] {
+function violationLines({ run, shrunk }: SavedViolation): readonly string[] {
   const { fingerprint, plan, reason } = run;
   return [
     `✗ ${fingerprint}  seed ${plan.seed}`,
@@ -85,7 +85,7 @@ function shrunkLines(result: ShrunkRun): readonly string[] {
   ];
 }
 
-function filesOf({ folder, report }: KeptRun): readonly string[] {
+function filesOf({ folder, report }: SavedRun): readonly string[] {
   return [
     ...(report === null ? [] : [`  report  ${report}`]),
     `  replay  npx faultline replay ${folder}/plan.json`,
@@ -109,6 +109,6 @@ function shrunkFacts(result: ShrunkRun): object {
   };
 }
 
-function factsOf({ fingerprint, folder, hash, plan, reason }: KeptRun): object {
+function factsOf({ fingerprint, folder, hash, plan, reason }: SavedRun): object {
   return { fingerprint, seed: plan.seed, reason, hash, folder, reproduce: plan.reproduce };
 }

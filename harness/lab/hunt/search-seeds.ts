@@ -5,28 +5,28 @@ import type { Tally } from "../../hunt/tally.ts";
 import { createRealClock } from "../../runner/real-clock.ts";
 import { assertWritable } from "../../store/files.ts";
 import { startHuntWorker } from "../hunt-worker.ts";
-import { keepRun } from "../keep-run.ts";
+import { saveRun } from "../keep-run.ts";
 import { shrinkRun } from "../shrink-run.ts";
 import { huntPlans } from "./hunt-plan.ts";
-import { type Catch, huntIntroduction } from "./hunt-report.ts";
+import { type SavedViolation, huntIntroduction } from "./hunt-report.ts";
 import type { HuntFlags } from "./hunt-request.ts";
 
-export interface Hunted {
+export interface HuntOutcome {
   readonly result: HuntResult;
-  readonly catches: readonly Catch[];
+  readonly catches: readonly SavedViolation[];
   readonly isInterrupted: boolean;
 }
 
 /** Saves a violation that the hunt found. */
-export type Bring = (
+export type SaveViolation = (
   find: Find,
   flags: HuntFlags,
   clock: Clock,
   say: (message: string) => void,
-) => Promise<Catch>;
+) => Promise<SavedViolation>;
 
 /** Callbacks and the interrupt signal of a hunt. */
-export interface Onlookers {
+export interface HuntObservers {
   /** Stops the hunt after the runs in progress. */
   readonly interrupt: AbortSignal;
   readonly say: (message: string) => void;
@@ -37,9 +37,9 @@ export interface Onlookers {
 /** @param bring saves each violation. Without it, nothing is saved. */
 export async function searchSeeds(
   flags: HuntFlags,
-  { interrupt, onEnd, onStart, say }: Onlookers,
-  bring?: Bring,
-): Promise<Hunted> {
+  { interrupt, onEnd, onStart, say }: HuntObservers,
+  bring?: SaveViolation,
+): Promise<HuntOutcome> {
   if (bring) assertWritable(flags.run.out);
   const clock = createRealClock();
   const planOf = huntPlans(flags, new Date());
@@ -53,7 +53,7 @@ export async function searchSeeds(
     ...(onStart && { onStart }),
   });
   onEnd?.(result);
-  const catches: Catch[] = [];
+  const catches: SavedViolation[] = [];
   for (const find of bring === undefined ? [] : result.finds) {
     const shrink = flags.shrink && !interrupt.aborted;
     if (!bring) continue;
@@ -70,13 +70,13 @@ export async function searchSeeds(
 }
 
 /** Reruns a violation in this process with full tracing, saves it, and shrinks it. */
-export const bringHome: Bring = async (
+export const saveAndShrink: SaveViolation = async (
   { plan, run: { hash } },
   { run: { out }, shrink },
   clock,
   say,
 ) => {
-  const run = await keepRun(plan, out);
+  const run = await saveRun(plan, out);
   for (const problem of run.problems.slice(0, 1)) say(`Could not save the whole run: ${problem}`);
   if (run.hash !== hash) {
     throw new HarnessError(

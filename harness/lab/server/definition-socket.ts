@@ -6,7 +6,7 @@ import type { Server, ServerNode } from "../../client/server.ts";
 import { messageOf } from "../../core/errors.ts";
 import { eachLine } from "../../node/line-splitter.ts";
 import type { Message } from "../../node/message.ts";
-import { type Beginning, type Definition, OwnDefinition, type Reach } from "./definition.ts";
+import { type ServerLaunch, type Definition, InProcessDefinition, type Reach } from "./definition.ts";
 import { openTunnels } from "./tunnels.ts";
 
 /** Functions cannot be sent between processes, so a node process calls the definition remotely. */
@@ -30,7 +30,7 @@ export function serveDefinition(
   const reach: Reach = async (node) =>
     tunnels ? { host: "127.0.0.1", port: await tunnels.portOf(node) } : node;
   const listener = createServer((socket) => {
-    const definition = new OwnDefinition(server, process.cwd(), reach);
+    const definition = new InProcessDefinition(server, process.cwd(), reach);
     sockets.add(socket);
     socket.on("error", () => {});
     socket.on("close", () => {
@@ -67,7 +67,7 @@ async function replyTo(definition: Definition, request: Request): Promise<Reply>
 }
 
 /** A client for a definition that another process serves with {@link serveDefinition}. */
-export class DistantDefinition implements Definition {
+export class RemoteDefinition implements Definition {
   readonly #socket: Socket;
   readonly #waiting = new Map<number, (reply: Reply) => void>();
   #lastId = 0;
@@ -80,7 +80,7 @@ export class DistantDefinition implements Definition {
     });
   }
 
-  begin(node: ServerNode): Promise<Beginning> {
+  begin(node: ServerNode): Promise<ServerLaunch> {
     return this.#call({ begin: node });
   }
 

@@ -13,7 +13,7 @@ import { createRealClock } from "../../runner/real-clock.ts";
 import { folderOf } from "./versions.ts";
 
 /** Describes how to start a node's server process. */
-export interface Beginning {
+export interface ServerLaunch {
   /** A program and its arguments. */
   readonly command: readonly string[];
   /** The working directory. */
@@ -26,7 +26,7 @@ export interface Beginning {
 /** The view of a server definition that the process running one incarnation of a node needs. */
 export interface Definition {
   /** Called once, before any message. */
-  begin(node: ServerNode): Promise<Beginning>;
+  begin(node: ServerNode): Promise<ServerLaunch>;
   answer(message: Message): Promise<Message>;
 }
 
@@ -39,7 +39,7 @@ export type Reach = (
  * @param folder The working directory of all nodes, or null to use each node's data folder.
  * @param reach Default: the addresses that the nodes use to reach each other.
  */
-export class OwnDefinition implements Definition {
+export class InProcessDefinition implements Definition {
   readonly #server: Server;
   readonly #folder: string | null;
   readonly #reach: Reach;
@@ -51,7 +51,7 @@ export class OwnDefinition implements Definition {
     this.#reach = reach;
   }
 
-  async begin(node: ServerNode): Promise<Beginning> {
+  async begin(node: ServerNode): Promise<ServerLaunch> {
     const { command, env, files } = this.#server;
     const launch = {
       command: command?.(node) ?? [],

@@ -4,7 +4,7 @@ import { addressOf, initTimeoutMsOf, type Server } from "../../client/server.ts"
 import type { LocalClusterOptions } from "../../cluster/local/options.ts";
 import { probeNetworks } from "../../cluster/local/probe-networks.ts";
 import { addressAt } from "../../cluster/network/namespaces.ts";
-import type { TrafficAbilities } from "../../cluster/network/traffic-abilities.ts";
+import type { TrafficCapabilities } from "../../cluster/network/traffic-abilities.ts";
 import { UsageError } from "../../core/errors.ts";
 import type { Plan } from "../../core/plan.ts";
 import { compiledEntry } from "../../node/compiled-entry.ts";
@@ -18,7 +18,7 @@ export interface LocalServer {
   readonly system: System;
   readonly server: Server;
   /** The network faults that are available. */
-  readonly network: TrafficAbilities;
+  readonly network: TrafficCapabilities;
   /** Free ports for all nodes if they share this machine's network. Null if each has its own namespace. */
   readonly ports: readonly number[] | null;
   /** Whether the definition exists only in this process, so that node processes cannot load it. */
@@ -44,7 +44,7 @@ export async function localServer(
 
 const WHY_SHARED =
   "needs containers: this server's nodes share this machine's network; use --on docker";
-const SHARED: TrafficAbilities = {
+const SHARED: TrafficCapabilities = {
   partition: WHY_SHARED,
   reset: WHY_SHARED,
   packet: WHY_SHARED,

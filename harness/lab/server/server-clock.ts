@@ -1,15 +1,15 @@
-import { processesBelow } from "../../cluster/common/vdso/processes-below.ts";
+import { descendantsOf } from "../../cluster/common/vdso/processes-below.ts";
 import { setSkew, skewOf } from "../../cluster/common/vdso/wrong-time.ts";
 import { messageOf } from "../../core/errors.ts";
 import type { Body } from "../../node/message.ts";
-import { type ClockSkew, RIGHT } from "../../node/skewed-clock.ts";
+import { type ClockSkew, NO_SKEW } from "../../node/skewed-clock.ts";
 
 /**
  * Handles `faultline.clock` as the hosts of built-in nodes do: if the request has an offset, the server's wall clock is
  * skewed first. The server is not queried. Instead, the skew is read from the memory of its processes, and the reply
  * reports the one that is furthest from the requested offset.
  */
-export function answerForClock(request: Body): Body {
+export function handleClockRequest(request: Body): Body {
   try {
     return answer(request);
   } catch (thrown) {
@@ -28,8 +28,8 @@ function answer({ driftPpm = 0, offsetMs }: Body): Body {
 }
 
 /** Reapplies the skew once a restarted server is ready, because a new process starts with the correct time. */
-export function goOnWithClock(skew: ClockSkew): void {
-  if (skew.offsetMs !== RIGHT.offsetMs || skew.driftPpm !== RIGHT.driftPpm) skewProcesses(skew);
+export function restoreClockSkew(skew: ClockSkew): void {
+  if (skew.offsetMs !== NO_SKEW.offsetMs || skew.driftPpm !== NO_SKEW.driftPpm) skewProcesses(skew);
 }
 
 function skewProcesses(skew: ClockSkew): void {
@@ -38,7 +38,7 @@ function skewProcesses(skew: ClockSkew): void {
 
 /** Calls `work` for each of the server's processes, skipping any that exit in the meantime. */
 function eachProcess<T>(work: (pid: number) => T): readonly T[] {
-  return processesBelow(process.pid).flatMap((pid) => {
+  return descendantsOf(process.pid).flatMap((pid) => {
     try {
       return [work(pid)];
     } catch (thrown) {

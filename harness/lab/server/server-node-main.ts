@@ -12,11 +12,11 @@ import { eachLine } from "../../node/line-splitter.ts";
 import type { Message } from "../../node/message.ts";
 import { NODE_SETTINGS_VARIABLE, parseNodeSettings } from "../../node/node-settings.ts";
 import { loadConfig } from "../load-config.ts";
-import { type Beginning, type Definition, notStarted, OwnDefinition } from "./definition.ts";
-import { DistantDefinition } from "./definition-socket.ts";
-import { answerForClock, goOnWithClock } from "./server-clock.ts";
+import { type ServerLaunch, type Definition, notStarted, InProcessDefinition } from "./definition.ts";
+import { RemoteDefinition } from "./definition-socket.ts";
+import { handleClockRequest, restoreClockSkew } from "./server-clock.ts";
 import { SERVER_VARIABLE, serverNodeSpecSchema } from "./server-node-spec.ts";
-import { letIn } from "./tunnels.ts";
+import { acceptTunnel } from "./tunnels.ts";
 import { upgraded } from "./versions.ts";
 
 /**
@@ -41,11 +41,11 @@ for (const event of ["uncaughtException", "unhandledRejection"])
 
 async function findDefinition(): Promise<Definition> {
   const { config, socket, system: name } = spec;
-  if (socket !== null) return new DistantDefinition(socket);
+  if (socket !== null) return new RemoteDefinition(socket);
   const builtIn = SYSTEMS.find((system) => system.name === name)?.nodes;
   const nodes = config === null ? builtIn : (await loadConfig(config)).systems[name]?.nodes;
   if (nodes?.kind !== "server") return fail(`there is no server ${name}`);
-  return new OwnDefinition(nodes, config === null ? null : dirname(config));
+  return new InProcessDefinition(nodes, config === null ? null : dirname(config));
 }
 
 async function onMessage(message: Message): Promise<void> {
@@ -61,10 +61,10 @@ async function answer(message: Message): Promise<Message> {
     return {
       src: dest,
       dest: src,
-      body: { ...answerForClock(body), in_reply_to: body.msg_id ?? null },
+      body: { ...handleClockRequest(body), in_reply_to: body.msg_id ?? null },
     };
   const reply = await definition.answer(message);
-  if (body.type === "init") goOnWithClock(NODE.clock);
+  if (body.type === "init") restoreClockSkew(NODE.clock);
   return reply;
 }
 
@@ -72,7 +72,7 @@ async function begin(name: string): Promise<void> {
   const settings = NODE.isUpgraded ? upgraded(spec.settings) : spec.settings;
   const nodes = spec.nodes.map((it) => addressOf(it.name, it.host, it.ports));
   const own = nodes.find((node) => node.name === name) ?? fail(`there is no node ${name}`);
-  if (spec.socket !== null && own.host !== LOOPBACK) letIn(dirname(spec.socket), own);
+  if (spec.socket !== null && own.host !== LOOPBACK) acceptTunnel(dirname(spec.socket), own);
   const node: ServerNode = { ...own, nodes, settings, dataFolder: process.cwd() };
   start(await definition.begin(node).catch((thrown) => fail(messageOf(thrown))), node.dataFolder);
   if (spec.socket !== null) await untilListening(own);
@@ -88,7 +88,7 @@ async function untilListening({ host, port }: ServerAddress): Promise<void> {
   clearTimeout(warning);
 }
 
-function start({ command, env: own, files, folder }: Beginning, dataFolder: string): void {
+function start({ command, env: own, files, folder }: ServerLaunch, dataFolder: string): void {
   writeFiles(files, dataFolder);
   const [file, ...args] = command;
   if (file === undefined) fail("the server's command is empty");
@@ -105,7 +105,7 @@ function start({ command, env: own, files, folder }: Beginning, dataFolder: stri
 }
 
 /** Skips existing files: they were written before an earlier start, and the server may have changed them. */
-function writeFiles(files: Beginning["files"], dataFolder: string): void {
+function writeFiles(files: ServerLaunch["files"], dataFolder: string): void {
   for (const [path, content] of Object.entries(files)) {
     const file = join(dataFolder, path);
     if (existsSync(file)) continue;

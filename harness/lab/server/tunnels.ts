@@ -5,7 +5,7 @@ import type { ServerAddress } from "../../client/server.ts";
 
 /**
  * Tunnels into the nodes' network namespaces. Each node gets a loopback port that forwards to a Unix socket in
- * `folder`, on which the node's process accepts connections ({@link letIn}).
+ * `folder`, on which the node's process accepts connections ({@link acceptTunnel}).
  */
 export interface Tunnels {
   portOf(node: ServerAddress): Promise<number>;
@@ -35,7 +35,7 @@ export function openTunnels(folder: string): Tunnels {
 }
 
 /** Forwards connections from the socket in `folder` to the node's client port. Call it in the node's namespace. */
-export function letIn(folder: string, { host, name, port }: ServerAddress): void {
+export function acceptTunnel(folder: string, { host, name, port }: ServerAddress): void {
   const path = join(folder, name);
   // A previous incarnation of the node may have left the socket behind.
   rmSync(path, { force: true });

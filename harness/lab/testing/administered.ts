@@ -6,9 +6,9 @@ import { caseOf } from "../case.ts";
 import type { Driver } from "../drivers/driver.ts";
 import { planOf } from "../plan.ts";
 import { RUN_DEFAULTS } from "../run-request.ts";
-import { played } from "./played.ts";
+import { runForHistory } from "./played.ts";
 
-export const BOTH = "membership,hand-over";
+export const ADMIN_FAULTS = "membership,hand-over";
 
 /** The outcome of each attempt to inject this fault. */
 export function outcomesOf(history: History, fault: string): readonly string[] {
@@ -18,10 +18,10 @@ export function outcomesOf(history: History, fault: string): readonly string[] {
 }
 
 /** Expects each admin operation of a live run to succeed, and the membership to be restored at the end. */
-export async function expectAdministered(driver: Driver, request: object): Promise<void> {
+export async function expectAdminOperations(driver: Driver, request: object): Promise<void> {
   // Keep the client load low, so that it does not slow down the admin operations.
   const given = {
-    nemesis: BOTH,
+    nemesis: ADMIN_FAULTS,
     nemesisInterval: 1,
     rate: 20,
     set: ["initial-members=3"],
@@ -29,7 +29,7 @@ export async function expectAdministered(driver: Driver, request: object): Promi
   };
   const flags = parseRunFlags({ ...RUN_DEFAULTS, ...given, ...request });
   const plan = planOf(flags, 5, new Date(), driver.abilities);
-  const history = await played(driver, caseOf(plan));
+  const history = await runForHistory(driver, caseOf(plan));
   for (const fault of plan.faults) expect(outcomesOf(history, fault)).toContain("installed");
   const heals = faultRecords(history).filter(({ record }) => record.phase === "stop");
   const last = heals.findLast(({ record }) => record.fault === "membership");

@@ -4,17 +4,17 @@ import { BLOCKING_CHECKER, blockingIn } from "../../core/blocking.ts";
 import { renderHtmlReport } from "../../report/html-report.tsx";
 import type { RunData } from "../../report/run-data.ts";
 import { renderTerminalSummary } from "../../report/terminal/terminal-summary.ts";
-import { analyse } from "../analyse.ts";
+import { analyze } from "../analyse.ts";
 import { caseOf } from "../case.ts";
 import type { Driver } from "../drivers/driver.ts";
 import { planOf } from "../plan.ts";
 import { RUN_DEFAULTS } from "../run-request.ts";
-import { played } from "./played.ts";
+import { runForHistory } from "./played.ts";
 
 const MAX_RUNS = 5;
 
 /** Expects transfers to stay atomic when coordinators are killed, and the reports to show blocked accounts. */
-export async function expectBlockingTold(on: string, driver: Driver): Promise<void> {
+export async function expectBlockingReported(on: string, driver: Driver): Promise<void> {
   for (let seed = 1; ; seed++) {
     const data = await bankWithKills(on, driver, seed);
     const { valid, reason, checkers } = data.verdict;
@@ -41,7 +41,7 @@ async function bankWithKills(on: string, driver: Driver, seed: number): Promise<
   const flags = parseRunFlags({ ...RUN_DEFAULTS, ...request, ...load, json: false });
   const plan = planOf(flags, seed, new Date(0), driver.abilities);
   const testCase = caseOf(plan);
-  const history = await played(driver, testCase);
-  const verdict = await analyse(history, testCase);
+  const history = await runForHistory(driver, testCase);
+  const verdict = await analyze(history, testCase);
   return { plan, history, verdict, nodeLogs: [], trace: null };
 }

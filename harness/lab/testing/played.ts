@@ -8,7 +8,7 @@ import type { Driver } from "../drivers/driver.ts";
 import { execute } from "../execute.ts";
 
 /** Runs a case in a temporary folder and returns only its history. */
-export async function played(driver: Driver, testCase: Case): Promise<History> {
+export async function runForHistory(driver: Driver, testCase: Case): Promise<History> {
   const results = mkdtempSync(join(tmpdir(), "faultline-played-"));
   try {
     const { history } = await execute({

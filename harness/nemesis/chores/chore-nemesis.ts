@@ -5,31 +5,31 @@ import type { FaultRecord } from "../../core/faults.ts";
 import type { NodeId } from "../../core/ids.ts";
 import type { Json } from "../../core/json.ts";
 import { random, type Seed } from "../../core/random.ts";
-import { type AimFormat, parseAim } from "../attempt.ts";
+import { type TargetSpecFormat, parseTargetSpec } from "../attempt.ts";
 import { EXPLICIT, explicitNodesSchema } from "../explicit-values.ts";
 import type { Nemesis } from "../package.ts";
-import { type Administered, Requests } from "../requests.ts";
+import { type Administered, AdminRequests } from "../requests.ts";
 import { leadersFor } from "../targets.ts";
 
-export const CHORE_TARGETS = ["one", "leaders", "all"] as const;
-type MaintenanceTarget = (typeof CHORE_TARGETS)[number];
+export const MAINTENANCE_TARGETS = ["one", "leaders", "all"] as const;
+type MaintenanceTarget = (typeof MAINTENANCE_TARGETS)[number];
 
 /** Generous, because a maintenance operation can block the node while it runs. */
 const TIMEOUT_MS = 5_000;
 
-const SPEC_FORMAT: AimFormat<MaintenanceTarget, { readonly nodes: readonly NodeId[] }> = {
-  targets: CHORE_TARGETS,
+const SPEC_FORMAT: TargetSpecFormat<MaintenanceTarget, { readonly nodes: readonly NodeId[] }> = {
+  targets: MAINTENANCE_TARGETS,
   explicit: explicitNodesSchema,
   example: '{"nodes":["n1"]}',
 };
 
 /** Runs a maintenance operation on the selected nodes concurrently. */
-export class ChoreNemesis implements Nemesis {
+export class MaintenanceNemesis implements Nemesis {
   readonly #name: Chore;
   readonly #cluster: Cluster;
   readonly #seed: Seed;
   readonly #administered: Administered;
-  readonly #requests: Requests;
+  readonly #requests: AdminRequests;
   #starts = 0;
 
   constructor(operation: Chore, cluster: Cluster, seed: Seed, administered: Administered) {
@@ -37,12 +37,12 @@ export class ChoreNemesis implements Nemesis {
     this.#cluster = cluster;
     this.#seed = seed;
     this.#administered = administered;
-    this.#requests = new Requests(cluster);
+    this.#requests = new AdminRequests(cluster);
   }
 
   async invoke(f: string, value: Json): Promise<FaultRecord> {
     if (f === this.#name) {
-      const spec = parseAim(f, value, SPEC_FORMAT);
+      const spec = parseTargetSpec(f, value, SPEC_FORMAT);
       const start = this.#starts++;
       if (spec.kind === "explicit") return this.#request(EXPLICIT, spec.explicit.nodes);
       return this.#request(spec.target, await this.#pickNodes(spec.target, start));

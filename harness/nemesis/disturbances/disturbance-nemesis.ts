@@ -4,7 +4,7 @@ import type { FaultRecord } from "../../core/faults.ts";
 import type { NodeId } from "../../core/ids.ts";
 import type { Json } from "../../core/json.ts";
 import { type Random, random, type Seed } from "../../core/random.ts";
-import { type Aim, attempt, parseAim } from "../attempt.ts";
+import { type TargetSpec, attempt, parseTargetSpec } from "../attempt.ts";
 import { type Effect, recordOfStart, recordOfStop } from "../effects.ts";
 import {
   EXPLICIT,
@@ -12,7 +12,7 @@ import {
   explicitDisturbancesSchema,
   ofNodes,
 } from "../explicit-values.ts";
-import type { Means } from "../fault.ts";
+import type { NemesisContext } from "../fault.ts";
 import type { NodeHolds } from "../node-holds.ts";
 import type { Nemesis } from "../package.ts";
 import { chooseNodes, leadersFor, NODE_TARGETS, type NodeTarget, targetSize } from "../targets.ts";
@@ -73,7 +73,7 @@ export class DisturbanceNemesis implements Nemesis {
 
   constructor(
     fault: DisturbanceFault,
-    { cluster, endangered, holds, scenes = false, seed }: Means,
+    { cluster, endangered, holds, scenes = false, seed }: NemesisContext,
   ) {
     this.#fault = fault;
     this.#generator = (scenes && fault.drawForScenario) || fault.draw;
@@ -89,8 +89,8 @@ export class DisturbanceNemesis implements Nemesis {
     throw new HarnessError(`The ${this.#fault.name} nemesis has no operation '${f}'`);
   }
 
-  #parseSpec(f: string, value: Json): Aim<NodeTarget, ExplicitDisturbances> {
-    const spec = parseAim(f, value, {
+  #parseSpec(f: string, value: Json): TargetSpec<NodeTarget, ExplicitDisturbances> {
+    const spec = parseTargetSpec(f, value, {
       targets: this.#fault.targets ?? NODE_TARGETS,
       explicit: explicitDisturbancesSchema,
       example: '{"disturbances":{"n1":{"kind":"cpu","percent":20}}}',
@@ -105,7 +105,7 @@ export class DisturbanceNemesis implements Nemesis {
     return spec;
   }
 
-  async #start(spec: Aim<NodeTarget, ExplicitDisturbances>): Promise<FaultRecord> {
+  async #start(spec: TargetSpec<NodeTarget, ExplicitDisturbances>): Promise<FaultRecord> {
     const start = this.#starts++;
     const target = spec.kind === "target" ? spec.target : EXPLICIT;
     const leaders = spec.kind === "target" ? await leadersFor(spec.target, this.#cluster) : [];

@@ -56,6 +56,6 @@ export const FAULTS: readonly Fault[] = FAULT_NAMES.map((name) => {
 });
 
 /** The faults that take turns in rounds: everything except admin operations. */
-export const TURNS: readonly FaultName[] = IN_TURN.flatMap(({ isAct, name }) =>
-  isAct ? [] : [name],
+export const TURNS: readonly FaultName[] = IN_TURN.flatMap(({ isAdminOperation, name }) =>
+  isAdminOperation ? [] : [name],
 );

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { Patience } from "../../cluster/cluster.ts";
+import type { WriteWait } from "../../cluster/cluster.ts";
 import { random } from "../../core/random.ts";
 import { FakeCluster } from "../testing/fake-cluster.ts";
 import { awaitLeaders, awaitPendingWrites } from "./moment.ts";
@@ -7,8 +7,8 @@ import { awaitLeaders, awaitPendingWrites } from "./moment.ts";
 /** A cluster that can observe writes. `onWait` runs during each wait for a write. */
 function watched(onWait: (cluster: FakeCluster) => void = () => {}) {
   const cluster = new FakeCluster(3);
-  const waits: { nodes: readonly string[]; patience: Patience }[] = [];
-  const untilWriting = async (nodes: readonly string[], patience: Patience): Promise<void> => {
+  const waits: { nodes: readonly string[]; patience: WriteWait }[] = [];
+  const untilWriting = async (nodes: readonly string[], patience: WriteWait): Promise<void> => {
     waits.push({ nodes, patience });
     onWait(cluster);
   };

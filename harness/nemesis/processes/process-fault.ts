@@ -15,7 +15,7 @@ export function processFault(fault: ProcessFault): ProcessFault & Fault {
 }
 
 /** Shared properties of faults that kill a node. */
-export const ENDING = {
+export const KILLING_FAULT = {
   targets: NODE_TARGETS,
   leaves: "down",
   healedLabel: "restarted",
@@ -32,7 +32,7 @@ export const ENDING = {
 } as const satisfies Partial<ProcessFault>;
 
 /** Shared properties of faults that pause a node. */
-export const STOPPING = {
+export const PAUSING_FAULT = {
   targets: NODE_TARGETS,
   canHit: ["running"],
   over: [],

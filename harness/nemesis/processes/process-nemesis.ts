@@ -1,20 +1,20 @@
-import type { Cluster, Processes, ProcessState, Proof } from "../../cluster/cluster.ts";
+import type { Cluster, Processes, ProcessState, Verification } from "../../cluster/cluster.ts";
 import type { Clock } from "../../core/clock.ts";
 import { HarnessError } from "../../core/errors.ts";
 import type { FaultName, FaultRecord } from "../../core/faults.ts";
 import type { NodeId } from "../../core/ids.ts";
 import type { Json, JsonObject } from "../../core/json.ts";
 import { deriveSeed, type Random, random, type Seed } from "../../core/random.ts";
-import { type Aim, type AimFormat, attempt, parseAim } from "../attempt.ts";
+import { type TargetSpec, type TargetSpecFormat, attempt, parseTargetSpec } from "../attempt.ts";
 import { type Effect, nodesWith, recordOfStart, recordOfStop } from "../effects.ts";
 import { EXPLICIT, type ExplicitNodes, explicitNodesSchema } from "../explicit-values.ts";
-import type { Means } from "../fault.ts";
+import type { NemesisContext } from "../fault.ts";
 import type { NodeHolds } from "../node-holds.ts";
 import type { Nemesis } from "../package.ts";
 import { type Choice, chooseNodes, leadersFor, type NodeTarget } from "../targets.ts";
 import { awaitLeaders, awaitPendingWrites } from "./moment.ts";
-import { drawStallMs, stallDisks } from "./stall.ts";
-import { drawVictims } from "./victims.ts";
+import { randomStallMs, stallDisks } from "./stall.ts";
+import { pickVictims } from "./victims.ts";
 
 /** A fault that acts on a node's whole process, such as kill or pause. */
 export interface ProcessFault {
@@ -39,8 +39,8 @@ export interface ProcessFault {
   readonly awaitsWrites: boolean;
   readonly isCrash?: true;
   /** `seed` is specific to this injection and node. Returns null, changing nothing, if there is nothing to act on. */
-  inject(processes: Processes, node: NodeId, seed: Seed): Promise<Proof | null>;
-  heal(processes: Processes, node: NodeId): Promise<Proof>;
+  inject(processes: Processes, node: NodeId, seed: Seed): Promise<Verification | null>;
+  heal(processes: Processes, node: NodeId): Promise<Verification>;
 }
 
 /**
@@ -61,7 +61,7 @@ export class ProcessNemesis implements Nemesis {
   #target: NodeTarget | typeof EXPLICIT | "none" = "none";
   #starts = 0;
 
-  constructor(fault: ProcessFault, context: Means) {
+  constructor(fault: ProcessFault, context: NemesisContext) {
     const { clock, cluster, endangered, holds, scenes = false, seed, voters } = context;
     this.#fault = fault;
     this.#cluster = cluster;
@@ -74,17 +74,17 @@ export class ProcessNemesis implements Nemesis {
   }
 
   async invoke(f: string, value: Json): Promise<FaultRecord> {
-    if (f === this.#fault.name) return this.#start(parseAim(f, value, this.#specFormat()));
+    if (f === this.#fault.name) return this.#start(parseTargetSpec(f, value, this.#specFormat()));
     if (f === this.#fault.stop) return this.#stop();
     throw new HarnessError(`The ${this.#fault.name} nemesis has no operation '${f}'`);
   }
 
-  #specFormat(): AimFormat<NodeTarget, ExplicitNodes> {
+  #specFormat(): TargetSpecFormat<NodeTarget, ExplicitNodes> {
     const { targets } = this.#fault;
     return { targets, explicit: explicitNodesSchema, example: '{"nodes":["n1"]}' };
   }
 
-  async #start(spec: Aim<NodeTarget, ExplicitNodes>): Promise<FaultRecord> {
+  async #start(spec: TargetSpec<NodeTarget, ExplicitNodes>): Promise<FaultRecord> {
     const { awaitsWrites, name, injectedLabel } = this.#fault;
     const start = this.#starts++;
     const target = spec.kind === "target" ? spec.target : EXPLICIT;
@@ -147,10 +147,10 @@ export class ProcessNemesis implements Nemesis {
   }
 
   /** Scenarios have no time to wait for unsynced writes, so they stall the disks to create some. */
-  #stallMsOf(spec: Aim<NodeTarget, ExplicitNodes>, moment: Random): number {
+  #stallMsOf(spec: TargetSpec<NodeTarget, ExplicitNodes>, moment: Random): number {
     if (!this.#fault.awaitsWrites) return 0;
     if (spec.kind === "explicit") return spec.explicit.stalledMs ?? 0;
-    return this.#usesScenarios ? drawStallMs(moment) : 0;
+    return this.#usesScenarios ? randomStallMs(moment) : 0;
   }
 
   /**
@@ -160,7 +160,7 @@ export class ProcessNemesis implements Nemesis {
   async #injectAll(
     chosen: readonly NodeId[],
     start: number,
-    spec: Aim<NodeTarget, ExplicitNodes>,
+    spec: TargetSpec<NodeTarget, ExplicitNodes>,
   ): Promise<{ readonly effects: readonly Effect[]; readonly seeds: ReadonlyMap<NodeId, Seed> }> {
     const order = spec.kind === "target" ? this.#order(start) : [];
     const effects: Effect[] = [];
@@ -180,7 +180,7 @@ export class ProcessNemesis implements Nemesis {
   #seedsOf(
     nodes: readonly NodeId[],
     start: number,
-    spec: Aim<NodeTarget, ExplicitNodes>,
+    spec: TargetSpec<NodeTarget, ExplicitNodes>,
   ): ReadonlyMap<NodeId, Seed> {
     const given = spec.kind === "explicit" ? spec.explicit.seeds : undefined;
     const derived = (node: NodeId): Seed => deriveSeed(this.#seed, this.#fault.name, start, node);
@@ -198,7 +198,7 @@ export class ProcessNemesis implements Nemesis {
     const { name, keepsToMinority } = this.#fault;
     const order = random(this.#seed, name, start).shuffle(nodes);
     if (!keepsToMinority) return order;
-    const victims = drawVictims(nodes, this.#voters, random(this.#seed, name, "victims"));
+    const victims = pickVictims(nodes, this.#voters, random(this.#seed, name, "victims"));
     return order.filter((node) => victims.includes(node));
   }
 

@@ -14,7 +14,7 @@ const LONGEST_MS = 160;
 const STEPS = 4;
 
 /** How long disks stall before a crash. */
-export function drawStallMs(stream: Random): number {
+export function randomStallMs(stream: Random): number {
   return stream.between(SHORTEST_MS, LONGEST_MS);
 }
 

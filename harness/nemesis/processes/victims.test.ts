@@ -1,10 +1,10 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { random } from "../../core/random.ts";
-import { drawVictims } from "./victims.ts";
+import { pickVictims } from "./victims.ts";
 
 const draw = (nodes: readonly string[], voters: readonly string[], seed: number) =>
-  drawVictims(nodes, voters, random(seed, "victims"));
+  pickVictims(nodes, voters, random(seed, "victims"));
 
 test("tutorial: victims are a minority of all nodes and of the voters", () => {
   const nodes = ["n1", "n2", "n3", "n4", "n5"];

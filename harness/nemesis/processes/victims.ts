@@ -3,7 +3,7 @@ import type { Random } from "../../core/random.ts";
 import { majorityOf } from "../faults/partition/grudges.ts";
 
 /** Picks nodes to damage permanently (at least one if possible), sparing a majority of all nodes and of the voters. */
-export function drawVictims(
+export function pickVictims(
   nodes: readonly NodeId[],
   voters: readonly NodeId[],
   stream: Random,

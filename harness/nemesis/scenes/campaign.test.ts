@@ -3,22 +3,22 @@ import type { FaultName, FaultOutcome } from "../../core/faults.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
 import { ThreadTable } from "../../generator/context.ts";
 import type { GeneratorEvent } from "../../generator/generator.ts";
-import { campaign } from "./campaign.ts";
-import type { CampaignFault } from "./campaign-options.ts";
+import { scenarioScheduler } from "./campaign.ts";
+import type { SchedulerFault } from "./campaign-options.ts";
 
-const PARTITION: CampaignFault = {
+const PARTITION: SchedulerFault = {
   name: "partition",
   start: "start-partition",
   stop: "stop-partition",
   targets: ["leader-minority", "followers", "halves"],
 };
-const KILL: CampaignFault = {
+const KILL: SchedulerFault = {
   name: "kill",
   start: "kill",
   stop: "restart",
   targets: ["followers", "leaders", "all"],
 };
-const CORRUPTION: CampaignFault = {
+const CORRUPTION: SchedulerFault = {
   name: "corruption",
   start: "corrupt",
   stop: "start-corrupted",
@@ -26,7 +26,7 @@ const CORRUPTION: CampaignFault = {
 };
 
 interface Story {
-  readonly faults?: readonly CampaignFault[];
+  readonly faults?: readonly SchedulerFault[];
   readonly seed?: number;
   readonly endMs?: number;
   readonly intervalMs?: number;
@@ -62,7 +62,7 @@ function play({
   const events: Deed[] = [];
   const inPlace = new Set<FaultName>();
   let heals: GeneratorEvent[] = [];
-  let generator = campaign({ seed, intervalMs, endMs, faults, failoverMs, rejoinMs });
+  let generator = scenarioScheduler({ seed, intervalMs, endMs, faults, failoverMs, rejoinMs });
   const tell = (event: GeneratorEvent): void => {
     generator = generator.update(table.context(event.time), event);
   };
@@ -206,7 +206,7 @@ test("in a leaderless system, nodes crash repeatedly, each time after the previo
 
 test("with slow nodes, a scenario does not repeat a fault before all types have occurred", () => {
   const targets = ["one", "minority", "majority", "all"];
-  const pause: CampaignFault = { name: "pause", start: "pause", stop: "resume", targets };
+  const pause: SchedulerFault = { name: "pause", start: "pause", stop: "resume", targets };
   const faults = [PARTITION, KILL, pause].map((fault) => ({ ...fault, targets }));
   const events = play({ faults, healMs: 6_000, endMs: 30_000 });
   const begun = events.filter(({ f }) => faults.some(({ start }) => start === f));

@@ -2,18 +2,18 @@ import { NS_PER_MS, type TimeNs } from "../../core/ids.ts";
 import { random } from "../../core/random.ts";
 import type { Context, Generator, GeneratorEvent, Next } from "../../generator/generator.ts";
 import { isEndOfOperation, offer } from "../schedule/lane.ts";
-import type { CampaignFault, CampaignOptions } from "./campaign-options.ts";
-import { type CampaignState, dueOfNextScene, wantedAfter, withNextScene } from "./next-scene.ts";
-import { faultsInPlace, isHeldUp, isOver, type Played } from "./played.ts";
-import { afterAcknowledgement, afterAnswer, afterAsking, awaitsClient, dueOf } from "./progress.ts";
-import { Service } from "./service.ts";
+import type { SchedulerFault, ScenarioSchedulerOptions } from "./campaign-options.ts";
+import { type ScenarioSchedulerState, nextScenarioDueNs, wantedAfter, withNextScenario } from "./next-scene.ts";
+import { activeFaults, isStepBlocked, isOver, type StepState } from "./played.ts";
+import { afterAcknowledgement, afterCompletion, afterInvocation, awaitsClient, dueOf } from "./progress.ts";
+import { AvailabilityTracker } from "./service.ts";
 
 /**
  * The scenario scheduler: runs fault scenarios one after another and watches client operations. A scenario starts once
  * the previous one has healed and operations succeed again. A fault stays active a little longer if some operation type
  * has not yet succeeded during it.
  */
-export function campaign(options: CampaignOptions): Generator {
+export function scenarioScheduler(options: ScenarioSchedulerOptions): Generator {
   return new ScenarioScheduler(options, {
     scenarios: 0,
     startedNs: 0,
@@ -21,15 +21,15 @@ export function campaign(options: CampaignOptions): Generator {
     steps: [],
     quietNs: 0,
     seen: new Map(),
-    tracker: new Service(),
+    tracker: new AvailabilityTracker(),
   });
 }
 
 class ScenarioScheduler implements Generator {
-  readonly #options: CampaignOptions;
-  readonly #state: CampaignState;
+  readonly #options: ScenarioSchedulerOptions;
+  readonly #state: ScenarioSchedulerState;
 
-  constructor(options: CampaignOptions, state: CampaignState) {
+  constructor(options: ScenarioSchedulerOptions, state: ScenarioSchedulerState) {
     this.#options = options;
     this.#state = state;
   }
@@ -42,7 +42,7 @@ class ScenarioScheduler implements Generator {
     let wakeNs = endNs;
     for (const [at, entry] of steps.entries()) {
       const dueNs = dueOf(entry, tracker);
-      if (dueNs === null || !context.isFree(entry.step.fault) || isHeldUp(steps, at)) continue;
+      if (dueNs === null || !context.isFree(entry.step.fault) || isStepBlocked(steps, at)) continue;
       if (dueNs <= context.time) return this.#offerStep(context, at);
       wakeNs = Math.min(wakeNs, dueNs);
     }
@@ -59,7 +59,7 @@ class ScenarioScheduler implements Generator {
     const entry = steps[at];
     if (entry === undefined || !isEndOfOperation(context, event, entry.step.fault)) return this;
     const { step } = entry;
-    const status = afterAnswer(entry, event, this.#options);
+    const status = afterCompletion(entry, event, this.#options);
     const seen = new Map(this.#state.seen);
     if (status.kind === "active") seen.set(step.fault, (seen.get(step.fault) ?? 0) + 1);
     const next = this.#skipRepeatsIfLate(steps.with(at, { step, status }), seen, event.time);
@@ -68,18 +68,18 @@ class ScenarioScheduler implements Generator {
   }
 
   #betweenScenarios(context: Context, endNs: TimeNs): Next {
-    const dueNs = dueOfNextScene(this.#state, this.#options);
+    const dueNs = nextScenarioDueNs(this.#state, this.#options);
     if (dueNs > context.time)
       return { kind: "pending", rest: this, standsUntil: Math.min(dueNs, endNs) };
-    return this.#with(withNextScene(this.#state, this.#options, context.time)).next(context);
+    return this.#with(withNextScenario(this.#state, this.#options, context.time)).next(context);
   }
 
   #offerStep(context: Context, at: number): Next {
     const { steps } = this.#state;
-    const { step, status } = steps[at] as Played;
+    const { step, status } = steps[at] as StepState;
     const { fault, target } = step;
-    const { start, stop } = this.#options.faults.find((it) => it.name === fault) as CampaignFault;
-    const rest = this.#with({ steps: steps.with(at, { step, status: afterAsking(status) }) });
+    const { start, stop } = this.#options.faults.find((it) => it.name === fault) as SchedulerFault;
+    const rest = this.#with({ steps: steps.with(at, { step, status: afterInvocation(status) }) });
     return status.kind === "due"
       ? offer(context, fault, context.time, start, { target }, rest)
       : offer(context, fault, context.time, stop, null, rest);
@@ -90,11 +90,11 @@ class ScenarioScheduler implements Generator {
     const { tracker, steps } = this.#state;
     if (type === "invoke") {
       const isTried = this.#options.mayStop?.(f) === true;
-      const tried = isTried ? tracker.afterServing(f, false, faultsInPlace(steps)) : tracker;
+      const tried = isTried ? tracker.afterServing(f, false, activeFaults(steps)) : tracker;
       return this.#withService(tried.afterUse(f));
     }
     if (type !== "ok") return this;
-    const served = this.#withService(tracker.afterServing(f, true, faultsInPlace(steps)));
+    const served = this.#withService(tracker.afterServing(f, true, activeFaults(steps)));
     return f === "read" ? served : served.#afterWrite(time);
   }
 
@@ -111,10 +111,10 @@ class ScenarioScheduler implements Generator {
 
   /** If the scenario is running long, skips steps that repeat a fault type, to leave time for unused types. */
   #skipRepeatsIfLate(
-    steps: readonly Played[],
-    seen: CampaignState["seen"],
+    steps: readonly StepState[],
+    seen: ScenarioSchedulerState["seen"],
     nowNs: TimeNs,
-  ): readonly Played[] {
+  ): readonly StepState[] {
     const wanted = wantedAfter(nowNs - this.#state.startedNs, seen, this.#options);
     return steps.map((entry) =>
       entry.status.kind === "due" && !wanted.some(({ name }) => name === entry.step.fault)
@@ -123,11 +123,11 @@ class ScenarioScheduler implements Generator {
     );
   }
 
-  #withService(tracker: Service): ScenarioScheduler {
+  #withService(tracker: AvailabilityTracker): ScenarioScheduler {
     return tracker === this.#state.tracker ? this : this.#with({ tracker });
   }
 
-  #with(change: Partial<CampaignState>): ScenarioScheduler {
+  #with(change: Partial<ScenarioSchedulerState>): ScenarioScheduler {
     return new ScenarioScheduler(this.#options, { ...this.#state, ...change });
   }
 }

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { sceneOf } from "./casting.ts";
+import { selectScenario } from "./casting.ts";
 
 const NODES = ["one", "minority", "majority", "all"];
 const EQUALS = [
@@ -22,7 +22,7 @@ function firstScenario(faults, more = {}) {
     isSlow: false,
     isSharded: false,
   };
-  return sceneOf({ ...selection, ...more }, 0).map(({ fault, target }) => `${fault} ${target}`);
+  return selectScenario({ ...selection, ...more }, 0).map(({ fault, target }) => `${fault} ${target}`);
 }
 
 test("tutorial: in a system with leaders, the leader is paused first, and resumes partitioned", () => {

@@ -1,12 +1,12 @@
 import type { FaultName } from "../../core/faults.ts";
 import { type Random, random, type Seed } from "../../core/random.ts";
-import { AMONG_EQUALS } from "./among-equals.ts";
-import { AROUND_LEADERS } from "./around-leaders.ts";
-import type { Part, Scene, Span } from "./scene.ts";
-import { AMONG_REPLICAS, AMONG_SHARDS } from "./with-power-loss.ts";
+import { LEADERLESS_SCENARIOS } from "./among-equals.ts";
+import { LEADER_SCENARIOS } from "./around-leaders.ts";
+import type { StepTemplate, FaultScenario, Span } from "./scene.ts";
+import { REPLICA_SCENARIOS, SHARD_SCENARIOS } from "./with-power-loss.ts";
 
 /** One step of a scenario: a fault that is injected once and then healed. */
-export interface Stroke {
+export interface ScenarioStep {
   readonly fault: FaultName;
   readonly target: string;
   /** Delay from the start of the scenario. */
@@ -15,15 +15,15 @@ export interface Stroke {
 }
 
 /** A fault that scenarios can use. */
-export interface SceneFault {
+export interface ScenarioFault {
   readonly name: FaultName;
   readonly targets: readonly string[];
 }
 
-export interface Casting {
+export interface SelectionState {
   readonly seed: Seed;
   readonly intervalMs: number;
-  readonly faults: readonly SceneFault[];
+  readonly faults: readonly ScenarioFault[];
   /** How many times each fault has been injected so far. */
   readonly seen: ReadonlyMap<FaultName, number>;
   /** Faults during which some operation type has not succeeded yet. */
@@ -44,7 +44,7 @@ const USUAL_INTERVAL_MS = 5_000;
 const LEADER_TARGETS: readonly string[] = ["leaders", "leader", "leader-minority"];
 
 /** Selects the steps of a run's n-th scenario. */
-export function sceneOf(given: Casting, n: number): readonly Stroke[] {
+export function selectScenario(given: SelectionState, n: number): readonly ScenarioStep[] {
   const stream = random(given.seed, "scene", n);
   const scenarioMs = Math.max(GENTLE_SCENARIO_MS * scaleOf(given), given.scenarioMs);
   const selection = {
@@ -69,21 +69,21 @@ export function sceneOf(given: Casting, n: number): readonly Stroke[] {
   return randomScenario(selection, stream);
 }
 
-function scenariosFor(selection: Casting): readonly Scene[] {
-  if (hasLeaders(selection)) return AROUND_LEADERS;
+function scenariosFor(selection: SelectionState): readonly FaultScenario[] {
+  if (hasLeaders(selection)) return LEADER_SCENARIOS;
   const losesPower = selection.faults.some(({ name }) => name === "power-loss");
-  if (!losesPower) return AMONG_EQUALS;
-  return selection.isSharded ? AMONG_SHARDS : AMONG_REPLICAS;
+  if (!losesPower) return LEADERLESS_SCENARIOS;
+  return selection.isSharded ? SHARD_SCENARIOS : REPLICA_SCENARIOS;
 }
 
-function hasLeaders({ faults }: Casting): boolean {
+function hasLeaders({ faults }: SelectionState): boolean {
   return faults.some(({ targets }) => LEADER_TARGETS.some((it) => targets.includes(it)));
 }
 
 /** Corrupted nodes may never return, so corruption waits until the other faults are covered or the run is ending. */
 function isAllowedNow(
-  { name }: SceneFault,
-  { leftMs, unserved }: Casting,
+  { name }: ScenarioFault,
+  { leftMs, unserved }: SelectionState,
   scenarioMs: number,
 ): boolean {
   return name !== "corruption" || unserved.size <= 1 || leftMs <= 1.2 * scenarioMs;
@@ -106,10 +106,10 @@ function gentleScenariosFor(unserved: ReadonlySet<FaultName>): number {
 }
 
 function gentleScenario(
-  selection: Casting,
-  unserved: readonly SceneFault[],
+  selection: SelectionState,
+  unserved: readonly ScenarioFault[],
   stream: Random,
-): readonly Stroke[] {
+): readonly ScenarioStep[] {
   const inOrder = leastSeenFirst(selection, unserved, stream);
   const degrading = inOrder.find(({ name }) => DEGRADING.includes(name));
   const others = inOrder.filter(({ name }) => !DEGRADING.includes(name));
@@ -127,20 +127,20 @@ function gentleScenario(
 }
 
 /** Whether to use a gentle target: the fault has blocked operations twice already, or this may be its last use. */
-function needsGentleTarget({ name }: SceneFault, { leftMs, seen, unserved }: Casting): boolean {
+function needsGentleTarget({ name }: ScenarioFault, { leftMs, seen, unserved }: SelectionState): boolean {
   return unserved.has(name) && (leftMs < LONG_RESTART_MS || (seen.get(name) ?? 0) >= 2);
 }
 
-function gentleTarget({ targets }: SceneFault, selection: Casting, stream: Random): string {
+function gentleTarget({ targets }: ScenarioFault, selection: SelectionState, stream: Random): string {
   const gentle =
     selection.membersChange || !hasLeaders(selection) ? GENTLEST_TARGETS : GENTLE_TARGETS;
   return gentle.find((it) => targets.includes(it)) ?? stream.pick(targets);
 }
 
 /** A random scenario: one fault, and half of the time a second fault that overlaps with it. */
-function randomScenario(selection: Casting, stream: Random): readonly Stroke[] {
+function randomScenario(selection: SelectionState, stream: Random): readonly ScenarioStep[] {
   const [first, second] = leastSeenFirst(selection, selection.faults, stream);
-  const randomStep = (fault: SceneFault, after: Span, lasts: Span): Stroke => ({
+  const randomStep = (fault: ScenarioFault, after: Span, lasts: Span): ScenarioStep => ({
     fault: fault.name,
     target: needsGentleTarget(fault, selection)
       ? gentleTarget(fault, selection, stream)
@@ -155,30 +155,30 @@ function randomScenario(selection: Casting, stream: Random): readonly Stroke[] {
 }
 
 function leastSeenFirst(
-  { seen }: Casting,
-  faults: readonly SceneFault[],
+  { seen }: SelectionState,
+  faults: readonly ScenarioFault[],
   stream: Random,
-): readonly SceneFault[] {
-  const countOf = ({ name }: SceneFault): number => seen.get(name) ?? 0;
+): readonly ScenarioFault[] {
+  const countOf = ({ name }: ScenarioFault): number => seen.get(name) ?? 0;
   return stream.shuffle(faults).toSorted((a, b) => countOf(a) - countOf(b));
 }
 
-function msOf([low, high]: Span, selection: Casting, stream: Random): number {
+function msOf([low, high]: Span, selection: SelectionState, stream: Random): number {
   return Math.round(stream.between(low, high) * scaleOf(selection));
 }
 
-function scaleOf({ intervalMs }: Casting): number {
+function scaleOf({ intervalMs }: SelectionState): number {
   return intervalMs / USUAL_INTERVAL_MS;
 }
 
-function faultFor({ faults, targets }: Part, selection: Casting): SceneFault | undefined {
+function faultFor({ faults, targets }: StepTemplate, selection: SelectionState): ScenarioFault | undefined {
   return faults
     .map((name) => selection.faults.find((fault) => fault.name === name))
     .find((fault) => fault && targets.flat().some((target) => fault.targets.includes(target)));
 }
 
 /** Turns a scenario into steps. Each step counts as an injection when later steps are chosen. */
-function stepsOf(scenario: Scene, selection: Casting, stream: Random): readonly Stroke[] {
+function stepsOf(scenario: FaultScenario, selection: SelectionState, stream: Random): readonly ScenarioStep[] {
   const seen = new Map(selection.seen);
   return scenario.flatMap((part) => {
     const steps = stepFor(part, { ...selection, seen }, stream);
@@ -187,7 +187,7 @@ function stepsOf(scenario: Scene, selection: Casting, stream: Random): readonly 
   });
 }
 
-function stepFor(part: Part, selection: Casting, stream: Random): readonly Stroke[] {
+function stepFor(part: StepTemplate, selection: SelectionState, stream: Random): readonly ScenarioStep[] {
   const fault = faultFor(part, selection);
   if (fault === undefined) return [];
   const groups = part.targets.map((group) => group.filter((it) => fault.targets.includes(it)));

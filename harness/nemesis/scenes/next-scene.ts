@@ -1,26 +1,26 @@
 import type { FaultName } from "../../core/faults.ts";
 import { NS_PER_MS, type TimeNs } from "../../core/ids.ts";
 import {
-  type CampaignFault,
-  type CampaignOptions,
+  type SchedulerFault,
+  type ScenarioSchedulerOptions,
   failoverNs,
   partOfIntervalNs,
 } from "./campaign-options.ts";
-import { sceneOf } from "./casting.ts";
-import { type Played, toBePlayed } from "./played.ts";
-import type { Service } from "./service.ts";
+import { selectScenario } from "./casting.ts";
+import { type StepState, initialStepStates } from "./played.ts";
+import type { AvailabilityTracker } from "./service.ts";
 
-export interface CampaignState {
+export interface ScenarioSchedulerState {
   /** The number of scenarios started so far. */
   readonly scenarios: number;
   readonly startedNs: TimeNs;
   /** The duration of the longest scenario so far, including the time until operations succeeded again. */
   readonly longestNs: TimeNs;
-  readonly steps: readonly Played[];
+  readonly steps: readonly StepState[];
   /** When the last step of the latest scenario finished. */
   readonly quietNs: TimeNs;
   readonly seen: ReadonlyMap<FaultName, number>;
-  readonly tracker: Service;
+  readonly tracker: AvailabilityTracker;
 }
 
 /** Fractions of an interval. */
@@ -32,7 +32,7 @@ const PACE = 0.8;
 const STARTUP_NS = 3_000 * NS_PER_MS;
 
 /** When the next scenario starts: once operations succeed again, or after the failover timeout if they do not. */
-export function dueOfNextScene(state: CampaignState, options: CampaignOptions): TimeNs {
+export function nextScenarioDueNs(state: ScenarioSchedulerState, options: ScenarioSchedulerOptions): TimeNs {
   const { startedNs, quietNs, scenarios, tracker, steps } = state;
   const { faults, rejoinMs = 0 } = options;
   const timeoutNs = Math.max(scenarios === 0 ? STARTUP_NS : 0, failoverNs(options));
@@ -44,11 +44,11 @@ export function dueOfNextScene(state: CampaignState, options: CampaignOptions): 
 }
 
 /** Starts the next scenario now, chosen to fit the faults covered so far and the remaining time. */
-export function withNextScene(
-  state: CampaignState,
-  options: CampaignOptions,
+export function withNextScenario(
+  state: ScenarioSchedulerState,
+  options: ScenarioSchedulerOptions,
   nowNs: TimeNs,
-): CampaignState {
+): ScenarioSchedulerState {
   const { startedNs, scenarios, seen, tracker } = state;
   const { endMs, intervalMs, isSharded = false, membersChange = false, rejoinMs = 0 } = options;
   const longestNs = Math.max(state.longestNs, scenarios === 0 ? 0 : nowNs - startedNs);
@@ -66,16 +66,16 @@ export function withNextScene(
     isSlow: rejoinMs > 0,
     isSharded,
   };
-  const steps = toBePlayed(sceneOf(selection, scenarios), nowNs);
+  const steps = initialStepStates(selectScenario(selection, scenarios), nowNs);
   return { ...state, scenarios: scenarios + 1, startedNs: nowNs, longestNs, steps };
 }
 
 /** The faults to choose from: all of them, or only unused ones (if any) after a scenario longer than an interval. */
 export function wantedAfter(
   scenarioNs: TimeNs,
-  seen: CampaignState["seen"],
-  options: CampaignOptions,
-): readonly CampaignFault[] {
+  seen: ScenarioSchedulerState["seen"],
+  options: ScenarioSchedulerOptions,
+): readonly SchedulerFault[] {
   const { faults } = options;
   // Corruption is postponed until the end anyway, because corrupted nodes may not return.
   const unseen = faults.filter(({ name }) => !seen.has(name) && name !== "corruption");

@@ -1,6 +1,6 @@
 import type { FaultName } from "../../core/faults.ts";
 import { NS_PER_MS, type TimeNs } from "../../core/ids.ts";
-import type { Stroke } from "./casting.ts";
+import type { ScenarioStep } from "./casting.ts";
 
 /** The progress of a scenario step. */
 export type Status =
@@ -17,8 +17,8 @@ export type Status =
   | { readonly kind: "stopping"; readonly attempt: number }
   | { readonly kind: "over" };
 
-export interface Played {
-  readonly step: Stroke;
+export interface StepState {
+  readonly step: ScenarioStep;
   readonly status: Status;
 }
 
@@ -26,7 +26,7 @@ export interface Played {
 const CRASHES: readonly FaultName[] = ["kill", "power-loss"];
 
 /** The initial state of the steps of a scenario that starts now. */
-export function toBePlayed(scenario: readonly Stroke[], nowNs: TimeNs): readonly Played[] {
+export function initialStepStates(scenario: readonly ScenarioStep[], nowNs: TimeNs): readonly StepState[] {
   return scenario.map((step) => ({
     step,
     status: {
@@ -38,11 +38,11 @@ export function toBePlayed(scenario: readonly Stroke[], nowNs: TimeNs): readonly
   }));
 }
 
-export function isOver(steps: readonly Played[]): boolean {
+export function isOver(steps: readonly StepState[]): boolean {
   return steps.every(({ status }) => status.kind === "over");
 }
 
-export function faultsInPlace(steps: readonly Played[]): readonly FaultName[] {
+export function activeFaults(steps: readonly StepState[]): readonly FaultName[] {
   return steps.flatMap(({ status, step }) => (status.kind === "active" ? [step.fault] : []));
 }
 
@@ -51,9 +51,9 @@ export function faultsInPlace(steps: readonly Played[]): readonly FaultName[] {
  * scheduled after the scenario's first step, it also waits for that fault to be active, because its targets may depend
  * on that fault and injection on real nodes takes time.
  */
-export function isHeldUp(steps: readonly Played[], at: number): boolean {
-  const own = steps[at] as Played;
-  const first = steps[0] as Played;
+export function isStepBlocked(steps: readonly StepState[], at: number): boolean {
+  const own = steps[at] as StepState;
+  const first = steps[0] as StepState;
   if (first.status.kind === "starting" && first.step.afterMs < own.step.afterMs) return true;
   return steps.some(
     (other, place) =>
@@ -63,7 +63,7 @@ export function isHeldUp(steps: readonly Played[], at: number): boolean {
 }
 
 /** A packet fault must wait for crashed nodes to restart, and a crash must wait while a packet fault is healing. */
-function conflictsWith({ status, step }: Played, { afterMs, fault }: Stroke): boolean {
+function conflictsWith({ status, step }: StepState, { afterMs, fault }: ScenarioStep): boolean {
   if (fault === "packet")
     return CRASHES.includes(step.fault) && step.afterMs < afterMs && status.kind !== "over";
   return CRASHES.includes(fault) && step.fault === "packet" && status.kind === "stopping";

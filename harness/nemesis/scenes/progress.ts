@@ -2,11 +2,11 @@ import { assertNever } from "../../core/assert.ts";
 import { NS_PER_MS, type TimeNs } from "../../core/ids.ts";
 import type { Random } from "../../core/random.ts";
 import type { GeneratorEvent } from "../../generator/generator.ts";
-import { MAX_CURE_ATTEMPTS, outcomeOf } from "../schedule/lane.ts";
-import { type CampaignOptions, failoverNs, partOfIntervalNs } from "./campaign-options.ts";
-import type { Stroke } from "./casting.ts";
-import type { Played, Status } from "./played.ts";
-import type { Service } from "./service.ts";
+import { MAX_HEAL_ATTEMPTS, outcomeOf } from "../schedule/lane.ts";
+import { type ScenarioSchedulerOptions, failoverNs, partOfIntervalNs } from "./campaign-options.ts";
+import type { ScenarioStep } from "./casting.ts";
+import type { StepState, Status } from "./played.ts";
+import type { AvailabilityTracker } from "./service.ts";
 
 /** Fractions of an interval. */
 const RETRY = 0.03;
@@ -20,7 +20,7 @@ const WRITE_WAIT_NS = 100 * NS_PER_MS;
 const MAX_LAG_US = 4_000;
 
 /** When the step's next operation is due. Null if the step is finished or its lane is still busy. */
-export function dueOf({ status, step }: Played, tracker: Service): TimeNs | null {
+export function dueOf({ status, step }: StepState, tracker: AvailabilityTracker): TimeNs | null {
   switch (status.kind) {
     case "due":
       return status.awaitsClient ? status.atNs + WRITE_WAIT_NS : status.atNs;
@@ -38,16 +38,16 @@ export function dueOf({ status, step }: Played, tracker: Service): TimeNs | null
 }
 
 /** The status after the step's due operation has been invoked. */
-export function afterAsking(status: Status): Status {
+export function afterInvocation(status: Status): Status {
   if (status.kind === "due") return { kind: "starting", tries: status.tries };
   return { kind: "stopping", attempt: status.kind === "stop-due" ? status.attempt : 1 };
 }
 
 /** The status after the operation completes. A skipped injection or a failed heal is retried soon. */
-export function afterAnswer(
-  { step, status }: Played,
+export function afterCompletion(
+  { step, status }: StepState,
   completion: GeneratorEvent,
-  options: CampaignOptions,
+  options: ScenarioSchedulerOptions,
 ): Status {
   const outcome = outcomeOf(completion);
   const soonNs = completion.time + partOfIntervalNs(options, RETRY);
@@ -59,22 +59,22 @@ export function afterAnswer(
       : { kind: "over" };
   }
   const attempt = status.kind === "stopping" ? status.attempt : 1;
-  if (outcome === "healed" || attempt >= MAX_CURE_ATTEMPTS) return { kind: "over" };
+  if (outcome === "healed" || attempt >= MAX_HEAL_ATTEMPTS) return { kind: "over" };
   return { kind: "stop-due", atNs: soonNs, attempt: attempt + 1 };
 }
 
-function activeSince(nowNs: TimeNs, step: Stroke, options: CampaignOptions): Status {
+function activeSince(nowNs: TimeNs, step: ScenarioStep, options: ScenarioSchedulerOptions): Status {
   const untilNs = nowNs + step.lastsMs * NS_PER_MS;
   const longerNs = Math.max(partOfIntervalNs(options, LONGER), failoverNs(options));
   return { kind: "active", untilNs, latestNs: untilNs + (isSurvivable(step) ? longerNs : 0) };
 }
 
 /** Whether operations can succeed during the step. They cannot if a node fault affects a majority. */
-function isSurvivable({ fault, target }: Stroke): boolean {
+function isSurvivable({ fault, target }: ScenarioStep): boolean {
   return fault === "partition" || !QUORUM_TARGETS.includes(target);
 }
 
-export function awaitsClient({ status }: Played, nowNs: TimeNs): boolean {
+export function awaitsClient({ status }: StepState, nowNs: TimeNs): boolean {
   return status.kind === "due" && status.awaitsClient && status.atNs <= nowNs;
 }
 

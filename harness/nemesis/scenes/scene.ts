@@ -3,7 +3,7 @@ import type { FaultName } from "../../core/faults.ts";
 export type Span = readonly [low: number, high: number];
 
 /** The template of a scenario step. Times are in milliseconds for a 5 s fault interval, and scale with the interval. */
-export interface Part {
+export interface StepTemplate {
   /** Alternatives in order of preference. The first fault that the run enables is used. */
   readonly faults: readonly FaultName[];
   /** Groups in order of preference. A random target is picked from the first group that has an enabled target. */
@@ -13,10 +13,10 @@ export interface Part {
 }
 
 /** A combination of timed faults. Steps after the first are skipped if the run does not enable their faults. */
-export type Scene = readonly Part[];
+export type FaultScenario = readonly StepTemplate[];
 
 /** A slow network: more work is half done when a node fails, and restarted nodes receive old messages. */
-export const SLOW: Part = {
+export const SLOW: StepTemplate = {
   faults: ["packet"],
   targets: [["all"], ["majority", "minority"]],
   after: [0, 0],
@@ -24,6 +24,6 @@ export const SLOW: Part = {
 };
 
 /** All nodes restart and recover from their logs. */
-export const RESTARTED: Scene = [
+export const RESTARTED: FaultScenario = [
   { faults: ["kill"], targets: [["all"]], after: [0, 0], lasts: [50, 200] },
 ];

@@ -4,7 +4,7 @@ import type { FaultName } from "../../core/faults.ts";
 const BUSY = 20;
 
 /** Tracks which operation types succeeded, to decide when the next scenario starts and which faults were survived. */
-export class Service {
+export class AvailabilityTracker {
   readonly #used: ReadonlySet<string>;
   /** Operation types that have succeeded since the last scenario ended. */
   readonly #since: ReadonlySet<string>;
@@ -34,23 +34,23 @@ export class Service {
     return [...this.#used].every((f) => this.#under.get(fault)?.has(f) === true);
   }
 
-  afterScenario(): Service {
-    return new Service(this.#used, this.#under);
+  afterScenario(): AvailabilityTracker {
+    return new AvailabilityTracker(this.#used, this.#under);
   }
 
-  afterUse(f: string): Service {
+  afterUse(f: string): AvailabilityTracker {
     if (this.#used.has(f)) return this;
-    return new Service(new Set([...this.#used, f]), this.#under, this.#since, this.#successes);
+    return new AvailabilityTracker(new Set([...this.#used, f]), this.#under, this.#since, this.#successes);
   }
 
   /** @param isOk false for an operation type that may be unavailable during faults. An attempt is then enough. */
-  afterServing(f: string, isOk: boolean, active: readonly FaultName[]): Service {
+  afterServing(f: string, isOk: boolean, active: readonly FaultName[]): AvailabilityTracker {
     const newlyCovered = active.filter((fault) => !this.#under.get(fault)?.has(f));
     const isKnown = !isOk || (this.#since.has(f) && this.#successes >= BUSY);
     if (isKnown && newlyCovered.length === 0) return this;
     const under = new Map(this.#under);
     for (const fault of newlyCovered) under.set(fault, new Set([...(under.get(fault) ?? []), f]));
     const since = isKnown ? this.#since : new Set([...this.#since, f]);
-    return new Service(this.#used, under, since, this.#successes + (isOk ? 1 : 0));
+    return new AvailabilityTracker(this.#used, under, since, this.#successes + (isOk ? 1 : 0));
   }
 }

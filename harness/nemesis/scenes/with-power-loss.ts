@@ -1,15 +1,15 @@
-import { AMONG_EQUALS, AWAY, CUT_WHILE_SLOW, LAGGING, SUDDEN } from "./among-equals.ts";
-import type { Part, Scene } from "./scene.ts";
+import { LEADERLESS_SCENARIOS, MINORITY_OUTAGE, PARTITION_WHILE_SLOW, LAGGING, SUDDEN_CRASH } from "./among-equals.ts";
+import type { StepTemplate, FaultScenario } from "./scene.ts";
 
 /** Added to other scenarios, because a scenario of its own would take a second away from more effective ones. */
-const PAUSE: Part = { faults: ["pause"], targets: [["one"]], after: [0, 0], lasts: [200, 300] };
+const PAUSE: StepTemplate = { faults: ["pause"], targets: [["one"]], after: [0, 0], lasts: [200, 300] };
 
-const POWER_LOSS_ON_ALL: Scene = [powerLoss("all", 300)];
+const POWER_LOSS_ON_ALL: FaultScenario = [powerLoss("all", 300)];
 
-const POWER_LOSS_TWICE: Scene = [powerLoss("minority", 250), powerLoss("minority", 1_100)];
+const POWER_LOSS_TWICE: FaultScenario = [powerLoss("minority", 250), powerLoss("minority", 1_100)];
 
 /** Nodes that await a decision keep appending to their logs, crash, and serve clients again before it arrives. */
-const UNDECIDED_PARTICIPANTS: Scene = [
+const UNDECIDED_PARTICIPANTS: FaultScenario = [
   {
     faults: ["kill", "power-loss"],
     targets: [["minority"]],
@@ -20,39 +20,39 @@ const UNDECIDED_PARTICIPANTS: Scene = [
 ];
 
 /** A majority loses messages that it just received. When it restarts, the nodes that could resend them are down. */
-const SENDERS_DOWN: Scene = [
+const SENDERS_DOWN: FaultScenario = [
   powerLoss("majority", 250),
   { faults: ["kill"], targets: [["minority"]], after: [400, 450], lasts: [700, 750] },
 ];
 
 /** For leaderless replicas with power loss enabled. Their bugs appear when the replicas have diverged. */
-export const AMONG_REPLICAS: readonly Scene[] = [
+export const REPLICA_SCENARIOS: readonly FaultScenario[] = [
   [powerLoss("minority", 400), PAUSE],
-  CUT_WHILE_SLOW,
+  PARTITION_WHILE_SLOW,
   POWER_LOSS_ON_ALL,
   LAGGING,
-  AWAY,
-  CUT_WHILE_SLOW,
+  MINORITY_OUTAGE,
+  PARTITION_WHILE_SLOW,
   POWER_LOSS_ON_ALL,
-  CUT_WHILE_SLOW,
-  SUDDEN,
-  ...AMONG_EQUALS,
+  PARTITION_WHILE_SLOW,
+  SUDDEN_CRASH,
+  ...LEADERLESS_SCENARIOS,
 ];
 
 /** For shards with power loss enabled. Each loss interrupts one step of a few requests, so it takes many losses. */
-export const AMONG_SHARDS: readonly Scene[] = [
+export const SHARD_SCENARIOS: readonly FaultScenario[] = [
   POWER_LOSS_TWICE,
   UNDECIDED_PARTICIPANTS,
-  [...CUT_WHILE_SLOW, PAUSE],
+  [...PARTITION_WHILE_SLOW, PAUSE],
   SENDERS_DOWN,
   POWER_LOSS_TWICE,
   UNDECIDED_PARTICIPANTS,
   SENDERS_DOWN,
   POWER_LOSS_TWICE,
-  ...AMONG_EQUALS,
+  ...LEADERLESS_SCENARIOS,
 ];
 
-function powerLoss(target: string, afterMs: number): Part {
+function powerLoss(target: string, afterMs: number): StepTemplate {
   return {
     faults: ["power-loss"],
     targets: [[target]],

@@ -12,7 +12,7 @@ import type {
 import { pendingUntilEvent } from "../../generator/index.ts";
 import { isEndOfOperation, offer } from "./lane.ts";
 
-export interface ActPlan {
+export interface AdminOperationPlan {
   readonly lane: NemesisLane;
   readonly seed: Seed;
   readonly intervalMs: number;
@@ -30,7 +30,7 @@ const LATER = { low: 0.2, high: 0.8 } as const;
  * Generates admin operations indefinitely. They are scheduled independently of faults, and are not undone in between.
  * Half of the time, the next operation follows after only a short delay.
  */
-export function drawnActs({ lane, seed, intervalMs, start, targets }: ActPlan): Generator {
+export function randomAdminOperations({ lane, seed, intervalMs, start, targets }: AdminOperationPlan): Generator {
   return new AdminOperations(lane, start, 0, 0, (position, sinceNs) => {
     const stream = random(seed, lane, "act", position);
     const { low, high } = stream.chance(1, 2) ? SOON : LATER;
@@ -40,14 +40,14 @@ export function drawnActs({ lane, seed, intervalMs, start, targets }: ActPlan): 
   });
 }
 
-export interface ActSchedule {
+export interface AdminOperationSchedule {
   readonly lane: NemesisLane;
   readonly start: string;
   readonly acts: readonly ScheduledFault[];
 }
 
 /** Generates these admin operations at their given times from the start of the run. Late ones start immediately. */
-export function scheduledActs({ lane, start, acts }: ActSchedule): Generator {
+export function scheduledAdminOperations({ lane, start, acts }: AdminOperationSchedule): Generator {
   const inOrder = acts.toSorted((a, b) => a.startAtMs - b.startAtMs);
   return new AdminOperations(lane, start, 0, 0, (position) => {
     const op = inOrder[position];

@@ -7,15 +7,15 @@ import type {
   Next,
 } from "../../generator/generator.ts";
 import { pendingUntilEvent } from "../../generator/index.ts";
-import { isEndOfOperation, MAX_CURE_ATTEMPTS, offer, outcomeOf } from "./lane.ts";
+import { isEndOfOperation, MAX_HEAL_ATTEMPTS, offer, outcomeOf } from "./lane.ts";
 
 const RETRY_MS = 500;
 
 /** Repeats the stop operation until healing is verified, at most `attempts` times. */
-export function cureUntilHealed(
+export function stopUntilHealed(
   lane: NemesisLane,
   stop: string,
-  attempts = MAX_CURE_ATTEMPTS,
+  attempts = MAX_HEAL_ATTEMPTS,
 ): Generator {
   return new Heal(lane, stop, attempts, { kind: "due", atNs: 0, attempt: 1 });
 }

@@ -10,7 +10,7 @@ import type {
 } from "../../generator/generator.ts";
 
 /** The number of attempts to heal a fault. After that, the failure remains in the history. */
-export const MAX_CURE_ATTEMPTS = 3;
+export const MAX_HEAL_ATTEMPTS = 3;
 
 /** Offers an operation to a lane at `atNs`, or now if that has passed. */
 export function offer(

@@ -4,7 +4,7 @@ import { NS_PER_MS } from "../../core/ids.ts";
 import type { Op } from "../../core/op.ts";
 import { concat, limit, sleep, timeLimit } from "../../generator/index.ts";
 import { driveLanes, type VirtualLane } from "../testing/virtual-lanes.ts";
-import { cureUntilHealed } from "./cure.ts";
+import { stopUntilHealed } from "./cure.ts";
 import { type FaultPlan, roundOf } from "./rounds.ts";
 import { faultRounds } from "./schedule.ts";
 
@@ -199,7 +199,7 @@ describe("when things go wrong", () => {
 
 test("a fault that would outlast the time limit stays active until the limit", async () => {
   const limitMs = round(2).startMs + 50;
-  const limited = concat(timeLimit(limitMs, faultRounds(PLAN)), cureUntilHealed("kill", "restart"));
+  const limited = concat(timeLimit(limitMs, faultRounds(PLAN)), stopUntilHealed("kill", "restart"));
   const ops = await driveLanes([{ ...lane(PLAN), generator: limited }], 10_000);
   expect(begun(ops).slice(4).map(atMs)).toEqual([`${round(2).startMs} kill`, `${limitMs} restart`]);
 });
@@ -207,7 +207,7 @@ test("a fault that would outlast the time limit stays active until the limit", a
 describe("the final heal", () => {
   const heal = (outcomes: readonly (FaultOutcome | "no-record")[]): VirtualLane => ({
     ...lane(PLAN, outcomes),
-    generator: cureUntilHealed("kill", "restart"),
+    generator: stopUntilHealed("kill", "restart"),
   });
 
   test("runs once if it succeeds", async () => {

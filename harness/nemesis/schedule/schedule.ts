@@ -2,7 +2,7 @@ import { assertNever } from "../../core/assert.ts";
 import { NS_PER_MS, type TimeNs } from "../../core/ids.ts";
 import type { Context, Generator, GeneratorEvent, Next } from "../../generator/generator.ts";
 import { pendingUntilEvent } from "../../generator/index.ts";
-import { isEndOfOperation, MAX_CURE_ATTEMPTS, offer, outcomeOf } from "./lane.ts";
+import { isEndOfOperation, MAX_HEAL_ATTEMPTS, offer, outcomeOf } from "./lane.ts";
 import { type FaultPlan, fractionMs, type Round, roundOf, targetOf } from "./rounds.ts";
 
 /** The retry delay after a skipped start or failed stop, and a fault's minimum duration. A fraction of the interval. */
@@ -101,7 +101,7 @@ class FaultRounds implements Generator {
   #afterStop(attempt: number, event: GeneratorEvent): Generator {
     const progress = this.#reached();
     if (outcomeOf(event) === "healed") return this.#afterHeal(progress, event.time);
-    if (attempt >= MAX_CURE_ATTEMPTS)
+    if (attempt >= MAX_HEAL_ATTEMPTS)
       return this.#startFrom(progress, progress.round + 1, event.time);
     const atNs = event.time + this.#shortNs();
     return this.#with(progress, { kind: "stop-due", atNs, attempt: attempt + 1 });

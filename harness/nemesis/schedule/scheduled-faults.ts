@@ -9,7 +9,7 @@ import type {
   Next,
 } from "../../generator/generator.ts";
 import { nothing, pendingUntilEvent } from "../../generator/index.ts";
-import { isEndOfOperation, MAX_CURE_ATTEMPTS, offer, outcomeOf } from "./lane.ts";
+import { isEndOfOperation, MAX_HEAL_ATTEMPTS, offer, outcomeOf } from "./lane.ts";
 
 const RETRY_MS = 500;
 
@@ -96,7 +96,7 @@ class ScheduledFaults implements Generator {
   }
 
   #afterStop(attempt: number, event: GeneratorEvent): Generator {
-    if (outcomeOf(event) === "healed" || attempt >= MAX_CURE_ATTEMPTS) return this.#following();
+    if (outcomeOf(event) === "healed" || attempt >= MAX_HEAL_ATTEMPTS) return this.#following();
     const atNs = event.time + RETRY_MS * NS_PER_MS;
     return this.#with({ kind: "stop-due", atNs, attempt: attempt + 1 });
   }

@@ -15,7 +15,7 @@ export const FAKE_ADMINISTRATION = {
 } as const satisfies Administration;
 
 /** A clock that jumps to each scheduled time immediately, then calls `meanwhile`. */
-export function impatientClock(meanwhile: () => void = () => {}): Clock {
+export function instantClock(meanwhile: () => void = () => {}): Clock {
   let now = 0;
   return {
     now: () => now,

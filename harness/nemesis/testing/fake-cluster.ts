@@ -3,16 +3,16 @@ import type {
   Clog,
   Cluster,
   Disturbance,
-  FileDamage,
+  FileCorruption,
   Grudge,
   ProcessState,
-  Proof,
+  Verification,
 } from "../../cluster/cluster.ts";
 import type { NodeId } from "../../core/ids.ts";
 import type { NodeView } from "../../node/program.ts";
 
 /** Ways in which a driver, or its machine, can fail to do what was requested. */
-export interface Lies {
+export interface DriverFailures {
   /** Partitioning or healing has no effect, which verification detects. */
   cut?: boolean;
   heal?: boolean;
@@ -44,10 +44,10 @@ export class FakeCluster implements Cluster {
   readonly acts: string[] = [];
   /** Runs in the middle of each action, to simulate another lane. */
   meanwhile: () => void = () => {};
-  failures: Lies = {};
+  failures: DriverFailures = {};
   grudge: Grudge = new Map();
   clogs: readonly Clog[] = [];
-  readonly damages: FileDamage[] = [];
+  readonly damages: FileCorruption[] = [];
   /** Keyed by node and kind, such as `n1 packet`. */
   readonly imposed = new Map<string, Disturbance>();
   /** Nodes that a disturbance has crashed. */
@@ -59,17 +59,17 @@ export class FakeCluster implements Cluster {
   }
 
   readonly network = {
-    cut: async (grudge: Grudge): Promise<Proof> => {
+    cut: async (grudge: Grudge): Promise<Verification> => {
       this.acts.push("cut");
       if (!this.failures.cut) this.grudge = grudge;
       return { holds: this.grudge === grudge, evidence: { lost: this.grudge.size } };
     },
-    clog: async (clogs: readonly Clog[]): Promise<Proof> => {
+    clog: async (clogs: readonly Clog[]): Promise<Verification> => {
       this.acts.push("clog");
       if (!this.failures.clog) this.clogs = clogs;
       return { holds: this.clogs === clogs, evidence: { clogged: this.clogs.length } };
     },
-    heal: async (): Promise<Proof> => {
+    heal: async (): Promise<Verification> => {
       this.acts.push("heal");
       if (!this.failures.heal) this.grudge = new Map();
       return { holds: this.grudge.size === 0, evidence: { lost: this.grudge.size } };
@@ -80,13 +80,13 @@ export class FakeCluster implements Cluster {
     kill: (node: NodeId) => this.#perform("kill", node, "down"),
     terminate: (node: NodeId) => this.#perform("terminate", node, "down"),
     losePower: (node: NodeId) => this.#perform("lose-power", node, "down"),
-    corrupt: async (node: NodeId, damage: FileDamage): Promise<Proof | null> => {
+    corrupt: async (node: NodeId, damage: FileCorruption): Promise<Verification | null> => {
       if (this.failures.empty?.includes(node)) return null;
       this.damages.push(damage);
       return this.#perform("corrupt", node, "down");
     },
     isDamaged: (node: NodeId): boolean => this.failures.refuse?.includes(node) === true,
-    restart: async (node: NodeId): Promise<Proof> => {
+    restart: async (node: NodeId): Promise<Verification> => {
       const refuses = this.failures.refuse?.includes(node) === true;
       const { evidence } = await this.#perform("restart", node, refuses ? "down" : "running");
       return { holds: !refuses && !this.failures.restart?.includes(node), evidence };
@@ -99,13 +99,13 @@ export class FakeCluster implements Cluster {
   };
 
   readonly disturbances = {
-    impose: async (node: NodeId, disturbance: Disturbance): Promise<Proof> => {
+    impose: async (node: NodeId, disturbance: Disturbance): Promise<Verification> => {
       const key = `${node} ${disturbance.kind}`;
       await this.#begin("impose", key, node);
       if (!this.failures.impose?.includes(node)) this.imposed.set(key, disturbance);
       return this.#isImposed(key, true);
     },
-    lift: async (node: NodeId, kind: Disturbance["kind"]): Promise<Proof> => {
+    lift: async (node: NodeId, kind: Disturbance["kind"]): Promise<Verification> => {
       const key = `${node} ${kind}`;
       await this.#begin("lift", key, node);
       if (!this.failures.lift?.includes(node)) this.imposed.delete(key);
@@ -141,7 +141,7 @@ export class FakeCluster implements Cluster {
     return { sent: 0, delivered: 0, dropped: 0 };
   }
 
-  async #perform(action: string, node: NodeId, after: ProcessState): Promise<Proof> {
+  async #perform(action: string, node: NodeId, after: ProcessState): Promise<Verification> {
     await this.#begin(action, node, node);
     const worksWhenDown = action === "restart" || after === "down";
     const isFit = worksWhenDown || this.states.get(node) !== "down";
@@ -170,7 +170,7 @@ export class FakeCluster implements Cluster {
     this.meanwhile();
   }
 
-  #isImposed(key: string, expected: boolean): Proof {
+  #isImposed(key: string, expected: boolean): Verification {
     const isImposed = this.imposed.has(key);
     return { holds: isImposed === expected, evidence: { isImposed } };
   }

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 
 /** An operation's linearization point, and how long the operation is open before and after that point. */
-export interface DrawnTimes {
+export interface RandomTimes {
   readonly point: number;
   readonly before: number;
   readonly after: number;
@@ -9,13 +9,13 @@ export interface DrawnTimes {
 }
 
 /** Uses a small range, so that many times are equal. */
-export const drawnTimes: fc.Arbitrary<DrawnTimes> = fc.record({
+export const randomTimes: fc.Arbitrary<RandomTimes> = fc.record({
   point: fc.integer({ min: 0, max: 14 }),
   before: fc.integer({ min: 0, max: 4 }),
   after: fc.integer({ min: 0, max: 4 }),
   returns: fc.integer({ min: 0, max: 4 }).map((n) => n > 0),
 });
 
-export function timesOf({ point, before, after, returns }: DrawnTimes) {
+export function timesOf({ point, before, after, returns }: RandomTimes) {
   return { call: point - before, return: returns ? point + after : null };
 }

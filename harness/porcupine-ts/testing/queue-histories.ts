@@ -1,13 +1,13 @@
 import fc from "fast-check";
 import type { QueueInput, QueueOutput } from "../models/fifo-queue.ts";
 import type { Operation } from "../operation.ts";
-import { type DrawnTimes, drawnTimes, timesOf } from "./drawn-times.ts";
+import { type RandomTimes, randomTimes, timesOf } from "./drawn-times.ts";
 
 export type QueueOperation = Operation<QueueInput, QueueOutput>;
 
 interface Draw {
   readonly f: "enqueue" | "dequeue";
-  readonly times: DrawnTimes;
+  readonly times: RandomTimes;
   readonly value: number;
   /** In lossy histories, the number of elements lost just before this operation. */
   readonly losses: number;
@@ -22,7 +22,7 @@ interface Draw {
 
 const draw: fc.Arbitrary<Draw> = fc.record({
   f: fc.constantFrom("enqueue", "dequeue"),
-  times: drawnTimes,
+  times: randomTimes,
   value: fc.integer({ min: 1, max: 3 }),
   losses: fc.integer({ min: 0, max: 2 }),
   happens: fc.boolean(),
@@ -32,11 +32,11 @@ const draw: fc.Arbitrary<Draw> = fc.record({
 });
 
 /** `equal`: values can repeat. `lossy`: values are distinct, and some are lost. */
-export type Flavour = "different" | "equal" | "lossy";
+export type Flavor = "different" | "equal" | "lossy";
 
 /** Generates queue histories with mostly correct outputs, so that many of them are linearizable. */
 export function queueHistories(
-  flavor: Flavour,
+  flavor: Flavor,
   maxLength: number,
 ): fc.Arbitrary<readonly QueueOperation[]> {
   return fc
@@ -45,7 +45,7 @@ export function queueHistories(
     .chain((operations) => fc.shuffledSubarray([...operations], { minLength: operations.length }));
 }
 
-function simulate(draws: readonly Draw[], flavor: Flavour): readonly QueueOperation[] {
+function simulate(draws: readonly Draw[], flavor: Flavor): readonly QueueOperation[] {
   const queue: number[] = [];
   let fresh = 0;
   const inOrder = [...draws].sort((left, right) => left.times.point - right.times.point);

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import type { ElementInput, SetOutput } from "../models/set.ts";
 import type { Operation } from "../operation.ts";
-import { type DrawnTimes, drawnTimes, timesOf } from "./drawn-times.ts";
+import { type RandomTimes, randomTimes, timesOf } from "./drawn-times.ts";
 
 export type SetOperation = Operation<ElementInput, SetOutput>;
 
@@ -10,7 +10,7 @@ export type Reporting = "always" | "never" | "sometimes";
 
 interface Draw {
   readonly f: "add" | "remove" | "contains";
-  readonly times: DrawnTimes;
+  readonly times: RandomTimes;
   readonly happens: boolean;
   readonly correct: boolean;
   readonly reports: boolean;
@@ -18,7 +18,7 @@ interface Draw {
 
 const draw: fc.Arbitrary<Draw> = fc.record({
   f: fc.constantFrom("add", "remove", "contains"),
-  times: drawnTimes,
+  times: randomTimes,
   happens: fc.boolean(),
   correct: fc.integer({ min: 0, max: 5 }).map((n) => n > 0),
   reports: fc.boolean(),

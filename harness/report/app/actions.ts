@@ -34,7 +34,7 @@ export function showAll(store: Store): void {
 const LEAD_US = 1_000_000;
 
 /** Zooms to a finding's operations, or to its time if it has none. */
-export function showProof(store: Store, finding: number): void {
+export function showFinding(store: Store, finding: number): void {
   const span = spanOfFinding(store, finding);
   if (span) store.set({ finding, view: around(span, store.facts.endUs) });
 }
@@ -52,7 +52,7 @@ function spanOfFinding({ table, facts }: Store, finding: number): Span | null {
 }
 
 /** Selects the finding's next operation, or the previous one if `by` is -1. */
-export function stepProof(store: Store, by: 1 | -1): void {
+export function stepThroughFinding(store: Store, by: 1 | -1): void {
   const { facts, state } = store;
   const rows = facts.findings[state.finding]?.rows ?? [];
   if (rows.length === 0) return;

@@ -1,5 +1,5 @@
 /** The page's CSS colors in the current color scheme, for drawing on canvases. */
-export interface Colours {
+export interface Colors {
   readonly text: string;
   readonly muted: string;
   readonly line: string;
@@ -15,7 +15,7 @@ export interface Colours {
 
 const COLORED_FAULTS = ["partition", "kill", "pause"];
 
-export function currentColours(): Colours {
+export function currentColors(): Colors {
   const style = getComputedStyle(document.documentElement);
   const color = (name: string): string => style.getPropertyValue(`--${name}`).trim();
   return {

@@ -1,5 +1,5 @@
 import { useRef } from "preact/hooks";
-import { MomentPanel } from "./moment-panel.tsx";
+import { NodeStatePanel } from "./moment-panel.tsx";
 import { OperationList } from "./operation-list.tsx";
 import { OperationPanel } from "./operation-panel.tsx";
 import { Charts } from "./series/charts.tsx";
@@ -17,7 +17,7 @@ export function Explorer({ store }: { readonly store: Store }) {
       <Timeline store={store} onSearch={() => search.current?.focus()} />
       {omissions.length > 0 ? <p class="note">{omissions.join(" ")}</p> : null}
       <OperationPanel store={store} />
-      <MomentPanel store={store} />
+      <NodeStatePanel store={store} />
       <OperationList store={store} />
       <Charts store={store} />
     </div>

@@ -1,11 +1,11 @@
 import type { PageFacts } from "../page/page-facts.ts";
-import type { Look, Store } from "./store.ts";
+import type { ViewState, Store } from "./store.ts";
 import { LANE_MODES } from "./timeline/lanes.ts";
 
 const SETTLE_MS = 300;
 
 /** Reads the view state from the URL fragment: `#q=key:k3&lanes=node&from=1200000&to=1300000`. */
-export function readHash({ endUs }: PageFacts): Partial<Look> {
+export function readHash({ endUs }: PageFacts): Partial<ViewState> {
   const params = new URLSearchParams(location.hash.slice(1));
   const laneMode = LANE_MODES.find((mode) => mode === params.get("lanes"));
   const [fromUs, toUs] = [Number(params.get("from")), Number(params.get("to"))];
@@ -31,7 +31,7 @@ export function writeHash(store: Store): void {
   });
 }
 
-function hashOf({ query, laneMode, view }: Look): string {
+function hashOf({ query, laneMode, view }: ViewState): string {
   const params = new URLSearchParams();
   if (query !== "") params.set("q", query);
   params.set("lanes", laneMode);

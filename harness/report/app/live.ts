@@ -5,7 +5,7 @@ const INTERVAL_MS = 2_000;
  * finished and has a report, so the browser navigates there. A run appears stopped while slow checkers are still
  * working, so polling continues in that state too.
  */
-export function followServer(show: (page: Document) => Promise<void>): void {
+export function pollServer(show: (page: Document) => Promise<void>): void {
   if (document.documentElement.dataset.live === undefined) return;
   setTimeout(async () => {
     try {
@@ -19,6 +19,6 @@ export function followServer(show: (page: Document) => Promise<void>): void {
     } catch {
       // The server may come back, so keep polling.
     }
-    followServer(show);
+    pollServer(show);
   }, INTERVAL_MS);
 }

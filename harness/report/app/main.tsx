@@ -3,17 +3,17 @@ import type { RunEntry } from "../../core/run-entry.ts";
 import { decodeTable } from "../page/decode-table.ts";
 import type { PageFacts } from "../page/page-facts.ts";
 import "./style.css";
-import { showProof } from "./actions.ts";
+import { showFinding } from "./actions.ts";
 import { Explorer } from "./explorer.tsx";
 import { readHash, writeHash } from "./hash.ts";
-import { followServer } from "./live.ts";
-import { enlivenPage } from "./page.ts";
-import { enlivenProofs } from "./proof-steps.ts";
+import { pollServer } from "./live.ts";
+import { initPage } from "./page.ts";
+import { initCounterexamples } from "./proof-steps.ts";
 import { refreshStatic } from "./refresh-static.ts";
 import { RunsApp } from "./runs/runs-app.tsx";
 import { Store } from "./store.ts";
 
-enlivenPage();
+initPage();
 void start();
 
 /** Starts the run explorer or the run index, if the page has one. */
@@ -22,8 +22,8 @@ async function start(): Promise<void> {
   const runs = document.getElementById("runs-app");
   if (explorer) await startExplorer(explorer);
   if (runs) await showRuns(runs, document);
-  if (runs) followServer((page) => showRuns(runs, page));
-  if (!explorer && !runs) followServer(waitForOperations);
+  if (runs) pollServer((page) => showRuns(runs, page));
+  if (!explorer && !runs) pollServer(waitForOperations);
 }
 
 async function showRuns(host: HTMLElement, page: Document): Promise<void> {
@@ -40,7 +40,7 @@ async function waitForOperations(page: Document): Promise<void> {
 
 async function startExplorer(host: HTMLElement): Promise<void> {
   const store = await storeOf(document);
-  showProof(store, 0);
+  showFinding(store, 0);
   store.set(readHash(store.facts));
   const { findings } = store.facts;
   const row = findings[0]?.stuck ?? findings[0]?.rows.at(-1);
@@ -49,10 +49,10 @@ async function startExplorer(host: HTMLElement): Promise<void> {
   document.documentElement.classList.add("explorable");
   render(<Explorer store={store} />, host);
   performance.mark("interactive");
-  enlivenProofs(store);
+  initCounterexamples(store);
   writeHash(store);
   let shown = store;
-  followServer(async (page) => {
+  pollServer(async (page) => {
     const next = await storeOf(page);
     next.set(carriedOverState(shown, next));
     shown = next;

@@ -1,12 +1,12 @@
 import type { NodeMoment, PageLog } from "../page/page-facts.ts";
-import { type Store, useLook } from "./store.ts";
+import { type Store, useViewState } from "./store.ts";
 
 const LINES_BEFORE = 4;
 const LINES_AFTER = 3;
 
 /** Each node's state and log lines around the cursor, or at the end of the run if there is no cursor. */
-export function MomentPanel({ store }: { readonly store: Store }) {
-  const cursorUs = useLook(store, (state) => state.cursorUs);
+export function NodeStatePanel({ store }: { readonly store: Store }) {
+  const cursorUs = useViewState(store, (state) => state.cursorUs);
   const { facts } = store;
   if (facts.logs.length === 0 && facts.moments.length === 0) return null;
   const atUs = cursorUs ?? facts.endUs;

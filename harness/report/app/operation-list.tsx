@@ -4,7 +4,7 @@ import { OUTCOME_NAMES } from "../page/operation-table.ts";
 import { durationText } from "../text/numbers.ts";
 import { select } from "./actions.ts";
 import { matches } from "./search.ts";
-import { type Store, useLook } from "./store.ts";
+import { type Store, useViewState } from "./store.ts";
 import { shortText } from "./timeline/operation-text.ts";
 
 const ROW_HEIGHT = 26;
@@ -12,8 +12,8 @@ const VISIBLE_ROWS = 10;
 
 /** A text alternative to the timeline: a virtualized table of the operations that match the filter. */
 export function OperationList({ store }: { readonly store: Store }) {
-  const query = useLook(store, (state) => state.query);
-  const selected = useLook(store, (state) => state.selected);
+  const query = useViewState(store, (state) => state.query);
+  const selected = useViewState(store, (state) => state.selected);
   const rows = useMemo(() => shownRows(store, query), [store, query]);
   const [top, setTop] = useState(0);
   const box = useRef<HTMLElement>(null);

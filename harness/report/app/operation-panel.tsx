@@ -2,12 +2,12 @@ import { lineOf } from "../../core/op.ts";
 import { OUTCOME_NAMES } from "../page/operation-table.ts";
 import type { PageWindow } from "../page/page-facts.ts";
 import { letterOf } from "../text/letters.ts";
-import { type Store, useLook } from "./store.ts";
+import { type Store, useViewState } from "./store.ts";
 import { shortText, spanText } from "./timeline/operation-text.ts";
 
 /** Details of the selected operation and its role in the counterexample. */
 export function OperationPanel({ store }: { readonly store: Store }) {
-  const { selected, finding } = useLook(store, (state) => state);
+  const { selected, finding } = useViewState(store, (state) => state);
   return (
     <div class="selection" aria-live="polite">
       {selected === null ? (

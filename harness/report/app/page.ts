@@ -1,9 +1,9 @@
-import { enlivenScrollers } from "./scrollers.ts";
+import { initScrollers } from "./scrollers.ts";
 
 /** Sets up copy buttons, scrolls causal diagrams to their key events, and expands explanations for printing. */
-export function enlivenPage(): void {
+export function initPage(): void {
   document.documentElement.classList.add("scripted");
-  enlivenScrollers();
+  initScrollers();
   document.addEventListener("click", ({ target }) => {
     const button = target instanceof Element ? target.closest("button.copy") : null;
     if (button) void copy(button);

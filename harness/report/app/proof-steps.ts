@@ -1,9 +1,9 @@
 import { letterOf } from "../text/letters.ts";
-import { select, showProof, stepProof } from "./actions.ts";
+import { select, showFinding, stepThroughFinding } from "./actions.ts";
 import type { Store } from "./store.ts";
 
 /** Adds buttons to the statically rendered counterexamples for stepping through their operations. */
-export function enlivenProofs(store: Store): void {
+export function initCounterexamples(store: Store): void {
   for (const element of document.querySelectorAll<HTMLElement>("[data-proof]")) {
     const finding = Number(element.dataset.proof);
     const { atUs = null, rows = [] } = store.facts.findings[finding] ?? {};
@@ -15,7 +15,7 @@ export function enlivenProofs(store: Store): void {
     element.querySelector(".proof-walk")?.replaceChildren(
       ...(rows.length === 0 ? [] : steps),
       button("show in timeline", () => {
-        showProof(store, finding);
+        showFinding(store, finding);
         if (rows.length === 0) store.set({ cursorUs: atUs });
         document.getElementById("timeline")?.scrollIntoView({ block: "start" });
       }),
@@ -30,12 +30,12 @@ export function enlivenProofs(store: Store): void {
 
 function walk(store: Store, finding: number, by: 1 | -1): void {
   if (store.state.finding !== finding) store.set({ selected: null });
-  showProof(store, finding);
-  stepProof(store, by);
+  showFinding(store, finding);
+  stepThroughFinding(store, by);
 }
 
 function choose(store: Store, finding: number, row: number): void {
-  showProof(store, finding);
+  showFinding(store, finding);
   select(store, row);
 }
 

@@ -1,4 +1,4 @@
-import { reachLike, SCROLLERS } from "./scrollers.ts";
+import { copyFocusAttributes, SCROLLERS } from "./scrollers.ts";
 
 /** Elements that the reader can expand or scroll. */
 const PLACES = `details, ${SCROLLERS}`;
@@ -20,7 +20,7 @@ function refresh(shown: Element, next: Element): void {
   const nextPlaces = [...next.querySelectorAll<HTMLElement>(PLACES)];
   for (const [at, place] of nextPlaces.entries()) {
     const before = places[at];
-    if (before) reachLike(before, place);
+    if (before) copyFocusAttributes(before, place);
     if (place instanceof HTMLDetailsElement) place.open = before?.hasAttribute("open") ?? false;
   }
   if (shown.isEqualNode(next)) return;

@@ -6,7 +6,7 @@ const FOCUS_ATTRIBUTES = ["tabindex", "role", "aria-label"];
  * Makes overflowing elements keyboard-focusable, now and after each toggle or window resize. Elements that do not
  * overflow stay out of the tab order.
  */
-export function enlivenScrollers(): void {
+export function initScrollers(): void {
   makeScrollersFocusable();
   document.addEventListener("toggle", makeScrollersFocusable, true);
   addEventListener("resize", makeScrollersFocusable);
@@ -24,7 +24,7 @@ function makeScrollersFocusable(): void {
 }
 
 /** Copies focus attributes from `shown` to its replacement `next`, so that keyboard users keep their place. */
-export function reachLike(shown: Element, next: Element): void {
+export function copyFocusAttributes(shown: Element, next: Element): void {
   for (const name of FOCUS_ATTRIBUTES) {
     const value = shown.getAttribute(name);
     if (value !== null) next.setAttribute(name, value);

@@ -5,7 +5,7 @@ import type { LaneMode } from "./timeline/lanes.ts";
 import { isWithin, type Span } from "./timeline/view.ts";
 
 /** The view state, shared by all components of the page. */
-export interface Look {
+export interface ViewState {
   readonly view: Span;
   /** The range that the charts show: the entire run or a zoomed range. It always contains `view`. */
   readonly chartSpan: Span;
@@ -23,10 +23,10 @@ export interface Look {
 export class Store {
   readonly table: OperationTable;
   readonly facts: PageFacts;
-  #state: Look;
+  #state: ViewState;
   readonly #listeners = new Set<() => void>();
 
-  constructor(table: OperationTable, facts: PageFacts, state: Look) {
+  constructor(table: OperationTable, facts: PageFacts, state: ViewState) {
     this.table = table;
     this.facts = facts;
     this.#state = state;
@@ -37,12 +37,12 @@ export class Store {
     return { fromUs: 0, toUs: this.facts.endUs };
   }
 
-  get state(): Look {
+  get state(): ViewState {
     return this.#state;
   }
 
-  set(change: Partial<Look>): void {
-    const aspects = Object.keys(change) as (keyof Look)[];
+  set(change: Partial<ViewState>): void {
+    const aspects = Object.keys(change) as (keyof ViewState)[];
     if (aspects.every((aspect) => change[aspect] === this.#state[aspect])) return;
     const state = { ...this.#state, ...change };
     const chartSpan = isWithin(state.view, state.chartSpan) ? state.chartSpan : this.whole;
@@ -58,7 +58,7 @@ export class Store {
 }
 
 /** Selects part of the view state. The component re-renders only when that part changes. */
-export function useLook<T>(store: Store, pick: (state: Look) => T): T {
+export function useViewState<T>(store: Store, pick: (state: ViewState) => T): T {
   const [value, setValue] = useState(() => pick(store.state));
   useEffect(() => {
     const follow = (): void => setValue(() => pick(store.state));

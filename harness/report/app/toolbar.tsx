@@ -1,9 +1,9 @@
 import type { Ref } from "preact";
 import { useMemo } from "preact/hooks";
 import { countOf, countText, durationText } from "../text/numbers.ts";
-import { nextFault, pan, showAll, showProof, stepMatch, zoom } from "./actions.ts";
+import { nextFault, pan, showAll, showFinding, stepMatch, zoom } from "./actions.ts";
 import { matches } from "./search.ts";
-import { type Store, useLook } from "./store.ts";
+import { type Store, useViewState } from "./store.ts";
 import { LANE_MODES } from "./timeline/lanes.ts";
 import { KEYS } from "./timeline/timeline-keys.ts";
 
@@ -45,7 +45,7 @@ export function Toolbar({ store, searchRef }: ToolbarProps) {
 }
 
 function Search({ store, searchRef }: ToolbarProps) {
-  const query = useLook(store, (state) => state.query);
+  const query = useViewState(store, (state) => state.query);
   const mask = useMemo(() => matches(store.table, query), [store, query]);
   const count = useMemo(() => mask?.reduce((sum, bit) => sum + bit, 0) ?? null, [mask]);
   return (
@@ -96,7 +96,7 @@ function toggled(query: string, outcome: string): string {
 }
 
 function LaneChoice({ store }: { readonly store: Store }) {
-  const mode = useLook(store, ({ laneMode }) => laneMode);
+  const mode = useViewState(store, ({ laneMode }) => laneMode);
   return (
     <fieldset class="segments">
       <legend>Lanes</legend>
@@ -115,7 +115,7 @@ function LaneChoice({ store }: { readonly store: Store }) {
 }
 
 function ZoomButtons({ store }: { readonly store: Store }) {
-  const { view, finding } = useLook(store, (state) => state);
+  const { view, finding } = useViewState(store, (state) => state);
   const hasFinding = (store.facts.findings[finding]?.atUs ?? null) !== null;
   return (
     <fieldset class="segments" aria-label="View">
@@ -136,7 +136,7 @@ function ZoomButtons({ store }: { readonly store: Store }) {
         entire run
       </button>
       {hasFinding ? (
-        <button type="button" onClick={() => showProof(store, finding)}>
+        <button type="button" onClick={() => showFinding(store, finding)}>
           violation
         </button>
       ) : null}

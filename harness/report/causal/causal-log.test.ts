@@ -4,7 +4,7 @@ import { HOSTILE_TEXTS, hostileRun } from "../testing/hostile.ts";
 import { staleRead } from "../testing/stale-read.ts";
 import { traceBuilder } from "../testing/trace-builder.ts";
 import { renderCausalLog } from "./causal-log.ts";
-import { causalStory } from "./causal-story.ts";
+import { causalSlice } from "./causal-story.ts";
 import { causalTargets } from "./causal-targets.ts";
 
 /** The checker found that history lines 1 and 3 conflict. */
@@ -24,7 +24,7 @@ function tableOf(log: string): readonly string[] {
 describe("the causal log", () => {
   it("shows the leadership changes and lost messages behind a stale read", () => {
     const trace = staleRead();
-    const slice = causalStory(trace, causalTargets(trace, VERDICT));
+    const slice = causalSlice(trace, causalTargets(trace, VERDICT));
     expect(tableOf(renderCausalLog(slice))).toMatchInlineSnapshot(`
       [
         "     time s |  n1    n2    n3    | event",

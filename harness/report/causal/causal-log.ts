@@ -1,6 +1,6 @@
 import type { Trace, TraceEvent } from "../../core/trace.ts";
 import { oneLine } from "../text/visible.ts";
-import { EVENT_WORDS, eventsById, eventText, exactSeconds } from "./event-text.ts";
+import { EVENT_KEYWORDS, eventsById, eventText, exactSeconds } from "./event-text.ts";
 import { type LaneState, stateAfter, UNKNOWN_STATE } from "./lane-states.ts";
 
 const LINE_WIDTH = 120;
@@ -94,7 +94,7 @@ function truncate(text: string, width: number): string {
 
 function legend(trace: Trace, roles: ReadonlyMap<string, string>): readonly string[] {
   const letters = [...roles].map(([letter, role]) => `${letter} ${oneLine(role, 30)}`);
-  const words = EVENT_WORDS.map(([word, meaning]) => `# ${word.padEnd(6)} ${meaning}`);
+  const words = EVENT_KEYWORDS.map(([word, meaning]) => `# ${word.padEnd(6)} ${meaning}`);
   const dropped =
     trace.droppedCount > 0 ? [`# The first ${trace.droppedCount} events were dropped.`] : [];
   return [

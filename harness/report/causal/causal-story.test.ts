@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { staleRead } from "../testing/stale-read.ts";
 import { traceBuilder } from "../testing/trace-builder.ts";
-import { causalStory } from "./causal-story.ts";
+import { causalSlice } from "./causal-story.ts";
 import { causalTargets } from "./causal-targets.ts";
 
 const NO_FINDINGS = { checkers: {} };
@@ -11,7 +11,7 @@ describe("a causal slice", () => {
     const trace = staleRead();
     const last = trace.events.findLast(({ kind }) => kind === "returned")?.id ?? -1;
     const heartbeats = trace.events.filter((e) => e.kind === "received" && !e.changed);
-    const { events } = causalStory(trace, [last]);
+    const { events } = causalSlice(trace, [last]);
     const kept = events.flatMap((e) => (e.kind === "received" ? [`${e.type} to ${e.lane}`] : []));
     expect(heartbeats.length).toBeGreaterThan(kept.length);
     expect(kept).toEqual(["read to n1", "read_ok to p1"]);
@@ -27,7 +27,7 @@ describe("a causal slice", () => {
       { kind: "violation", lane: "n1", name: "x", message: "" },
       confirmed,
     );
-    const ids = causalStory(trace.build(), [violation]).events.map(({ id }) => id);
+    const ids = causalSlice(trace.build(), [violation]).events.map(({ id }) => id);
     expect(ids).toContain(round);
     expect(ids).toContain(confirmed);
     expect(ids).not.toContain(idle);
@@ -40,7 +40,7 @@ describe("a causal slice", () => {
     trace.lose(trace.send("n1", "n2", "hello"), "cut");
     trace.lose(trace.send("n1", "n2", "hello"), "loss");
     const end = trace.state("n2", "leader", 1);
-    const { events } = causalStory(trace.build(), [end]);
+    const { events } = causalSlice(trace.build(), [end]);
     const losses = events.flatMap((e) => (e.kind === "lost" ? [[e.why, e.times]] : []));
     expect(losses).toEqual([
       ["cut", 3],
@@ -56,7 +56,7 @@ describe("a causal slice", () => {
     trace.changes("n2", [{ name: "lastIndex", from: "1", to: "2" }]);
     trace.add({ kind: "synced", lane: "n2" });
     const end = trace.state("n1", "leader", 2);
-    const { events } = causalStory(trace.build(), [end]);
+    const { events } = causalSlice(trace.build(), [end]);
     expect(events.map(({ lane, kind }) => `${lane} ${kind}`)).toEqual([
       "n2 state",
       "n2 ended",
@@ -67,7 +67,7 @@ describe("a causal slice", () => {
   it("contains the send event of every received or lost message", () => {
     const trace = staleRead();
     const messages = trace.events.flatMap(({ id }) => {
-      const { events } = causalStory(trace, [id]);
+      const { events } = causalSlice(trace, [id]);
       const ids = new Set(events.map((event) => event.id));
       return events
         .filter(({ kind }) => kind === "received" || kind === "lost")

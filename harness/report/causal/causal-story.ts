@@ -11,7 +11,7 @@ import { causalPast, directCauses } from "./causal-past.ts";
  *   leaves no message. Other state changes and syncs are kept only if they are in the causal past.
  * - The first of consecutive messages lost on the same link for the same reason, with a count of the others.
  */
-export function causalStory(trace: Trace, targets: readonly number[]): Trace {
+export function causalSlice(trace: Trace, targets: readonly number[]): Trace {
   const last = Math.max(...targets, -1);
   const events = trace.events.filter(({ id }) => id <= last);
   const before: Trace = { ...trace, events };

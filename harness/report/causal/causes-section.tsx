@@ -4,7 +4,7 @@ import type { RunData } from "../run-data.ts";
 import { countOf } from "../text/numbers.ts";
 import { CausalDrawing } from "./causal-drawing.tsx";
 import { renderCausalLog } from "./causal-log.ts";
-import { causalStory } from "./causal-story.ts";
+import { causalSlice } from "./causal-story.ts";
 import { causalTargets } from "./causal-targets.ts";
 import { MessageLegend } from "./message-legend.tsx";
 import { messageNames } from "./message-names.ts";
@@ -19,7 +19,7 @@ interface CausesSectionProps {
 
 /** The events that led to the violation, as a Lamport diagram and as a log. */
 export function CausesSection({ data, trace }: CausesSectionProps) {
-  const slice = causalStory(trace, causalTargets(trace, data.verdict));
+  const slice = causalSlice(trace, causalTargets(trace, data.verdict));
   const names = messageNames(slice);
   const logged = { ...slice, events: slice.events.slice(-MAX_LOG_EVENTS) };
   return (

@@ -22,7 +22,7 @@ export function eventsById({ events }: Trace): ReadonlyMap<number, TraceEvent> {
 }
 
 /** The keywords that start log lines, with their meanings. */
-export const EVENT_WORDS = [
+export const EVENT_KEYWORDS = [
   ["call", "a client invokes an operation"],
   ["return", "an operation completes"],
   ["msg", "a message is received (send time in parentheses)"],

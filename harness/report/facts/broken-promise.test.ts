@@ -3,11 +3,11 @@ import { MODEL_PROMISES } from "../../core/consistency.ts";
 import { ladderDetails } from "../../core/ladder.ts";
 import type { CheckerResult } from "../../core/verdict.ts";
 import { failingRun } from "../testing/fixtures.ts";
-import { brokenPromise } from "./broken-promise.ts";
+import { violatedGuarantee } from "./broken-promise.ts";
 
 const { verdict } = failingRun();
 const of = (checkers: Readonly<Record<string, CheckerResult>>) =>
-  brokenPromise({ ...verdict, checkers });
+  violatedGuarantee({ ...verdict, checkers });
 
 test("describes the violated consistency model", () => {
   expect(of({ stats: { valid: true }, linearizable: { valid: false } })).toEqual({

@@ -18,14 +18,14 @@ const CHECKER_GUARANTEES: Readonly<Record<string, string>> = {
 };
 
 /** The guarantee that a run violated. */
-export interface BrokenPromise {
+export interface ViolatedGuarantee {
   /** The name of the consistency model, if the guarantee is one. */
   readonly name: string | null;
   readonly promise: string;
 }
 
 /** The guarantee of the first checker that reported invalid. Null if that checker's reason is enough. */
-export function brokenPromise(verdict: VerdictDocument): BrokenPromise | null {
+export function violatedGuarantee(verdict: VerdictDocument): ViolatedGuarantee | null {
   const [found] = Object.entries(verdict.checkers).filter(([, { valid }]) => valid === false);
   if (!found) return null;
   const [checker, result] = found;

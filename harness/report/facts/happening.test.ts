@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { happeningIn, happeningOf, happeningText } from "./happening.ts";
+import { transactionAnomalyIn, anomalyLabelOf, anomalyLabelText } from "./happening.ts";
 
 it.each([
   ["write skew (G2-item)", { anomaly: "G2-item", meaning: "Transactions ..." }],
@@ -8,9 +8,9 @@ it.each([
   ["lost update", { anomaly: "lost-update", meaning: "Transactions ..." }],
   ["one-leader-a-term", { anomaly: "one-leader-a-term" }],
 ])("labels the anomaly as %s", (text, finding) => {
-  expect(happeningText(happeningOf(finding))).toBe(text);
+  expect(anomalyLabelText(anomalyLabelOf(finding))).toBe(text);
 });
 
 it("returns no anomaly without a transaction counterexample", () => {
-  expect(happeningIn([])).toBeNull();
+  expect(transactionAnomalyIn([])).toBeNull();
 });

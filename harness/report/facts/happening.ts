@@ -1,9 +1,9 @@
 import { plainNameOf } from "../../core/anomaly-names.ts";
 import { oneLine } from "../text/visible.ts";
-import type { Proof } from "./proof.ts";
+import type { ReportFinding } from "./proof.ts";
 
 /** An anomaly's common name, formal name and definition. */
-export interface Happening {
+export interface AnomalyLabel {
   /** The common name, such as `write skew`. */
   readonly name: string;
   /** The formal name, such as `G2-item`. Null if it is the same as the common name. */
@@ -13,7 +13,7 @@ export interface Happening {
 }
 
 /** Names the anomaly of a finding. */
-export function happeningOf(finding: Pick<Proof, "anomaly" | "called" | "meaning">): Happening {
+export function anomalyLabelOf(finding: Pick<ReportFinding, "anomaly" | "called" | "meaning">): AnomalyLabel {
   const { anomaly, called = plainNameOf(anomaly), meaning = null } = finding;
   const isSame = called === anomaly;
   // System-specific invariants keep the hyphenated names that they have in the system's source.
@@ -22,12 +22,12 @@ export function happeningOf(finding: Pick<Proof, "anomaly" | "called" | "meaning
 }
 
 /** The anomaly of the first transaction counterexample. Null if there is none. */
-export function happeningIn(findings: readonly Proof[]): Happening | null {
+export function transactionAnomalyIn(findings: readonly ReportFinding[]): AnomalyLabel | null {
   const first = findings.find(({ graph, valid }) => valid === false && graph !== undefined);
-  return first === undefined ? null : happeningOf(first);
+  return first === undefined ? null : anomalyLabelOf(first);
 }
 
 /** `write skew (G2-item)` */
-export function happeningText({ code, name }: Happening): string {
+export function anomalyLabelText({ code, name }: AnomalyLabel): string {
   return code === null ? name : `${name} (${code})`;
 }

@@ -1,7 +1,7 @@
 import { assertNever } from "../../core/assert.ts";
 import type { Validity } from "../../core/verdict.ts";
 import type { VerdictDocument } from "../../core/verdict-document.ts";
-import type { Unjudged } from "../run-data.ts";
+import type { UncheckedState } from "../run-data.ts";
 
 export type Tone = "valid" | "invalid" | "unknown";
 
@@ -12,7 +12,7 @@ export interface Headline {
   readonly sign: "✓" | "✗" | "?" | "▸" | "■";
 }
 
-export function headlineOf(valid: Validity, unjudged?: Unjudged): Headline {
+export function headlineOf(valid: Validity, unjudged?: UncheckedState): Headline {
   if (unjudged === "running") return { tone: "unknown", word: "RUNNING", sign: "▸" };
   if (unjudged === "stopped") return { tone: "unknown", word: "STOPPED", sign: "■" };
   switch (valid) {
@@ -28,7 +28,7 @@ export function headlineOf(valid: Validity, unjudged?: Unjudged): Headline {
 }
 
 /** The checkers that reported invalid or unknown, with their reasons. Invalid results come first. */
-export function objections(
+export function nonValidResults(
   verdict: VerdictDocument,
 ): readonly { checker: string; valid: false | "unknown"; reason: string }[] {
   const found: { checker: string; valid: false | "unknown"; reason: string }[] = [];

@@ -3,7 +3,7 @@ import { failingRun } from "../testing/fixtures.ts";
 import { runData } from "../testing/run-around.ts";
 import { at, historyOf } from "../testing/synthetic-run.ts";
 import { letterOf } from "../text/letters.ts";
-import { proofsOf } from "./proof.ts";
+import { reportFindingsOf } from "./proof.ts";
 
 /** Reads at 1 s and at `readAt`, with a partition from 2 s to 4 s. */
 function readAround(readAt: number, healed = true) {
@@ -40,14 +40,14 @@ function readAround(readAt: number, healed = true) {
   ]);
   const ops = history.ops.filter(({ process }) => process !== "nemesis").map(({ index }) => index);
   const finding = { anomaly: "stale-read", key: "x", message: "first\n\nsecond", ops };
-  return proofsOf(
+  return reportFindingsOf(
     runData(history, { checkers: { sessions: { valid: false, findings: [finding] } } }),
   )[0];
 }
 
 describe("proofsOf", () => {
   it("resolves a finding's indexes to operations, without duplicates", () => {
-    const [proof] = proofsOf(failingRun());
+    const [proof] = reportFindingsOf(failingRun());
     expect(
       proof?.operations.map(({ invoke, completion }) => [invoke.f, completion?.value]),
     ).toEqual([
@@ -78,7 +78,7 @@ describe("proofsOf", () => {
     const ops = history.ops.filter(({ process }) => process !== "nemesis");
     const finding = { anomaly: "lost", message: "", ops: [ops[0]?.index ?? 0] };
     const checkers = { lost: { valid: false, findings: [finding] } };
-    expect(proofsOf(runData(historyOf(ops), { checkers }))[0]?.faultContext).toBeNull();
+    expect(reportFindingsOf(runData(historyOf(ops), { checkers }))[0]?.faultContext).toBeNull();
   });
 
   it("takes each line of the message as a step", () => {
@@ -89,7 +89,7 @@ describe("proofsOf", () => {
     const { history } = failingRun();
     const restart = history.nemesisOps.at(-1)?.index ?? 0;
     const finding = (anomaly: string) => ({ anomaly, message: "", ops: [0, restart, 999_999] });
-    const proofs = proofsOf(
+    const proofs = reportFindingsOf(
       runData(history, {
         checkers: {
           first: { valid: true, findings: [finding("curious")] },

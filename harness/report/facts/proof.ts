@@ -17,7 +17,7 @@ import { durationText } from "../text/numbers.ts";
 import { oneLine } from "../text/visible.ts";
 
 /** A checker's finding, together with the operations that it refers to. */
-export interface Proof {
+export interface ReportFinding {
   readonly checker: string;
   readonly valid: Validity;
   readonly anomaly: string;
@@ -46,7 +46,7 @@ export interface Proof {
 }
 
 /** All findings, starting with those of checkers that reported invalid. */
-export function proofsOf({ verdict, history }: RunData): readonly Proof[] {
+export function reportFindingsOf({ verdict, history }: RunData): readonly ReportFinding[] {
   const results = Object.entries(verdict.checkers);
   const ordered = [
     ...results.filter(([, { valid }]) => valid === false),

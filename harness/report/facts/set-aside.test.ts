@@ -5,7 +5,7 @@ import { renderHtmlReport } from "../html-report.tsx";
 import { renderJunit } from "../junit.ts";
 import { renderTerminalSummary } from "../terminal/terminal-summary.ts";
 import { runData } from "../testing/run-around.ts";
-import { setAsideTexts } from "./set-aside.ts";
+import { skippedOperationTexts } from "./set-aside.ts";
 
 const ASIDE = {
   what: "read of nil",
@@ -20,7 +20,7 @@ it("lists skipped operations once, next to the verdict, in every format", () => 
   const history = new History([], { ...read.facts, setAside: [ASIDE] });
   const data = runData(history, { checkers: { linearizable: { valid: true, setAside: [ASIDE] } } });
   const text = "read of nil (3 times, first on line 4): it shows nothing";
-  expect(setAsideTexts(data)).toEqual([text]);
+  expect(skippedOperationTexts(data)).toEqual([text]);
   for (const shown of [
     renderHtmlReport(data).split("</header>")[0],
     renderTerminalSummary(data, { color: false, width: 120 }),

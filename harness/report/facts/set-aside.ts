@@ -2,7 +2,7 @@ import { type SetAside, setAsideText } from "../../core/set-aside.ts";
 import type { RunData } from "../run-data.ts";
 
 /** One sentence for each group of operations that the history reader or a checker skipped. */
-export function setAsideTexts({ history, verdict }: RunData): readonly string[] {
+export function skippedOperationTexts({ history, verdict }: RunData): readonly string[] {
   const byCheckers = Object.values(verdict.checkers).flatMap(({ setAside = [] }) => setAside);
   const byWhat = new Map<string, SetAside>();
   for (const aside of [...history.facts.setAside, ...byCheckers])

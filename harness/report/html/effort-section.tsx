@@ -15,7 +15,7 @@ interface CoverageSectionProps {
 }
 
 /** Shows what the run exercised. A valid verdict is only as strong as this coverage. */
-export function EffortSection({ data, exposures }: CoverageSectionProps) {
+export function CoverageSection({ data, exposures }: CoverageSectionProps) {
   const gaps = gapsOf(data, exposures);
   return (
     <Section id="effort" title="Test coverage">

@@ -1,11 +1,11 @@
 import { NS_PER_MS } from "../../core/ids.ts";
 import { beyondClaimText } from "../facts/beyond-claim.ts";
-import { brokenPromise } from "../facts/broken-promise.ts";
+import { violatedGuarantee } from "../facts/broken-promise.ts";
 import { commandsOf } from "../facts/commands.ts";
-import { happeningIn } from "../facts/happening.ts";
-import { headlineOf, objections } from "../facts/headline.ts";
-import type { Proof } from "../facts/proof.ts";
-import { setAsideTexts } from "../facts/set-aside.ts";
+import { transactionAnomalyIn } from "../facts/happening.ts";
+import { headlineOf, nonValidResults } from "../facts/headline.ts";
+import type { ReportFinding } from "../facts/proof.ts";
+import { skippedOperationTexts } from "../facts/set-aside.ts";
 import type { RunData } from "../run-data.ts";
 import { durationText } from "../text/numbers.ts";
 import { oneLine } from "../text/visible.ts";
@@ -16,7 +16,7 @@ const REASON_CHARS = 400;
 
 interface HeadlineSectionProps {
   readonly data: RunData;
-  readonly findings: readonly Proof[];
+  readonly findings: readonly ReportFinding[];
 }
 
 /** The report's header: verdict, anomaly, reason and run parameters. */
@@ -46,7 +46,7 @@ export function HeadlineSection({ data, findings }: HeadlineSectionProps) {
 
 /** Names and defines a transaction anomaly, because few readers know codes such as G2-item. */
 function Anomaly({ findings }: Pick<HeadlineSectionProps, "findings">) {
-  const anomaly = happeningIn(findings);
+  const anomaly = transactionAnomalyIn(findings);
   if (anomaly === null) return null;
   const { code, meaning, name } = anomaly;
   return (
@@ -59,7 +59,7 @@ function Anomaly({ findings }: Pick<HeadlineSectionProps, "findings">) {
 }
 
 function Guarantee({ data: { verdict } }: { readonly data: RunData }) {
-  const broken = brokenPromise(verdict);
+  const broken = violatedGuarantee(verdict);
   if (verdict.valid !== false || broken === null) return null;
   const { name, promise } = broken;
   return (
@@ -72,7 +72,7 @@ function Guarantee({ data: { verdict } }: { readonly data: RunData }) {
 
 /** Invalid and unknown checker results whose reason differs from the verdict's. */
 function OtherResults({ data: { verdict } }: { readonly data: RunData }) {
-  const others = objections(verdict).filter(({ reason }) => reason !== verdict.reason);
+  const others = nonValidResults(verdict).filter(({ reason }) => reason !== verdict.reason);
   if (others.length === 0) return null;
   return (
     <ul class="objections">
@@ -88,7 +88,7 @@ function OtherResults({ data: { verdict } }: { readonly data: RunData }) {
 
 /** Lists skipped operations, because the verdict covers only those that were checked. */
 function SkippedOperations({ data }: { readonly data: RunData }) {
-  const texts = setAsideTexts(data);
+  const texts = skippedOperationTexts(data);
   if (texts.length === 0) return null;
   return (
     <ul class="objections">

@@ -2,7 +2,7 @@ import { NS_PER_MS } from "../../core/ids.ts";
 import type { Ladder } from "../../core/ladder.ts";
 import type { PartitionSides } from "../../core/partition-sides.ts";
 import { countOf, countText, momentText, shareText } from "../text/numbers.ts";
-import { partitionSidesText, withoutCutText } from "../text/partition-sides.ts";
+import { partitionSidesText, unpartitionedLatencyText } from "../text/partition-sides.ts";
 import { oneLine } from "../text/visible.ts";
 import { Notes } from "./parts.tsx";
 import { NumberCell, Table } from "./table.tsx";
@@ -19,7 +19,7 @@ interface PartitionSidesTableProps {
 /** Availability on each side of each partition. */
 export function PartitionSidesTable({ sides, ladder }: PartitionSidesTableProps) {
   const { cuts } = sides;
-  const latency = withoutCutText(sides);
+  const latency = unpartitionedLatencyText(sides);
   const hidden = cuts.length - MAX_PARTITIONS;
   return (
     <>

@@ -1,7 +1,7 @@
 import type { ComponentChildren } from "preact";
 import type { Validity } from "../../core/verdict.ts";
 import { headlineOf } from "../facts/headline.ts";
-import { clip, oneLine, parted, plainLines } from "../text/visible.ts";
+import { clip, oneLine, splitPreview, plainLines } from "../text/visible.ts";
 
 interface SectionProps {
   /** The section's link target. */
@@ -91,7 +91,7 @@ const MAX_CHARS = 2_500;
 
 /** Shows the start of a text and lets the reader expand the rest. Use it only where a block element is valid. */
 export function LongText({ text, chars = 400 }: LongTextProps) {
-  const { head, rest } = parted(text, chars);
+  const { head, rest } = splitPreview(text, chars);
   const shown = oneLine(head, MAX_CHARS);
   if (rest === "") return <>{shown}</>;
   return (

@@ -1,7 +1,7 @@
 import { renderToString } from "preact-render-to-string";
 import { expect, test } from "vitest";
 import { at, historyOf } from "../testing/synthetic-run.ts";
-import { momentsOf, PlacementDrawing } from "./placement-drawing.tsx";
+import { linearizationPoints, PlacementDrawing } from "./placement-drawing.tsx";
 import { linearScale } from "./svg/scale.ts";
 
 const call = (process: number, fromS: number, toS: number) => [
@@ -14,12 +14,12 @@ const x = linearScale(0, at(10), 100, 200);
 const plot = { x, left: 100, right: 200, top: 0, bottom: 60 };
 
 test("a linearization point is the invocation, or the previous point if that is later", () => {
-  expect(momentsOf({ order: [1, 0, 4], stuck: 4 }, operations)).toEqual([
+  expect(linearizationPoints({ order: [1, 0, 4], stuck: 4 }, operations)).toEqual([
     { row: 1, time: at(1) },
     { row: 0, time: at(1) },
     { row: 2, time: at(5) },
   ]);
-  expect(momentsOf({ order: [99], stuck: 4 }, operations)).toEqual([]);
+  expect(linearizationPoints({ order: [99], stuck: 4 }, operations)).toEqual([]);
 });
 
 test("draws the order as a line and marks the operation that cannot be ordered", () => {

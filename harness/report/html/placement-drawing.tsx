@@ -13,7 +13,7 @@ interface PlacementDrawingProps {
 /** Draws a valid partial order as a line through possible linearization points. */
 export function PlacementDrawing(props: PlacementDrawingProps) {
   const { placement, operations, plot, rowHeight } = props;
-  const points = momentsOf(placement, operations).map(({ row, time }) => ({
+  const points = linearizationPoints(placement, operations).map(({ row, time }) => ({
     x: plot.x(time),
     y: plot.top + (row + 0.5) * rowHeight,
   }));
@@ -43,7 +43,7 @@ export function PlacementDrawing(props: PlacementDrawingProps) {
 }
 
 /** The earliest linearization points: each operation's invocation, or the previous point if that is later. */
-export function momentsOf(
+export function linearizationPoints(
   { order }: Placement,
   operations: readonly Operation[],
 ): readonly { readonly row: number; readonly time: TimeNs }[] {

@@ -28,7 +28,7 @@ interface CounterexampleDrawingProps {
  * Draws a counterexample's operations on a time axis, one per row, with the overlapping faults. A second, narrow
  * version for phones omits the descriptions, which the table below also has.
  */
-export function ProofDrawing(props: CounterexampleDrawingProps) {
+export function CounterexampleDrawing(props: CounterexampleDrawingProps) {
   return (
     <>
       <Drawing {...props} />

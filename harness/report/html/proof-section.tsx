@@ -2,8 +2,8 @@ import type { FaultWindow } from "../../core/faults.ts";
 import type { Operation } from "../../core/history.ts";
 import { lineOf } from "../../core/op.ts";
 import { plainText } from "../../core/render.ts";
-import { happeningOf } from "../facts/happening.ts";
-import type { Proof } from "../facts/proof.ts";
+import { anomalyLabelOf } from "../facts/happening.ts";
+import type { ReportFinding } from "../facts/proof.ts";
 import { lettered } from "../text/lettered.ts";
 import { letterOf } from "../text/letters.ts";
 import { countOf, durationText, momentText } from "../text/numbers.ts";
@@ -11,7 +11,7 @@ import { callText, nameText, nodeOf, resultText } from "../text/operations.ts";
 import { oneLine } from "../text/visible.ts";
 import { CycleDrawing } from "./cycle-drawing.tsx";
 import { LongText, Notes, Section } from "./parts.tsx";
-import { ProofDrawing } from "./proof-drawing.tsx";
+import { CounterexampleDrawing } from "./proof-drawing.tsx";
 import { NumberCell, Table } from "./table.tsx";
 
 /** The number of findings shown expanded. The rest are collapsed. */
@@ -26,13 +26,13 @@ const CELL_CHARS = 160;
 const VALUE_CHARS = 1_000;
 
 interface CounterexampleSectionProps {
-  readonly findings: readonly Proof[];
+  readonly findings: readonly ReportFinding[];
   readonly invalid: boolean;
   readonly windows: readonly FaultWindow[];
 }
 
 /** Each finding's conflicting operations, with an explanation. */
-export function ProofSection({ findings, invalid, windows }: CounterexampleSectionProps) {
+export function CounterexampleSection({ findings, invalid, windows }: CounterexampleSectionProps) {
   if (findings.length === 0) {
     if (!invalid) return null;
     return (
@@ -66,7 +66,7 @@ export function ProofSection({ findings, invalid, windows }: CounterexampleSecti
 }
 
 interface FindingCardProps {
-  readonly finding: Proof;
+  readonly finding: ReportFinding;
   /** The index of this finding. */
   readonly at: number;
   readonly windows: readonly FaultWindow[];
@@ -76,7 +76,7 @@ function FindingCard({ finding, at, windows }: FindingCardProps) {
   const operations = finding.operations.slice(0, MAX_OPERATIONS);
   const steps = finding.stepParts.slice(0, MAX_STEPS);
   const hasCycle = (finding.graph?.edges.length ?? 0) > 0;
-  const { code, meaning, name } = happeningOf(finding);
+  const { code, meaning, name } = anomalyLabelOf(finding);
   return (
     <article class="card proof" data-proof={at}>
       <h3>
@@ -104,7 +104,7 @@ function FindingCard({ finding, at, windows }: FindingCardProps) {
       )}
       {operations.length > 0 ? (
         <>
-          <ProofDrawing operations={operations} windows={windows} placement={finding.placement} />
+          <CounterexampleDrawing operations={operations} windows={windows} placement={finding.placement} />
           <OperationTable operations={operations} />
         </>
       ) : null}
@@ -114,7 +114,7 @@ function FindingCard({ finding, at, windows }: FindingCardProps) {
 }
 
 interface StepsProps {
-  readonly steps: Proof["stepParts"];
+  readonly steps: ReportFinding["stepParts"];
   readonly operations: readonly Operation[];
   /** Collapse the steps, because a cycle diagram shows the same information. */
   readonly isFolded: boolean;
@@ -191,7 +191,7 @@ function OperationTable({ operations }: { readonly operations: readonly Operatio
   );
 }
 
-function omissions(finding: Proof, shownCount: number, stepCount: number): readonly string[] {
+function omissions(finding: ReportFinding, shownCount: number, stepCount: number): readonly string[] {
   const notes: string[] = [];
   const cut = finding.operations.length - shownCount;
   if (cut > 0) notes.push(`See verdict.json for ${countOf(cut, "more operation")}.`);

@@ -5,7 +5,7 @@ import { Section } from "./parts.tsx";
 const PLAN_CHARS = 20_000;
 
 /** Shows plan.json, which holds all parameters of the run. */
-export function RawSection({ data: { plan } }: { readonly data: RunData }) {
+export function PlanSection({ data: { plan } }: { readonly data: RunData }) {
   return (
     <Section id="plan" title="Plan">
       {plan === null ? (

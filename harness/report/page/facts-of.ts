@@ -1,13 +1,13 @@
 import type { FaultWindow } from "../../core/faults.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
-import type { Proof } from "../facts/proof.ts";
+import type { ReportFinding } from "../facts/proof.ts";
 import type { RunData } from "../run-data.ts";
 import { oneLine } from "../text/visible.ts";
 import { clockReadings } from "./clock-readings.ts";
 import { microseconds } from "./encode-table.ts";
-import { ledgerOf } from "./ledger.ts";
+import { boundsChartOf } from "./ledger.ts";
 import { messageSeries } from "./message-series.ts";
-import type { PageFacts, PageProof, PageWindow } from "./page-facts.ts";
+import type { PageFacts, PageFinding, PageWindow } from "./page-facts.ts";
 import { pageLogs } from "./page-logs.ts";
 
 const STEP_CHARS = 400;
@@ -16,7 +16,7 @@ const MAX_STEPS = 30;
 /** Collects the run data that the browser app needs. `rowOf` maps an invocation's index to its table row. */
 export function pageFacts(
   data: RunData,
-  findings: readonly Proof[],
+  findings: readonly ReportFinding[],
   windows: readonly FaultWindow[],
   rowOf: (invokeIndex: number) => number | undefined,
   omissions: readonly string[],
@@ -35,7 +35,7 @@ export function pageFacts(
     logs: logs.logs,
     clocks: clockReadings(history),
     messages: trace === null ? null : messageSeries(trace),
-    boundsChart: ledgerOf(history, findings[0]?.key),
+    boundsChart: boundsChartOf(history, findings[0]?.key),
     omissions,
   };
 }
@@ -50,7 +50,7 @@ function pageWindow({ fault, description, nodes, fromNs, toNs }: FaultWindow): P
   };
 }
 
-function pageFinding(finding: Proof, rowOf: (index: number) => number | undefined): PageProof {
+function pageFinding(finding: ReportFinding, rowOf: (index: number) => number | undefined): PageFinding {
   const rowsOf = (indexes: readonly number[]): readonly number[] =>
     indexes.flatMap((index) => rowOf(index) ?? []);
   const { anomaly, atNs, operations, steps, placement } = finding;

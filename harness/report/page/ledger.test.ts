@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { Json } from "../../core/json.ts";
 import { failingRun } from "../testing/fixtures.ts";
 import { at, historyOf } from "../testing/synthetic-run.ts";
-import { ledgerOf } from "./ledger.ts";
+import { boundsChartOf } from "./ledger.ts";
 
 function call(f: string, from: number, invoked: Json, returned: Json, type: "ok" | "info" = "ok") {
   const base = { process: Math.round(from), f, key: "k" };
@@ -19,7 +19,7 @@ describe("a bounds chart", () => {
       ...call("add", 2, 8, 8, "info"),
       ...call("read", 3, null, []),
     ]);
-    expect(ledgerOf(history, "k")).toEqual({
+    expect(boundsChartOf(history, "k")).toEqual({
       title: "Set size of key k: reads and allowed range",
       bounds: [
         [0, 0, 0],
@@ -35,14 +35,14 @@ describe("a bounds chart", () => {
 
   it("sums counters, including negative adds, and totals bank accounts", () => {
     const counter = historyOf([...call("add", 1, -3, -3), ...call("read", 2, null, -3)]);
-    expect(ledgerOf(counter, undefined)?.bounds.at(-1)).toEqual([1.5e6, -3, -3]);
+    expect(boundsChartOf(counter, undefined)?.bounds.at(-1)).toEqual([1.5e6, -3, -3]);
     const bank = historyOf([
       ...call("read", 1, null, { a: 9, b: 10 }),
       ...call("transfer", 2, { from: "a", to: "b", amount: 1 }, null),
       ...call("read", 3, null, { a: 9, b: 11 }),
     ]);
     // The expected total must not be taken from the first read, which can be invalid.
-    expect(ledgerOf(bank, undefined)).toMatchObject({
+    expect(boundsChartOf(bank, undefined)).toMatchObject({
       bounds: [[0, 20, 20]],
       seen: [[3e6, 20]],
       wrong: [[1e6, 19]],
@@ -63,7 +63,7 @@ describe("a bounds chart", () => {
       // Element 4 was never dequeued.
       ...out(20, null),
     ]);
-    expect(ledgerOf(history, "k")).toEqual({
+    expect(boundsChartOf(history, "k")).toEqual({
       title: "Queue elements of key k: enqueues and dequeues",
       labels: ["dequeued", "enqueued"],
       bounds: [
@@ -87,16 +87,16 @@ describe("a bounds chart", () => {
   it("marks an element as lost if a later one was dequeued, even without an empty dequeue", () => {
     const puts = [1, 2].flatMap((element) => call("enqueue", element, element, element));
     const history = historyOf([...puts, ...call("dequeue", 3, null, 2)]);
-    expect(ledgerOf(history, "k")).toMatchObject({ seen: [[3.5e6, 2]], wrong: [[1e6, 1]] });
+    expect(boundsChartOf(history, "k")).toMatchObject({ seen: [[3.5e6, 2]], wrong: [[1e6, 1]] });
     // An indeterminate dequeue may have taken the element.
     const [invoke, end] = call("dequeue", 2.6, null, null, "info");
     for (const extra of [{ observed: 1 }, {}]) {
       const excused = [...puts, invoke, { ...end, ...extra }, ...call("dequeue", 3.2, null, 2)];
-      expect(ledgerOf(historyOf(excused as never), "k")?.wrong).toEqual([]);
+      expect(boundsChartOf(historyOf(excused as never), "k")?.wrong).toEqual([]);
     }
   });
 
   it("is null for registers", () => {
-    expect(ledgerOf(failingRun().history, undefined)).toBeNull();
+    expect(boundsChartOf(failingRun().history, undefined)).toBeNull();
   });
 });

@@ -3,23 +3,23 @@ import { type History, type Operation, outcomeOf } from "../../core/history.ts";
 import { canonicalJson, type Json } from "../../core/json.ts";
 import { nameText } from "../text/operations.ts";
 import { microseconds } from "./encode-table.ts";
-import type { Ledger, LedgerPoint } from "./page-facts.ts";
-import { MAX_BOUNDS, MAX_POINTS, queueLedger } from "./queue-ledger.ts";
+import type { BoundsChart, BoundsPoint } from "./page-facts.ts";
+import { MAX_BOUNDS, MAX_POINTS, queueChart } from "./queue-ledger.ts";
 
 /**
  * Chart data that compares the reads of one key with their allowed bounds: a set's size, a counter's value, or a bank's
  * total balance. For a queue, it compares enqueues with dequeues. Uses `key` if the history has it, or else the key
  * with the most operations. Returns null for other workloads.
  */
-export function ledgerOf(history: History, key: Json | undefined): Ledger | null {
+export function boundsChartOf(history: History, key: Json | undefined): BoundsChart | null {
   const operations = operationsOn(history, key);
   const named = operations[0]?.invoke.key;
   const place = named === undefined ? "" : ` of key ${nameText(named, 40)}`;
   const isQueue = operations.some(({ invoke }) => invoke.f === "dequeue");
-  return isQueue ? queueLedger(operations, place) : readBoundsChart(operations, place);
+  return isQueue ? queueChart(operations, place) : readBoundsChart(operations, place);
 }
 
-function readBoundsChart(operations: readonly Operation[], place: string): Ledger | null {
+function readBoundsChart(operations: readonly Operation[], place: string): BoundsChart | null {
   const reads = operations.filter(({ invoke, completion }) => {
     return invoke.f === "read" && completion?.type === "ok";
   });
@@ -66,7 +66,7 @@ function quantityOf(value: Json): number | null {
     : null;
 }
 
-function withinBounds(bounds: Ledger["bounds"]): (point: LedgerPoint) => boolean {
+function withinBounds(bounds: BoundsChart["bounds"]): (point: BoundsPoint) => boolean {
   return ([atUs, value]) => {
     let [from, to] = [0, bounds.length];
     while (from < to) {

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { noteOp } from "../../core/notes.ts";
 import { historyOf, type SyntheticFault, syntheticHistory } from "../testing/synthetic-run.ts";
-import { type LogSign, recordedMoments } from "./node-moments.ts";
+import { type RoleLogEntry, recordedMoments } from "./node-moments.ts";
 
 /** The states of `n1`, which becomes leader at 1 s, given these faults and further log entries. */
-function statesOf(faults: readonly SyntheticFault[], signs: readonly LogSign[] = []) {
+function statesOf(faults: readonly SyntheticFault[], signs: readonly RoleLogEntry[] = []) {
   const history = syntheticHistory({
     seed: 1,
     operationCount: 10,

@@ -22,7 +22,7 @@ const FAULT_STATUS: Readonly<Record<string, string>> = {
 };
 
 /** The time of a node's log line, and the role that the line reports. */
-export interface LogSign {
+export interface RoleLogEntry {
   readonly atUs: number;
   /** Null if the line does not report a role. */
   readonly role: string | null;
@@ -35,7 +35,7 @@ export interface LogSign {
  */
 export function recordedMoments(
   history: History,
-  logs: readonly { readonly node: string; readonly signs: readonly LogSign[] }[],
+  logs: readonly { readonly node: string; readonly signs: readonly RoleLogEntry[] }[],
 ): readonly NodeMoment[] {
   const downtimes = downtimesIn(history);
   const nodes = new Set([...logs.map(({ node }) => node), ...downtimes.map(({ node }) => node)]);
@@ -101,7 +101,7 @@ function downtimesDuring({ fault, fromNs, nodes, toNs }: FaultWindow): readonly 
 
 function momentsOfNode(
   node: string,
-  signs: readonly LogSign[],
+  signs: readonly RoleLogEntry[],
   downtimes: readonly Downtime[],
 ): readonly NodeMoment[] {
   const moments: NodeMoment[] = [];

@@ -1,6 +1,6 @@
 import type { FaultWindow } from "../../core/faults.ts";
 import type { Operation } from "../../core/history.ts";
-import type { Proof } from "../facts/proof.ts";
+import type { ReportFinding } from "../facts/proof.ts";
 import type { RunData } from "../run-data.ts";
 import { countOf, countText } from "../text/numbers.ts";
 import { dataBlock } from "./data-block.ts";
@@ -16,7 +16,7 @@ const VALUE_CHARS = [120, 32, 12] as const;
 /** The data blocks that the browser app reads, placed at the end of a report. */
 export function pageBlocks(
   data: RunData,
-  findings: readonly Proof[],
+  findings: readonly ReportFinding[],
   windows: readonly FaultWindow[],
 ): string {
   const all = data.history.operations;
@@ -33,7 +33,7 @@ ${block}`;
 /** If there are too many operations for a page, keeps those nearest the first counterexample. */
 function around(
   all: readonly Operation[],
-  findings: readonly Proof[],
+  findings: readonly ReportFinding[],
 ): { operations: readonly Operation[]; notes: string[] } {
   if (all.length <= MAX_OPERATIONS) return { operations: all, notes: [] };
   const last = findings.find(({ operations }) => operations.length > 0)?.operations.at(-1);

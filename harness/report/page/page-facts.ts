@@ -6,7 +6,7 @@ export interface PageFacts {
   readonly nodes: readonly string[];
   readonly windows: readonly PageWindow[];
   /** In the same order as the findings on the page. */
-  readonly findings: readonly PageProof[];
+  readonly findings: readonly PageFinding[];
   readonly moments: readonly NodeMoment[];
   readonly logs: readonly PageLog[];
   /** The measured clock offsets of the nodes. */
@@ -14,7 +14,7 @@ export interface PageFacts {
   /** Null if individual messages were not traced. */
   readonly messages: MessageSeries | null;
   /** Null if this workload has no quantity to chart. */
-  readonly boundsChart: Ledger | null;
+  readonly boundsChart: BoundsChart | null;
   /** One sentence for each kind of data that was omitted or truncated. */
   readonly omissions: readonly string[];
 }
@@ -28,7 +28,7 @@ export interface PageWindow {
   readonly toUs: number | null;
 }
 
-export interface PageProof {
+export interface PageFinding {
   readonly title: string;
   /** The last operation's invocation time, or when the violation was detected. Null if unknown. */
   readonly atUs: number | null;
@@ -74,16 +74,16 @@ export interface MessageSeries {
 }
 
 /** Observed values and the bounds that earlier operations allow, for sets, counters, queues and banks. */
-export interface Ledger {
+export interface BoundsChart {
   readonly title: string;
   /** The labels of the lower and upper lines. */
   readonly labels: readonly [string, string];
   /** Both lines as steps in time order. For reads, these are the lowest and highest allowed values. */
   readonly bounds: readonly (readonly [atUs: number, low: number, high: number])[];
   /** Valid observed values. */
-  readonly seen: readonly LedgerPoint[];
+  readonly seen: readonly BoundsPoint[];
   /** Invalid observed values. */
-  readonly wrong: readonly LedgerPoint[];
+  readonly wrong: readonly BoundsPoint[];
 }
 
-export type LedgerPoint = readonly [atUs: number, value: number];
+export type BoundsPoint = readonly [atUs: number, value: number];

@@ -4,7 +4,7 @@ import type { Trace } from "../../core/trace.ts";
 import { eventsById, eventText } from "../causal/event-text.ts";
 import type { NodeLog, RunData } from "../run-data.ts";
 import { oneLine } from "../text/visible.ts";
-import { type LogSign, recordedMoments, tracedMoments } from "./node-moments.ts";
+import { type RoleLogEntry, recordedMoments, tracedMoments } from "./node-moments.ts";
 import type { NodeMoment, PageLog } from "./page-facts.ts";
 
 const LINE_CHARS = 160;
@@ -107,7 +107,7 @@ const ROLES = ["follower", "candidate", "pre-candidate", "leader"];
 const detailSchema = z.object({ term: z.number() });
 
 /** Extracts the role and term from a note that is named after a role. */
-function roleIn({ event, detail }: TimedLine): Pick<LogSign, "role" | "term"> {
+function roleIn({ event, detail }: TimedLine): Pick<RoleLogEntry, "role" | "term"> {
   const term = detailSchema.safeParse(detail).data?.term;
   const isRole = ROLES.includes(event) && term !== undefined;
   return isRole ? { role: event, term } : { role: null, term: null };

@@ -2,7 +2,7 @@ import { type Operation, outcomeOf } from "../../core/history.ts";
 import { canonicalJson, type Json } from "../../core/json.ts";
 import type { Op } from "../../core/op.ts";
 import { microseconds } from "./encode-table.ts";
-import type { Ledger, LedgerPoint } from "./page-facts.ts";
+import type { BoundsChart, BoundsPoint } from "./page-facts.ts";
 
 /** Maximum number of points and of line steps in a bounds chart. */
 export const MAX_POINTS = 5_000;
@@ -17,7 +17,7 @@ export const MAX_BOUNDS = 5_000;
  *
  * @param place the part of the title that names the key.
  */
-export function queueLedger(operations: readonly Operation[], place: string): Ledger | null {
+export function queueChart(operations: readonly Operation[], place: string): BoundsChart | null {
   const tally = tallyOf(operations);
   const items = [...tally.elements.values()]
     .filter(wasEnqueued)
@@ -27,12 +27,12 @@ export function queueLedger(operations: readonly Operation[], place: string): Le
   const dequeued = [...tally.elements.values()]
     .flatMap((element) =>
       element.taken.map((end, at) => {
-        const point: LedgerPoint = [microseconds(end.time), numbers.get(element) ?? 0];
+        const point: BoundsPoint = [microseconds(end.time), numbers.get(element) ?? 0];
         return { point, isWrong: at >= element.put.length };
       }),
     )
     .sort((left, right) => left.point[0] - right.point[0]);
-  const missed = missedOf(items, tally).map((element): LedgerPoint => {
+  const missed = missedOf(items, tally).map((element): BoundsPoint => {
     return [putUs(element), numbers.get(element) ?? 0];
   });
   const pick = (wanted: boolean) =>
@@ -131,7 +131,7 @@ function missedOf(items: readonly QueuedElement[], tally: QueueTally): readonly 
   return missed.length > tally.takers ? missed : [];
 }
 
-function linesOf(items: readonly QueuedElement[]): Ledger["bounds"] {
+function linesOf(items: readonly QueuedElement[]): BoundsChart["bounds"] {
   const ins = items.map((item) => ({ atUs: putUs(item), out: 0, in: 1 }));
   const outs = items.flatMap(({ taken: [first] }) =>
     first ? [{ atUs: microseconds(first.time), out: 1, in: 0 }] : [],

@@ -8,7 +8,7 @@ import { figureText, labelText } from "../text/labels.ts";
 import { countOf, countText, shareText } from "../text/numbers.ts";
 import type { Line } from "../text/terminal-line.ts";
 import { oneLine } from "../text/visible.ts";
-import { cutLines } from "./model-lines.ts";
+import { partitionLines } from "./model-lines.ts";
 
 const MAX_FAULTS = 4;
 
@@ -22,7 +22,7 @@ export function effortLines(data: RunData): readonly Line[] {
     { label: "operations", text: `${countText(total.invoked)}: ${counts}` },
     { label: "availability", text: availabilityText(data) },
     ...blockingLines(data),
-    ...cutLines(data),
+    ...partitionLines(data),
     ...detectionLine(data),
   ];
 }

@@ -2,7 +2,7 @@ import { PARTITION_SIDES_CHECKER, partitionSidesIn } from "../../core/partition-
 import { ladderOfRun } from "../facts/run-ladder.ts";
 import type { RunData } from "../run-data.ts";
 import { modelsThat, strongestText, whatHoldsText } from "../text/ladder.ts";
-import { partitionSidesText, withoutCutText } from "../text/partition-sides.ts";
+import { partitionSidesText, unpartitionedLatencyText } from "../text/partition-sides.ts";
 import type { Line } from "../text/terminal-line.ts";
 
 /** Enough rows for all model names at 80 columns. A truncated name would hide a result. */
@@ -35,11 +35,11 @@ function modelsLine(word: string, models: readonly string[]): readonly Line[] {
 }
 
 /** Availability on each side of a partition and latency without partitions, if the run had partitions. */
-export function cutLines({ verdict }: RunData): readonly Line[] {
+export function partitionLines({ verdict }: RunData): readonly Line[] {
   const sides = partitionSidesIn(verdict.checkers[PARTITION_SIDES_CHECKER]?.details);
   if (sides === null) return [];
   const text = partitionSidesText(sides, ladderOfRun(verdict));
-  const without = withoutCutText(sides);
+  const without = unpartitionedLatencyText(sides);
   return [
     { label: "partitioned", text, rows: 2, spare: true },
     ...(without === null ? [] : [{ label: "no partition", text: without, rows: 2, spare: true }]),

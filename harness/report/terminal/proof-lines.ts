@@ -1,6 +1,6 @@
 import { positionText } from "../../core/op.ts";
 import type { TransactionProof } from "../../core/transaction-proof.ts";
-import type { Proof } from "../facts/proof.ts";
+import type { ReportFinding } from "../facts/proof.ts";
 import type { RunData } from "../run-data.ts";
 import { countOf, momentText } from "../text/numbers.ts";
 import { callText, resultText, whereText } from "../text/operations.ts";
@@ -15,7 +15,7 @@ const OPERATION_CHARS = 72;
 const MAX_STEPS = 3;
 
 /** The operations of the first counterexample, labeled with their history lines, and its explanation. */
-export function proofLines({ verdict }: RunData, findings: readonly Proof[]): readonly Line[] {
+export function counterexampleLines({ verdict }: RunData, findings: readonly ReportFinding[]): readonly Line[] {
   const finding = findings.find(({ valid }) => valid === false);
   if (!finding) return [];
   const { operations } = finding;
@@ -31,13 +31,13 @@ export function proofLines({ verdict }: RunData, findings: readonly Proof[]): re
 }
 
 /** The name that the explanation uses for a transaction, followed by a space: `T1 `. */
-function nameIn({ graph }: Proof, { invoke }: Proof["operations"][number]): string {
+function nameIn({ graph }: ReportFinding, { invoke }: ReportFinding["operations"][number]): string {
   const node = graph?.nodes.find(({ index }) => index === invoke.index);
   return node === undefined ? "" : `${node.name} `;
 }
 
 /** The steps of the explanation that the verdict's reason does not already include. */
-function explanationLines({ graph, steps, faultContext }: Proof, reason: string): readonly Line[] {
+function explanationLines({ graph, steps, faultContext }: ReportFinding, reason: string): readonly Line[] {
   const explanation = graph?.edges.length ? edgeSteps(graph) : steps.map((step) => step.trim());
   const ends =
     explanation.length > MAX_STEPS
@@ -64,6 +64,6 @@ function edgeSteps({ contradiction, edges }: TransactionProof): readonly string[
   });
 }
 
-function spanText({ invoke, completion }: Proof["operations"][number]): string {
+function spanText({ invoke, completion }: ReportFinding["operations"][number]): string {
   return `${momentText(invoke.time)} – ${completion ? momentText(completion.time) : "never"}`;
 }

@@ -1,11 +1,11 @@
 import { commandsOf } from "../facts/commands.ts";
-import { proofsOf } from "../facts/proof.ts";
+import { reportFindingsOf } from "../facts/proof.ts";
 import type { RunData } from "../run-data.ts";
 import { countText } from "../text/numbers.ts";
 import { type Line, type LineOptions, renderLines } from "../text/terminal-line.ts";
 import { effortLines } from "./effort-lines.ts";
 import { ladderLines } from "./model-lines.ts";
-import { proofLines } from "./proof-lines.ts";
+import { counterexampleLines } from "./proof-lines.ts";
 import { headLine, verdictLines } from "./verdict-lines.ts";
 
 export interface TerminalOptions extends LineOptions {
@@ -21,11 +21,11 @@ const MAX_ROWS = 25;
  * control characters are newlines and, with `color`, Faultline's own color codes.
  */
 export function renderTerminalSummary(data: RunData, options: TerminalOptions): string {
-  const findings = proofsOf(data);
+  const findings = reportFindingsOf(data);
   const lines = [
     headLine(data),
     ...verdictLines(data, findings),
-    ...proofLines(data, findings),
+    ...counterexampleLines(data, findings),
     ...ladderLines(data),
     ...effortLines(data),
     ...problemLines(data),

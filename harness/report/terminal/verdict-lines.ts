@@ -1,9 +1,9 @@
 import { NS_PER_MS } from "../../core/ids.ts";
 import { beyondClaimText } from "../facts/beyond-claim.ts";
-import { happeningIn, happeningText } from "../facts/happening.ts";
-import { headlineOf, objections, type Tone } from "../facts/headline.ts";
-import type { Proof } from "../facts/proof.ts";
-import { setAsideTexts } from "../facts/set-aside.ts";
+import { transactionAnomalyIn, anomalyLabelText } from "../facts/happening.ts";
+import { headlineOf, nonValidResults, type Tone } from "../facts/headline.ts";
+import type { ReportFinding } from "../facts/proof.ts";
+import { skippedOperationTexts } from "../facts/set-aside.ts";
 import type { RunData } from "../run-data.ts";
 import { durationText } from "../text/numbers.ts";
 import type { Line, Style } from "../text/terminal-line.ts";
@@ -35,9 +35,9 @@ export function headLine({ verdict }: RunData): Line {
 }
 
 /** The reason, other checkers' invalid or unknown results, unclaimed faults, and skipped operations. */
-export function verdictLines(data: RunData, findings: readonly Proof[]): readonly Line[] {
+export function verdictLines(data: RunData, findings: readonly ReportFinding[]): readonly Line[] {
   const { verdict } = data;
-  const others = objections(verdict).filter(({ reason }) => reason !== verdict.reason);
+  const others = nonValidResults(verdict).filter(({ reason }) => reason !== verdict.reason);
   return [
     ...anomalyLine(findings),
     { label: "reason", text: verdict.reason, style: "bold", rows: REASON_ROWS },
@@ -46,17 +46,17 @@ export function verdictLines(data: RunData, findings: readonly Proof[]): readonl
       return { label: `${sign} ${checker}`, text: reason, rows: 2, spare: i > 0 };
     }),
     ...beyondClaimLine(beyondClaimText(data)),
-    ...setAsideTexts(data).map((text) => {
+    ...skippedOperationTexts(data).map((text) => {
       return { label: "not checked", text, style: "yellow" as const, rows: 2 };
     }),
   ];
 }
 
-function anomalyLine(findings: readonly Proof[]): readonly Line[] {
-  const anomaly = happeningIn(findings);
+function anomalyLine(findings: readonly ReportFinding[]): readonly Line[] {
+  const anomaly = transactionAnomalyIn(findings);
   if (anomaly === null) return [];
   const { meaning } = anomaly;
-  const text = `${happeningText(anomaly)}${meaning === null ? "" : `: ${meaning}`}`;
+  const text = `${anomalyLabelText(anomaly)}${meaning === null ? "" : `: ${meaning}`}`;
   return [{ label: "anomaly", text, style: "bold", rows: 2 }];
 }
 

@@ -25,12 +25,12 @@ export function indentedJson(value: Json, maxChars: number): string {
 export function callText({ f, key, value }: Op, maxChars = VALUE_CHARS): string {
   const parts = [oneLine(f, 40)];
   if (key !== undefined) parts.push(nameText(key, Math.min(40, maxChars)));
-  if (value !== null) parts.push(askedText(value, maxChars));
+  if (value !== null) parts.push(invocationValueText(value, maxChars));
   return parts.join(" ");
 }
 
 /** Formats the value of an invocation. */
-export function askedText(value: Json, maxChars = VALUE_CHARS): string {
+export function invocationValueText(value: Json, maxChars = VALUE_CHARS): string {
   const micro = microOperationsIn(value);
   if (micro) return oneLine(micro.map(invokedMicroText).join(", "), maxChars);
   return transferText(value) ?? valueText(value, maxChars);

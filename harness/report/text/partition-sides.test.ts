@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { type PartitionSides, partitionSidesIn } from "../../core/partition-sides.ts";
-import { partitionSidesText, withoutCutText } from "./partition-sides.ts";
+import { partitionSidesText, unpartitionedLatencyText } from "./partition-sides.ts";
 
 const SIDES: PartitionSides = {
   underPartition: "consistent",
@@ -38,18 +38,18 @@ test("is null for a run without partitions", () => {
 });
 
 test("describes latency without partitions, and whether operations wait for other nodes", () => {
-  expect(withoutCutText(SIDES)).toBe(
+  expect(unpartitionedLatencyText(SIDES)).toBe(
     "median read 4 ms: rerun with --latency 20 to see whether operations wait for other nodes",
   );
   const medianMs = { read: 1, write: 41 };
   const roundTrips = { read: 0.025, write: 1.025 };
   expect(
-    withoutCutText({ ...SIDES, withoutCut: { stand: "partly low latency", medianMs, roundTrips } }),
+    unpartitionedLatencyText({ ...SIDES, withoutCut: { stand: "partly low latency", medianMs, roundTrips } }),
   ).toBe(
     "median read 1 ms (0.0 round trips between nodes), write 41 ms (1.0 round trips between nodes): some operations wait for other nodes",
   );
   expect(
-    withoutCutText({
+    unpartitionedLatencyText({
       ...SIDES,
       withoutCut: { stand: "not measured", medianMs: {}, roundTrips: null },
     }),

@@ -14,7 +14,7 @@ export function partitionSidesText(sides: PartitionSides, ladder: Ladder | null)
 }
 
 /** Describes latency without partitions, and whether operations waited for other nodes (PACELC). */
-export function withoutCutText({ withoutCut }: PartitionSides): string | null {
+export function unpartitionedLatencyText({ withoutCut }: PartitionSides): string | null {
   const { medianMs, roundTrips, stand } = withoutCut;
   const medians = Object.entries(medianMs).map(([f, ms]) => {
     const count = roundTrips?.[f];

@@ -5,7 +5,7 @@ import {
   harmless,
   harmlessJson,
   oneLine,
-  parted,
+  splitPreview,
   plainLines,
   showHidden,
 } from "./visible.ts";
@@ -78,12 +78,12 @@ describe("plainLines", () => {
 describe("parted", () => {
   it("splits at a line, clause or word, and does not split slightly long text", () => {
     const text = "Key 1 is stale. Key 2 is stale too; key 3 as well";
-    expect(parted(text, 24)).toEqual({
+    expect(splitPreview(text, 24)).toEqual({
       head: "Key 1 is stale.",
       rest: "Key 2 is stale too; key 3 as well",
     });
-    expect(parted(text, 45)).toEqual({ head: text, rest: "" });
-    expect(parted("x".repeat(50), 20)).toEqual({ head: "x".repeat(20), rest: "x".repeat(30) });
+    expect(splitPreview(text, 45)).toEqual({ head: text, rest: "" });
+    expect(splitPreview("x".repeat(50), 20)).toEqual({ head: "x".repeat(20), rest: "x".repeat(30) });
   });
 });
 

@@ -45,14 +45,14 @@ export function oneLine(text: string, maxChars: number): string {
 }
 
 /** A text split into a preview and the remainder. */
-export interface Parted {
+export interface PreviewSplit {
   readonly head: string;
   /** Empty if `head` is the entire text. */
   readonly rest: string;
 }
 
 /** Splits at the last line, clause or word boundary that fits. Text up to 20% too long is not split. */
-export function parted(text: string, maxChars: number): Parted {
+export function splitPreview(text: string, maxChars: number): PreviewSplit {
   const trimmed = text.trim();
   if (trimmed.length <= 1.2 * maxChars) return { head: trimmed, rest: "" };
   const start = trimmed.slice(0, maxChars);

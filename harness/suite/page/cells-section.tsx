@@ -3,9 +3,9 @@ import { Badge, LongText, Section } from "../../report/html/parts.tsx";
 import { NumberCell, Table } from "../../report/html/table.tsx";
 import { countOf } from "../../report/text/numbers.ts";
 import { oneLine } from "../../report/text/visible.ts";
-import type { NightCell, NightJudgement } from "../judge-night.ts";
+import type { TaskResult, SuiteRunResult } from "../judge-night.ts";
 import type { Trend, TrendMark, TrendRow } from "../trend.ts";
-import { outcomeWord } from "../words.ts";
+import { outcomeLabel } from "../words.ts";
 import { reportHref } from "./report-href.ts";
 
 type Outcome = TrendMark["outcome"];
@@ -21,16 +21,16 @@ const LOOKS = {
 } as const satisfies Record<Outcome, object>;
 
 interface JobsSectionProps {
-  readonly night: NightJudgement;
+  readonly night: SuiteRunResult;
   readonly trend: Trend;
 }
 
 /** Shows each job over the recent suite runs, failures first. Jobs that never ran are collapsed. */
-export function CellsSection({ night, trend }: JobsSectionProps) {
-  const { nights, rows } = trend;
-  const run = rows.filter((row) => row.nights.some((mark) => mark !== null));
+export function JobsSection({ night, trend }: JobsSectionProps) {
+  const { suiteRuns, rows } = trend;
+  const run = rows.filter((row) => row.suiteRuns.some((mark) => mark !== null));
   const never = rows.filter((row) => !run.includes(row));
-  const span = nights.length === 1 ? "Suite run" : `${nights.length} suite runs, oldest first`;
+  const span = suiteRuns.length === 1 ? "Suite run" : `${suiteRuns.length} suite runs, oldest first`;
   return (
     <Section id="cells" title="Jobs by suite run">
       <ul class="legend">
@@ -44,7 +44,7 @@ export function CellsSection({ night, trend }: JobsSectionProps) {
         <p>No job was run.</p>
       ) : (
         <Table
-          caption={nights.length === 1 ? `${nights[0]}` : `${nights[0]} to ${nights.at(-1)}`}
+          caption={suiteRuns.length === 1 ? `${suiteRuns[0]}` : `${suiteRuns[0]} to ${suiteRuns.at(-1)}`}
           columns={["Job", span, "Latest", "#Violations", "Details"]}
         >
           {run.map((row) => (
@@ -75,16 +75,16 @@ export function CellsSection({ night, trend }: JobsSectionProps) {
 interface JobRowProps {
   readonly row: TrendRow;
   /** The job's results in the latest suite run, one per seed. */
-  readonly cells: readonly NightCell[];
+  readonly cells: readonly TaskResult[];
 }
 
 function JobRow({ cells, row }: JobRowProps) {
   const worst =
     cells.find(({ line }) => line !== null && line.outcome !== "passed") ?? cells.at(-1) ?? null;
   const folder = worst?.line?.result.folder ?? null;
-  const last = row.nights.at(-1)?.outcome ?? "not-run";
+  const last = row.suiteRuns.at(-1)?.outcome ?? "not-run";
   const badge = (
-    <Badge {...LOOKS[last]}>{worst === null ? "not planned" : outcomeWord(worst)}</Badge>
+    <Badge {...LOOKS[last]}>{worst === null ? "not planned" : outcomeLabel(worst)}</Badge>
   );
   return (
     <tr>
@@ -92,7 +92,7 @@ function JobRow({ cells, row }: JobRowProps) {
         <JobName name={row.cell} />
       </th>
       <td class="squares">
-        {row.nights.map((mark, at) => (
+        {row.suiteRuns.map((mark, at) => (
           <Mark key={at} mark={mark} />
         ))}
       </td>
@@ -108,7 +108,7 @@ function JobRow({ cells, row }: JobRowProps) {
 }
 
 /** For an ordinary pass, shows the number of operations instead of a reason. */
-function reasonOf({ line, task }: NightCell): string {
+function reasonOf({ line, task }: TaskResult): string {
   if (line === null) return "";
   const isPlain = line.outcome === "passed" && task.why !== "canary" && !line.isExpected;
   return isPlain ? countOf(line.result.ops.invoked, "operation") : line.reason;

@@ -1,7 +1,7 @@
 import { Headline, LongText } from "../../report/html/parts.tsx";
 import { countText } from "../../report/text/numbers.ts";
-import type { NightJudgement } from "../judge-night.ts";
-import { countsText, coverageText, type NightWord, wordOf } from "../words.ts";
+import type { SuiteRunResult } from "../judge-night.ts";
+import { countsText, coverageText, type SuiteVerdict, suiteVerdictOf } from "../words.ts";
 import { reportHref } from "./report-href.ts";
 
 /** The page that lists all runs, in the same folder as the trend page. */
@@ -12,17 +12,17 @@ const LOOKS = {
   FAIL: { tone: "invalid", sign: "✗" },
   UNKNOWN: { tone: "unknown", sign: "?" },
   ERROR: { tone: "trouble", sign: "!" },
-} as const satisfies Record<NightWord, object>;
+} as const satisfies Record<SuiteVerdict, object>;
 /** The style of a pass in which some jobs did not run. Green is reserved for a complete pass. */
 const PART = { tone: "none", sign: "◐" } as const;
 
 interface SuiteHeadlineProps {
-  readonly night: NightJudgement;
+  readonly night: SuiteRunResult;
 }
 
 /** Shows how many jobs ran, the verdict, and any problems. */
-export function NightHeadline({ night }: SuiteHeadlineProps) {
-  const word = wordOf(night);
+export function SuiteHeadline({ night }: SuiteHeadlineProps) {
+  const word = suiteVerdictOf(night);
   const coverage = coverageText(night);
   const isPart = word === "PASS" && coverage !== null;
   return (

@@ -1,14 +1,14 @@
 import { Command, Section } from "../../report/html/parts.tsx";
 import { countOf } from "../../report/text/numbers.ts";
 import { oneLine } from "../../report/text/visible.ts";
-import type { NightJudgement } from "../judge-night.ts";
+import type { SuiteRunResult } from "../judge-night.ts";
 import type { TrackRecord } from "../track-record.ts";
 import { anomalyText, hitText } from "../words.ts";
 
 const COMMAND_CHARS = 2_000;
 
 /** Lists violations by fingerprint, most recently seen first, each with a command to reproduce it. */
-export function ViolationsSection({ night }: { readonly night: NightJudgement }) {
+export function ViolationsSection({ night }: { readonly night: SuiteRunResult }) {
   const { quarantine, records } = night;
   return (
     <Section id="violations" title="Violations by fingerprint">
@@ -26,15 +26,15 @@ export function ViolationsSection({ night }: { readonly night: NightJudgement })
 
 interface ViolationProps {
   readonly record: TrackRecord;
-  readonly entry: NightJudgement["quarantine"][number] | undefined;
+  readonly entry: SuiteRunResult["quarantine"][number] | undefined;
 }
 
 function Violation({ entry, record }: ViolationProps) {
-  const { anomaly, example, fingerprint, firstSeen, lastSeen, nemesis, quietNights } = record;
+  const { anomaly, example, fingerprint, firstSeen, lastSeen, nemesis, runsSinceSeen } = record;
   const facts: readonly (readonly [string, string])[] = [
     ["Fingerprint", fingerprint],
     ["First seen", seenText(firstSeen)],
-    ["Last seen", `${seenText(lastSeen)}${quietText(quietNights)}`],
+    ["Last seen", `${seenText(lastSeen)}${quietText(runsSinceSeen)}`],
     ["Reproduced in", hitText(record)],
   ];
   return (

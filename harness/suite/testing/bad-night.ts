@@ -1,12 +1,12 @@
-import { judgeNight } from "../judge-night.ts";
-import type { LedgerLine } from "../ledger.ts";
+import { evaluateSuiteRun } from "../judge-night.ts";
+import type { ResultLine } from "../ledger.ts";
 import { trendOf } from "../trend.ts";
 import { renderTrendPage } from "../trend-page.tsx";
 import { passing, violating } from "./scripted.ts";
 
 const HOSTILE = `</style><script>document.title="owned"</script><img src=x onerror=alert(1)>`;
 
-function line(n: number, cell: string, more: Partial<LedgerLine> = {}): LedgerLine {
+function line(n: number, cell: string, more: Partial<ResultLine> = {}): ResultLine {
   const night = `2026-11-${10 + n}`;
   const job = { suite: "s", night, cell, args: ["run", "x"], seed: n, attempt: 1, limitMs: 1 };
   return {
@@ -37,7 +37,7 @@ function line(n: number, cell: string, more: Partial<LedgerLine> = {}): LedgerLi
 }
 
 /** Renders the page of a third suite run: a violation with HTML in its reason, a pass, and a job that did not run. */
-export function pageOfBadNight(): string {
+export function pageOfFailedSuiteRun(): string {
   const bad = { outcome: "violation", reason: HOSTILE, fingerprint: "0123456789ab" } as const;
   const job = { suite: "s", night: "", cell: "", args: [], seed: 1, attempt: 1, limitMs: 1 };
   const result = { ...violating(job, "G2-item"), folder: "nights/2026-11-13/cells/a b" };
@@ -50,6 +50,6 @@ export function pageOfBadNight(): string {
     ...({ id, why: "fill", seed: 1, estimateMs: 1 } as const),
     cell: { id, system: "x", workload: null, nemesis: null, driver: "sim", bug: null } as const,
   }));
-  const night = judgeNight({ suite: "s", night: "2026-11-13", tasks, ledger: log, quarantine: [] });
+  const night = evaluateSuiteRun({ suite: "s", night: "2026-11-13", tasks, log: log, quarantine: [] });
   return renderTrendPage(night, trendOf(night, log));
 }

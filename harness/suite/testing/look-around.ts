@@ -4,14 +4,14 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 import { expect } from "vitest";
 import { seriousIssues } from "../../report/testing/accessibility.ts";
 import { PageOpener } from "../../report/testing/browser.ts";
-import { type LedgerLine, readLedger } from "../ledger.ts";
+import { type ResultLine, readResultsLog } from "../ledger.ts";
 
 /**
  * Browses the output of a first, passing suite run with canaries: the JUnit file, the trend page, the list of runs and
  * a canary's report. Checks that no link is broken and that no page logs an error.
  */
-export async function lookAround(folder: string, suite: string): Promise<void> {
-  const log = readLedger(join(folder, "ledger.jsonl"));
+export async function checkSuitePages(folder: string, suite: string): Promise<void> {
+  const log = readResultsLog(join(folder, "ledger.jsonl"));
   const junit = readFileSync(join(folder, "junit.xml"), "utf8");
   expect(junit).toContain(`tests="${log.length}" failures="0"`);
   const opener = await PageOpener.launch();
@@ -40,6 +40,6 @@ export async function lookAround(folder: string, suite: string): Promise<void> {
   }
 }
 
-function bugOf({ bug }: LedgerLine): unknown {
+function bugOf({ bug }: ResultLine): unknown {
   return expect.stringContaining(String(bug));
 }

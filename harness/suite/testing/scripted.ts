@@ -1,8 +1,8 @@
 import type { Clock } from "../../core/clock.ts";
-import type { CellJob, CellResult, CellRunner } from "../cell-result.ts";
+import type { JobAttempt, JobResult, JobRunner } from "../cell-result.ts";
 
 /** The default result of a scripted job. */
-export function passing(job: CellJob, more: Partial<CellResult> = {}): CellResult {
+export function passing(job: JobAttempt, more: Partial<JobResult> = {}): JobResult {
   return {
     outcome: "passed",
     reason: "No violation found.",
@@ -18,7 +18,7 @@ export function passing(job: CellJob, more: Partial<CellResult> = {}): CellResul
   };
 }
 
-export function violating(job: CellJob, anomaly: string, seed = job.seed): CellResult {
+export function violating(job: JobAttempt, anomaly: string, seed = job.seed): JobResult {
   return passing(job, {
     outcome: "violation",
     reason: `${anomaly} on key 1`,
@@ -28,13 +28,13 @@ export function violating(job: CellJob, anomaly: string, seed = job.seed): CellR
 }
 
 /** Returns a job runner and a fake clock that advances by the reported duration of each job. */
-export function scriptedClock(script: (job: CellJob) => CellResult): {
+export function scriptedClock(script: (job: JobAttempt) => JobResult): {
   readonly clock: Clock;
-  readonly runCell: CellRunner;
-  readonly jobs: readonly CellJob[];
+  readonly runCell: JobRunner;
+  readonly jobs: readonly JobAttempt[];
 } {
   let nowNs = 0;
-  const jobs: CellJob[] = [];
+  const jobs: JobAttempt[] = [];
   return {
     jobs,
     clock: { now: () => nowNs, schedule: () => () => {} },

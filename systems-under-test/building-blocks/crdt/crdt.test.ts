@@ -8,7 +8,7 @@ import { gSet } from "./g-set.ts";
 import { type LwwRegisterOp, lwwRegister } from "./lww-register.ts";
 import { type OrSetOp, orSet } from "./or-set.ts";
 import { pnCounter } from "./pn-counter.ts";
-import { type Done, play, type Step, stepsOf } from "./testing/replicas.ts";
+import { type AppliedOp, runReplicas, type Step, stepsOf } from "./testing/replicas.ts";
 
 test("tutorial: replicas count independently and merge in any order", () => {
   const [a, b, c] = [{ n1: 4 }, { n1: 2, n2: 3 }, { n1: 2, n2: 1, n3: 5 }];
@@ -39,10 +39,10 @@ interface Subject<State extends Json, Op, Value extends Json, Draft> {
   readonly crdt: Crdt<State, Op, Value>;
   readonly draft: fc.Arbitrary<Draft>;
   readonly opOf: (draft: Draft, number: number, replica: string, context: Json) => Op;
-  readonly expected: (known: readonly number[], done: readonly Done<Op>[]) => Json;
+  readonly expected: (known: readonly number[], done: readonly AppliedOp<Op>[]) => Json;
 }
 
-const sumOf = (known: readonly number[], done: readonly Done<{ readonly delta: number }>[]) =>
+const sumOf = (known: readonly number[], done: readonly AppliedOp<{ readonly delta: number }>[]) =>
   known.reduce((sum, number) => sum + (done[number]?.op.delta ?? 0), 0);
 
 const element = fc.constantFrom<Json>("a", "b", 3, { c: [1] });
@@ -119,7 +119,7 @@ function lawsOf<State extends Json, Op, Value extends Json, Draft>(
   subject: Subject<State, Op, Value, Draft>,
 ) {
   const { crdt, draft, opOf, expected } = subject;
-  const playOf = (steps: readonly Step<Draft>[]) => play(crdt, steps, opOf);
+  const playOf = (steps: readonly Step<Draft>[]) => runReplicas(crdt, steps, opOf);
   const laws = (): void =>
     fc.assert(
       fc.property(stepsOf(draft), (drawn) => {
@@ -150,7 +150,7 @@ function lawsOf<State extends Json, Op, Value extends Json, Draft>(
   return { laws, twin };
 }
 
-function lastWrite(known: readonly number[], done: readonly Done<LwwRegisterOp>[]): Json {
+function lastWrite(known: readonly number[], done: readonly AppliedOp<LwwRegisterOp>[]): Json {
   const writes = known.flatMap((number) => done[number]?.op ?? []);
   const [last] = writes.toSorted(
     (a, b) => compareTimestamps(b.timestamp, a.timestamp) || Number(b.value) - Number(a.value),
@@ -159,14 +159,14 @@ function lastWrite(known: readonly number[], done: readonly Done<LwwRegisterOp>[
 }
 
 /** An add is live until a known remove has observed it. An add replaces the adds that its replica knew. */
-function elementsLeft(known: readonly number[], done: readonly Done<OrSetOp>[]): Json {
+function elementsLeft(known: readonly number[], done: readonly AppliedOp<OrSetOp>[]): Json {
   return inOrder(addsLeft(known, done).map((number) => done[number]?.op.element ?? null));
 }
 
-function addsLeft(known: readonly number[], done: readonly Done<OrSetOp>[]): readonly number[] {
+function addsLeft(known: readonly number[], done: readonly AppliedOp<OrSetOp>[]): readonly number[] {
   const gone = new Set(
     known.flatMap((number) => {
-      const { op, known: before, seen } = done[number] as Done<OrSetOp>;
+      const { op, known: before, seen } = done[number] as AppliedOp<OrSetOp>;
       const within = op.f === "remove" && op.context !== null ? seen : before;
       return addsLeft([...within], done).filter(
         (add) => canonicalJson(done[add]?.op.element ?? null) === canonicalJson(op.element),

@@ -1,15 +1,15 @@
 import type { NodeId } from "../../../harness/core/ids.ts";
 import type { Command } from "../command.ts";
-import type { Common, Part } from "./common.ts";
+import type { ZabContext, ZabRole } from "./common.ts";
 import type { ZabMessage } from "./messages.ts";
 
 /** The follower's side of Zab's three phases. */
-export class Following implements Part {
+export class Following implements ZabRole {
   readonly leader: NodeId;
-  readonly #zab: Common;
+  readonly #zab: ZabContext;
   #isReady = false;
 
-  constructor(zab: Common, leader: NodeId) {
+  constructor(zab: ZabContext, leader: NodeId) {
     this.#zab = zab;
     this.leader = leader;
     zab.connections.open(leader);
@@ -43,7 +43,7 @@ export class Following implements Part {
     this.#send({ type: "request", command });
   }
 
-  tellSessions(alive: readonly number[]): void {
+  reportSessions(alive: readonly number[]): void {
     this.#send({ type: "sessions", alive });
   }
 
@@ -69,7 +69,7 @@ export class Following implements Part {
       this.#zab.look();
       return;
     }
-    const replace = (): void => this.#zab.takeOver(message);
+    const replace = (): void => this.#zab.adoptHistory(message);
     const enter = (): void => history.enterEpoch(epoch);
     const last = proposals.at(-1)?.zxid ?? after;
     if (setup.bugs.has("epoch-before-history")) {

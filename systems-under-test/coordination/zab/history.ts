@@ -2,7 +2,7 @@ import { z } from "zod";
 import type { DiskContents, Env } from "../../../harness/node/program.ts";
 import { DurableWrites } from "../../kit/durable-writes.ts";
 import { readRecords } from "../../kit/read-records.ts";
-import { BEGINNING } from "../state.ts";
+import { INITIAL_STATE } from "../state.ts";
 import {
   type Proposal,
   proposalSchema,
@@ -25,7 +25,7 @@ export function firstZxidOf(epoch: number): number {
 export class History {
   readonly #env: Env;
   readonly #writes: DurableWrites;
-  #snapshot: Snapshot = { count: 0, zxid: 0, state: BEGINNING };
+  #snapshot: Snapshot = { count: 0, zxid: 0, state: INITIAL_STATE };
   /** The proposals after the snapshot. */
   #proposals: Proposal[] = [];
   /** The last epoch that the node accepted, and the last epoch whose leader's history it has adopted. */

@@ -1,6 +1,6 @@
 import type { NodeId } from "../../../harness/core/ids.ts";
 import type { Command } from "../command.ts";
-import type { Common, Part } from "./common.ts";
+import type { ZabContext, ZabRole } from "./common.ts";
 import { firstZxidOf } from "./history.ts";
 import type { Proposal, ZabMessage } from "./messages.ts";
 
@@ -15,8 +15,8 @@ interface Follower {
 }
 
 /** The leader's side of Zab's three phases (Junqueira, Reed and Serafini 2011, Algorithms 1 to 3). */
-export class Leading implements Part {
-  readonly #zab: Common;
+export class Leading implements ZabRole {
+  readonly #zab: ZabContext;
   readonly #followers = new Map<NodeId, Follower>();
   /** The last epoch that each follower accepted. */
   readonly #epochs = new Map<NodeId, number>();
@@ -28,7 +28,7 @@ export class Leading implements Part {
   #counter = 0;
   #committed = 0;
 
-  constructor(zab: Common) {
+  constructor(zab: ZabContext) {
     const { env, history } = zab;
     this.#zab = zab;
     this.#epochs.set(env.self, history.acceptedEpoch);

@@ -1,5 +1,5 @@
 import type { NodeId } from "../../../harness/core/ids.ts";
-import type { Common, Part } from "./common.ts";
+import type { ZabContext, ZabRole } from "./common.ts";
 import type { LookingMessage, ZabMessage } from "./messages.ts";
 
 export const LOOKING_TIMER = "looking";
@@ -15,15 +15,15 @@ interface Candidate {
  * Leader election. Nodes exchange the positions of their histories and pick the most recent one, which avoids copying.
  * The later phases decide whether that node can lead, so it is safe if two nodes both try.
  */
-export class Looking implements Part {
+export class Looking implements ZabRole {
   readonly isReady = false;
-  readonly #zab: Common;
+  readonly #zab: ZabContext;
   /** Messages from nodes that already follow this node. */
   readonly early = new Map<NodeId, ZabMessage>();
   readonly #heard = new Map<NodeId, Candidate>();
   #isSettled = false;
 
-  constructor(zab: Common) {
+  constructor(zab: ZabContext) {
     this.#zab = zab;
     this.onTimer();
   }

@@ -4,7 +4,7 @@ import type { DiskContents, Env, TimerName } from "../../../harness/node/program
 import { CONNECTIONS_TIMER, Connections } from "../../kit/connections.ts";
 import { LAZY_SYNC_TIMER } from "../../kit/durable-writes.ts";
 import type { State } from "../state.ts";
-import type { Common, CoordinationSetup, Part } from "./common.ts";
+import type { ZabContext, CoordinationSetup, ZabRole } from "./common.ts";
 import { Following } from "./following.ts";
 import { History } from "./history.ts";
 import { Leading } from "./leading.ts";
@@ -36,13 +36,13 @@ export interface ZabOptions {
  * ZooKeeper's atomic broadcast (Junqueira, Reed and Serafini, "Zab: High-performance broadcast for primary-backup
  * systems", DSN 2011). All nodes deliver the same changes in order, and a leader's changes follow earlier leaders'.
  */
-export class Zab implements Common {
+export class Zab implements ZabContext {
   readonly env: Env;
   readonly setup: CoordinationSetup;
   readonly history: History;
   readonly connections: Connections;
   readonly majority: number;
-  part: Part | null = null;
+  part: ZabRole | null = null;
   /** The length of the delivered prefix of the history. */
   deliveredCount = 0;
   readonly #options: ZabOptions;
@@ -123,7 +123,7 @@ export class Zab implements Common {
       history.compact({ count, zxid: history.zxidOf(count) ?? 0, state: this.#options.save() });
   }
 
-  takeOver({ after, proposals, snapshot }: ZabMessage & { readonly type: "new-leader" }): void {
+  adoptHistory({ after, proposals, snapshot }: ZabMessage & { readonly type: "new-leader" }): void {
     if (snapshot) this.history.replaceAll(snapshot, proposals);
     else this.history.replaceAfter(after, proposals);
     if (snapshot || this.history.countUpTo(after) < this.deliveredCount) this.#restore();
@@ -136,7 +136,7 @@ export class Zab implements Common {
   }
 
   /** A role's constructor can itself switch to another role. The later role then wins. */
-  #switchRole(create: () => Part): void {
+  #switchRole(create: () => ZabRole): void {
     this.#sinceMs = this.env.clock.monotonic();
     this.part = null;
     const part = create();

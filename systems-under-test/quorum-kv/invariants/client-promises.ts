@@ -3,11 +3,11 @@ import type { Request } from "../../../harness/node/program.ts";
 import { compareStamps } from "../stamps.ts";
 import { hintName } from "../storage.ts";
 import type { Key, State } from "../values.ts";
-import type { NodeLedger } from "./node-ledger.ts";
+import type { NodeStateTracker } from "./node-ledger.ts";
 import { isForgettable, knows, type Rules } from "./rules.ts";
 
 /** Checks client replies against the guarantees that earlier replies established. */
-export class ClientPromises {
+export class ClientGuarantees {
   readonly #rules: Rules;
   /** For each key, the merge of all acknowledged writes and, if reads write back, of all read results. */
   readonly #acknowledged = new Map<Key, State>();
@@ -40,8 +40,8 @@ export class ClientPromises {
 
   /** Checks an acknowledged write. Returns a violation or null. */
   acknowledge(
-    trackers: readonly NodeLedger[],
-    coordinator: NodeLedger,
+    trackers: readonly NodeStateTracker[],
+    coordinator: NodeStateTracker,
     change: { readonly request: Request; readonly key: Key; readonly state: State },
     isSettled: boolean,
   ): string | null {
@@ -55,8 +55,8 @@ export class ClientPromises {
   }
 
   #tooFew(
-    trackers: readonly NodeLedger[],
-    coordinator: NodeLedger,
+    trackers: readonly NodeStateTracker[],
+    coordinator: NodeStateTracker,
     key: Key,
     state: State,
     isSettled: boolean,
@@ -75,7 +75,7 @@ export class ClientPromises {
     return `acknowledged-by-too-few: ${coordinator.node} acknowledged ${JSON.stringify(state)} for key ${key} with w=${w}, but it is durable on ${names}`;
   }
 
-  #holdsHint({ keptHints, program }: NodeLedger, key: Key, state: State): boolean {
+  #holdsHint({ keptHints, program }: NodeStateTracker, key: Key, state: State): boolean {
     const homes = program?.quorum.placement.members ?? [];
     return homes.some((home) =>
       knows(this.#rules, keptHints.get(hintName(home, key))?.state, state),

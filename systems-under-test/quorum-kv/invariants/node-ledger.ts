@@ -11,7 +11,7 @@ interface Pending {
 }
 
 /** Tracks one node's in-memory state and everything that has been durable on it. */
-export class NodeLedger {
+export class NodeStateTracker {
   readonly node: NodeId;
   /** The in-memory state of the node's latest incarnation. */
   readonly current = new Map<Key, State>();

@@ -1,5 +1,5 @@
 /** Bugs in replies to clients. */
-export const ANSWER_BUGS = [
+export const REPLY_BUGS = [
   /**
    * With this bug, a leader also never steps down after losing its majority. Early etcd and Consul served reads this
    * way (Kingsbury, "Jepsen: etcd and Consul", 2014). Section 6.4 of the Raft dissertation describes the problem.

@@ -1,7 +1,7 @@
 import { FAULT_NAMES } from "../../../harness/core/faults.ts";
 import type { Claim, Settings, System } from "../../system.ts";
 import { CREATE_TABLE } from "../postgresql/connection.ts";
-import { asked, sqlClient } from "../sql/client.ts";
+import { withSqlConnection, sqlClient } from "../sql/client.ts";
 import { SQL_WORKLOADS } from "../sql/workloads.ts";
 import { COCKROACH_DIALECT, connectToCockroach } from "./client.ts";
 import { SETTINGS } from "./settings.ts";
@@ -22,7 +22,7 @@ export const cockroachdb: System = {
     dataFolder: "/cockroach/cockroach-data",
     diskMegabytes: 1_024,
     ready: async (endpoint) => {
-      await asked(connectToCockroach(endpoint), ({ query }) => query(CREATE_TABLE));
+      await withSqlConnection(connectToCockroach(endpoint), ({ query }) => query(CREATE_TABLE));
       return true;
     },
     readyTimeoutMs: 60_000,

@@ -4,7 +4,7 @@ import {
   type ServerEndpoint,
 } from "../../../harness/client/server.ts";
 import type { Json } from "../../../harness/core/json.ts";
-import { notAsked } from "../not-asked.ts";
+import { rethrowFetchError } from "../not-asked.ts";
 import { SETTINGS } from "./settings.ts";
 
 /** Maximum number of attempts when concurrent writes conflict. */
@@ -56,7 +56,7 @@ export class ConsulClient implements ServerClient {
   }
 
   async #find(key: string, reads = "consistent"): Promise<Found | null> {
-    const response = await fetch(`${this.#url}/v1/kv/${key}?${reads}`).catch(notAsked);
+    const response = await fetch(`${this.#url}/v1/kv/${key}?${reads}`).catch(rethrowFetchError);
     if (response.status === 404) return null;
     const [entry] = JSON.parse(await textOf(response));
     return { text: Buffer.from(entry.Value, "base64").toString(), index: entry.ModifyIndex };
@@ -66,7 +66,7 @@ export class ConsulClient implements ServerClient {
   async #put(key: string, value: Json, index?: number): Promise<boolean> {
     const condition = index === undefined ? "" : `?cas=${index}`;
     const request = { method: "PUT", body: JSON.stringify(value) };
-    const response = await fetch(`${this.#url}/v1/kv/${key}${condition}`, request).catch(notAsked);
+    const response = await fetch(`${this.#url}/v1/kv/${key}${condition}`, request).catch(rethrowFetchError);
     return JSON.parse(await textOf(response));
   }
 }

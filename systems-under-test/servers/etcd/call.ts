@@ -1,5 +1,5 @@
 import { DefiniteFailure } from "../../../harness/client/server.ts";
-import { notAsked } from "../not-asked.ts";
+import { rethrowFetchError } from "../not-asked.ts";
 
 /** Calls the JSON gateway of etcd's v3 API. @throws The error that etcd returned. */
 export async function call<Answer>(
@@ -10,7 +10,7 @@ export async function call<Answer>(
 ): Promise<Answer> {
   const body = JSON.stringify(request);
   const response = await fetch(`${url}/v3/${path}`, { method: "POST", body, signal }).catch(
-    notAsked,
+    rethrowFetchError,
   );
   const text = await response.text();
   if (!response.ok) throw refusal(text);

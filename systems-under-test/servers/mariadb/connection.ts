@@ -1,5 +1,5 @@
 import type { ReachedNode } from "../../../harness/client/server.ts";
-import { asked, type SqlAnswer, type SqlConnection } from "../sql/client.ts";
+import { withSqlConnection, type SqlResult, type SqlConnection } from "../sql/client.ts";
 
 /** Shorter than the client's request timeout. */
 const TIMEOUT_MS = 900;
@@ -20,7 +20,7 @@ export async function connectTo({ host, port }: ReachedNode): Promise<SqlConnect
       const [answer] = await connection.query({ sql, values: [...values], timeout: TIMEOUT_MS });
       const isList = Array.isArray(answer);
       return {
-        rows: isList ? (answer as unknown as SqlAnswer["rows"]) : [],
+        rows: isList ? (answer as unknown as SqlResult["rows"]) : [],
         changed: isList ? 0 : answer.affectedRows,
       };
     },
@@ -29,7 +29,7 @@ export async function connectTo({ host, port }: ReachedNode): Promise<SqlConnect
 }
 
 export async function isReady(node: ReachedNode): Promise<boolean> {
-  await asked(connectTo(node), ({ query }) =>
+  await withSqlConnection(connectTo(node), ({ query }) =>
     query("CREATE TABLE IF NOT EXISTS kv (k VARCHAR(40) PRIMARY KEY, value TEXT)"),
   );
   return true;

@@ -5,7 +5,7 @@ import {
   type ServerEndpoint,
 } from "../../../harness/client/server.ts";
 import type { Json } from "../../../harness/core/json.ts";
-import { connectToPrimary, PATIENCE_MS } from "./connection.ts";
+import { connectToPrimary, TIMEOUT_MS } from "./connection.ts";
 import { SETTINGS } from "./settings.ts";
 
 interface Entry {
@@ -27,7 +27,7 @@ export class MongodbClient implements ServerClient {
 
   async read(key: string): Promise<Json> {
     const found = await this.#request((entries) =>
-      entries.findOne({ _id: key }, { maxTimeMS: PATIENCE_MS }),
+      entries.findOne({ _id: key }, { maxTimeMS: TIMEOUT_MS }),
     );
     return found?.value ?? null;
   }
@@ -66,7 +66,7 @@ export class MongodbClient implements ServerClient {
     try {
       const entries = (await this.#client).db("faultline").collection<Entry>("kv", {
         readConcern: { level: reads },
-        writeConcern: { w: writes === "1" ? 1 : writes, wtimeoutMS: PATIENCE_MS },
+        writeConcern: { w: writes === "1" ? 1 : writes, wtimeoutMS: TIMEOUT_MS },
       });
       return await work(entries);
     } catch (thrown) {

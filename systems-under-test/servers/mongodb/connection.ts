@@ -6,7 +6,7 @@ import {
 } from "../../../harness/client/server.ts";
 
 /** Shorter than the client's request timeout. */
-export const PATIENCE_MS = 800;
+export const TIMEOUT_MS = 800;
 
 /** Connects directly to this node, regardless of its role. */
 export async function connectTo({ host, port }: ReachedNode): Promise<MongoClient> {
@@ -15,9 +15,9 @@ export async function connectTo({ host, port }: ReachedNode): Promise<MongoClien
     directConnection: true,
     retryReads: false,
     retryWrites: false,
-    connectTimeoutMS: PATIENCE_MS,
-    serverSelectionTimeoutMS: PATIENCE_MS,
-    socketTimeoutMS: PATIENCE_MS,
+    connectTimeoutMS: TIMEOUT_MS,
+    serverSelectionTimeoutMS: TIMEOUT_MS,
+    socketTimeoutMS: TIMEOUT_MS,
   });
   return client.connect();
 }

@@ -3,7 +3,7 @@ import type { ReachedNode, ServerEndpoint } from "../../../harness/client/server
 import { SETTINGS } from "./settings.ts";
 
 /** Shorter than the client's request timeout. */
-export const PATIENCE_MS = 900;
+export const TIMEOUT_MS = 900;
 export const BUCKET = "faultline";
 
 /** Connects only to this node, and reconnects after an outage. */
@@ -14,7 +14,7 @@ export async function connectTo({ host, port }: ReachedNode): Promise<NatsConnec
     ignoreClusterUpdates: true,
     maxReconnectAttempts: -1,
     reconnectTimeWait: 100,
-    timeout: PATIENCE_MS,
+    timeout: TIMEOUT_MS,
   });
 }
 
@@ -23,7 +23,7 @@ export function replicasFor({ nodes, settings }: ServerEndpoint): number {
 }
 
 export function openBucket(connection: NatsConnection, endpoint: ServerEndpoint): Promise<KV> {
-  const jetstream = connection.jetstream({ timeout: PATIENCE_MS });
+  const jetstream = connection.jetstream({ timeout: TIMEOUT_MS });
   return jetstream.views.kv(BUCKET, {
     replicas: replicasFor(endpoint),
     history: 1,

@@ -1,5 +1,5 @@
 import type { KvEntry, NatsConnection, NatsError } from "nats";
-import { BUCKET, PATIENCE_MS } from "./connection.ts";
+import { BUCKET, TIMEOUT_MS } from "./connection.ts";
 
 export type Entry = Pick<KvEntry, "revision" | "string">;
 
@@ -10,7 +10,7 @@ const NO_MESSAGE_FOUND = 10_037;
  * found", which a node can report just after it restarts and is elected.
  */
 export async function lastEntry(connection: NatsConnection, key: string): Promise<Entry | null> {
-  const { streams } = await connection.jetstreamManager({ timeout: PATIENCE_MS, checkAPI: false });
+  const { streams } = await connection.jetstreamManager({ timeout: TIMEOUT_MS, checkAPI: false });
   try {
     const last = await streams.getMessage(`KV_${BUCKET}`, { last_by_subj: `$KV.${BUCKET}.${key}` });
     return { revision: last.seq, string: () => last.string() };

@@ -1,7 +1,7 @@
 import type { NatsConnection } from "nats";
 import { DefiniteFailure } from "../../../harness/client/server.ts";
 import type { Json } from "../../../harness/core/json.ts";
-import { PATIENCE_MS } from "./connection.ts";
+import { TIMEOUT_MS } from "./connection.ts";
 
 /** An element that is not acknowledged within this time can be redelivered. */
 const REDELIVERY_NS = 2_000_000_000;
@@ -22,13 +22,13 @@ export class Queues {
   /** Resolves once the stream has acknowledged the element. */
   async put(key: string, element: Json): Promise<void> {
     const stream = await this.#streamOf(key);
-    const jetstream = this.#connection.jetstream({ timeout: PATIENCE_MS });
+    const jetstream = this.#connection.jetstream({ timeout: TIMEOUT_MS });
     await jetstream.publish(stream, JSON.stringify(element));
   }
 
   async take(key: string): Promise<Json> {
     const stream = await this.#streamOf(key);
-    const jetstream = this.#connection.jetstream({ timeout: PATIENCE_MS });
+    const jetstream = this.#connection.jetstream({ timeout: TIMEOUT_MS });
     try {
       const message = await jetstream.pull(stream, CONSUMER);
       message.ack();
@@ -43,7 +43,7 @@ export class Queues {
     const name = `queue-${key}`;
     if (this.#known.has(name)) return name;
     try {
-      const manager = await this.#connection.jetstreamManager({ timeout: PATIENCE_MS });
+      const manager = await this.#connection.jetstreamManager({ timeout: TIMEOUT_MS });
       const { AckPolicy, RetentionPolicy } = await import("nats");
       await manager.streams.add({
         name,

@@ -1,6 +1,6 @@
 import type { ReachedNode, ServerEndpoint } from "../../../harness/client/server.ts";
 import { connectTo } from "../postgresql/connection.ts";
-import { asked, type SqlConnection } from "../sql/client.ts";
+import { withSqlConnection, type SqlConnection } from "../sql/client.ts";
 
 /** Connects to the primary that this node reports. @throws if there is none, or it has since become a replica. */
 export async function connectToPrimary(node: ServerEndpoint): Promise<SqlConnection> {
@@ -16,7 +16,7 @@ type IsFollowed = (address: ReachedNode["address"]) => boolean;
 
 /** Returns a test for the address that this replica streams from, or null if the node is a primary. */
 export async function followedBy(node: ReachedNode): Promise<IsFollowed | null> {
-  const { rows } = await asked(connectTo(node), ({ query }) =>
+  const { rows } = await withSqlConnection(connectTo(node), ({ query }) =>
     query("SELECT current_setting('primary_conninfo') AS value WHERE pg_is_in_recovery()"),
   );
   if (rows[0] === undefined) return null;

@@ -3,7 +3,7 @@ import { FAULT_NAMES } from "../../../harness/core/faults.ts";
 import type { Claim, Settings, System } from "../../system.ts";
 import { DIALECT } from "../postgresql/client.ts";
 import { CREATE_TABLE, connectTo } from "../postgresql/connection.ts";
-import { asked, sqlClient } from "../sql/client.ts";
+import { withSqlConnection, sqlClient } from "../sql/client.ts";
 import { SQL_WORKLOADS } from "../sql/workloads.ts";
 import { filesOf } from "./files.ts";
 import { connectToPrimary, followedBy } from "./primary.ts";
@@ -70,7 +70,7 @@ async function isPrimary(endpoint: ReachedNode): Promise<boolean> {
 /** A replica is ready once it has the table that the primary created. */
 async function ready(endpoint: ServerEndpoint): Promise<boolean> {
   const isFirst = await isPrimary(endpoint);
-  await asked(connectTo(endpoint), ({ query }) =>
+  await withSqlConnection(connectTo(endpoint), ({ query }) =>
     query(isFirst ? CREATE_TABLE : "SELECT value FROM kv LIMIT 1"),
   );
   return true;

@@ -1,4 +1,4 @@
-import { choice, defineSettings, whole } from "../../kit/settings.ts";
+import { choice, defineSettings, integer } from "../../kit/settings.ts";
 import { VERSION_SETTINGS } from "../version-settings.ts";
 
 /** Settings that come from `redis.conf` have the same names and defaults. */
@@ -9,10 +9,10 @@ export const SETTINGS = defineSettings("redis", {
     "everysec",
     "when the append-only file is synced: before each reply, every second, or by the operating system",
   ),
-  "min-replicas-to-write": whole(0, "number of replicas that a primary needs to accept writes", {
+  "min-replicas-to-write": integer(0, "number of replicas that a primary needs to accept writes", {
     least: 0,
   }),
-  wait: whole(0, "replicas that a client waits for after a write (WAIT)", { least: 0 }),
+  wait: integer(0, "replicas that a client waits for after a write (WAIT)", { least: 0 }),
   failover: choice(["yes", "no"], "yes", "whether Sentinels run and promote a new primary"),
   ...VERSION_SETTINGS,
 });

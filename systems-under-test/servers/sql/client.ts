@@ -10,11 +10,11 @@ import { elementText, valueOfText } from "../text-values.ts";
 /** A connection to a SQL server. */
 export interface SqlConnection {
   /** Returns the rows found or the number of rows changed. @throws The server's or the connection's error. */
-  query(text: string, values?: readonly string[]): Promise<SqlAnswer>;
+  query(text: string, values?: readonly string[]): Promise<SqlResult>;
   end(): void;
 }
 
-export interface SqlAnswer {
+export interface SqlResult {
   readonly rows: readonly { readonly value: string }[];
   readonly changed: number;
 }
@@ -45,7 +45,7 @@ export function sqlClient(dialect: SqlDialect): new (endpoint: ServerEndpoint) =
 }
 
 /** Calls `ask` with a dedicated connection, and closes the connection afterwards. */
-export async function asked<T>(
+export async function withSqlConnection<T>(
   connecting: Promise<SqlConnection>,
   work: (connection: SqlConnection) => Promise<T>,
 ): Promise<T> {

@@ -21,7 +21,7 @@ export function argumentsOf(
 }
 
 /** @throws Error with the command's stderr if the command printed no verdict. */
-export async function playConfiguration(args: readonly string[]): Promise<VerdictDocument> {
+export async function runServerConfiguration(args: readonly string[]): Promise<VerdictDocument> {
   const { stderr, stdout } = await execa(process.execPath, [MAIN, ...args, "--json"], {
     reject: false,
   });

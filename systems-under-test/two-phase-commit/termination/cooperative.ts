@@ -3,7 +3,7 @@ import type { Branch } from "../branch.ts";
 import type { PeerMessageOf } from "../messages.ts";
 import type { Shard } from "../shard.ts";
 import type { Shared } from "../shared.ts";
-import { askable, endUnvoted } from "./open-branches.ts";
+import { dueForInquiry, endUnvoted } from "./open-branches.ts";
 import type { Termination } from "./termination.ts";
 
 /**
@@ -32,7 +32,7 @@ export class CooperativeTermination implements Termination {
 
   onTimer(): void {
     endUnvoted(this.#shared, this.#shard);
-    for (const branch of askable(this.#shared, this.#shard)) this.#inquire(branch);
+    for (const branch of dueForInquiry(this.#shared, this.#shard)) this.#inquire(branch);
   }
 
   #inquire(branch: Branch): void {
@@ -41,7 +41,7 @@ export class CooperativeTermination implements Termination {
       this.#shard.end(branch.id, false);
       return;
     }
-    this.#shard.noteQuestion(branch);
+    this.#shard.noteInquiry(branch);
     const others = branch.participants.filter((node) => node !== branch.coordinator);
     for (const node of [branch.coordinator, ...others])
       if (node !== env.self || node === branch.coordinator)

@@ -10,7 +10,7 @@ export function endUnvoted({ env, settings }: Shared, shard: Shard): void {
 }
 
 /** The transactions that have been open long enough to inquire about their outcome. */
-export function askable({ env, settings }: Shared, shard: Shard): readonly Branch[] {
+export function dueForInquiry({ env, settings }: Shared, shard: Shard): readonly Branch[] {
   const { retryMs } = settings;
   return shard.open.filter(({ sinceMs }) => env.clock.monotonic() - sinceMs >= retryMs);
 }

@@ -3,7 +3,7 @@ import type { Branch } from "../branch.ts";
 import type { PeerMessageOf } from "../messages.ts";
 import type { Shard } from "../shard.ts";
 import type { Shared } from "../shared.ts";
-import { askable, endUnvoted } from "./open-branches.ts";
+import { dueForInquiry, endUnvoted } from "./open-branches.ts";
 import type { Termination } from "./termination.ts";
 
 type State = Pick<PeerMessageOf<"state">, "phase" | "isRecovered">;
@@ -59,7 +59,7 @@ export class ThreePhaseTermination implements Termination {
     if (this.#shard.boot === 0) return;
     const { env, settings } = this.#shared;
     endUnvoted(this.#shared, this.#shard);
-    for (const branch of askable(this.#shared, this.#shard)) {
+    for (const branch of dueForInquiry(this.#shared, this.#shard)) {
       const round = this.#rounds.get(branch.id);
       if (!round) this.#begin(branch);
       else if (env.clock.monotonic() - round.sinceMs >= settings.suspectAfterMs) {
@@ -78,7 +78,7 @@ export class ThreePhaseTermination implements Termination {
 
   #inquire(branch: Branch): void {
     const { env, send } = this.#shared;
-    this.#shard.noteQuestion(branch);
+    this.#shard.noteInquiry(branch);
     for (const node of new Set([branch.coordinator, ...branch.participants]))
       if (node !== env.self || node === branch.coordinator)
         send(node, { type: "inquire", id: branch.id });

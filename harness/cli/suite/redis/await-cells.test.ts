@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { manualClock } from "../../../core/testing/manual-clock.ts";
 import { passing } from "../../../suite/testing/scripted.ts";
-import { awaitCells } from "./await-cells.ts";
+import { awaitJobs } from "./await-cells.ts";
 
 const JOB = {
   suite: "small",
@@ -31,7 +31,7 @@ async function play(look, { add = async () => {}, abortAtS = Number.POSITIVE_INF
     remove: async () => void removed.push(second()),
   };
   const interrupt = new AbortController();
-  const run = awaitCells({ queue, clock, budgetMs: BUDGET_MS, say: (it) => said.push(it) });
+  const run = awaitJobs({ queue, clock, budgetMs: BUDGET_MS, say: (it) => said.push(it) });
   let result = null;
   const end = run(JOB, interrupt.signal).then((it) => {
     result = it;

@@ -3,29 +3,29 @@ import { messageOf } from "../../../core/errors.ts";
 import { NS_PER_MS } from "../../../core/ids.ts";
 import { sleep, withDeadline } from "../../../core/waiting.ts";
 import {
-  type CellJob,
-  type CellResult,
-  type CellRunner,
-  cellResultSchema,
+  type JobAttempt,
+  type JobResult,
+  type JobRunner,
+  jobResultSchema,
 } from "../../../suite/cell-result.ts";
 
-export type CellState =
+export type QueuedJobState =
   | { readonly is: "open" }
   | { readonly is: "done"; readonly result: unknown }
   | { readonly is: "failed"; readonly reason: string };
 
 /** A remote job queue. Any call can fail or hang. */
-export interface CellQueue {
+export interface JobQueue {
   /** Adding the same job twice has no further effect. */
-  add(job: CellJob): Promise<void>;
+  add(job: JobAttempt): Promise<void>;
   /** Returns null if the queue does not know the job. */
-  look(job: CellJob): Promise<CellState | null>;
+  look(job: JobAttempt): Promise<QueuedJobState | null>;
   /** Removes the job unless a worker has started it. */
-  remove(job: CellJob): Promise<void>;
+  remove(job: JobAttempt): Promise<void>;
 }
 
 export interface AwaitOptions {
-  readonly queue: CellQueue;
+  readonly queue: JobQueue;
   readonly clock: Clock;
   /** The time budget of the suite run, counted from now. */
   readonly budgetMs: number;
@@ -42,12 +42,12 @@ const SILENCE_MS = 60_000;
  * job ends with an infrastructure error once both the budget and its own time limit have passed, or once the queue has
  * not responded for a minute.
  */
-export function awaitCells({ budgetMs, clock, queue, say }: AwaitOptions): CellRunner {
+export function awaitJobs({ budgetMs, clock, queue, say }: AwaitOptions): JobRunner {
   const startedNs = clock.now();
   let answeredNs = startedNs;
   let lastError: string | null = null;
 
-  async function poll(job: CellJob): Promise<CellState> {
+  async function poll(job: JobAttempt): Promise<QueuedJobState> {
     try {
       const state = await withTimeout(clock, ensureQueued(queue, job));
       answeredNs = clock.now();
@@ -77,7 +77,7 @@ export function awaitCells({ budgetMs, clock, queue, say }: AwaitOptions): CellR
   };
 }
 
-async function ensureQueued(queue: CellQueue, job: CellJob): Promise<CellState> {
+async function ensureQueued(queue: JobQueue, job: JobAttempt): Promise<QueuedJobState> {
   const found = await queue.look(job);
   if (found !== null) return found;
   await queue.add(job);
@@ -90,12 +90,12 @@ function withTimeout<T>(clock: Clock, request: Promise<T>): Promise<T> {
   });
 }
 
-function resultOf(job: CellJob, result: unknown): CellResult {
-  const { data, error } = cellResultSchema.safeParse(result);
+function resultOf(job: JobAttempt, result: unknown): JobResult {
+  const { data, error } = jobResultSchema.safeParse(result);
   return data ?? notCompleted(job, `the job's result is malformed: ${error?.issues[0]?.message}`);
 }
 
-function notCompleted(job: CellJob, why: string): CellResult {
+function notCompleted(job: JobAttempt, why: string): JobResult {
   return {
     outcome: "infrastructure",
     reason: `no worker completed the job: ${why}`,

@@ -4,18 +4,18 @@ import { z } from "zod";
 import { HarnessError, messageOf, UsageError } from "../../../core/errors.ts";
 import { withDeadline } from "../../../core/waiting.ts";
 import { createRealClock } from "../../../runner/real-clock.ts";
-import type { CellJob } from "../../../suite/cell-result.ts";
+import type { JobAttempt } from "../../../suite/cell-result.ts";
 import { redisLibraries } from "./libraries.ts";
 
 export const QUEUE = "faultline-cells";
 /** A worker that does not renew its lock within this time is presumed dead, and its job is reassigned. */
 export const LOCK_MS = 6_000;
-export const LOOK_FOR_DEAD_MS = 2_000;
+export const STALLED_CHECK_MS = 2_000;
 /** Maximum time to wait for Redis at shutdown. */
 export const CLOSE_MS = 5_000;
 const CONNECT_MS = 10_000;
 
-export const cellJobSchema = z.object({
+export const jobAttemptSchema = z.object({
   suite: z.string(),
   night: z.string(),
   cell: z.string(),
@@ -26,7 +26,7 @@ export const cellJobSchema = z.object({
 });
 
 /** Derives one ID per attempt, so that adding a job is idempotent and attempts never share a result. */
-export function jobIdOf({ args, attempt, cell, night, suite }: CellJob): string {
+export function jobIdOf({ args, attempt, cell, night, suite }: JobAttempt): string {
   const text = JSON.stringify([suite, night, cell, args, attempt]);
   return createHash("sha256").update(text).digest("hex").slice(0, 24);
 }

@@ -2,13 +2,13 @@ import type { Queue } from "bullmq";
 import type { Redis } from "ioredis";
 import { withDeadline } from "../../../core/waiting.ts";
 import { createRealClock } from "../../../runner/real-clock.ts";
-import type { CellJob, CellRunner } from "../../../suite/cell-result.ts";
-import { awaitCells, type CellQueue, type CellState } from "./await-cells.ts";
+import type { JobAttempt, JobRunner } from "../../../suite/cell-result.ts";
+import { awaitJobs, type JobQueue, type QueuedJobState } from "./await-cells.ts";
 import { CLOSE_MS, connectRedis, jobIdOf, QUEUE, resultKey } from "./cell-queue.ts";
 import { redisLibraries } from "./libraries.ts";
 
-export interface CellsElsewhere {
-  readonly runCell: CellRunner;
+export interface JobExecutor {
+  readonly runJob: JobRunner;
   close(): Promise<void>;
 }
 
@@ -22,11 +22,11 @@ const WORKER_CHECK_MS = 30_000;
  *
  * @throws UsageError or HarnessError, as `connectRedis` does.
  */
-export async function cellsThroughRedis(
+export async function redisJobExecutor(
   url: string | undefined,
   budgetMs: number,
   say: (message: string) => void,
-): Promise<CellsElsewhere> {
+): Promise<JobExecutor> {
   const connection = await connectRedis(url);
   const { Queue } = await redisLibraries();
   const queue = new Queue(QUEUE, { connection });
@@ -37,7 +37,7 @@ export async function cellsThroughRedis(
   void checkWorkers();
   const timer = setInterval(() => void checkWorkers(), WORKER_CHECK_MS);
   return {
-    runCell: awaitCells({ queue: jobQueueOn(queue, connection), clock, budgetMs, say }),
+    runJob: awaitJobs({ queue: jobQueueOn(queue, connection), clock, budgetMs, say }),
     async close() {
       clearInterval(timer);
       await withDeadline(
@@ -51,7 +51,7 @@ export async function cellsThroughRedis(
   };
 }
 
-function jobQueueOn(queue: Queue, redis: Redis): CellQueue {
+function jobQueueOn(queue: Queue, redis: Redis): JobQueue {
   return {
     async add(job) {
       await queue.add("cell", job, { jobId: jobIdOf(job), attempts: MAX_TRIES });
@@ -63,7 +63,7 @@ function jobQueueOn(queue: Queue, redis: Redis): CellQueue {
   };
 }
 
-async function stateOf(attempt: CellJob, queue: Queue, redis: Redis): Promise<CellState | null> {
+async function stateOf(attempt: JobAttempt, queue: Queue, redis: Redis): Promise<QueuedJobState | null> {
   const id = jobIdOf(attempt);
   const state = await queue.getJobState(id);
   if (state === "completed" || state === "failed") {

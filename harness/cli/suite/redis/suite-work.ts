@@ -4,17 +4,17 @@ import type { Redis } from "ioredis";
 import { withDeadline } from "../../../core/waiting.ts";
 import { CONFIG_FILE } from "../../../lab/load-config.ts";
 import { createRealClock } from "../../../runner/real-clock.ts";
-import { type CellResult, cellResultSchema } from "../../../suite/cell-result.ts";
+import { type JobResult, jobResultSchema } from "../../../suite/cell-result.ts";
 import type { ExitCode } from "../../exit-code.ts";
 import { listenForInterrupts } from "../../interrupts.ts";
 import { say } from "../../output.ts";
-import { cellsInProcesses } from "../run-cell.ts";
+import { childProcessRunner } from "../run-cell.ts";
 import {
   CLOSE_MS,
-  cellJobSchema,
+  jobAttemptSchema,
   connectRedis,
   LOCK_MS,
-  LOOK_FOR_DEAD_MS,
+  STALLED_CHECK_MS,
   QUEUE,
   resultKey,
 } from "./cell-queue.ts";
@@ -35,15 +35,15 @@ const KEEP_RESULT_S = 7 * 86_400;
  * Runs jobs from the queue until stopped. Run folders stay on this machine under `out`, and only a small result goes to
  * Redis. Jobs run in child processes, so a busy checker cannot keep this process from renewing its locks.
  */
-export async function workOnCells({ jobs, out, redis: url }: WorkFlags): Promise<ExitCode> {
+export async function runSuiteWorker({ jobs, out, redis: url }: WorkFlags): Promise<ExitCode> {
   const connection = await connectRedis(url);
   const store = await connectRedis(url);
   const { Worker } = await redisLibraries();
   const interrupts = listenForInterrupts(say, "Stopping. Running jobs return to the queue.");
-  const processor = async (job: Job): Promise<CellResult> => {
-    const attempt = cellJobSchema.parse(job.data);
+  const processor = async (job: Job): Promise<JobResult> => {
+    const attempt = jobAttemptSchema.parse(job.data);
     say(`started: ${attempt.cell} (attempt ${attempt.attempt})`);
-    const result = await cellsInProcesses(join(out, attempt.suite), CONFIG_FILE)(
+    const result = await childProcessRunner(join(out, attempt.suite), CONFIG_FILE)(
       attempt,
       interrupts.signal,
     );
@@ -55,7 +55,7 @@ export async function workOnCells({ jobs, out, redis: url }: WorkFlags): Promise
     connection,
     concurrency: jobs,
     lockDuration: LOCK_MS,
-    stalledInterval: LOOK_FOR_DEAD_MS,
+    stalledInterval: STALLED_CHECK_MS,
     maxStalledCount: MAX_STALLS,
   });
   worker.on("error", (error) => say(`Redis error: ${error.message}`));
@@ -74,9 +74,9 @@ export async function workOnCells({ jobs, out, redis: url }: WorkFlags): Promise
 }
 
 /** A worker that was presumed dead can still finish its job. The first result stored wins. */
-async function firstOf(store: Redis, jobId: string, result: CellResult): Promise<CellResult> {
+async function firstOf(store: Redis, jobId: string, result: JobResult): Promise<JobResult> {
   const key = resultKey(jobId);
   await store.set(key, JSON.stringify(result), "EX", KEEP_RESULT_S, "NX");
   const counted = await store.get(key);
-  return counted === null ? result : cellResultSchema.parse(JSON.parse(counted));
+  return counted === null ? result : jobResultSchema.parse(JSON.parse(counted));
 }

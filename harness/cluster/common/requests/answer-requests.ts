@@ -14,7 +14,7 @@ export interface Helper<R> {
 }
 
 /** Serves a `RequestLine` on stdin and stdout. This is a helper's main loop, and it exits the process when done. */
-export function answerRequests<R extends { readonly id: number }>(helper: Helper<R>): void {
+export function serveRequests<R extends { readonly id: number }>(helper: Helper<R>): void {
   const { laneOf, perform, requestSchema } = helper;
   const lanes = new Map<string, Promise<void>>();
   eachLine(process.stdin, (line) => {

@@ -6,7 +6,7 @@ import { setSkew, skewOf } from "./wrong-time.ts";
 const TRIAL = { offsetMs: 60_000, driftPpm: 0 };
 
 /** Tries to skew the clock of a test process. Returns null on success, otherwise why that is impossible here. */
-export async function whyNoWrongClocks(): Promise<string | null> {
+export async function whyNoClockSkew(): Promise<string | null> {
   if (process.platform !== "linux" || process.arch !== "x64")
     return "skewing the clock of a running program requires Linux on x86-64";
   const program = spawn("sleep", ["5"], { stdio: "ignore" });

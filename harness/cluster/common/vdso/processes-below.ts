@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 
 /** All descendants of a process, excluding zombies. Pid 0 selects all processes. */
-export function processesBelow(pid: number): readonly number[] {
+export function descendantsOf(pid: number): readonly number[] {
   const all = readdirSync("/proc").filter((name) => /^\d+$/.test(name));
   const parents = new Map(all.map((name) => [Number(name), parentOf(name)]));
   const isBelow = (one: number | undefined): boolean =>

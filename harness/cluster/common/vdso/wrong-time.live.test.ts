@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
 import { expect, test } from "vitest";
-import { RIGHT } from "../../../node/skewed-clock.ts";
+import { NO_SKEW } from "../../../node/skewed-clock.ts";
 import { setSkew, skewOf } from "./wrong-time.ts";
 
 /** Programs that repeatedly print their wall clock and monotonic clock in milliseconds. */
@@ -42,7 +42,7 @@ test.each(Object.entries(PROGRAMS))(
       const lostMs = behind.aheadMs - later.aheadMs;
       expect(lostMs / (later.atMs - behind.atMs)).toBeCloseTo(0.5, 1);
       expect(Math.abs(skewOf(program.pid).offsetMs - later.aheadMs)).toBeLessThan(1_000);
-      setSkew(program.pid, RIGHT);
+      setSkew(program.pid, NO_SKEW);
       const after = await look();
       expect(Math.abs(after.aheadMs)).toBeLessThan(1_000);
       const passedMs = after.monotonicMs - before.monotonicMs;
@@ -54,5 +54,5 @@ test.each(Object.entries(PROGRAMS))(
 );
 
 test("throws for a process that does not exist", () => {
-  expect(() => setSkew(2 ** 30, RIGHT)).toThrow("ENOENT");
+  expect(() => setSkew(2 ** 30, NO_SKEW)).toThrow("ENOENT");
 });

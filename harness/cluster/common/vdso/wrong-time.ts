@@ -1,4 +1,4 @@
-import { type ClockSkew, RIGHT, skewAfter } from "../../../node/skewed-clock.ts";
+import { type ClockSkew, NO_SKEW, skewAfter } from "../../../node/skewed-clock.ts";
 import { ENTRIES, TIME_CODE } from "./time-code.ts";
 import { functionsIn, Vdso } from "./vdso.ts";
 
@@ -44,7 +44,7 @@ export function skewOf(pid: number): ClockSkew {
   try {
     const image = vdso.read();
     const at = functionsIn(image).get("clock_gettime");
-    if (at === undefined || image.readUInt8(at) !== JUMP) return RIGHT;
+    if (at === undefined || image.readUInt8(at) !== JUMP) return NO_SKEW;
     const place = at + 5 + image.readInt32LE(at + 1) - ENTRIES.clock_gettime;
     const [anchorNs, drift, jumpNs] = [0, 8, 16].map((field) =>
       image.readBigInt64LE(place + field),

@@ -1,6 +1,6 @@
 import { expect } from "vitest";
 import type { Session } from "../../../client/client.ts";
-import type { Cluster, Proof } from "../../cluster.ts";
+import type { Cluster, Verification } from "../../cluster.ts";
 import { PATIENT_MS } from "./patience.ts";
 
 const POLL_MS = 50;
@@ -56,6 +56,6 @@ export async function waitUntil(
   }
 }
 
-export function expectToHold(proof: Proof | null): void {
+export function expectToHold(proof: Verification | null): void {
   expect(proof?.holds, JSON.stringify(proof?.evidence ?? "the fault had no target")).toBe(true);
 }

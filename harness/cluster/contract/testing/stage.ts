@@ -29,7 +29,7 @@ interface ClusterSpec {
 }
 
 /** The fixture for the contract tests: a cluster per test or group of tests, and ways to wait on its clock. */
-export interface Stage {
+export interface ContractFixture {
   readonly skip: readonly FaultName[];
   readonly mayKeepUnsynced: boolean;
   readonly inRealTime: boolean;
@@ -56,7 +56,7 @@ export interface Stage {
   readonly recovered: (session: Session, node: NodeId) => Promise<Json | undefined>;
 }
 
-export function createStage(driver: ClusterUnderTest): Stage {
+export function createContractFixture(driver: ClusterUnderTest): ContractFixture {
   const { createCluster, skip = [], play = (work) => work(), sleep = realSleep } = driver;
   let cluster: Cluster;
   let isUp = false;
@@ -65,7 +65,7 @@ export function createStage(driver: ClusterUnderTest): Stage {
     isUp = false;
     await cluster?.stop();
   };
-  const eventually: Stage["eventually"] = (holds, state) => waitUntil(sleep, holds, state);
+  const eventually: ContractFixture["eventually"] = (holds, state) => waitUntil(sleep, holds, state);
   return {
     skip,
     mayKeepUnsynced: driver.mayKeepUnsynced ?? false,

@@ -1,5 +1,5 @@
-import { whyNoWrongClocks } from "../../common/vdso/probe-clocks.ts";
-import { processesBelow } from "../../common/vdso/processes-below.ts";
+import { whyNoClockSkew } from "../../common/vdso/probe-clocks.ts";
+import { descendantsOf } from "../../common/vdso/processes-below.ts";
 import { setSkew, skewOf } from "../../common/vdso/wrong-time.ts";
 
 /**
@@ -7,10 +7,10 @@ import { setSkew, skewOf } from "../../common/vdso/wrong-time.ts";
  * read back from each one as JSON, in milliseconds. With `probe`, prints why skew is unsupported, or null.
  */
 const [skew = "probe"] = process.argv.slice(2);
-process.stdout.write(JSON.stringify(skew === "probe" ? await whyNoWrongClocks() : skewAll(skew)));
+process.stdout.write(JSON.stringify(skew === "probe" ? await whyNoClockSkew() : skewAll(skew)));
 
 function skewAll(wanted: string): readonly number[] {
-  const processes = processesBelow(0).filter((pid) => pid !== process.pid);
+  const processes = descendantsOf(0).filter((pid) => pid !== process.pid);
   for (const pid of processes) setSkew(pid, JSON.parse(wanted));
   return processes.map((pid) => skewOf(pid).offsetMs);
 }

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import type { Proof } from "../../cluster.ts";
+import type { Verification } from "../../cluster.ts";
 import { createDisks, type Disks } from "../storage/node-disk.ts";
 import { newRun, startProgram, type TrialNode } from "../storage/testing/trial.ts";
 import { dockerForTests } from "../testing/docker-for-tests.ts";
@@ -49,7 +49,7 @@ describe("clocks of containers", () => {
     const rate = (second.realtimeMs - first.realtimeMs) / (second.monotonicMs - first.monotonicMs);
     expect(rate).toBeCloseTo(1.2, 1);
 
-    expectHeld(await clock.mend());
+    expectHeld(await clock.reset());
     const { realtimeMs } = await times();
     const behindMs = Date.now() - realtimeMs;
     // Output can be delayed on a busy machine.
@@ -66,6 +66,6 @@ describe("clocks of containers", () => {
   }
 });
 
-function expectHeld(proof: Proof): void {
+function expectHeld(proof: Verification): void {
   expect(proof, JSON.stringify(proof)).toMatchObject({ holds: true });
 }

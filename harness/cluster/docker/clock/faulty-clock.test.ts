@@ -19,7 +19,7 @@ describe("a clock file", () => {
     expect(await clock.skew({ offsetMs: -30_500, driftPpm: 0 })).toMatchObject({ holds: true });
     expect(node.lines.at(-1)).toBe("+3569.500000 x1.000000");
 
-    expect(await clock.mend()).toMatchObject({ holds: true });
+    expect(await clock.reset()).toMatchObject({ holds: true });
     expect(node.lines.at(-1)).toBe("+0.000000 x1.000000");
   });
 
@@ -42,7 +42,7 @@ describe("a clock file", () => {
     await clock.beforeStart();
     node.start();
     expect(Math.abs(node.wrongByMs() - before)).toBeLessThan(CLOSE_MS);
-    expect(await clock.mend()).toMatchObject({ holds: true });
+    expect(await clock.reset()).toMatchObject({ holds: true });
     expect(Math.abs(node.wrongByMs())).toBeLessThan(CLOSE_MS);
   });
 
@@ -53,7 +53,7 @@ describe("a clock file", () => {
       holds: true,
       evidence: { wrongByMs: { before: 0, after: 1000 } },
     });
-    expect(await clock.mend()).toMatchObject({ holds: true });
+    expect(await clock.reset()).toMatchObject({ holds: true });
   });
 
   it("fails verification if the clock does not change or the node does not respond", async () => {

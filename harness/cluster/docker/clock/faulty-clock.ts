@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type Dockerode from "dockerode";
 import { messageOf } from "../../../core/errors.ts";
 import type { JsonObject } from "../../../core/json.ts";
-import type { Disturbance, Proof } from "../../cluster.ts";
+import type { Disturbance, Verification } from "../../cluster.ts";
 
 /** The one-line file that a node's libfaketime rereads on every call. */
 export interface ClockFile {
@@ -14,17 +14,17 @@ export interface ClockFile {
 }
 
 /** A node's wall clock that can be skewed. The node's monotonic clock and the host's clocks are unaffected. */
-export interface WrongClock {
+export interface SkewableClock {
   /** Makes the clock jump from its current value and then drift. Verified by an independent measurement. */
-  skew(fault: ClockFault): Promise<Proof>;
+  skew(fault: ClockFault): Promise<Verification>;
   /** Resets the clock to the correct time. Idempotent. */
-  mend(): Promise<Proof>;
+  reset(): Promise<Verification>;
   /** Call this whenever the node becomes ready after a start. Absent if the skew survives restarts anyway. */
   onReady?(): Promise<void>;
 }
 
 /** A clock skewed by libfaketime, and verified by asking the node for its time. */
-export interface FaultyClock extends WrongClock {
+export interface FaultyClock extends SkewableClock {
   /** Environment for every start of the node, because libfaketime cannot be loaded into a running program. */
   readonly env: readonly string[];
   readonly mount: Dockerode.MountSettings;
@@ -70,8 +70,8 @@ export function createFaultyClock(spec: FaultyClockSpec): FaultyClock {
     ],
     mount: spec.file.mount,
     beforeStart: () => clock.beforeStart(),
-    skew: (fault) => clock.become(fault),
-    mend: () => clock.become(null),
+    skew: (fault) => clock.apply(fault),
+    reset: () => clock.apply(null),
   };
 }
 
@@ -93,7 +93,7 @@ class NodeClock {
   }
 
   /** Applies a fault, or resets the clock if `fault` is null. */
-  async become(fault: ClockFault | null): Promise<Proof> {
+  async apply(fault: ClockFault | null): Promise<Verification> {
     const seen = await this.#measure().catch(messageOf);
     const atMs = typeof seen === "string" ? Date.now() : seen.atMs;
     const currentMs = typeof seen === "string" ? skewAt(this.#skew, atMs) : this.#offsetOf(seen);

@@ -2,11 +2,11 @@ import { text } from "node:stream/consumers";
 import type Dockerode from "dockerode";
 import { z } from "zod";
 import { HarnessError } from "../../../core/errors.ts";
-import { type ClockSkew, RIGHT, skewAfter } from "../../../node/skewed-clock.ts";
-import type { Proof } from "../../cluster.ts";
+import { type ClockSkew, NO_SKEW, skewAfter } from "../../../node/skewed-clock.ts";
+import type { Verification } from "../../cluster.ts";
 import { startHelper } from "../helper-container.ts";
 import { type Labels, labelsOf } from "../labels.ts";
-import type { ClockFault, WrongClock } from "./faulty-clock.ts";
+import type { ClockFault, SkewableClock } from "./faulty-clock.ts";
 
 const PROGRAM = "harness/cluster/docker/clock/clock-main.js";
 const TOLERANCE_MS = 50;
@@ -27,21 +27,21 @@ export interface ServerClockSpec {
  * The wall clock of a third-party server. A short-lived container joins the server's PID namespace and patches the
  * memory of its processes. The skew is verified by reading that memory back, not by querying the server.
  */
-export class ServerClock implements WrongClock {
+export class ServerClock implements SkewableClock {
   readonly #spec: ServerClockSpec;
-  #skew: ClockSkew = RIGHT;
+  #skew: ClockSkew = NO_SKEW;
   #sinceMs = 0;
 
   constructor(spec: ServerClockSpec) {
     this.#spec = spec;
   }
 
-  skew({ driftPpm, offsetMs }: ClockFault): Promise<Proof> {
+  skew({ driftPpm, offsetMs }: ClockFault): Promise<Verification> {
     return this.#apply({ offsetMs: this.#now().offsetMs + offsetMs, driftPpm });
   }
 
-  mend(): Promise<Proof> {
-    return this.#apply(RIGHT);
+  reset(): Promise<Verification> {
+    return this.#apply(NO_SKEW);
   }
 
   /** Reapplies the skew, because a newly started process has the correct time. */
@@ -54,7 +54,7 @@ export class ServerClock implements WrongClock {
     return skewAfter(this.#skew, performance.now() - this.#sinceMs);
   }
 
-  async #apply(skew: ClockSkew): Promise<Proof> {
+  async #apply(skew: ClockSkew): Promise<Verification> {
     this.#skew = skew;
     this.#sinceMs = performance.now();
     const containerId = this.#spec.containerId();

@@ -1,6 +1,6 @@
 import type Docker from "dockerode";
 import { HarnessError, messageOf } from "../../../core/errors.ts";
-import { askEngine } from "../ask-engine.ts";
+import { dockerRequest } from "../ask-engine.ts";
 import type { Engine } from "../engine.ts";
 import { type ImageOptions, imageId } from "./build-image.ts";
 import { followEvents } from "./engine-events.ts";
@@ -41,7 +41,7 @@ export async function localBase({ docker }: Engine): Promise<BaseImage | null> {
 
 async function newestOwnBase(docker: Docker): Promise<BaseImage | null> {
   const filters = { reference: [OWN_BASE] };
-  const images = await askEngine("list images", docker.listImages({ filters }));
+  const images = await dockerRequest("list images", docker.listImages({ filters }));
   const [newest] = images.toSorted((a, b) => b.Created - a.Created);
   const name = newest?.RepoTags?.find((tag) => tag.startsWith(`${OWN_BASE}:`));
   return newest && name !== undefined ? { name, id: newest.Id } : null;

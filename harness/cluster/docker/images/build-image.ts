@@ -1,7 +1,7 @@
 import { Readable } from "node:stream";
 import type Docker from "dockerode";
 import { HarnessError, messageOf } from "../../../core/errors.ts";
-import { askEngine, statusOf } from "../ask-engine.ts";
+import { dockerRequest, statusOf } from "../ask-engine.ts";
 import type { Engine } from "../engine.ts";
 import { type ContextFile, tarOf } from "./build-context.ts";
 import { type EngineEvent, followEvents } from "./engine-events.ts";
@@ -54,7 +54,7 @@ export async function buildImage(docker: Docker, build: Build): Promise<void> {
 /** The id of an image, or null if no image has this name. */
 export async function imageId(docker: Docker, name: string): Promise<string | null> {
   try {
-    return (await askEngine(`inspect image ${name}`, docker.getImage(name).inspect())).Id;
+    return (await dockerRequest(`inspect image ${name}`, docker.getImage(name).inspect())).Id;
   } catch (thrown) {
     if (statusOf(thrown) === 404) return null;
     throw thrown;
@@ -99,7 +99,7 @@ function proxyArgs(): Record<string, string> {
 
 async function tag(docker: Docker, id: string, name: string): Promise<void> {
   const [repo = "", tag = ""] = name.split(":");
-  await askEngine(`tag image ${name}`, docker.getImage(id).tag({ repo, tag }));
+  await dockerRequest(`tag image ${name}`, docker.getImage(id).tag({ repo, tag }));
 }
 
 function failure(tag: string, output: readonly string[], cause: unknown): HarnessError {

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { connectEngine, type Engine } from "../engine.ts";
 import { type BaseImage, localBase } from "./base-image.ts";
 import { buildImage, imageId } from "./build-image.ts";
-import { ensureImages, lookAtImages } from "./images.ts";
+import { ensureImages, findImages } from "./images.ts";
 
 const TAG = `faultline-trial:${process.pid}`;
 const LABEL = `faultline.trial=${process.pid}`;
@@ -29,7 +29,7 @@ describe("images", () => {
     const again: string[] = [];
     expect(await ensureImages({ engine, onProgress: (line) => again.push(line) })).toEqual(names);
     expect(again).toEqual([]);
-    expect(await lookAtImages(engine)).toEqual({ base: names.base, image: names.image });
+    expect(await findImages(engine)).toEqual({ base: names.base, image: names.image });
   });
 
   it("the image has the tools, and the programs with all that they import", async () => {

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import path from "node:path";
 import type Docker from "dockerode";
 import { packageRoot } from "../../../node/compiled-entry.ts";
-import { askEngine, statusOf } from "../ask-engine.ts";
+import { dockerRequest, statusOf } from "../ask-engine.ts";
 import type { Engine } from "../engine.ts";
 import { type BaseImage, findBase, localBase } from "./base-image.ts";
 import { type ContextFile, hashOf } from "./build-context.ts";
@@ -42,7 +42,7 @@ export async function ensureImages(options: ImageOptions): Promise<ImageNames> {
 }
 
 /** Reports which images are present, without building or pulling. Missing images are null. */
-export async function lookAtImages(
+export async function findImages(
   engine: Engine,
 ): Promise<{ readonly base: string | null; readonly image: string | null }> {
   const base = await localBase(engine);
@@ -68,7 +68,7 @@ async function newestFirst(
   docker: Docker,
   filters: Readonly<Record<string, string[]>>,
 ): Promise<readonly string[]> {
-  const images = await askEngine("list images", docker.listImages({ filters }));
+  const images = await dockerRequest("list images", docker.listImages({ filters }));
   return images
     .toSorted((a, b) => b.Created - a.Created)
     .flatMap(({ Id, RepoTags }) => {
@@ -81,7 +81,7 @@ async function removeUnused(docker: Docker, names: readonly string[]): Promise<r
   const removed: string[] = [];
   for (const name of names) {
     try {
-      await askEngine(`remove image ${name}`, docker.getImage(name).remove());
+      await dockerRequest(`remove image ${name}`, docker.getImage(name).remove());
       removed.push(name);
     } catch (thrown) {
       // 409: a container or a newer image depends on it. 404: it was removed along with another image.

@@ -9,7 +9,7 @@ import { ensureImages, type ImageNames } from "./images.ts";
  * Debian packages.
  * @throws HarnessError if that fails too.
  */
-export async function mendImages(options: ImageOptions): Promise<ImageNames> {
+export async function repairImages(options: ImageOptions): Promise<ImageNames> {
   try {
     await findBase(options);
   } catch (thrown) {

@@ -1,22 +1,22 @@
 import type Dockerode from "dockerode";
 import { messageOf } from "../../../core/errors.ts";
-import type { Proof } from "../../cluster.ts";
-import { askEngine, statusOf } from "../ask-engine.ts";
+import type { Verification } from "../../cluster.ts";
+import { dockerRequest, statusOf } from "../ask-engine.ts";
 
 /** The resource limits of one container. They survive a restart and can be set while it is stopped. */
 export interface Limits {
   /** Limits CPU time to a percentage of one core, at least 1. Verified by reading the quota back. */
-  limitCpu(percent: number): Promise<Proof>;
+  limitCpu(percent: number): Promise<Verification>;
   /** Idempotent. */
-  liftCpu(): Promise<Proof>;
+  liftCpu(): Promise<Verification>;
   /**
    * Makes the kernel kill the container if it exceeds the limit. A container already above the limit is killed
    * immediately, unless the kernel refuses the limit (cgroup v1). In that case the lowest accepted limit is used, and
    * the evidence shows both values. Verified by reading the limit back.
    */
-  limitMemory(megabytes: number): Promise<Proof>;
+  limitMemory(megabytes: number): Promise<Verification>;
   /** Idempotent. */
-  liftMemory(): Promise<Proof>;
+  liftMemory(): Promise<Verification>;
 }
 
 const PERIOD_US = 100_000;
@@ -40,7 +40,7 @@ export function limitsOf(docker: Dockerode, container: Dockerode.Container): Lim
     limitMemory: (megabytes) => squeeze(container, megabytes * MEBIBYTE),
     async liftMemory() {
       // Not every daemon accepts "unlimited" for memory or swap. The machine's total memory is equivalent.
-      const { MemTotal: total } = await askEngine("report its total memory", docker.info());
+      const { MemTotal: total } = await dockerRequest("report its total memory", docker.info());
       await setMemory(container, total, total);
       const { Memory: limitBytes } = await hostConfigOf(container);
       return { holds: limitBytes === total, evidence: { limitBytes: limitBytes ?? 0 } };
@@ -50,7 +50,7 @@ export function limitsOf(docker: Dockerode, container: Dockerode.Container): Lim
 
 async function setCpu(container: Dockerode.Container, quotaUs: number): Promise<HostConfig> {
   const request = container.update({ CpuPeriod: PERIOD_US, CpuQuota: quotaUs });
-  await askEngine(`limit the CPU of ${container.id}`, request);
+  await dockerRequest(`limit the CPU of ${container.id}`, request);
   return hostConfigOf(container);
 }
 
@@ -58,7 +58,7 @@ function cpuEvidence({ CpuPeriod, CpuQuota }: HostConfig): { quotaUs: number; pe
   return { quotaUs: CpuQuota ?? 0, periodUs: CpuPeriod ?? 0 };
 }
 
-async function squeeze(container: Dockerode.Container, wantedBytes: number): Promise<Proof> {
+async function squeeze(container: Dockerode.Container, wantedBytes: number): Promise<Verification> {
   let limitBytes = wantedBytes;
   for (let attempt = 1; ; attempt++) {
     try {
@@ -81,7 +81,7 @@ async function setMemory(
   withSwapBytes: number,
 ): Promise<void> {
   const request = container.update({ Memory: bytes, MemorySwap: withSwapBytes });
-  await askEngine(`limit the memory of ${container.id}`, request);
+  await dockerRequest(`limit the memory of ${container.id}`, request);
 }
 
 /** The container's memory usage if the kernel refused a limit below it (0 if not reported). Null for other errors. */
@@ -100,5 +100,5 @@ function pages(bytes: number): number {
 type HostConfig = Dockerode.ContainerInspectInfo["HostConfig"];
 
 async function hostConfigOf(container: Dockerode.Container): Promise<HostConfig> {
-  return (await askEngine(`inspect ${container.id}`, container.inspect())).HostConfig;
+  return (await dockerRequest(`inspect ${container.id}`, container.inspect())).HostConfig;
 }

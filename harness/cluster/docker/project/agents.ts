@@ -4,14 +4,14 @@ import type { NodeId } from "../../../core/ids.ts";
 import type { AgentClient } from "../../network/agent/agent-client.ts";
 import { startAgent } from "../agent-container.ts";
 import type { Labels } from "../labels.ts";
-import { GUEST_LABEL } from "../removal.ts";
+import { SIDECAR_LABEL } from "../removal.ts";
 
-export interface GuestAgent extends AgentClient {
+export interface SidecarAgent extends AgentClient {
   /** Removes the agent's rules and its container. */
   remove(): Promise<void>;
 }
 
-export interface GuestSpec {
+export interface SidecarSpec {
   readonly docker: Dockerode;
   readonly image: string;
   readonly labels: Labels;
@@ -19,13 +19,13 @@ export interface GuestSpec {
 }
 
 /** Starts a sidecar agent in the network namespace of a user's container. Removing it restores that network. */
-export async function startAgentBeside(
+export async function startSidecarAgent(
   container: string,
-  { docker, image, labels, node }: GuestSpec,
-): Promise<GuestAgent> {
+  { docker, image, labels, node }: SidecarSpec,
+): Promise<SidecarAgent> {
   const { agent, remove } = await startAgent(docker, `faultline-beside-${randomUUID()}`, node, {
     Image: image,
-    Labels: { ...labels, [GUEST_LABEL]: container },
+    Labels: { ...labels, [SIDECAR_LABEL]: container },
     HostConfig: { NetworkMode: `container:${container}` },
   });
   return {

@@ -1,7 +1,7 @@
 import type Dockerode from "dockerode";
 import { UsageError } from "../../../core/errors.ts";
 import type { NodeId } from "../../../core/ids.ts";
-import { askEngine } from "../ask-engine.ts";
+import { dockerRequest } from "../ask-engine.ts";
 import type { Labels } from "../labels.ts";
 
 const PROJECT = "com.docker.compose.project";
@@ -18,7 +18,7 @@ export async function findContainers(
   services: readonly NodeId[],
 ): Promise<ReadonlyMap<NodeId, string>> {
   const filters = { label: [`${PROJECT}=${project}`] };
-  const all = await askEngine("list containers", docker.listContainers({ filters }));
+  const all = await dockerRequest("list containers", docker.listContainers({ filters }));
   const byName = new Map(
     all.flatMap(({ Id, Labels }) => {
       const service = Labels[SERVICE] ?? "";

@@ -4,17 +4,17 @@ import { addressOf, reachedAt, type Server, type ServerEndpoint } from "../../..
 import { assert } from "../../../core/assert.ts";
 import { ADMINISTRATIVE_FAULTS } from "../../../core/faults.ts";
 import type { NodeId } from "../../../core/ids.ts";
-import { type Grudge, PERFECT_LINKS, type ProcessState, type Proof } from "../../cluster.ts";
-import { Turns } from "../../common/turns.ts";
+import { type Grudge, PERFECT_LINKS, type ProcessState, type Verification } from "../../cluster.ts";
+import { SerialQueue } from "../../common/turns.ts";
 import type { ExistingNodes } from "../../existing/existing-cluster.ts";
-import { abilitiesOf, nothingElse } from "../../existing/unable.ts";
-import { type Cuttable, cutLinks } from "../../network/partition.ts";
+import { capabilitiesOf, unsupportedFaults } from "../../existing/unable.ts";
+import { type Partitionable, partitionLinks } from "../../network/partition.ts";
 import { Traffic } from "../../network/traffic.ts";
-import { askEngine } from "../ask-engine.ts";
+import { dockerRequest } from "../ask-engine.ts";
 import type { Engine } from "../engine.ts";
 import { labelsOf } from "../labels.ts";
 import { type Reaper, startReaper } from "../reaper.ts";
-import { type GuestAgent, startAgentBeside } from "./agents.ts";
+import { type SidecarAgent, startSidecarAgent } from "./agents.ts";
 import { findContainers } from "./find-containers.ts";
 
 export interface ProjectOptions {
@@ -32,7 +32,7 @@ export interface ProjectOptions {
 const WHY = "it works only on containers that Faultline created";
 
 /** The faults that can be injected into a user's containers and fully reverted. */
-export const ABILITIES_IN_PROJECTS = abilitiesOf(
+export const PROJECT_CAPABILITIES = capabilitiesOf(
   ["partition", "kill", "terminate", "pause", ...ADMINISTRATIVE_FAULTS],
   WHY,
 );
@@ -40,7 +40,7 @@ export const ABILITIES_IN_PROJECTS = abilitiesOf(
 /** Uses the services of a Compose project as nodes. They are partitioned, killed and paused, but never removed. */
 export function projectNodes(options: ProjectOptions): ExistingNodes {
   const project = new Project(options);
-  const { processes, ...others } = nothingElse(WHY, (node: NodeId = "") => project.state(node));
+  const { processes, ...others } = unsupportedFaults(WHY, (node: NodeId = "") => project.state(node));
   return {
     driver: "docker",
     nodes: options.nodes,
@@ -63,7 +63,7 @@ export function projectNodes(options: ProjectOptions): ExistingNodes {
 interface Container {
   readonly id: string;
   state: ProcessState;
-  agent: GuestAgent;
+  agent: SidecarAgent;
 }
 
 class Project {
@@ -74,7 +74,7 @@ class Project {
   #reaper: Reaper | null = null;
   #grudge: Grudge = new Map();
   /** Verifying a link needs the agents at both ends, so no agent may restart during a partition change. */
-  readonly #queue = new Turns();
+  readonly #queue = new SerialQueue();
 
   constructor(options: ProjectOptions) {
     this.#options = options;
@@ -96,35 +96,35 @@ class Project {
     return this.#containers.get(node)?.state ?? "down";
   }
 
-  cut(grudge: Grudge): Promise<Proof> {
+  cut(grudge: Grudge): Promise<Verification> {
     return this.#queue.take(() => this.#cut(grudge));
   }
 
-  async end(node: NodeId, signal: "SIGKILL" | "SIGTERM"): Promise<Proof> {
+  async end(node: NodeId, signal: "SIGKILL" | "SIGTERM"): Promise<Verification> {
     const own = this.#of(node);
     if (own.state === "paused") await this.resume(node);
     const container = this.#docker.getContainer(own.id);
     const ending = signal === "SIGKILL" ? container.kill({ signal }) : container.stop();
-    await askEngine(`stop ${node}`, ending);
-    await askEngine(`wait for ${node} to exit`, container.wait());
+    await dockerRequest(`stop ${node}`, ending);
+    await dockerRequest(`wait for ${node} to exit`, container.wait());
     own.state = "down";
-    const { State } = await askEngine(`inspect ${node}`, container.inspect());
+    const { State } = await dockerRequest(`inspect ${node}`, container.inspect());
     return { holds: !State.Running, evidence: { status: State.Status, exitCode: State.ExitCode } };
   }
 
-  restart(node: NodeId): Promise<Proof> {
+  restart(node: NodeId): Promise<Verification> {
     return this.#queue.take(() => this.#restart(node));
   }
 
-  async #cut(grudge: Grudge): Promise<Proof> {
+  async #cut(grudge: Grudge): Promise<Verification> {
     this.#grudge = grudge;
-    return cutLinks(await this.#members(), grudge, Object.values(this.#options.ports));
+    return partitionLinks(await this.#members(), grudge, Object.values(this.#options.ports));
   }
 
   /** A restarted container has a new network namespace, without the rules and possibly with a new address. */
-  async #restart(node: NodeId): Promise<Proof> {
+  async #restart(node: NodeId): Promise<Verification> {
     const own = this.#of(node);
-    await askEngine(`start ${node}`, this.#docker.getContainer(own.id).start());
+    await dockerRequest(`start ${node}`, this.#docker.getContainer(own.id).start());
     await own.agent.remove();
     own.agent = await this.#agentOf(node, own.id);
     own.state = "running";
@@ -132,17 +132,17 @@ class Project {
     return { holds: cut.holds, evidence: { started: true, cuts: cut.evidence } };
   }
 
-  async pause(node: NodeId): Promise<Proof> {
+  async pause(node: NodeId): Promise<Verification> {
     const own = this.#of(node);
     const container = this.#docker.getContainer(own.id);
-    await askEngine(`pause ${node}`, container.pause());
+    await dockerRequest(`pause ${node}`, container.pause());
     own.state = "paused";
     return this.#isPaused(node, true);
   }
 
-  async resume(node: NodeId): Promise<Proof> {
+  async resume(node: NodeId): Promise<Verification> {
     const own = this.#of(node);
-    await askEngine(`resume ${node}`, this.#docker.getContainer(own.id).unpause());
+    await dockerRequest(`resume ${node}`, this.#docker.getContainer(own.id).unpause());
     own.state = "running";
     return this.#isPaused(node, false);
   }
@@ -183,14 +183,14 @@ class Project {
     return own;
   }
 
-  #agentOf(node: NodeId, container: string): Promise<GuestAgent> {
+  #agentOf(node: NodeId, container: string): Promise<SidecarAgent> {
     const { image } = this.#options;
     const labels = labelsOf(this.#runId);
-    return startAgentBeside(container, { docker: this.#docker, image, labels, node });
+    return startSidecarAgent(container, { docker: this.#docker, image, labels, node });
   }
 
   /** Only the nodes that are up, because a container's network and agent stop with it. */
-  async #members(): Promise<readonly Cuttable[]> {
+  async #members(): Promise<readonly Partitionable[]> {
     const cutPorts = Object.values(this.#options.ports);
     const up = [...this.#containers].filter(([, { state }]) => state !== "down");
     const addresses = new Map<NodeId, string>();
@@ -231,7 +231,7 @@ class Project {
     return bound ? Number(bound) : null;
   }
 
-  async #isPaused(node: NodeId, expected: boolean): Promise<Proof> {
+  async #isPaused(node: NodeId, expected: boolean): Promise<Verification> {
     const { State } = await this.#docker.getContainer(this.#of(node).id).inspect();
     return { holds: State.Paused === expected, evidence: { status: State.Status } };
   }

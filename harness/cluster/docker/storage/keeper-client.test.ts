@@ -1,6 +1,6 @@
 import { PassThrough } from "node:stream";
 import { expect, it } from "vitest";
-import { connectKeeper, type KeeperClient } from "./keeper-client.ts";
+import { connectDiskHelper, type DiskHelperClient } from "./keeper-client.ts";
 
 it("matches replies to requests, in whatever order they come", async () => {
   const { client, requests, answer } = setUp();
@@ -56,7 +56,7 @@ it("rejects all requests once the disk helper has exited", async () => {
 });
 
 interface Fixture {
-  readonly client: KeeperClient;
+  readonly client: DiskHelperClient;
   readonly output: PassThrough;
   readonly errors: PassThrough;
   requests(): readonly unknown[];
@@ -66,7 +66,7 @@ interface Fixture {
 function setUp(): Fixture {
   const [input, output, errors] = [new PassThrough(), new PassThrough(), new PassThrough()];
   return {
-    client: connectKeeper({ input, output, errors }),
+    client: connectDiskHelper({ input, output, errors }),
     output,
     errors,
     requests: () =>

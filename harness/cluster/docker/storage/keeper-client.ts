@@ -1,10 +1,10 @@
-import type { DamageProof, FileDamage } from "../../cluster.ts";
+import type { CorruptionVerification, FileCorruption } from "../../cluster.ts";
 import { type HelperStreams, RequestLine } from "../../common/requests/request-line.ts";
 import {
   damageableSchema,
   damagedSchema,
   doneSchema,
-  type KeeperRequest,
+  type DiskHelperRequest,
   openedSchema,
   type PowerCut,
   powerCutSchema,
@@ -13,15 +13,15 @@ import {
 } from "./keeper/protocol.ts";
 
 /** The controller's client for the disk helper. Methods reject with a HarnessError if the helper exits. */
-export interface KeeperClient {
+export interface DiskHelperClient {
   /** Creates the node's disk and returns its loop device. If `megabytes` is null, uses the existing folder. */
   open(node: string, megabytes: number | null): Promise<string | null>;
   cutPower(node: string): Promise<PowerCut>;
   sync(node: string): Promise<void>;
   fill(node: string): Promise<Space>;
   free(node: string): Promise<Space>;
-  canDamage(node: string, damage: FileDamage): Promise<boolean>;
-  damage(node: string, damage: FileDamage): Promise<DamageProof>;
+  canDamage(node: string, damage: FileCorruption): Promise<boolean>;
+  damage(node: string, damage: FileCorruption): Promise<CorruptionVerification>;
   setClock(node: string, line: string): Promise<void>;
   /** Closes the helper's input, which makes it release all disks and exit. Never throws. */
   close(): void;
@@ -30,9 +30,9 @@ export interface KeeperClient {
 /** Longer than the disk helper waits for Docker to release a disk. */
 const DEADLINE_MS = 35_000;
 
-export function connectKeeper(streams: HelperStreams): KeeperClient {
+export function connectDiskHelper(streams: HelperStreams): DiskHelperClient {
   const name = "The disk helper";
-  const line = new RequestLine<KeeperRequest>(streams, { name, deadlineMs: DEADLINE_MS });
+  const line = new RequestLine<DiskHelperRequest>(streams, { name, deadlineMs: DEADLINE_MS });
   return {
     open: async (node, megabytes) =>
       (await line.ask(openedSchema, { op: "open", node, megabytes })).device,

@@ -2,10 +2,10 @@ import type Dockerode from "dockerode";
 import { startHelper } from "../helper-container.ts";
 import type { Labels } from "../labels.ts";
 import { CLOCKS_FOLDER, DISKS_FOLDER } from "./keeper/protocol.ts";
-import { connectKeeper, type KeeperClient } from "./keeper-client.ts";
+import { connectDiskHelper, type DiskHelperClient } from "./keeper-client.ts";
 import { volumeMount } from "./volume-mount.ts";
 
-export interface KeeperSpec {
+export interface DiskHelperSpec {
   readonly docker: Dockerode;
   readonly image: string;
   readonly name: string;
@@ -16,13 +16,13 @@ export interface KeeperSpec {
   readonly volumes: ReadonlyMap<string, string> | null;
 }
 
-export interface Keeper extends KeeperClient {
+export interface DiskHelper extends DiskHelperClient {
   /** Stops the disk helper and removes its container. */
   remove(): Promise<void>;
 }
 
 /** Starts the disk helper and connects to it. It removes itself when the controller exits and its input closes. */
-export async function startKeeper(spec: KeeperSpec): Promise<Keeper> {
+export async function startDiskHelper(spec: DiskHelperSpec): Promise<DiskHelper> {
   const { clocks, docker, image, labels, name, volumes } = spec;
   const program = "harness/cluster/docker/storage/keeper/keeper-main.js";
   const { remove, streams } = await startHelper(docker, name, [program, name], {
@@ -37,7 +37,7 @@ export async function startKeeper(spec: KeeperSpec): Promise<Keeper> {
       ...(volumes ? FOLDER_PRIVILEGES : LOOP_PRIVILEGES),
     },
   });
-  const client = connectKeeper(streams);
+  const client = connectDiskHelper(streams);
   return {
     ...client,
     async remove() {
@@ -47,7 +47,7 @@ export async function startKeeper(spec: KeeperSpec): Promise<Keeper> {
   };
 }
 
-function diskMounts({ volumes, labels }: KeeperSpec): Dockerode.MountConfig {
+function diskMounts({ volumes, labels }: DiskHelperSpec): Dockerode.MountConfig {
   return [...(volumes ?? [])].map(([node, volume]) =>
     volumeMount(volume, `${DISKS_FOLDER}/${node}`, { labels }),
   );

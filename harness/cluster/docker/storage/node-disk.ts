@@ -1,12 +1,12 @@
 import type Dockerode from "dockerode";
 import { HarnessError } from "../../../core/errors.ts";
 import type { JsonObject } from "../../../core/json.ts";
-import type { DamageProof, FileDamage, Proof } from "../../cluster.ts";
-import { askEngine } from "../ask-engine.ts";
+import type { CorruptionVerification, FileCorruption, Verification } from "../../cluster.ts";
+import { dockerRequest } from "../ask-engine.ts";
 import type { ClockFile } from "../clock/faulty-clock.ts";
 import type { Labels } from "../labels.ts";
 import { CLOCKS_FOLDER, type Space } from "./keeper/protocol.ts";
-import { type Keeper, startKeeper } from "./keeper-container.ts";
+import { type DiskHelper, startDiskHelper } from "./keeper-container.ts";
 import { volumeMount } from "./volume-mount.ts";
 
 /** The disk of one node, which outlives the containers that the node runs in. */
@@ -18,21 +18,21 @@ export interface NodeDisk {
    * evidence lists the files that differ from what the node last saw.
    * @throws HarnessError if the disk does not support power loss or is still mounted elsewhere.
    */
-  losePower(kill: () => Promise<unknown>): Promise<Proof>;
+  losePower(kill: () => Promise<unknown>): Promise<Verification>;
   /** Syncs the disk, so that its current contents survive a power loss. */
   sync(): Promise<void>;
   /** Whether the disk has any data that this kind of corruption applies to. */
-  canCorrupt(damage: FileDamage): Promise<boolean>;
+  canCorrupt(damage: FileCorruption): Promise<boolean>;
   /** Corrupts the data of a node that is down. */
-  corrupt(damage: FileDamage): Promise<DamageProof>;
+  corrupt(damage: FileCorruption): Promise<CorruptionVerification>;
   /** Fills the disk and keeps it full until {@link free}. The node can be running, paused or down. */
-  fill(): Promise<Proof>;
+  fill(): Promise<Verification>;
   /** Idempotent. */
-  free(): Promise<Proof>;
+  free(): Promise<Verification>;
 }
 
 /** For each disk fault: null if it is supported, otherwise the reason why it is not. */
-export interface StorageAbilities {
+export interface StorageCapabilities {
   readonly powerLoss: string | null;
   readonly diskFull: string | null;
   readonly corruption: string | null;
@@ -40,7 +40,7 @@ export interface StorageAbilities {
 
 /** The disks and clock files of all nodes of a run, and the helper container that manages them. */
 export interface Disks {
-  readonly abilities: StorageAbilities;
+  readonly abilities: StorageCapabilities;
   of(node: string): NodeDisk;
   clockOf(node: string): ClockFile;
   /** Removes everything. Call it after the nodes' containers are gone. Never throws; a sweep finds any leftovers. */
@@ -86,11 +86,11 @@ async function open(
   spec: DisksSpec,
   volumes: ReadonlyMap<string, string> | null,
   lacking: string | null,
-  openDisks: (helper: Keeper) => Promise<unknown>,
+  openDisks: (helper: DiskHelper) => Promise<unknown>,
 ): Promise<Disks> {
-  let helper: Keeper | null = null;
+  let helper: DiskHelper | null = null;
   try {
-    helper = await startKeeper({
+    helper = await startDiskHelper({
       docker: spec.engine.docker,
       image: spec.image,
       name: `faultline-${spec.runId}-keeper`,
@@ -115,10 +115,10 @@ async function createVolume(spec: DisksSpec, node: string, device: string | null
     Driver: "local",
     ...(device === null ? {} : { DriverOpts: { type: "ext4", device, o: "noatime" } }),
   });
-  await askEngine(`create volume ${name}`, request);
+  await dockerRequest(`create volume ${name}`, request);
 }
 
-function disksOf(spec: DisksSpec, helper: Keeper, abilities: StorageAbilities): Disks {
+function disksOf(spec: DisksSpec, helper: DiskHelper, abilities: StorageCapabilities): Disks {
   return {
     abilities,
     of: (node) => nodeDisk(volumeOf(spec, node), node, helper, abilities),
@@ -137,8 +137,8 @@ function disksOf(spec: DisksSpec, helper: Keeper, abilities: StorageAbilities): 
 function nodeDisk(
   volume: string,
   node: string,
-  helper: Keeper,
-  abilities: StorageAbilities,
+  helper: DiskHelper,
+  abilities: StorageCapabilities,
 ): NodeDisk {
   return {
     mount: volumeMount(volume, DATA_FOLDER),
@@ -178,7 +178,7 @@ async function removeVolumes(spec: DisksSpec): Promise<void> {
   const names = [...spec.nodes.map((node) => volumeOf(spec, node)), clocksOf(spec)];
   await Promise.all(
     names.map((name) =>
-      askEngine(
+      dockerRequest(
         `remove volume ${name}`,
         spec.engine.docker.getVolume(name).remove({ force: true }),
       ).catch(() => {}),

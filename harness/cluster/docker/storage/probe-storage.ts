@@ -1,13 +1,13 @@
 import type Dockerode from "dockerode";
 import { messageOf } from "../../../core/errors.ts";
-import { askEngine } from "../ask-engine.ts";
+import { dockerRequest } from "../ask-engine.ts";
 import { labelsOf } from "../labels.ts";
 import {
   createDisks,
   DATA_FOLDER,
   type Disks,
   type DisksSpec,
-  type StorageAbilities,
+  type StorageCapabilities,
 } from "./node-disk.ts";
 
 /**
@@ -20,7 +20,7 @@ export async function probeStorage(
   engine: { readonly docker: Dockerode },
   image: string,
   runId: string,
-): Promise<StorageAbilities> {
+): Promise<StorageCapabilities> {
   const probe = { engine, image, labels: labelsOf(runId), runId };
   const disks = await createDisks({ ...probe, nodes: [NODE], megabytes: 16 });
   try {
@@ -58,10 +58,10 @@ async function tryPowerLoss(probe: Omit<DisksSpec, "nodes">, disks: Disks): Prom
     Cmd: ["-e", WRITER],
     HostConfig: { NetworkMode: "none", CapDrop: ["ALL"], Mounts: [disk.mount] },
   });
-  const container = await askEngine(`create container ${name}`, request);
+  const container = await dockerRequest(`create container ${name}`, request);
   try {
-    await askEngine(`start ${name}`, container.start());
-    const { StatusCode } = await askEngine(`wait for ${name}`, container.wait());
+    await dockerRequest(`start ${name}`, container.start());
+    const { StatusCode } = await dockerRequest(`wait for ${name}`, container.wait());
     if (StatusCode !== 0) return `a program could not write to the disk (exit code ${StatusCode})`;
     const { evidence } = await disk.losePower(async () => {});
     const lost = JSON.stringify(evidence);
@@ -70,7 +70,7 @@ async function tryPowerLoss(probe: Omit<DisksSpec, "nodes">, disks: Disks): Prom
       ? null
       : `a 15-byte file with 6 synced bytes should shrink to 6 bytes, but the result was: ${lost}`;
   } finally {
-    await askEngine(`remove ${name}`, container.remove({ force: true })).catch(() => {});
+    await dockerRequest(`remove ${name}`, container.remove({ force: true })).catch(() => {});
   }
 }
 

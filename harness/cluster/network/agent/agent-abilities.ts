@@ -2,7 +2,7 @@ import { existsSync, readdirSync } from "node:fs";
 import { messageOf } from "../../../core/errors.ts";
 import { run } from "./command.ts";
 import { PacketQueue } from "./packet-queue.ts";
-import type { AgentAbilities } from "./protocol.ts";
+import type { AgentCapabilities } from "./protocol.ts";
 import { restoreText, rulesOf } from "./rules.ts";
 import { tcpRtoMaxMs } from "./sockets.ts";
 import { shapeText } from "./traffic.ts";
@@ -23,7 +23,7 @@ const STATE = {
  * Tries each mechanism, using temporary chains and the loopback device, and then cleans up. Use this only in a
  * namespace without running nodes.
  */
-export async function findAbilities(): Promise<AgentAbilities> {
+export async function findAgentCapabilities(): Promise<AgentCapabilities> {
   const [rules, queue, traffic] = await Promise.all([tryRules(), tryQueue(), tryTraffic()]);
   return {
     ...rules,
@@ -50,7 +50,7 @@ export function tryPayloadFilter(): Promise<string | null> {
   );
 }
 
-async function tryRules(): Promise<Pick<AgentAbilities, "iptables">> {
+async function tryRules(): Promise<Pick<AgentCapabilities, "iptables">> {
   return { iptables: await failureOf(() => tryChain("FAULTLINE-TRY", rulesOf(STATE, false))) };
 }
 
@@ -71,7 +71,7 @@ async function tryChain(chain: string, rules: readonly string[]): Promise<void> 
 }
 
 /** Sequential, because both probes replace the device's root qdisc. */
-async function tryTraffic(): Promise<Pick<AgentAbilities, "netem" | "shaper">> {
+async function tryTraffic(): Promise<Pick<AgentCapabilities, "netem" | "shaper">> {
   const netem = await tryNetem();
   const shaper = await failureOf(async () => {
     await run("tc", ["-batch", "-"], shapeText("lo", { ...STATE, netem: null }));

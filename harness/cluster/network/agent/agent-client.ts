@@ -1,10 +1,10 @@
 import type { z } from "zod";
 import { type HelperStreams, RequestLine } from "../../common/requests/request-line.ts";
 import {
-  type AgentAbilities,
+  type AgentCapabilities,
   type AgentRequest,
   type Applied,
-  agentAbilitiesSchema,
+  agentCapabilitiesSchema,
   appliedSchema,
   type Connects,
   type Counters,
@@ -28,7 +28,7 @@ export interface AgentClient {
   connects(measurement: Of<"connects">): Promise<Connects>;
   flood(measurement: Of<"flood">): Promise<Flood>;
   counters(): Promise<Counters>;
-  abilities(): Promise<AgentAbilities>;
+  abilities(): Promise<AgentCapabilities>;
   /** Closes the agent's input, which makes it remove its rules and exit. Never throws. */
   close(): void;
   /** Resolves when the agent's output closes, for any reason. */
@@ -61,7 +61,7 @@ export function connectAgent(
       measure(connectsSchema, { kind: "connects", ...wanted }, wanted.timeoutMs),
     flood: (wanted) => measure(floodSchema, { kind: "flood", ...wanted }, wanted.durationMs),
     counters: () => measure(countersSchema, { kind: "counters" }),
-    abilities: () => line.ask(agentAbilitiesSchema, { op: "abilities" }),
+    abilities: () => line.ask(agentCapabilitiesSchema, { op: "abilities" }),
     close: () => line.close(),
     ended: line.ended,
   };

@@ -1,6 +1,6 @@
 import type { Json } from "../../../core/json.ts";
-import { answerRequests } from "../../common/requests/answer-requests.ts";
-import { findAbilities } from "./agent-abilities.ts";
+import { serveRequests } from "../../common/requests/answer-requests.ts";
+import { findAgentCapabilities } from "./agent-abilities.ts";
 import { measure } from "./measure.ts";
 import { NodeNetwork } from "./node-network.ts";
 import { PacketQueue } from "./packet-queue.ts";
@@ -18,7 +18,7 @@ const seed = Number(process.argv[2] ?? 0);
 const queue = new PacketQueue(QUEUE_NUMBER, seed);
 const network = new NodeNetwork(queue);
 
-answerRequests({
+serveRequests({
   requestSchema,
   laneOf: ({ op }) => op,
   perform,
@@ -39,6 +39,6 @@ async function perform(request: AgentRequest): Promise<Json> {
     case "measure":
       return measure(network, request.measurement);
     case "abilities":
-      return findAbilities();
+      return findAgentCapabilities();
   }
 }

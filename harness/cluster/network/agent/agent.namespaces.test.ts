@@ -2,16 +2,16 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { type LinkConditions, PERFECT_LINKS } from "../../cluster.ts";
 import { waitUntil } from "../../common/process-state.ts";
 import type { DesiredState } from "./protocol.ts";
-import { createStand, type Stand, type Station } from "./testing/namespaces.ts";
+import { createTestNetwork, type TestNetwork, type TestNamespace } from "./testing/namespaces.ts";
 
 /** Each step takes milliseconds, but a busy machine needs more. */
 const PATIENT_MS = 60_000;
 const PEER_PORT = 7000;
 
 describe("agents in namespaces", () => {
-  let stand: Stand;
+  let stand: TestNetwork;
   beforeAll(async () => {
-    stand = await createStand(6);
+    stand = await createTestNetwork(6);
   });
   afterAll(() => stand.close());
   afterEach(() => Promise.all(cluster().map((one) => one.agent.apply(state(one)))));
@@ -36,7 +36,7 @@ describe("agents in namespaces", () => {
     { openedBy: "the receiver", port: 7500 },
   ])("blocks one direction of a connection opened by $openedBy", async ({ port }) => {
     // Use nodes whose connections no other test counts.
-    const [n1, n2] = cluster().slice(3) as [Station, Station];
+    const [n1, n2] = cluster().slice(3) as [TestNamespace, TestNamespace];
     const [dials, listens] = port === 7400 ? [n2, n1] : [n1, n2];
     const listener = listens.talk("listen", String(port), "talks");
     await waitUntil(PATIENT_MS, () => listener.words.includes("listening"));
@@ -45,7 +45,7 @@ describe("agents in namespaces", () => {
       [dials, talker.words],
       [listens, listener.words],
     ]);
-    const countOf = (station: Station) => heard.get(station)?.length ?? 0;
+    const countOf = (station: TestNamespace) => heard.get(station)?.length ?? 0;
     expect(await waitUntil(PATIENT_MS, () => countOf(n1) > 3 && countOf(n2) > 3)).toBe(true);
 
     const unheard = { from: n2.address, port, what: "payload" };
@@ -161,11 +161,11 @@ describe("agents in namespaces", () => {
   });
 
   it("delays what goes to peers, and nothing else", async () => {
-    const [n1, n2, n3] = stand.stations as [Station, Station, Station];
+    const [n1, n2, n3] = stand.stations as [TestNamespace, TestNamespace, TestNamespace];
     const packet = conditions({ latency: { kind: "constant", meanMs: 60 } });
     const applied = await n1.agent.apply(state(n1, { packet, peers: [n2.address] }));
     expect(applied).toMatchObject({ ok: true, evidence: { packetsBy: "queue", queueBound: true } });
-    const measure = (to: Station) =>
+    const measure = (to: TestNamespace) =>
       n1.agent.connects({ address: to.address, port: PEER_PORT, times: 20, timeoutMs: 5000 });
     const { connectUs, silent } = await measure(n2);
     expect(silent).toBe(0);
@@ -299,20 +299,20 @@ describe("agents in namespaces", () => {
     await expect(spare.agent.apply(state(spare))).rejects.toThrow(/agent of n6 exited/);
   });
 
-  function cluster(): readonly Station[] {
+  function cluster(): readonly TestNamespace[] {
     return stand.stations.slice(0, 5);
   }
 
   /** A namespace for tests that leave it unusable. */
-  function spareStation(): Station {
-    return stand.stations[5] as Station;
+  function spareStation(): TestNamespace {
+    return stand.stations[5] as TestNamespace;
   }
 
-  function pair(): [Station, Station] {
-    return stand.stations.slice(0, 2) as [Station, Station];
+  function pair(): [TestNamespace, TestNamespace] {
+    return stand.stations.slice(0, 2) as [TestNamespace, TestNamespace];
   }
 
-  function state(of: Station, faults: Partial<DesiredState> = {}): DesiredState {
+  function state(of: TestNamespace, faults: Partial<DesiredState> = {}): DesiredState {
     const peers = cluster()
       .filter((one) => one !== of)
       .map(({ address }) => address);
@@ -321,7 +321,7 @@ describe("agents in namespaces", () => {
   }
 });
 
-async function outcome(from: Station, to: Station, port = PEER_PORT, speaks = false) {
+async function outcome(from: TestNamespace, to: TestNamespace, port = PEER_PORT, speaks = false) {
   const target = { node: to.node, address: to.address, port, speaks };
   const [probed] = await from.agent.probe([target], 400);
   return probed?.outcome;
@@ -332,7 +332,7 @@ function conditions(some: Partial<LinkConditions>): LinkConditions {
 }
 
 /** The number of IP packets that this namespace has received. */
-function packetsReceived(station: Station): number {
+function packetsReceived(station: TestNamespace): number {
   const statistics = station.run("ip", "-s", "-j", "link", "show", "eth0");
   return JSON.parse(statistics)[0].stats64.rx.packets;
 }

@@ -1,5 +1,5 @@
 import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
-import { Turns } from "../../common/turns.ts";
+import { SerialQueue } from "../../common/turns.ts";
 
 /**
  * Runs a program and resolves to its stdout. Programs run one at a time, in call order.
@@ -9,7 +9,7 @@ export function run(file: string, args: readonly string[], input = ""): Promise<
   return queue.take(() => runInShell([file, ...args], input));
 }
 
-const queue = new Turns();
+const queue = new SerialQueue();
 
 /**
  * A persistent shell. It starts programs much faster than Node does, which halves the time to set up a partition on a

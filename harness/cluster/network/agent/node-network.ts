@@ -9,7 +9,7 @@ import type { Applied, Counters, DesiredState } from "./protocol.ts";
 import { CHAIN, compareRules, countDropped, QUEUE_NUMBER, restoreText, rulesOf } from "./rules.ts";
 import { closeSockets, closeStuckSockets } from "./sockets.ts";
 import {
-  netemWords,
+  netemArgs,
   parseDisciplines,
   type Shape,
   shapeOf,
@@ -104,7 +104,7 @@ export class NodeNetwork {
   }
 
   async #netemFor(conditions: LinkConditions | null): Promise<string | null> {
-    const args = conditions && netemWords(conditions);
+    const args = conditions && netemArgs(conditions);
     if (args === null) return null;
     this.#whyNoNetem ??= tryNetem();
     return (await this.#whyNoNetem) === null ? args : null;

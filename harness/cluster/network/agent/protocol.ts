@@ -163,7 +163,7 @@ export type Flood = z.infer<typeof floodSchema>;
 
 /** Null if the agent supports the feature, otherwise the reason why it does not. */
 const ability = z.string().nullable();
-export const agentAbilitiesSchema = z.strictObject({
+export const agentCapabilitiesSchema = z.strictObject({
   iptables: ability,
   netem: ability,
   queue: ability,
@@ -173,4 +173,4 @@ export const agentAbilitiesSchema = z.strictObject({
   /** The maximum TCP retransmission timeout. Null if the kernel has no such setting (before Linux 6.15). */
   tcpRtoMaxMs: count.nullable(),
 });
-export type AgentAbilities = z.infer<typeof agentAbilitiesSchema>;
+export type AgentCapabilities = z.infer<typeof agentCapabilitiesSchema>;

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { type LinkConditions, PERFECT_LINKS } from "../../cluster.ts";
 import {
-  netemWords,
+  netemArgs,
   parseDisciplines,
   shapeOf,
   shapeProblems,
@@ -51,7 +51,7 @@ it.each<[Partial<LinkConditions>, string | null]>([
   [{ latency: { kind: "exponential", meanMs: 50 } }, null],
   [{ reorderPpm: 1 }, null],
 ])("translates %j to the netem arguments %j", (some, words) => {
-  expect(netemWords({ ...PERFECT_LINKS, ...some })).toBe(words);
+  expect(netemArgs({ ...PERFECT_LINKS, ...some })).toBe(words);
 });
 
 /** As iproute2 6.1 prints it. */

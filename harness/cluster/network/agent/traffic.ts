@@ -20,7 +20,7 @@ export function shapeOf(state: DesiredState, netem: string | null): Shape | null
  * Translates the conditions to netem arguments. Returns null if netem would behave differently: it reorders packets
  * whose delays differ, has no exponential distribution, and implements reordering by sending a packet immediately.
  */
-export function netemWords(conditions: LinkConditions): string | null {
+export function netemArgs(conditions: LinkConditions): string | null {
   const { latency, lossPpm, duplicatePpm, reorderPpm } = conditions;
   if (reorderPpm > 0 || latency.kind === "uniform" || latency.kind === "exponential") return null;
   const args = [`limit ${NETEM_LIMIT_PACKETS}`];

@@ -21,7 +21,7 @@ const LN2_PERMILLE = 693;
 const MAX_HALVINGS = 6;
 
 /** Picks the links to clog, and their timing. Returns at least one if the target has any links. */
-export function drawClogs(
+export function randomClogs(
   target: ClogTarget,
   nodes: readonly NodeId[],
   leaders: readonly NodeId[],

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { random } from "../../../core/random.ts";
-import { effectSize, lesserEffects } from "../../effect-values.ts";
+import { effectSize, smallerEffects } from "../../effect-values.ts";
 import { FakeCluster } from "../../testing/fake-cluster.ts";
-import { CLOG_TARGETS, drawClogs } from "./clog-draws.ts";
+import { CLOG_TARGETS, randomClogs } from "./clog-draws.ts";
 import { ClogNemesis } from "./clog-nemesis.ts";
 
 test("tutorial: a link is clogged and reopened", async () => {
@@ -55,7 +55,7 @@ test("impossible and unverified clogs are reported as such", async () => {
 
 const NODES = ["n1", "n2", "n3", "n4", "n5"];
 const draws = (target: (typeof CLOG_TARGETS)[number]) =>
-  Array.from({ length: 200 }, (_, n) => drawClogs(target, NODES, ["n2"], random(n, "clog")));
+  Array.from({ length: 200 }, (_, n) => randomClogs(target, NODES, ["n2"], random(n, "clog")));
 
 test("swizzle clogs one link after the other, and opens them in another order", () => {
   let isOther = false;
@@ -85,7 +85,7 @@ test("shrinking removes links, and makes the rest last as long as the fault", ()
     { from: "n1", to: "n2", forMs: 20 },
     { from: "n2", to: "n3" },
   ];
-  const lesser = lesserEffects({ clogs });
+  const lesser = smallerEffects({ clogs });
   expect(lesser).toEqual([
     { clogs: [{ from: "n2", to: "n3" }] },
     { clogs: [{ from: "n1", to: "n2", forMs: 20 }] },

@@ -4,16 +4,16 @@ import type { FaultRecord } from "../../../core/faults.ts";
 import type { NodeId } from "../../../core/ids.ts";
 import type { Json } from "../../../core/json.ts";
 import { random, type Seed } from "../../../core/random.ts";
-import { type AimFormat, attempt, parseAim } from "../../attempt.ts";
+import { type TargetSpecFormat, attempt, parseTargetSpec } from "../../attempt.ts";
 import { EXPLICIT, type ExplicitClogs, explicitClogsSchema } from "../../explicit-values.ts";
 import type { Nemesis } from "../../package.ts";
 import { findLeaders } from "../../targets.ts";
-import { CLOG_TARGETS, type ClogTarget, drawClogs } from "./clog-draws.ts";
+import { CLOG_TARGETS, type ClogTarget, randomClogs } from "./clog-draws.ts";
 
 export const START_CLOG = "start-clog";
 export const STOP_CLOG = "stop-clog";
 
-const SPEC_FORMAT: AimFormat<ClogTarget, ExplicitClogs> = {
+const SPEC_FORMAT: TargetSpecFormat<ClogTarget, ExplicitClogs> = {
   targets: CLOG_TARGETS,
   explicit: explicitClogsSchema,
   example: '{"clogs":[{"from":"n1","to":"n2","forMs":200}]}',
@@ -37,7 +37,7 @@ export class ClogNemesis implements Nemesis {
   async invoke(f: string, value: Json): Promise<FaultRecord> {
     if (f === STOP_CLOG) return this.#stop();
     if (f !== START_CLOG) throw new HarnessError(`The clog nemesis has no operation '${f}'`);
-    const spec = parseAim(f, value, SPEC_FORMAT);
+    const spec = parseTargetSpec(f, value, SPEC_FORMAT);
     const start = this.#starts++;
     if (spec.kind === "explicit") {
       const exists = (node: NodeId): boolean => this.#cluster.nodes.includes(node);
@@ -46,7 +46,7 @@ export class ClogNemesis implements Nemesis {
     }
     const leaders = spec.target === "leader" ? await findLeaders(this.#cluster) : [];
     const stream = random(this.#seed, "clog", start);
-    return this.#start(spec.target, drawClogs(spec.target, this.#cluster.nodes, leaders, stream));
+    return this.#start(spec.target, randomClogs(spec.target, this.#cluster.nodes, leaders, stream));
   }
 
   async #start(target: ClogTarget | typeof EXPLICIT, clogs: readonly Clog[]): Promise<FaultRecord> {

@@ -1,6 +1,6 @@
-import { choreFault } from "../../chores/chore-fault.ts";
+import { maintenanceFault } from "../../chores/chore-fault.ts";
 
-export const compaction = choreFault(
+export const compaction = maintenanceFault(
   "compaction",
   "Makes nodes discard their old revisions or log entries.",
 );

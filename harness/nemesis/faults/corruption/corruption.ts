@@ -1,16 +1,16 @@
 import {
   DAMAGE_KINDS,
-  type DamageBound,
-  type FileDamage,
+  type CorruptionBound,
+  type FileCorruption,
   type Processes,
-  type Proof,
+  type Verification,
 } from "../../../cluster/cluster.ts";
 import type { NodeId } from "../../../core/ids.ts";
 import { random, type Seed } from "../../../core/random.ts";
 import type { Fault } from "../../fault.ts";
-import { ENDING, type ProcessFault, processFault } from "../../processes/process-fault.ts";
+import { KILLING_FAULT, type ProcessFault, processFault } from "../../processes/process-fault.ts";
 
-const CORRUPTION_KINDS: Readonly<Record<DamageBound, readonly FileDamage["kind"][]>> = {
+const CORRUPTION_KINDS: Readonly<Record<CorruptionBound, readonly FileCorruption["kind"][]>> = {
   "found-out": ["bit-flip", "misdirected"],
   none: DAMAGE_KINDS,
 };
@@ -20,7 +20,7 @@ const CORRUPTION_KINDS: Readonly<Record<DamageBound, readonly FileDamage["kind"]
  * system that tolerates losing a minority must survive it. No system is guaranteed to survive the unbounded fault.
  */
 const BOUNDED: ProcessFault = {
-  ...ENDING,
+  ...KILLING_FAULT,
   name: "corruption",
   summary:
     "Kills nodes in a fixed minority, flips a bit or misplaces a record on their disks, and restarts them.",
@@ -47,8 +47,8 @@ async function corrupt(
   processes: Processes,
   node: NodeId,
   seed: Seed,
-  bound: DamageBound,
-): Promise<Proof | null> {
+  bound: CorruptionBound,
+): Promise<Verification | null> {
   for (const kind of random(seed, "damage").shuffle(CORRUPTION_KINDS[bound])) {
     const verification = await processes.corrupt(node, { kind, bound, seed });
     if (verification) return verification;

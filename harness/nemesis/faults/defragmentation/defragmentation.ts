@@ -1,6 +1,6 @@
-import { choreFault } from "../../chores/chore-fault.ts";
+import { maintenanceFault } from "../../chores/chore-fault.ts";
 
-export const defragmentation = choreFault(
+export const defragmentation = maintenanceFault(
   "defragmentation",
   "Makes nodes rewrite their files to reclaim free space.",
 );

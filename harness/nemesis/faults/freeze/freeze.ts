@@ -1,7 +1,7 @@
-import { processFault, STOPPING } from "../../processes/process-fault.ts";
+import { processFault, PAUSING_FAULT } from "../../processes/process-fault.ts";
 
 export const freeze = processFault({
-  ...STOPPING,
+  ...PAUSING_FAULT,
   name: "freeze",
   summary: "Suspends nodes and all their child processes from outside, then resumes them.",
   stop: "thaw",

@@ -2,9 +2,9 @@ import { expect, test } from "vitest";
 import {
   AdministeredCluster,
   FAKE_ADMINISTRATION,
-  impatientClock,
+  instantClock,
 } from "../../testing/administered-cluster.ts";
-import { HAND_OVER, HandOverNemesis, STOP_HAND_OVER } from "./hand-over-nemesis.ts";
+import { LEADER_TRANSFER, LeaderTransferNemesis, STOP_LEADER_TRANSFER } from "./hand-over-nemesis.ts";
 
 function start() {
   const cluster = new AdministeredCluster(5);
@@ -12,15 +12,15 @@ function start() {
   const administered = {
     administration: FAKE_ADMINISTRATION,
     membersAtStart: ["n1", "n2", "n3"],
-    clock: impatientClock(),
+    clock: instantClock(),
   };
-  const nemesis = new HandOverNemesis(cluster, 3, administered);
+  const nemesis = new LeaderTransferNemesis(cluster, 3, administered);
   return { cluster, nemesis, invoke: nemesis.invoke.bind(nemesis) };
 }
 
 test("tutorial: another member becomes the leader, and there is nothing to undo", async () => {
   const { invoke } = start();
-  const record = await invoke(HAND_OVER, { target: "member" });
+  const record = await invoke(LEADER_TRANSFER, { target: "member" });
   expect(record).toMatchObject({ fault: "hand-over", outcome: "installed", target: "member" });
   const [, to = "none"] = record.nodes;
   expect(["n2", "n3"]).toContain(to);
@@ -29,41 +29,41 @@ test("tutorial: another member becomes the leader, and there is nothing to undo"
     evidence: { leaders: [to] },
     description: `leadership transfer from n1 to ${to}: ${to} is the leader`,
   });
-  expect(await invoke(STOP_HAND_OVER, null)).toMatchObject({ phase: "stop", outcome: "healed" });
+  expect(await invoke(STOP_LEADER_TRANSFER, null)).toMatchObject({ phase: "stop", outcome: "healed" });
 });
 
 test("the transfer is skipped if the leader stays the same, regardless of its response", async () => {
   const { cluster, invoke } = start();
   const value = { handOver: { ask: "n1", to: "n3" } };
   cluster.answers.set("n1", 11);
-  expect(await invoke(HAND_OVER, value)).toMatchObject({
+  expect(await invoke(LEADER_TRANSFER, value)).toMatchObject({
     outcome: "skipped",
     target: "explicit",
     effect: value,
     description: "leadership transfer from n1 to n3: refused (n1: not now)",
   });
   cluster.answers.set("n1", "never");
-  expect((await invoke(HAND_OVER, value)).description).toContain("open (n1 did not answer");
+  expect((await invoke(LEADER_TRANSFER, value)).description).toContain("open (n1 did not answer");
 });
 
 test("the transfer is skipped if there is no leader or no successor", async () => {
   const { cluster, invoke } = start();
   cluster.states.set("n2", "down").set("n3", "paused");
-  const alone = await invoke(HAND_OVER, { target: "member" });
+  const alone = await invoke(LEADER_TRANSFER, { target: "member" });
   expect(alone).toMatchObject({ outcome: "skipped", description: "n1 is the only running member" });
   cluster.states.set("n1", "down");
-  const headless = await invoke(HAND_OVER, { target: "member" });
+  const headless = await invoke(LEADER_TRANSFER, { target: "member" });
   expect(headless.description).toBe("no running node reports being the leader");
-  const stranger = await invoke(HAND_OVER, { handOver: { ask: "n9", to: "n1" } });
+  const stranger = await invoke(LEADER_TRANSFER, { handOver: { ask: "n9", to: "n1" } });
   expect(stranger.description).toBe("cannot request a leadership transfer from n9 to n1");
 });
 
 test("a transfer in progress is reported", async () => {
   const { nemesis, invoke } = start();
-  const done = invoke(HAND_OVER, { target: "member" });
+  const done = invoke(LEADER_TRANSFER, { target: "member" });
   while (nemesis.underWay() === null) await Promise.resolve();
   const begun = nemesis.underWay();
   const { effect } = await done;
-  expect(begun).toMatchObject({ f: HAND_OVER, record: { outcome: "skipped", effect } });
+  expect(begun).toMatchObject({ f: LEADER_TRANSFER, record: { outcome: "skipped", effect } });
   expect(nemesis.underWay()).toBeNull();
 });

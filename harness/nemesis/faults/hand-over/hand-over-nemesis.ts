@@ -5,41 +5,41 @@ import type { FaultRecord } from "../../../core/faults.ts";
 import type { NodeId } from "../../../core/ids.ts";
 import type { Json } from "../../../core/json.ts";
 import { random, type Seed } from "../../../core/random.ts";
-import { type AimFormat, parseAim } from "../../attempt.ts";
+import { type TargetSpecFormat, parseTargetSpec } from "../../attempt.ts";
 import { EXPLICIT } from "../../explicit-values.ts";
 import type { Nemesis, UnderWay } from "../../package.ts";
-import { type Administered, Requests } from "../../requests.ts";
+import { type Administered, AdminRequests } from "../../requests.ts";
 import { findLeaders } from "../../targets.ts";
 
-export const HAND_OVER_TARGETS = ["member"] as const;
-export type HandOverTarget = (typeof HAND_OVER_TARGETS)[number];
+export const LEADER_TRANSFER_TARGETS = ["member"] as const;
+export type LeaderTransferTarget = (typeof LEADER_TRANSFER_TARGETS)[number];
 
-export const HAND_OVER = "hand-over";
+export const LEADER_TRANSFER = "hand-over";
 /** The stop operation has nothing to undo: the current leader stays in place. */
-export const STOP_HAND_OVER = "stop-hand-over";
+export const STOP_LEADER_TRANSFER = "stop-hand-over";
 
 const TIMEOUT_MS = 1_000;
 
 /** The node that gets the request, and the new leader: `{"handOver":{"ask":"n1","to":"n2"}}`. */
-export const explicitHandOverSchema = z
+export const explicitLeaderTransferSchema = z
   .object({ handOver: z.object({ ask: z.string(), to: z.string() }).readonly() })
   .readonly();
 
-export type ExplicitHandOver = z.infer<typeof explicitHandOverSchema>;
-type Transfer = ExplicitHandOver["handOver"];
+export type ExplicitLeaderTransfer = z.infer<typeof explicitLeaderTransferSchema>;
+type Transfer = ExplicitLeaderTransfer["handOver"];
 
-const SPEC_FORMAT: AimFormat<HandOverTarget, ExplicitHandOver> = {
-  targets: HAND_OVER_TARGETS,
-  explicit: explicitHandOverSchema,
+const SPEC_FORMAT: TargetSpecFormat<LeaderTransferTarget, ExplicitLeaderTransfer> = {
+  targets: LEADER_TRANSFER_TARGETS,
+  explicit: explicitLeaderTransferSchema,
   example: '{"handOver":{"ask":"n1","to":"n2"}}',
 };
 
 /** Requests that the leader transfer leadership to another member. */
-export class HandOverNemesis implements Nemesis {
+export class LeaderTransferNemesis implements Nemesis {
   readonly #cluster: Cluster;
   readonly #seed: Seed;
   readonly #administered: Administered;
-  readonly #requests: Requests;
+  readonly #requests: AdminRequests;
   #starts = 0;
   #pending: { readonly target: string; readonly handOver: Transfer } | null = null;
 
@@ -47,17 +47,17 @@ export class HandOverNemesis implements Nemesis {
     this.#cluster = cluster;
     this.#seed = seed;
     this.#administered = administered;
-    this.#requests = new Requests(cluster);
+    this.#requests = new AdminRequests(cluster);
   }
 
   async invoke(f: string, value: Json): Promise<FaultRecord> {
-    if (f === HAND_OVER) {
-      const spec = parseAim(f, value, SPEC_FORMAT);
+    if (f === LEADER_TRANSFER) {
+      const spec = parseTargetSpec(f, value, SPEC_FORMAT);
       const start = this.#starts++;
       if (spec.kind === "explicit") return this.#transfer(EXPLICIT, spec.explicit.handOver);
       return this.#transfer(spec.target, await this.#pickTransfer(start));
     }
-    if (f === STOP_HAND_OVER) return this.#stop();
+    if (f === STOP_LEADER_TRANSFER) return this.#stop();
     throw new HarnessError(`The leader-transfer nemesis has no operation '${f}'`);
   }
 
@@ -65,7 +65,7 @@ export class HandOverNemesis implements Nemesis {
     if (this.#pending === null) return null;
     const { handOver, target } = this.#pending;
     return {
-      f: HAND_OVER,
+      f: LEADER_TRANSFER,
       record: {
         fault: "hand-over",
         phase: "start",

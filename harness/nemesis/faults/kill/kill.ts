@@ -1,7 +1,7 @@
-import { ENDING, processFault } from "../../processes/process-fault.ts";
+import { KILLING_FAULT, processFault } from "../../processes/process-fault.ts";
 
 export const kill = processFault({
-  ...ENDING,
+  ...KILLING_FAULT,
   name: "kill",
   summary: "Kills nodes with SIGKILL and restarts them with their data.",
   stop: "restart",

@@ -2,46 +2,46 @@ import type { Cluster } from "../../../cluster/cluster.ts";
 import type { NodeId } from "../../../core/ids.ts";
 import { sleep } from "../../../core/waiting.ts";
 import type { NodeView } from "../../../node/program.ts";
-import { type Administered, type Answer, Requests } from "../../requests.ts";
+import { type Administered, type AdminResponse, AdminRequests } from "../../requests.ts";
 import { viewsOf } from "../../views.ts";
 import { majorityOf } from "../partition/grudges.ts";
-import { type AskedChange, changed, changeText } from "./membership-changes.ts";
+import { type RequestedChange, changed, changeText } from "./membership-changes.ts";
 
 /** A change that takes longer continues in the background, so later changes can overlap with it. */
 const CHANGE_TIMEOUT_MS = 250;
 const RESTORE_TIMEOUT_MS = 5_000;
 
 /** A membership change that was sent to a node, and the response. */
-export interface Asked {
-  readonly change: AskedChange;
+export interface ChangeAttempt {
+  readonly change: RequestedChange;
   readonly before: readonly NodeId[];
   readonly wanted: readonly NodeId[];
-  readonly answer: Answer;
+  readonly answer: AdminResponse;
 }
 
 /** The member list that each responding node reports. */
-export type ShownMembers = ReadonlyMap<NodeId, readonly NodeId[]>;
+export type ReportedMembers = ReadonlyMap<NodeId, readonly NodeId[]>;
 
 export interface Restoring {
   readonly wanted: readonly NodeId[];
-  readonly answer: Answer;
+  readonly answer: AdminResponse;
 }
 
 /** Sends membership changes to nodes and queries their member lists. */
-export class MembershipAsking {
+export class MembershipRequests {
   readonly #cluster: Cluster;
   readonly #administered: Administered;
-  readonly #requests: Requests;
-  #asked: AskedChange[] = [];
+  readonly #requests: AdminRequests;
+  #asked: RequestedChange[] = [];
 
   constructor(cluster: Cluster, administered: Administered) {
     this.#cluster = cluster;
     this.#administered = administered;
-    this.#requests = new Requests(cluster);
+    this.#requests = new AdminRequests(cluster);
   }
 
   /** The changes requested since the last {@link forget}, including those without a response yet. */
-  get asked(): readonly AskedChange[] {
+  get asked(): readonly RequestedChange[] {
     return this.#asked;
   }
 
@@ -50,7 +50,7 @@ export class MembershipAsking {
   }
 
   /** @param waitedMs how much of the change's `afterMs` delay has already elapsed. */
-  async ask(change: AskedChange, waitedMs = 0): Promise<Asked> {
+  async ask(change: RequestedChange, waitedMs = 0): Promise<ChangeAttempt> {
     const { add, ask, handOverTo, remove } = change;
     this.#asked.push(change);
     const afterMs = (change.afterMs ?? 0) - waitedMs;
@@ -89,13 +89,13 @@ export class MembershipAsking {
       return { wanted, answer: await this.#requests.ask(asked, request, RESTORE_TIMEOUT_MS) };
     }
     const isSettled = (administration.quorumsIn?.(view).length ?? 1) === 1;
-    const answer: Answer = isSettled
+    const answer: AdminResponse = isSettled
       ? { kind: "done", text: "nothing to change" }
       : { kind: "refused", text: `${asked} has a membership change in progress` };
     return { wanted, answer };
   }
 
-  async reportedMembers(): Promise<ShownMembers> {
+  async reportedMembers(): Promise<ReportedMembers> {
     const views = [...(await viewsOf(this.#cluster))];
     return new Map(
       views.flatMap(([node, view]) => {
@@ -111,14 +111,14 @@ export class MembershipAsking {
 }
 
 /** Whether a majority of `members` report exactly this member list. */
-export function isShown(shown: ShownMembers, members: readonly NodeId[]): boolean {
+export function isReportedByMajority(shown: ReportedMembers, members: readonly NodeId[]): boolean {
   const name = members.toSorted().join(" ");
   const agree = members.filter((node) => shown.get(node)?.toSorted().join(" ") === name);
   return agree.length >= majorityOf(members.length);
 }
 
 /** Describes a change, such as `n1: +n4 -n2, members are n1 n3 n4`, or why it was not verified. */
-export function describeAsked({ change, wanted, answer }: Asked, isVerified: boolean): string {
+export function describeChangeAttempt({ change, wanted, answer }: ChangeAttempt, isVerified: boolean): string {
   const what = changeText(change);
   if (isVerified) return `${what}, members are ${wanted.join(" ")}`;
   switch (answer.kind) {

@@ -4,11 +4,11 @@ import { random } from "../../../core/random.ts";
 import {
   effectParts,
   effectSize,
-  lesserEffects,
+  smallerEffects,
   partsOn,
   valueOfParts,
 } from "../../effect-values.ts";
-import { changed, changeText, drawChange, MEMBERSHIP_TARGETS } from "./membership-changes.ts";
+import { changed, changeText, randomMembershipChange, MEMBERSHIP_TARGETS } from "./membership-changes.ts";
 
 const NODES = ["n1", "n2", "n3", "n4", "n5"];
 
@@ -19,7 +19,7 @@ test("tutorial: replace adds one node and removes another", () => {
     members: ["n1", "n2", "n3"],
     asked: "n1",
   };
-  const change = drawChange("replace", situation, random(1));
+  const change = randomMembershipChange("replace", situation, random(1));
   if (typeof change === "string") throw new Error(change);
   expect(changeText(change)).toMatch(/^n1: \+n[45] -n[123]$/);
   expect(changed(situation.members, change)).toHaveLength(3);
@@ -33,7 +33,7 @@ test("a node that is down is replaced before a running one", () => {
     asked: "n1",
   };
   for (let seed = 0; seed < 20; seed++)
-    expect(drawChange("replace", situation, random(seed))).toMatchObject({ remove: ["n3"] });
+    expect(randomMembershipChange("replace", situation, random(seed))).toMatchObject({ remove: ["n3"] });
 });
 
 test("every generated change is nonempty and leaves three members with a majority running", () => {
@@ -44,7 +44,7 @@ test("every generated change is nonempty and leaves three members with a majorit
       (target, members, running, seed) => {
         const asked = members[0] ?? "n1";
         const situation = { nodes: NODES, running: new Set(running), members, asked };
-        const change = drawChange(target, situation, random(seed));
+        const change = randomMembershipChange(target, situation, random(seed));
         if (typeof change === "string") return;
         const after = changed(members, change);
         expect(change.add.length + change.remove.length).toBeGreaterThan(0);
@@ -62,7 +62,7 @@ test("every generated change is nonempty and leaves three members with a majorit
 test("a three-node cluster may shrink to two members", () => {
   const nodes = NODES.slice(0, 3);
   const situation = { nodes, running: new Set(nodes), members: nodes, asked: "n2" };
-  expect(drawChange("leader-leaves", situation, random(1))).toEqual({
+  expect(randomMembershipChange("leader-leaves", situation, random(1))).toEqual({
     ask: "n2",
     add: [],
     remove: ["n2"],
@@ -77,8 +77,8 @@ test("changes and leadership transfers can be shrunk, and drop unknown nodes", (
     ],
   };
   expect(effectSize(value)).toBe(3);
-  expect(lesserEffects(value)).toContainEqual({ changes: [value.changes[1]] });
-  expect(lesserEffects(value)).toContainEqual({
+  expect(smallerEffects(value)).toContainEqual({ changes: [value.changes[1]] });
+  expect(smallerEffects(value)).toContainEqual({
     changes: [{ ask: "n1", add: ["n4"], remove: [] }, value.changes[1]],
   });
   const on = (whole: object, kept: readonly string[]) => {
@@ -92,5 +92,5 @@ test("changes and leadership transfers can be shrunk, and drop unknown nodes", (
   const handOver = { handOver: { ask: "n1", to: "n2" } };
   expect(on(handOver, ["n1", "n2"])).toEqual(handOver);
   expect(on(handOver, ["n1"])).toBeNull();
-  expect(lesserEffects(handOver)).toEqual([]);
+  expect(smallerEffects(handOver)).toEqual([]);
 });

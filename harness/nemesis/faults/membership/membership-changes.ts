@@ -41,7 +41,7 @@ export const explicitChangesSchema = z
   })
   .readonly();
 
-export type AskedChange = z.infer<typeof requestedChangeSchema>;
+export type RequestedChange = z.infer<typeof requestedChangeSchema>;
 
 export interface MemberSituation {
   readonly nodes: readonly NodeId[];
@@ -60,18 +60,18 @@ export interface MemberSituation {
 const MIN_MEMBERS = 3;
 
 /** The smallest membership that tolerates the loss of one member. */
-export const FEWEST_SAFE = 3;
+export const MIN_SAFE_MEMBERS = 3;
 const MAX_ATTEMPTS = 20;
 
 /** Picks a change that leaves enough members with a majority running, or returns the reason that none was found. */
-export function drawChange(
+export function randomMembershipChange(
   target: MembershipTarget,
   situation: MemberSituation,
   stream: Random,
-): AskedChange | string {
+): RequestedChange | string {
   const { endangered = null, members } = situation;
   if (endangered === null) return tryRandomChange(target, situation, stream);
-  const first = tryRandomChange(members.length < FEWEST_SAFE ? "join" : target, situation, stream);
+  const first = tryRandomChange(members.length < MIN_SAFE_MEMBERS ? "join" : target, situation, stream);
   let change = first;
   for (let draw = 1; typeof change === "string" && draw < MAX_ATTEMPTS; draw++)
     change = tryRandomChange(stream.pick(CHANGES), situation, stream);
@@ -82,7 +82,7 @@ function tryRandomChange(
   target: MembershipTarget,
   situation: MemberSituation,
   stream: Random,
-): AskedChange | string {
+): RequestedChange | string {
   const { asked, members, nodes, running } = situation;
   const endangered = situation.endangered ?? [];
   const kind = target === "rivals" ? rivalKind(members.length, stream) : target;
@@ -112,19 +112,19 @@ function rivalKind(memberCount: number, stream: Random): ChangeKind {
 /** The members after a change. */
 export function changed(
   members: readonly NodeId[],
-  { add, remove }: Pick<AskedChange, "add" | "remove">,
+  { add, remove }: Pick<RequestedChange, "add" | "remove">,
 ): readonly NodeId[] {
   const stay = members.filter((node) => !remove.includes(node));
   return [...stay, ...add.filter((node) => !stay.includes(node))].toSorted();
 }
 
 /** `n1: +n4 -n2`. */
-export function changeText({ ask, add, remove }: AskedChange): string {
+export function changeText({ ask, add, remove }: RequestedChange): string {
   const steps = [...add.map((node) => `+${node}`), ...remove.map((node) => `-${node}`)];
   return `${ask}: ${steps.join(" ")}`;
 }
 
-export function changesAsJson(changes: readonly AskedChange[]): Json {
+export function changesAsJson(changes: readonly RequestedChange[]): Json {
   return { changes: changes.map((change) => ({ ...change })) };
 }
 

@@ -3,7 +3,7 @@ import { HarnessError } from "../../../core/errors.ts";
 import {
   AdministeredCluster,
   FAKE_ADMINISTRATION,
-  impatientClock,
+  instantClock,
 } from "../../testing/administered-cluster.ts";
 import { CHANGE_MEMBERS, MembershipNemesis, RESTORE_MEMBERS } from "./membership-nemesis.ts";
 
@@ -14,7 +14,7 @@ function start(...leaders: readonly string[]) {
   const administered = {
     administration: FAKE_ADMINISTRATION,
     membersAtStart: ["n1", "n2", "n3"],
-    clock: impatientClock(() => meanwhile.shift()?.()),
+    clock: instantClock(() => meanwhile.shift()?.()),
   };
   const nemesis = new MembershipNemesis(cluster, 7, administered);
   return {
@@ -120,7 +120,7 @@ test("enough members remain, with a majority running", async () => {
 test("if nodes may be lost, an unsafe change is replaced, and a removal from three members is reverted", async () => {
   const cluster = new AdministeredCluster(3);
   cluster.elect("n1");
-  const clock = impatientClock();
+  const clock = instantClock();
   const membersAtStart = cluster.nodes;
   const administered = { administration: FAKE_ADMINISTRATION, membersAtStart, clock };
   const nemesis = new MembershipNemesis(cluster, 7, administered, ["n3"]);

@@ -5,31 +5,31 @@ import { type NodeId, NS_PER_MS, type TimeNs } from "../../../core/ids.ts";
 import type { Json } from "../../../core/json.ts";
 import { random, type Seed } from "../../../core/random.ts";
 import type { NodeView } from "../../../node/program.ts";
-import { type AimFormat, parseAim } from "../../attempt.ts";
+import { type TargetSpecFormat, parseTargetSpec } from "../../attempt.ts";
 import { EXPLICIT } from "../../explicit-values.ts";
 import type { Nemesis, UnderWay } from "../../package.ts";
 import { awaitLeaders } from "../../processes/moment.ts";
 import type { Administered } from "../../requests.ts";
 import { findLeaders } from "../../targets.ts";
 import { viewsOf } from "../../views.ts";
-import { type Asked, describeAsked, isShown, MembershipAsking } from "./membership-asking.ts";
+import { type ChangeAttempt, describeChangeAttempt, isReportedByMajority, MembershipRequests } from "./membership-asking.ts";
 import {
-  type AskedChange,
+  type RequestedChange,
   changesAsJson,
   changeText,
-  drawChange,
+  randomMembershipChange,
   explicitChangesSchema,
-  FEWEST_SAFE,
+  MIN_SAFE_MEMBERS,
   MEMBERSHIP_TARGETS,
   type MembershipTarget,
 } from "./membership-changes.ts";
 import { membershipRecord } from "./membership-record.ts";
-import { askRivals, leadersIn } from "./membership-rivals.ts";
+import { requestRivalChanges, leadersIn } from "./membership-rivals.ts";
 
 export const CHANGE_MEMBERS = "change-members";
 export const RESTORE_MEMBERS = "restore-members";
 
-const SPEC_FORMAT: AimFormat<MembershipTarget, { readonly changes: readonly AskedChange[] }> = {
+const SPEC_FORMAT: TargetSpecFormat<MembershipTarget, { readonly changes: readonly RequestedChange[] }> = {
   targets: MEMBERSHIP_TARGETS,
   explicit: explicitChangesSchema,
   example: '{"changes":[{"ask":"n1","add":["n4"],"remove":[]}]}',
@@ -49,7 +49,7 @@ export class MembershipNemesis implements Nemesis {
   readonly #cluster: Cluster;
   readonly #seed: Seed;
   readonly #administered: Administered;
-  readonly #requests: MembershipAsking;
+  readonly #requests: MembershipRequests;
   readonly #endangered: readonly NodeId[] | null;
   #starts = 0;
   /** When the latest start operation was invoked. */
@@ -71,14 +71,14 @@ export class MembershipNemesis implements Nemesis {
     this.#cluster = cluster;
     this.#seed = seed;
     this.#administered = administered;
-    this.#requests = new MembershipAsking(cluster, administered);
+    this.#requests = new MembershipRequests(cluster, administered);
   }
 
   async invoke(f: string, value: Json): Promise<FaultRecord> {
     if (f === RESTORE_MEMBERS) return this.#restore();
     if (f !== CHANGE_MEMBERS)
       throw new HarnessError(`The membership nemesis has no operation '${f}'`);
-    const spec = parseAim(f, value, SPEC_FORMAT);
+    const spec = parseTargetSpec(f, value, SPEC_FORMAT);
     const start = this.#starts++;
     this.#startedNs = this.#administered.clock.now();
     this.#target = spec.kind === "explicit" ? EXPLICIT : spec.target;
@@ -110,7 +110,7 @@ export class MembershipNemesis implements Nemesis {
     };
   }
 
-  async #explicit(changes: readonly AskedChange[]): Promise<FaultRecord> {
+  async #explicit(changes: readonly RequestedChange[]): Promise<FaultRecord> {
     const possible = possibleOn(this.#cluster.nodes, changes);
     return this.#recorded(
       EXPLICIT,
@@ -129,7 +129,7 @@ export class MembershipNemesis implements Nemesis {
   }
 
   /** Sends a change now. Any time spent waiting for a leader is recorded as `afterMs`, for replay. */
-  #requestNow(change: AskedChange): Promise<Asked> {
+  #requestNow(change: RequestedChange): Promise<ChangeAttempt> {
     if (this.#endangered === null) return this.#requests.ask(change);
     const afterMs = Math.ceil((this.#administered.clock.now() - this.#startedNs) / NS_PER_MS);
     return this.#requests.ask(afterMs > 0 ? { ...change, afterMs } : change, afterMs);
@@ -147,17 +147,17 @@ export class MembershipNemesis implements Nemesis {
   async #recordAndRevertIfUnsafe(
     target: string,
     start: number,
-    results: readonly (Asked | string)[],
+    results: readonly (ChangeAttempt | string)[],
   ): Promise<FaultRecord> {
     const record = await this.#recorded(target, results);
     const last = results.findLast((each) => typeof each !== "string");
     if (this.#endangered === null || last === undefined) return record;
     const { answer, change, wanted } = last;
-    if (wanted.length >= FEWEST_SAFE || answer.kind === "refused") return record;
+    if (wanted.length >= MIN_SAFE_MEMBERS || answer.kind === "refused") return record;
     const [ask] = await this.#leaders(start);
     if (ask === undefined) return record;
     const asked = await this.#requestNow({ ask, add: change.remove, remove: change.add });
-    const then = describeAsked(asked, asked.answer.kind === "done");
+    const then = describeChangeAttempt(asked, asked.answer.kind === "done");
     return {
       ...record,
       description: `${record.description}; then ${then}`,
@@ -166,7 +166,7 @@ export class MembershipNemesis implements Nemesis {
   }
 
   async #rivals(start: number): Promise<FaultRecord> {
-    const asked = await askRivals({
+    const asked = await requestRivalChanges({
       cluster: this.#cluster,
       clock: this.#administered.clock,
       asking: this.#requests,
@@ -190,7 +190,7 @@ export class MembershipNemesis implements Nemesis {
     start: number,
     asked: NodeId,
     views: Views,
-  ): AskedChange | string {
+  ): RequestedChange | string {
     const members = this.#requests.membersBy(views.get(asked));
     if (members === null) return `${asked} does not report its members`;
     const situation = {
@@ -200,10 +200,10 @@ export class MembershipNemesis implements Nemesis {
       members,
       asked,
     };
-    return drawChange(target, situation, random(this.#seed, "membership", start, asked));
+    return randomMembershipChange(target, situation, random(this.#seed, "membership", start, asked));
   }
 
-  async #recorded(target: string, results: readonly (Asked | string)[]): Promise<FaultRecord> {
+  async #recorded(target: string, results: readonly (ChangeAttempt | string)[]): Promise<FaultRecord> {
     return membershipRecord(target, results, await this.#requests.reportedMembers());
   }
 
@@ -213,7 +213,7 @@ export class MembershipNemesis implements Nemesis {
     const [anyNode] = administration.transferRequest ? [] : (await viewsOf(this.#cluster)).keys();
     const { answer, wanted } = await this.#requests.requestRestore(leader ?? anyNode);
     const reported = await this.#requests.reportedMembers();
-    const holds = answer.kind === "done" && isShown(reported, wanted);
+    const holds = answer.kind === "done" && isReportedByMajority(reported, wanted);
     const members = wanted.join(" ");
     return {
       fault: "membership",
@@ -230,8 +230,8 @@ export class MembershipNemesis implements Nemesis {
 /** Drops nodes that are not in the cluster from the changes. */
 function possibleOn(
   nodes: readonly NodeId[],
-  changes: readonly AskedChange[],
-): readonly AskedChange[] {
+  changes: readonly RequestedChange[],
+): readonly RequestedChange[] {
   const exists = (node: NodeId): boolean => nodes.includes(node);
   return changes
     .map((each) => ({ ...each, add: each.add.filter(exists), remove: each.remove.filter(exists) }))

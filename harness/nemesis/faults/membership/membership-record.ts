@@ -1,5 +1,5 @@
 import type { FaultRecord } from "../../../core/faults.ts";
-import { type Asked, describeAsked, isShown, type ShownMembers } from "./membership-asking.ts";
+import { type ChangeAttempt, describeChangeAttempt, isReportedByMajority, type ReportedMembers } from "./membership-asking.ts";
 import { changesAsJson } from "./membership-changes.ts";
 
 /**
@@ -8,8 +8,8 @@ import { changesAsJson } from "./membership-changes.ts";
  */
 export function membershipRecord(
   target: string,
-  results: readonly (Asked | string)[],
-  reported: ShownMembers,
+  results: readonly (ChangeAttempt | string)[],
+  reported: ReportedMembers,
 ): FaultRecord {
   const facts = { fault: "membership", phase: "start", target } as const;
   const asked = results.filter((each) => typeof each !== "string");
@@ -20,14 +20,14 @@ export function membershipRecord(
     return { ...facts, outcome: "skipped", nodes: [], description, evidence: null };
   }
   const verified = asked.filter(
-    ({ answer, wanted }) => answer.kind === "done" && isShown(reported, wanted),
+    ({ answer, wanted }) => answer.kind === "done" && isReportedByMajority(reported, wanted),
   );
   const nodes = verified.flatMap(({ change }) => [...change.add, ...change.remove]);
   return {
     ...facts,
     outcome: verified.length > 0 ? "installed" : "skipped",
     nodes: [...new Set(nodes)].toSorted(),
-    description: asked.map((each) => describeAsked(each, verified.includes(each))).join("; "),
+    description: asked.map((each) => describeChangeAttempt(each, verified.includes(each))).join("; "),
     evidence: {
       asked: asked.map(({ change, before, wanted, answer }) => ({
         ...change,

@@ -6,8 +6,8 @@ import { sleep } from "../../../core/waiting.ts";
 import type { NodeView } from "../../../node/program.ts";
 import { findLeaders } from "../../targets.ts";
 import { viewsOf } from "../../views.ts";
-import type { Asked, MembershipAsking } from "./membership-asking.ts";
-import type { AskedChange } from "./membership-changes.ts";
+import type { ChangeAttempt, MembershipRequests } from "./membership-asking.ts";
+import type { RequestedChange } from "./membership-changes.ts";
 
 /** How long to wait for a new leader, and the minimum interval between polls. */
 const ELECTION_TIMEOUT_MS = 1_000;
@@ -20,14 +20,14 @@ type Views = ReadonlyMap<NodeId, NodeView>;
 export interface Rivalry {
   readonly cluster: Cluster;
   readonly clock: Clock;
-  readonly asking: MembershipAsking;
+  readonly asking: MembershipRequests;
   readonly stream: Random;
   /** Picks a change for this node, or returns the reason that none was found. */
-  readonly draw: (node: NodeId, views: Views) => AskedChange | string;
+  readonly draw: (node: NodeId, views: Views) => RequestedChange | string;
 }
 
 /** Requests a change from the old leader during a leadership transfer, and another from the new leader right after. */
-export async function askRivals(rivalry: Rivalry): Promise<readonly (Asked | string)[]> {
+export async function requestRivalChanges(rivalry: Rivalry): Promise<readonly (ChangeAttempt | string)[]> {
   const views = await viewsOf(rivalry.cluster);
   return Promise.all([askOutgoing(rivalry, views), askIncoming(rivalry, leadersIn(views))]);
 }
@@ -39,7 +39,7 @@ export function leadersIn(views: Views): readonly NodeId[] {
 async function askOutgoing(
   { asking, cluster, draw, stream }: Rivalry,
   views: Views,
-): Promise<Asked | string> {
+): Promise<ChangeAttempt | string> {
   const [leader] = await findLeaders(cluster);
   if (leader === undefined) return "no running node reports being the leader";
   const change = draw(leader, views);
@@ -53,7 +53,7 @@ async function askOutgoing(
 async function askIncoming(
   { asking, clock, cluster, draw }: Rivalry,
   old: readonly NodeId[],
-): Promise<Asked | string> {
+): Promise<ChangeAttempt | string> {
   const startedNs = clock.now();
   for (let afterMs = 0; afterMs < ELECTION_TIMEOUT_MS; ) {
     await sleep(clock, POLL_MS);

@@ -10,7 +10,7 @@ export const membership: Fault = {
   firstTargets: [],
   start: CHANGE_MEMBERS,
   stop: RESTORE_MEMBERS,
-  isAct: true,
+  isAdminOperation: true,
   create: ({ administered, cluster, endangered, seed }) =>
     new MembershipNemesis(cluster, seed, administeredFor("membership", administered), endangered),
 };

@@ -5,8 +5,8 @@ import type { FaultRecord } from "../../../core/faults.ts";
 import type { NodeId } from "../../../core/ids.ts";
 import type { Json } from "../../../core/json.ts";
 import { type Random, random, type Seed } from "../../../core/random.ts";
-import { type Aim, type AimFormat, attempt, parseAim } from "../../attempt.ts";
-import { EXPLICIT, type ExplicitCut, explicitCutSchema, ofNodes } from "../../explicit-values.ts";
+import { type TargetSpec, type TargetSpecFormat, attempt, parseTargetSpec } from "../../attempt.ts";
+import { EXPLICIT, type ExplicitPartition, explicitPartitionSchema, ofNodes } from "../../explicit-values.ts";
 import type { Nemesis } from "../../package.ts";
 import { awaitLeaders, awaitPendingWrites } from "../../processes/moment.ts";
 import { findLeaders, targetSize } from "../../targets.ts";
@@ -30,9 +30,9 @@ export type PartitionTarget = (typeof PARTITION_TARGETS)[number];
 export const START_PARTITION = "start-partition";
 export const STOP_PARTITION = "stop-partition";
 
-const SPEC_FORMAT: AimFormat<PartitionTarget, ExplicitCut> = {
+const SPEC_FORMAT: TargetSpecFormat<PartitionTarget, ExplicitPartition> = {
   targets: PARTITION_TARGETS,
-  explicit: explicitCutSchema,
+  explicit: explicitPartitionSchema,
   example: '{"grudge":{"n1":["n2"]}}, where n1 drops messages from n2',
 };
 
@@ -70,12 +70,12 @@ export class PartitionNemesis implements Nemesis {
   }
 
   async invoke(f: string, value: Json): Promise<FaultRecord> {
-    if (f === START_PARTITION) return this.#start(parseAim(f, value, SPEC_FORMAT));
+    if (f === START_PARTITION) return this.#start(parseTargetSpec(f, value, SPEC_FORMAT));
     if (f === STOP_PARTITION) return this.#stop();
     throw new HarnessError(`The partition nemesis has no operation '${f}'`);
   }
 
-  async #start(spec: Aim<PartitionTarget, ExplicitCut>): Promise<FaultRecord> {
+  async #start(spec: TargetSpec<PartitionTarget, ExplicitPartition>): Promise<FaultRecord> {
     const target = spec.kind === "target" ? spec.target : EXPLICIT;
     const start = this.#starts++;
     const plan = await this.#plan(spec, start);
@@ -106,7 +106,7 @@ export class PartitionNemesis implements Nemesis {
   }
 
   /** The partition to inject, or the reason that none is possible. */
-  async #plan(spec: Aim<PartitionTarget, ExplicitCut>, start: number): Promise<Partition | string> {
+  async #plan(spec: TargetSpec<PartitionTarget, ExplicitPartition>, start: number): Promise<Partition | string> {
     const { nodes } = this.#cluster;
     if (nodes.filter((node) => this.#isUp(node)).length < 2) return "fewer than two nodes are up";
     const partition =
@@ -199,7 +199,7 @@ function sideOf(
 }
 
 /** Converts an explicit value to a grudge, ignoring nodes that are not in the cluster. */
-function grudgeOf(nodes: readonly NodeId[], { grudge }: ExplicitCut): Grudge {
+function grudgeOf(nodes: readonly NodeId[], { grudge }: ExplicitPartition): Grudge {
   return new Map(
     ofNodes(nodes, grudge)
       .map(([to, blocked]) => [to, nodes.filter((node) => blocked.includes(node))] as const)

@@ -1,7 +1,7 @@
-import { processFault, STOPPING } from "../../processes/process-fault.ts";
+import { processFault, PAUSING_FAULT } from "../../processes/process-fault.ts";
 
 export const pause = processFault({
-  ...STOPPING,
+  ...PAUSING_FAULT,
   name: "pause",
   summary: "Pauses nodes with SIGSTOP and resumes them with SIGCONT.",
   stop: "resume",

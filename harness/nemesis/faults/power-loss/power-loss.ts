@@ -1,7 +1,7 @@
-import { ENDING, processFault } from "../../processes/process-fault.ts";
+import { KILLING_FAULT, processFault } from "../../processes/process-fault.ts";
 
 export const powerLoss = processFault({
-  ...ENDING,
+  ...KILLING_FAULT,
   name: "power-loss",
   summary: "Simulates power loss: kills nodes and discards writes that were not synced to disk.",
   stop: "restore-power",

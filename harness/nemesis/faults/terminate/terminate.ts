@@ -1,8 +1,8 @@
-import { ENDING, processFault } from "../../processes/process-fault.ts";
+import { KILLING_FAULT, processFault } from "../../processes/process-fault.ts";
 
 /** Skips paused nodes, which cannot stop gracefully. */
 export const terminate = processFault({
-  ...ENDING,
+  ...KILLING_FAULT,
   name: "terminate",
   summary: "Stops nodes with SIGTERM, kills any that do not exit, and restarts them.",
   stop: "start-terminated",

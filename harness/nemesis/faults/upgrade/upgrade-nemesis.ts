@@ -1,12 +1,12 @@
-import type { Cluster, Proof } from "../../../cluster/cluster.ts";
+import type { Cluster, Verification } from "../../../cluster/cluster.ts";
 import { HarnessError } from "../../../core/errors.ts";
 import type { FaultRecord } from "../../../core/faults.ts";
 import type { NodeId } from "../../../core/ids.ts";
 import type { Json } from "../../../core/json.ts";
 import { random } from "../../../core/random.ts";
-import { type AimFormat, attempt, parseAim } from "../../attempt.ts";
+import { type TargetSpecFormat, attempt, parseTargetSpec } from "../../attempt.ts";
 import { EXPLICIT, type ExplicitNodes, explicitNodesSchema } from "../../explicit-values.ts";
-import type { Means } from "../../fault.ts";
+import type { NemesisContext } from "../../fault.ts";
 import type { NodeHolds } from "../../node-holds.ts";
 import type { Nemesis } from "../../package.ts";
 
@@ -14,7 +14,7 @@ export const START_UPGRADE = "upgrade";
 /** The stop operation has nothing to undo: upgraded nodes keep the new version. */
 export const STOP_UPGRADE = "stop-upgrade";
 
-const SPEC_FORMAT: AimFormat<"next", ExplicitNodes> = {
+const SPEC_FORMAT: TargetSpecFormat<"next", ExplicitNodes> = {
   targets: ["next"],
   explicit: explicitNodesSchema,
   example: '{"nodes":["n1"]}',
@@ -27,7 +27,7 @@ export class UpgradeNemesis implements Nemesis {
   readonly #order: readonly NodeId[];
   readonly #upgraded = new Set<NodeId>();
 
-  constructor({ cluster, holds, seed }: Means) {
+  constructor({ cluster, holds, seed }: NemesisContext) {
     this.#cluster = cluster;
     this.#holds = holds;
     this.#order = random(seed, "upgrade").shuffle(cluster.nodes);
@@ -35,7 +35,7 @@ export class UpgradeNemesis implements Nemesis {
 
   async invoke(f: string, value: Json): Promise<FaultRecord> {
     if (f === START_UPGRADE) {
-      const spec = parseAim(f, value, SPEC_FORMAT);
+      const spec = parseTargetSpec(f, value, SPEC_FORMAT);
       const [node] = spec.kind === "explicit" ? spec.explicit.nodes : this.#waiting();
       return this.#upgrade(spec.kind === "explicit" ? EXPLICIT : spec.target, node);
     }
@@ -63,7 +63,7 @@ export class UpgradeNemesis implements Nemesis {
       return { ...facts, outcome: "skipped", nodes: [], description, evidence: null };
     }
     this.#holds.beginRecovery(node, "upgrade");
-    const { evidence, holds }: Proof = await attempt(() => upgrade(node));
+    const { evidence, holds }: Verification = await attempt(() => upgrade(node));
     this.#holds.release(node, "upgrade");
     if (holds) this.#upgraded.add(node);
     return {

@@ -8,6 +8,6 @@ export const upgrade: Fault = {
   firstTargets: [],
   start: START_UPGRADE,
   stop: STOP_UPGRADE,
-  isAct: true,
+  isAdminOperation: true,
   create: (context) => new UpgradeNemesis(context),
 };

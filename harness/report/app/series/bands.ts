@@ -1,11 +1,11 @@
 import type uPlot from "uplot";
-import type { Colours } from "../colours.ts";
+import type { Colors } from "../colours.ts";
 import type { Store } from "../store.ts";
 
 const OPACITY = 0.12;
 
 /** Draws fault windows behind a chart, as in the timeline. */
-export function drawBands(plot: uPlot, { facts }: Store, colors: Colours): void {
+export function drawBands(plot: uPlot, { facts }: Store, colors: Colors): void {
   const { ctx: context, bbox: box } = plot;
   context.save();
   context.beginPath();
@@ -22,7 +22,7 @@ export function drawBands(plot: uPlot, { facts }: Store, colors: Colours): void 
 }
 
 /** Outlines the timeline's visible range, if it is only part of the chart, and marks the violation's time. */
-export function drawPlace(plot: uPlot, { facts, state }: Store, colors: Colours): void {
+export function drawViewMarkers(plot: uPlot, { facts, state }: Store, colors: Colors): void {
   const { ctx: context, bbox: box } = plot;
   const { chartSpan, finding, view } = state;
   const xOf = (timeUs: number): number => plot.valToPos(timeUs / 1e6, "x", true);

@@ -1,16 +1,16 @@
 import { useEffect, useRef } from "preact/hooks";
 import uPlot from "uplot";
 import { secondsTexts } from "../../html/svg/scale.ts";
-import type { Colours } from "../colours.ts";
-import { currentColours, onSchemeChange } from "../colours.ts";
+import type { Colors } from "../colours.ts";
+import { currentColors, onSchemeChange } from "../colours.ts";
 import type { Store } from "../store.ts";
 import type { Span } from "../timeline/view.ts";
-import { drawBands, drawPlace } from "./bands.ts";
+import { drawBands, drawViewMarkers } from "./bands.ts";
 
 /** One line of a chart, drawn over the shared time axis. */
 export interface LineSpec {
   readonly label: string;
-  readonly color: (colors: Colours) => string;
+  readonly color: (colors: Colors) => string;
   readonly dash?: readonly number[];
   readonly filled?: boolean;
   readonly values: ArrayLike<number | null>;
@@ -29,7 +29,7 @@ export interface ChartSpec {
   readonly range?: readonly [number, number];
   readonly isLogarithmic?: boolean;
   /** Draws additional content below the lines. */
-  readonly under?: (plot: uPlot, colors: Colours, store: Store) => void;
+  readonly under?: (plot: uPlot, colors: Colors, store: Store) => void;
 }
 
 const HEIGHT = 150;
@@ -68,7 +68,7 @@ export function Chart({ store, spec }: ChartProps) {
 }
 
 function mount(host: HTMLElement, store: Store, spec: ChartSpec): () => void {
-  const colors = currentColours();
+  const colors = currentColors();
   const data = [spec.timesS, ...spec.lines.map(({ values }) => values)];
   const plot = new uPlot(optionsOf(host, store, spec, colors), data as uPlot.AlignedData, host);
   let timer: ReturnType<typeof setTimeout> | undefined;
@@ -111,7 +111,7 @@ function optionsOf(
   host: HTMLElement,
   store: Store,
   spec: ChartSpec,
-  colors: Colours,
+  colors: Colors,
 ): uPlot.Options {
   const { lines, format, range, isLogarithmic = false, isStepped = false } = spec;
   const axis = { stroke: colors.muted, grid: { stroke: colors.line, width: 1 }, font: FONT };
@@ -155,7 +155,7 @@ function optionsOf(
     ],
     hooks: {
       drawClear: [(plot) => drawBands(plot, store, colors)],
-      draw: [(plot) => drawPlace(plot, store, colors)],
+      draw: [(plot) => drawViewMarkers(plot, store, colors)],
       ...(spec.under && { drawAxes: [(plot) => spec.under?.(plot, colors, store)] }),
       setCursor: [(plot) => publishCursor(plot, store)],
       setSelect: [(plot) => zoomToSelection(plot, store)],

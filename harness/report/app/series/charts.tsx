@@ -3,7 +3,7 @@ import { countText, durationText } from "../../text/numbers.ts";
 import type { Store } from "../store.ts";
 import { Chart, type ChartSpec, type LineSpec } from "./chart.tsx";
 import { pointDrawer } from "./latency-points.ts";
-import { ledgerDrawer } from "./ledger-points.ts";
+import { boundsPointDrawer } from "./ledger-points.ts";
 import { OUTCOMES, type Quantile, quantileSeries, rateSeries } from "./series-data.ts";
 
 const NODE_DASHES = [[], [8, 3], [3, 3], [10, 3, 2, 3], [2, 5]] as const;
@@ -61,7 +61,7 @@ function boundsSpecs({ facts: { boundsChart } }: Store): readonly ChartSpec[] {
           color: ({ muted }) => muted,
         },
       ],
-      under: ledgerDrawer(boundsChart),
+      under: boundsPointDrawer(boundsChart),
     },
   ];
 }

@@ -1,10 +1,10 @@
 import type uPlot from "uplot";
-import type { Colours } from "../colours.ts";
+import type { Colors } from "../colours.ts";
 import type { Store } from "../store.ts";
 import { latencyPoints, OUTCOMES, type Outcome, type Points } from "./series-data.ts";
 
 /** Draws a point for each operation: ok as dots, failed as crosses, indeterminate as plus signs. */
-export function pointDrawer(): (plot: uPlot, colors: Colours, store: Store) => void {
+export function pointDrawer(): (plot: uPlot, colors: Colors, store: Store) => void {
   let points: Points | null = null;
   let span: unknown = null;
   return (plot, colors, { table, state }) => {

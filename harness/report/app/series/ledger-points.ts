@@ -1,13 +1,13 @@
 import type uPlot from "uplot";
-import type { Ledger, LedgerPoint } from "../../page/page-facts.ts";
-import type { Colours } from "../colours.ts";
+import type { BoundsChart, BoundsPoint } from "../../page/page-facts.ts";
+import type { Colors } from "../colours.ts";
 
 /** Draws the observed values of a bounds chart: dots for valid values, crosses for invalid ones. */
-export function ledgerDrawer({ seen, wrong }: Ledger): (plot: uPlot, colors: Colours) => void {
+export function boundsPointDrawer({ seen, wrong }: BoundsChart): (plot: uPlot, colors: Colors) => void {
   return (plot, colors) => {
     const { ctx: context, bbox: box } = plot;
     const size = 3 * devicePixelRatio;
-    const placeOf = ([atUs, value]: LedgerPoint): readonly [number, number] => [
+    const placeOf = ([atUs, value]: BoundsPoint): readonly [number, number] => [
       plot.valToPos(atUs / 1e6, "x", true),
       plot.valToPos(value, "y", true),
     ];

@@ -4,12 +4,12 @@ import { drawFrames, drawTrack, type Pen } from "./draw-track.ts";
 import { type Geometry, xOf } from "./geometry.ts";
 import type { Track } from "./lanes.ts";
 import { FONT, fitted } from "./operation-text.ts";
-import type { Scene } from "./scene.ts";
+import type { DrawInput } from "./scene.ts";
 
 const BAND_OPACITY = 0.1;
 
 /** Draws one frame. The cost depends on what is visible, not on the total number of operations. */
-export function drawTimeline(input: Scene): void {
+export function drawTimeline(input: DrawInput): void {
   const { context, geometry, colors } = input;
   context.font = FONT;
   context.textBaseline = "middle";
@@ -40,7 +40,7 @@ function lettersOf(finding: readonly number[]): ReadonlyMap<number, string> {
   return new Map(finding.map((row, at) => [row, letterOf(at)]));
 }
 
-function clipped({ context, geometry }: Scene, draw: () => void): void {
+function clipped({ context, geometry }: DrawInput, draw: () => void): void {
   const { left, right, height } = geometry;
   context.save();
   context.beginPath();
@@ -50,7 +50,7 @@ function clipped({ context, geometry }: Scene, draw: () => void): void {
   context.restore();
 }
 
-function drawBands({ context, geometry, colors, windows, view, endUs }: Scene): void {
+function drawBands({ context, geometry, colors, windows, view, endUs }: DrawInput): void {
   const { faults, faultHeight, top, height } = geometry;
   for (const { fault, description, fromUs, toUs } of windows) {
     if (fromUs > view.toUs || (toUs ?? endUs) < view.fromUs) continue;
@@ -70,7 +70,7 @@ function drawBands({ context, geometry, colors, windows, view, endUs }: Scene): 
   }
 }
 
-function drawAxis({ context, geometry, colors, view }: Scene): void {
+function drawAxis({ context, geometry, colors, view }: DrawInput): void {
   const { left, right, top, height } = geometry;
   const ticks = niceTicks(view.fromUs, view.toUs, Math.max(2, (right - left) / 110));
   const texts = secondsTexts(ticks.map((tick) => tick / 1e6));
@@ -89,7 +89,7 @@ function drawAxis({ context, geometry, colors, view }: Scene): void {
   context.textAlign = "left";
 }
 
-function drawLabels({ context, geometry, colors }: Scene): void {
+function drawLabels({ context, geometry, colors }: DrawInput): void {
   const { left, width, faults, faultHeight, lanes } = geometry;
   context.textAlign = "right";
   for (const { name, y } of faults)
@@ -102,7 +102,7 @@ function drawLabels({ context, geometry, colors }: Scene): void {
   context.textAlign = "left";
 }
 
-function drawCursor(input: Scene): void {
+function drawCursor(input: DrawInput): void {
   const { context, geometry, colors, view, cursorUs } = input;
   if (cursorUs === null) return;
   const x = Math.round(xOf(geometry, view, cursorUs)) + 0.5;

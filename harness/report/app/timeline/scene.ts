@@ -1,17 +1,17 @@
 import type { OperationTable } from "../../page/operation-table.ts";
 import type { PageWindow } from "../../page/page-facts.ts";
-import type { Colours } from "../colours.ts";
+import type { Colors } from "../colours.ts";
 import type { Geometry } from "./geometry.ts";
 import type { Raster } from "./raster.ts";
 import type { Span } from "./view.ts";
 
 /** Everything needed to draw one frame of the timeline. */
-export interface Scene {
+export interface DrawInput {
   readonly context: CanvasRenderingContext2D;
   /** Draws shapes that are too numerous for `context`. It has the same size as the timeline. */
   readonly raster: Raster;
   readonly geometry: Geometry;
-  readonly colors: Colours;
+  readonly colors: Colors;
   readonly table: OperationTable;
   readonly windows: readonly PageWindow[];
   readonly endUs: number;

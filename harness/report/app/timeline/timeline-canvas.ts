@@ -1,6 +1,6 @@
-import { currentColours, onSchemeChange } from "../colours.ts";
+import { currentColors, onSchemeChange } from "../colours.ts";
 import { matches } from "../search.ts";
-import type { Look, Store } from "../store.ts";
+import type { ViewState, Store } from "../store.ts";
 import { drawTimeline } from "./draw-timeline.ts";
 import { type Geometry, geometryOf } from "./geometry.ts";
 import { lanesOf } from "./lanes.ts";
@@ -13,10 +13,10 @@ export class TimelineCanvas {
   cutCount = 0;
   readonly #canvas: HTMLCanvasElement;
   readonly #store: Store;
-  #colors = currentColours();
+  #colors = currentColors();
   #raster: Raster;
   #mask: Uint8Array | null = null;
-  #previous: Look;
+  #previous: ViewState;
   #frame = 0;
   readonly #cleanups: (() => void)[];
 
@@ -33,7 +33,7 @@ export class TimelineCanvas {
       () => resized.disconnect(),
       store.subscribe(() => this.#changed()),
       onSchemeChange(() => {
-        this.#colors = currentColours();
+        this.#colors = currentColors();
         this.#requestDraw();
       }),
     ];

@@ -1,4 +1,4 @@
-import { nextFault, pan, select, showAll, showProof, stepProof, zoom } from "../actions.ts";
+import { nextFault, pan, select, showAll, showFinding, stepThroughFinding, zoom } from "../actions.ts";
 import type { Store } from "../store.ts";
 import { placeOf } from "./hit.ts";
 import { firstFrom } from "./lanes.ts";
@@ -46,11 +46,11 @@ export function pressKey(
       showAll(store);
       return true;
     case "v":
-      showProof(store, store.state.finding);
+      showFinding(store, store.state.finding);
       return true;
     case "n":
     case "p":
-      stepProof(store, key === "n" ? 1 : -1);
+      stepThroughFinding(store, key === "n" ? 1 : -1);
       return true;
     case "f":
       nextFault(store);

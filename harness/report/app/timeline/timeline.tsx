@@ -1,6 +1,6 @@
 import { useEffect, useRef } from "preact/hooks";
 import { select, zoom } from "../actions.ts";
-import { type Store, useLook } from "../store.ts";
+import { type Store, useViewState } from "../store.ts";
 import { timeAt } from "./geometry.ts";
 import { operationAt } from "./hit.ts";
 import { TimelineCanvas } from "./timeline-canvas.ts";
@@ -26,7 +26,7 @@ export function Timeline({ store, onSearch }: TimelineProps) {
       drawn.close();
     };
   }, [store]);
-  const mode = useLook(store, ({ laneMode }) => laneMode);
+  const mode = useViewState(store, ({ laneMode }) => laneMode);
   return (
     <div
       class="timeline-box"

@@ -13,7 +13,7 @@ export interface Step<Draft> {
 }
 
 /** An applied operation. Its index in the list is its number. */
-export interface Done<Op> {
+export interface AppliedOp<Op> {
   readonly op: Op;
   /** The operations that its replica knew when applying it. */
   readonly known: ReadonlySet<number>;
@@ -27,8 +27,8 @@ export interface Replica<State> {
   readonly known: ReadonlySet<number>;
 }
 
-export interface Play<State, Op> {
-  readonly done: readonly Done<Op>[];
+export interface ReplicaRun<State, Op> {
+  readonly done: readonly AppliedOp<Op>[];
   /** The replica's state before and after each step, in order. */
   readonly steps: readonly { readonly before: Replica<State>; readonly after: Replica<State> }[];
   readonly replicas: readonly Replica<State>[];
@@ -41,14 +41,14 @@ export function stepsOf<Draft>(draft: fc.Arbitrary<Draft>): fc.Arbitrary<readonl
 }
 
 /** Runs the steps on the replicas and records which operations each state should reflect. */
-export function play<State extends Json, Op, Value extends Json, Draft>(
+export function runReplicas<State extends Json, Op, Value extends Json, Draft>(
   crdt: Crdt<State, Op, Value>,
   steps: readonly Step<Draft>[],
   opOf: (draft: Draft, number: number, replica: string, context: Json) => Op,
-): Play<State, Op> {
+): ReplicaRun<State, Op> {
   const nothing: Replica<State> = { state: crdt.empty, known: new Set() };
   const replicas = REPLICAS.map(() => nothing);
-  const done: Done<Op>[] = [];
+  const done: AppliedOp<Op>[] = [];
   const taken: { before: Replica<State>; after: Replica<State> }[] = [];
   for (const { kind, at, from, draft } of steps) {
     const before = replicas[at] ?? nothing;

@@ -8,7 +8,7 @@ import {
   writeSync,
 } from "node:fs";
 import path from "node:path";
-import { Turns } from "../../../common/turns.ts";
+import { SerialQueue } from "../../../common/turns.ts";
 import { run } from "./commands.ts";
 import type { Space } from "./protocol.ts";
 
@@ -26,7 +26,7 @@ export class Ballast {
   #fd: number | null = null;
   #timer: NodeJS.Timeout | null = null;
   #refusal: string | null = null;
-  readonly #queue = new Turns();
+  readonly #queue = new SerialQueue();
 
   constructor(folder: string) {
     this.#folder = folder;

@@ -17,7 +17,7 @@ export async function run(command: string, ...args: readonly string[]): Promise<
 }
 
 /** Retries until an attempt succeeds. Throws the last error after `timeoutMs`. */
-export async function untilItWorks(
+export async function retryUntil(
   timeoutMs: number,
   attempt: () => Promise<unknown>,
 ): Promise<void> {

@@ -10,7 +10,7 @@ import {
 } from "node:fs";
 import path from "node:path";
 import { Ballast, isMounted } from "./ballast.ts";
-import { run, untilItWorks } from "./commands.ts";
+import { run, retryUntil } from "./commands.ts";
 import { changesBetween, contentsOf } from "./files.ts";
 import type { PowerCut } from "./protocol.ts";
 
@@ -113,7 +113,7 @@ export class Disk {
   async #remount(device: string): Promise<void> {
     // This fails while the device is mounted anywhere. It also drops the device's page cache, from which a block that
     // never reached the disk could otherwise still be read.
-    await untilItWorks(RELEASE_TIMEOUT_MS, () => run("blockdev", "--setbsz", "4096", device));
+    await retryUntil(RELEASE_TIMEOUT_MS, () => run("blockdev", "--setbsz", "4096", device));
     await run("mount", "-o", options, device, this.folder);
   }
 }

@@ -3,18 +3,18 @@ import path from "node:path";
 import { assertNever } from "../../../../core/assert.ts";
 import type { Json } from "../../../../core/json.ts";
 import { recordFiles } from "../../../../node/durable-length.ts";
-import { canDamage, damageFiles } from "../../../common/file-damage.ts";
-import { canDamageForeign, damageForeign } from "../../../common/foreign-damage.ts";
-import { answerRequests } from "../../../common/requests/answer-requests.ts";
+import { canCorruptFiles, corruptRecordFiles } from "../../../common/file-damage.ts";
+import { canCorruptServerFiles, corruptServerFiles } from "../../../common/foreign-damage.ts";
+import { serveRequests } from "../../../common/requests/answer-requests.ts";
 import { run } from "./commands.ts";
 import { Disk } from "./disk.ts";
-import { CLOCKS_FOLDER, DISKS_FOLDER, type KeeperRequest, requestSchema } from "./protocol.ts";
+import { CLOCKS_FOLDER, DISKS_FOLDER, type DiskHelperRequest, requestSchema } from "./protocol.ts";
 
 /** The disk helper manages the disks and clock files of one run. It exits when the controller closes its input. */
 
 const disks = new Map<string, Disk>();
 
-answerRequests({
+serveRequests({
   requestSchema,
   laneOf: ({ node }) => node,
   perform,
@@ -24,7 +24,7 @@ answerRequests({
   },
 });
 
-async function perform(request: KeeperRequest): Promise<Json> {
+async function perform(request: DiskHelperRequest): Promise<Json> {
   const { op, node } = request;
   const disk = disks.get(node) ?? new Disk(path.join(DISKS_FOLDER, node));
   disks.set(node, disk);
@@ -46,10 +46,10 @@ async function perform(request: KeeperRequest): Promise<Json> {
       return { ...disk.ballast.space() };
     case "can-damage":
       return {
-        canDamage: (isThirdParty(disk) ? canDamageForeign : canDamage)(disk.folder, request.damage),
+        canDamage: (isThirdParty(disk) ? canCorruptServerFiles : canCorruptFiles)(disk.folder, request.damage),
       };
     case "damage":
-      return { ...(isThirdParty(disk) ? damageForeign : damageFiles)(disk.folder, request.damage) };
+      return { ...(isThirdParty(disk) ? corruptServerFiles : corruptRecordFiles)(disk.folder, request.damage) };
     case "set-clock":
       setClock(node, request.line);
       return {};

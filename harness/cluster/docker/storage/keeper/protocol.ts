@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { DAMAGE_KINDS, type FileDamage } from "../../../cluster.ts";
+import { DAMAGE_KINDS, type FileCorruption } from "../../../cluster.ts";
 import { id, json } from "../../../common/requests/reply.ts";
 
 /**
@@ -16,7 +16,7 @@ const count = z.int().nonnegative();
 /** Node names are used as file names. */
 const node = z.string().regex(/^[\w.-]+$/);
 
-const damage: z.ZodType<FileDamage> = z.strictObject({
+const damage: z.ZodType<FileCorruption> = z.strictObject({
   kind: z.enum(DAMAGE_KINDS),
   bound: z.enum(["found-out", "none"]),
   seed: count,
@@ -37,7 +37,7 @@ export const requestSchema = z.discriminatedUnion("op", [
   /** Writes the line that this node's libfaketime reads. */
   z.strictObject({ id, op: z.literal("set-clock"), node, line: z.string() }),
 ]);
-export type KeeperRequest = z.infer<typeof requestSchema>;
+export type DiskHelperRequest = z.infer<typeof requestSchema>;
 
 /** `device` is null for a folder. */
 export const openedSchema = z.strictObject({ device: z.string().nullable() });

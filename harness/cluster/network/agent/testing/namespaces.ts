@@ -11,13 +11,13 @@ const SOURCE = fileURLToPath(new URL("../queue/queue-agent.c", import.meta.url))
 const TALKER = fileURLToPath(new URL("../fixtures/talker.mjs", import.meta.url));
 
 /** An isolated network for testing agents. It needs no Docker and does not touch the machine's network. */
-export interface Stand {
-  readonly stations: readonly Station[];
+export interface TestNetwork {
+  readonly stations: readonly TestNamespace[];
   close(): Promise<void>;
 }
 
 /** A network namespace with an address, an agent, and test programs. */
-export interface Station {
+export interface TestNamespace {
   readonly node: string;
   readonly address: string;
   readonly agent: AgentClient;
@@ -28,7 +28,7 @@ export interface Station {
 }
 
 /** Creates namespaces n1, n2, and so on. The last has long retransmission timeouts, like a kernel before 6.15. */
-export async function createStand(count: number): Promise<Stand> {
+export async function createTestNetwork(count: number): Promise<TestNetwork> {
   const bin = mkdtempSync(path.join(tmpdir(), "faultline-agent-"));
   const queue = path.join(bin, "faultline-queue");
   execFileSync("gcc", ["-O2", "-Wall", "-Wextra", "-Werror", "-o", queue, SOURCE]);
@@ -43,7 +43,7 @@ export async function createStand(count: number): Promise<Stand> {
     return child;
   };
   const open = [...namespaces.all].map(
-    async ([node, { address, agent, enter }]): Promise<Station> => {
+    async ([node, { address, agent, enter }]): Promise<TestNamespace> => {
       // Keeps the namespace alive after the agent exits, so that tests can inspect what the agent left behind.
       const holder = start([...enter, "sh", "-c", "echo in; exec cat"]);
       await once(holder.stdout, "data");
