@@ -1,13 +1,13 @@
 import { availableParallelism } from "node:os";
 import { defineConfig } from "vitest/config";
 import { WITHOUT_CERTIFICATES } from "./harness/node/without-certificates.ts";
-import { LongestFirst } from "./harness/testing/longest-first.ts";
-import { skippedKindsReporter } from "./harness/testing/tell-left-out.ts";
-import { retriedTestsReporter } from "./harness/testing/tell-retried.ts";
-import { slowestFilesReporter } from "./harness/testing/tell-slowest.ts";
-import { filesOf, missingKinds, PROJECTS, TEST_KINDS } from "./harness/testing/test-kinds.ts";
+import { LongestFirst } from "./tools/testing/longest-first.ts";
+import { retriedTestsReporter } from "./tools/testing/retried-tests-reporter.ts";
+import { skippedKindsReporter } from "./tools/testing/skipped-kinds-reporter.ts";
+import { slowestFilesReporter } from "./tools/testing/slowest-files-reporter.ts";
+import { filesOf, missingKinds, PROJECTS, TEST_KINDS } from "./tools/testing/test-kinds.ts";
 
-const ALL = "{harness,workloads,systems-under-test,bench}/**/*.test.{ts,tsx}";
+const ALL = "{harness,workloads,systems-under-test,bench,tools}/**/*.test.{ts,tsx}";
 const NEVER = ["**/node_modules/**", "**/dist/**"];
 const CORES = availableParallelism();
 const SLOWEST = Number(process.env.FAULTLINE_SLOWEST ?? 0);
@@ -33,6 +33,8 @@ export default defineConfig(async () => {
     sequence: { groupOrder: 1 },
   }));
   return {
+    // tsconfig.json covers the source only, so tests need the JSX settings here.
+    oxc: { jsx: { runtime: "automatic" as const, importSource: "preact" } },
     test: {
       // Files of one worker share their modules: to load them for each file took longer than most of their tests.
       isolate: false,
@@ -45,14 +47,14 @@ export default defineConfig(async () => {
         "--no-turbo-inlining",
         "--enable-source-maps",
         "--import",
-        new URL("harness/testing/source-hooks.mjs", import.meta.url).href,
+        new URL("tools/testing/source-hooks.mjs", import.meta.url).href,
       ],
       server: {
         deps: { inline: [/own-temporary-folder/], external: [/(?<!\.test|\.contract)\.tsx?$/] },
       },
       // Tests start thousands of programs, of which npm alone may ask a server elsewhere.
       env: { ...WITHOUT_CERTIFICATES, CERTIFICATES_FOR_NPM: process.env.NODE_EXTRA_CA_CERTS ?? "" },
-      globalSetup: "./harness/testing/own-temporary-folder.ts",
+      globalSetup: "./tools/testing/own-temporary-folder.ts",
       // Tests wait for what happens, however busy the machine is: these only end what hangs.
       testTimeout: 300_000,
       hookTimeout: 300_000,

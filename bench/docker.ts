@@ -5,9 +5,9 @@ import type { Cluster, Grudge, Verification } from "../harness/cluster/cluster.t
 import { createDockerCluster } from "../harness/cluster/docker/docker-cluster.ts";
 import { connectEngine, type Engine } from "../harness/cluster/docker/engine.ts";
 import { ensureImages } from "../harness/cluster/docker/images/images.ts";
+import { createRealClock } from "../harness/core/real-clock.ts";
 import { median } from "../harness/core/statistics.ts";
 import { sleep } from "../harness/core/waiting.ts";
-import { createRealClock } from "../harness/runner/real-clock.ts";
 
 /**
  * Measures a five-node raft-kv cluster in containers: the time from startup to the first client operation, the time to
@@ -40,7 +40,7 @@ for (const [what, values] of figures) {
 
 async function oneCluster(round: number): Promise<void> {
   const dataRoot = mkdtempSync(`${tmpdir()}/faultline-bench-`);
-  const entry = "systems-under-test/raft-kv/main.js";
+  const entry = "systems-under-test/consensus/raft-kv/main.js";
   const cluster = createDockerCluster({
     engine,
     image,

@@ -1,4 +1,4 @@
-import { ladder } from "../harness/checkers/ladder/ladder.ts";
+import { ladder } from "../harness/checkers/consistency/ladder/ladder.ts";
 import { History } from "../harness/core/history.ts";
 import { ladderIn } from "../harness/core/ladder.ts";
 import type { Op } from "../harness/core/op.ts";

@@ -3,7 +3,7 @@ import { closeSync, mkdtempSync, openSync, rmSync, writeSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Random, random } from "../harness/core/random.ts";
-import { forEachLine } from "../harness/store/file-lines.ts";
+import { forEachLine } from "../harness/history/file-lines.ts";
 
 /**
  * Measures the whole `faultline check` process, including startup, on long register histories: 20 clients, 100 keys,

@@ -5,9 +5,9 @@ import path from "node:path";
 import { createLocalCluster } from "../harness/cluster/local/local-cluster.ts";
 import { MessageRecorder } from "../harness/cluster/local/message-recorder.ts";
 import { noteOp } from "../harness/core/notes.ts";
+import { createRealClock } from "../harness/core/real-clock.ts";
 import { sleep } from "../harness/core/waiting.ts";
 import { compiledEntry } from "../harness/node/compiled-entry.ts";
-import { createRealClock } from "../harness/runner/real-clock.ts";
 
 /**
  * Measures how many messages per second the local driver routes between child processes while it records them for the

@@ -1,11 +1,11 @@
 import { performance } from "node:perf_hooks";
 import type { Completion, Op } from "../harness/core/op.ts";
+import { createRealClock } from "../harness/core/real-clock.ts";
 import type { ThreadId } from "../harness/generator/generator.ts";
 import { any, clients, emitEach, limit, mix, onLane } from "../harness/generator/index.ts";
-import { Interpreter } from "../harness/runner/interpreter.ts";
-import { Journal } from "../harness/runner/journal.ts";
-import { createRealClock } from "../harness/runner/real-clock.ts";
-import type { Worker } from "../harness/runner/workers.ts";
+import { Interpreter } from "../harness/run/runner/interpreter.ts";
+import { Journal } from "../harness/run/runner/journal.ts";
+import type { Worker } from "../harness/run/runner/workers.ts";
 import { registerOps } from "../workloads/register/generator.ts";
 
 /**

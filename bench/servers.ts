@@ -2,14 +2,14 @@ import { appendFileSync, existsSync, mkdirSync, readFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { parseArgs } from "node:util";
 import type { VerdictDocument } from "../harness/core/verdict-document.ts";
-import { modelOutcomesOf } from "../harness/lab/model-outcomes.ts";
+import { modelOutcomesOf } from "../harness/hunt/model-outcomes.ts";
+import type { Configuration, System } from "../harness/system/system.ts";
 import { SYSTEMS } from "../systems-under-test/registry.ts";
 import {
   anomaliesIn,
   argumentsOf,
   runServerConfiguration,
-} from "../systems-under-test/servers/testing/play-configuration.ts";
-import type { Configuration, System } from "../systems-under-test/system.ts";
+} from "../systems-under-test/servers/testing/run-configuration.ts";
 
 /**
  * Runs each configuration of the third-party servers repeatedly, and prints the table for docs/servers.md. Each result
@@ -63,7 +63,9 @@ process.stdout.write(
 async function work(): Promise<void> {
   for (let next = missing.shift(); next !== undefined; next = missing.shift()) {
     const { args, seed } = next;
-    const verdict = await runServerConfiguration([...args, "--seed", String(seed)]).catch(asUnknown);
+    const verdict = await runServerConfiguration([...args, "--seed", String(seed)]).catch(
+      asUnknown,
+    );
     const { reason, valid } = verdict;
     const { models } = modelOutcomesOf(verdict.checkers);
     const broken = Object.keys(models).filter((model) => models[model] === false);

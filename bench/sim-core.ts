@@ -7,9 +7,9 @@ import { World } from "../harness/cluster/sim/world.ts";
 import { drawBelow } from "../harness/core/random.ts";
 import { sleep } from "../harness/core/waiting.ts";
 import type { Body } from "../harness/node/message.ts";
-import { createRaftInvariants } from "../systems-under-test/raft-kv/invariants.ts";
-import { RaftNode } from "../systems-under-test/raft-kv/raft-node.ts";
-import { raftKv } from "../systems-under-test/raft-kv/system.ts";
+import { createRaftInvariants } from "../systems-under-test/consensus/raft-kv/invariants.ts";
+import { RaftNode } from "../systems-under-test/consensus/raft-kv/raft-node.ts";
+import { raftKv } from "../systems-under-test/consensus/raft-kv/system.ts";
 
 /**
  * Measures the simulator with five Raft nodes and little else. Plain client loops replace the runner, generators and

@@ -1,5 +1,5 @@
 import { composeCheckers, overall } from "../harness/checkers/compose.ts";
-import { stats } from "../harness/checkers/stats.ts";
+import { stats } from "../harness/checkers/health/stats.ts";
 import { PERFECT_LINKS } from "../harness/cluster/cluster.ts";
 import { guardRealWorld } from "../harness/cluster/sim/real-world.ts";
 import { createSimCluster } from "../harness/cluster/sim/sim-cluster.ts";
@@ -11,10 +11,10 @@ import { deriveSeed, type Seed } from "../harness/core/random.ts";
 import type { Validity } from "../harness/core/verdict.ts";
 import { stagger } from "../harness/generator/index.ts";
 import { createNemesisPackages } from "../harness/nemesis/packages.ts";
-import { runPlan } from "../harness/runner/run.ts";
-import { createRaftInvariants } from "../systems-under-test/raft-kv/invariants.ts";
-import { RaftNode } from "../systems-under-test/raft-kv/raft-node.ts";
-import { raftKv } from "../systems-under-test/raft-kv/system.ts";
+import { runPlan } from "../harness/run/runner/run.ts";
+import { createRaftInvariants } from "../systems-under-test/consensus/raft-kv/invariants.ts";
+import { RaftNode } from "../systems-under-test/consensus/raft-kv/raft-node.ts";
+import { raftKv } from "../systems-under-test/consensus/raft-kv/system.ts";
 import { register } from "../workloads/register/register.ts";
 
 /**

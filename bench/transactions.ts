@@ -8,7 +8,7 @@ import { rwRegister } from "../harness/checkers/transactions/rw-register.ts";
 import type { History } from "../harness/core/history.ts";
 import type { Json } from "../harness/core/json.ts";
 import { type Random, random } from "../harness/core/random.ts";
-import { readHistoryFile } from "../harness/store/history-file.ts";
+import { readHistoryFile } from "../harness/history/history-file.ts";
 import { compareWithElle } from "./fixtures/elle.ts";
 
 /**

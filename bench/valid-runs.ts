@@ -1,13 +1,13 @@
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { trialOf } from "../harness/cli/every-bug/measure.ts";
-import { withBugConditions } from "../harness/cli/every-bug/trial-queue.ts";
 import { liveTrials, simulatedTrials } from "../harness/cli/every-bug/trial-runner.ts";
 import { parseRunFlags } from "../harness/cli/run-flags.ts";
-import { appendTrial, conditionsOf, readTrials } from "../harness/detection/trials.ts";
-import { openDriver } from "../harness/lab/drivers/open-driver.ts";
-import { planOf } from "../harness/lab/plan.ts";
-import { runArguments } from "../harness/lab/run-arguments.ts";
+import { withBugConditions } from "../harness/hunt/detection/trial-queue.ts";
+import { appendTrial, conditionsOf, readTrials } from "../harness/hunt/detection/trials.ts";
+import { openDriver } from "../harness/run/drivers/open-driver.ts";
+import { planOf } from "../harness/run/plan/plan.ts";
+import { runArguments } from "../harness/run/plan/run-arguments.ts";
 import { SYSTEMS } from "../systems-under-test/registry.ts";
 
 /**

@@ -2,9 +2,9 @@ import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { parseHuntFlags } from "../harness/cli/hunt/hunt-flags.ts";
 import { random } from "../harness/core/random.ts";
-import { huntPlans } from "../harness/lab/hunt/hunt-plan.ts";
-import { modelOutcomesOf } from "../harness/lab/model-outcomes.ts";
-import { simulate } from "../harness/lab/simulate.ts";
+import { huntPlans } from "../harness/hunt/hunt-plan.ts";
+import { modelOutcomesOf } from "../harness/hunt/model-outcomes.ts";
+import { simulate } from "../harness/hunt/simulate.ts";
 import { BUILT_IN, CATALOGUE } from "./registry.ts";
 
 /** Seeds per configuration. `npm run test:nightly` uses hundreds. */
@@ -28,8 +28,8 @@ function configurationsOf({ configurations, workloads }) {
   return workloads.map((workload) => ({ name: workload, settings: {}, workload, breaks: [] }));
 }
 
-test("docs/catalogue.md lists each built-in system under its group", () => {
-  const page = readFileSync(new URL("../docs/catalogue.md", import.meta.url), "utf8");
+test("docs/catalog.md lists each built-in system under its group", () => {
+  const page = readFileSync(new URL("../docs/catalog.md", import.meta.url), "utf8");
   const listed = [...page.matchAll(/^\| \[?([a-z][a-z0-9 -]*)\]?(?:\(.*?\))? \|/gm)];
   const expected = Object.entries(CATALOGUE).flatMap(([group, systems]) => {
     const own = systems.filter((system) => BUILT_IN.some((it) => it === system));

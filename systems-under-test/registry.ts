@@ -1,11 +1,11 @@
-import { coordination } from "./coordination/system.ts";
-import { election } from "./election/system.ts";
-import { lockService } from "./lock-service/system.ts";
-import { paxosKv } from "./paxos-kv/system.ts";
-import { pbftKv } from "./pbft-kv/system.ts";
-import { quorumKv } from "./quorum-kv/system.ts";
-import { raftKv } from "./raft-kv/system.ts";
-import { referenceStore } from "./reference-store/system.ts";
+import type { BuiltIn, System } from "../harness/system/system.ts";
+import { paxosKv } from "./consensus/paxos-kv/system.ts";
+import { pbftKv } from "./consensus/pbft-kv/system.ts";
+import { raftKv } from "./consensus/raft-kv/system.ts";
+import { coordination } from "./coordination/coordination/system.ts";
+import { election } from "./coordination/election/system.ts";
+import { lockService } from "./coordination/lock-service/system.ts";
+import { quorumKv } from "./replication/quorum-kv/system.ts";
 import { cassandra } from "./servers/cassandra/system.ts";
 import { cockroachdb } from "./servers/cockroachdb/system.ts";
 import { consul } from "./servers/consul/system.ts";
@@ -20,10 +20,10 @@ import { postgresql } from "./servers/postgresql/system.ts";
 import { rabbitmq } from "./servers/rabbitmq/system.ts";
 import { redis } from "./servers/redis/system.ts";
 import { zookeeper } from "./servers/zookeeper/system.ts";
-import type { BuiltIn, System } from "./system.ts";
-import { twoPhaseCommit } from "./two-phase-commit/system.ts";
+import { referenceStore } from "./transactions/reference-store/system.ts";
+import { twoPhaseCommit } from "./transactions/two-phase-commit/system.ts";
 
-/** The built-in systems, which run on every driver, by topic. docs/catalogue.md describes each. */
+/** The built-in systems, which run on every driver, by topic. docs/catalog.md describes each. */
 const OWN = {
   consensus: [raftKv, paxosKv, pbftKv],
   replication: [quorumKv],

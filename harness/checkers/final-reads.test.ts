@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { counterBounds } from "./counters/counter.ts";
-import { setFull } from "./sets/set-full.ts";
+import { counterBounds } from "./collections/counters/counter.ts";
+import { setFull } from "./collections/sets/set-full.ts";
 import { BUDGET } from "./testing/histories.ts";
 import { ednHistory, ednOp } from "./testing/recorded.ts";
 

@@ -1,7 +1,7 @@
 import type { ConsistencyModel, TransactionModel } from "../core/consistency.ts";
 import type { Json } from "../core/json.ts";
 import type { Checker } from "./checker.ts";
-import type { LinearizableModelName } from "./linearizable/models.ts";
+import type { LinearizableModelName } from "./linearizability/models.ts";
 import type { RegisterAssumptions } from "./transactions/versions/register-order.ts";
 
 /** The options that a user gives for checking a recorded history. */

@@ -1,5 +1,5 @@
 import type { History, Operation } from "../core/history.ts";
-import { usualError } from "./usual-error.ts";
+import { usualError } from "./health/usual-error.ts";
 
 /** Why a history can break no promise, and so proves none; null: something in it succeeded. */
 export function whyNothingIsProven({ operations }: History): string | null {

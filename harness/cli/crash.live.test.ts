@@ -4,7 +4,13 @@ import { join } from "node:path";
 import { execa } from "execa";
 import { describe, expect, test } from "vitest";
 import { compiledEntry } from "../node/compiled-entry.ts";
-import { crash, expectNothingLost, hasOkOperation, processesOf, REAPED_MS } from "./testing/crash.ts";
+import {
+  crash,
+  expectNothingLost,
+  hasOkOperation,
+  processesOf,
+  REAPED_MS,
+} from "./testing/crash.ts";
 import { waitUntil } from "./testing/wait-until.ts";
 
 /** Total number of kills, shared with crash.docker.test.ts. Use 50 for a thorough search. */

@@ -1,15 +1,15 @@
 import type { Locator, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it, test } from "vitest";
 import { BUILT_IN } from "../../systems-under-test/registry.ts";
-import type { Settings } from "../../systems-under-test/system.ts";
+import { CHECKERS } from "../checkers/registry.ts";
 import { SIM_CAPABILITIES } from "../cluster/sim/sim-disturbances.ts";
-import { checkersOf } from "../lab/analyse.ts";
-import { caseOf } from "../lab/case.ts";
-import { CHECKERS } from "../lab/checkers.ts";
-import { planOf } from "../lab/plan.ts";
-import { RUN_DEFAULTS } from "../lab/run-request.ts";
 import { renderHtmlReport } from "../report/html-report.tsx";
 import { PageOpener, whyNoBrowser } from "../report/testing/browser.ts";
+import { checkersOf } from "../run/analyze.ts";
+import { caseOf } from "../run/case.ts";
+import { planOf } from "../run/plan/plan.ts";
+import { RUN_DEFAULTS } from "../run/plan/run-request.ts";
+import type { Settings } from "../system/system.ts";
 import { failingRun, NEVER_INVALID, SEARCHES } from "./fixtures/failing-runs.ts";
 import { parseRunFlags } from "./run-flags.ts";
 

@@ -2,8 +2,8 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { execa } from "execa";
 import { expect, test } from "vitest";
+import { smallDisk } from "../history/testing/small-disk.ts";
 import { compiledEntry } from "../node/compiled-entry.ts";
-import { smallDisk } from "../store/testing/small-disk.ts";
 
 const MAIN = compiledEntry("harness/cli/main.js");
 

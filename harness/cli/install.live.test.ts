@@ -4,8 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { execa } from "execa";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { freePorts } from "../lab/server/free-ports.ts";
-import { files, install, vitest } from "../library/testing/page.ts";
+import { files, install, vitest } from "../api/testing/page.ts";
+import { freePorts } from "../cluster/server/free-ports.ts";
 import { packageRoot } from "../node/compiled-entry.ts";
 
 const ROOT = packageRoot();

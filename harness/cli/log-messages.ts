@@ -1,7 +1,7 @@
-import type { MessageObserver } from "../cluster/local/onlooker.ts";
-import type { RunFlags } from "../lab/run-request.ts";
+import type { MessageObserver } from "../cluster/local/message-observer.ts";
 import { countOf } from "../report/text/numbers.ts";
 import { clip } from "../report/text/visible.ts";
+import type { RunFlags } from "../run/plan/run-request.ts";
 
 const MAX_LINE_CHARS = 10_000;
 /** Messages are dropped above this backlog, so that a slow reader of stderr cannot exhaust memory. */

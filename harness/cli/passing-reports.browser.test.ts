@@ -2,13 +2,13 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { BUILT_IN } from "../../systems-under-test/registry.ts";
 import { WORKLOADS } from "../../workloads/registry.ts";
 import { SIM_CAPABILITIES } from "../cluster/sim/sim-disturbances.ts";
-import { planOf } from "../lab/plan.ts";
-import { RUN_DEFAULTS } from "../lab/run-request.ts";
-import { simulate } from "../lab/simulate.ts";
+import { simulate } from "../hunt/simulate.ts";
 import { renderHtmlReport } from "../report/html-report.tsx";
 import type { RunData } from "../report/run-data.ts";
 import { seriousIssues } from "../report/testing/accessibility.ts";
 import { PageOpener, whyNoBrowser } from "../report/testing/browser.ts";
+import { planOf } from "../run/plan/plan.ts";
+import { RUN_DEFAULTS } from "../run/plan/run-request.ts";
 import { parseRunFlags } from "./run-flags.ts";
 
 const TESTED = WORKLOADS.filter((workload) => systemFor(workload.name) !== undefined);

@@ -3,7 +3,7 @@ import { relative } from "node:path";
 import type { VerdictDocument } from "../core/verdict-document.ts";
 import type { RunData } from "../report/run-data.ts";
 import { renderTerminalSummary } from "../report/terminal/terminal-summary.ts";
-import type { RunFolder } from "../store/run-folder.ts";
+import type { RunFolder } from "../run/folder/run-folder.ts";
 import { printStyled, say } from "./output.ts";
 
 /** Prints the human-readable verdict on stdout. */

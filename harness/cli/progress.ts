@@ -3,7 +3,7 @@ import { NEMESIS, NS_PER_S } from "../core/ids.ts";
 import { harnessNote } from "../core/notes.ts";
 import type { Op } from "../core/op.ts";
 import { harmless } from "../report/text/visible.ts";
-import type { RunPhase } from "../runner/run.ts";
+import type { RunPhase } from "../run/runner/run.ts";
 
 const LIVE_INTERVAL_MS = 200;
 const PLAIN_INTERVAL_MS = 5_000;

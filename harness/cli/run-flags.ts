@@ -1,7 +1,12 @@
 import type { Argv } from "yargs";
 import { THRESHOLD_NAMES } from "../core/thresholds.ts";
 import { TOPOLOGY_NAMES } from "../core/topology.ts";
-import { defaultsOf, RUN_DEFAULTS, type RunFlags, runFlagsSchema } from "../lab/run-request.ts";
+import {
+  defaultsOf,
+  RUN_DEFAULTS,
+  type RunFlags,
+  runFlagsSchema,
+} from "../run/plan/run-request.ts";
 import { declareFlagGroups, invalidFlags, SHARED_FLAGS, toggle, valued } from "./flags.ts";
 
 const D = RUN_DEFAULTS;

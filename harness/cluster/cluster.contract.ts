@@ -1,11 +1,11 @@
 import { afterEach, describe } from "vitest";
 import { describeDisks } from "./contract/disks.contract.ts";
 import { describeDisturbances } from "./contract/disturbances.contract.ts";
-import { describeUnsupportedFaults } from "./contract/inability.contract.ts";
 import { describeNetwork } from "./contract/network.contract.ts";
 import { describeProcesses } from "./contract/processes.contract.ts";
 import { describeService } from "./contract/service.contract.ts";
-import { type ClusterUnderTest, createContractFixture } from "./contract/testing/stage.ts";
+import { type ClusterUnderTest, createContractFixture } from "./contract/testing/fixture.ts";
+import { describeUnsupportedFaults } from "./contract/unsupported.contract.ts";
 
 /** The contract test suite that every driver must pass. */
 export function describeCluster(driver: ClusterUnderTest): void {

@@ -1,7 +1,7 @@
 import { checkCount } from "./arguments.ts";
-import { WrappingGenerator } from "./around.ts";
 import { nothing } from "./emit.ts";
 import type { GeneratedOp, Generator, Next } from "./generator.ts";
+import { WrappingGenerator } from "./wrapping-generator.ts";
 
 /** The first `count` operations of `g`, sleeps and logs included. */
 export function limit(count: number, g: Generator): Generator {

@@ -1,6 +1,5 @@
 import type { TimeNs } from "../core/ids.ts";
 import { durationNs } from "./arguments.ts";
-import { WrappingGenerator } from "./around.ts";
 import type {
   Context,
   GeneratedOp,
@@ -9,6 +8,7 @@ import type {
   InvokeOp,
   Next,
 } from "./generator.ts";
+import { WrappingGenerator } from "./wrapping-generator.ts";
 
 export interface Spell {
   /** Whether an event starts, or restarts, the period. */

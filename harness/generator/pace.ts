@@ -1,8 +1,8 @@
 import { NS_PER_MS, type TimeNs } from "../core/ids.ts";
 import { deriveSeed, drawBelow, type Seed } from "../core/random.ts";
 import { durationNs } from "./arguments.ts";
-import { WrappingGenerator, opAt } from "./around.ts";
 import type { GeneratedOp, Generator, Next } from "./generator.ts";
+import { opAt, WrappingGenerator } from "./wrapping-generator.ts";
 
 /**
  * An operation that is at most this late counts as on time. Timers on a busy machine are no more precise, so the rate

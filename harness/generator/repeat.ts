@@ -1,8 +1,8 @@
 import { checkCount } from "./arguments.ts";
-import { WrappingGenerator } from "./around.ts";
 import { nothing } from "./emit.ts";
 import { followedBy } from "./followed-by.ts";
 import type { GeneratedOp, Generator, Next } from "./generator.ts";
+import { WrappingGenerator } from "./wrapping-generator.ts";
 
 /** Repeats the first operation of `g`, `count` times or forever. `g` never advances past that operation. */
 export function repeat(g: Generator, count?: number): Generator {

@@ -1,6 +1,6 @@
-import { WrappingGenerator } from "./around.ts";
 import type { Context, GeneratedOp, Generator, GeneratorEvent, Next } from "./generator.ts";
 import { timeLimit } from "./time-limit.ts";
+import { WrappingGenerator } from "./wrapping-generator.ts";
 
 /** Runs `g` without a limit until an operation completes as ok, then applies {@link timeLimit}. */
 export function timeLimitOnceOk(durationMs: number, g: Generator): Generator {

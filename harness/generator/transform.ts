@@ -1,6 +1,6 @@
 import { UsageError } from "../core/errors.ts";
-import { WrappingGenerator } from "./around.ts";
 import type { Context, GeneratedOp, Generator, InvokeOp, Next } from "./generator.ts";
+import { WrappingGenerator } from "./wrapping-generator.ts";
 
 /** After this many consecutive rejections, assume that no operation will ever pass the filter. */
 const MAX_REJECTED = 100_000;

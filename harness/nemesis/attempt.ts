@@ -4,7 +4,9 @@ import { HarnessError, messageOf } from "../core/errors.ts";
 import type { Json } from "../core/json.ts";
 
 /** Runs a driver action and returns its verification. An exception counts as unverified, with the error as evidence. */
-export async function attempt<P extends Verification | null>(run: () => Promise<P>): Promise<P | Verification> {
+export async function attempt<P extends Verification | null>(
+  run: () => Promise<P>,
+): Promise<P | Verification> {
   try {
     return await run();
   } catch (thrown) {

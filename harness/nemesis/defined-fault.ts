@@ -1,5 +1,5 @@
-import type { ServerEndpoint } from "../client/server.ts";
 import type { Cluster, Verification } from "../cluster/cluster.ts";
+import type { ServerEndpoint } from "../cluster/server/server.ts";
 import type { FaultRecord } from "../core/faults.ts";
 import type { NodeId } from "../core/ids.ts";
 import type { Json } from "../core/json.ts";

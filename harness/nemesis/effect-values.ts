@@ -5,18 +5,18 @@ import type { Json } from "../core/json.ts";
 import { disturbancesAsJson } from "./disturbances/disturbance-json.ts";
 import {
   explicitClogsSchema,
-  explicitPartitionSchema,
   explicitDisturbancesSchema,
   explicitNodesSchema,
+  explicitPartitionSchema,
 } from "./explicit-values.ts";
 import {
   type ExplicitLeaderTransfer,
   explicitLeaderTransferSchema,
-} from "./faults/hand-over/hand-over-nemesis.ts";
+} from "./faults/leader-transfer/leader-transfer-nemesis.ts";
 import {
-  type RequestedChange,
   changesAsJson,
   explicitChangesSchema,
+  type RequestedChange,
 } from "./faults/membership/membership-changes.ts";
 
 /** The explicit value of a start operation, split into parts that the shrinker can remove. */
@@ -197,7 +197,9 @@ function changesOn(
 }
 
 /** Variants with one change removed, or with one node removed from a change. */
-function smallerChanges(changes: readonly RequestedChange[]): readonly (readonly RequestedChange[])[] {
+function smallerChanges(
+  changes: readonly RequestedChange[],
+): readonly (readonly RequestedChange[])[] {
   const fewer = changes.map((left) => changes.filter((each) => each !== left));
   const smaller = changes.flatMap((change, at) => {
     const nodes = [...change.add, ...change.remove];

@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
-import { clock } from "./faults/clock/clock.ts";
-import { corruption } from "./faults/corruption/corruption.ts";
-import { cpu } from "./faults/cpu/cpu.ts";
-import { diskFull } from "./faults/disk-full/disk-full.ts";
-import { kill } from "./faults/kill/kill.ts";
-import { packet } from "./faults/packet/packet.ts";
+import { clock } from "./faults/clock.ts";
+import { corruption } from "./faults/corruption.ts";
+import { cpu } from "./faults/cpu.ts";
+import { diskFull } from "./faults/disk-full.ts";
+import { kill } from "./faults/kill.ts";
+import { packet } from "./faults/packet.ts";
 import { PartitionNemesis } from "./faults/partition/partition-nemesis.ts";
 import { NodeHolds } from "./node-holds.ts";
 import { FakeCluster } from "./testing/fake-cluster.ts";

@@ -3,9 +3,9 @@ import type { Clock } from "../core/clock.ts";
 import type { FaultName } from "../core/faults.ts";
 import type { NodeId } from "../core/ids.ts";
 import type { Seed } from "../core/random.ts";
+import type { Administered } from "./admin-requests.ts";
 import type { NodeHolds } from "./node-holds.ts";
 import type { Nemesis } from "./package.ts";
-import type { Administered } from "./requests.ts";
 
 /** A type of fault: its targets, and how it is injected and healed. The built-in faults are in `faults/`. */
 export interface Fault<Name extends string = FaultName> {

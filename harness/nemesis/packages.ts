@@ -7,6 +7,7 @@ import { random, type Seed } from "../core/random.ts";
 import type { ScheduledFault } from "../core/schedule.ts";
 import { unknownName } from "../core/unknown-name.ts";
 import type { Generator } from "../generator/generator.ts";
+import type { Administered } from "./admin-requests.ts";
 import type { Fault } from "./fault.ts";
 import type { PartitionTarget } from "./faults/partition/partition-nemesis.ts";
 import { FAULTS, TURNS } from "./faults/registry.ts";
@@ -14,17 +15,16 @@ import { NodeHolds } from "./node-holds.ts";
 import type { NemesisPackage } from "./package.ts";
 import { faultsNamed } from "./parse-faults.ts";
 import { pickVictims } from "./processes/victims.ts";
-import type { Administered } from "./requests.ts";
-import { scenarioScheduler } from "./scenes/campaign.ts";
-import type { ScenarioSchedulerOptions } from "./scenes/campaign-options.ts";
-import { randomAdminOperations, scheduledAdminOperations } from "./schedule/acts.ts";
-import { stopUntilHealed } from "./schedule/cure.ts";
+import { scenarioScheduler } from "./scenarios/scheduler.ts";
+import type { ScenarioSchedulerOptions } from "./scenarios/scheduler-options.ts";
+import { randomAdminOperations, scheduledAdminOperations } from "./schedule/admin-operations.ts";
+import { stopUntilHealed } from "./schedule/heal.ts";
 import { faultRounds } from "./schedule/schedule.ts";
 import { scheduledFaults } from "./schedule/scheduled-faults.ts";
 
+export type { Administered } from "./admin-requests.ts";
 export { FAULTS } from "./faults/registry.ts";
 export { DEFAULT_FAULTS, parseFaults, withAdministration } from "./parse-faults.ts";
-export type { Administered } from "./requests.ts";
 
 const LOSING_MEMBERS: readonly FaultName[] = ["corruption", "membership"];
 /** These targets were added later. Rounds exclude them so that existing plans still produce the same runs. */
@@ -100,7 +100,11 @@ export function createNemesisPackages(options: NemesisOptions): readonly Nemesis
     return {
       name,
       nemesis: fault.create({ ...options, holds, endangered }),
-      generator: fault.isAdminOperation ? randomAdminOperations(plan) : turns.includes(name) ? faultRounds(plan) : null,
+      generator: fault.isAdminOperation
+        ? randomAdminOperations(plan)
+        : turns.includes(name)
+          ? faultRounds(plan)
+          : null,
       finalGenerator: healerOf(fault),
     };
   });
@@ -110,12 +114,12 @@ export function createNemesisPackages(options: NemesisOptions): readonly Nemesis
 export function createScenarioScheduler(options: NemesisOptions, endMs: number): Generator {
   const { cluster, faults: names, targets = {} } = options;
   const { voters = cluster.nodes } = options;
-  const faults = FAULTS.filter(({ isAdminOperation, name }) => !isAdminOperation && names.includes(name)).map(
-    (fault) => ({
-      ...fault,
-      targets: targets[fault.name] ?? boundedBy(fault, options).targets,
-    }),
-  );
+  const faults = FAULTS.filter(
+    ({ isAdminOperation, name }) => !isAdminOperation && names.includes(name),
+  ).map((fault) => ({
+    ...fault,
+    targets: targets[fault.name] ?? boundedBy(fault, options).targets,
+  }));
   const membersChange =
     voters.length < cluster.nodes.length || LOSING_MEMBERS.some((name) => names.includes(name));
   return scenarioScheduler({ ...options, endMs, faults, membersChange });
@@ -169,7 +173,9 @@ export function createScheduledPackages(options: ScheduledOptions): readonly Nem
 const MAX_RESTORE_ATTEMPTS = 20;
 
 function healerOf({ name, stop, isAdminOperation }: Fault<string>): Generator {
-  return isAdminOperation ? stopUntilHealed(name, stop, MAX_RESTORE_ATTEMPTS) : stopUntilHealed(name, stop);
+  return isAdminOperation
+    ? stopUntilHealed(name, stop, MAX_RESTORE_ATTEMPTS)
+    : stopUntilHealed(name, stop);
 }
 
 /** The nodes that corruption may affect. Null for rounds, so that existing plans still produce the same runs. */

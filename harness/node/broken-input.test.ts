@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { BROKEN_INPUTS, brokenTexts } from "../../tools/testing/broken-texts.ts";
 import { UsageError } from "../core/errors.ts";
-import { BROKEN_INPUTS, brokenTexts } from "../testing/broken-texts.ts";
 import { decodeRecords } from "./decode-records.ts";
 import { parseNodeSettings } from "./node-settings.ts";
 import { parseMessage } from "./parse-message.ts";

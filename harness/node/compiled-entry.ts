@@ -5,7 +5,7 @@ import { HarnessError } from "../core/errors.ts";
 
 /**
  * The absolute path of a compiled module, given its path relative to `dist`, such as
- * `systems-under-test/raft-kv/main.js`. The result is the same whether the caller runs from source or compiled code.
+ * `systems-under-test/consensus/raft-kv/main.js`. The result is the same whether the caller runs from source or compiled code.
  * @throws HarnessError if the module has not been built.
  */
 export function compiledEntry(entry: string): string {

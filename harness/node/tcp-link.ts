@@ -116,9 +116,7 @@ export class PeerLink {
     if (!this.#stalled) return;
     this.#stalled = false;
     this.#stallChecks =
-      this.#failures === 0
-        ? Math.min(MAX_STALL_CHECKS, this.#stallChecks * 2)
-        : MIN_STALL_CHECKS;
+      this.#failures === 0 ? Math.min(MAX_STALL_CHECKS, this.#stallChecks * 2) : MIN_STALL_CHECKS;
   }
 
   #closed(sinceDialMs: number, failure: Error | null): void {

@@ -2,8 +2,8 @@ export type { Limits, Progress, Shortage } from "./budget.ts";
 export { check } from "./check.ts";
 export type { Counterexample } from "./counterexample/counterexample.ts";
 export type { Algorithm } from "./decide.ts";
-export type { Doubt } from "./doubt.ts";
 export { type CallEvent, type HistoryEvent, operationsOf, type ReturnEvent } from "./events.ts";
+export type { Doubt } from "./inconclusive.ts";
 export type {
   Model,
   QueueAction,
@@ -90,4 +90,4 @@ export type { Step } from "./step.ts";
 export { RegisterStream, type StreamVerdict } from "./stream/register-stream.ts";
 export { NEVER } from "./timeline.ts";
 export { whyNotLinearization } from "./verify.ts";
-export { REGISTER_KINDS, type RegisterRows, suspectRegisters } from "./zones/suspects.ts";
+export { REGISTER_KINDS, type RegisterRows, suspectRegisters } from "./zones/unproven-registers.ts";

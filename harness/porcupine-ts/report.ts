@@ -1,7 +1,7 @@
 import type { Budget } from "./budget.ts";
 import { explainIllegal } from "./counterexample/counterexample.ts";
 import type { Decision, Part, Subject } from "./decide.ts";
-import { doubtOf } from "./doubt.ts";
+import { doubtOf } from "./inconclusive.ts";
 import type { Operation } from "./operation.ts";
 import type { CheckOptions, CheckResult, PartitionResult, Result, Stats } from "./result.ts";
 

@@ -1,7 +1,7 @@
 import type { Limits } from "./budget.ts";
 import type { Counterexample } from "./counterexample/counterexample.ts";
 import type { Algorithm } from "./decide.ts";
-import type { Doubt } from "./doubt.ts";
+import type { Doubt } from "./inconclusive.ts";
 import type { Operation } from "./operation.ts";
 
 /** `unknown` means that the check reached its time or memory limit. */

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { renderGithubSummary } from "./github-summary.ts";
 import { failingRun, interruptedRun, passingRun, unknownRun } from "./testing/fixtures.ts";
 import { HOSTILE_TEXTS, hostileRun } from "./testing/hostile.ts";
-import { runData } from "./testing/run-around.ts";
+import { runData } from "./testing/run-fixture.ts";
 
 describe("renderGithubSummary", () => {
   it("summarizes a failed run in Markdown", () => {

@@ -1,10 +1,10 @@
 import { positionText } from "../core/op.ts";
+import { anomalyLabelOf, anomalyLabelText, transactionAnomalyIn } from "./facts/anomaly-label.ts";
+import { indeterminateCount } from "./facts/availability-stats.ts";
 import { commandsOf } from "./facts/commands.ts";
-import { transactionAnomalyIn, anomalyLabelOf, anomalyLabelText } from "./facts/happening.ts";
 import { headlineOf, nonValidResults } from "./facts/headline.ts";
-import { type ReportFinding, reportFindingsOf } from "./facts/proof.ts";
-import { indeterminateCount } from "./facts/service.ts";
-import { skippedOperationTexts } from "./facts/set-aside.ts";
+import { type ReportFinding, reportFindingsOf } from "./facts/report-findings.ts";
+import { skippedOperationTexts } from "./facts/skipped-operations.ts";
 import type { RunData } from "./run-data.ts";
 import { code } from "./text/markdown.ts";
 import { countText, shareText } from "./text/numbers.ts";

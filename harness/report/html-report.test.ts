@@ -6,7 +6,7 @@ import type { RunData } from "./run-data.ts";
 import { bigRun, failingRun, interruptedRun, passingRun, unknownRun } from "./testing/fixtures.ts";
 import { HOSTILE_TEXTS, hostileRun } from "./testing/hostile.ts";
 import { assertNested, tagsOf, withoutScripts } from "./testing/markup.ts";
-import { runData } from "./testing/run-around.ts";
+import { runData } from "./testing/run-fixture.ts";
 import { showHidden } from "./text/visible.ts";
 
 const VOIDS = ["meta"];

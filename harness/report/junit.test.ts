@@ -3,7 +3,7 @@ import { renderJunit } from "./junit.ts";
 import { failingRun, interruptedRun, passingRun, unknownRun } from "./testing/fixtures.ts";
 import { HOSTILE_TEXTS, hostileRun } from "./testing/hostile.ts";
 import { assertNested, tagsOf } from "./testing/markup.ts";
-import { runData } from "./testing/run-around.ts";
+import { runData } from "./testing/run-fixture.ts";
 
 function elements(xml: string, name: string) {
   return tagsOf(xml).filter((tag) => tag.name === name && !tag.closing);

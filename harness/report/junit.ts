@@ -1,10 +1,14 @@
 import { assertNever } from "../core/assert.ts";
 import { lineOf } from "../core/op.ts";
 import type { CheckerResult } from "../core/verdict.ts";
+import {
+  type AnomalyLabel,
+  anomalyLabelText,
+  transactionAnomalyIn,
+} from "./facts/anomaly-label.ts";
 import { commandsOf } from "./facts/commands.ts";
-import { type AnomalyLabel, transactionAnomalyIn, anomalyLabelText } from "./facts/happening.ts";
-import { type ReportFinding, reportFindingsOf } from "./facts/proof.ts";
-import { skippedOperationTexts } from "./facts/set-aside.ts";
+import { type ReportFinding, reportFindingsOf } from "./facts/report-findings.ts";
+import { skippedOperationTexts } from "./facts/skipped-operations.ts";
 import type { RunData } from "./run-data.ts";
 import { nameText } from "./text/operations.ts";
 import { clip } from "./text/visible.ts";

@@ -2,12 +2,12 @@ import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import type { JobAttempt, JobResult } from "./cell-result.ts";
-import type { Config } from "./config.ts";
-import { readResultsLog } from "./ledger.ts";
+import type { Config } from "../system/config.ts";
+import type { JobAttempt, JobResult } from "./job-result.ts";
+import { readResultsLog } from "./results-log.ts";
 import { SuiteFolder } from "./suite-folder.ts";
-import { runScriptedSuite } from "./testing/play-night.ts";
 import { passing, violating } from "./testing/scripted.ts";
+import { runScriptedSuite } from "./testing/scripted-suite-run.ts";
 
 const AXES = {
   system: ["quorum-kv", "raft-kv"],

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
-import type { JobResult } from "./cell-result.ts";
-import type { SuiteJob } from "./cells.ts";
+import type { JobResult } from "./job-result.ts";
+import type { SuiteJob } from "./jobs.ts";
 
 /** Hex digits. Among a million fingerprints, the chance of a collision is about 1 in 500. */
 const DIGITS = 12;

@@ -1,8 +1,8 @@
 import { deriveSeed, random } from "../core/random.ts";
-import type { ReasonToRun } from "./cell-result.ts";
-import type { SuiteJob } from "./cells.ts";
 import { estimateMs } from "./estimate.ts";
-import type { ResultLine } from "./ledger.ts";
+import type { ReasonToRun } from "./job-result.ts";
+import type { SuiteJob } from "./jobs.ts";
+import type { ResultLine } from "./results-log.ts";
 
 /** A job with a seed: one unit of work in a suite run. */
 export interface Task {
@@ -111,7 +111,10 @@ function regressions(seeds: readonly KnownSeed[]): readonly KnownSeed[] {
     .slice(0, REGRESSIONS_PER_RUN);
 }
 
-function stalestOfPairs(jobs: readonly SuiteJob[], log: readonly ResultLine[]): readonly SuiteJob[] {
+function stalestOfPairs(
+  jobs: readonly SuiteJob[],
+  log: readonly ResultLine[],
+): readonly SuiteJob[] {
   const lastAt = new Map<string, number>();
   log.forEach((line, at) => {
     if (isConclusive(line)) lastAt.set(line.cell, at);

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import type { SuiteRunResult } from "./judge-night.ts";
-import { evaluateSuiteRun } from "./judge-night.ts";
-import type { ResultLine } from "./ledger.ts";
+import type { SuiteRunResult } from "./evaluate-suite-run.ts";
+import { evaluateSuiteRun } from "./evaluate-suite-run.ts";
 import { annotations, renderSuiteSummary } from "./render-github.ts";
+import type { ResultLine } from "./results-log.ts";
 import { violating } from "./testing/scripted.ts";
 
 const NIGHT = "2026-11-20";

@@ -1,16 +1,16 @@
 import { code } from "../report/text/markdown.ts";
 import { oneLine } from "../report/text/visible.ts";
+import type { SuiteRunResult, TaskResult } from "./evaluate-suite-run.ts";
 import { gridOf } from "./grid.ts";
-import type { TaskResult, SuiteRunResult } from "./judge-night.ts";
 import {
   anomalyText,
   countsText,
   hitText,
-  type SuiteVerdict,
   outcomeLabel,
-  verdictText,
+  type SuiteVerdict,
   suiteVerdictOf,
-} from "./words.ts";
+  verdictText,
+} from "./labels.ts";
 
 /** GitHub discards a summary larger than 1 MiB, and all steps of a workflow job share that limit. */
 const MAX_SUMMARY_BYTES = 900 * 1024;

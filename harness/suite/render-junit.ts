@@ -1,6 +1,6 @@
 import { type Attributes, element, escapedXml } from "../report/text/xml.ts";
-import type { TaskResult, SuiteRunResult } from "./judge-night.ts";
-import { anomalyText, coverageText } from "./words.ts";
+import type { SuiteRunResult, TaskResult } from "./evaluate-suite-run.ts";
+import { anomalyText, coverageText } from "./labels.ts";
 
 /**
  * Renders a suite run as JUnit XML, with one test case per job. Unknown outcomes and infrastructure errors become

@@ -1,7 +1,7 @@
 import { oneLine, showHidden } from "../report/text/visible.ts";
+import type { SuiteRunResult } from "./evaluate-suite-run.ts";
 import { type Grid, gridOf } from "./grid.ts";
-import type { SuiteRunResult } from "./judge-night.ts";
-import { anomalyText, countsText, hitText, verdictText } from "./words.ts";
+import { anomalyText, countsText, hitText, verdictText } from "./labels.ts";
 
 const MAX_OBJECTIONS = 20;
 const TEXT_CHARS = 200;

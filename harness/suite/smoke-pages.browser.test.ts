@@ -1,5 +1,5 @@
 import { describe, it } from "vitest";
-import { checkSuitePages } from "./testing/look-around.ts";
+import { checkSuitePages } from "./testing/check-suite-pages.ts";
 
 /** The output folder of `faultline suite run smoke` in a fresh checkout, as set by `.ci/run`. */
 const folder = process.env.FAULTLINE_SMOKE;
@@ -7,6 +7,7 @@ const folder = process.env.FAULTLINE_SMOKE;
 describe.skipIf(folder === undefined)(
   `the output of the smoke suite${folder === undefined ? " (FAULTLINE_SMOKE is not set)" : ""}`,
   () => {
-    it("shows a passing suite run with working pages", () => checkSuitePages(String(folder), "smoke"));
+    it("shows a passing suite run with working pages", () =>
+      checkSuitePages(String(folder), "smoke"));
   },
 );

@@ -1,6 +1,6 @@
 import { type Interval, wilson } from "../core/statistics.ts";
-import type { ResultLine } from "./ledger.ts";
-import { compareRunNames } from "./nights.ts";
+import type { ResultLine } from "./results-log.ts";
+import { compareRunNames } from "./suite-run-names.ts";
 
 /** The history of one fingerprint across suite runs. */
 export interface TrackRecord {

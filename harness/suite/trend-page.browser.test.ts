@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { seriousIssues } from "../report/testing/accessibility.ts";
 import { PageOpener } from "../report/testing/browser.ts";
-import { pageOfFailedSuiteRun } from "./testing/bad-night.ts";
+import { pageOfFailedSuiteRun } from "./testing/failed-suite-run.ts";
 
 let opener: PageOpener;
 beforeAll(async () => {
@@ -15,7 +15,10 @@ it.each([
 ] as const)(
   "the trend page fits a screen of %i pixels, %s, and is accessible",
   async (width, colorScheme) => {
-    const { page, complaints } = await opener.openHtml(pageOfFailedSuiteRun(), { width, colorScheme });
+    const { page, complaints } = await opener.openHtml(pageOfFailedSuiteRun(), {
+      width,
+      colorScheme,
+    });
     expect(await page.evaluate("document.documentElement.scrollWidth - innerWidth")).toBe(0);
     // No part of a name wraps: each part is one line high.
     const heights = await page

@@ -1,13 +1,13 @@
 import { renderToString } from "preact-render-to-string";
 import { htmlDocument } from "../report/html/document.ts";
 import { showHidden } from "../report/text/visible.ts";
-import type { SuiteRunResult } from "./judge-night.ts";
-import { JobsSection } from "./page/cells-section.tsx";
+import type { SuiteRunResult } from "./evaluate-suite-run.ts";
+import { verdictText } from "./labels.ts";
 import { EffortSection } from "./page/effort-section.tsx";
-import { SuiteHeadline } from "./page/night-headline.tsx";
+import { JobsSection } from "./page/jobs-section.tsx";
+import { SuiteHeadline } from "./page/suite-headline.tsx";
 import { ViolationsSection } from "./page/violations-section.tsx";
 import type { Trend } from "./trend.ts";
-import { verdictText } from "./words.ts";
 
 /** Renders a suite's index.html: the latest suite run, the history of each job, and every violation so far. */
 export function renderTrendPage(suiteRun: SuiteRunResult, trend: Trend): string {

@@ -1,7 +1,7 @@
 import { median } from "../core/statistics.ts";
-import type { SuiteRunResult } from "./judge-night.ts";
-import type { ResultLine } from "./ledger.ts";
-import { compareRunNames } from "./nights.ts";
+import type { SuiteRunResult } from "./evaluate-suite-run.ts";
+import type { ResultLine } from "./results-log.ts";
+import { compareRunNames } from "./suite-run-names.ts";
 
 /** Number of suite runs shown in each row. */
 export const SUITE_RUNS_SHOWN = 14;

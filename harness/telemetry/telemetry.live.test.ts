@@ -3,8 +3,8 @@ import { createServer } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { defineSystem } from "../library/define-system.ts";
-import { run } from "../library/run.ts";
+import { defineSystem } from "../api/define-system.ts";
+import { run } from "../api/run.ts";
 
 const out = mkdtempSync(join(tmpdir(), "faultline-telemetry-"));
 const received = { "/v1/traces": [], "/v1/metrics": [] };

@@ -2,13 +2,22 @@ import { FAULT_NAMES, type FaultName } from "../../harness/core/faults.ts";
 import type { NodeId } from "../../harness/core/ids.ts";
 import { unknownName } from "../../harness/core/unknown-name.ts";
 import type { Env, NodeProgram, ProgramOptions } from "../../harness/node/program.ts";
-import type { BuiltIn, Claim, Configuration, PlantedBug, Program, System } from "../system.ts";
-import { type SettingSamples, sampleSettings } from "./draws.ts";
+import type {
+  BuiltIn,
+  Claim,
+  Configuration,
+  PlantedBug,
+  Program,
+  System,
+} from "../../harness/system/system.ts";
+import { type SettingSamples, sampleSettings } from "./sample-settings.ts";
 import type { SettingsTable } from "./settings.ts";
 
 /** Not tolerated by default: corruption destroys a node's only state, and most systems assume honest nodes. */
 const NOT_TOLERATED: readonly FaultName[] = ["corruption", "byzantine"];
-export const DEFAULT_TOLERATED_FAULTS = FAULT_NAMES.filter((fault) => !NOT_TOLERATED.includes(fault));
+export const DEFAULT_TOLERATED_FAULTS = FAULT_NAMES.filter(
+  (fault) => !NOT_TOLERATED.includes(fault),
+);
 
 /** A node's configuration: its settings and the enabled planted bugs. */
 export interface Setup<Values, Bug extends string> {
@@ -24,6 +33,8 @@ export interface Definition<Values, Bug extends string, Node extends NodeProgram
   extends Pick<System, "name" | "summary" | "administration" | "hasLeaders">,
     Pick<System, "carriesOutOnce" | "nodeCount" | "votersOf" | "servesWhenWhole">,
     Pick<Program, "notesBlocking"> {
+  /** The folder under systems-under-test/ that holds the folder of this system. */
+  readonly group: "consensus" | "replication" | "transactions" | "coordination";
   readonly settings: SettingsTable<Values>;
   readonly bugs: readonly (PlantedBug & { readonly name: Bug })[];
   readonly start: (env: Env, setup: Setup<Values, Bug>) => Node;
@@ -52,8 +63,16 @@ export interface DefinedSystem<Node extends NodeProgram> extends BuiltIn {
 export function defineSystem<Values, Bug extends string, Node extends NodeProgram>(
   definition: Definition<Values, Bug, Node>,
 ): DefinedSystem<Node> {
-  const { claimOf, clockDriftPpm, draws, invariants, notesBlocking, startByzantine, ...others } =
-    definition;
+  const {
+    claimOf,
+    clockDriftPpm,
+    draws,
+    group,
+    invariants,
+    notesBlocking,
+    startByzantine,
+    ...others
+  } = definition;
   const { answersWanted, configurations, neededToServe, settings, start, workloadsFor, ...rest } =
     others;
   const { bugs, name, workloads } = rest;
@@ -68,7 +87,7 @@ export function defineSystem<Values, Bug extends string, Node extends NodeProgra
       kind: "program",
       create: (env, given) => start(env, setupOf(given)),
       ...(startByzantine && { createLiar: (env, given) => startByzantine(env, setupOf(given)) }),
-      entry: `systems-under-test/${name}/main.js`,
+      entry: `systems-under-test/${group}/${name}/main.js`,
       ...(invariants && { invariants }),
       ...(notesBlocking && { notesBlocking }),
       ...(clockDriftPpm && { clockDriftPpm: (given) => clockDriftPpm(settings.read(given)) }),

@@ -1,6 +1,6 @@
 import { UsageError } from "../../harness/core/errors.ts";
 import { meant, unknownName } from "../../harness/core/unknown-name.ts";
-import type { Setting, Settings } from "../system.ts";
+import type { Setting, Settings } from "../../harness/system/system.ts";
 
 /** One setting (`--set name=value`): its parser and its description. */
 export interface SettingType<Value> {
@@ -34,7 +34,9 @@ type InCamelCase<Name extends string> = Name extends `${infer Head}-${infer Tail
   : Name;
 
 type Read<Of extends Kinds> = {
-  readonly [Name in keyof Of & string as InCamelCase<Name>]: Of[Name] extends SettingType<infer Value>
+  readonly [Name in keyof Of & string as InCamelCase<Name>]: Of[Name] extends SettingType<
+    infer Value
+  >
     ? Value
     : never;
 };
@@ -121,7 +123,12 @@ export function choice<const Value extends string>(
   return { summary, initial, read, choices, expected: `one of ${choices.join(", ")}` };
 }
 
-function readOne(system: string, name: string, kind: SettingType<unknown>, given?: string): unknown {
+function readOne(
+  system: string,
+  name: string,
+  kind: SettingType<unknown>,
+  given?: string,
+): unknown {
   const { choices = [], expected, initial, read } = kind;
   const value = read(given ?? initial);
   if (value !== undefined) return value;

@@ -2,9 +2,9 @@ import { mkdtempSync, realpathSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { modelOutcomesOf } from "../../harness/lab/model-outcomes.ts";
+import { modelOutcomesOf } from "../../harness/hunt/model-outcomes.ts";
 import { SYSTEMS } from "../registry.ts";
-import { anomaliesIn, argumentsOf, runServerConfiguration } from "./testing/play-configuration.ts";
+import { anomaliesIn, argumentsOf, runServerConfiguration } from "./testing/run-configuration.ts";
 
 /** Maximum number of runs to get the expected result, allowing for a very busy machine. */
 const MAX_RUNS = 4;

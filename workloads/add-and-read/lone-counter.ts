@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { counterBounds } from "../../harness/checkers/counters/counter.ts";
+import { counterBounds } from "../../harness/checkers/collections/counters/counter.ts";
 import { objectModelsIn } from "../../harness/core/consistency.ts";
 import { random } from "../../harness/core/random.ts";
 import { clients, emitEach } from "../../harness/generator/index.ts";

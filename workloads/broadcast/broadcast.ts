@@ -1,4 +1,4 @@
-import { setFull } from "../../harness/checkers/sets/set-full.ts";
+import { setFull } from "../../harness/checkers/collections/sets/set-full.ts";
 import { objectModelsIn } from "../../harness/core/consistency.ts";
 import { random } from "../../harness/core/random.ts";
 import { clients, emitEach } from "../../harness/generator/index.ts";

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { BUDGET } from "../../harness/checkers/testing/histories.ts";
 import type { Json } from "../../harness/core/json.ts";
-import { VALUE_TYPES } from "../../systems-under-test/building-blocks/crdt/value-types.ts";
+import { VALUE_TYPES } from "../../systems-under-test/kit/building-blocks/crdt/value-types.ts";
 import { Story } from "../final-reads/testing/story.ts";
 import { crdtChecker } from "./checker.ts";
 import { CRDT_TYPES, type CrdtType } from "./value-type.ts";

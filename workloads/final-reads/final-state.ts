@@ -1,4 +1,4 @@
-import { SETTLE_MS } from "../../harness/checkers/convergence/settling.ts";
+import { SETTLE_MS } from "../../harness/checkers/consistency/convergence/settling.ts";
 import type { History, Operation } from "../../harness/core/history.ts";
 import { NEMESIS, NS_PER_MS, type TimeNs } from "../../harness/core/ids.ts";
 import { canonicalJson, type Json } from "../../harness/core/json.ts";

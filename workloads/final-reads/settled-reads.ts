@@ -1,4 +1,4 @@
-import { SETTLE_MS } from "../../harness/checkers/convergence/settling.ts";
+import { SETTLE_MS } from "../../harness/checkers/consistency/convergence/settling.ts";
 import {
   clients,
   concat,

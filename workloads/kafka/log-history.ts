@@ -1,4 +1,4 @@
-import { healedAtNs } from "../../harness/checkers/convergence/settling.ts";
+import { healedAtNs } from "../../harness/checkers/consistency/convergence/settling.ts";
 import { pairsOf } from "../../harness/core/exact.ts";
 import { type History, type Operation, outcomeOf } from "../../harness/core/history.ts";
 import { NS_PER_MS } from "../../harness/core/ids.ts";

@@ -4,7 +4,7 @@ import {
   restOf,
   SETTLE_MS,
   whyNotSettled,
-} from "../../harness/checkers/convergence/settling.ts";
+} from "../../harness/checkers/consistency/convergence/settling.ts";
 import { verdictOn } from "../../harness/checkers/findings.ts";
 import type { NamedChecker } from "../../harness/checkers/named-checker.ts";
 import { whyNothingIsProven } from "../../harness/checkers/nothing-succeeded.ts";

@@ -1,4 +1,4 @@
-import { queue as queueChecker } from "../../harness/checkers/queues/queue.ts";
+import { queue as queueChecker } from "../../harness/checkers/collections/queues/queue.ts";
 import { objectModelsIn } from "../../harness/core/consistency.ts";
 import { queue } from "../queue/queue.ts";
 import type { Workload } from "../workload.ts";

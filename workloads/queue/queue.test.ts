@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { SETTLE_MS } from "../../harness/checkers/convergence/settling.ts";
+import { SETTLE_MS } from "../../harness/checkers/consistency/convergence/settling.ts";
 import { limit } from "../../harness/generator/index.ts";
 import { perfect, quick } from "../../harness/generator/testing/simulate.ts";
 import { untilEmpty } from "../final-reads/until-empty.ts";

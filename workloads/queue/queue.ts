@@ -1,4 +1,4 @@
-import { queue as queueChecker } from "../../harness/checkers/queues/queue.ts";
+import { queue as queueChecker } from "../../harness/checkers/collections/queues/queue.ts";
 import { objectModelsIn } from "../../harness/core/consistency.ts";
 import { random, type Seed } from "../../harness/core/random.ts";
 import { clients, emitEach, type OpTemplate } from "../../harness/generator/index.ts";

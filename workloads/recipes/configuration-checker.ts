@@ -1,6 +1,10 @@
 import { z } from "zod";
 import type { Checker } from "../../harness/checkers/checker.ts";
-import { healedAtNs, restOf, SETTLE_MS } from "../../harness/checkers/convergence/settling.ts";
+import {
+  healedAtNs,
+  restOf,
+  SETTLE_MS,
+} from "../../harness/checkers/consistency/convergence/settling.ts";
 import { defineChecker, type Violation } from "../../harness/checkers/define-checker.ts";
 import type { History, Operation } from "../../harness/core/history.ts";
 import type { Process } from "../../harness/core/ids.ts";

@@ -1,5 +1,5 @@
 import type { Checker } from "../../harness/checkers/checker.ts";
-import { healedAtNs, SETTLE_MS } from "../../harness/checkers/convergence/settling.ts";
+import { healedAtNs, SETTLE_MS } from "../../harness/checkers/consistency/convergence/settling.ts";
 import { defineChecker, type Violation } from "../../harness/checkers/define-checker.ts";
 import type { History, Operation } from "../../harness/core/history.ts";
 import { NS_PER_MS, type TimeNs } from "../../harness/core/ids.ts";

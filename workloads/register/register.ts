@@ -1,6 +1,6 @@
-import { ladder } from "../../harness/checkers/ladder/ladder.ts";
-import { linearizable } from "../../harness/checkers/linearizable/linearizable.ts";
-import { staleness } from "../../harness/checkers/staleness/checker.ts";
+import { ladder } from "../../harness/checkers/consistency/ladder/ladder.ts";
+import { staleness } from "../../harness/checkers/consistency/staleness/checker.ts";
+import { linearizable } from "../../harness/checkers/linearizability/linearizable.ts";
 import { objectModelsIn, type PromisedModel } from "../../harness/core/consistency.ts";
 import {
   clients,

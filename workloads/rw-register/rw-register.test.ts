@@ -2,10 +2,10 @@ import { expect, test } from "vitest";
 import { BUDGET } from "../../harness/checkers/testing/histories.ts";
 import { txnHistory } from "../../harness/checkers/transactions/testing/txn-lines.ts";
 import type { PromisedModel } from "../../harness/core/consistency.ts";
-import type { ReferenceBug } from "../../systems-under-test/reference-store/bugs.ts";
-import { LEVEL_NAMES } from "../../systems-under-test/reference-store/levels.ts";
-import { referenceStore } from "../../systems-under-test/reference-store/system.ts";
-import { randomRun } from "../../systems-under-test/reference-store/testing/random-run.ts";
+import type { ReferenceBug } from "../../systems-under-test/transactions/reference-store/bugs.ts";
+import { LEVEL_NAMES } from "../../systems-under-test/transactions/reference-store/levels.ts";
+import { referenceStore } from "../../systems-under-test/transactions/reference-store/system.ts";
+import { randomRun } from "../../systems-under-test/transactions/reference-store/testing/random-run.ts";
 import { rwRegister } from "./rw-register.ts";
 
 /** A client reads 1, replaces it, and another one reads 1 afterwards. */

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { SETTLE_MS } from "../../harness/checkers/convergence/settling.ts";
+import { SETTLE_MS } from "../../harness/checkers/consistency/convergence/settling.ts";
 import { BUDGET } from "../../harness/checkers/testing/histories.ts";
 import { CallTimeout, NodeUnreachable, type Session } from "../../harness/client/client.ts";
 import { History } from "../../harness/core/history.ts";

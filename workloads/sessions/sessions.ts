@@ -1,5 +1,5 @@
-import { ladder } from "../../harness/checkers/ladder/ladder.ts";
-import { staleness } from "../../harness/checkers/staleness/checker.ts";
+import { ladder } from "../../harness/checkers/consistency/ladder/ladder.ts";
+import { staleness } from "../../harness/checkers/consistency/staleness/checker.ts";
 import { objectModelsIn } from "../../harness/core/consistency.ts";
 import { clients } from "../../harness/generator/index.ts";
 import { settledReads } from "../final-reads/settled-reads.ts";

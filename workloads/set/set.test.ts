@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { SETTLE_MS } from "../../harness/checkers/convergence/settling.ts";
+import { SETTLE_MS } from "../../harness/checkers/consistency/convergence/settling.ts";
 import { CallTimeout, NodeUnreachable, type Session } from "../../harness/client/client.ts";
 import type { Invocation } from "../../harness/core/op.ts";
 import { limit } from "../../harness/generator/index.ts";

@@ -1,6 +1,6 @@
 import { z } from "zod";
-import { linearizable } from "../../harness/checkers/linearizable/linearizable.ts";
-import { setFull } from "../../harness/checkers/sets/set-full.ts";
+import { setFull } from "../../harness/checkers/collections/sets/set-full.ts";
+import { linearizable } from "../../harness/checkers/linearizability/linearizable.ts";
 import { objectModelsIn } from "../../harness/core/consistency.ts";
 import { random, type Seed } from "../../harness/core/random.ts";
 import { clients, emitEach, type OpTemplate } from "../../harness/generator/index.ts";

@@ -5,14 +5,14 @@ import type { Json } from "../../harness/core/json.ts";
 import {
   type DotContext,
   EMPTY_CONTEXT,
-} from "../../systems-under-test/building-blocks/dot-context.ts";
+} from "../../systems-under-test/kit/building-blocks/dot-context.ts";
 import {
   mergeSiblings,
   NO_SIBLINGS,
   type Siblings,
   siblingValues,
   writeSibling,
-} from "../../systems-under-test/building-blocks/siblings.ts";
+} from "../../systems-under-test/kit/building-blocks/siblings.ts";
 import { Story } from "../final-reads/testing/story.ts";
 import { siblingsChecker } from "./checker.ts";
 

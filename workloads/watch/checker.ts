@@ -1,5 +1,9 @@
 import type { Checker } from "../../harness/checkers/checker.ts";
-import { healedAtNs, restOf, SETTLE_MS } from "../../harness/checkers/convergence/settling.ts";
+import {
+  healedAtNs,
+  restOf,
+  SETTLE_MS,
+} from "../../harness/checkers/consistency/convergence/settling.ts";
 import { verdictOn } from "../../harness/checkers/findings.ts";
 import type { NamedChecker } from "../../harness/checkers/named-checker.ts";
 import { whyNothingIsProven } from "../../harness/checkers/nothing-succeeded.ts";

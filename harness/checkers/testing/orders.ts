@@ -1,4 +1,4 @@
-import type { RegisterOp } from "../register-history/register-history.ts";
+import type { RegisterOp } from "../consistency/register-history/register-history.ts";
 
 /** All orders of these operations in which one that returned before another was called stands before it. */
 export function* realTimeOrders(ops: readonly RegisterOp[]): Iterable<readonly RegisterOp[]> {

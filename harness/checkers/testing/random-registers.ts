@@ -1,7 +1,10 @@
 import fc from "fast-check";
 import type { History } from "../../core/history.ts";
-import { isAmbiguous, type RegisterHistory } from "../register-history/register-history.ts";
-import { registerHistoryOf } from "../register-history/register-history-of.ts";
+import {
+  isAmbiguous,
+  type RegisterHistory,
+} from "../consistency/register-history/register-history.ts";
+import { registerHistoryOf } from "../consistency/register-history/register-history-of.ts";
 import { type Deed, interleaved, type Turn, turnsOf } from "./interleaved.ts";
 
 export interface RandomRegisters {

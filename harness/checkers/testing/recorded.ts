@@ -1,5 +1,5 @@
 import type { History } from "../../core/history.ts";
-import { historyIn } from "../../store/reading/read-history.ts";
+import { historyIn } from "../../history/reading/read-history.ts";
 
 /** One operation in EDN: the invocation and the completion on a line each. `more` holds further fields for both. */
 export function ednOp(

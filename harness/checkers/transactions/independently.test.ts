@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { historyIn } from "../../store/reading/read-history.ts";
+import { historyIn } from "../../history/reading/read-history.ts";
 import { BUDGET } from "../testing/histories.ts";
 import { listAppend } from "./list-append.ts";
 

@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
 import { txnHistory } from "../../checkers/transactions/testing/txn-lines.ts";
 import { History } from "../../core/history.ts";
-import { analyze } from "../../lab/analyse.ts";
-import { caseOf } from "../../lab/case.ts";
-import { ALL_CAPABILITIES, planOf } from "../../lab/plan.ts";
-import { RUN_DEFAULTS } from "../../lab/run-request.ts";
+import { analyze } from "../../run/analyze.ts";
+import { caseOf } from "../../run/case.ts";
+import { ALL_CAPABILITIES, planOf } from "../../run/plan/plan.ts";
+import { RUN_DEFAULTS } from "../../run/plan/run-request.ts";
 import { parseRunFlags } from "../run-flags.ts";
 import { CHALLENGES } from "./challenges.ts";
 import { checkLeniently } from "./leniency.ts";

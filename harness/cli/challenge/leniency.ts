@@ -2,8 +2,8 @@ import { History, type Operation } from "../../core/history.ts";
 import { type Json, jsonEqual } from "../../core/json.ts";
 import type { Op } from "../../core/op.ts";
 import type { VerdictDocument } from "../../core/verdict-document.ts";
-import { analyze } from "../../lab/analyse.ts";
-import type { Case } from "../../lab/case.ts";
+import { analyze } from "../../run/analyze.ts";
+import type { Case } from "../../run/case.ts";
 
 /** A mistake in responses that Maelstrom does not check for. */
 interface Leniency {

@@ -1,8 +1,8 @@
 import { z } from "zod";
 import { UsageError } from "../../core/errors.ts";
 import { MOST } from "../../core/limits.ts";
-import { FORMATS } from "../../store/reading/formats/index.ts";
-import { KEY_PLACES } from "../../store/reading/keys.ts";
+import { FORMATS } from "../../history/formats/index.ts";
+import { KEY_PLACES } from "../../history/reading/keys.ts";
 
 export const FORMAT_NAMES: readonly string[] = FORMATS.map(({ name }) => name);
 

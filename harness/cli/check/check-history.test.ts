@@ -2,9 +2,9 @@ import { mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { surveyFile } from "../../lab/check/survey-file.ts";
-import { check as checkInLibrary } from "../../library/check.ts";
-import { PLAN } from "../../report/testing/run-around.ts";
+import { check as checkInLibrary } from "../../api/check.ts";
+import { PLAN } from "../../report/testing/run-fixture.ts";
+import { surveyFile } from "../../run/check/survey-file.ts";
 import { checkInProcess } from "./testing/check-in-process.ts";
 
 /** Sequential operations from JSON such as `["write", 1], ["read", null, 1]`: name, argument, result and key. */

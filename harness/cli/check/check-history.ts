@@ -1,37 +1,37 @@
+import { withoutNilReads } from "../../checkers/consistency/register-history/nil-reads.ts";
 import { explained } from "../../checkers/explained.ts";
-import { LINEARIZABLE } from "../../checkers/linearizable/linearizable.ts";
+import { LINEARIZABLE } from "../../checkers/linearizability/linearizable.ts";
 import type { NamedChecker } from "../../checkers/named-checker.ts";
-import { withoutNilReads } from "../../checkers/register-history/nil-reads.ts";
+import { CHECKERS } from "../../checkers/registry.ts";
+import { transactionModelsNamed } from "../../checkers/transactions/transaction-models.ts";
 import { UsageError } from "../../core/errors.ts";
+import { findNamed } from "../../core/find-named.ts";
 import type { History } from "../../core/history.ts";
 import type { Json } from "../../core/json.ts";
 import { withLines } from "../../core/render.ts";
 import { withSetAside } from "../../core/verdict.ts";
-import { CHECKER_MEMORY_MB } from "../../lab/analyse.ts";
-import { checkStream } from "../../lab/check/check-stream.ts";
-import type { CheckedHistory } from "../../lab/check/checked-history.ts";
+import { jsonl } from "../../history/formats/jsonl.ts";
+import { jsonIn } from "../../history/reading/json-entry.ts";
+import { readHistory } from "../../history/reading/read-history.ts";
+import { CHECKER_MEMORY_MB } from "../../run/analyze.ts";
+import { checkStream } from "../../run/check/check-stream.ts";
+import type { CheckedHistory } from "../../run/check/checked-history.ts";
 import {
   chooseChecker,
   isOfRegisters,
   type Selection,
   selectionFor,
-} from "../../lab/check/choose-checker.ts";
-import { REGISTERS } from "../../lab/check/data-type.ts";
+} from "../../run/check/choose-checker.ts";
+import { REGISTERS } from "../../run/check/data-type.ts";
 import {
   choiceOf,
   type GivenOptions,
   modelNamed,
   namesOf,
   unusedOptions,
-} from "../../lab/check/given-options.ts";
-import { surveyFile, surveyFor } from "../../lab/check/survey-file.ts";
-import { CHECKERS } from "../../lab/checkers.ts";
-import { claimsOn, parseClaims } from "../../lab/claims.ts";
-import { findNamed } from "../../lab/names.ts";
-import { transactionModelsNamed } from "../../lab/transaction-models.ts";
-import { jsonl } from "../../store/reading/formats/jsonl.ts";
-import { jsonIn } from "../../store/reading/json-entry.ts";
-import { readHistory } from "../../store/reading/read-history.ts";
+} from "../../run/check/given-options.ts";
+import { surveyFile, surveyFor } from "../../run/check/survey-file.ts";
+import { claimsOn, parseClaims } from "../../run/claims.ts";
 import type { ExitCode } from "../exit-code.ts";
 import { say } from "../output.ts";
 import type { CheckFlags } from "./check-flags.ts";

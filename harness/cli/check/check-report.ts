@@ -1,12 +1,12 @@
 import { type Ladder, ladderIn } from "../../core/ladder.ts";
 import { setAsideText } from "../../core/set-aside.ts";
 import type { CheckerResult, Finding } from "../../core/verdict.ts";
-import type { CheckedHistory } from "../../lab/check/checked-history.ts";
-import { type Chosen, chosenText } from "../../lab/check/choose-checker.ts";
-import type { Claims } from "../../lab/claims.ts";
 import { asJson } from "../../report/text/as-json.ts";
 import { ladderText, strongestText } from "../../report/text/ladder.ts";
 import { countOf } from "../../report/text/numbers.ts";
+import type { CheckedHistory } from "../../run/check/checked-history.ts";
+import { type Chosen, chosenText } from "../../run/check/choose-checker.ts";
+import type { Claims } from "../../run/claims.ts";
 import type { ExitCode } from "../exit-code.ts";
 import { print, say } from "../output.ts";
 import type { CheckFlags } from "./check-flags.ts";

@@ -1,11 +1,11 @@
 import { UsageError } from "../../core/errors.ts";
 import { setAsideText } from "../../core/set-aside.ts";
-import { caseOf } from "../../lab/case.ts";
-import { updatedReproduceCommand } from "../../lab/command-as-meant.ts";
-import { finish } from "../../lab/finish.ts";
+import { readHistory } from "../../history/reading/read-history.ts";
 import { asJson } from "../../report/text/as-json.ts";
-import { readHistory } from "../../store/reading/read-history.ts";
-import { openRunFolder, readPlan } from "../../store/run-folder.ts";
+import { caseOf } from "../../run/case.ts";
+import { finish } from "../../run/finish.ts";
+import { openRunFolder, readPlan } from "../../run/folder/run-folder.ts";
+import { updatedReproduceCommand } from "../../run/plan/updated-command.ts";
 import { type ExitCode, exitCodeOf } from "../exit-code.ts";
 import { print, say } from "../output.ts";
 import { printSummary, sayProblems } from "../print-summary.ts";

@@ -3,11 +3,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { execa } from "execa";
 import { describe, expect, test } from "vitest";
+import { CHECKERS } from "../../checkers/registry.ts";
 import { CONSISTENCY_MODELS } from "../../core/consistency.ts";
-import { CHECKERS } from "../../lab/checkers.ts";
-import { claimsOn } from "../../lab/claims.ts";
 import { compiledEntry } from "../../node/compiled-entry.ts";
-import { PLAN } from "../../report/testing/run-around.ts";
+import { PLAN } from "../../report/testing/run-fixture.ts";
+import { claimsOn } from "../../run/claims.ts";
 
 const MAIN = compiledEntry("harness/cli/main.js");
 

@@ -1,6 +1,6 @@
 import { asJson } from "../../report/text/as-json.ts";
-import { parseBisectFlags } from "../bisect/bisect-flags.ts";
-import { type Bisected, bisectJob } from "../bisect/bisect-run.ts";
+import { parseBisectFlags } from "../../suite/bisect/bisect-flags.ts";
+import { type Bisected, bisectJob } from "../../suite/bisect/bisect-run.ts";
 import type { Command } from "../command.ts";
 import { listenForInterrupts } from "../interrupts.ts";
 import { print, say } from "../output.ts";

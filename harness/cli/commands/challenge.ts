@@ -1,12 +1,12 @@
+import { findNamed } from "../../core/find-named.ts";
 import { TOPOLOGY_NAMES } from "../../core/topology.ts";
 import type { VerdictDocument } from "../../core/verdict-document.ts";
-import { caseOf } from "../../lab/case.ts";
-import { openDriver } from "../../lab/drivers/open-driver.ts";
-import { builtInOrGiven } from "../../lab/find-system.ts";
-import { findNamed } from "../../lab/names.ts";
-import { firstSeed, nodeCountOf, planOf } from "../../lab/plan.ts";
-import { RUN_DEFAULTS, type RunFlags } from "../../lab/run-request.ts";
 import { asJson } from "../../report/text/as-json.ts";
+import { caseOf } from "../../run/case.ts";
+import { openDriver } from "../../run/drivers/open-driver.ts";
+import { firstSeed, nodeCountOf, planOf } from "../../run/plan/plan.ts";
+import { RUN_DEFAULTS, type RunFlags } from "../../run/plan/run-request.ts";
+import { builtInOrGiven } from "../../system/find-system.ts";
 import { CHALLENGES, type Challenge, type Limits } from "../challenge/challenges.ts";
 import { type Grade, gradeLines, gradesOf } from "../challenge/grade.ts";
 import { checkLeniently } from "../challenge/leniency.ts";

@@ -1,7 +1,7 @@
 import { existsSync, realpathSync, statSync } from "node:fs";
 import { UsageError } from "../../core/errors.ts";
-import { historyFileIn } from "../../store/reading/jepsen/store-folder.ts";
-import { isRunFolder, openRunFolder } from "../../store/run-folder.ts";
+import { historyFileIn } from "../../history/formats/jepsen/store-folder.ts";
+import { isRunFolder, openRunFolder } from "../../run/folder/run-folder.ts";
 import { type CheckFlags, FORMAT_NAMES, parseCheckFlags } from "../check/check-flags.ts";
 import { checkHistory } from "../check/check-history.ts";
 import type { Command } from "../command.ts";

@@ -1,5 +1,5 @@
 import { connectEngine } from "../../cluster/docker/engine.ts";
-import { repairImages } from "../../cluster/docker/images/mend-images.ts";
+import { repairImages } from "../../cluster/docker/images/repair-images.ts";
 import { ensureServerImage } from "../../cluster/docker/images/server-image.ts";
 import { installPackages } from "../../cluster/local/install-packages.ts";
 import { asJson } from "../../report/text/as-json.ts";

@@ -1,10 +1,10 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { writeWhole } from "../../history/files.ts";
 import { renderRunsPage } from "../../report/runs/runs-page.tsx";
 import { asJson } from "../../report/text/as-json.ts";
 import { countOf } from "../../report/text/numbers.ts";
-import { writeWhole } from "../../store/files.ts";
-import { listRuns } from "../../store/list-runs.ts";
+import { listRuns } from "../../run/folder/list-runs.ts";
 import type { Command } from "../command.ts";
 import { print, say } from "../output.ts";
 

@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import { UsageError } from "../../core/errors.ts";
-import { CONFIG_FILE } from "../../lab/load-config.ts";
-import { shellWord } from "../../lab/run-arguments.ts";
-import { writeWhole } from "../../store/files.ts";
+import { writeWhole } from "../../history/files.ts";
+import { shellWord } from "../../run/plan/run-arguments.ts";
+import { CONFIG_FILE } from "../../system/load-config.ts";
 import type { Command } from "../command.ts";
 import { configurationFor } from "../init/configuration.ts";
 import { lookAround, type Surroundings } from "../init/look-around.ts";

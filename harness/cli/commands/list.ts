@@ -1,12 +1,12 @@
 import { existsSync } from "node:fs";
 import { CATALOGUE, SYSTEMS } from "../../../systems-under-test/registry.ts";
 import { WORKLOADS } from "../../../workloads/registry.ts";
-import { MODELS } from "../../checkers/linearizable/models.ts";
+import { MODELS } from "../../checkers/linearizability/models.ts";
+import { CHECKERS } from "../../checkers/registry.ts";
 import { messageOf } from "../../core/errors.ts";
 import { unknownName } from "../../core/unknown-name.ts";
-import { CHECKERS } from "../../lab/checkers.ts";
-import { CONFIG_FILE, loadConfig } from "../../lab/load-config.ts";
 import { FAULTS } from "../../nemesis/packages.ts";
+import { CONFIG_FILE, loadConfig } from "../../system/load-config.ts";
 import { CHALLENGES } from "../challenge/challenges.ts";
 import type { Command } from "../command.ts";
 import { print, say } from "../output.ts";

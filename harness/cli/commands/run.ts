@@ -1,15 +1,15 @@
 import type { Argv } from "yargs";
 import { UsageError } from "../../core/errors.ts";
 import type { Plan } from "../../core/plan.ts";
-import { caseOf } from "../../lab/case.ts";
-import { checkDeterminism } from "../../lab/determinism.ts";
-import { openDriver } from "../../lab/drivers/open-driver.ts";
-import { findSystem } from "../../lab/find-system.ts";
-import { ALL_CAPABILITIES, firstSeed, nodeCountOf, planOf } from "../../lab/plan.ts";
-import type { RunFlags } from "../../lab/run-request.ts";
-import { simulate } from "../../lab/simulate.ts";
+import { checkDeterminism } from "../../hunt/determinism.ts";
+import { simulate } from "../../hunt/simulate.ts";
 import { asJson } from "../../report/text/as-json.ts";
 import { countOf } from "../../report/text/numbers.ts";
+import { caseOf } from "../../run/case.ts";
+import { openDriver } from "../../run/drivers/open-driver.ts";
+import { ALL_CAPABILITIES, firstSeed, nodeCountOf, planOf } from "../../run/plan/plan.ts";
+import type { RunFlags } from "../../run/plan/run-request.ts";
+import { findSystem } from "../../system/find-system.ts";
 import type { Command } from "../command.ts";
 import { measureDetection } from "../every-bug/measure.ts";
 import {

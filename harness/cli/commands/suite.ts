@@ -2,12 +2,12 @@ import type { Argv, CommandModule } from "yargs";
 import { asJson } from "../../report/text/as-json.ts";
 import type { Command } from "../command.ts";
 import { print } from "../output.ts";
-import { prepareSuiteRun } from "../suite/prepare-night.ts";
-import { runSuiteWorker } from "../suite/redis/suite-work.ts";
+import { prepareSuiteRun } from "../suite/prepare-suite-run.ts";
 import { declareSuiteFlags, parseSuiteFlags } from "../suite/suite-flags.ts";
 import { mergeSuites } from "../suite/suite-merge.ts";
 import { plannedDocument, plannedText } from "../suite/suite-plan.ts";
 import { runSuite } from "../suite/suite-run.ts";
+import { runSuiteWorker } from "../suite/suite-work.ts";
 
 export const suiteCommand: Command = {
   builder: (yargs) =>

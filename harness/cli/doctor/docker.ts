@@ -1,4 +1,4 @@
-import { probeDockerCapabilities } from "../../cluster/docker/abilities.ts";
+import { probeDockerCapabilities } from "../../cluster/docker/capabilities.ts";
 import { connectEngine, type Engine } from "../../cluster/docker/engine.ts";
 import { findImages } from "../../cluster/docker/images/images.ts";
 import { FaultlineError, messageOf } from "../../core/errors.ts";

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, expect, it, vi } from "vitest";
-import { localCapabilities } from "../../cluster/local/abilities.ts";
+import { localCapabilities } from "../../cluster/local/capabilities.ts";
 import { FAULT_NAMES } from "../../core/faults.ts";
 import { examineDocker } from "./docker.ts";
 import { faultsOn, localFaults } from "./faults.ts";

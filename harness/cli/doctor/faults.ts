@@ -1,5 +1,5 @@
 import type { Capabilities } from "../../cluster/cluster.ts";
-import { localCapabilities } from "../../cluster/local/abilities.ts";
+import { localCapabilities } from "../../cluster/local/capabilities.ts";
 import { FAULT_NAMES } from "../../core/faults.ts";
 import type { Finding } from "./finding.ts";
 

@@ -1,7 +1,7 @@
 import { SYSTEMS } from "../../../systems-under-test/registry.ts";
-import type { Server } from "../../client/server.ts";
+import { missingProgram } from "../../cluster/server/missing-program.ts";
+import type { Server } from "../../cluster/server/server.ts";
 import { unknownName } from "../../core/unknown-name.ts";
-import { missingProgram } from "../../lab/server/missing-program.ts";
 import type { Finding } from "./finding.ts";
 
 /** A third-party server that Faultline can run from Debian packages. */

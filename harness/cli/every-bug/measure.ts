@@ -1,19 +1,19 @@
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
-import type { System } from "../../../systems-under-test/system.ts";
-import { ratesOf } from "../../detection/rates.ts";
-import { detectionTable } from "../../detection/table.ts";
-import { appendTrial, readTrials, type Trial, trialsFileIn } from "../../detection/trials.ts";
-import type { Driver } from "../../lab/drivers/driver.ts";
-import type { RunFlags } from "../../lab/run-request.ts";
+import { untilQuiet } from "../../hunt/detection/quiet-machine.ts";
+import { ratesOf } from "../../hunt/detection/rates.ts";
+import { detectionTable } from "../../hunt/detection/table.ts";
+import { type TrialTask, trialQueue } from "../../hunt/detection/trial-queue.ts";
+import { appendTrial, readTrials, type Trial, trialsFileIn } from "../../hunt/detection/trials.ts";
 import { packageVersion } from "../../node/compiled-entry.ts";
 import { asJson } from "../../report/text/as-json.ts";
+import type { Driver } from "../../run/drivers/driver.ts";
+import type { RunFlags } from "../../run/plan/run-request.ts";
+import type { System } from "../../system/system.ts";
 import type { ExitCode } from "../exit-code.ts";
 import { listenForInterrupts } from "../interrupts.ts";
 import { print, say } from "../output.ts";
 import type { MeasureFlags } from "./measure-flags.ts";
-import { untilQuiet } from "./quiet-machine.ts";
-import { type TrialTask, trialQueue } from "./trial-queue.ts";
 import { liveTrials, simulatedTrials, type TrialResult, type TrialRunner } from "./trial-runner.ts";
 
 const FIRST_SEED = 1;

@@ -1,5 +1,5 @@
 import type { HuntResult } from "../../hunt/hunt.ts";
-import type { SavedViolation } from "../../lab/hunt/hunt-report.ts";
+import type { SavedViolation } from "../../hunt/hunt-report.ts";
 import { asJson } from "../../report/text/as-json.ts";
 
 /** The result of one hunt. */

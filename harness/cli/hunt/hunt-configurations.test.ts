@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import type { Configuration } from "../../../systems-under-test/system.ts";
 import type { Validity } from "../../core/verdict.ts";
 import type { Find } from "../../hunt/hunt.ts";
 import type { RunSummary } from "../../hunt/run-summary.ts";
 import { Tally } from "../../hunt/tally.ts";
+import type { Configuration } from "../../system/system.ts";
 import {
   agreesWithTheory,
   type ConfigurationRow,

@@ -1,5 +1,4 @@
-import type { Configuration } from "../../../systems-under-test/system.ts";
-import { weakerThan } from "../../checkers/ladder/lattice.ts";
+import { weakerThan } from "../../checkers/consistency/ladder/lattice.ts";
 import { modelsImpliedBy } from "../../checkers/transactions/models.ts";
 import {
   type ConsistencyModel,
@@ -10,6 +9,7 @@ import type { Validity } from "../../core/verdict.ts";
 import type { Find } from "../../hunt/hunt.ts";
 import type { ModelCount, Tally } from "../../hunt/tally.ts";
 import { asJson } from "../../report/text/as-json.ts";
+import type { Configuration } from "../../system/system.ts";
 
 /** The results of many seeds of one configuration. */
 export interface ConfigurationRow {

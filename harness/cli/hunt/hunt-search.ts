@@ -1,11 +1,14 @@
-import type { HuntFlags } from "../../lab/hunt/hunt-request.ts";
-import { type SaveViolation, type HuntOutcome, searchSeeds } from "../../lab/hunt/search-seeds.ts";
-import { createRealClock } from "../../runner/real-clock.ts";
+import { createRealClock } from "../../core/real-clock.ts";
+import type { HuntFlags } from "../../hunt/hunt-request.ts";
+import { type HuntOutcome, type SaveViolation, searchSeeds } from "../../hunt/search-seeds.ts";
 import { listenForInterrupts } from "../interrupts.ts";
 import { huntLine, startHuntProgress } from "./hunt-progress.ts";
 
 /** Hunts with progress on stderr. Ctrl-C stops after the current runs. Without `bring`, no run is saved. */
-export async function huntWithProgress(flags: HuntFlags, bring?: SaveViolation): Promise<HuntOutcome> {
+export async function huntWithProgress(
+  flags: HuntFlags,
+  bring?: SaveViolation,
+): Promise<HuntOutcome> {
   const progress = startHuntProgress(process.stderr, createRealClock());
   const { signal: interrupt, stop } = listenForInterrupts(
     progress.say,

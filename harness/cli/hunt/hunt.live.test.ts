@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { execa } from "execa";
 import { describe, expect, test } from "vitest";
 import { planSchema } from "../../core/plan.ts";
-import { simulate } from "../../lab/simulate.ts";
+import { simulate } from "../../hunt/simulate.ts";
 import { compiledEntry } from "../../node/compiled-entry.ts";
 
 const MAIN = compiledEntry("harness/cli/main.js");

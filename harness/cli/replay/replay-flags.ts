@@ -1,7 +1,7 @@
 import type { Argv } from "yargs";
 import { z } from "zod";
 import { UsageError } from "../../core/errors.ts";
-import { SHRINK_BUDGET } from "../../lab/shrink-run.ts";
+import { SHRINK_BUDGET } from "../../hunt/shrink/shrink-run.ts";
 import { declareFlagGroups, invalidFlags, SHARED_FLAGS, toggle, valued } from "../flags.ts";
 
 /** Declares the flags of `replay`. Values are checked by {@link parseReplayFlags}. */

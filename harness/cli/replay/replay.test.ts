@@ -5,12 +5,12 @@ import { describe, expect, test } from "vitest";
 import type { History, Operation } from "../../core/history.ts";
 import { NEMESIS, NS_PER_MS } from "../../core/ids.ts";
 import type { Plan } from "../../core/plan.ts";
-import { scheduleOf } from "../../hunt/schedule-of.ts";
+import { readRecording } from "../../hunt/replay/recording.ts";
+import { replayable } from "../../hunt/replay/replayable.ts";
+import { scheduleOf } from "../../hunt/replay/schedule-of.ts";
 import { shrink } from "../../hunt/shrink/shrink.ts";
+import { type SimulatedRun, simulate } from "../../hunt/simulate.ts";
 import { BASE_PLAN } from "../../hunt/testing/base-plan.ts";
-import { readRecording } from "../../lab/recording.ts";
-import { replayable } from "../../lab/replayable.ts";
-import { type SimulatedRun, simulate } from "../../lab/simulate.ts";
 
 const PLAN: Plan = {
   ...BASE_PLAN,

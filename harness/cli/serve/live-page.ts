@@ -2,21 +2,21 @@ import { existsSync } from "node:fs";
 import { relative } from "node:path";
 import { History } from "../../core/history.ts";
 import { harnessNotes } from "../../core/notes.ts";
-import { uncheckedVerdict } from "../../lab/analyse.ts";
+import { readHistoryFile } from "../../history/history-file.ts";
 import { renderHtmlReport } from "../../report/html-report.tsx";
 import type { UncheckedState } from "../../report/run-data.ts";
 import { momentText } from "../../report/text/numbers.ts";
-import { readHistoryFile } from "../../store/history-file.ts";
-import { listRunsAt } from "../../store/list-runs.ts";
+import { uncheckedVerdict } from "../../run/analyze.ts";
+import { listRunsAt } from "../../run/folder/list-runs.ts";
 import {
   openRunFolder,
   type RunFolder,
   readNodeLogTails,
   readPlan,
-} from "../../store/run-folder.ts";
-import { type PageResponse, HTML, notFound } from "./answer.ts";
+} from "../../run/folder/run-folder.ts";
+import { cachedByCost } from "./cached-by-cost.ts";
+import { HTML, notFound, type PageResponse } from "./response.ts";
 import { insideOf } from "./run-file.ts";
-import { cachedByCost } from "./sparing.ts";
 
 const LOG_TAIL_BYTES = 8 * 1024;
 

@@ -1,6 +1,6 @@
 import { readFileSync, realpathSync, statSync } from "node:fs";
 import { join, sep } from "node:path";
-import { type PageResponse, HTML, notFound } from "./answer.ts";
+import { HTML, notFound, type PageResponse } from "./response.ts";
 
 /**
  * Serves a file from the results folder. Reports have their own content security policy and are served as HTML. Any

@@ -2,9 +2,9 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { AddressInfo } from "node:net";
 import { messageOf, UsageError } from "../../core/errors.ts";
 import { renderRunsPage } from "../../report/runs/runs-page.tsx";
-import { listRuns } from "../../store/list-runs.ts";
-import { type PageResponse, HTML, notFound } from "./answer.ts";
+import { listRuns } from "../../run/folder/list-runs.ts";
 import { livePage } from "./live-page.ts";
+import { HTML, notFound, type PageResponse } from "./response.ts";
 import { runFile } from "./run-file.ts";
 
 export interface ServeOptions {

@@ -2,9 +2,9 @@ import type { Argv } from "yargs";
 import { z } from "zod";
 import { UsageError } from "../../core/errors.ts";
 import { MOST } from "../../core/limits.ts";
-import { CONFIG_FILE } from "../../lab/load-config.ts";
-import { validatedRunName } from "../../suite/nights.ts";
 import type { Shard } from "../../suite/order.ts";
+import { validatedRunName } from "../../suite/suite-run-names.ts";
+import { CONFIG_FILE } from "../../system/load-config.ts";
 
 /** Declares the flags shared by the `suite` subcommands. {@link parseSuiteFlags} validates their values. */
 export function declareSuiteFlags(yargs: Argv): Argv {

@@ -1,13 +1,13 @@
 import { cpSync, existsSync, realpathSync } from "node:fs";
 import { join } from "node:path";
 import { UsageError } from "../../core/errors.ts";
-import { loadConfig, suiteNamed } from "../../lab/load-config.ts";
-import { makeFolder } from "../../store/files.ts";
-import { appendToResultsLog, readResultsLog } from "../../suite/ledger.ts";
+import { makeFolder } from "../../history/files.ts";
+import { concludeSuite } from "../../suite/conclude-suite.ts";
+import { appendToResultsLog, readResultsLog } from "../../suite/results-log.ts";
 import { SuiteFolder } from "../../suite/suite-folder.ts";
+import { loadConfig, suiteNamed } from "../../system/load-config.ts";
 import type { ExitCode } from "../exit-code.ts";
 import { say } from "../output.ts";
-import { concludeSuite } from "./conclude-suite.ts";
 import type { SuiteFlags } from "./suite-flags.ts";
 import { exitCodeOf, report } from "./suite-run.ts";
 

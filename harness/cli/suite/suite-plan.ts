@@ -1,4 +1,4 @@
-import { jobCommand } from "../../suite/cell-command.ts";
+import { jobCommand } from "../../suite/job-command.ts";
 import type { Task } from "../../suite/order.ts";
 
 /** The tasks and budget of a suite run that has not started. */

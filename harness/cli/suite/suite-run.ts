@@ -1,23 +1,23 @@
 import { execFileSync } from "node:child_process";
 import { existsSync, statSync } from "node:fs";
 import { assertNever } from "../../core/assert.ts";
-import { prepareEngine } from "../../lab/drivers/docker.ts";
+import { createRealClock } from "../../core/real-clock.ts";
+import { appendTo } from "../../history/files.ts";
 import { asJson } from "../../report/text/as-json.ts";
-import { createRealClock } from "../../runner/real-clock.ts";
-import { appendTo } from "../../store/files.ts";
-import type { JobRunner } from "../../suite/cell-result.ts";
-import type { SuiteRunResult } from "../../suite/judge-night.ts";
-import { appendToResultsLog, readResultsLog } from "../../suite/ledger.ts";
+import { prepareEngine } from "../../run/drivers/docker.ts";
+import { concludeSuite } from "../../suite/conclude-suite.ts";
+import type { SuiteRunResult } from "../../suite/evaluate-suite-run.ts";
+import type { JobRunner } from "../../suite/job-result.ts";
+import { type JobExecutor, redisJobExecutor } from "../../suite/redis/redis-job-executor.ts";
 import { annotations, renderSuiteSummary } from "../../suite/render-github.ts";
 import { renderSuiteText } from "../../suite/render-text.ts";
-import { runSuiteTasks } from "../../suite/run-night.ts";
+import { appendToResultsLog, readResultsLog } from "../../suite/results-log.ts";
+import { childProcessRunner } from "../../suite/run-job.ts";
+import { runSuiteTasks } from "../../suite/run-tasks.ts";
 import { type ExitCode, worstExitCode } from "../exit-code.ts";
 import { listenForInterrupts } from "../interrupts.ts";
 import { annotate, print, say } from "../output.ts";
-import { concludeSuite } from "./conclude-suite.ts";
-import { type PreparedSuiteRun, prepareSuiteRun } from "./prepare-night.ts";
-import { type JobExecutor, redisJobExecutor } from "./redis/cells-through-redis.ts";
-import { childProcessRunner } from "./run-cell.ts";
+import { type PreparedSuiteRun, prepareSuiteRun } from "./prepare-suite-run.ts";
 import type { SuiteFlags } from "./suite-flags.ts";
 
 /** GitHub discards a larger job summary. */

@@ -11,7 +11,7 @@ import { join } from "node:path";
 import { execa } from "execa";
 import { expect, test } from "vitest";
 import { compiledEntry } from "../../node/compiled-entry.ts";
-import { readResultsLog } from "../../suite/ledger.ts";
+import { readResultsLog } from "../../suite/results-log.ts";
 
 const MAIN = compiledEntry("harness/cli/main.js");
 const CONFIG = `

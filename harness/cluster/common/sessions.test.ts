@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { CallTimeout, NodeUnreachable } from "../../client/client.ts";
+import { createRealClock } from "../../core/real-clock.ts";
 import type { Body, Message } from "../../node/message.ts";
-import { createRealClock } from "../../runner/real-clock.ts";
 import { Sessions } from "./sessions.ts";
 
 const PATIENT_MS = 20_000;

@@ -3,8 +3,8 @@ import { CallTimeout } from "../../client/client.ts";
 import type { Json } from "../../core/json.ts";
 import type { Body } from "../../node/message.ts";
 import { expectToHold } from "./testing/expectations.ts";
-import { PATIENT_MS } from "./testing/patience.ts";
-import type { ContractFixture } from "./testing/stage.ts";
+import type { ContractFixture } from "./testing/fixture.ts";
+import { PATIENT_MS } from "./testing/timeouts.ts";
 
 /** Disk faults: power loss, corruption and a full disk. */
 export function describeDisks(stage: ContractFixture): void {

@@ -3,9 +3,9 @@ import { CallTimeout } from "../../client/client.ts";
 import type { NodeId } from "../../core/ids.ts";
 import { PERFECT_LINKS } from "../cluster.ts";
 import { expectToHold } from "./testing/expectations.ts";
+import type { ContractFixture } from "./testing/fixture.ts";
 import { grudgeOf } from "./testing/grudges.ts";
-import { PATIENT_MS } from "./testing/patience.ts";
-import type { ContractFixture } from "./testing/stage.ts";
+import { PATIENT_MS } from "./testing/timeouts.ts";
 
 const HOUR_MS = 3_600_000;
 

@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
 import type { NodeId } from "../../core/ids.ts";
+import type { ContractFixture } from "./testing/fixture.ts";
 import { grudgeOf, isolate, linksOf } from "./testing/grudges.ts";
-import { PATIENT_MS } from "./testing/patience.ts";
-import type { ContractFixture } from "./testing/stage.ts";
+import { PATIENT_MS } from "./testing/timeouts.ts";
 
 const NODES = ["n1", "n2", "n3", "n4", "n5"];
 

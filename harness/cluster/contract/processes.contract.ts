@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { CallTimeout, NodeUnreachable } from "../../client/client.ts";
 import { expectToHold } from "./testing/expectations.ts";
+import type { ContractFixture } from "./testing/fixture.ts";
 import { grudgeOf } from "./testing/grudges.ts";
-import { PATIENT_MS, SHORT_MS } from "./testing/patience.ts";
-import type { ContractFixture } from "./testing/stage.ts";
+import { PATIENT_MS, SHORT_MS } from "./testing/timeouts.ts";
 
 /** Process faults: kill, terminate, pause and freeze. */
 export function describeProcesses(stage: ContractFixture): void {

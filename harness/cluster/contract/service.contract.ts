@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { CallTimeout } from "../../client/client.ts";
-import { PATIENT_MS, SHORT_MS } from "./testing/patience.ts";
-import type { ContractFixture } from "./testing/stage.ts";
+import type { ContractFixture } from "./testing/fixture.ts";
+import { PATIENT_MS, SHORT_MS } from "./testing/timeouts.ts";
 
 /** Client calls, and what a cluster reports about its nodes. */
 export function describeService(stage: ContractFixture): void {

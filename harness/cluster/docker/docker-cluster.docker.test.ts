@@ -3,9 +3,9 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll } from "vitest";
 import { FAULT_NAMES } from "../../core/faults.ts";
-import { createRealClock } from "../../runner/real-clock.ts";
+import { createRealClock } from "../../core/real-clock.ts";
 import { describeCluster } from "../cluster.contract.ts";
-import { probeDockerCapabilities } from "./abilities.ts";
+import { probeDockerCapabilities } from "./capabilities.ts";
 import { createDockerCluster } from "./docker-cluster.ts";
 import { dockerForTests } from "./testing/docker-for-tests.ts";
 

@@ -15,17 +15,17 @@ import type {
   Processes,
   Verification,
 } from "../cluster.ts";
+import { ByzantineNodes } from "../common/byzantine-nodes.ts";
 import { IncidentLog } from "../common/incident-log.ts";
-import { ByzantineNodes } from "../common/liars.ts";
 import { readNodeNotes } from "../common/node-notes.ts";
-import { askToStallDisk, askView } from "../common/node-questions.ts";
+import { askToStallDisk, askView } from "../common/node-requests.ts";
 import { Sessions } from "../common/sessions.ts";
 import { within } from "../common/within.ts";
 import { partitionLinks } from "../network/partition.ts";
 import { incidentSchema, type Member, type MemberEvents, Members } from "./members.ts";
 import type { DockerClusterOptions } from "./options.ts";
 import { type Reaper, startReaper } from "./reaper.ts";
-import { removeRunObjects, listRunObjects } from "./removal.ts";
+import { listRunObjects, removeRunObjects } from "./removal.ts";
 import { createResources, stderrFileOf } from "./run-resources.ts";
 
 const RUN_ID_CHARS = 12;

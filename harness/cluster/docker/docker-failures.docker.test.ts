@@ -8,14 +8,14 @@ import { setTimeout as sleep } from "node:timers/promises";
 import Dockerode from "dockerode";
 import { afterAll, afterEach, describe, expect, it } from "vitest";
 import { FaultlineError } from "../../core/errors.ts";
+import { createRealClock } from "../../core/real-clock.ts";
 import { compiledEntry } from "../../node/compiled-entry.ts";
-import { createRealClock } from "../../runner/real-clock.ts";
 import type { Cluster } from "../cluster.ts";
 import { createDockerCluster } from "./docker-cluster.ts";
 import { labelsOf } from "./labels.ts";
 import { createNetwork } from "./network.ts";
 import type { ProgramsInContainers } from "./options.ts";
-import { removeRunObjects, listRunObjects } from "./removal.ts";
+import { listRunObjects, removeRunObjects } from "./removal.ts";
 import { healEngine, sweepDeadRuns } from "./sweep.ts";
 import { type DockerForTests, dockerForTests } from "./testing/docker-for-tests.ts";
 

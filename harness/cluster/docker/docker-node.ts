@@ -3,13 +3,13 @@ import type { FaultName } from "../../core/faults.ts";
 import type { NodeId } from "../../core/ids.ts";
 import type { Message } from "../../node/message.ts";
 import type { FileCorruption, ProcessState, Verification } from "../cluster.ts";
-import { restartAndVerify, SerialQueue } from "../common/turns.ts";
+import { restartAndVerify, SerialQueue } from "../common/serial-queue.ts";
 import { within } from "../common/within.ts";
 import { ClientLink, type ClientLinkOptions } from "./client-link.ts";
 import { Incarnation } from "./incarnation.ts";
 import { type Ended, NodeContainer, type NodeContainerSpec } from "./node-container.ts";
+import { freezeContainer, pauseContainer, resumeContainer, thawContainer } from "./pausing.ts";
 import type { ServerLink } from "./server-link.ts";
-import { freezeContainer, pauseContainer, resumeContainer, thawContainer } from "./stopping.ts";
 import type { NodeDisk } from "./storage/node-disk.ts";
 
 const TERMINATE_GRACE_MS = 3_000;

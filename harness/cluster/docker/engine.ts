@@ -6,9 +6,9 @@ import type { Environment } from "./engine-contexts.ts";
 import {
   type EngineInfo,
   type EngineVersion,
+  negotiatedVersion,
   parseInfo,
   parseVersion,
-  negotiatedVersion,
 } from "./engine-facts.ts";
 import { engineFailure } from "./engine-failure.ts";
 import { agentOverSsh } from "./engine-over-ssh.ts";

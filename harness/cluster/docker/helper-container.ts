@@ -1,7 +1,7 @@
 import { PassThrough } from "node:stream";
 import type Dockerode from "dockerode";
 import type { HelperStreams } from "../common/requests/request-line.ts";
-import { dockerRequest } from "./ask-engine.ts";
+import { dockerRequest } from "./docker-request.ts";
 import { COMPILED_ROOT } from "./options.ts";
 
 /** A container that runs one of Faultline's helper programs, attached to this process. */

@@ -1,16 +1,16 @@
 import { z } from "zod";
 import type { Session } from "../../client/client.ts";
-import { addressOf } from "../../client/server.ts";
 import { assert } from "../../core/assert.ts";
 import { HarnessError } from "../../core/errors.ts";
 import type { FaultName } from "../../core/faults.ts";
 import type { NodeId } from "../../core/ids.ts";
 import type { Message } from "../../node/message.ts";
 import { PERFECT_LINKS, type ProcessState, type Verification } from "../cluster.ts";
-import { askRealtime } from "../common/node-questions.ts";
+import { askRealtime } from "../common/node-requests.ts";
 import type { Probed } from "../network/link-probes.ts";
 import { Traffic } from "../network/traffic.ts";
 import { TrafficDisturbances } from "../network/traffic-disturbances.ts";
+import { addressOf } from "../server/server.ts";
 import { createFaultyClock, type FaultyClock } from "./clock/faulty-clock.ts";
 import { ServerClock } from "./clock/server-clock.ts";
 import { NodeDisturbances } from "./disturbances.ts";

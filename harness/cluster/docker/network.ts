@@ -3,7 +3,7 @@ import { networkInterfaces } from "node:os";
 import { HarnessError, messageOf } from "../../core/errors.ts";
 import type { NodeId } from "../../core/ids.ts";
 import { random } from "../../core/random.ts";
-import { dockerRequest } from "./ask-engine.ts";
+import { dockerRequest } from "./docker-request.ts";
 import type { Engine } from "./engine.ts";
 import type { Labels } from "./labels.ts";
 

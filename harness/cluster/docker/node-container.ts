@@ -4,7 +4,7 @@ import type Dockerode from "dockerode";
 import type { NodeId } from "../../core/ids.ts";
 import { NODE_SETTINGS_VARIABLE, type NodeSettings } from "../../node/node-settings.ts";
 import { within } from "../common/within.ts";
-import { dockerRequest, statusOf } from "./ask-engine.ts";
+import { dockerRequest, statusOf } from "./docker-request.ts";
 import { type ContextFile, tarOf } from "./images/build-context.ts";
 import type { Labels } from "./labels.ts";
 import { NodeLogs } from "./node-logs.ts";
@@ -78,7 +78,10 @@ export class NodeContainer {
     const request = docker.createContainer(creationOf(spec));
     const container = await dockerRequest(`create container ${name}`, request);
     if (files.length > 0) {
-      await dockerRequest(`write files of ${name}`, container.putArchive(tarOf(files), { path: "/" }));
+      await dockerRequest(
+        `write files of ${name}`,
+        container.putArchive(tarOf(files), { path: "/" }),
+      );
       await spec.onFiles?.();
     }
     const logs = await NodeLogs.follow(container, stderrFile, program === null);

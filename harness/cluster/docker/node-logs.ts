@@ -5,7 +5,7 @@ import type Dockerode from "dockerode";
 import { LineSplitter } from "../../node/line-splitter.ts";
 import { LastOutput } from "../common/last-output.ts";
 import { within } from "../common/within.ts";
-import { dockerRequest } from "./ask-engine.ts";
+import { dockerRequest } from "./docker-request.ts";
 
 /** How long to wait for remaining output after a container exits. */
 const DRAIN_MS = 2_000;

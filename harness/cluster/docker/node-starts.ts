@@ -1,8 +1,8 @@
-import { addressOf, reachedAt, type ServerEndpoint } from "../../client/server.ts";
 import { assert } from "../../core/assert.ts";
 import type { NodeId } from "../../core/ids.ts";
 import { deriveSeed } from "../../core/random.ts";
 import type { NodeSettings } from "../../node/node-settings.ts";
+import { addressOf, reachedAt, type ServerEndpoint } from "../server/server.ts";
 import type { FaultyClock } from "./clock/faulty-clock.ts";
 import type { NodeContainerSpec } from "./node-container.ts";
 import {

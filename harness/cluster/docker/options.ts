@@ -1,9 +1,9 @@
-import type { Server, ServerNode } from "../../client/server.ts";
 import type { Clock } from "../../core/clock.ts";
 import type { NodeId } from "../../core/ids.ts";
 import type { Seed } from "../../core/random.ts";
 import type { NodeSettings } from "../../node/node-settings.ts";
 import type { LinkConditions } from "../cluster.ts";
+import type { Server, ServerNode } from "../server/server.ts";
 import type { Engine } from "./engine.ts";
 
 export type DockerClusterOptions = ProgramsInContainers | ServersInContainers;
@@ -11,7 +11,7 @@ export type ProgramsInContainers = ClusterOfContainers & OfPrograms;
 type ServersInContainers = ClusterOfContainers & ServersInImages & { readonly entry?: never };
 
 interface OfPrograms {
-  /** The program that every node runs, relative to the compiled root, such as `systems-under-test/raft-kv/main.js`. */
+  /** The program that every node runs, relative to the compiled root, such as `systems-under-test/consensus/raft-kv/main.js`. */
   readonly entry: string;
   readonly server?: never;
   readonly upgraded?: never;

@@ -4,7 +4,7 @@ import type { NodeId } from "../../core/ids.ts";
 import type { AgentClient } from "../network/agent/agent-client.ts";
 import { CONNECTION_SYSCTLS } from "../network/long-lived-connections.ts";
 import { startAgent } from "./agent-container.ts";
-import { dockerRequest } from "./ask-engine.ts";
+import { dockerRequest } from "./docker-request.ts";
 import type { Engine } from "./engine.ts";
 import type { Labels } from "./labels.ts";
 import type { PrivateNetwork } from "./network.ts";

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { assert } from "../../core/assert.ts";
 import { connectEngine } from "./engine.ts";
 import { STOPPED } from "./reaper.ts";
-import { removeRunObjects, listRunObjects } from "./removal.ts";
+import { listRunObjects, removeRunObjects } from "./removal.ts";
 
 /** A request sent just before the controller died can still complete later, so one empty check is not enough. */
 const EMPTY_CHECKS = 8;

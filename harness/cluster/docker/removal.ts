@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type Dockerode from "dockerode";
 import { messageOf } from "../../core/errors.ts";
 import { within } from "../common/within.ts";
-import { dockerRequest, statusOf } from "./ask-engine.ts";
+import { dockerRequest, statusOf } from "./docker-request.ts";
 import { type Labels, RUN_LABEL } from "./labels.ts";
 
 /** The label on a sidecar agent. Its value is the id of the user's container that the agent is attached to. */

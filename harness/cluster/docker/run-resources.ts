@@ -1,8 +1,8 @@
 import { mkdirSync } from "node:fs";
 import path from "node:path";
-import type { Server } from "../../client/server.ts";
 import { assert } from "../../core/assert.ts";
 import type { NodeId } from "../../core/ids.ts";
+import type { Server } from "../server/server.ts";
 import type { Engine } from "./engine.ts";
 import { type Labels, labelsOf } from "./labels.ts";
 import { createNetwork, type PrivateNetwork } from "./network.ts";

@@ -1,6 +1,6 @@
 import type Dockerode from "dockerode";
-import { addressOf, type ServerNode } from "../../client/server.ts";
 import type { NodeId } from "../../core/ids.ts";
+import { addressOf, type ServerNode } from "../server/server.ts";
 import type { NodeContainerSpec } from "./node-container.ts";
 import type { ServerInImage } from "./options.ts";
 

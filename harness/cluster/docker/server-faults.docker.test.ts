@@ -2,7 +2,7 @@ import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { createRealClock } from "../../runner/real-clock.ts";
+import { createRealClock } from "../../core/real-clock.ts";
 import { createDockerCluster } from "./docker-cluster.ts";
 import { dockerForTests } from "./testing/docker-for-tests.ts";
 

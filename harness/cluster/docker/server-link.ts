@@ -1,7 +1,7 @@
-import type { Server, ServerEndpoint } from "../../client/server.ts";
-import { ServerAdapter } from "../../client/server-adapter.ts";
 import type { Clock } from "../../core/clock.ts";
 import type { Message } from "../../node/message.ts";
+import type { Server, ServerEndpoint } from "../server/server.ts";
+import { ServerAdapter } from "../server/server-adapter.ts";
 import type { ClientLinkOptions } from "./client-link.ts";
 
 /** The equivalent of `ClientLink` for a server that uses its own protocol instead of Maelstrom's. */

@@ -1,6 +1,6 @@
 import type { Engine } from "./engine.ts";
 import { controllerOf } from "./labels.ts";
-import { type Removed, type RunObjects, removeRunObjects, listRunObjects } from "./removal.ts";
+import { listRunObjects, type Removed, type RunObjects, removeRunObjects } from "./removal.ts";
 
 export interface HealReport extends Removed {
   /** The runs for which removal was attempted. */

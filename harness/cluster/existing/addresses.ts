@@ -1,9 +1,9 @@
-import { addressOf, reachedAt, type ServerEndpoint } from "../../client/server.ts";
 import { UsageError } from "../../core/errors.ts";
 import { ADMINISTRATIVE_FAULTS } from "../../core/faults.ts";
 import type { NodeId } from "../../core/ids.ts";
+import { addressOf, reachedAt, type ServerEndpoint } from "../server/server.ts";
 import type { ExistingNodes } from "./existing-cluster.ts";
-import { capabilitiesOf, unsupportedFaults, unable } from "./unable.ts";
+import { capabilitiesOf, unable, unsupportedFaults } from "./unsupported.ts";
 
 const WHY =
   "Faultline knows only the addresses of these nodes, so it cannot inject faults into them";

@@ -1,14 +1,14 @@
 import type { Session } from "../../client/client.ts";
-import type { ServerEndpoint } from "../../client/server.ts";
-import { ServerAdapter, type AdaptedServer } from "../../client/server-adapter.ts";
 import type { Clock } from "../../core/clock.ts";
 import { HarnessError } from "../../core/errors.ts";
 import type { NodeId } from "../../core/ids.ts";
 import type { Message } from "../../node/message.ts";
 import type { NodeView } from "../../node/program.ts";
 import type { Cluster, Disturbances, Incident, Network, Processes } from "../cluster.ts";
-import { askView } from "../common/node-questions.ts";
+import { askView } from "../common/node-requests.ts";
 import { Sessions } from "../common/sessions.ts";
+import type { ServerEndpoint } from "../server/server.ts";
+import { type AdaptedServer, ServerAdapter } from "../server/server-adapter.ts";
 
 /** Nodes that were started outside Faultline, and the faults that they support. */
 export interface ExistingNodes {

@@ -3,8 +3,8 @@ import type { Message } from "../../node/message.ts";
 import type { MessageCounts } from "../cluster.ts";
 import type { IncidentLog } from "../common/incident-log.ts";
 import type { Sessions } from "../common/sessions.ts";
-import type { OutputDiagnosis } from "./hearing.ts";
 import type { LocalClusterOptions } from "./options.ts";
+import type { OutputDiagnosis } from "./output-diagnosis.ts";
 import type { Inlet, Router } from "./router.ts";
 
 export interface LocalMessageCounts extends MessageCounts {

@@ -3,9 +3,9 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, afterEach, beforeEach, expect, it } from "vitest";
 import type { Session } from "../../client/client.ts";
+import { createRealClock } from "../../core/real-clock.ts";
 import { compiledEntry } from "../../node/compiled-entry.ts";
 import { encodeRecord } from "../../node/record-line.ts";
-import { createRealClock } from "../../runner/real-clock.ts";
 import { type Cluster, PERFECT_LINKS } from "../cluster.ts";
 import { createLocalCluster } from "./local-cluster.ts";
 

@@ -9,7 +9,7 @@ import type { NodeSettings } from "../../node/node-settings.ts";
 import { type ClockSkew, NO_SKEW, skewAfter } from "../../node/skewed-clock.ts";
 import type { Disturbance, Disturbances, Verification } from "../cluster.ts";
 import type { TrafficDisturbances } from "../network/traffic-disturbances.ts";
-import { unable } from "./abilities.ts";
+import { unable } from "./capabilities.ts";
 import type { LocalNode } from "./local-node.ts";
 import { probeDisturbance } from "./probes.ts";
 import type { Router } from "./router.ts";

@@ -3,10 +3,10 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll } from "vitest";
 import { FAULT_NAMES } from "../../core/faults.ts";
+import { createRealClock } from "../../core/real-clock.ts";
 import { compiledEntry } from "../../node/compiled-entry.ts";
-import { createRealClock } from "../../runner/real-clock.ts";
 import { describeCluster } from "../cluster.contract.ts";
-import { localCapabilities } from "./abilities.ts";
+import { localCapabilities } from "./capabilities.ts";
 import { createLocalCluster } from "./local-cluster.ts";
 
 const root = mkdtempSync(path.join(tmpdir(), "faultline-local-"));

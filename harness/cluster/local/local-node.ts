@@ -7,7 +7,7 @@ import type { Message } from "../../node/message.ts";
 import { NOT_JSON, parseMessage, WITHOUT_NEWLINE } from "../../node/parse-message.ts";
 import type { ProcessState, Verification } from "../cluster.ts";
 import { processExists, processState, waitUntil } from "../common/process-state.ts";
-import { restartAndVerify, SerialQueue } from "../common/turns.ts";
+import { restartAndVerify, SerialQueue } from "../common/serial-queue.ts";
 import { within } from "../common/within.ts";
 import type { ProcessSpec } from "./launch.ts";
 import { NodeProcess } from "./node-process.ts";

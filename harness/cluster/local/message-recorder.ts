@@ -7,7 +7,7 @@ import type { Trace, TraceEvent } from "../../core/trace.ts";
 import type { Message } from "../../node/message.ts";
 import { factsOf } from "../common/trace-facts.ts";
 import { TraceLog } from "../common/trace-log.ts";
-import type { MessageObserver } from "./onlooker.ts";
+import type { MessageObserver } from "./message-observer.ts";
 
 export interface MessageRecorderOptions {
   readonly clock: Clock;

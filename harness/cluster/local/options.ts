@@ -6,7 +6,7 @@ import type { Body } from "../../node/message.ts";
 import { NODE_SETTINGS_VARIABLE, type NodeSettings } from "../../node/node-settings.ts";
 import type { LinkConditions } from "../cluster.ts";
 import type { Command, ProcessSpec } from "./launch.ts";
-import type { MessageObserver } from "./onlooker.ts";
+import type { MessageObserver } from "./message-observer.ts";
 import type { ListeningPorts } from "./own-networks.ts";
 import { RUN_VARIABLE } from "./reaper.ts";
 

@@ -1,6 +1,6 @@
 import { messageOf } from "../../core/errors.ts";
 import { openNamespaces } from "../network/namespaces.ts";
-import { type TrafficCapabilities, trafficCapabilities } from "../network/traffic-abilities.ts";
+import { type TrafficCapabilities, trafficCapabilities } from "../network/traffic-capabilities.ts";
 import { isProgramHere } from "./program-in-path.ts";
 
 const PROGRAMS = ["ip", "iptables", "unshare", "nsenter"];

@@ -3,9 +3,9 @@ import type { Session } from "../../client/client.ts";
 import type { NodeId } from "../../core/ids.ts";
 import { dropUnsynced } from "../../node/durable-length.ts";
 import type { Processes, Verification } from "../cluster.ts";
-import { canCorruptFiles, corruptRecordFiles } from "../common/file-damage.ts";
-import { askToStallDisk } from "../common/node-questions.ts";
-import { unable } from "./abilities.ts";
+import { canCorruptFiles, corruptRecordFiles } from "../common/file-corruption.ts";
+import { askToStallDisk } from "../common/node-requests.ts";
+import { unable } from "./capabilities.ts";
 import type { LocalNode } from "./local-node.ts";
 import { dataFolderOf, type LocalClusterOptions } from "./options.ts";
 

@@ -3,7 +3,7 @@ import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import { assert } from "../../core/assert.ts";
 import { processStartTicks } from "../common/process-state.ts";
-import { killGroup } from "./end-group.ts";
+import { killGroup } from "./kill-group.ts";
 import { RUN_VARIABLE } from "./reaper.ts";
 
 const HAS_PROC = existsSync("/proc/self/environ");

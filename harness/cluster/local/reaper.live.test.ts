@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { execa } from "execa";
 import { afterAll, afterEach, expect, it } from "vitest";
+import { createRealClock } from "../../core/real-clock.ts";
 import { compiledEntry } from "../../node/compiled-entry.ts";
-import { createRealClock } from "../../runner/real-clock.ts";
 import { processExists, processState, waitUntil } from "../common/process-state.ts";
 import { createLocalCluster } from "./local-cluster.ts";
 

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import type { Clock } from "../../core/clock.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
 import { type Latency, type LinkConditions, PERFECT_LINKS } from "../cluster.ts";
-import type { MessageObserver } from "./onlooker.ts";
+import type { MessageObserver } from "./message-observer.ts";
 import { type Inlet, Router } from "./router.ts";
 
 const NODES = ["n1", "n2", "n3"];

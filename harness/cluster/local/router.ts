@@ -11,9 +11,9 @@ import {
   type Verification,
 } from "../cluster.ts";
 import { type Cloggable, Clogs } from "../common/clogs.ts";
-import { messageOutcomeOf, isPerfect } from "../common/fate.ts";
+import { isPerfect, messageOutcomeOf } from "../common/message-outcome.ts";
 import { Flights } from "./flights.ts";
-import type { MessageObserver } from "./onlooker.ts";
+import type { MessageObserver } from "./message-observer.ts";
 
 /** The input of a node or service. */
 export interface Inlet {
@@ -205,7 +205,12 @@ export class Router {
     }
     const general = link.isService ? this.#serviceConditions : this.#conditions;
     const conditions = disturbance ? [general, disturbance] : [general];
-    const { delayUs, overtaken, secondUs } = messageOutcomeOf(link.seed, link.count++, AT_ONCE, conditions);
+    const { delayUs, overtaken, secondUs } = messageOutcomeOf(
+      link.seed,
+      link.count++,
+      AT_ONCE,
+      conditions,
+    );
     if (delayUs === null) this.#lose(link, cargo);
     else if (delayUs === 0 && link.inOrderCount === 0) this.#arrive(link, cargo);
     else this.#launch(link, cargo, delayUs, !overtaken);

@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
+import { createRealClock } from "../../core/real-clock.ts";
 import { compiledEntry } from "../../node/compiled-entry.ts";
-import { createRealClock } from "../../runner/real-clock.ts";
 import { createLocalCluster } from "./local-cluster.ts";
 
 const PATIENT_MS = 60_000;

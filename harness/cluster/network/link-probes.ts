@@ -1,7 +1,7 @@
 import type { NodeId } from "../../core/ids.ts";
 import type { JsonObject } from "../../core/json.ts";
 import type { Verification } from "../cluster.ts";
-import { meanMsOf } from "../common/fate.ts";
+import { meanMsOf } from "../common/message-outcome.ts";
 import type { AgentClient } from "./agent/agent-client.ts";
 import type { ProbeOutcome, ProbeTarget } from "./agent/protocol.ts";
 import type { Traffic } from "./traffic.ts";

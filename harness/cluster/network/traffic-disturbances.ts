@@ -1,7 +1,7 @@
 import { assertNever } from "../../core/assert.ts";
 import type { Json } from "../../core/json.ts";
 import type { Disturbance, LinkConditions, Verification } from "../cluster.ts";
-import { meanMsOf } from "../common/fate.ts";
+import { meanMsOf } from "../common/message-outcome.ts";
 import type { AgentClient } from "./agent/agent-client.ts";
 import { evidenceOf, type Traffic } from "./traffic.ts";
 

@@ -1,7 +1,7 @@
 import type { Json } from "../../core/json.ts";
 import { type LinkConditions, PERFECT_LINKS } from "../cluster.ts";
-import { isPerfect, meanMsOf } from "../common/fate.ts";
-import { SerialQueue } from "../common/turns.ts";
+import { isPerfect, meanMsOf } from "../common/message-outcome.ts";
+import { SerialQueue } from "../common/serial-queue.ts";
 import type { AgentClient } from "./agent/agent-client.ts";
 import type { Applied, DesiredState } from "./agent/protocol.ts";
 

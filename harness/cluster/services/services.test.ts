@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { sequential } from "../../checkers/sequential/sequential.ts";
+import { sequential } from "../../checkers/consistency/sequential/sequential.ts";
 import { interleaved } from "../../checkers/testing/interleaved.ts";
 import { registersOf } from "../../checkers/testing/random-registers.ts";
 import { random } from "../../core/random.ts";

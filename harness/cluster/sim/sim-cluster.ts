@@ -19,10 +19,10 @@ import {
   type Processes,
   type Verification,
 } from "../cluster.ts";
+import { ByzantineNodes } from "../common/byzantine-nodes.ts";
 import { IncidentLog } from "../common/incident-log.ts";
-import { ByzantineNodes } from "../common/liars.ts";
 import { Sessions } from "../common/sessions.ts";
-import { ClientRoute } from "./client-way.ts";
+import { ClientRoute } from "./client-route.ts";
 import { simDisturbances } from "./sim-disturbances.ts";
 import { type Parcel, SimNetwork } from "./sim-network.ts";
 import { type ProcessChange, SimNode } from "./sim-node.ts";

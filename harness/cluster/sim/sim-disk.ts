@@ -6,12 +6,12 @@ import type { RecordStore } from "../../node/record-store.ts";
 import type { FileCorruption } from "../cluster.ts";
 import {
   cutOff,
-  pickLineToCorrupt,
   type HitLine,
   isOfLine,
   type LineDamage,
   type LinedFile,
   lineCount,
+  pickLineToCorrupt,
 } from "./lined-file.ts";
 
 interface Write {

@@ -5,7 +5,7 @@ import { copyJson } from "../../node/copy-json.ts";
 import type { Message } from "../../node/message.ts";
 import type { Clog, Grudge, LinkConditions, Loss, Verification } from "../cluster.ts";
 import { type Cloggable, Clogs } from "../common/clogs.ts";
-import { messageOutcomeOf, type LinkBaseline } from "../common/fate.ts";
+import { type LinkBaseline, messageOutcomeOf } from "../common/message-outcome.ts";
 import { type EventLabel, eventLabel, type World } from "./world.ts";
 
 /** A message in flight between nodes. */
@@ -103,7 +103,12 @@ export class SimNetwork {
     const flight: InFlight = { from, to, incarnation, message, link, label };
     this.counts.sent++;
     this.#events.onSent?.(flight);
-    const outcome = messageOutcomeOf(stream.seed, stream.count++, link.character, this.#conditionsOf(from));
+    const outcome = messageOutcomeOf(
+      stream.seed,
+      stream.count++,
+      link.character,
+      this.#conditionsOf(from),
+    );
     if (outcome.delayUs === null) {
       this.counts.lost++;
       this.#events.onLost?.(flight, "loss");

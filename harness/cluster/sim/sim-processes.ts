@@ -2,7 +2,7 @@ import type { Clock } from "../../core/clock.ts";
 import { HarnessError } from "../../core/errors.ts";
 import { type NodeId, NS_PER_MS } from "../../core/ids.ts";
 import { deriveSeed, type Seed } from "../../core/random.ts";
-import type { FileCorruption, WriteWait, Processes, Verification } from "../cluster.ts";
+import type { FileCorruption, Processes, Verification, WriteWait } from "../cluster.ts";
 import { isOfLine } from "./lined-file.ts";
 import type { SimNode } from "./sim-node.ts";
 

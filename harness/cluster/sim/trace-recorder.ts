@@ -3,11 +3,11 @@ import type { Op } from "../../core/op.ts";
 import type { MessageReceived, Trace } from "../../core/trace.ts";
 import type { Message } from "../../node/message.ts";
 import {
-  type StateSummary,
-  stateSummaryOf,
   briefJson,
   changesBetween,
   factsOf,
+  type StateSummary,
+  stateSummaryOf,
   termOf,
 } from "../common/trace-facts.ts";
 import { TraceLog } from "../common/trace-log.ts";

@@ -2,7 +2,7 @@ import { NS_PER_MS } from "../../core/ids.ts";
 import { type HarnessNote, harnessNote } from "../../core/notes.ts";
 import type { Plan } from "../../core/plan.ts";
 import type { Schedule, ScheduledFault } from "../../core/schedule.ts";
-import { operationsOf } from "../schedule-of.ts";
+import { operationsOf } from "../replay/schedule-of.ts";
 import type { Search } from "./search.ts";
 
 /**

@@ -2,7 +2,7 @@ import { FaultlineError } from "../../core/errors.ts";
 import type { Plan } from "../../core/plan.ts";
 import { random } from "../../core/random.ts";
 import type { Schedule } from "../../core/schedule.ts";
-import { normalizePlan } from "../schedule-normalise.ts";
+import { normalizePlan } from "../../run/normalize-schedule.ts";
 import type { Simulate, Simulated } from "./simulated.ts";
 import { isSmaller, sizeOf } from "./size.ts";
 

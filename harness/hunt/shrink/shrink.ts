@@ -1,15 +1,15 @@
 import { HarnessError } from "../../core/errors.ts";
 import type { Plan } from "../../core/plan.ts";
-import { normalizePlan } from "../schedule-normalise.ts";
-import { scheduleOf } from "../schedule-of.ts";
+import { normalizePlan } from "../../run/normalize-schedule.ts";
+import { scheduleOf } from "../replay/schedule-of.ts";
 import { dropClients, dropFaults, dropOperations, pairFaults } from "./contents.ts";
-import { truncateAfterViolation } from "./cut.ts";
 import { dropLiveness } from "./liveness.ts";
-import { dropNodes, renumberClients } from "./machines.ts";
+import { dropNodes, renumberClients } from "./nodes.ts";
 import { otherNoise, Search, type SearchOptions, type ShrinkBudget } from "./search.ts";
 import { quietNoise, simplifyValues, weakenFaults } from "./simpler.ts";
 import type { Simulate, Simulated } from "./simulated.ts";
 import { closeGaps, roundTimes, shortenFaults } from "./times.ts";
+import { truncateAfterViolation } from "./truncate.ts";
 
 export type { ShrinkBudget } from "./search.ts";
 export type { Simulate } from "./simulated.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { DISTURBANCES } from "../../cluster/cluster.ts";
-import { kill } from "../faults/kill/kill.ts";
-import { pause } from "../faults/pause/pause.ts";
+import { kill } from "../faults/kill.ts";
+import { pause } from "../faults/pause.ts";
 import { FAULTS } from "../faults/registry.ts";
 import { NodeHolds } from "../node-holds.ts";
 import { FakeCluster } from "../testing/fake-cluster.ts";

@@ -4,7 +4,7 @@ import type { FaultRecord } from "../../core/faults.ts";
 import type { NodeId } from "../../core/ids.ts";
 import type { Json } from "../../core/json.ts";
 import { type Random, random, type Seed } from "../../core/random.ts";
-import { type TargetSpec, attempt, parseTargetSpec } from "../attempt.ts";
+import { attempt, parseTargetSpec, type TargetSpec } from "../attempt.ts";
 import { type Effect, recordOfStart, recordOfStop } from "../effects.ts";
 import {
   EXPLICIT,

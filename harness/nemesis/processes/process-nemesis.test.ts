@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
-import { corruption } from "../faults/corruption/corruption.ts";
-import { freeze } from "../faults/freeze/freeze.ts";
-import { kill } from "../faults/kill/kill.ts";
-import { pause } from "../faults/pause/pause.ts";
-import { powerLoss } from "../faults/power-loss/power-loss.ts";
-import { terminate } from "../faults/terminate/terminate.ts";
+import { corruption } from "../faults/corruption.ts";
+import { freeze } from "../faults/freeze.ts";
+import { kill } from "../faults/kill.ts";
+import { pause } from "../faults/pause.ts";
+import { powerLoss } from "../faults/power-loss.ts";
+import { terminate } from "../faults/terminate.ts";
 import { NodeHolds } from "../node-holds.ts";
 import { FakeCluster } from "../testing/fake-cluster.ts";
 

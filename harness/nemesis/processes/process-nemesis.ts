@@ -5,15 +5,15 @@ import type { FaultName, FaultRecord } from "../../core/faults.ts";
 import type { NodeId } from "../../core/ids.ts";
 import type { Json, JsonObject } from "../../core/json.ts";
 import { deriveSeed, type Random, random, type Seed } from "../../core/random.ts";
-import { type TargetSpec, type TargetSpecFormat, attempt, parseTargetSpec } from "../attempt.ts";
+import { attempt, parseTargetSpec, type TargetSpec, type TargetSpecFormat } from "../attempt.ts";
 import { type Effect, nodesWith, recordOfStart, recordOfStop } from "../effects.ts";
 import { EXPLICIT, type ExplicitNodes, explicitNodesSchema } from "../explicit-values.ts";
 import type { NemesisContext } from "../fault.ts";
 import type { NodeHolds } from "../node-holds.ts";
 import type { Nemesis } from "../package.ts";
 import { type Choice, chooseNodes, leadersFor, type NodeTarget } from "../targets.ts";
-import { awaitLeaders, awaitPendingWrites } from "./moment.ts";
 import { randomStallMs, stallDisks } from "./stall.ts";
+import { awaitLeaders, awaitPendingWrites } from "./timing.ts";
 import { pickVictims } from "./victims.ts";
 
 /** A fault that acts on a node's whole process, such as kill or pause. */

@@ -4,7 +4,7 @@ import { NS_PER_MS } from "../../core/ids.ts";
 import type { Op } from "../../core/op.ts";
 import { concat, limit, sleep, timeLimit } from "../../generator/index.ts";
 import { driveLanes, type VirtualLane } from "../testing/virtual-lanes.ts";
-import { stopUntilHealed } from "./cure.ts";
+import { stopUntilHealed } from "./heal.ts";
 import { type FaultPlan, roundOf } from "./rounds.ts";
 import { faultRounds } from "./schedule.ts";
 

@@ -6,7 +6,7 @@ import type { QueueViolation } from "../queues/queue.ts";
 import { type Step, stepText } from "../step.ts";
 import { Effort } from "./effort.ts";
 import { explain } from "./explain.ts";
-import { minimize } from "./minimise.ts";
+import { minimize } from "./minimize.ts";
 
 /** A subset of the history that is not linearizable, and that none of the omitted operations could make legal. */
 export interface Counterexample<State, Input, Output> {

@@ -6,9 +6,9 @@ import type { Chain } from "../zones/chains.ts";
 import type { Clusters } from "../zones/clusters.ts";
 import type { Contradiction } from "../zones/contradiction.ts";
 import { decideByZones } from "../zones/zones.ts";
-import type { Minimum } from "./minimise.ts";
+import type { Minimum } from "./minimize.ts";
 import { Names, shorten } from "./names.ts";
-import { OmittedWrites } from "./rivals.ts";
+import { OmittedWrites } from "./omitted-writes.ts";
 
 const MOST_STATES = 4;
 

@@ -3,7 +3,7 @@ import { type Operation, outputOf } from "../operation.ts";
 import { NONE } from "../register/actions.ts";
 import { joinSteps, type Step, step } from "../step.ts";
 import type { Timeline } from "../timeline.ts";
-import type { Entry } from "./lives.ts";
+import type { Entry } from "./lifetimes.ts";
 import { decideQueue, type QueueViolation } from "./queue.ts";
 
 /** Formats operations for explanations. */

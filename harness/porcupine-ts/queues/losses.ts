@@ -1,8 +1,8 @@
 import { NONE } from "../register/actions.ts";
 import { countUpTo, sortedBy } from "../sorted.ts";
 import { NEVER, type Timeline } from "../timeline.ts";
-import type { Pairing } from "./ledger.ts";
-import { type Entry, entryOf, type Lifetimes } from "./lives.ts";
+import { type Entry, entryOf, type Lifetimes } from "./lifetimes.ts";
+import type { Pairing } from "./pairing.ts";
 import type { Overtaking } from "./violations.ts";
 
 /**

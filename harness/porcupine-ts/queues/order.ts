@@ -1,6 +1,6 @@
 import { NONE } from "../register/actions.ts";
 import { IntervalOrder } from "./interval-order.ts";
-import type { Lifetimes } from "./lives.ts";
+import type { Lifetimes } from "./lifetimes.ts";
 
 /**
  * Builds a linearization of a queue history that has no violation.

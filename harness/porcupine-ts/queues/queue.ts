@@ -2,10 +2,10 @@ import type { QueueView } from "../model.ts";
 import type { Operation } from "../operation.ts";
 import { NONE } from "../register/actions.ts";
 import type { CheckDeadline, Timeline } from "../timeline.ts";
-import { type Pairing, pairOperations, type ValueFault } from "./ledger.ts";
-import { type Entry, type Lifetimes, lifetimesOf, takenOf } from "./lives.ts";
+import { type Entry, type Lifetimes, lifetimesOf, takenOf } from "./lifetimes.ts";
 import { assign, type Loss } from "./losses.ts";
 import { placeAll } from "./order.ts";
+import { type Pairing, pairOperations, type ValueFault } from "./pairing.ts";
 import { findViolation, type NeverEmpty, type Overtaking } from "./violations.ts";
 
 export type QueueViolation = ValueFault | Overtaking | NeverEmpty | Loss;

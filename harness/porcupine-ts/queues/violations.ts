@@ -1,7 +1,7 @@
 import { NONE } from "../register/actions.ts";
 import { sortedBy } from "../sorted.ts";
 import type { Timeline } from "../timeline.ts";
-import { type Entry, entryOf, type Lifetimes } from "./lives.ts";
+import { type Entry, entryOf, type Lifetimes } from "./lifetimes.ts";
 
 /** A FIFO violation: `first` was ahead of `second`, but was still in the queue after `second` was dequeued. */
 export interface Overtaking {

@@ -1,6 +1,6 @@
 import { Antichain, type Masks } from "./antichain.ts";
-import { Frontier } from "./crowd.ts";
 import { isDemanded } from "./demand.ts";
+import { Frontier } from "./frontier.ts";
 import { clearBit, hasBit, OpenWindow, setBit } from "./open-window.ts";
 import { SpentCounts } from "./spent-counts.ts";
 import { IMPOSSIBLE_STEP, type Steps } from "./steps.ts";

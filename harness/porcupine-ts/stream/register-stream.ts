@@ -1,13 +1,5 @@
 import type { Model, RegisterAction, RegisterView, Value } from "../model.ts";
 import {
-  cycleViolation,
-  doubleCasViolation,
-  impossibleViolation,
-  orderViolation,
-  type StreamViolation,
-  valueViolation,
-} from "./accusation.ts";
-import {
   type Chain,
   type Cluster,
   conflictWithin,
@@ -16,6 +8,14 @@ import {
   lastCall,
   type Running,
 } from "./chains.ts";
+import {
+  cycleViolation,
+  doubleCasViolation,
+  impossibleViolation,
+  orderViolation,
+  type StreamViolation,
+  valueViolation,
+} from "./violation.ts";
 
 export type StreamVerdict =
   | { readonly result: "ok" }

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import type { QueueInput, QueueOutput } from "../models/fifo-queue.ts";
 import type { Operation } from "../operation.ts";
-import { type RandomTimes, randomTimes, timesOf } from "./drawn-times.ts";
+import { type RandomTimes, randomTimes, timesOf } from "./random-times.ts";
 
 export type QueueOperation = Operation<QueueInput, QueueOutput>;
 

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import type { ElementInput, SetOutput } from "../models/set.ts";
 import type { Operation } from "../operation.ts";
-import { type RandomTimes, randomTimes, timesOf } from "./drawn-times.ts";
+import { type RandomTimes, randomTimes, timesOf } from "./random-times.ts";
 
 export type SetOperation = Operation<ElementInput, SetOutput>;
 

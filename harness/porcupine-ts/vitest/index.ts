@@ -1,7 +1,7 @@
 import { expect } from "vitest";
 import type { Model } from "../model.ts";
 import type { CheckOptions } from "../result.ts";
-import { checkHistory, type RecordedHistory } from "./judge.ts";
+import { checkHistory, type RecordedHistory } from "./check-history.ts";
 
 declare module "vitest" {
   interface Matchers<T> {

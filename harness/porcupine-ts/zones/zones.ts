@@ -4,8 +4,8 @@ import { actionsOf } from "../register/actions.ts";
 import type { CheckDeadline, Timeline } from "../timeline.ts";
 import { type Chains, chainAt, chainsOf, type Links, link } from "./chains.ts";
 import { type Clusters, cluster } from "./clusters.ts";
+import { conflictingOf, relevantTo } from "./conflicting.ts";
 import type { Contradiction, Crossing } from "./contradiction.ts";
-import { conflictingOf, relevantTo } from "./culprits.ts";
 import { placeAll } from "./order.ts";
 import { findRefusal } from "./refusal.ts";
 

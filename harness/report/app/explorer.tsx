@@ -1,5 +1,5 @@
 import { useRef } from "preact/hooks";
-import { NodeStatePanel } from "./moment-panel.tsx";
+import { NodeStatePanel } from "./node-state-panel.tsx";
 import { OperationList } from "./operation-list.tsx";
 import { OperationPanel } from "./operation-panel.tsx";
 import { Charts } from "./series/charts.tsx";

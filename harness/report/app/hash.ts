@@ -1,5 +1,5 @@
 import type { PageFacts } from "../page/page-facts.ts";
-import type { ViewState, Store } from "./store.ts";
+import type { Store, ViewState } from "./store.ts";
 import { LANE_MODES } from "./timeline/lanes.ts";
 
 const SETTLE_MS = 300;

@@ -4,7 +4,7 @@ import { HOSTILE_TEXTS, hostileRun } from "../testing/hostile.ts";
 import { staleRead } from "../testing/stale-read.ts";
 import { traceBuilder } from "../testing/trace-builder.ts";
 import { renderCausalLog } from "./causal-log.ts";
-import { causalSlice } from "./causal-story.ts";
+import { causalSlice } from "./causal-slice.ts";
 import { causalTargets } from "./causal-targets.ts";
 
 /** The checker found that history lines 1 and 3 conflict. */

@@ -5,7 +5,7 @@ import type { Trace } from "../../core/trace.ts";
 import { renderHtmlReport } from "../html-report.tsx";
 import { HOSTILE_TEXTS, hostileRun } from "../testing/hostile.ts";
 import { assertNested, tagsOf } from "../testing/markup.ts";
-import { runData } from "../testing/run-around.ts";
+import { runData } from "../testing/run-fixture.ts";
 import { staleRead } from "../testing/stale-read.ts";
 import { traceBuilder } from "../testing/trace-builder.ts";
 import { CausesSection } from "./causes-section.tsx";

@@ -4,7 +4,7 @@ import type { RunData } from "../run-data.ts";
 import { countOf } from "../text/numbers.ts";
 import { CausalDrawing } from "./causal-drawing.tsx";
 import { renderCausalLog } from "./causal-log.ts";
-import { causalSlice } from "./causal-story.ts";
+import { causalSlice } from "./causal-slice.ts";
 import { causalTargets } from "./causal-targets.ts";
 import { MessageLegend } from "./message-legend.tsx";
 import { messageNames } from "./message-names.ts";

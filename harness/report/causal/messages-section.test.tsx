@@ -4,7 +4,7 @@ import { History } from "../../core/history.ts";
 import { renderHtmlReport } from "../html-report.tsx";
 import { HOSTILE_TEXTS, hostileRun } from "../testing/hostile.ts";
 import { assertNested, tagsOf } from "../testing/markup.ts";
-import { runData } from "../testing/run-around.ts";
+import { runData } from "../testing/run-fixture.ts";
 import { staleRead } from "../testing/stale-read.ts";
 import { traceBuilder } from "../testing/trace-builder.ts";
 import { eventsAround } from "./events-around.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { passingRun } from "../testing/fixtures.ts";
-import { PLAN } from "../testing/run-around.ts";
+import { PLAN } from "../testing/run-fixture.ts";
 import { commandsOf } from "./commands.ts";
 
 describe("commandsOf", () => {

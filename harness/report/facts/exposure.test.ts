@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { faultWindows } from "../../core/faults.ts";
 import type { RunData } from "../run-data.ts";
 import { interruptedRun, passingRun, unknownRun } from "../testing/fixtures.ts";
-import { PLAN, runData } from "../testing/run-around.ts";
+import { PLAN, runData } from "../testing/run-fixture.ts";
 import { at, historyOf } from "../testing/synthetic-run.ts";
 import { faultExposures, gapsOf } from "./exposure.ts";
 

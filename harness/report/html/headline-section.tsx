@@ -1,11 +1,11 @@
 import { NS_PER_MS } from "../../core/ids.ts";
+import { transactionAnomalyIn } from "../facts/anomaly-label.ts";
 import { beyondClaimText } from "../facts/beyond-claim.ts";
-import { violatedGuarantee } from "../facts/broken-promise.ts";
 import { commandsOf } from "../facts/commands.ts";
-import { transactionAnomalyIn } from "../facts/happening.ts";
 import { headlineOf, nonValidResults } from "../facts/headline.ts";
-import type { ReportFinding } from "../facts/proof.ts";
-import { skippedOperationTexts } from "../facts/set-aside.ts";
+import type { ReportFinding } from "../facts/report-findings.ts";
+import { skippedOperationTexts } from "../facts/skipped-operations.ts";
+import { violatedGuarantee } from "../facts/violated-guarantee.ts";
 import type { RunData } from "../run-data.ts";
 import { durationText } from "../text/numbers.ts";
 import { oneLine } from "../text/visible.ts";

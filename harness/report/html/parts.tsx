@@ -1,7 +1,7 @@
 import type { ComponentChildren } from "preact";
 import type { Validity } from "../../core/verdict.ts";
 import { headlineOf } from "../facts/headline.ts";
-import { clip, oneLine, splitPreview, plainLines } from "../text/visible.ts";
+import { clip, oneLine, plainLines, splitPreview } from "../text/visible.ts";
 
 interface SectionProps {
   /** The section's link target. */

@@ -1,11 +1,11 @@
 import type { FaultWindow } from "../../core/faults.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
-import type { ReportFinding } from "../facts/proof.ts";
+import type { ReportFinding } from "../facts/report-findings.ts";
 import type { RunData } from "../run-data.ts";
 import { oneLine } from "../text/visible.ts";
+import { boundsChartOf } from "./bounds-chart.ts";
 import { clockReadings } from "./clock-readings.ts";
 import { microseconds } from "./encode-table.ts";
-import { boundsChartOf } from "./ledger.ts";
 import { messageSeries } from "./message-series.ts";
 import type { PageFacts, PageFinding, PageWindow } from "./page-facts.ts";
 import { pageLogs } from "./page-logs.ts";
@@ -50,7 +50,10 @@ function pageWindow({ fault, description, nodes, fromNs, toNs }: FaultWindow): P
   };
 }
 
-function pageFinding(finding: ReportFinding, rowOf: (index: number) => number | undefined): PageFinding {
+function pageFinding(
+  finding: ReportFinding,
+  rowOf: (index: number) => number | undefined,
+): PageFinding {
   const rowsOf = (indexes: readonly number[]): readonly number[] =>
     indexes.flatMap((index) => rowOf(index) ?? []);
   const { anomaly, atNs, operations, steps, placement } = finding;

@@ -1,6 +1,6 @@
 import type { FaultWindow } from "../../core/faults.ts";
 import type { Operation } from "../../core/history.ts";
-import type { ReportFinding } from "../facts/proof.ts";
+import type { ReportFinding } from "../facts/report-findings.ts";
 import type { RunData } from "../run-data.ts";
 import { countOf, countText } from "../text/numbers.ts";
 import { dataBlock } from "./data-block.ts";

@@ -1,11 +1,11 @@
 import { commandsOf } from "../facts/commands.ts";
-import { reportFindingsOf } from "../facts/proof.ts";
+import { reportFindingsOf } from "../facts/report-findings.ts";
 import type { RunData } from "../run-data.ts";
 import { countText } from "../text/numbers.ts";
 import { type Line, type LineOptions, renderLines } from "../text/terminal-line.ts";
-import { effortLines } from "./effort-lines.ts";
+import { counterexampleLines } from "./counterexample-lines.ts";
+import { effortLines } from "./coverage-lines.ts";
 import { ladderLines } from "./model-lines.ts";
-import { counterexampleLines } from "./proof-lines.ts";
 import { headLine, verdictLines } from "./verdict-lines.ts";
 
 export interface TerminalOptions extends LineOptions {

@@ -1,9 +1,9 @@
 import { NS_PER_MS } from "../../core/ids.ts";
+import { anomalyLabelText, transactionAnomalyIn } from "../facts/anomaly-label.ts";
 import { beyondClaimText } from "../facts/beyond-claim.ts";
-import { transactionAnomalyIn, anomalyLabelText } from "../facts/happening.ts";
 import { headlineOf, nonValidResults, type Tone } from "../facts/headline.ts";
-import type { ReportFinding } from "../facts/proof.ts";
-import { skippedOperationTexts } from "../facts/set-aside.ts";
+import type { ReportFinding } from "../facts/report-findings.ts";
+import { skippedOperationTexts } from "../facts/skipped-operations.ts";
 import type { RunData } from "../run-data.ts";
 import { durationText } from "../text/numbers.ts";
 import type { Line, Style } from "../text/terminal-line.ts";

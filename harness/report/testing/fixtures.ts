@@ -2,7 +2,7 @@ import { History } from "../../core/history.ts";
 import type { Op } from "../../core/op.ts";
 import type { CheckerResult } from "../../core/verdict.ts";
 import type { RunData } from "../run-data.ts";
-import { PLAN, runData } from "./run-around.ts";
+import { PLAN, runData } from "./run-fixture.ts";
 import { at, historyOf, type SyntheticFault, syntheticHistory } from "./synthetic-run.ts";
 
 const NODES = ["n1", "n2", "n3", "n4", "n5"];

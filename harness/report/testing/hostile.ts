@@ -6,7 +6,7 @@ import type { Op } from "../../core/op.ts";
 import type { Trace } from "../../core/trace.ts";
 import type { VerdictDocument } from "../../core/verdict-document.ts";
 import type { RunData } from "../run-data.ts";
-import { PLAN } from "./run-around.ts";
+import { PLAN } from "./run-fixture.ts";
 import { traceBuilder } from "./trace-builder.ts";
 
 /** Output of a buggy or malicious system: markup, control characters, bidi overrides, CI commands, fences. */

@@ -13,7 +13,7 @@ const SOURCES = [
   "harness/report/page",
   "harness/report/runs",
   "harness/report/testing/fixtures.ts",
-  "harness/report/testing/run-around.ts",
+  "harness/report/testing/run-fixture.ts",
   "harness/report/testing/screenshots-main.ts",
   "harness/report/testing/stale-read.ts",
   "harness/report/testing/synthetic-run.ts",

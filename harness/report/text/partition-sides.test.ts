@@ -44,7 +44,10 @@ test("describes latency without partitions, and whether operations wait for othe
   const medianMs = { read: 1, write: 41 };
   const roundTrips = { read: 0.025, write: 1.025 };
   expect(
-    unpartitionedLatencyText({ ...SIDES, withoutCut: { stand: "partly low latency", medianMs, roundTrips } }),
+    unpartitionedLatencyText({
+      ...SIDES,
+      withoutCut: { stand: "partly low latency", medianMs, roundTrips },
+    }),
   ).toBe(
     "median read 1 ms (0.0 round trips between nodes), write 41 ms (1.0 round trips between nodes): some operations wait for other nodes",
   );

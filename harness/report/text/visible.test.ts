@@ -5,9 +5,9 @@ import {
   harmless,
   harmlessJson,
   oneLine,
-  splitPreview,
   plainLines,
   showHidden,
+  splitPreview,
 } from "./visible.ts";
 
 describe("showHidden", () => {
@@ -83,7 +83,10 @@ describe("parted", () => {
       rest: "Key 2 is stale too; key 3 as well",
     });
     expect(splitPreview(text, 45)).toEqual({ head: text, rest: "" });
-    expect(splitPreview("x".repeat(50), 20)).toEqual({ head: "x".repeat(20), rest: "x".repeat(30) });
+    expect(splitPreview("x".repeat(50), 20)).toEqual({
+      head: "x".repeat(20),
+      rest: "x".repeat(30),
+    });
   });
 });
 

@@ -1,9 +1,9 @@
 import { Command, Section } from "../../report/html/parts.tsx";
 import { countOf } from "../../report/text/numbers.ts";
 import { oneLine } from "../../report/text/visible.ts";
-import type { SuiteRunResult } from "../judge-night.ts";
+import type { SuiteRunResult } from "../evaluate-suite-run.ts";
+import { anomalyText, hitText } from "../labels.ts";
 import type { TrackRecord } from "../track-record.ts";
-import { anomalyText, hitText } from "../words.ts";
 
 const COMMAND_CHARS = 2_000;
 

@@ -7,7 +7,7 @@ import type { NodeId } from "../../../harness/core/ids.ts";
 import { deriveSeed, random, type Seed } from "../../../harness/core/random.ts";
 import type { Body, Message } from "../../../harness/node/message.ts";
 import type { NodeProgram, NodeView } from "../../../harness/node/program.ts";
-import type { Settings } from "../../system.ts";
+import type { Settings } from "../../../harness/system/system.ts";
 import type { DefinedSystem } from "../define-system.ts";
 
 export interface TestClusterOptions<Node extends NodeProgram> {

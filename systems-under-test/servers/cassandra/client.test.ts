@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { createServer } from "node:net";
 import { afterAll, expect, test } from "vitest";
-import { addressOf, reachedAt } from "../../../harness/client/server.ts";
+import { addressOf, reachedAt } from "../../../harness/cluster/server/server.ts";
 import { CassandraClient } from "./client.ts";
 
 /** A mock server with one in-memory table. It implements the part of protocol v4 that the client uses. */

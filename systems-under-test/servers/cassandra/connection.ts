@@ -1,5 +1,5 @@
 import type { Client } from "cassandra-driver";
-import type { ReachedNode } from "../../../harness/client/server.ts";
+import type { ReachedNode } from "../../../harness/cluster/server/server.ts";
 
 /** Shorter than the client's request timeout. */
 const TIMEOUT_MS = 900;

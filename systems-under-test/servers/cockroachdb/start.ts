@@ -1,4 +1,4 @@
-import type { ServerNode } from "../../../harness/client/server.ts";
+import type { ServerNode } from "../../../harness/cluster/server/server.ts";
 
 /** The first node initializes the cluster. If the cluster already exists, `init` reports that and the loop ends. */
 export function startScript({ dataFolder, host, name, nodes, ports }: ServerNode): string {

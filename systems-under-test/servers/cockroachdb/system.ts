@@ -1,7 +1,7 @@
 import { FAULT_NAMES } from "../../../harness/core/faults.ts";
-import type { Claim, Settings, System } from "../../system.ts";
+import type { Claim, Settings, System } from "../../../harness/system/system.ts";
 import { CREATE_TABLE } from "../postgresql/connection.ts";
-import { withSqlConnection, sqlClient } from "../sql/client.ts";
+import { sqlClient, withSqlConnection } from "../sql/client.ts";
 import { SQL_WORKLOADS } from "../sql/workloads.ts";
 import { COCKROACH_DIALECT, connectToCockroach } from "./client.ts";
 import { SETTINGS } from "./settings.ts";

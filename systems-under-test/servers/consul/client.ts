@@ -2,9 +2,9 @@ import {
   DefiniteFailure,
   type ServerClient,
   type ServerEndpoint,
-} from "../../../harness/client/server.ts";
+} from "../../../harness/cluster/server/server.ts";
 import type { Json } from "../../../harness/core/json.ts";
-import { rethrowFetchError } from "../not-asked.ts";
+import { rethrowFetchError } from "../fetch-error.ts";
 import { SETTINGS } from "./settings.ts";
 
 /** Maximum number of attempts when concurrent writes conflict. */
@@ -66,7 +66,9 @@ export class ConsulClient implements ServerClient {
   async #put(key: string, value: Json, index?: number): Promise<boolean> {
     const condition = index === undefined ? "" : `?cas=${index}`;
     const request = { method: "PUT", body: JSON.stringify(value) };
-    const response = await fetch(`${this.#url}/v1/kv/${key}${condition}`, request).catch(rethrowFetchError);
+    const response = await fetch(`${this.#url}/v1/kv/${key}${condition}`, request).catch(
+      rethrowFetchError,
+    );
     return JSON.parse(await textOf(response));
   }
 }

@@ -2,7 +2,7 @@ import {
   DefiniteFailure,
   type ServerAdministration,
   type ServerEndpoint,
-} from "../../../harness/client/server.ts";
+} from "../../../harness/cluster/server/server.ts";
 import type { NodeId } from "../../../harness/core/ids.ts";
 import { call } from "./call.ts";
 import { encoded } from "./keys.ts";

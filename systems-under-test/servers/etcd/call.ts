@@ -1,5 +1,5 @@
-import { DefiniteFailure } from "../../../harness/client/server.ts";
-import { rethrowFetchError } from "../not-asked.ts";
+import { DefiniteFailure } from "../../../harness/cluster/server/server.ts";
+import { rethrowFetchError } from "../fetch-error.ts";
 
 /** Calls the JSON gateway of etcd's v3 API. @throws The error that etcd returned. */
 export async function call<Answer>(

@@ -1,7 +1,7 @@
-import type { ServerEndpoint } from "../../../harness/client/server.ts";
+import type { ServerEndpoint } from "../../../harness/cluster/server/server.ts";
 import { FAULT_NAMES } from "../../../harness/core/faults.ts";
+import type { Claim, Settings, System } from "../../../harness/system/system.ts";
 import { choice, defineSettings } from "../../kit/settings.ts";
-import type { Claim, Settings, System } from "../../system.ts";
 import { VERSION_SETTINGS } from "../version-settings.ts";
 import { ETCD_ADMINISTRATION } from "./administration.ts";
 import { EtcdClient } from "./client.ts";

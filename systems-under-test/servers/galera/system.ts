@@ -1,5 +1,5 @@
 import { FAULT_NAMES } from "../../../harness/core/faults.ts";
-import type { Claim, Settings, System } from "../../system.ts";
+import type { Claim, Settings, System } from "../../../harness/system/system.ts";
 import { DIALECT } from "../mariadb/client.ts";
 import { isReady } from "../mariadb/connection.ts";
 import { sqlClient } from "../sql/client.ts";

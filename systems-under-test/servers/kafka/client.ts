@@ -3,7 +3,7 @@ import {
   DefiniteFailure,
   type ServerClient,
   type ServerEndpoint,
-} from "../../../harness/client/server.ts";
+} from "../../../harness/cluster/server/server.ts";
 import type { Json } from "../../../harness/core/json.ts";
 import { SETTINGS } from "./settings.ts";
 

@@ -1,6 +1,6 @@
-import type { ServerNode } from "../../../harness/client/server.ts";
+import type { ServerNode } from "../../../harness/cluster/server/server.ts";
 import { FAULT_NAMES } from "../../../harness/core/faults.ts";
-import type { Claim, Settings, System } from "../../system.ts";
+import type { Claim, Settings, System } from "../../../harness/system/system.ts";
 import { KafkaClient } from "./client.ts";
 import { SETTINGS } from "./settings.ts";
 

@@ -1,5 +1,5 @@
-import type { ReachedNode } from "../../../harness/client/server.ts";
-import { withSqlConnection, type SqlResult, type SqlConnection } from "../sql/client.ts";
+import type { ReachedNode } from "../../../harness/cluster/server/server.ts";
+import { type SqlConnection, type SqlResult, withSqlConnection } from "../sql/client.ts";
 
 /** Shorter than the client's request timeout. */
 const TIMEOUT_MS = 900;

@@ -3,7 +3,7 @@ import {
   DefiniteFailure,
   type ReachedNode,
   type ServerEndpoint,
-} from "../../../harness/client/server.ts";
+} from "../../../harness/cluster/server/server.ts";
 
 /** Shorter than the client's request timeout. */
 export const TIMEOUT_MS = 800;

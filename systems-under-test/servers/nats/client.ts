@@ -3,7 +3,7 @@ import {
   DefiniteFailure,
   type ServerClient,
   type ServerEndpoint,
-} from "../../../harness/client/server.ts";
+} from "../../../harness/cluster/server/server.ts";
 import type { Json } from "../../../harness/core/json.ts";
 import { connectTo, openBucket, replicasFor } from "./connection.ts";
 import { type Entry, lastEntry } from "./last-entry.ts";

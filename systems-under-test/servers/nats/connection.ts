@@ -1,5 +1,5 @@
 import type { KV, NatsConnection } from "nats";
-import type { ReachedNode, ServerEndpoint } from "../../../harness/client/server.ts";
+import type { ReachedNode, ServerEndpoint } from "../../../harness/cluster/server/server.ts";
 import { SETTINGS } from "./settings.ts";
 
 /** Shorter than the client's request timeout. */

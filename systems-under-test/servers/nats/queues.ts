@@ -1,5 +1,5 @@
 import type { NatsConnection } from "nats";
-import { DefiniteFailure } from "../../../harness/client/server.ts";
+import { DefiniteFailure } from "../../../harness/cluster/server/server.ts";
 import type { Json } from "../../../harness/core/json.ts";
 import { TIMEOUT_MS } from "./connection.ts";
 

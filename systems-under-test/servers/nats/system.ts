@@ -1,6 +1,6 @@
-import type { ServerEndpoint } from "../../../harness/client/server.ts";
+import type { ServerEndpoint } from "../../../harness/cluster/server/server.ts";
 import { FAULT_NAMES } from "../../../harness/core/faults.ts";
-import type { Claim, Settings, System } from "../../system.ts";
+import type { Claim, Settings, System } from "../../../harness/system/system.ts";
 import { NatsClient } from "./client.ts";
 import { connectTo, openBucket } from "./connection.ts";
 import { SETTINGS } from "./settings.ts";

@@ -1,4 +1,4 @@
-import type { ServerAddress, ServerNode } from "../../../harness/client/server.ts";
+import type { ServerAddress, ServerNode } from "../../../harness/cluster/server/server.ts";
 import { AS_POSTGRES } from "../postgresql/start.ts";
 import { SETTINGS } from "./settings.ts";
 

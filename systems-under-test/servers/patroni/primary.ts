@@ -1,6 +1,6 @@
-import type { ReachedNode, ServerEndpoint } from "../../../harness/client/server.ts";
+import type { ReachedNode, ServerEndpoint } from "../../../harness/cluster/server/server.ts";
 import { connectTo } from "../postgresql/connection.ts";
-import { withSqlConnection, type SqlConnection } from "../sql/client.ts";
+import { type SqlConnection, withSqlConnection } from "../sql/client.ts";
 
 /** Connects to the primary that this node reports. @throws if there is none, or it has since become a replica. */
 export async function connectToPrimary(node: ServerEndpoint): Promise<SqlConnection> {

@@ -1,9 +1,9 @@
-import type { ReachedNode, ServerEndpoint } from "../../../harness/client/server.ts";
+import type { ReachedNode, ServerEndpoint } from "../../../harness/cluster/server/server.ts";
 import { FAULT_NAMES } from "../../../harness/core/faults.ts";
-import type { Claim, Settings, System } from "../../system.ts";
+import type { Claim, Settings, System } from "../../../harness/system/system.ts";
 import { DIALECT } from "../postgresql/client.ts";
 import { CREATE_TABLE, connectTo } from "../postgresql/connection.ts";
-import { withSqlConnection, sqlClient } from "../sql/client.ts";
+import { sqlClient, withSqlConnection } from "../sql/client.ts";
 import { SQL_WORKLOADS } from "../sql/workloads.ts";
 import { filesOf } from "./files.ts";
 import { connectToPrimary, followedBy } from "./primary.ts";

@@ -1,4 +1,4 @@
-import type { ReachedNode } from "../../../harness/client/server.ts";
+import type { ReachedNode } from "../../../harness/cluster/server/server.ts";
 import type { SqlConnection } from "../sql/client.ts";
 
 /** Shorter than the client's request timeout. */

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import type { ServerNode } from "../../../harness/client/server.ts";
+import type { ServerNode } from "../../../harness/cluster/server/server.ts";
 import { SETTINGS } from "./settings.ts";
 
 /** The Erlang cookie with which the nodes authenticate each other. */

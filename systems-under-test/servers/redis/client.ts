@@ -4,7 +4,7 @@ import {
   type MicroOperation,
   type ServerClient,
   type ServerEndpoint,
-} from "../../../harness/client/server.ts";
+} from "../../../harness/cluster/server/server.ts";
 import type { Json } from "../../../harness/core/json.ts";
 import { elementText, valueOfText } from "../text-values.ts";
 import { connectToPrimary, type Role } from "./role.ts";

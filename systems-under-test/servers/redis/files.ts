@@ -1,4 +1,4 @@
-import type { ServerNode } from "../../../harness/client/server.ts";
+import type { ServerNode } from "../../../harness/cluster/server/server.ts";
 import { SETTINGS } from "./settings.ts";
 
 /**

@@ -1,5 +1,5 @@
 import type { Redis } from "ioredis";
-import type { ReachedNode, ServerEndpoint } from "../../../harness/client/server.ts";
+import type { ReachedNode, ServerEndpoint } from "../../../harness/cluster/server/server.ts";
 
 /** Shorter than the client's request timeout. */
 const TIMEOUT_MS = 900;

@@ -1,5 +1,5 @@
 import { FAULT_NAMES } from "../../../harness/core/faults.ts";
-import type { Claim, Settings, System } from "../../system.ts";
+import type { Claim, Settings, System } from "../../../harness/system/system.ts";
 import { RedisClient } from "./client.ts";
 import { filesOf } from "./files.ts";
 import { roleOf } from "./role.ts";

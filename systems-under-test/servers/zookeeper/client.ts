@@ -2,7 +2,7 @@ import {
   DefiniteFailure,
   type ServerClient,
   type ServerEndpoint,
-} from "../../../harness/client/server.ts";
+} from "../../../harness/cluster/server/server.ts";
 import type { Json } from "../../../harness/core/json.ts";
 import { ZookeeperConnection, ZookeeperError } from "./connection.ts";
 import type { JuteWriter } from "./jute.ts";

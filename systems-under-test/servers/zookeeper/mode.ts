@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { createConnection } from "node:net";
-import type { ReachedNode } from "../../../harness/client/server.ts";
+import type { ReachedNode } from "../../../harness/cluster/server/server.ts";
 
 const TIMEOUT_MS = 900;
 

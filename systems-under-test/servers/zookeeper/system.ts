@@ -1,6 +1,6 @@
-import type { ServerNode } from "../../../harness/client/server.ts";
+import type { ServerNode } from "../../../harness/cluster/server/server.ts";
 import { FAULT_NAMES, type FaultName } from "../../../harness/core/faults.ts";
-import type { Claim, Settings, System } from "../../system.ts";
+import type { Claim, Settings, System } from "../../../harness/system/system.ts";
 import { ZookeeperClient } from "./client.ts";
 import { modeOf } from "./mode.ts";
 import { SETTINGS } from "./settings.ts";

@@ -1,8 +1,11 @@
 import { BUDGET } from "../../../harness/checkers/testing/histories.ts";
 import type { Json } from "../../../harness/core/json.ts";
-import { LEVEL_NAMES, type LevelName } from "../../../systems-under-test/reference-store/levels.ts";
-import { referenceStore } from "../../../systems-under-test/reference-store/system.ts";
-import { randomRun } from "../../../systems-under-test/reference-store/testing/random-run.ts";
+import {
+  LEVEL_NAMES,
+  type LevelName,
+} from "../../../systems-under-test/transactions/reference-store/levels.ts";
+import { referenceStore } from "../../../systems-under-test/transactions/reference-store/system.ts";
+import { randomRun } from "../../../systems-under-test/transactions/reference-store/testing/random-run.ts";
 import type { Workload } from "../../workload.ts";
 
 const SEEDS = 40;

@@ -1,6 +1,6 @@
 import type { Json } from "../../../core/json.ts";
 import { joinText, text } from "../../../core/text.ts";
-import { shortestPath } from "../../graphs/cycles.ts";
+import { shortestPath } from "../../graph/cycles.ts";
 import type { Graph } from "../graph/graph.ts";
 import { successorsOf } from "../graph/successors.ts";
 import { showJson } from "../input/show.ts";

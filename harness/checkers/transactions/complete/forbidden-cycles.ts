@@ -1,5 +1,5 @@
-import { shortCycle, shortestPath } from "../../graphs/cycles.ts";
-import { topological } from "../../graphs/topological.ts";
+import { shortCycle, shortestPath } from "../../graph/cycles.ts";
+import { topological } from "../../graph/topological.ts";
 import { componentsOf } from "../cycles/components.ts";
 import { bitOf, type Graph, graphOf, NO_DETAIL, RW, WR, WW } from "../graph/graph.ts";
 import { successorsOf } from "../graph/successors.ts";

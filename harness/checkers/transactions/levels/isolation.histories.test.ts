@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { describe, expect, it } from "vitest";
 import { z } from "zod";
-import { historyIn } from "../../../store/reading/read-history.ts";
+import { historyIn } from "../../../history/reading/read-history.ts";
 import { isolation } from "./isolation.ts";
 
 const BUDGET = { timeoutMs: 20_000, memoryMb: 512 };

@@ -1,6 +1,6 @@
-import { shortCycle, shortestPath } from "../../graphs/cycles.ts";
-import { stepsAlong } from "../../graphs/steps-along.ts";
-import { topological } from "../../graphs/topological.ts";
+import { shortCycle, shortestPath } from "../../graph/cycles.ts";
+import { stepsAlong } from "../../graph/steps-along.ts";
+import { topological } from "../../graph/topological.ts";
 import type { CommitOrder, Step } from "./commit-order.ts";
 
 /** A short cycle, or null where there is none. */

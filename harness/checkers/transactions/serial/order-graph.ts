@@ -1,4 +1,4 @@
-import { topological } from "../../graphs/topological.ts";
+import { topological } from "../../graph/topological.ts";
 import { successorsOf } from "../graph/successors.ts";
 
 /** Why one transaction comes before another. */

@@ -1,8 +1,8 @@
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { formatOp } from "../../../history/history-line.ts";
 import { passingRun } from "../../../report/testing/fixtures.ts";
-import { formatOp } from "../../../store/history-line.ts";
 import { startServer } from "../server.ts";
 
 export const { plan, verdict, history } = passingRun();

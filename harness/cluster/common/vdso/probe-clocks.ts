@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { messageOf } from "../../../core/errors.ts";
-import { setSkew, skewOf } from "./wrong-time.ts";
+import { setSkew, skewOf } from "./clock-skew.ts";
 
 const TRIAL = { offsetMs: 60_000, driftPpm: 0 };
 

@@ -1,7 +1,7 @@
 import { expect } from "vitest";
 import type { Session } from "../../../client/client.ts";
 import type { Cluster, Verification } from "../../cluster.ts";
-import { PATIENT_MS } from "./patience.ts";
+import { PATIENT_MS } from "./timeouts.ts";
 
 const POLL_MS = 50;
 

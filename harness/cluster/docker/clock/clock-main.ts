@@ -1,6 +1,6 @@
+import { setSkew, skewOf } from "../../common/vdso/clock-skew.ts";
+import { descendantsOf } from "../../common/vdso/descendants.ts";
 import { whyNoClockSkew } from "../../common/vdso/probe-clocks.ts";
-import { descendantsOf } from "../../common/vdso/processes-below.ts";
-import { setSkew, skewOf } from "../../common/vdso/wrong-time.ts";
 
 /**
  * Runs in a node's PID namespace. Applies the clock skew in its argument to all other processes, then prints the offset

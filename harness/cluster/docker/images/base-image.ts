@@ -1,6 +1,6 @@
 import type Docker from "dockerode";
 import { HarnessError, messageOf } from "../../../core/errors.ts";
-import { dockerRequest } from "../ask-engine.ts";
+import { dockerRequest } from "../docker-request.ts";
 import type { Engine } from "../engine.ts";
 import { type ImageOptions, imageId } from "./build-image.ts";
 import { followEvents } from "./engine-events.ts";

@@ -1,7 +1,7 @@
 import { Readable } from "node:stream";
 import type Docker from "dockerode";
 import { HarnessError, messageOf } from "../../../core/errors.ts";
-import { dockerRequest, statusOf } from "../ask-engine.ts";
+import { dockerRequest, statusOf } from "../docker-request.ts";
 import type { Engine } from "../engine.ts";
 import { type ContextFile, tarOf } from "./build-context.ts";
 import { type EngineEvent, followEvents } from "./engine-events.ts";

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import path from "node:path";
 import type Docker from "dockerode";
 import { packageRoot } from "../../../node/compiled-entry.ts";
-import { dockerRequest, statusOf } from "../ask-engine.ts";
+import { dockerRequest, statusOf } from "../docker-request.ts";
 import type { Engine } from "../engine.ts";
 import { type BaseImage, findBase, localBase } from "./base-image.ts";
 import { type ContextFile, hashOf } from "./build-context.ts";

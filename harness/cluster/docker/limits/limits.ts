@@ -1,7 +1,7 @@
 import type Dockerode from "dockerode";
 import { messageOf } from "../../../core/errors.ts";
 import type { Verification } from "../../cluster.ts";
-import { dockerRequest, statusOf } from "../ask-engine.ts";
+import { dockerRequest, statusOf } from "../docker-request.ts";
 
 /** The resource limits of one container. They survive a restart and can be set while it is stopped. */
 export interface Limits {

@@ -1,7 +1,7 @@
 import type Dockerode from "dockerode";
 import { UsageError } from "../../../core/errors.ts";
 import type { NodeId } from "../../../core/ids.ts";
-import { dockerRequest } from "../ask-engine.ts";
+import { dockerRequest } from "../docker-request.ts";
 import type { Labels } from "../labels.ts";
 
 const PROJECT = "com.docker.compose.project";

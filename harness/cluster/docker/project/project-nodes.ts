@@ -1,16 +1,16 @@
 import { randomUUID } from "node:crypto";
 import type Dockerode from "dockerode";
-import { addressOf, reachedAt, type Server, type ServerEndpoint } from "../../../client/server.ts";
 import { assert } from "../../../core/assert.ts";
 import { ADMINISTRATIVE_FAULTS } from "../../../core/faults.ts";
 import type { NodeId } from "../../../core/ids.ts";
 import { type Grudge, PERFECT_LINKS, type ProcessState, type Verification } from "../../cluster.ts";
-import { SerialQueue } from "../../common/turns.ts";
+import { SerialQueue } from "../../common/serial-queue.ts";
 import type { ExistingNodes } from "../../existing/existing-cluster.ts";
-import { capabilitiesOf, unsupportedFaults } from "../../existing/unable.ts";
+import { capabilitiesOf, unsupportedFaults } from "../../existing/unsupported.ts";
 import { type Partitionable, partitionLinks } from "../../network/partition.ts";
 import { Traffic } from "../../network/traffic.ts";
-import { dockerRequest } from "../ask-engine.ts";
+import { addressOf, reachedAt, type Server, type ServerEndpoint } from "../../server/server.ts";
+import { dockerRequest } from "../docker-request.ts";
 import type { Engine } from "../engine.ts";
 import { labelsOf } from "../labels.ts";
 import { type Reaper, startReaper } from "../reaper.ts";
@@ -40,7 +40,9 @@ export const PROJECT_CAPABILITIES = capabilitiesOf(
 /** Uses the services of a Compose project as nodes. They are partitioned, killed and paused, but never removed. */
 export function projectNodes(options: ProjectOptions): ExistingNodes {
   const project = new Project(options);
-  const { processes, ...others } = unsupportedFaults(WHY, (node: NodeId = "") => project.state(node));
+  const { processes, ...others } = unsupportedFaults(WHY, (node: NodeId = "") =>
+    project.state(node),
+  );
   return {
     driver: "docker",
     nodes: options.nodes,

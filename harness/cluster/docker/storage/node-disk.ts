@@ -2,11 +2,11 @@ import type Dockerode from "dockerode";
 import { HarnessError } from "../../../core/errors.ts";
 import type { JsonObject } from "../../../core/json.ts";
 import type { CorruptionVerification, FileCorruption, Verification } from "../../cluster.ts";
-import { dockerRequest } from "../ask-engine.ts";
 import type { ClockFile } from "../clock/faulty-clock.ts";
+import { dockerRequest } from "../docker-request.ts";
 import type { Labels } from "../labels.ts";
-import { CLOCKS_FOLDER, type Space } from "./keeper/protocol.ts";
-import { type DiskHelper, startDiskHelper } from "./keeper-container.ts";
+import { CLOCKS_FOLDER, type Space } from "./disk-helper/protocol.ts";
+import { type DiskHelper, startDiskHelper } from "./disk-helper-container.ts";
 import { volumeMount } from "./volume-mount.ts";
 
 /** The disk of one node, which outlives the containers that the node runs in. */

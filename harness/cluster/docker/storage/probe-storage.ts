@@ -1,6 +1,6 @@
 import type Dockerode from "dockerode";
 import { messageOf } from "../../../core/errors.ts";
-import { dockerRequest } from "../ask-engine.ts";
+import { dockerRequest } from "../docker-request.ts";
 import { labelsOf } from "../labels.ts";
 import {
   createDisks,

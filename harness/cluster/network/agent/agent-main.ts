@@ -1,6 +1,6 @@
 import type { Json } from "../../../core/json.ts";
-import { serveRequests } from "../../common/requests/answer-requests.ts";
-import { findAgentCapabilities } from "./agent-abilities.ts";
+import { serveRequests } from "../../common/requests/serve-requests.ts";
+import { findAgentCapabilities } from "./agent-capabilities.ts";
 import { measure } from "./measure.ts";
 import { NodeNetwork } from "./node-network.ts";
 import { PacketQueue } from "./packet-queue.ts";

@@ -2,7 +2,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { type LinkConditions, PERFECT_LINKS } from "../../cluster.ts";
 import { waitUntil } from "../../common/process-state.ts";
 import type { DesiredState } from "./protocol.ts";
-import { createTestNetwork, type TestNetwork, type TestNamespace } from "./testing/namespaces.ts";
+import { createTestNetwork, type TestNamespace, type TestNetwork } from "./testing/namespaces.ts";
 
 /** Each step takes milliseconds, but a busy machine needs more. */
 const PATIENT_MS = 60_000;

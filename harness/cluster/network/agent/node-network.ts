@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { z } from "zod";
 import type { LinkConditions } from "../../cluster.ts";
 import { PERFECT_LINKS } from "../../cluster.ts";
-import { tryNetem, tryPayloadFilter } from "./agent-abilities.ts";
+import { tryNetem, tryPayloadFilter } from "./agent-capabilities.ts";
 import { run } from "./command.ts";
 import type { PacketQueue } from "./packet-queue.ts";
 import type { Applied, Counters, DesiredState } from "./protocol.ts";

@@ -2,8 +2,8 @@ import { expect, test } from "vitest";
 import { random } from "../../../core/random.ts";
 import { effectSize, smallerEffects } from "../../effect-values.ts";
 import { FakeCluster } from "../../testing/fake-cluster.ts";
-import { CLOG_TARGETS, randomClogs } from "./clog-draws.ts";
 import { ClogNemesis } from "./clog-nemesis.ts";
+import { CLOG_TARGETS, randomClogs } from "./random-clogs.ts";
 
 test("tutorial: a link is clogged and reopened", async () => {
   const cluster = new FakeCluster(3);

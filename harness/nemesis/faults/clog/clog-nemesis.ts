@@ -4,11 +4,11 @@ import type { FaultRecord } from "../../../core/faults.ts";
 import type { NodeId } from "../../../core/ids.ts";
 import type { Json } from "../../../core/json.ts";
 import { random, type Seed } from "../../../core/random.ts";
-import { type TargetSpecFormat, attempt, parseTargetSpec } from "../../attempt.ts";
+import { attempt, parseTargetSpec, type TargetSpecFormat } from "../../attempt.ts";
 import { EXPLICIT, type ExplicitClogs, explicitClogsSchema } from "../../explicit-values.ts";
 import type { Nemesis } from "../../package.ts";
 import { findLeaders } from "../../targets.ts";
-import { CLOG_TARGETS, type ClogTarget, randomClogs } from "./clog-draws.ts";
+import { CLOG_TARGETS, type ClogTarget, randomClogs } from "./random-clogs.ts";
 
 export const START_CLOG = "start-clog";
 export const STOP_CLOG = "stop-clog";

@@ -1,6 +1,6 @@
 import type { Fault } from "../../fault.ts";
-import { CLOG_TARGETS } from "./clog-draws.ts";
 import { ClogNemesis, START_CLOG, STOP_CLOG } from "./clog-nemesis.ts";
+import { CLOG_TARGETS } from "./random-clogs.ts";
 
 export const clog: Fault = {
   name: "clog",

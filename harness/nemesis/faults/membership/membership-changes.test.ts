@@ -4,11 +4,16 @@ import { random } from "../../../core/random.ts";
 import {
   effectParts,
   effectSize,
-  smallerEffects,
   partsOn,
+  smallerEffects,
   valueOfParts,
 } from "../../effect-values.ts";
-import { changed, changeText, randomMembershipChange, MEMBERSHIP_TARGETS } from "./membership-changes.ts";
+import {
+  changed,
+  changeText,
+  MEMBERSHIP_TARGETS,
+  randomMembershipChange,
+} from "./membership-changes.ts";
 
 const NODES = ["n1", "n2", "n3", "n4", "n5"];
 
@@ -33,7 +38,9 @@ test("a node that is down is replaced before a running one", () => {
     asked: "n1",
   };
   for (let seed = 0; seed < 20; seed++)
-    expect(randomMembershipChange("replace", situation, random(seed))).toMatchObject({ remove: ["n3"] });
+    expect(randomMembershipChange("replace", situation, random(seed))).toMatchObject({
+      remove: ["n3"],
+    });
 });
 
 test("every generated change is nonempty and leaves three members with a majority running", () => {

@@ -71,7 +71,11 @@ export function randomMembershipChange(
 ): RequestedChange | string {
   const { endangered = null, members } = situation;
   if (endangered === null) return tryRandomChange(target, situation, stream);
-  const first = tryRandomChange(members.length < MIN_SAFE_MEMBERS ? "join" : target, situation, stream);
+  const first = tryRandomChange(
+    members.length < MIN_SAFE_MEMBERS ? "join" : target,
+    situation,
+    stream,
+  );
   let change = first;
   for (let draw = 1; typeof change === "string" && draw < MAX_ATTEMPTS; draw++)
     change = tryRandomChange(stream.pick(CHANGES), situation, stream);

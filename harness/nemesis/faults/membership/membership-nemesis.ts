@@ -5,31 +5,39 @@ import { type NodeId, NS_PER_MS, type TimeNs } from "../../../core/ids.ts";
 import type { Json } from "../../../core/json.ts";
 import { random, type Seed } from "../../../core/random.ts";
 import type { NodeView } from "../../../node/program.ts";
-import { type TargetSpecFormat, parseTargetSpec } from "../../attempt.ts";
+import type { Administered } from "../../admin-requests.ts";
+import { parseTargetSpec, type TargetSpecFormat } from "../../attempt.ts";
 import { EXPLICIT } from "../../explicit-values.ts";
 import type { Nemesis, UnderWay } from "../../package.ts";
-import { awaitLeaders } from "../../processes/moment.ts";
-import type { Administered } from "../../requests.ts";
+import { awaitLeaders } from "../../processes/timing.ts";
 import { findLeaders } from "../../targets.ts";
 import { viewsOf } from "../../views.ts";
-import { type ChangeAttempt, describeChangeAttempt, isReportedByMajority, MembershipRequests } from "./membership-asking.ts";
 import {
-  type RequestedChange,
   changesAsJson,
   changeText,
-  randomMembershipChange,
   explicitChangesSchema,
-  MIN_SAFE_MEMBERS,
   MEMBERSHIP_TARGETS,
   type MembershipTarget,
+  MIN_SAFE_MEMBERS,
+  type RequestedChange,
+  randomMembershipChange,
 } from "./membership-changes.ts";
 import { membershipRecord } from "./membership-record.ts";
-import { requestRivalChanges, leadersIn } from "./membership-rivals.ts";
+import {
+  type ChangeAttempt,
+  describeChangeAttempt,
+  isReportedByMajority,
+  MembershipRequests,
+} from "./membership-requests.ts";
+import { leadersIn, requestRivalChanges } from "./membership-rivals.ts";
 
 export const CHANGE_MEMBERS = "change-members";
 export const RESTORE_MEMBERS = "restore-members";
 
-const SPEC_FORMAT: TargetSpecFormat<MembershipTarget, { readonly changes: readonly RequestedChange[] }> = {
+const SPEC_FORMAT: TargetSpecFormat<
+  MembershipTarget,
+  { readonly changes: readonly RequestedChange[] }
+> = {
   targets: MEMBERSHIP_TARGETS,
   explicit: explicitChangesSchema,
   example: '{"changes":[{"ask":"n1","add":["n4"],"remove":[]}]}',
@@ -200,10 +208,17 @@ export class MembershipNemesis implements Nemesis {
       members,
       asked,
     };
-    return randomMembershipChange(target, situation, random(this.#seed, "membership", start, asked));
+    return randomMembershipChange(
+      target,
+      situation,
+      random(this.#seed, "membership", start, asked),
+    );
   }
 
-  async #recorded(target: string, results: readonly (ChangeAttempt | string)[]): Promise<FaultRecord> {
+  async #recorded(
+    target: string,
+    results: readonly (ChangeAttempt | string)[],
+  ): Promise<FaultRecord> {
     return membershipRecord(target, results, await this.#requests.reportedMembers());
   }
 

@@ -1,6 +1,11 @@
 import type { FaultRecord } from "../../../core/faults.ts";
-import { type ChangeAttempt, describeChangeAttempt, isReportedByMajority, type ReportedMembers } from "./membership-asking.ts";
 import { changesAsJson } from "./membership-changes.ts";
+import {
+  type ChangeAttempt,
+  describeChangeAttempt,
+  isReportedByMajority,
+  type ReportedMembers,
+} from "./membership-requests.ts";
 
 /**
  * Builds the record of a membership start operation.
@@ -27,7 +32,9 @@ export function membershipRecord(
     ...facts,
     outcome: verified.length > 0 ? "installed" : "skipped",
     nodes: [...new Set(nodes)].toSorted(),
-    description: asked.map((each) => describeChangeAttempt(each, verified.includes(each))).join("; "),
+    description: asked
+      .map((each) => describeChangeAttempt(each, verified.includes(each)))
+      .join("; "),
     evidence: {
       asked: asked.map(({ change, before, wanted, answer }) => ({
         ...change,

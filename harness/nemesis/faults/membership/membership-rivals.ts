@@ -6,8 +6,8 @@ import { sleep } from "../../../core/waiting.ts";
 import type { NodeView } from "../../../node/program.ts";
 import { findLeaders } from "../../targets.ts";
 import { viewsOf } from "../../views.ts";
-import type { ChangeAttempt, MembershipRequests } from "./membership-asking.ts";
 import type { RequestedChange } from "./membership-changes.ts";
+import type { ChangeAttempt, MembershipRequests } from "./membership-requests.ts";
 
 /** How long to wait for a new leader, and the minimum interval between polls. */
 const ELECTION_TIMEOUT_MS = 1_000;
@@ -27,7 +27,9 @@ export interface Rivalry {
 }
 
 /** Requests a change from the old leader during a leadership transfer, and another from the new leader right after. */
-export async function requestRivalChanges(rivalry: Rivalry): Promise<readonly (ChangeAttempt | string)[]> {
+export async function requestRivalChanges(
+  rivalry: Rivalry,
+): Promise<readonly (ChangeAttempt | string)[]> {
   const views = await viewsOf(rivalry.cluster);
   return Promise.all([askOutgoing(rivalry, views), askIncoming(rivalry, leadersIn(views))]);
 }

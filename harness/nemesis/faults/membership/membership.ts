@@ -1,5 +1,5 @@
+import { administeredFor } from "../../admin-requests.ts";
 import type { Fault } from "../../fault.ts";
-import { administeredFor } from "../../requests.ts";
 import { MEMBERSHIP_TARGETS } from "./membership-changes.ts";
 import { CHANGE_MEMBERS, MembershipNemesis, RESTORE_MEMBERS } from "./membership-nemesis.ts";
 

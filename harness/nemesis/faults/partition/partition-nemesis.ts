@@ -5,10 +5,15 @@ import type { FaultRecord } from "../../../core/faults.ts";
 import type { NodeId } from "../../../core/ids.ts";
 import type { Json } from "../../../core/json.ts";
 import { type Random, random, type Seed } from "../../../core/random.ts";
-import { type TargetSpec, type TargetSpecFormat, attempt, parseTargetSpec } from "../../attempt.ts";
-import { EXPLICIT, type ExplicitPartition, explicitPartitionSchema, ofNodes } from "../../explicit-values.ts";
+import { attempt, parseTargetSpec, type TargetSpec, type TargetSpecFormat } from "../../attempt.ts";
+import {
+  EXPLICIT,
+  type ExplicitPartition,
+  explicitPartitionSchema,
+  ofNodes,
+} from "../../explicit-values.ts";
 import type { Nemesis } from "../../package.ts";
-import { awaitLeaders, awaitPendingWrites } from "../../processes/moment.ts";
+import { awaitLeaders, awaitPendingWrites } from "../../processes/timing.ts";
 import { findLeaders, targetSize } from "../../targets.ts";
 import { describedGrudge } from "./describe-grudge.ts";
 import { type Partition, partitionOf, SHAPES, type Shape, splitBetween } from "./grudges.ts";
@@ -106,7 +111,10 @@ export class PartitionNemesis implements Nemesis {
   }
 
   /** The partition to inject, or the reason that none is possible. */
-  async #plan(spec: TargetSpec<PartitionTarget, ExplicitPartition>, start: number): Promise<Partition | string> {
+  async #plan(
+    spec: TargetSpec<PartitionTarget, ExplicitPartition>,
+    start: number,
+  ): Promise<Partition | string> {
     const { nodes } = this.#cluster;
     if (nodes.filter((node) => this.#isUp(node)).length < 2) return "fewer than two nodes are up";
     const partition =

@@ -4,7 +4,7 @@ import type { FaultRecord } from "../../../core/faults.ts";
 import type { NodeId } from "../../../core/ids.ts";
 import type { Json } from "../../../core/json.ts";
 import { random } from "../../../core/random.ts";
-import { type TargetSpecFormat, attempt, parseTargetSpec } from "../../attempt.ts";
+import { attempt, parseTargetSpec, type TargetSpecFormat } from "../../attempt.ts";
 import { EXPLICIT, type ExplicitNodes, explicitNodesSchema } from "../../explicit-values.ts";
 import type { NemesisContext } from "../../fault.ts";
 import type { NodeHolds } from "../../node-holds.ts";

@@ -1,5 +1,5 @@
 import type uPlot from "uplot";
-import type { Colors } from "../colours.ts";
+import type { Colors } from "../colors.ts";
 import type { Store } from "../store.ts";
 
 const OPACITY = 0.12;

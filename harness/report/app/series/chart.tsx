@@ -1,8 +1,8 @@
 import { useEffect, useRef } from "preact/hooks";
 import uPlot from "uplot";
 import { secondsTexts } from "../../html/svg/scale.ts";
-import type { Colors } from "../colours.ts";
-import { currentColors, onSchemeChange } from "../colours.ts";
+import type { Colors } from "../colors.ts";
+import { currentColors, onSchemeChange } from "../colors.ts";
 import type { Store } from "../store.ts";
 import type { Span } from "../timeline/view.ts";
 import { drawBands, drawViewMarkers } from "./bands.ts";

@@ -1,9 +1,9 @@
 import { useMemo } from "preact/hooks";
 import { countText, durationText } from "../../text/numbers.ts";
 import type { Store } from "../store.ts";
+import { boundsPointDrawer } from "./bounds-points.ts";
 import { Chart, type ChartSpec, type LineSpec } from "./chart.tsx";
 import { pointDrawer } from "./latency-points.ts";
-import { boundsPointDrawer } from "./ledger-points.ts";
 import { OUTCOMES, type Quantile, quantileSeries, rateSeries } from "./series-data.ts";
 
 const NODE_DASHES = [[], [8, 3], [3, 3], [10, 3, 2, 3], [2, 5]] as const;

@@ -1,10 +1,10 @@
 import { niceTicks, secondsTexts } from "../../html/svg/scale.ts";
 import { letterOf } from "../../text/letters.ts";
+import type { DrawInput } from "./draw-input.ts";
 import { drawFrames, drawTrack, type Pen } from "./draw-track.ts";
 import { type Geometry, xOf } from "./geometry.ts";
 import type { Track } from "./lanes.ts";
 import { FONT, fitted } from "./operation-text.ts";
-import type { DrawInput } from "./scene.ts";
 
 const BAND_OPACITY = 0.1;
 

@@ -1,8 +1,8 @@
 import { OUTCOME_NAMES } from "../../page/operation-table.ts";
+import type { DrawInput } from "./draw-input.ts";
 import { timeAt, xOf } from "./geometry.ts";
 import { firstFrom, type Track } from "./lanes.ts";
 import { FONT, fitted, shortText } from "./operation-text.ts";
-import type { DrawInput } from "./scene.ts";
 
 export interface Pen extends DrawInput {
   readonly letters: ReadonlyMap<number, string>;

@@ -1,6 +1,6 @@
-import { currentColors, onSchemeChange } from "../colours.ts";
+import { currentColors, onSchemeChange } from "../colors.ts";
 import { matches } from "../search.ts";
-import type { ViewState, Store } from "../store.ts";
+import type { Store, ViewState } from "../store.ts";
 import { drawTimeline } from "./draw-timeline.ts";
 import { type Geometry, geometryOf } from "./geometry.ts";
 import { lanesOf } from "./lanes.ts";

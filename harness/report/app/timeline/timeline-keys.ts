@@ -1,4 +1,12 @@
-import { nextFault, pan, select, showAll, showFinding, stepThroughFinding, zoom } from "../actions.ts";
+import {
+  nextFault,
+  pan,
+  select,
+  showAll,
+  showFinding,
+  stepThroughFinding,
+  zoom,
+} from "../actions.ts";
 import type { Store } from "../store.ts";
 import { placeOf } from "./hit.ts";
 import { firstFrom } from "./lanes.ts";

@@ -1,0 +1,37 @@
+/** What `import { ... } from "faultline"` gives. */
+
+export {
+  defineWorkload,
+  type Request,
+  type WorkloadOfRequests,
+} from "../../workloads/define-workload.ts";
+export type { Workload } from "../../workloads/workload.ts";
+export type { Checker } from "../checkers/checker.ts";
+export {
+  type CheckerOfViolations,
+  defineChecker,
+  type Violation,
+} from "../checkers/define-checker.ts";
+export { traceparent } from "../client/correlation.ts";
+export {
+  DefiniteFailure,
+  type ServerClient,
+  type ServerClient as ServiceClient,
+  type ServerEndpoint,
+  type ServerNode,
+  type ServerNode as ServiceNode,
+} from "../cluster/server/server.ts";
+export type { History, Operation } from "../core/history.ts";
+export type { FaultDefinition } from "../nemesis/defined-fault.ts";
+export { type Config, defineConfig } from "../system/config.ts";
+export { type CheckOptions, type CheckResult, check } from "./check.ts";
+export { defineFault } from "./define-fault.ts";
+export { defineSystem, type SystemDefinition } from "./define-system.ts";
+export { type Find, type HuntOptions, type HuntResult, hunt } from "./hunt.ts";
+export { matchers } from "./matchers.ts";
+export { type RecordingOptions, recordHistory } from "./record-history.ts";
+export { type ReplayOptions, replay } from "./replay.ts";
+export { run } from "./run.ts";
+export type { RunOptions } from "./run-options.ts";
+export type { RunResult } from "./run-result.ts";
+export { type ClusterOptions, type TestCluster, withCluster } from "./with-cluster.ts";

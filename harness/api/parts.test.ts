@@ -1,0 +1,35 @@
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { packageRoot } from "../node/compiled-entry.ts";
+
+const NOT_OURS = /(test|contract)\.ts$|testing|registry/;
+const IMPORT = /^import (\{[^}]*\}) from "(?:\.\.\/)+harness\/[^"]+"/gm;
+const EXPORTED = /^export (\{[^}]*\}|\*) from "(.+)"/gm;
+
+const namesIn = (braces) =>
+  braces
+    .slice(1, -1)
+    .split(",")
+    .map((name) => name.trim())
+    .filter((name) => name !== "" && !name.startsWith("type "))
+    .map((name) => name.split(" as ")[0]);
+const exportsOf = (path) =>
+  [...readFileSync(path, "utf8").matchAll(EXPORTED)].flatMap(([, names, from]) =>
+    names === "*" ? exportsOf(join(path, "..", from)) : namesIn(names),
+  );
+
+test("the workloads that come with Faultline use nothing that a user's cannot", () => {
+  const folder = join(packageRoot(), "workloads");
+  const files = readdirSync(folder, { recursive: true }).filter(
+    (file) => file.endsWith(".ts") && !NOT_OURS.test(file),
+  );
+  const used = files.flatMap((file) =>
+    [...readFileSync(join(folder, file), "utf8").matchAll(IMPORT)].flatMap(([, names]) =>
+      namesIn(names),
+    ),
+  );
+  expect(used.length).toBeGreaterThan(100);
+  const given = exportsOf(join(packageRoot(), "harness/api/parts.ts"));
+  expect([...new Set(used)].filter((name) => !given.includes(name))).toEqual([]);
+});

@@ -1,0 +1,57 @@
+/** What `import { ... } from "faultline/parts"` gives: all that the workloads that come with Faultline are made of. */
+
+export { counterBounds } from "../checkers/collections/counters/counter.ts";
+export { queue } from "../checkers/collections/queues/queue.ts";
+export { setFull } from "../checkers/collections/sets/set-full.ts";
+export {
+  healedAtNs,
+  restOf,
+  SETTLE_MS,
+  whyNotSettled,
+} from "../checkers/consistency/convergence/settling.ts";
+export { ladder } from "../checkers/consistency/ladder/ladder.ts";
+export { staleness } from "../checkers/consistency/staleness/checker.ts";
+export { defineChecker } from "../checkers/define-checker.ts";
+export { namedReason, verdictOn } from "../checkers/findings.ts";
+export { linearizable } from "../checkers/linearizability/linearizable.ts";
+export { whyNothingIsProven } from "../checkers/nothing-succeeded.ts";
+export { outcomesOf } from "../checkers/outcomes-of.ts";
+export { TRANSACTION_ANOMALIES } from "../checkers/transactions/anomalies/meanings.ts";
+export { isolation } from "../checkers/transactions/levels/isolation.ts";
+export { ISOLATION_MODELS } from "../checkers/transactions/levels/isolation-level.ts";
+export { listAppend } from "../checkers/transactions/list-append.ts";
+export {
+  forbiddenFirst,
+  judgeModels,
+  modelsBrokenBy,
+  modelsImpliedBy,
+} from "../checkers/transactions/models.ts";
+export { rwRegister } from "../checkers/transactions/rw-register.ts";
+export type { Client, Session } from "../client/client.ts";
+export { LeaderSeeker } from "../client/leader-seeker.ts";
+export {
+  completionOfErrorReply,
+  completionOfMalformedReply,
+  completionOfThrown,
+  errorMeaning,
+} from "../client/outcomes.ts";
+export { START_BALANCE } from "../core/accounts.ts";
+export { assertNever } from "../core/assert.ts";
+export { objectModelsIn, transactionModelsIn } from "../core/consistency.ts";
+export { UsageError } from "../core/errors.ts";
+export { pairsOf, wordOf } from "../core/exact.ts";
+export { outcomeOf } from "../core/history.ts";
+export { NEMESIS, NS_PER_MS } from "../core/ids.ts";
+export { canonicalJson, compareJson, jsonEqual } from "../core/json.ts";
+export { harnessNote } from "../core/notes.ts";
+export { errorName, lineOf } from "../core/op.ts";
+export { PersistentList } from "../core/persistent-list.ts";
+export { DEFAULT_TRANSACTION_SHAPE } from "../core/plan.ts";
+export { random } from "../core/random.ts";
+export { renderFinding, renderResult, renderText } from "../core/render.ts";
+export { SetAsideTally } from "../core/set-aside.ts";
+export { joinText, opRange, opRef, opRefs, text } from "../core/text.ts";
+export { unknownName } from "../core/unknown-name.ts";
+export { unknownHere, wrongLine } from "../core/wrong-line.ts";
+export { followedBy } from "../generator/followed-by.ts";
+export * from "../generator/index.ts";

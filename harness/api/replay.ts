@@ -1,0 +1,56 @@
+import type { Workload } from "../../workloads/workload.ts";
+import { SIM_CAPABILITIES } from "../cluster/sim/sim-disturbances.ts";
+import { commandToReplay } from "../hunt/replay/command-to-replay.ts";
+import { readRecording } from "../hunt/replay/recording.ts";
+import { replayable } from "../hunt/replay/replayable.ts";
+import { simulateAndSave } from "../hunt/save-run.ts";
+import { caseOf } from "../run/case.ts";
+import { openDriver } from "../run/drivers/open-driver.ts";
+import type { System } from "../system/system.ts";
+import { isOnlyHere } from "../system/user-systems.ts";
+import { runOnNodes } from "./run.ts";
+import type { RunOptions } from "./run-options.ts";
+import { type RunResult, resultOf } from "./run-result.ts";
+
+/** Where a run is done again, and its parts that stand in a test. */
+export interface ReplayOptions extends Pick<RunOptions, "log" | "on" | "out" | "signal"> {
+  /** What `defineSystem` gave, if the run was of one. */
+  readonly system?: System;
+  /** What `defineWorkload` gave, if the run had one. */
+  readonly workload?: Workload;
+}
+
+/**
+ * Does again what a run did: the same operations and faults at the same times. The simulator repeats its runs exactly; on real
+ * nodes the timing is another one.
+ *
+ * @param recorded the folder of a run, or its `plan.json`.
+ * @throws UsageError when there is no run, or one that cannot be repeated so.
+ */
+export async function replay(recorded: string, options: ReplayOptions = {}): Promise<RunResult> {
+  const { log = () => {}, out = "results", system, workload } = options;
+  const recording = readRecording(recorded);
+  const testCase = caseOf(recording.plan, system, workload);
+  const { on = recording.plan.driver } = options;
+  const startedAt = new Date().toISOString();
+  if (on === "sim") {
+    const { plan, remarks } = replayable(recording, on, SIM_CAPABILITIES);
+    for (const remark of remarks) log(remark);
+    const reproduce = commandToReplay(plan, out);
+    const { data, folder } = await simulateAndSave({ ...plan, startedAt, reproduce }, out);
+    return resultOf(data, folder);
+  }
+  const { nodes, settings } = recording.plan;
+  const driver = await openDriver(testCase.system, {
+    on,
+    nodeCount: nodes.length,
+    settings,
+    say: log,
+  });
+  const { plan, remarks } = replayable(recording, on, driver.abilities);
+  for (const remark of remarks) log(remark);
+  const isInTest = workload !== undefined || isOnlyHere(testCase.system);
+  const reproduce = isInTest ? recording.plan.reproduce : commandToReplay(plan, out);
+  const again = { ...testCase, plan: { ...plan, startedAt, reproduce } };
+  return runOnNodes(again, driver, { ...options, out });
+}

@@ -1,0 +1,171 @@
+import type { DraftFinding } from "../../../core/render.ts";
+import { joinText, opRef, type Text, text } from "../../../core/text.ts";
+import { type Bounds, finalBounds, isWithin, openBounds, reachableTotals } from "./bounds.ts";
+import type { CounterHistory, CounterRead } from "./counter-history.ts";
+
+/** What is wrong with the value of a counter. */
+export type CounterAnomaly =
+  | "impossible-value"
+  | "stale-read"
+  | "lost-write"
+  | "repeated-write"
+  | "wrong-total"
+  | "divergence";
+
+/** A value that the adds begun by the end of the read cannot make. */
+export function impossibleValue(
+  counter: CounterHistory,
+  read: CounterRead,
+  possible: Bounds,
+): DraftFinding | null {
+  if (isWithin(read, possible)) return null;
+  return finding(
+    counter,
+    "impossible-value",
+    [read],
+    [
+      text`${named(read)} shows ${read.value}`,
+      `all adds that had begun when it ended make ${span(possible)}`,
+    ],
+  );
+}
+
+/** A value that leaves out, or repeats, what was acknowledged before the read began. */
+export function staleValue(
+  counter: CounterHistory,
+  read: CounterRead,
+  recent: Bounds,
+): DraftFinding | null {
+  if (isWithin(read, recent)) return null;
+  return finding(
+    counter,
+    "stale-read",
+    [read],
+    [
+      text`${named(read)} shows ${read.value}`,
+      `with all adds that were acknowledged before it began, and any that were open while it ran, it would show ${span(recent)}`,
+    ],
+  );
+}
+
+/** What is wrong with reads after everything had settled. */
+export function settledFindings(
+  counter: CounterHistory,
+  settled: readonly CounterRead[],
+): readonly DraftFinding[] {
+  const total = finalBounds(counter.adds);
+  const wrong = settled.filter((read) => !isWithin(read, total));
+  const [first] = wrong;
+  if (first === undefined)
+    return [...unreachableTotals(counter, settled), ...disagreement(counter, settled)];
+  const right = settled.find((read) => isWithin(read, total));
+  const steps = [
+    text`after everything had settled, ${named(first)} shows ${first.value}`,
+    `all acknowledged adds, and any of those without an answer, make ${span(total)}`,
+  ];
+  if (right !== undefined)
+    return [
+      finding(
+        counter,
+        "divergence",
+        [first, right],
+        [...steps, text`${named(right)} shows ${right.value}`],
+      ),
+    ];
+  steps.push(`none of the ${settled.length} reads of that time is within these bounds`);
+  return [finding(counter, nameOfWrongTotal(counter, first, total), wrong, steps)];
+}
+
+/** A final read that overlaps or precedes an add must still count the adds that were acknowledged before it. */
+export function wrongFinalValue(
+  counter: CounterHistory,
+  read: CounterRead,
+  recent: Bounds,
+): DraftFinding | null {
+  if (isWithin(read, recent)) return null;
+  return finding(
+    counter,
+    nameOfWrongTotal(counter, read, recent),
+    [read],
+    [
+      text`${named(read)} is final and shows ${read.value}`,
+      `the adds that were acknowledged before it, and any concurrent adds, make ${span(recent)}`,
+    ],
+  );
+}
+
+/** Maelstrom's rule for reads that are marked as final: an indeterminate add counts in full or not at all. */
+function unreachableTotals(
+  counter: CounterHistory,
+  settled: readonly CounterRead[],
+): readonly DraftFinding[] {
+  const finals = settled.filter(({ isFinal }) => isFinal);
+  if (finals.length === 0) return [];
+  const isReachable = reachableTotals(counter.adds);
+  return finals
+    .filter(({ value }) => !isReachable(value))
+    .map((read) =>
+      finding(
+        counter,
+        "impossible-value",
+        [read],
+        [
+          text`${named(read)} is final and shows ${read.value}`,
+          "no subset of the indeterminate adds, together with the acknowledged adds, has this sum",
+        ],
+      ),
+    );
+}
+
+function disagreement(
+  counter: CounterHistory,
+  settled: readonly CounterRead[],
+): readonly DraftFinding[] {
+  const [first] = settled;
+  if (first === undefined) return [];
+  const least = settled.reduce((low, read) => (read.value < low.value ? read : low), first);
+  const most = settled.reduce((high, read) => (read.value > high.value ? read : high), first);
+  const open = openBounds(counter.adds);
+  const allowed = open.high > -open.low ? open.high : -open.low;
+  if (most.value - least.value <= allowed) return [];
+  return [
+    finding(
+      counter,
+      "divergence",
+      [least, most],
+      [
+        text`after everything had settled, ${named(least)} shows ${least.value}`,
+        text`and ${named(most)} shows ${most.value}`,
+        `adds without an answer explain a difference of ${allowed}`,
+      ],
+    ),
+  ];
+}
+
+/** Where there are decrements, a total that is too low may have lost an increment or counted a decrement twice. */
+function nameOfWrongTotal(
+  { adds }: CounterHistory,
+  { value }: CounterRead,
+  { low }: Bounds,
+): CounterAnomaly {
+  if (adds.some(({ delta }) => delta < 0n)) return "wrong-total";
+  return value < low ? "lost-write" : "repeated-write";
+}
+
+function finding(
+  { key }: CounterHistory,
+  anomaly: CounterAnomaly,
+  reads: readonly CounterRead[],
+  steps: readonly Text[],
+): DraftFinding {
+  const ops = reads.flatMap(({ callLine, endLine }) => [callLine, endLine]).sort((a, b) => a - b);
+  return { anomaly, message: joinText(steps, "\n"), ops, ...(key !== undefined && { key }) };
+}
+
+function named({ callLine, process, node }: CounterRead): Text {
+  return text`the read at ${opRef(callLine)} (process ${process}${node === undefined ? "" : ` at ${node}`})`;
+}
+
+function span({ low, high }: Bounds): string {
+  return low === high ? `${low}` : `between ${low} and ${high}`;
+}

@@ -1,0 +1,55 @@
+import { NS_PER_MS } from "../../../core/ids.ts";
+import type { JsonObject } from "../../../core/json.ts";
+import type { Finding } from "../../../core/verdict.ts";
+import { quantiles } from "../../consistency/staleness/quantiles.ts";
+import type { QueuedElement } from "./queue-history.ts";
+import type { QueueSurvey } from "./queue-survey.ts";
+
+/**
+ * The figures of Jepsen's `total-queue`, and how long elements waited: from the call of their enqueue to the end of the dequeue
+ * that took them.
+ *
+ * @param strange what is wrong with single elements that came out.
+ * @param order what is wrong with their order; null: nobody looked.
+ */
+export function queueFigures(
+  surveys: readonly QueueSurvey[],
+  strange: readonly Finding[],
+  order: readonly Finding[] | null,
+): JsonObject {
+  const elements = surveys.flatMap(({ queue }) => queue.elements);
+  const sum = (countOf: (element: QueuedElement) => number): number =>
+    elements.reduce((total, element) => total + countOf(element), 0);
+  const count = (name: string) =>
+    [...strange, ...(order ?? [])].filter(({ anomaly }) => anomaly === name).length;
+  return {
+    queues: surveys.length,
+    attempted: sum(({ enqueues, failed }) => Math.max(enqueues.length, failed === null ? 0 : 1)),
+    acknowledged: sum(acknowledgedCount),
+    dequeued: sum(({ dequeues }) => dequeues.length),
+    recovered: sum(recoveredCount),
+    lost: surveys.reduce((total, { shortage }) => total + shortage.lostCount, 0),
+    missing: surveys.reduce((total, { shortage }) => total + shortage.missing.length, 0),
+    unexpected: count("thin-air-read") + count("aborted-read"),
+    duplicated: count("duplicated-element"),
+    reordered: order && count("reordered-elements"),
+    falseEmpty: order && count("false-empty"),
+    drained: surveys.filter(({ shortage }) => shortage.drained !== null).length,
+    waitedMs: quantiles(elements.flatMap(waitedMs)),
+  };
+}
+
+function acknowledgedCount({ enqueues }: QueuedElement): number {
+  return enqueues.filter(({ acknowledged }) => acknowledged !== null).length;
+}
+
+/** Those that came out although their enqueue was not acknowledged. */
+function recoveredCount(element: QueuedElement): number {
+  const { dequeues, enqueues } = element;
+  return Math.max(0, Math.min(dequeues.length, enqueues.length) - acknowledgedCount(element));
+}
+
+function waitedMs({ enqueues, dequeues }: QueuedElement): readonly number[] {
+  const [put, took] = [enqueues[0], dequeues[0]];
+  return put && took ? [Math.max(0, took.end.ns - put.call.ns) / NS_PER_MS] : [];
+}

@@ -1,0 +1,306 @@
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import type { ConsistencyModel } from "../../../core/consistency.ts";
+import { History, type Operation, outcomeOf } from "../../../core/history.ts";
+import type { Json } from "../../../core/json.ts";
+import { linearizable } from "../../linearizability/linearizable.ts";
+import { historyOf } from "../../testing/histories.ts";
+import {
+  type Deed,
+  interleaved,
+  LADDER_CASES,
+  type Turn,
+  turnsOf,
+} from "../../testing/interleaved.ts";
+import { queue } from "./queue.ts";
+
+const BUDGET = { timeoutMs: 10_000, memoryMb: 256 };
+
+const put = (element: number, type: Deed["type"] = "ok"): Deed => ({
+  f: "enqueue",
+  key: "k",
+  value: element,
+  type,
+});
+const take = (element: number | null): Deed => ({
+  f: "dequeue",
+  key: "k",
+  value: null,
+  type: "ok",
+  result: element,
+});
+/** A dequeue without an end; null: it does not tell what it was about to take. */
+const taking = (observed: number | null): Deed => ({
+  f: "dequeue",
+  key: "k",
+  value: null,
+  type: "info",
+  ...(observed !== null && { observed }),
+});
+
+/** Each deed from its beginning to its end before the next. */
+const oneByOne = (...deeds: readonly Deed[]): readonly Turn[] =>
+  deeds.flatMap((deed) => [
+    { process: 0, deed },
+    { process: 0, deed },
+  ]);
+
+const check = (
+  turns: readonly Turn[],
+  claimed: readonly ConsistencyModel[] | null = null,
+  settleMs = 0,
+) => queue({ claimed, settleMs }).check(interleaved(turns), BUDGET);
+
+test("tutorial: what was acknowledged comes out, or is still in the queue", async () => {
+  expect(await check(oneByOne(put(1), put(2), take(2), take(1), take(null)))).toMatchObject({
+    valid: true,
+    details: { attempted: 2, acknowledged: 2, dequeued: 2, lost: 0, missing: 0, drained: 1 },
+  });
+  const lost = await check(oneByOne(put(1), put(2), take(2), take(null)));
+  expect(lost).toMatchObject({ valid: false, details: { dequeued: 1, lost: 1 } });
+  expect(lost.findings).toEqual([
+    {
+      anomaly: "lost-write",
+      key: "k",
+      messageParts: expect.any(Array),
+      message: [
+        "the enqueue of element 1 (line 1) was acknowledged (line 2)",
+        "no dequeue took it, or can have taken it",
+        "after everything had settled, the dequeue at line 7 (process 0) found the queue empty",
+      ].join("\n"),
+      ops: [0, 1, 6, 7],
+    },
+  ]);
+});
+
+test("the order counts where queues are to be linearizable, and only there", async () => {
+  const turns = oneByOne(put(1), put(2), take(2), take(1), take(null));
+  expect(await check(turns, ["linearizable"])).toMatchObject({
+    valid: false,
+    findings: [{ anomaly: "reordered-elements", ops: [0, 1, 2, 3, 4, 5, 6, 7] }],
+    details: { reordered: 1, falseEmpty: 0 },
+  });
+  const early = oneByOne(put(1), take(null), take(1));
+  expect((await check(early, ["no-lost-writes"])).valid).toBe(true);
+  expect(await check(early, ["linearizable"])).toMatchObject({
+    valid: false,
+    findings: [{ anomaly: "false-empty" }],
+  });
+});
+
+test.each([
+  ["an element that nobody enqueued", oneByOne(put(1), take(9)), "thin-air-read"],
+  ["one that was enqueued only later", oneByOne(take(1), put(1)), "thin-air-read"],
+  ["one whose enqueue failed", oneByOne(put(1), put(2, "fail"), take(2)), "aborted-read"],
+  ["one that comes twice", oneByOne(put(1), take(1), take(1)), "duplicated-element"],
+  [
+    "twice put, thrice taken",
+    oneByOne(put(1), put(1), take(1), take(1), take(1)),
+    "duplicated-element",
+  ],
+  [
+    "taken again before it was put again",
+    oneByOne(put(1), take(1), take(1), put(1)),
+    "duplicated-element",
+  ],
+])("%s is wrong under every claim, and told once", async (_, turns, anomaly) => {
+  for (const claim of [[], ["linearizable"]] as const)
+    expect((await check(turns, claim)).findings).toMatchObject([{ anomaly }]);
+});
+
+test("many findings of one kind do not hide others", async () => {
+  const many = [1, 2, 3, 4, 5, 6, 7].flatMap((element) => [
+    put(element),
+    take(element),
+    take(element),
+  ]);
+  const { findings, reason } = await check(oneByOne(...many, put(9), take(null)));
+  const names = findings?.map(({ anomaly }) => anomaly);
+  expect(names).toEqual([...Array(5).fill("duplicated-element"), "lost-write"]);
+  expect(reason).toContain("(and 7 more)");
+});
+
+test("an enqueue without an end may come out, once, or not at all", async () => {
+  const came = oneByOne(put(1), put(2, "info"), take(1), take(2), take(null));
+  expect(await check(came)).toMatchObject({ valid: true, details: { recovered: 1 } });
+  expect((await check(oneByOne(put(1), put(2, "info"), take(1), take(null)))).valid).toBe(true);
+});
+
+test("a dequeue without an end excuses what it was about to take, or any one element", async () => {
+  const with_ = (...takes: readonly Deed[]) =>
+    check(oneByOne(put(1), put(2), ...takes, take(null)));
+  expect((await with_(taking(1), take(2))).valid).toBe(true);
+  expect((await with_(taking(2), take(2))).findings).toMatchObject([{ anomaly: "lost-write" }]);
+  expect((await with_(taking(null), take(2))).valid).toBe(true);
+  expect((await with_(taking(null), taking(2))).valid).toBe(true);
+  const both = await with_(taking(null));
+  expect(both).toMatchObject({ valid: false, details: { lost: 1, missing: 2 } });
+  expect(both.findings?.[0]?.message).toContain(
+    "no dequeue returned any of these 2, and at most 1 went to dequeues that never returned (line 5)",
+  );
+});
+
+test("without an acknowledged enqueue, or a dequeue that found nothing when all had settled, nothing is known", async () => {
+  expect(await check(oneByOne(put(1, "fail"), take(null)))).toMatchObject({
+    valid: "unknown",
+    reason: "No enqueue was acknowledged.",
+  });
+  const left = oneByOne(put(1), put(2), take(1));
+  expect(await check(left, null, 500)).toMatchObject({
+    valid: "unknown",
+    reason: expect.stringContaining("of 1 of 1 queues: no dequeue that found nothing began 500 ms"),
+  });
+  expect((await check(left, ["linearizable"], 500)).valid).toBe(true);
+  expect((await check(left, ["read-your-writes"], 500)).valid).toBe(true);
+  // Nothing is missing, so nobody has to look.
+  expect((await check(oneByOne(put(1), take(1)), null, 500)).valid).toBe(true);
+});
+
+test("nothing settles while a fault is in place", async () => {
+  const cut = historyOf([{ atMs: 0, nemesis: { fault: "partition", phase: "start" } }]).ops;
+  const rest = interleaved(oneByOne(put(1), take(null))).ops;
+  const lines = [...cut, ...rest].map((op, index) => ({ ...op, index }));
+  expect(
+    await queue({ claimed: null, settleMs: 0 }).check(new History(lines), BUDGET),
+  ).toMatchObject({
+    valid: "unknown",
+    reason: expect.stringContaining("a fault stayed in place to the end"),
+  });
+});
+
+test("other operations are refused", async () => {
+  const push: Deed = { f: "push", key: "k", value: 1, type: "ok" };
+  await expect(check(oneByOne(push))).rejects.toThrow("this checker does not know 'push'");
+});
+
+const element = fc.nat({ max: 2 });
+const deeds = fc.oneof(
+  fc
+    .record({ element, type: fc.constantFrom("ok", "ok", "fail", "info") })
+    .map(({ element: own, type }) => put(own, type as Deed["type"])),
+  fc.option(element, { freq: 3 }).map(take),
+  fc.option(element).map(taking),
+);
+
+/** The definitions, word by word: every way to hand what is missing to dequeues without an end is tried. */
+function twin({ operations }: History) {
+  const puts = operations.filter(({ invoke }) => invoke.f === "enqueue");
+  const takes = operations.filter(({ invoke }) => invoke.f === "dequeue");
+  const lastPutNs = Math.max(
+    0,
+    ...puts.map(({ invoke, completion }) => (completion ?? invoke).time),
+  );
+  const returned = takes.filter((one) => outcomeOf(one) === "ok");
+  const isDrained = returned.some(
+    ({ invoke, completion }) => completion?.value === null && invoke.time >= lastPutNs,
+  );
+  const missing = [0, 1, 2].flatMap((own) => {
+    const acknowledged = puts.filter((one) => one.invoke.value === own && outcomeOf(one) === "ok");
+    const came = returned.filter(({ completion }) => completion?.value === own);
+    return acknowledged.slice(came.length).map(() => own);
+  });
+  const open = takes.filter((one) => outcomeOf(one) === "info");
+  // One that was about to take an element that came out may be left over, and takes nothing else.
+  const lost = isDrained
+    ? leastLost(
+        missing,
+        open.map(({ completion }) => completion?.observed ?? null),
+      )
+    : 0;
+  return { lost, strange: [0, 1, 2].filter((own) => isStrange(own, puts, returned)).length };
+}
+
+function leastLost(missing: readonly number[], takers: readonly Json[]): number {
+  const [taker, ...others] = takers;
+  if (taker === undefined) return missing.length;
+  const taken = missing.flatMap((own, at) =>
+    taker === null || taker === own ? [leastLost(missing.toSpliced(at, 1), others)] : [],
+  );
+  return Math.min(leastLost(missing, others), ...taken);
+}
+
+/** Some dequeue ended when the element had been put in less often than it had come out. */
+function isStrange(own: number, puts: readonly Operation[], takes: readonly Operation[]): boolean {
+  const ends = takes.flatMap(({ completion }) =>
+    completion?.value === own ? [completion.index] : [],
+  );
+  const begun = puts.filter((one) => one.invoke.value === own && outcomeOf(one) !== "fail");
+  return ends.some((end) => {
+    const before = begun.filter(({ invoke }) => invoke.index < end).length;
+    return ends.filter((other) => other <= end).length > before;
+  });
+}
+
+const random = turnsOf(deeds, { processes: 3, maxTurns: 18 });
+
+test("agrees with the definitions on random histories", async () => {
+  await fc.assert(
+    fc.asyncProperty(random, async (turns) => {
+      const history = interleaved(turns);
+      const {
+        details,
+        findings = [],
+        valid,
+      } = await queue({ claimed: [], settleMs: 0 }).check(history, BUDGET);
+      const { lost, strange } = twin(history);
+      expect(details).toMatchObject({ lost });
+      expect(findings).toHaveLength(strange);
+      expect(valid === false).toBe(strange > 0);
+    }),
+    { numRuns: LADDER_CASES },
+  );
+});
+
+test("accuses a queue that is to be linearizable exactly when the model does", async () => {
+  const seen = { accused: 0, legal: 0 };
+  await fc.assert(
+    fc.asyncProperty(random, async (turns) => {
+      const history = interleaved(turns);
+      const { valid } = await queue({ claimed: ["linearizable"], settleMs: 0 }).check(
+        history,
+        BUDGET,
+      );
+      const exact = await linearizable({ model: "fifo-queue", initial: null }).check(
+        history,
+        BUDGET,
+      );
+      expect(valid === false).toBe(exact.valid === false);
+      seen[valid === false ? "accused" : "legal"]++;
+    }),
+    { numRuns: LADDER_CASES },
+  );
+  expect(Math.min(seen.accused, seen.legal)).toBeGreaterThan(LADDER_CASES / 20);
+});
+
+test("a drain takes out a list, and leaves nothing", async () => {
+  const drain = (elements: readonly number[] | null): Deed => ({
+    f: "drain",
+    key: "k",
+    value: null,
+    type: elements === null ? "info" : "ok",
+    ...(elements !== null && { result: elements }),
+  });
+  const puts = [put(1), put(2), put(3), take(2)];
+  const late = 5_000;
+  expect(await check(oneByOne(...puts, drain([3, 1])), null, late)).toMatchObject({ valid: true });
+  const lost = await check(oneByOne(...puts, drain([3])), null, late);
+  expect(lost).toMatchObject({ valid: false, details: { lost: 1 } });
+  expect(lost.findings?.[0]?.message).toContain("the enqueue of element 1");
+  const [strange] = (await check(oneByOne(...puts, drain([1, 3, 9])), null, late)).findings ?? [];
+  expect(strange?.anomaly).toBe("thin-air-read");
+  // One without an end may have taken all.
+  const excused = await check(oneByOne(...puts, drain(null), drain([])), null, late);
+  expect(excused).toMatchObject({ valid: true });
+  expect(await check(oneByOne(...puts, drain([1, 3])), ["linearizable"], late)).toMatchObject({
+    valid: "unknown",
+    reason: expect.stringContaining("is not judged where a queue was drained"),
+  });
+});
+
+test("where a broker may give elements again, that is counted and no error, and nor is their order", async () => {
+  const history = interleaved(oneByOne(put(1), put(2), take(2), take(1), take(1), take(null)));
+  const judge = (mayComeAgain: boolean) =>
+    queue({ claimed: ["linearizable"], mayComeAgain, settleMs: 0 }).check(history, BUDGET);
+  expect(await judge(true)).toMatchObject({ valid: true, details: { duplicated: 1 } });
+  expect(await judge(false)).toMatchObject({ valid: false, details: { duplicated: 1 } });
+});

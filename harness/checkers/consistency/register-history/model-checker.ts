@@ -1,0 +1,53 @@
+import type { ConsistencyModel } from "../../../core/consistency.ts";
+import type { Json } from "../../../core/json.ts";
+import type { CheckerResult } from "../../../core/verdict.ts";
+import type { Checker } from "../../checker.ts";
+import { whyNothingIsProven } from "../../nothing-succeeded.ts";
+import type { SettledOptions } from "../convergence/settled-reads.ts";
+import { healedAtNs, SETTLE_MS } from "../convergence/settling.ts";
+import { concluded } from "../ladder/conclude.ts";
+import { judgeLinearizable } from "../ladder/judge.ts";
+import { REGISTER_ANOMALIES } from "./anomalies.ts";
+import { type ModelResult, refutesWhole } from "./model-result.ts";
+import { isAmbiguous, type RegisterHistory } from "./register-history.ts";
+import { registerHistoryOf } from "./register-history-of.ts";
+
+/** A model's checker, which may look at when the last fault was healed. */
+export type WholeModelChecker = (history: RegisterHistory, settled: SettledOptions) => ModelResult;
+
+/** One model's checker for whole histories: valid when the model holds. */
+export function modelChecker(
+  model: ConsistencyModel,
+  judge: WholeModelChecker,
+  initial: Json,
+): Checker {
+  return {
+    name: model,
+    anomalies: REGISTER_ANOMALIES,
+    async check(history, budget) {
+      const registers = registerHistoryOf(history, initial);
+      const settled = { healedNs: healedAtNs(history), settleMs: SETTLE_MS };
+      if (isAmbiguous(registers)) {
+        const unknown = { valid: "unknown", reason: registers.ambiguous } as const;
+        if (registers.withoutDeletedReads === undefined) return unknown;
+        const partial = judge(registers.withoutDeletedReads, settled);
+        if (refutesWhole(partial)) return resultOf(partial);
+        const strongest = await judgeLinearizable(history, initial, budget);
+        const implied = concluded(new Map([[strongest.model, strongest]])).get(model);
+        return implied?.holds === true ? resultOf({ ...implied, anomalies: [] }) : unknown;
+      }
+      const found = judge(registers, settled);
+      const doubt = found.holds === true ? whyNothingIsProven(history) : null;
+      return doubt === null ? resultOf(found) : { valid: "unknown", reason: doubt };
+    },
+  };
+}
+
+function resultOf({ anomalies, holds, reason, undetermined }: ModelResult): CheckerResult {
+  return {
+    valid: holds,
+    ...(reason !== undefined && { reason }),
+    ...(anomalies.length > 0 && { findings: anomalies }),
+    ...(undetermined !== undefined && { details: { undetermined } }),
+  };
+}

@@ -1,0 +1,31 @@
+import type { History } from "../../../core/history.ts";
+import type { Json } from "../../../core/json.ts";
+import { collectOperations } from "./collect.ts";
+import { type Ambiguous, isAmbiguous, type RegisterHistory } from "./register-history.ts";
+import { resolveReads } from "./resolve.ts";
+
+/**
+ * Reads, writes, deletes and compare-and-sets as checkers of consistency models see them.
+ *
+ * @param initial what every key holds at first.
+ * @returns ambiguous when a value that was read has two possible writers.
+ * @throws UsageError for an operation that registers do not know.
+ */
+export function registerHistoryOf(
+  history: History,
+  initial: Json = null,
+): RegisterHistory | Ambiguous {
+  const collection = collectOperations(history, initial);
+  const whole = resolveReads(collection, initial);
+  if (!isAmbiguous(whole)) return whole;
+  const deleted = new Set(
+    collection.operations.flatMap(({ f, writtenText }) => (f === "delete" ? [writtenText] : [])),
+  );
+  if (deleted.size === 0) return whole;
+  // All deletes of a key write the same value, so a read of a missing key does not identify one of them.
+  const operations = collection.operations.filter(
+    ({ f, readText }) => f !== "read" || !deleted.has(readText),
+  );
+  const rest = resolveReads({ ...collection, operations }, initial);
+  return isAmbiguous(rest) ? whole : { ...whole, withoutDeletedReads: rest };
+}

@@ -1,0 +1,15 @@
+import type { Text } from "../../../core/text.ts";
+import type { Finding } from "../../../core/verdict.ts";
+import { findingOf } from "../register-history/model-result.ts";
+import type { RegisterHistory, RegisterOp } from "../register-history/register-history.ts";
+
+/** A finding about one key, that of the last operation. */
+export function sessionFinding(
+  history: RegisterHistory,
+  anomaly: string,
+  ops: readonly RegisterOp[],
+  steps: readonly Text[],
+): Finding {
+  const key = history.keys[ops.at(-1)?.key ?? 0] ?? null;
+  return { ...findingOf(history, anomaly, ops, steps), key };
+}

@@ -1,0 +1,121 @@
+import { assertNever } from "../../core/assert.ts";
+import { faultRecords } from "../../core/faults.ts";
+import type { History, Operation } from "../../core/history.ts";
+import { NS_PER_MS } from "../../core/ids.ts";
+import type { ThresholdName, Thresholds } from "../../core/thresholds.ts";
+import type { Finding } from "../../core/verdict.ts";
+import type { Checker } from "../checker.ts";
+import { longestOutage } from "./availability-outage.ts";
+import { recoveries } from "./availability-recovery.ts";
+
+/** What was measured, and the history lines that show it. */
+interface Measured {
+  readonly ms: number;
+  readonly ops: readonly number[];
+  readonly words: string;
+}
+
+/** Whether the run stayed within what a user allows: outages, recovery and latencies. */
+export function thresholds(limits: Thresholds): Checker {
+  return {
+    name: "thresholds",
+    anomalies: { "past-threshold": "It took longer than the run allows." },
+    async check(history) {
+      const findings: Finding[] = [];
+      const unmeasured: string[] = [];
+      const details: Record<string, number> = {};
+      for (const [name, limitMs] of Object.entries(limits)) {
+        const measured = measure(name as ThresholdName, history);
+        if (measured === null) {
+          unmeasured.push(name);
+          continue;
+        }
+        details[name] = Math.round(1_000 * measured.ms) / 1_000;
+        if (measured.ms <= limitMs) continue;
+        const message = `${measured.words} ${msText(measured.ms)}, and ${name} may be ${msText(limitMs)}`;
+        findings.push({ anomaly: "past-threshold", message, ops: measured.ops });
+      }
+      const [worst] = findings;
+      if (worst) return { valid: false, reason: `${worst.message}.`, findings, details };
+      if (unmeasured.length === 0) return { valid: true, details };
+      const reason = `Nothing was there to measure ${unmeasured.join(" and ")} by.`;
+      return { valid: "unknown", reason, details };
+    },
+  };
+}
+
+/** Null: the history has nothing of the kind. */
+function measure(name: ThresholdName, history: History): Measured | null {
+  switch (name) {
+    case "longest-outage":
+      return outageIn(history);
+    case "recovery":
+      return slowestRecovery(history);
+    case "latency-p50":
+      return latency(history, 0.5, "half of all operations took up to");
+    case "latency-p95":
+      return latency(history, 0.95, "95 % of all operations took up to");
+    case "latency-p99":
+      return latency(history, 0.99, "99 % of all operations took up to");
+    case "latency-max":
+      return latency(history, 1, "the slowest operation took");
+    default:
+      return assertNever(name);
+  }
+}
+
+/** What the system needs to come up is no outage: it counts from the first success, or the first fault. */
+function outageIn(history: History): Measured | null {
+  const served = history.operations.find(({ completion }) => completion?.type === "ok");
+  const fault = faultRecords(history).find(({ record }) => record.outcome === "installed");
+  const fromNs = Math.min(served?.completion?.time ?? Infinity, fault?.op.time ?? Infinity);
+  if (history.operations.length === 0) return null;
+  const outage = longestOutage(history, fromNs === Infinity ? 0 : fromNs);
+  if (outage === null) return { ms: 0, ops: [], words: "nobody was left without an answer for" };
+  const { fromNs: beganNs, toNs } = outage;
+  const during = history.operations.filter(
+    ({ invoke }) => invoke.time >= beganNs && invoke.time <= toNs,
+  );
+  return { ms: (toNs - beganNs) / NS_PER_MS, ops: linesOf(during), words: "nothing succeeded for" };
+}
+
+function slowestRecovery(history: History): Measured | null {
+  const served = recoveries(history).flatMap((it) => (it.state === "served" ? [it] : []));
+  const [slowest] = served.sort((a, b) => b.afterNs - a.afterNs);
+  if (slowest === undefined) return null;
+  const { afterNs, heal } = slowest;
+  return {
+    ms: afterNs / NS_PER_MS,
+    ops: [heal.index],
+    words: `after ${heal.description} clients were served again in`,
+  };
+}
+
+/** Of operations that succeeded. */
+function latency(history: History, share: number, words: string): Measured | null {
+  const served = history.operations
+    .filter(({ completion }) => completion?.type === "ok")
+    .sort((a, b) => durationNs(a) - durationNs(b));
+  const at = served[Math.max(0, Math.ceil(share * served.length) - 1)];
+  if (at === undefined) return null;
+  return { ms: durationNs(at) / NS_PER_MS, ops: linesOf([at]), words };
+}
+
+function durationNs({ completion, invoke }: Operation): number {
+  return completion === null ? 0 : completion.time - invoke.time;
+}
+
+const MOST_SHOWN = 3;
+
+function linesOf(operations: readonly Operation[]): readonly number[] {
+  return operations
+    .slice(0, MOST_SHOWN)
+    .flatMap(({ completion, invoke }) =>
+      completion ? [invoke.index, completion.index] : [invoke.index],
+    )
+    .sort((a, b) => a - b);
+}
+
+function msText(ms: number): string {
+  return ms < 1_000 ? `${Math.round(10 * ms) / 10} ms` : `${Math.round(ms / 10) / 100} s`;
+}

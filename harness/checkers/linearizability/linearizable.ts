@@ -1,0 +1,195 @@
+import {
+  type CheckResult,
+  type Counterexample,
+  check,
+  type PartitionResult,
+  type Step,
+} from "porcupine-ts";
+import { assertNever } from "../../core/assert.ts";
+import { MODEL_PROMISES } from "../../core/consistency.ts";
+import type { History } from "../../core/history.ts";
+import type { Json } from "../../core/json.ts";
+import { type DraftFinding, renderResult } from "../../core/render.ts";
+import { joinText, type Text, text } from "../../core/text.ts";
+import type { CheckerResult, Placement } from "../../core/verdict.ts";
+import type { CheckBudget, Checker } from "../checker.ts";
+import { REGISTER_ANOMALIES } from "../consistency/register-history/anomalies.ts";
+import { MOST_FINDINGS } from "../findings.ts";
+import type { NamedChecker } from "../named-checker.ts";
+import { whyNothingIsProven } from "../nothing-succeeded.ts";
+import { whyRealTimeIsUnknown } from "../real-time.ts";
+import { counterSubject } from "./counters.ts";
+import { detailsOf } from "./details.ts";
+import { kvSubject } from "./kv.ts";
+import { logSubject } from "./logs.ts";
+import type { LinearizableModelName } from "./models.ts";
+import { multiRegisterSubject } from "./multi-registers.ts";
+import { mutexSubject } from "./mutexes.ts";
+import {
+  fifoQueueSubject,
+  QUEUE_ANOMALIES,
+  stackSubject,
+  unorderedQueueSubject,
+} from "./queues.ts";
+import { registerSubject } from "./registers.ts";
+import { setSubject } from "./sets.ts";
+import type { Subject } from "./subject.ts";
+import { nameOfKey, textOfStep } from "./translate.ts";
+import { versionedRegisterSubject } from "./versioned-registers.ts";
+
+export const LINEARIZABLE: NamedChecker = {
+  name: "linearizable",
+  summary: MODEL_PROMISES.linearizable,
+  uses: ["model", "initial"],
+  create: ({ model, initial }) => linearizable({ model, initial }),
+};
+
+export interface LinearizableOptions {
+  readonly model: LinearizableModelName;
+  /** What every key holds at first: null for an empty one, or nothing yet. Model kv always begins with "". */
+  readonly initial: Json;
+}
+
+/** A counterexample has a handful of operations. */
+const STEPS_TO_PLACE = 10_000;
+
+/**
+ * Each key of the history must behave like one copy of the model (Herlihy and Wing 1990). Unknown when nothing succeeded.
+ *
+ * The checker throws a UsageError for an operation that the model does not know.
+ */
+export function linearizable({ model, initial }: LinearizableOptions): Checker {
+  return {
+    name: "linearizable",
+    anomalies: REGISTER_ANOMALIES,
+    async check(history, budget) {
+      switch (model) {
+        case "register":
+        case "cas-register":
+          return judge(history, registerSubject(history, model, initial), budget);
+        case "kv":
+          return judge(history, kvSubject(history), budget);
+        case "versioned-register":
+          return judge(history, versionedRegisterSubject(history, initial), budget);
+        case "multi-register":
+          return judge(history, multiRegisterSubject(history, initial), budget);
+        case "counter":
+          return judge(history, counterSubject(history, initial), budget);
+        case "mutex":
+          return judge(history, mutexSubject(history, initial), budget);
+        case "set":
+          return judge(history, setSubject(history, initial), budget);
+        case "fifo-queue":
+          return judge(history, fifoQueueSubject(history, initial), budget);
+        case "unordered-queue":
+          return judge(history, unorderedQueueSubject(history, initial), budget);
+        case "stack":
+          return judge(history, stackSubject(history, initial), budget);
+        case "log":
+          return judge(history, logSubject(history, initial), budget);
+        default:
+          return assertNever(model);
+      }
+    },
+  };
+}
+
+function judge<State, Input, Output>(
+  history: History,
+  subject: Subject<State, Input, Output>,
+  { timeoutMs, memoryMb }: CheckBudget,
+): CheckerResult {
+  const result = check(subject.model, subject.operations, {
+    timeoutMs,
+    memoryMb,
+    maxCounterexamples: MOST_FINDINGS,
+  });
+  const nameOf = subject.nameOfPartition ?? nameOfKey;
+  const details = detailsOf(result.partitions.length, result.stats);
+  switch (result.result) {
+    case "ok": {
+      const reason = whyNothingIsProven(history) ?? whyRealTimeIsUnknown(history);
+      return reason === null ? { valid: true, details } : { valid: "unknown", reason, details };
+    }
+    case "unknown":
+      return { valid: "unknown", reason: doubt(result, nameOf), details };
+    case "illegal": {
+      const findings = findingsOf(history, subject, result);
+      const reason = accusation(result, findings.length, nameOf);
+      return renderResult({ valid: false, reason, findings, details }, history);
+    }
+  }
+}
+
+function findingsOf<State, Input, Output>(
+  history: History,
+  subject: Subject<State, Input, Output>,
+  { partitions }: CheckResult<State, Input, Output>,
+): readonly DraftFinding[] {
+  const byIndex = new Map(
+    history.operations.map((operation) => [operation.invoke.index, operation]),
+  );
+  return partitions.flatMap(({ counterexample }) => {
+    if (!counterexample) return [];
+    const { operations, steps, violation } = counterexample;
+    const involved = operations.flatMap(({ id }) => byIndex.get(id) ?? []);
+    const ops = involved.flatMap(({ invoke, completion }) =>
+      completion === null ? [invoke.index] : [invoke.index, completion.index],
+    );
+    const key = involved[0]?.invoke.key;
+    const [alone, another] = operations;
+    const remarks = alone && !another ? subject.remarks(alone) : [];
+    return {
+      anomaly: violation === undefined ? "nonlinearizable" : QUEUE_ANOMALIES[violation],
+      message: joinText([...steps.map(textOfStep), ...remarks], "\n"),
+      ops: ops.sort((a, b) => a - b),
+      ...(key !== undefined && { key }),
+      ...placementOf(subject, counterexample),
+    };
+  });
+}
+
+/** Minimal counterexamples have a legal order of all but the operation that is stuck. */
+function placementOf<State, Input, Output>(
+  { model }: Subject<State, Input, Output>,
+  { operations, stuck }: Counterexample<State, Input, Output>,
+): { readonly placement?: Placement } {
+  if (!stuck) return {};
+  const others = operations.filter((operation) => operation !== stuck);
+  let steps = 0;
+  const limits = { timeoutMs: STEPS_TO_PLACE, now: () => steps++ };
+  const { linearization } = check(model, others, { linearization: true, ...limits });
+  return linearization
+    ? { placement: { order: linearization.map(({ id }) => id), stuck: stuck.id } }
+    : {};
+}
+
+type AnyPartition = Pick<PartitionResult<unknown, unknown, unknown>, "key" | "result" | "doubt">;
+
+function accusation(
+  {
+    counterexample,
+    partitions,
+  }: {
+    readonly counterexample?: { readonly steps: readonly Step[] };
+    readonly partitions: readonly AnyPartition[];
+  },
+  shownCount: number,
+  nameOf: (partition: unknown) => string,
+): Text {
+  const bad = partitions.filter(({ result }) => result === "illegal");
+  const first = textOfStep(counterexample?.steps[0] ?? []);
+  if (bad.length === 1) return text`${nameOf(bad[0]?.key)} is not linearizable: ${first}`;
+  const hidden = bad.length - shownCount;
+  const more = hidden > 0 ? ` (${hidden} of them not shown)` : "";
+  return text`${bad.length} keys are not linearizable${more}. ${nameOf(bad[0]?.key)}: ${first}`;
+}
+
+function doubt(
+  { partitions }: { readonly partitions: readonly AnyPartition[] },
+  nameOf: (partition: unknown) => string,
+): string {
+  const open = partitions.filter(({ result }) => result === "unknown");
+  const count = partitions.length === 1 ? "" : `${open.length} of ${partitions.length} keys. `;
+  return `Undecided: ${count}${nameOf(open[0]?.key)}: ${open[0]?.doubt?.reason ?? ""}`;
+}

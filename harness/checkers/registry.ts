@@ -1,0 +1,46 @@
+import { BANK } from "../../workloads/bank/checker.ts";
+import { ECHO } from "../../workloads/echo/checker.ts";
+import { KAFKA } from "../../workloads/kafka/checker.ts";
+import { LEADER } from "../../workloads/leader/checker.ts";
+import { LOCK } from "../../workloads/lock/checker.ts";
+import { UNIQUE_IDS } from "../../workloads/unique-ids/checker.ts";
+import { WATCH } from "../../workloads/watch/checker.ts";
+import { COUNTER } from "./collections/counters/counter.ts";
+import { QUEUE } from "./collections/queues/queue.ts";
+import { SET_FULL } from "./collections/sets/set-full.ts";
+import { LADDER } from "./consistency/ladder/ladder.ts";
+import { MODEL_CHECKERS } from "./consistency/model-checkers.ts";
+import { STALENESS } from "./consistency/staleness/checker.ts";
+import { AVAILABILITY } from "./health/availability.ts";
+import { EXCEPTIONS } from "./health/exceptions.ts";
+import { STATS } from "./health/stats.ts";
+import { LINEARIZABLE } from "./linearizability/linearizable.ts";
+import type { NamedChecker } from "./named-checker.ts";
+import { ISOLATION } from "./transactions/levels/isolation.ts";
+import { LIST_APPEND } from "./transactions/list-append.ts";
+import { RW_REGISTER } from "./transactions/rw-register.ts";
+
+/** The checkers that only understand registers. */
+export const REGISTER_CHECKERS: readonly NamedChecker[] = [LADDER, ...MODEL_CHECKERS, STALENESS];
+
+/** The checkers that `faultline check --checker` can be asked for. */
+export const CHECKERS: readonly NamedChecker[] = [
+  LINEARIZABLE,
+  ...REGISTER_CHECKERS,
+  SET_FULL,
+  COUNTER,
+  QUEUE,
+  LOCK,
+  LEADER,
+  WATCH,
+  BANK,
+  LIST_APPEND,
+  RW_REGISTER,
+  ISOLATION,
+  STATS,
+  AVAILABILITY,
+  EXCEPTIONS,
+  ECHO,
+  UNIQUE_IDS,
+  KAFKA,
+];

@@ -1,0 +1,82 @@
+import { join } from "node:path";
+import type { Job } from "bullmq";
+import type { Redis } from "ioredis";
+import { createRealClock } from "../../core/real-clock.ts";
+import { withDeadline } from "../../core/waiting.ts";
+import { type JobResult, jobResultSchema } from "../../suite/job-result.ts";
+import {
+  CLOSE_MS,
+  connectRedis,
+  jobAttemptSchema,
+  LOCK_MS,
+  QUEUE,
+  resultKey,
+  STALLED_CHECK_MS,
+} from "../../suite/redis/job-queue.ts";
+import { redisLibraries } from "../../suite/redis/libraries.ts";
+import { childProcessRunner } from "../../suite/run-job.ts";
+import { CONFIG_FILE } from "../../system/load-config.ts";
+import type { ExitCode } from "../exit-code.ts";
+import { listenForInterrupts } from "../interrupts.ts";
+import { say } from "../output.ts";
+
+export interface WorkFlags {
+  readonly redis: string | undefined;
+  readonly out: string;
+  readonly jobs: number;
+}
+
+/** Maximum number of times that a job is reassigned after its worker dies. */
+const MAX_STALLS = 3;
+/** Results are normally fetched immediately. A week leaves time to restart a controller that was killed. */
+const KEEP_RESULT_S = 7 * 86_400;
+
+/**
+ * Runs jobs from the queue until stopped. Run folders stay on this machine under `out`, and only a small result goes to
+ * Redis. Jobs run in child processes, so a busy checker cannot keep this process from renewing its locks.
+ */
+export async function runSuiteWorker({ jobs, out, redis: url }: WorkFlags): Promise<ExitCode> {
+  const connection = await connectRedis(url);
+  const store = await connectRedis(url);
+  const { Worker } = await redisLibraries();
+  const interrupts = listenForInterrupts(say, "Stopping. Running jobs return to the queue.");
+  const processor = async (job: Job): Promise<JobResult> => {
+    const attempt = jobAttemptSchema.parse(job.data);
+    say(`started: ${attempt.cell} (attempt ${attempt.attempt})`);
+    const result = await childProcessRunner(join(out, attempt.suite), CONFIG_FILE)(
+      attempt,
+      interrupts.signal,
+    );
+    if (interrupts.signal.aborted) throw new Error("the worker was stopped");
+    say(`${result.outcome}: ${attempt.cell}`);
+    return firstOf(store, job.id ?? "", result);
+  };
+  const worker = new Worker(QUEUE, processor, {
+    connection,
+    concurrency: jobs,
+    lockDuration: LOCK_MS,
+    stalledInterval: STALLED_CHECK_MS,
+    maxStalledCount: MAX_STALLS,
+  });
+  worker.on("error", (error) => say(`Redis error: ${error.message}`));
+  await worker.waitUntilReady();
+  say(`waiting for jobs, ${jobs} at a time`);
+  await new Promise<void>((resolve) => {
+    interrupts.signal.addEventListener("abort", () => resolve(), { once: true });
+  });
+  // If Redis is unreachable, closing hangs. The queue then reclaims the jobs when their locks expire.
+  const closed = worker.close().catch(() => {});
+  await withDeadline(createRealClock(), CLOSE_MS, closed, () => {});
+  interrupts.stop();
+  connection.disconnect();
+  store.disconnect();
+  return 130;
+}
+
+/** A worker that was presumed dead can still finish its job. The first result stored wins. */
+async function firstOf(store: Redis, jobId: string, result: JobResult): Promise<JobResult> {
+  const key = resultKey(jobId);
+  await store.set(key, JSON.stringify(result), "EX", KEEP_RESULT_S, "NX");
+  const counted = await store.get(key);
+  return counted === null ? result : jobResultSchema.parse(JSON.parse(counted));
+}

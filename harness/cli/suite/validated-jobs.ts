@@ -1,0 +1,63 @@
+import yargs from "yargs";
+import { SYSTEMS } from "../../../systems-under-test/registry.ts";
+import { FaultlineError, UsageError } from "../../core/errors.ts";
+import { findNamed } from "../../core/find-named.ts";
+import { ALL_CAPABILITIES, planOf } from "../../run/plan/plan.ts";
+import { jobCommand } from "../../suite/job-command.ts";
+import { jobsOfSuite, type SuiteJob, type SystemCatalog } from "../../suite/jobs.ts";
+import type { ResolvedConfig, Suite } from "../../system/config.ts";
+import { assertStartable, builtInOrGiven } from "../../system/find-system.ts";
+import type { System } from "../../system/system.ts";
+import { systemDefinedIn } from "../../system/user-systems.ts";
+import { declareRunFlags, parseRunFlags } from "../run-flags.ts";
+
+/** Returns the jobs of a suite. @throws UsageError naming the first job that `run` would reject. */
+export function validatedJobs(
+  suite: Suite,
+  systems: ResolvedConfig["systems"],
+  config: string,
+): readonly SuiteJob[] {
+  const jobs = jobsOfSuite(suite, CATALOG);
+  for (const job of jobs) {
+    try {
+      const defined = systems[job.system];
+      check(job, defined && systemDefinedIn(config, job.system, defined));
+    } catch (thrown) {
+      if (!(thrown instanceof FaultlineError)) throw thrown;
+      throw new UsageError(`The job ${job.id} cannot be run: ${thrown.message}`, {
+        hint: thrown.hint ?? "Remove the job with `exclude`.",
+        cause: thrown,
+      });
+    }
+  }
+  return jobs;
+}
+
+const CATALOG: SystemCatalog = {
+  whereItShows: (system, bug) =>
+    SYSTEMS.find(({ name }) => name === system)?.bugs.find(({ name }) => name === bug) ?? null,
+  configurationsOf(name) {
+    const { configurations = [], nodeCount = 5, runDefaults } = findNamed("system", name, SYSTEMS);
+    return configurations.map(({ faults, settings, shows, theory, timeLimit, workload }) => ({
+      ...runDefaults,
+      ...(timeLimit === undefined ? {} : { timeLimit }),
+      nemesis: faults?.join() ?? null,
+      nodeCount,
+      settings,
+      shows,
+      theory,
+      workload,
+    }));
+  },
+};
+
+function check(job: SuiteJob, defined: System | undefined): void {
+  const [, system, ...args] = jobCommand(job, 0);
+  const argv = declareRunFlags(
+    yargs([...args]).parserConfiguration({ "duplicate-arguments-array": true }),
+  ).parseSync();
+  const flags = parseRunFlags({ ...argv, system });
+  const found = defined ?? builtInOrGiven(flags);
+  assertStartable(found, flags.on);
+  planOf(flags, 0, new Date(), ALL_CAPABILITIES, found);
+}

@@ -1,0 +1,44 @@
+import { mkdirSync, mkdtempSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { canCorruptServerFiles, corruptServerFiles } from "./server-corruption.ts";
+
+/** A server's data folder: a log with preallocated space, and a file in a subfolder. */
+function folder() {
+  const path = mkdtempSync(join(tmpdir(), "faultline-foreign-"));
+  mkdirSync(join(path, "snap"));
+  writeFileSync(join(path, "log"), Buffer.concat([Buffer.from("written"), Buffer.alloc(100_000)]));
+  writeFileSync(join(path, "snap", "db"), "pages");
+  return path;
+}
+const contentOf = (path) =>
+  Buffer.concat(["log", "snap/db"].map((file) => readFileSync(join(path, file))));
+
+test("tutorial: flips one bit of a server's data, never of its preallocated space", () => {
+  for (let seed = 0; seed < 20; seed++) {
+    const path = folder();
+    const before = contentOf(path);
+    const proof = corruptServerFiles(path, { kind: "bit-flip", bound: "none", seed });
+    expect(proof).toMatchObject({ holds: true, isFoundOut: false });
+    const after = contentOf(path);
+    const changed = [...before.keys()].filter((at) => before[at] !== after[at]);
+    expect(changed).toHaveLength(1);
+    expect(before[changed[0]]).not.toBe(0);
+  }
+});
+
+test("truncates a file in the middle of its data", () => {
+  const path = folder();
+  const { evidence } = corruptServerFiles(path, { kind: "truncate", bound: "none", seed: 1 });
+  expect(statSync(join(path, evidence.file)).size).toBe(evidence.size);
+  expect(evidence.size).toBeLessThan(7);
+});
+
+test("cannot corrupt an empty folder, and does not support misdirected writes for servers", () => {
+  const empty = mkdtempSync(join(tmpdir(), "faultline-foreign-"));
+  const damage = { kind: "bit-flip", bound: "none", seed: 1 };
+  expect(canCorruptServerFiles(empty, damage)).toBe(false);
+  expect(canCorruptServerFiles(folder(), damage)).toBe(true);
+  expect(canCorruptServerFiles(folder(), { ...damage, kind: "misdirected" })).toBe(false);
+});

@@ -1,0 +1,20 @@
+import { expect, it } from "vitest";
+import { probeDockerCapabilities } from "./capabilities.ts";
+import { RUN_LABEL } from "./labels.ts";
+import { dockerForTests } from "./testing/docker-for-tests.ts";
+
+it("finds out which faults Docker supports, and leaves no container behind", async () => {
+  const { engine, image } = await dockerForTests();
+  const startedMs = performance.now();
+  const abilities = await probeDockerCapabilities(engine, image);
+  if (process.env.FAULTLINE_FIGURES)
+    console.info("probing took ms", Math.round(performance.now() - startedMs), abilities);
+  // These faults work on every machine that can run a pod.
+  expect(abilities).toMatchObject({ partition: null, reset: null, packet: null });
+  const own = `${RUN_LABEL}=probe-${process.pid}`;
+  const containers = await engine.docker.listContainers({ all: true });
+  const left = containers.filter(({ Labels }) =>
+    `${RUN_LABEL}=${Labels[RUN_LABEL]}`.startsWith(own),
+  );
+  expect(left).toEqual([]);
+});

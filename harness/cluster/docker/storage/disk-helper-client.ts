@@ -1,0 +1,50 @@
+import type { CorruptionVerification, FileCorruption } from "../../cluster.ts";
+import { type HelperStreams, RequestLine } from "../../common/requests/request-line.ts";
+import {
+  type DiskHelperRequest,
+  damageableSchema,
+  damagedSchema,
+  doneSchema,
+  openedSchema,
+  type PowerCut,
+  powerCutSchema,
+  type Space,
+  spaceSchema,
+} from "./disk-helper/protocol.ts";
+
+/** The controller's client for the disk helper. Methods reject with a HarnessError if the helper exits. */
+export interface DiskHelperClient {
+  /** Creates the node's disk and returns its loop device. If `megabytes` is null, uses the existing folder. */
+  open(node: string, megabytes: number | null): Promise<string | null>;
+  cutPower(node: string): Promise<PowerCut>;
+  sync(node: string): Promise<void>;
+  fill(node: string): Promise<Space>;
+  free(node: string): Promise<Space>;
+  canDamage(node: string, damage: FileCorruption): Promise<boolean>;
+  damage(node: string, damage: FileCorruption): Promise<CorruptionVerification>;
+  setClock(node: string, line: string): Promise<void>;
+  /** Closes the helper's input, which makes it release all disks and exit. Never throws. */
+  close(): void;
+}
+
+/** Longer than the disk helper waits for Docker to release a disk. */
+const DEADLINE_MS = 35_000;
+
+export function connectDiskHelper(streams: HelperStreams): DiskHelperClient {
+  const name = "The disk helper";
+  const line = new RequestLine<DiskHelperRequest>(streams, { name, deadlineMs: DEADLINE_MS });
+  return {
+    open: async (node, megabytes) =>
+      (await line.ask(openedSchema, { op: "open", node, megabytes })).device,
+    cutPower: (node) => line.ask(powerCutSchema, { op: "cut-power", node }),
+    sync: async (node) => void (await line.ask(doneSchema, { op: "sync", node })),
+    fill: (node) => line.ask(spaceSchema, { op: "fill", node }),
+    free: (node) => line.ask(spaceSchema, { op: "free", node }),
+    canDamage: async (node, damage) =>
+      (await line.ask(damageableSchema, { op: "can-damage", node, damage })).canDamage,
+    damage: (node, damage) => line.ask(damagedSchema, { op: "damage", node, damage }),
+    setClock: async (node, text) =>
+      void (await line.ask(doneSchema, { op: "set-clock", node, line: text })),
+    close: () => line.close(),
+  };
+}

@@ -1,0 +1,80 @@
+import { mkdirSync, renameSync, writeFileSync } from "node:fs";
+import path from "node:path";
+import { assertNever } from "../../../../core/assert.ts";
+import type { Json } from "../../../../core/json.ts";
+import { recordFiles } from "../../../../node/durable-length.ts";
+import { canCorruptFiles, corruptRecordFiles } from "../../../common/file-corruption.ts";
+import { serveRequests } from "../../../common/requests/serve-requests.ts";
+import { canCorruptServerFiles, corruptServerFiles } from "../../../common/server-corruption.ts";
+import { run } from "./commands.ts";
+import { Disk } from "./disk.ts";
+import { CLOCKS_FOLDER, DISKS_FOLDER, type DiskHelperRequest, requestSchema } from "./protocol.ts";
+
+/** The disk helper manages the disks and clock files of one run. It exits when the controller closes its input. */
+
+const disks = new Map<string, Disk>();
+
+serveRequests({
+  requestSchema,
+  laneOf: ({ node }) => node,
+  perform,
+  async end(lanes) {
+    await Promise.all(lanes.values());
+    await Promise.all([...disks.values()].map((disk) => disk.close()));
+  },
+});
+
+async function perform(request: DiskHelperRequest): Promise<Json> {
+  const { op, node } = request;
+  const disk = disks.get(node) ?? new Disk(path.join(DISKS_FOLDER, node));
+  disks.set(node, disk);
+  switch (op) {
+    case "open":
+      if (request.megabytes !== null) return { device: await disk.create(request.megabytes) };
+      disk.adopt();
+      return { device: null };
+    case "cut-power":
+      return { ...(await disk.cutPower()) };
+    case "sync":
+      await run("sync", "-f", disk.folder);
+      return {};
+    case "fill":
+      await disk.ballast.fill();
+      return { ...disk.ballast.space() };
+    case "free":
+      await disk.ballast.free();
+      return { ...disk.ballast.space() };
+    case "can-damage":
+      return {
+        canDamage: (isThirdParty(disk) ? canCorruptServerFiles : canCorruptFiles)(
+          disk.folder,
+          request.damage,
+        ),
+      };
+    case "damage":
+      return {
+        ...(isThirdParty(disk) ? corruptServerFiles : corruptRecordFiles)(
+          disk.folder,
+          request.damage,
+        ),
+      };
+    case "set-clock":
+      setClock(node, request.line);
+      return {};
+    default:
+      return assertNever(request);
+  }
+}
+
+/** Built-in nodes store all their data in record files, so a disk without any belongs to a third-party server. */
+function isThirdParty({ folder }: Disk): boolean {
+  return recordFiles(folder).length === 0;
+}
+
+/** Replaces the file atomically, so that a reader sees either the old line or the new one. */
+function setClock(node: string, line: string): void {
+  const file = path.join(CLOCKS_FOLDER, node);
+  mkdirSync(CLOCKS_FOLDER, { recursive: true });
+  writeFileSync(`${file}.new`, `${line}\n`);
+  renameSync(`${file}.new`, file);
+}

@@ -1,0 +1,121 @@
+import {
+  chmodSync,
+  closeSync,
+  existsSync,
+  mkdirSync,
+  openSync,
+  rmdirSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
+import path from "node:path";
+import { Ballast, isMounted } from "./ballast.ts";
+import { retryUntil, run } from "./commands.ts";
+import { changesBetween, contentsOf } from "./files.ts";
+import type { PowerCut } from "./protocol.ts";
+
+/** The node may run as any user. */
+const WORLD_WRITABLE = 0o777;
+/** `losetup -a` on the Docker host shows this path. It contains the helper's name, which identifies the run. */
+const IMAGES = path.join("/var/tmp", process.argv[2] ?? "faultline");
+/** The journal commit interval. It is longer than a run, so the kernel commits nothing without a sync. */
+const COMMIT_SECONDS = 600;
+/** A file written just before a power loss and never synced. Its disappearance verifies the fault. */
+const WITNESS = ".faultline-witness";
+/** How long Docker may take to release a dead container's disk. It takes many seconds during an image build. */
+const RELEASE_TIMEOUT_MS = 25_000;
+/** `EXT4_IOC_SHUTDOWN` with `EXT4_GOING_FLAGS_NOLOGFLUSH`: as in a power loss, no more writes reach the disk. */
+const SHUTDOWN_SCRIPT =
+  'sysopen(F, $ARGV[0], 0) or die "open: $!"; my $how = pack("L", 2); ioctl(F, 0x8004587d, $how) or die "ioctl: $!";';
+
+/** One node's disk. The disk helper keeps it mounted, so that it persists while the node is down. */
+export class Disk {
+  readonly folder: string;
+  readonly ballast: Ballast;
+  #device: { readonly name: string; readonly fd: number } | null = null;
+
+  constructor(folder: string) {
+    this.folder = folder;
+    this.ballast = new Ballast(folder);
+  }
+
+  /** Uses an existing folder on the Docker host's disk. */
+  adopt(): void {
+    chmodSync(this.folder, WORLD_WRITABLE);
+  }
+
+  /** Creates an ext4 file system on a loop device and returns the device, which detaches after its last user. */
+  async create(megabytes: number): Promise<string> {
+    const image = path.join(IMAGES, `${path.basename(this.folder)}.img`);
+    mkdirSync(IMAGES, { recursive: true });
+    mkdirSync(this.folder, { recursive: true });
+    // Use small blocks, because a file can still grow into its last block when the disk is full.
+    await run(
+      "mkfs.ext4",
+      "-q",
+      "-b",
+      "1024",
+      "-m",
+      "0",
+      "-E",
+      "nodiscard",
+      image,
+      `${megabytes}M`,
+    );
+    // `mount` picks a free loop device and marks it autoclear atomically, so the device cannot leak.
+    await run("mount", "-o", `loop,${options}`, image, this.folder);
+    const name = await run("findmnt", "-n", "-o", "SOURCE", "--mountpoint", this.folder);
+    // Keeping the device open keeps it attached while it is unmounted.
+    this.#device = { name, fd: openSync(name, "r+") };
+    rmSync(image);
+    rmdirSync(path.join(this.folder, "lost+found"));
+    chmodSync(this.folder, WORLD_WRITABLE);
+    await run("sync", "-f", this.folder);
+    return name;
+  }
+
+  /** Simulates a power loss by discarding all unsynced data, then mounts the disk again. */
+  async cutPower(): Promise<PowerCut> {
+    if (!this.#device)
+      throw new Error("power loss needs a loop device, but this disk is a plain folder");
+    const startMs = performance.now();
+    const device = this.#device.name;
+    // An interrupted earlier attempt can leave the disk unmounted. The ioctl would then hit the parent file system.
+    if (!isMounted(this.folder)) await this.#remount(device);
+    const before = contentsOf(this.folder);
+    const wasFull = this.ballast.inPlace;
+    const witness = path.join(this.folder, WITNESS);
+    try {
+      writeFileSync(witness, "written, and not synced");
+    } catch {
+      // The disk is full.
+    }
+    await run("perl", "-e", SHUTDOWN_SCRIPT, this.folder);
+    await this.ballast.free();
+    await run("umount", this.folder);
+    await this.#remount(device);
+    const isProven = !existsSync(witness);
+    rmSync(witness, { force: true });
+    const changed = changesBetween(before, contentsOf(this.folder));
+    if (wasFull) await this.ballast.fill();
+    return { changed, isProven, tookMs: Math.round(performance.now() - startMs) };
+  }
+
+  /** Releases the disk. Containers that have it mounted keep it until they exit. */
+  async close(): Promise<void> {
+    await this.ballast.free();
+    if (!this.#device) return;
+    closeSync(this.#device.fd);
+    this.#device = null;
+    await run("umount", this.folder).catch(() => {});
+  }
+
+  async #remount(device: string): Promise<void> {
+    // This fails while the device is mounted anywhere. It also drops the device's page cache, from which a block that
+    // never reached the disk could otherwise still be read.
+    await retryUntil(RELEASE_TIMEOUT_MS, () => run("blockdev", "--setbsz", "4096", device));
+    await run("mount", "-o", options, device, this.folder);
+  }
+}
+
+const options = `commit=${COMMIT_SECONDS},noinit_itable,noatime`;

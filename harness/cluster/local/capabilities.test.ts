@@ -1,0 +1,42 @@
+import { expect, it } from "vitest";
+import { FAULT_NAMES } from "../../core/faults.ts";
+import { localCapabilities } from "./capabilities.ts";
+
+it("reports which faults are supported, with a reason for the others", () => {
+  const builtIn = localCapabilities("program");
+  const foreign = localCapabilities("binary");
+  const able = (abilities: typeof builtIn) =>
+    FAULT_NAMES.filter((fault) => abilities[fault] === null);
+  expect(able(foreign)).toEqual([
+    "partition",
+    "kill",
+    "pause",
+    "terminate",
+    "packet",
+    "clog",
+    "membership",
+    "hand-over",
+    "compaction",
+    "defragmentation",
+    "byzantine",
+  ]);
+  expect(able(builtIn)).toEqual([
+    "partition",
+    "kill",
+    "pause",
+    "terminate",
+    "power-loss",
+    "corruption",
+    "packet",
+    "clog",
+    "clock",
+    "disk-full",
+    "membership",
+    "hand-over",
+    "compaction",
+    "defragmentation",
+    "byzantine",
+  ]);
+  expect(foreign.clock).toContain("needs a built-in system");
+  expect(foreign.freeze).toContain("docker");
+});

@@ -1,0 +1,100 @@
+import { delimiter } from "node:path";
+import { assert } from "../../core/assert.ts";
+import { createRealClock } from "../../core/real-clock.ts";
+import type { Message } from "../../node/message.ts";
+import {
+  reachedAt,
+  type Server,
+  type ServerAddress,
+  type ServerEndpoint,
+  type ServerNode,
+} from "./server.ts";
+import { ServerAdapter } from "./server-adapter.ts";
+import { folderOf } from "./versions.ts";
+
+/** Describes how to start a node's server process. */
+export interface ServerLaunch {
+  /** A program and its arguments. */
+  readonly command: readonly string[];
+  /** The working directory. */
+  readonly folder: string;
+  readonly env: Readonly<Record<string, string>>;
+  /** Files to create before the first start, keyed by their path in the data folder. */
+  readonly files: Readonly<Record<string, string>>;
+}
+
+/** The view of a server definition that the process running one incarnation of a node needs. */
+export interface Definition {
+  /** Called once, before any message. */
+  begin(node: ServerNode): Promise<ServerLaunch>;
+  answer(message: Message): Promise<Message>;
+}
+
+/** Returns the address at which this process can reach a node's client port. */
+export type Reach = (
+  node: ServerAddress,
+) => Promise<{ readonly host: string; readonly port: number }>;
+
+/**
+ * @param folder The working directory of all nodes, or null to use each node's data folder.
+ * @param reach Default: the addresses that the nodes use to reach each other.
+ */
+export class InProcessDefinition implements Definition {
+  readonly #server: Server;
+  readonly #folder: string | null;
+  readonly #reach: Reach;
+  #adapter: ServerAdapter | null = null;
+
+  constructor(server: Server, folder: string | null, reach: Reach = async (node) => node) {
+    this.#server = server;
+    this.#folder = folder;
+    this.#reach = reach;
+  }
+
+  async begin(node: ServerNode): Promise<ServerLaunch> {
+    const { command, env, files } = this.#server;
+    const launch = {
+      command: command?.(node) ?? [],
+      folder: this.#folder ?? node.dataFolder,
+      env: { ...pathTo(folderOf(this.#server, node.settings)), ...env?.(node) },
+      files: files?.(node) ?? {},
+    };
+    this.#adapter = new ServerAdapter(
+      createRealClock(),
+      this.#server,
+      await this.#endpointOf(node),
+    );
+    return launch;
+  }
+
+  answer(message: Message): Promise<Message> {
+    return this.#adapter?.answer(message) ?? Promise.resolve(notStarted(message));
+  }
+
+  close(): void {
+    this.#adapter?.close();
+  }
+
+  async #endpointOf({ name, nodes, settings }: ServerNode): Promise<ServerEndpoint> {
+    const reached = await Promise.all(
+      nodes.map(async (address) => {
+        const { host, port } = await this.#reach(address);
+        return reachedAt(address, host, port);
+      }),
+    );
+    const own = reached.find((node) => node.name === name);
+    assert(own !== undefined, () => `there is no node ${name}`);
+    return { ...own, nodes: reached, settings };
+  }
+}
+
+/** Puts the folder's `bin` directory first in PATH. */
+function pathTo(folder: string | null): Readonly<Record<string, string>> {
+  return folder === null ? {} : { PATH: `${folder}/bin${delimiter}${process.env.PATH}` };
+}
+
+/** The error reply for requests that arrive before `init`, from clients of the node's previous incarnation. */
+export function notStarted({ body, dest, src }: Message): Message {
+  const error = { type: "error", code: 11, text: "the node has not started yet" };
+  return { src: dest, dest: src, body: { ...error, in_reply_to: body.msg_id ?? null } };
+}

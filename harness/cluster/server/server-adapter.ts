@@ -1,0 +1,134 @@
+import { correlated } from "../../client/correlation.ts";
+import { CLIENT_CLOSED } from "../../client/notify-on-close.ts";
+import { TEMPORARILY_UNAVAILABLE } from "../../client/outcomes.ts";
+import type { Clock } from "../../core/clock.ts";
+import { NS_PER_MS } from "../../core/ids.ts";
+import { sleep } from "../../core/waiting.ts";
+import type { Body, Message } from "../../node/message.ts";
+import type { Server, ServerEndpoint } from "./server.ts";
+import {
+  administer,
+  CHANGE_MEMBERS,
+  MAINTENANCE_REQUEST,
+  TRANSFER_LEADER_REQUEST,
+} from "./server-administration.ts";
+import { ServerClientPool, textOf } from "./server-client-pool.ts";
+import { callClient, errorReply } from "./server-requests.ts";
+
+const PROBE_TIMEOUT_MS = 1_000;
+const PROBE_EVERY_MS = 50;
+const READY_TIMEOUT_MS = 10_000;
+const NOT_SUPPORTED = 10;
+const CRASH = 13;
+
+/** The parts of a server definition that the adapter needs. */
+export type AdaptedServer = Pick<
+  Server,
+  "administration" | "client" | "leads" | "ready" | "readyTimeoutMs"
+>;
+
+/** Speaks the Maelstrom protocol on behalf of one incarnation of a server node. `init` runs the readiness probe. */
+export class ServerAdapter {
+  readonly #clock: Clock;
+  readonly #server: AdaptedServer;
+  readonly #endpoint: ServerEndpoint;
+  readonly #clients: ServerClientPool;
+  readonly #closed = new AbortController();
+
+  constructor(clock: Clock, server: AdaptedServer, endpoint: ServerEndpoint) {
+    this.#clock = clock;
+    this.#server = server;
+    this.#endpoint = endpoint;
+    this.#clients = new ServerClientPool(server.client, endpoint);
+  }
+
+  /** Replies to a message. Never rejects: an exception from the user's client becomes an error reply. */
+  async answer({ src, dest, body }: Message): Promise<Message> {
+    const reply = await this.#reply(src, body).catch(replyOfThrown);
+    return { src: dest, dest: src, body: { ...reply, in_reply_to: body.msg_id ?? null } };
+  }
+
+  close(): void {
+    this.#closed.abort();
+    this.#clients.close();
+  }
+
+  async #reply(src: string, body: Body): Promise<Body> {
+    switch (body.type) {
+      case "init":
+        return this.#init();
+      case "faultline.inspect":
+        return this.#inspect();
+      case CLIENT_CLOSED:
+        this.#clients.dismiss(src);
+        return { type: `${CLIENT_CLOSED}_ok` };
+      case CHANGE_MEMBERS:
+      case TRANSFER_LEADER_REQUEST:
+      case MAINTENANCE_REQUEST:
+        return administer(this.#server.administration, this.#endpoint, body);
+      default:
+        return correlated(body.traceparent, () =>
+          this.#clients.use(src, (client) => callClient(client, body)),
+        );
+    }
+  }
+
+  async #init(): Promise<Body> {
+    const { readyTimeoutMs = READY_TIMEOUT_MS } = this.#server;
+    const deadline = this.#clock.now() + readyTimeoutMs * NS_PER_MS;
+    let last = "returned false";
+    while (!this.#closed.signal.aborted && this.#clock.now() < deadline) {
+      try {
+        if (await this.#probe()) return { type: "init_ok" };
+        last = "returned false";
+      } catch (thrown) {
+        last = textOf(thrown);
+      }
+      await sleep(this.#clock, PROBE_EVERY_MS, this.#closed.signal);
+    }
+    return errorReply(
+      TEMPORARILY_UNAVAILABLE,
+      `not ready within ${readyTimeoutMs / 1_000} s; last readiness probe of ${this.#endpoint.url}: ${last}`,
+    );
+  }
+
+  async #probe(): Promise<unknown> {
+    // Avoid AbortSignal.timeout: Node.js 20 garbage-collects it, unfired, if only AbortSignal.any refers to it.
+    const late = new AbortController();
+    const deadline = this.#clock.now() + PROBE_TIMEOUT_MS * NS_PER_MS;
+    const cancel = this.#clock.schedule(deadline, () => late.abort());
+    const signal = AbortSignal.any([this.#closed.signal, late.signal]);
+    try {
+      return await unlessAborted(this.#server.ready({ ...this.#endpoint, signal }), signal);
+    } finally {
+      cancel();
+    }
+  }
+
+  async #inspect(): Promise<Body> {
+    const { administration, leads } = this.#server;
+    if (!leads) return errorReply(NOT_SUPPORTED, "the system does not define isLeader");
+    const [leader, members] = await Promise.all([
+      leads(this.#endpoint),
+      // A node can be the leader even if it cannot list the members right now.
+      administration?.members(this.#endpoint).catch(() => undefined),
+    ]);
+    const view = { role: leader ? "leader" : "follower", leader };
+    return { type: "faultline.inspect_ok", view: members ? { ...view, members } : view };
+  }
+}
+
+function replyOfThrown(thrown: unknown): Body {
+  const isDefinite = (thrown as { definite?: unknown } | null)?.definite === true;
+  return errorReply(isDefinite ? TEMPORARILY_UNAVAILABLE : CRASH, textOf(thrown));
+}
+
+/** Rejects on abort, so that a probe that ignores its signal cannot block startup forever. */
+function unlessAborted(work: unknown, signal: AbortSignal): Promise<unknown> {
+  return new Promise((resolve, reject) => {
+    signal.addEventListener("abort", () => reject(new Error("timed out")), {
+      once: true,
+    });
+    Promise.resolve(work).then(resolve, reject);
+  });
+}

@@ -1,0 +1,139 @@
+import { errorMeaning } from "../../client/outcomes.ts";
+import type { Json } from "../../core/json.ts";
+import type { Body } from "../../node/message.ts";
+import type { MicroOperation, ServerClient, ServerClients } from "./server.ts";
+
+/** The standard request types. Any other request is passed to the client method of the same name. */
+const REQUEST_NAMES = [
+  "read",
+  "write",
+  "cas",
+  "txn",
+  "add",
+  "remove",
+  "enqueue",
+  "dequeue",
+  "generate",
+  "acquire",
+  "release",
+  "watch",
+] as const;
+/** Standard requests of these types always have a key. Without a key, they come from a user-defined workload. */
+const ALWAYS_KEYED: readonly string[] = ["acquire", "release", "watch"];
+type RequestName = (typeof REQUEST_NAMES)[number];
+/** Client methods that a request must never call. */
+const NO_REQUESTS: readonly string[] = ["constructor", "close"];
+
+const NOT_SUPPORTED = 10;
+const KEY_DOES_NOT_EXIST = 20;
+const PRECONDITION_FAILED = 22;
+
+/** The request types that a client supports, determined without opening one. */
+export function requestsOf(clients: ServerClients): readonly string[] {
+  if ("open" in clients) return ["read", "write", "cas"];
+  const names: string[] = [];
+  for (
+    let methods: object | null = clients.prototype;
+    methods !== null && methods !== Object.prototype;
+    methods = Object.getPrototypeOf(methods)
+  )
+    names.push(...Object.getOwnPropertyNames(methods));
+  return names.filter((name) => !NO_REQUESTS.includes(name));
+}
+
+/** Calls the client method for a request and turns its result into a reply. @throws whatever the client throws. */
+export async function callClient(client: ServerClient, body: Body): Promise<Body> {
+  const key = String(body.key);
+  const { type } = body;
+  const method = methodOf(client, type);
+  if (method === null) {
+    const hint = type === "cas" ? ": run with -w sessions" : "";
+    return errorReply(NOT_SUPPORTED, `the client has no method '${type}'${hint}`);
+  }
+  const isUserDefined = ALWAYS_KEYED.includes(type) && body.key === undefined;
+  if (isUserDefined || !REQUEST_NAMES.some((name) => name === type))
+    return { type: `${type}_ok`, value: (await method.call(client, operand(body.value))) ?? null };
+  switch (type as RequestName) {
+    case "generate":
+      return { type: "generate_ok", id: (await method.call(client, null)) ?? null };
+    case "read": {
+      const value = (await client.read?.(key)) ?? null;
+      if (value === null) return errorReply(KEY_DOES_NOT_EXIST, "the key does not exist");
+      // Workloads never write strings. Reading "5" instead of 5 would look like a value that was never written.
+      if (typeof value === "string" || Number.isNaN(value))
+        throw new TypeError(
+          `client.read returned ${describe(value)}: expected the value with the type it was written with, or null`,
+        );
+      return { type: "read_ok", value };
+    }
+    case "write":
+      await client.write?.(key, operand(body.value));
+      return { type: "write_ok" };
+    case "cas": {
+      const createIfMissing = body.create_if_not_exists === true;
+      const isSet = await client.cas?.(key, operand(body.from), operand(body.to), createIfMissing);
+      if (typeof isSet !== "boolean")
+        throw new TypeError(`client.cas returned ${String(isSet)}: expected true or false`);
+      if (isSet) return { type: "cas_ok" };
+      // Some clients cannot create a key with cas. Report a missing key as such, not as a lost race.
+      const isMissing = body.create_if_not_exists && ((await client.read?.(key)) ?? null) === null;
+      return isMissing
+        ? errorReply(KEY_DOES_NOT_EXIST, "the key does not exist")
+        : errorReply(PRECONDITION_FAILED, "the key has a different value");
+    }
+    case "txn": {
+      const txn = await client.txn?.(body.txn as unknown as readonly MicroOperation[]);
+      if (!Array.isArray(txn)) throw new TypeError("client.txn must return an array");
+      return { type: "txn_ok", txn };
+    }
+    case "enqueue":
+      await client.enqueue?.(key, operand(body.value));
+      return { type: "enqueue_ok" };
+    case "dequeue":
+      return { type: "dequeue_ok", value: (await client.dequeue?.(key)) ?? null };
+    case "add":
+    case "remove": {
+      await client[type as "add" | "remove"]?.(key, operand(body.element ?? body.delta));
+      return { type: `${type}_ok` };
+    }
+    case "acquire": {
+      const grant = await client.acquire?.(key);
+      if (!grant) return errorReply(PRECONDITION_FAILED, "another client holds the lock");
+      const { leaseMs, token } = grant;
+      return {
+        type: "acquire_ok",
+        ...(token !== undefined && { token }),
+        ...(leaseMs !== undefined && { lease_ms: leaseMs }),
+      };
+    }
+    case "release":
+      await client.release?.(key, (body.token ?? null) as number | null);
+      return { type: "release_ok" };
+    case "watch": {
+      const changes = await client.watch?.(key, (body.after ?? null) as number | null);
+      if (!changes) return errorReply(PRECONDITION_FAILED, "those changes are no longer retained");
+      return { type: "watch_ok", value: changes as unknown as Json };
+    }
+  }
+}
+
+type Method = (value: Json) => Promise<Json | undefined> | Json | undefined;
+
+function methodOf(client: ServerClient, type: string): Method | null {
+  if (NO_REQUESTS.includes(type) || type in Object.prototype) return null;
+  const method: unknown = Reflect.get(client, type);
+  return typeof method === "function" ? (method as Method) : null;
+}
+
+function describe(value: Json): string {
+  return typeof value === "string" ? `the string ${JSON.stringify(value)}` : String(value);
+}
+
+function operand(value: Json | undefined): Json {
+  return value ?? null;
+}
+
+/** An error reply that includes the protocol's name for the code. */
+export function errorReply(code: number, text: string): Body {
+  return { type: "error", code, name: errorMeaning(code).name, text };
+}

@@ -1,0 +1,108 @@
+import type { Json } from "../../../core/json.ts";
+import { Code, MOST_LEVELS, OperationScanner, STRANGE } from "../../reading/operation-scanner.ts";
+import { withPlainNames } from "./plain-words.ts";
+
+const TAG = "#jepsen.history.Op";
+
+/** `{:type :invoke, :f :read, :value [25 nil], :time 10077, :process 3, :index 0}`, with or without its tag. */
+export class EdnScanner extends OperationScanner {
+  protected override begins(): boolean {
+    if (this.text.charCodeAt(this.at) === Code.hash && this.text.startsWith(TAG, this.at))
+      this.at += TAG.length;
+    return this.take(Code.openBrace);
+  }
+
+  protected override beginsMember(): boolean {
+    return this.take(Code.colon);
+  }
+
+  protected override endsMember(): boolean {
+    return this.take(Code.space);
+  }
+
+  protected override goesOn(): boolean {
+    this.#passBlanks();
+    return this.text.charCodeAt(this.at) === Code.colon;
+  }
+
+  protected override isAtWord(): boolean {
+    const code = this.text.charCodeAt(this.at);
+    return code === Code.colon || code === Code.quote;
+  }
+
+  protected override word(): string | typeof STRANGE {
+    return this.text.charCodeAt(this.at) === Code.quote
+      ? this.#plainString()
+      : this.#keyword(this.at + 1);
+  }
+
+  protected override value(): Json | typeof STRANGE {
+    const found = this.form(0);
+    return Array.isArray(found) ? withPlainNames(found as Json) : found;
+  }
+
+  /** Keywords in longer ones are made plain by the whole reader. */
+  protected override error(): Json | typeof STRANGE {
+    return this.isAtWord() ? this.word() : STRANGE;
+  }
+
+  protected override form(level = 0): Json | typeof STRANGE {
+    const code = this.text.charCodeAt(this.at);
+    if (code === Code.openBracket) return level < MOST_LEVELS ? this.#vector(level + 1) : STRANGE;
+    if (code === Code.colon) return this.#keyword(this.at);
+    if (code === Code.quote) return this.#plainString();
+    if (code !== Code.lowerN) return this.#endOf(this.number());
+    if (!this.text.startsWith("nil", this.at)) return STRANGE;
+    this.at += 3;
+    return this.#endOf(null);
+  }
+
+  /** A text that looks like a keyword is none. */
+  #plainString(): string | typeof STRANGE {
+    return this.text.charCodeAt(this.at + 1) === Code.colon ? STRANGE : this.string();
+  }
+
+  /** The keyword at hand, from `begin` on. */
+  #keyword(begin: number): string | typeof STRANGE {
+    if (!this.take(Code.colon)) return STRANGE;
+    const first = this.at;
+    while (isPlainLetter(this.text.charCodeAt(this.at))) this.at++;
+    return this.at === first ? STRANGE : this.#endOf(this.remembered(begin, this.at));
+  }
+
+  #vector(level: number): readonly Json[] | typeof STRANGE {
+    const elements: Json[] = [];
+    this.at++;
+    for (;;) {
+      this.#passBlanks();
+      if (this.take(Code.closeBracket)) return elements;
+      const element = this.form(level);
+      if (element === STRANGE) return STRANGE;
+      elements.push(element);
+    }
+  }
+
+  /** A word goes on up to a blank or a bracket: `1.5`, `1N` and `nilpotent` begin like others. */
+  #endOf<T>(found: T): T | typeof STRANGE {
+    const code = this.text.charCodeAt(this.at);
+    const isEnd =
+      code === Code.comma ||
+      code === Code.space ||
+      code === Code.closeBrace ||
+      code === Code.closeBracket;
+    return isEnd ? found : STRANGE;
+  }
+
+  #passBlanks(): void {
+    for (;;) {
+      const code = this.text.charCodeAt(this.at);
+      if (code !== Code.space && code !== Code.comma) return;
+      this.at++;
+    }
+  }
+}
+
+/** a to z and -, which nearly all keywords are made of. */
+function isPlainLetter(code: number): boolean {
+  return (code >= 0x61 && code <= 0x7a) || code === 0x2d;
+}

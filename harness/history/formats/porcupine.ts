@@ -1,0 +1,40 @@
+import { UsageError } from "../../core/errors.ts";
+import { NEMESIS } from "../../core/ids.ts";
+import { canonicalJson } from "../../core/json.ts";
+import type { Entry, Format } from "../reading/format.ts";
+import { edn } from "./edn.ts";
+
+const OPERATIONS = ["get", "put", "append", "delete"];
+
+/** The key-value histories of Porcupine's test data: EDN with `:f` get, put or append, a `:key`, and strings as values. */
+export const porcupine: Format = {
+  name: "porcupine",
+  summary: "maps of :f :get, :put or :append with a :key, as Porcupine's tests have them",
+  recognises(beginning, { fields, ops }) {
+    if (Object.keys({ ...fields, ...ops }).length > 0) return false;
+    const [first = ""] = beginning.trimStart().split("\n", 1);
+    return /^\{[^}]*:f\s+:(?:get|put|append)\b/.test(first) && /:key\s/.test(first);
+  },
+  hasFields: true,
+  read: (sink, names) =>
+    edn.read(
+      {
+        file: sink.file,
+        entry(entry) {
+          const isKnown = OPERATIONS.includes(entry.f) && entry.key !== undefined;
+          if (!isKnown && entry.process !== NEMESIS) throw foreign(entry, sink.file);
+          sink.entry(entry);
+        },
+        setAside: (kind, line) => sink.setAside(kind, line),
+        withoutRealTime: () => sink.withoutRealTime(),
+      },
+      names,
+    ),
+};
+
+function foreign({ f, key, line }: Entry, file: string): UsageError {
+  const where = key === undefined ? "without a key" : `of key ${canonicalJson(key)}`;
+  return new UsageError(`${file}:${line}: the operation is '${f}' ${where}`, {
+    hint: "Porcupine's files hold get, put and append with a :key. Try --format edn.",
+  });
+}

@@ -1,0 +1,57 @@
+import type { Plan } from "../../core/plan.ts";
+import type { Driver } from "../../run/drivers/driver.ts";
+import { planOf } from "../../run/plan/plan.ts";
+import { runArguments } from "../../run/plan/run-arguments.ts";
+import type { RunFlags } from "../../run/plan/run-request.ts";
+import type { PlantedBug } from "../../system/system.ts";
+import { type Conditions, conditionsOf, type Trial } from "./trials.ts";
+
+/** A pending run with one planted bug. */
+export interface TrialTask {
+  readonly bug: string;
+  readonly seed: number;
+  readonly conditions: Conditions;
+  /** The command-line arguments for `faultline`. */
+  readonly args: readonly string[];
+  readonly plan: Plan;
+}
+
+/**
+ * Orders the runs by seed and then by bug, so that an interrupted measurement has tried each bug equally often. Omits
+ * the runs in `done`.
+ */
+export function trialQueue(
+  flags: RunFlags,
+  firstSeed: number,
+  bugs: readonly PlantedBug[],
+  { abilities }: Pick<Driver, "abilities">,
+  done: readonly Trial[],
+): readonly TrialTask[] {
+  const seeds = Array.from({ length: flags.testCount }, (_, test) => firstSeed + test);
+  const tasks = seeds.flatMap((seed) =>
+    bugs.map((bug): TrialTask => {
+      const run = { ...withBugConditions(flags, bug), bug: [...flags.bug, bug.name], testCount: 1 };
+      const plan = planOf(run, seed, new Date(), abilities);
+      const args = runArguments(run, seed);
+      return { bug: bug.name, seed, conditions: conditionsOf(plan), args, plan };
+    }),
+  );
+  const isSame = (task: TrialTask, trial: Trial): boolean =>
+    trial.bug === task.bug &&
+    trial.seed === task.seed &&
+    JSON.stringify(trial.conditions) === JSON.stringify(task.conditions);
+  return tasks.filter((task) => !done.some((trial) => isSame(task, trial)));
+}
+
+/** Applies the settings and workload that the bug needs, unless the user has specified them. */
+export function withBugConditions(
+  flags: RunFlags,
+  { settings = {}, workload }: PlantedBug,
+): RunFlags {
+  const own = Object.entries(settings).map(([name, value]) => `${name}=${value}`);
+  return {
+    ...flags,
+    ...(flags.workload === undefined && workload !== undefined ? { workload } : {}),
+    set: flags.set.length > 0 ? flags.set : own,
+  };
+}

@@ -1,0 +1,126 @@
+import { BUILT_IN } from "../../systems-under-test/registry.ts";
+import { SIM_CAPABILITIES } from "../cluster/sim/sim-disturbances.ts";
+import { UsageError } from "../core/errors.ts";
+import { findNamed } from "../core/find-named.ts";
+import type { Plan } from "../core/plan.ts";
+import type { Seed } from "../core/random.ts";
+import { planOf } from "../run/plan/plan.ts";
+import { shellWord } from "../run/plan/run-arguments.ts";
+import type { RunFlags } from "../run/plan/run-request.ts";
+import type { BuiltIn, PlantedBug } from "../system/system.ts";
+import { DEFAULT_RUN_TIME_MS, type HuntFlags } from "./hunt-request.ts";
+import { type DrawSettings, swarmPlan } from "./swarm.ts";
+
+/** Enough attempts, with the pauses between them, to outlast a leader election. */
+const MAX_COPIES = 8;
+
+/**
+ * Returns a function from seed to plan. A plan depends only on the flags and the seed.
+ * @throws UsageError for an unknown name in the flags.
+ */
+export function huntPlans(flags: HuntFlags, startedAt: Date): (seed: Seed) => Plan {
+  const system = huntedSystem(flags.run);
+  const planted = system.bugs.filter(({ name }) => flags.run.bug.includes(name));
+  const run = withBugDefaults(flags.run, planted);
+  const runTimeMs = flags.runTimeMs ?? runTimeOf(planted);
+  const base = {
+    ...withTargets(
+      withCopies(planOf(run, 0, startedAt, SIM_CAPABILITIES, system), system),
+      planted,
+    ),
+    timeLimitMs: runTimeMs,
+    scenes: false,
+    ...(flags.invariants ? {} : { ignoresInvariants: true }),
+  };
+  const latency = planted.find((bug) => bug.latency)?.latency;
+  const drawSettings = settingsSampler(base, system);
+  const ending = planted.some((bug) => bug.showsInTheEnd) ? HEALED : endingOf(system);
+  return (seed) => ({
+    ...withinClaim(swarmPlan(base, seed, drawSettings), system),
+    ...(latency === undefined ? {} : { latency }),
+    ...ending,
+    reproduce: reproduceCommand({ ...flags, run, runTimeMs }, seed),
+  });
+}
+
+/** The built-in system that a hunt names. @throws UsageError if the simulator cannot run it. */
+export function huntedSystem({ bin, system }: Pick<RunFlags, "bin" | "system">): BuiltIn {
+  if (bin === undefined && system !== undefined) return findNamed("system", system, BUILT_IN);
+  throw new UsageError("Hunts run built-in systems only", {
+    hint: `The simulator cannot control external programs. Try: faultline hunt ${BUILT_IN[0]?.name}`,
+  });
+}
+
+/** Takes settings, workload and faults from the first planted bug that specifies each, unless the user set them. */
+function withBugDefaults(run: RunFlags, planted: readonly PlantedBug[]): RunFlags {
+  const settings = planted.find((bug) => bug.settings)?.settings ?? {};
+  const workload = run.workload ?? planted.find((bug) => bug.workload !== undefined)?.workload;
+  const faults = planted.find((bug) => bug.faults)?.faults;
+  return {
+    ...run,
+    ...(workload === undefined ? {} : { workload }),
+    ...(faults === undefined || run.nemesis !== "all" ? {} : { nemesis: faults.join(",") }),
+    set:
+      run.set.length > 0
+        ? run.set
+        : Object.entries(settings).map(([name, value]) => `${name}=${value}`),
+  };
+}
+
+/** Disables background message loss for a system that does not tolerate the packet fault. */
+function withinClaim(plan: Plan, { claimOf }: BuiltIn): Plan {
+  const { tolerates } = claimOf(plan.settings);
+  return tolerates.includes("packet") ? plan : { ...plan, lossPpm: 0 };
+}
+
+function runTimeOf(planted: readonly PlantedBug[]): number {
+  return planted.find((bug) => bug.runTimeMs !== undefined)?.runTimeMs ?? DEFAULT_RUN_TIME_MS;
+}
+
+function withTargets(plan: Plan, planted: readonly PlantedBug[]): Plan {
+  const named = planted.find((bug) => bug.faultTargets)?.faultTargets;
+  return named === undefined ? plan : { ...plan, faultTargets: { ...plan.faultTargets, ...named } };
+}
+
+/** Heal all faults before the final reads, and skip the liveness check. */
+const HEALED = { livenessMs: 0 } satisfies Partial<Plan>;
+
+/** The liveness check heals only a majority, so it is skipped for systems that need more nodes than that. */
+function endingOf({ servesWhenWhole = "majority" }: BuiltIn): Partial<Plan> {
+  return servesWhenWhole === "majority" ? {} : HEALED;
+}
+
+/** Lets clients retry requests if the system executes each request at most once. */
+function withCopies(plan: Plan, { carriesOutOnce = false }: BuiltIn): Plan {
+  return carriesOutOnce ? { ...plan, requestCopies: MAX_COPIES } : plan;
+}
+
+/** Samples random settings, overridden by the user's. If the combination is invalid, uses only the user's. */
+function settingsSampler(
+  { settings: fixed }: Plan,
+  { checkSettings, drawSettings = () => ({}) }: BuiltIn,
+): DrawSettings {
+  return (stream, nodeCount) => {
+    const settings = { ...drawSettings(stream, nodeCount), ...fixed };
+    try {
+      checkSettings(settings);
+      return settings;
+    } catch (thrown) {
+      if (thrown instanceof UsageError) return fixed;
+      throw thrown;
+    }
+  };
+}
+
+function reproduceCommand({ invariants, run, runTimeMs }: HuntFlags, seed: Seed): string {
+  const words = ["npx", "faultline", "hunt", run.system ?? ""];
+  if (run.workload !== undefined) words.push("-w", run.workload);
+  if (run.nemesis !== undefined && run.nemesis !== "all") words.push("--nemesis", run.nemesis);
+  if (run.unboundedDamage) words.push("--unbounded-damage");
+  for (const bug of run.bug) words.push("--bug", bug);
+  for (const pair of run.set) words.push("--set", pair);
+  if (runTimeMs !== null && runTimeMs !== DEFAULT_RUN_TIME_MS)
+    words.push("--run-time", String(runTimeMs / 1_000));
+  if (!invariants) words.push("--no-invariants");
+  return [...words, "--seeds", "1", "--seed", String(seed)].map(shellWord).join(" ");
+}

@@ -1,0 +1,117 @@
+import { NS_PER_MS } from "../core/ids.ts";
+import { asJson } from "../report/text/as-json.ts";
+import { countOf, countText, durationText } from "../report/text/numbers.ts";
+import type { HuntResult } from "./hunt.ts";
+import type { HuntFlags } from "./hunt-request.ts";
+import type { SavedRun } from "./save-run.ts";
+import type { ShrunkRun } from "./shrink/shrink-run.ts";
+
+/** A violation that has been saved in run folders. */
+export interface SavedViolation {
+  readonly run: SavedRun;
+  /** Null if shrinking was disabled. */
+  readonly shrunk: ShrunkRun | null;
+}
+
+export function huntIntroduction(flags: HuntFlags): string {
+  const { jobs, run, seedCount, timeLimitMs, firstSeed } = flags;
+  const bugs = run.bug.length === 0 ? "" : `, planted: ${run.bug.join(", ")}`;
+  const settings = run.set.length === 0 ? "" : ` with ${run.set.join(",")}`;
+  const limits = [
+    ...(seedCount === null ? [] : [countOf(seedCount, "seed")]),
+    ...(timeLimitMs === null ? [] : [`${timeLimitMs / 1_000} s`]),
+  ];
+  return `${run.system}${settings}${bugs}: ${limits.join(" or ")} starting at seed ${firstSeed}, ${countOf(jobs, "process", "processes")}.`;
+}
+
+/** Formats a hunt's result as text. */
+export function huntReport({ tally }: HuntResult, catches: readonly SavedViolation[]): string {
+  const lines = catches.flatMap(violationLines);
+  if (catches.length === 0)
+    lines.push(
+      `No violation found in ${countOf(tally.seeds, "seed")}, ${countOf(tally.operations, "operation")}.`,
+    );
+  if (tally.unknown > 0) {
+    lines.push(`${countOf(tally.unknown, "run")} ended with verdict UNKNOWN:`);
+    for (const { seed, reason } of tally.unknownRuns) lines.push(`  seed ${seed}: ${reason}`);
+    const unlisted = tally.unknown - tally.unknownRuns.length;
+    if (unlisted > 0) lines.push(`  and ${countText(unlisted)} more`);
+  }
+  return `${lines.join("\n")}\n`;
+}
+
+/** Formats a hunt's result as JSON. */
+export function huntDocument(
+  { tally, elapsedMs }: HuntResult,
+  catches: readonly SavedViolation[],
+): string {
+  const { seeds, events, operations, violations, unknown, unknownRuns, virtualMs } = tally;
+  return asJson({
+    schema: 1,
+    seeds,
+    events,
+    operations,
+    virtualMs,
+    elapsedMs: Math.round(elapsedMs),
+    violations,
+    unknown,
+    unknownRuns,
+    marks: Object.fromEntries(tally.marks),
+    finds: catches.map(({ run, shrunk }) => ({
+      ...factsOf(run),
+      shrunk: shrunk === null ? null : shrunkFacts(shrunk),
+    })),
+  });
+}
+
+function violationLines({ run, shrunk }: SavedViolation): readonly string[] {
+  const { fingerprint, plan, reason } = run;
+  return [
+    `✗ ${fingerprint}  seed ${plan.seed}`,
+    `  ${reason}`,
+    ...filesOf(run),
+    `  or      ${plan.reproduce}`,
+    ...(shrunk === null ? [] : shrunkLines(shrunk)),
+  ];
+}
+
+function shrunkLines(result: ShrunkRun): readonly string[] {
+  if (result.kind === "failed") return [`Not shrunk: ${result.why}`];
+  const { shrunk, elapsedMs, run } = result;
+  const { faults, operations, nodes, runs, isMinimal } = shrunk;
+  const size = `${countOf(faults, "fault")}, ${countOf(operations, "operation")}, ${countOf(nodes, "node")}`;
+  const effort = `${countOf(runs, "run")}, ${durationText(elapsedMs * NS_PER_MS)}`;
+  return [
+    `Shrunk to ${size} (${effort}${isMinimal ? "" : "; the shrink budget ran out"})`,
+    `  ${run.reason}`,
+    ...filesOf(run),
+  ];
+}
+
+function filesOf({ folder, report }: SavedRun): readonly string[] {
+  return [
+    ...(report === null ? [] : [`  report  ${report}`]),
+    `  replay  npx faultline replay ${folder}/plan.json`,
+  ];
+}
+
+function shrunkFacts(result: ShrunkRun): object {
+  if (result.kind === "failed") return { failed: result.why };
+  const { faults, operations, nodes, runs, isMinimal } = result.shrunk;
+  const elapsedMs = Math.round(result.elapsedMs);
+  const reproduce = `npx faultline replay ${result.run.folder}/plan.json`;
+  return {
+    ...factsOf(result.run),
+    reproduce,
+    faults,
+    operations,
+    nodes,
+    runs,
+    elapsedMs,
+    isMinimal,
+  };
+}
+
+function factsOf({ fingerprint, folder, hash, plan, reason }: SavedRun): object {
+  return { fingerprint, seed: plan.seed, reason, hash, folder, reproduce: plan.reproduce };
+}

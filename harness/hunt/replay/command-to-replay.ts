@@ -1,0 +1,10 @@
+import { join, relative } from "node:path";
+import type { Plan } from "../../core/plan.ts";
+import { runPath } from "../../run/folder/run-folder.ts";
+import { shellWord } from "../../run/plan/run-arguments.ts";
+
+/** The replay command, relative to the working directory, for a plan that its seed alone cannot reproduce. */
+export function commandToReplay(plan: Plan, out: string): string {
+  const path = relative(process.cwd(), join(runPath(out, plan), "plan.json"));
+  return `npx faultline replay ${shellWord(path)}`;
+}

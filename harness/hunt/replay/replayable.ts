@@ -1,0 +1,51 @@
+import type { Capabilities } from "../../cluster/cluster.ts";
+import type { Plan } from "../../core/plan.ts";
+import type { Recording } from "./recording.ts";
+import { scheduleOf } from "./schedule-of.ts";
+
+export interface Replayable {
+  readonly plan: Plan;
+  /** Notes for the user on how the replay differs from the recorded run, apart from skipped faults. */
+  readonly remarks: readonly string[];
+}
+
+/**
+ * Builds the plan that repeats a run on `driver`, with the recorded times of its operations and faults if they are
+ * known. To repeat a simulated run in the simulator, the plan alone is enough.
+ */
+export function replayable(
+  { plan, history }: Recording,
+  driver: Plan["driver"],
+  abilities: Capabilities,
+): Replayable {
+  const isExact = driver === "sim" && plan.driver === "sim";
+  if (isExact) return { plan, remarks: [] };
+  const remarks: string[] = [];
+  if (plan.schedule === null && history === null)
+    remarks.push(
+      "The plan has no history next to it, so faults and operations are generated again from the seed.",
+    );
+  const schedule = plan.schedule ?? (history === null ? null : scheduleOf(history, plan));
+  const unable = plan.faults.flatMap((fault) => {
+    const why = abilities[fault];
+    return why === null ? [] : [{ fault, why }];
+  });
+  const isAble = (fault: Plan["faults"][number]): boolean => abilities[fault] === null;
+  remarks.push(
+    `Recorded on ${plan.driver}, replaying on ${driver}: the faults and operations are the same but the timing differs, so the verdict may differ too.`,
+  );
+  return {
+    plan: {
+      ...plan,
+      driver,
+      livenessMs: driver === "sim" ? plan.livenessMs : 0,
+      faults: plan.faults.filter(isAble),
+      leftOutFaults: unable,
+      schedule: schedule && {
+        ...schedule,
+        faults: schedule.faults.filter(({ fault }) => isAble(fault)),
+      },
+    },
+    remarks,
+  };
+}

@@ -1,0 +1,51 @@
+import { existsSync } from "node:fs";
+import { join, relative } from "node:path";
+import type { Plan } from "../core/plan.ts";
+import { HistoryWriter } from "../history/history-writer.ts";
+import type { RunData } from "../report/run-data.ts";
+import { caseOf } from "../run/case.ts";
+import { finish } from "../run/finish.ts";
+import { createRunFolder, type RunFolder } from "../run/folder/run-folder.ts";
+import { simulate } from "./simulate.ts";
+
+export interface SavedRun {
+  readonly plan: Plan;
+  /** Identifies the violation. Null if there is none. */
+  readonly fingerprint: string | null;
+  readonly reason: string;
+  readonly hash: string;
+  /** Errors from writing the run's files. */
+  readonly problems: readonly string[];
+  /** The run folder, relative to the working directory. */
+  readonly folder: string;
+  /** The path of the HTML report. Null if it could not be written. */
+  readonly report: string | null;
+}
+
+/**
+ * Simulates a plan and writes a complete run folder for it.
+ * @throws HarnessError if the folder cannot be created.
+ */
+export async function saveRun(plan: Plan, out: string): Promise<SavedRun> {
+  const { data, fingerprint, folder, hash } = await simulateAndSave(plan, out);
+  const { problems, reason } = data.verdict;
+  const path = relative(process.cwd(), folder.path);
+  const report = existsSync(folder.file("report.html")) ? join(path, "report.html") : null;
+  return { plan, fingerprint, reason, hash, problems, folder: path, report };
+}
+
+/** Like `saveRun`, but returns all the data behind the report. */
+export async function simulateAndSave(
+  plan: Plan,
+  out: string,
+): Promise<Pick<SavedRun, "fingerprint" | "hash"> & { data: RunData; folder: RunFolder }> {
+  const { fingerprint, hash, history, trace } = await simulate(plan, { trace: true });
+  const folder = createRunFolder(out, plan);
+  const writer = new HistoryWriter(folder.file("history.jsonl"));
+  for (const op of history.ops) writer.append(op);
+  writer.close();
+  const unwritten = writer.problem === null ? [] : [writer.problem];
+  const recorded = { problems: unwritten, trace };
+  const data = await finish(folder, caseOf(plan), history, recorded);
+  return { data, fingerprint, folder, hash };
+}

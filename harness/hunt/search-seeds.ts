@@ -1,0 +1,92 @@
+import type { Clock } from "../core/clock.ts";
+import { HarnessError } from "../core/errors.ts";
+import { createRealClock } from "../core/real-clock.ts";
+import { assertWritable } from "../history/files.ts";
+import { type Find, type HuntResult, hunt } from "./hunt.ts";
+import { huntPlans } from "./hunt-plan.ts";
+import { huntIntroduction, type SavedViolation } from "./hunt-report.ts";
+import type { HuntFlags } from "./hunt-request.ts";
+import { startHuntWorker } from "./hunt-worker.ts";
+import { saveRun } from "./save-run.ts";
+import { shrinkRun } from "./shrink/shrink-run.ts";
+import type { Tally } from "./tally.ts";
+
+export interface HuntOutcome {
+  readonly result: HuntResult;
+  readonly catches: readonly SavedViolation[];
+  readonly isInterrupted: boolean;
+}
+
+/** Saves a violation that the hunt found. */
+export type SaveViolation = (
+  find: Find,
+  flags: HuntFlags,
+  clock: Clock,
+  say: (message: string) => void,
+) => Promise<SavedViolation>;
+
+/** Callbacks and the interrupt signal of a hunt. */
+export interface HuntObservers {
+  /** Stops the hunt after the runs in progress. */
+  readonly interrupt: AbortSignal;
+  readonly say: (message: string) => void;
+  readonly onStart?: (tally: Tally) => void;
+  readonly onEnd?: (result: HuntResult) => void;
+}
+
+/** @param bring saves each violation. Without it, nothing is saved. */
+export async function searchSeeds(
+  flags: HuntFlags,
+  { interrupt, onEnd, onStart, say }: HuntObservers,
+  bring?: SaveViolation,
+): Promise<HuntOutcome> {
+  if (bring) assertWritable(flags.run.out);
+  const clock = createRealClock();
+  const planOf = huntPlans(flags, new Date());
+  say(huntIntroduction(flags));
+  const result = await hunt({
+    ...flags,
+    planOf,
+    clock,
+    startWorker: startHuntWorker,
+    interrupt,
+    ...(onStart && { onStart }),
+  });
+  onEnd?.(result);
+  const catches: SavedViolation[] = [];
+  for (const find of bring === undefined ? [] : result.finds) {
+    const shrink = flags.shrink && !interrupt.aborted;
+    if (!bring) continue;
+    try {
+      catches.push(await bring(find, { ...flags, shrink }, clock, say));
+    } catch (thrown) {
+      say(
+        `Found ${find.run.fingerprint}, but could not save the run. To repeat it: ${find.plan.reproduce}`,
+      );
+      throw thrown;
+    }
+  }
+  return { result, catches, isInterrupted: interrupt.aborted };
+}
+
+/** Reruns a violation in this process with full tracing, saves it, and shrinks it. */
+export const saveAndShrink: SaveViolation = async (
+  { plan, run: { hash } },
+  { run: { out }, shrink },
+  clock,
+  say,
+) => {
+  const run = await saveRun(plan, out);
+  for (const problem of run.problems.slice(0, 1)) say(`Could not save the whole run: ${problem}`);
+  if (run.hash !== hash) {
+    throw new HarnessError(
+      `Seed ${plan.seed} is not deterministic: its hash was ${hash} in the first run and ${run.hash} in the second`,
+      {
+        hint: "Use faultline run --on sim --check-determinism to find the first event that differs.",
+      },
+    );
+  }
+  if (!shrink) return { run, shrunk: null };
+  say(`Shrinking seed ${plan.seed} ...`);
+  return { run, shrunk: await shrinkRun(run, { out, clock }) };
+};

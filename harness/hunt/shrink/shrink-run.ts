@@ -1,0 +1,47 @@
+import type { Clock } from "../../core/clock.ts";
+import { FaultlineError, messageOf } from "../../core/errors.ts";
+import { NS_PER_MS } from "../../core/ids.ts";
+import { commandToReplay } from "../replay/command-to-replay.ts";
+import { type SavedRun, saveRun } from "../save-run.ts";
+import { simulate } from "../simulate.ts";
+import { type Shrunk, shrink } from "./shrink.ts";
+
+/** The smallest run with the same violation, or the reason why shrinking failed. */
+export type ShrunkRun =
+  | {
+      readonly kind: "shrunk";
+      readonly shrunk: Shrunk;
+      readonly run: SavedRun;
+      readonly elapsedMs: number;
+    }
+  | { readonly kind: "failed"; readonly why: string };
+
+export interface ShrinkRunOptions {
+  /** The results folder. */
+  readonly out: string;
+  readonly clock: Clock;
+  readonly onProgress?: Parameters<typeof shrink>[4];
+}
+
+/** About 30 seconds on one core. */
+export const SHRINK_BUDGET = { runs: 10_000, events: 8_000_000 } as const;
+
+/** Shrinks a failing run and saves the result. Failure is returned, not thrown: the original is still useful. */
+export async function shrinkRun(
+  { plan, fingerprint }: SavedRun,
+  { out, clock, onProgress }: ShrinkRunOptions,
+): Promise<ShrunkRun> {
+  if (fingerprint === null) return { kind: "failed", why: "the run has no violation" };
+  const startedNs = clock.now();
+  try {
+    const shrunk = await shrink(plan, fingerprint, simulate, SHRINK_BUDGET, onProgress);
+    const elapsedMs = (clock.now() - startedNs) / NS_PER_MS;
+    // A new start time gives the shrunk run its own folder, next to the original.
+    const smaller = { ...shrunk.plan, startedAt: new Date().toISOString() };
+    const run = await saveRun({ ...smaller, reproduce: commandToReplay(smaller, out) }, out);
+    return { kind: "shrunk", shrunk, run, elapsedMs };
+  } catch (thrown) {
+    if (thrown instanceof FaultlineError) return { kind: "failed", why: messageOf(thrown) };
+    throw thrown;
+  }
+}

@@ -1,0 +1,88 @@
+import { bothObservers } from "../cluster/sim/both-observers.ts";
+import type { SimObserver } from "../cluster/sim/sim-cluster.ts";
+import { createTraceRecorder, type TraceRecorder } from "../cluster/sim/trace-recorder.ts";
+import type { World } from "../cluster/sim/world.ts";
+import type { History } from "../core/history.ts";
+import { harnessNotes } from "../core/notes.ts";
+import type { Plan } from "../core/plan.ts";
+import type { Trace } from "../core/trace.ts";
+import type { VerdictDocument } from "../core/verdict-document.ts";
+import { analyze } from "../run/analyze.ts";
+import { caseOf } from "../run/case.ts";
+import { type SimSetupOptions, setUpSim } from "../run/drivers/sim.ts";
+import { runOnCluster } from "../run/execute.ts";
+import type { Breach } from "../run/runner/watch.ts";
+import { fingerprintOf } from "./fingerprint.ts";
+
+export interface SimulatedRun {
+  readonly history: History;
+  readonly verdict: VerdictDocument;
+  /** Identifies the violation, for comparison with other runs. Null if there is none. */
+  readonly fingerprint: string | null;
+  /** A hash of all events. Equal plans give equal hashes. */
+  readonly hash: string;
+  readonly eventCount: number;
+  readonly virtualMs: number;
+  /** How often the nodes reported each coverage mark. */
+  readonly marks: ReadonlyMap<string, number>;
+  /** The invariant violation that ended the run, if any. */
+  readonly breach: Breach | null;
+  /** Null unless `trace` was set. */
+  readonly trace: Trace | null;
+}
+
+/** Observers must not affect the run. */
+export interface SimulateOptions extends SimSetupOptions {
+  readonly interrupt?: AbortSignal;
+  /** Records a full trace. This costs time and memory, so use it only for runs that will be inspected. */
+  readonly trace?: boolean;
+}
+
+const US_PER_MS = 1_000;
+
+/**
+ * Simulates a plan and checks the history, without writing files. The same plan always gives the same run, regardless
+ * of the driver that it names. A process can run only one simulation at a time.
+ * @throws as `runPlan`; UsageError if the system is not built in.
+ */
+export async function simulate(plan: Plan, options: SimulateOptions = {}): Promise<SimulatedRun> {
+  const testCase = caseOf(plan);
+  const recorders: TraceRecorder[] = [];
+  const look = (world: World): SimObserver => {
+    const onlooker = options.look?.(world) ?? {};
+    if (options.trace !== true) return onlooker;
+    const recorder = createTraceRecorder(world, { nodes: plan.nodes });
+    recorders.push(recorder);
+    return bothObservers(onlooker, recorder.observer);
+  };
+  const stage = setUpSim(testCase, { ...options, look });
+  const [recorder] = recorders;
+  const history = await runOnCluster(testCase, stage, {
+    interrupt: options.interrupt ?? new AbortController().signal,
+    sink: (op) => recorder?.onOp(op),
+    onSession: (process, session) => recorder?.onSession(process, session),
+    onPhase: () => {},
+    log: () => {},
+  });
+  const { world, watch, marks } = stage;
+  const { eventCount, nowUs } = world;
+  const verdict = await analyze(history, { ...testCase, plan: { ...plan, driver: "sim" } });
+  return {
+    history,
+    verdict,
+    eventCount,
+    marks,
+    fingerprint: fingerprintOf(verdict),
+    hash: watch.hash(),
+    virtualMs: Math.round(nowUs / US_PER_MS),
+    breach: breachOf(history),
+    trace: recorder?.trace() ?? null,
+  };
+}
+
+function breachOf(history: History): Breach | null {
+  const note = harnessNotes(history).find((candidate) => candidate.note === "invariant");
+  if (note?.note !== "invariant") return null;
+  const { name, message, node } = note;
+  return { name, message, node };
+}

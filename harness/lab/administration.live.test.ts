@@ -1,9 +1,0 @@
-import { test } from "vitest";
-import { raftKv } from "../../systems-under-test/raft-kv/system.ts";
-import { openLocalDriver } from "./drivers/local.ts";
-import { expectAdminOperations } from "./testing/administered.ts";
-
-test("on child processes, the membership changes and is restored", async () => {
-  const driver = await openLocalDriver(raftKv, 5, {});
-  await expectAdminOperations(driver, { system: "raft-kv", timeLimit: 6 });
-});

@@ -1,9 +1,0 @@
-import { test } from "vitest";
-import { pbftKv } from "../../systems-under-test/pbft-kv/system.ts";
-import { openDockerDriver } from "./drivers/docker.ts";
-import { expectByzantineTolerated } from "./testing/lied-to.ts";
-
-test("in containers, the history stays linearizable with a Byzantine node", async () => {
-  const driver = await openDockerDriver(pbftKv, {}, () => {});
-  await expectByzantineTolerated(driver, { on: "docker", timeLimit: 12 });
-});

@@ -1,8 +1,0 @@
-import { test } from "vitest";
-import { pbftKv } from "../../systems-under-test/pbft-kv/system.ts";
-import { openLocalDriver } from "./drivers/local.ts";
-import { expectByzantineTolerated } from "./testing/lied-to.ts";
-
-test("on child processes, the history stays linearizable with a Byzantine node", async () => {
-  await expectByzantineTolerated(await openLocalDriver(pbftKv, 4), { timeLimit: 6 });
-});

@@ -1,0 +1,64 @@
+import { CallTimeout, NodeUnreachable, type Session } from "../client/client.ts";
+import { errorMeaning } from "../client/outcomes.ts";
+import type { Cluster } from "../cluster/cluster.ts";
+import type { Administration, AdministrationRequest } from "../core/administration.ts";
+import type { Clock } from "../core/clock.ts";
+import { UsageError } from "../core/errors.ts";
+import type { FaultName } from "../core/faults.ts";
+import type { NodeId } from "../core/ids.ts";
+import { whyNotAdministrable } from "./parse-faults.ts";
+
+/** The system's admin operations and its initial members. */
+export interface Administered {
+  readonly administration: Administration;
+  readonly membersAtStart: readonly NodeId[];
+  readonly clock: Clock;
+}
+
+/** @throws UsageError if the system does not support this admin operation. */
+export function administeredFor(
+  fault: FaultName,
+  administered: Administered | undefined,
+): Administered {
+  const why = whyNotAdministrable(fault, administered?.administration);
+  if (administered && why === null) return administered;
+  throw new UsageError(`The fault '${fault}' is not supported here: ${why}`, {
+    hint: "Remove it, or choose a system that supports this admin operation.",
+  });
+}
+
+/** `open`: the outcome is unknown, and the request may take effect at any later time. */
+export interface AdminResponse {
+  readonly kind: "done" | "refused" | "open";
+  readonly text: string;
+}
+
+/** Sends admin requests to nodes over its own session, which is opened on first use. */
+export class AdminRequests {
+  readonly #cluster: Cluster;
+  #session: Session | null = null;
+
+  constructor(cluster: Cluster) {
+    this.#cluster = cluster;
+  }
+
+  /** Does not reject on errors of the system under test. */
+  async ask(
+    node: NodeId,
+    request: AdministrationRequest,
+    timeoutMs: number,
+  ): Promise<AdminResponse> {
+    this.#session ??= this.#cluster.openSession();
+    try {
+      const reply = await this.#session.call(node, request, timeoutMs);
+      if (reply.type !== "error") return { kind: "done", text: `${node} answered ${reply.type}` };
+      const { definite, name } = errorMeaning(reply.code);
+      const why = typeof reply.text === "string" ? reply.text : name;
+      return { kind: definite ? "refused" : "open", text: `${node}: ${why}` };
+    } catch (thrown) {
+      if (thrown instanceof NodeUnreachable) return { kind: "refused", text: thrown.message };
+      if (thrown instanceof CallTimeout) return { kind: "open", text: thrown.message };
+      throw thrown;
+    }
+  }
+}

@@ -1,0 +1,11 @@
+import { disturbanceFault } from "../disturbances/disturbance-fault.ts";
+
+export const bandwidth = disturbanceFault({
+  name: "bandwidth",
+  summary: "Limits the bandwidth between nodes.",
+  draw: (isMinority, random) => ({
+    kind: "bandwidth",
+    kbitPerSecond: random.between(isMinority ? 50 : 300, 1_000),
+  }),
+  describe: ({ kbitPerSecond }) => `${kbitPerSecond} kbit/s`,
+});

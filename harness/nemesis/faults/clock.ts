@@ -1,0 +1,32 @@
+import type { Random } from "../../core/random.ts";
+import { disturbanceFault } from "../disturbances/disturbance-fault.ts";
+import { drawPpm, percentText } from "../disturbances/ppm.ts";
+
+export const clock = disturbanceFault({
+  name: "clock",
+  summary: "Shifts the wall clocks of nodes by up to an hour and makes them run fast or slow.",
+  variesByNode: true,
+  draw: (_, random) => ({ kind: "clock", ...randomSkew(random) }),
+  describe: ({ driftPpm, offsetMs }) => describeSkew(offsetMs, driftPpm),
+});
+
+const SHORTEST_JUMP_MS = 100;
+const LONGEST_JUMP_MS = 60 * 60 * 1_000;
+/** Doubling 100 ms this many times gives nearly an hour. */
+const DOUBLINGS = 15;
+
+/** Jumps are log-uniform, so they exercise timeouts of every length. Half of the clocks also drift. */
+function randomSkew(random: Random): { offsetMs: number; driftPpm: number } {
+  const leastMs = SHORTEST_JUMP_MS * 2 ** random.between(0, DOUBLINGS);
+  const jumpMs = Math.min(LONGEST_JUMP_MS, random.between(leastMs, 2 * leastMs));
+  const offsetMs = random.chance(1, 2) ? jumpMs : -jumpMs;
+  if (random.chance(1, 2)) return { offsetMs, driftPpm: 0 };
+  const driftPpm = drawPpm(1, 20, random);
+  return { offsetMs, driftPpm: random.chance(1, 2) ? driftPpm : -driftPpm };
+}
+
+function describeSkew(offsetMs: number, driftPpm: number): string {
+  const jump = `clock ${offsetMs < 0 ? "back" : "ahead"} ${Math.abs(offsetMs) / 1_000} s`;
+  if (driftPpm === 0) return jump;
+  return `${jump}, ${percentText(Math.abs(driftPpm))} too ${driftPpm < 0 ? "slow" : "fast"}`;
+}

@@ -1,0 +1,57 @@
+import {
+  type CorruptionBound,
+  DAMAGE_KINDS,
+  type FileCorruption,
+  type Processes,
+  type Verification,
+} from "../../cluster/cluster.ts";
+import type { NodeId } from "../../core/ids.ts";
+import { random, type Seed } from "../../core/random.ts";
+import type { Fault } from "../fault.ts";
+import { KILLING_FAULT, type ProcessFault, processFault } from "../processes/process-fault.ts";
+
+const CORRUPTION_KINDS: Readonly<Record<CorruptionBound, readonly FileCorruption["kind"][]>> = {
+  "found-out": ["bit-flip", "misdirected"],
+  none: DAMAGE_KINDS,
+};
+
+/**
+ * The bounded fault corrupts only a minority, in ways that the host detects, and those nodes may never return. Any
+ * system that tolerates losing a minority must survive it. No system is guaranteed to survive the unbounded fault.
+ */
+const BOUNDED: ProcessFault = {
+  ...KILLING_FAULT,
+  name: "corruption",
+  summary:
+    "Kills nodes in a fixed minority, flips a bit or misplaces a record on their disks, and restarts them.",
+  stop: "start-corrupted",
+  injectedLabel: "corrupted",
+  targets: ["one", "minority"],
+  isLasting: true,
+  keepsToMinority: true,
+  inject: (processes, node, seed) => corrupt(processes, node, seed, "found-out"),
+};
+
+export const corruption: ProcessFault & Fault = {
+  ...processFault(BOUNDED),
+  unbounded: processFault({
+    ...BOUNDED,
+    targets: ["one", "minority", "majority", "all"],
+    keepsToMinority: false,
+    inject: (processes, node, seed) => corrupt(processes, node, seed, "none"),
+  }),
+};
+
+/** Tries the kinds of corruption in random order until one finds data to corrupt. */
+async function corrupt(
+  processes: Processes,
+  node: NodeId,
+  seed: Seed,
+  bound: CorruptionBound,
+): Promise<Verification | null> {
+  for (const kind of random(seed, "damage").shuffle(CORRUPTION_KINDS[bound])) {
+    const verification = await processes.corrupt(node, { kind, bound, seed });
+    if (verification) return verification;
+  }
+  return null;
+}

@@ -1,0 +1,19 @@
+import type { Chore } from "../../core/administration.ts";
+import { administeredFor } from "../admin-requests.ts";
+import type { Fault } from "../fault.ts";
+import { MAINTENANCE_TARGETS, MaintenanceNemesis, stopOf } from "./maintenance-nemesis.ts";
+
+/** Defines an admin operation that makes nodes run a maintenance operation, such as compaction. */
+export function maintenanceFault(name: Chore, summary: string): Fault {
+  return {
+    name,
+    summary,
+    targets: MAINTENANCE_TARGETS,
+    firstTargets: [],
+    start: name,
+    stop: stopOf(name),
+    isAdminOperation: true,
+    create: ({ administered, cluster, seed }) =>
+      new MaintenanceNemesis(name, cluster, seed, administeredFor(name, administered)),
+  };
+}

@@ -1,0 +1,91 @@
+import { expect, test } from "vitest";
+import { parseRunFlags } from "../cli/run-flags.ts";
+import { History } from "../core/history.ts";
+import { type HarnessNote, noteOp } from "../core/notes.ts";
+import type { Op } from "../core/op.ts";
+import { analyze } from "./analyze.ts";
+import { caseOf } from "./case.ts";
+import { ALL_CAPABILITIES, planOf } from "./plan/plan.ts";
+import { RUN_DEFAULTS } from "./plan/run-request.ts";
+
+const plan = planOf(
+  parseRunFlags({ ...RUN_DEFAULTS, json: false, system: "raft-kv", nemesis: "none" }),
+  7,
+  new Date("2026-11-20T10:00:00Z"),
+  ALL_CAPABILITIES,
+);
+const FINISHED: HarnessNote = { note: "finished", messages: { sent: 1, delivered: 1, dropped: 0 } };
+
+type Line = Omit<Op, "index" | "time">;
+const done = (f: string, value: Op["value"]): readonly Line[] => [
+  { process: 0, type: "invoke", f, key: 1, value: f === "read" ? null : value },
+  { process: 0, type: "ok", f, key: 1, value },
+];
+const GOOD = [...done("write", 1), ...done("read", 1), ...done("cas", [1, 2]), ...done("read", 2)];
+
+function verdictOf(lines: readonly Line[], ...notes: readonly HarnessNote[]) {
+  const all = [...lines, ...notes.map(noteOp)];
+  return analyze(
+    new History(all.map((line, index) => ({ index, time: index * 1e6, ...line }))),
+    caseOf(plan),
+  );
+}
+
+test("tutorial: a valid history gives a complete verdict document", async () => {
+  const verdict = await verdictOf(GOOD, FINISHED);
+  expect(verdict).toMatchObject({
+    schema: 1,
+    valid: true,
+    seed: 7,
+    system: "raft-kv",
+    workload: "register",
+    driver: "local",
+    problems: [],
+    incidents: [],
+    interrupted: false,
+    durationMs: 8,
+    ops: { total: { invoked: 4, ok: 4, fail: 0, info: 0 } },
+    reproduce: "npx faultline run raft-kv --nemesis none --seed 7",
+  });
+  expect(Object.keys(verdict.checkers)).toEqual([
+    "linearizable",
+    "ladder",
+    "staleness",
+    "stats",
+    "exceptions",
+    "availability",
+    "nemesis",
+    "partition-sides",
+    "nodes",
+  ]);
+});
+
+test("a violation decides the verdict and its reason, even if other results are unknown", async () => {
+  const exited = { note: "incident", node: "n1", kind: "exited", message: "exit code 1" } as const;
+  const verdict = await verdictOf([...GOOD, ...done("read", 1)], exited, FINISHED);
+  expect(verdict.valid).toBe(false);
+  expect(verdict.reason).toMatch(/linearizable/);
+  expect(verdict.checkers.nodes?.valid).toBe("unknown");
+});
+
+test("a history without its final note is checked, and marked as interrupted", async () => {
+  const verdict = await verdictOf([
+    ...GOOD,
+    { process: 0, type: "invoke", f: "write", key: 1, value: 9 },
+  ]);
+  expect(verdict).toMatchObject({ valid: true, interrupted: true, messages: null });
+});
+
+test("an empty history is UNKNOWN", async () => {
+  expect((await verdictOf([], FINISHED)).valid).toBe("unknown");
+});
+
+test("harness notes in the history appear in the verdict", async () => {
+  const verdict = await verdictOf(
+    GOOD,
+    { note: "problem", message: "disk full" },
+    { note: "interrupted" },
+    FINISHED,
+  );
+  expect(verdict).toMatchObject({ problems: ["disk full"], interrupted: true });
+});

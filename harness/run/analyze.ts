@@ -1,0 +1,170 @@
+import type { Checker } from "../checkers/checker.ts";
+import { composeCheckers, overall } from "../checkers/compose.ts";
+import { availability } from "../checkers/health/availability.ts";
+import { blocking } from "../checkers/health/blocking.ts";
+import { exceptions } from "../checkers/health/exceptions.ts";
+import { invariants } from "../checkers/health/invariants.ts";
+import {
+  type CoverageOptions,
+  countFaults,
+  nemesisCoverage,
+} from "../checkers/health/nemesis-coverage.ts";
+import { nodeIncidents } from "../checkers/health/node-incidents.ts";
+import { partitionSides } from "../checkers/health/partition-sides.ts";
+import { servedShare } from "../checkers/health/served-share.ts";
+import { countOutcomes, stats } from "../checkers/health/stats.ts";
+import { thresholds } from "../checkers/health/thresholds.ts";
+import type { History } from "../core/history.ts";
+import { NS_PER_MS } from "../core/ids.ts";
+import { type HarnessNote, harnessNotes } from "../core/notes.ts";
+import type { Plan } from "../core/plan.ts";
+import type { CheckerResult, Validity } from "../core/verdict.ts";
+import type { VerdictDocument } from "../core/verdict-document.ts";
+import type { Case } from "./case.ts";
+import { claimedBy } from "./claims.ts";
+import { matchingResponsesNeeded } from "./matching-responses.ts";
+import { wantsAllNodes } from "./wants-all-nodes.ts";
+
+export const CHECKER_MEMORY_MB = 1_024;
+
+/** Runs all checkers of the case on a history. The verdict depends only on these two arguments. */
+export async function analyze(history: History, testCase: Case): Promise<VerdictDocument> {
+  const { plan } = testCase;
+  const results = await composeCheckers(checkersOf(testCase), history, {
+    timeoutMs: plan.checkerTimeoutMs,
+    memoryMb: CHECKER_MEMORY_MB,
+  });
+  const valid = overall(results);
+  return documentOf(history, plan, { valid, reason: reasonOf(valid, results, history), results });
+}
+
+/** An UNKNOWN verdict with the run's statistics, for a history that has not been checked. */
+export function uncheckedVerdict(history: History, plan: Plan, reason: string): VerdictDocument {
+  return documentOf(history, plan, { valid: "unknown", reason, results: {} });
+}
+
+interface CombinedResult {
+  readonly valid: Validity;
+  readonly reason: string;
+  readonly results: Readonly<Record<string, CheckerResult>>;
+}
+
+function documentOf(
+  history: History,
+  plan: Plan,
+  { valid, reason, results }: CombinedResult,
+): VerdictDocument {
+  const notes = harnessNotes(history);
+  const { seed, system, workload, driver, bugs, startedAt, reproduce } = plan;
+  return {
+    schema: 1,
+    valid,
+    reason,
+    seed,
+    system,
+    workload,
+    driver,
+    bugs,
+    startedAt,
+    durationMs: durationMs(history),
+    checkers: results,
+    ops: countOutcomes(history),
+    nemesis: countFaults(history),
+    messages: notesOf(notes, "finished").at(-1)?.messages ?? null,
+    incidents: notesOf(notes, "incident").map(({ node, kind, message }) => ({
+      node,
+      kind,
+      message,
+    })),
+    problems: notesOf(notes, "problem").map(({ message }) => message),
+    interrupted:
+      notesOf(notes, "interrupted").length > 0 || notesOf(notes, "finished").length === 0,
+    hash: notesOf(notes, "finished").at(-1)?.hash ?? null,
+    reproduce,
+  };
+}
+
+/** All checkers that apply to a run. */
+export function checkersOf(testCase: Case): readonly Checker[] {
+  const { plan, workload } = testCase;
+  const { isOneOfMany = false } = plan;
+  return [
+    ...(plan.thresholds === undefined ? [] : [thresholds(plan.thresholds)]),
+    ...(plan.availability === undefined ? [] : [servedShare(plan.availability)]),
+    ...workload.checkers(claimedBy(testCase), plan.settings),
+    ...(isOneOfMany ? [] : (workload.remarks?.(claimedBy(testCase)) ?? [])),
+    ...(checksInvariants(testCase) ? [invariants()] : []),
+    stats({ mayBeFruitless: isOneOfMany }),
+    exceptions(),
+    availability(),
+    nemesisCoverage(coverageOf(testCase)),
+    ...(measuresBlocking(testCase) ? [blocking()] : []),
+    ...(isOneOfMany || matchingResponsesNeeded(testCase) !== null
+      ? []
+      : [partitionSides({ nodes: plan.nodes, roundTripMs: roundTripMsOf(plan) })]),
+    nodeIncidents({
+      isProof: plan.driver === "sim",
+      asserts: testCase.system.nodes.kind === "program",
+    }),
+  ];
+}
+
+/** Whether the nodes report which operations wait for other nodes. Not measured for the runs of a hunt. */
+function measuresBlocking({ plan, system: { nodes } }: Case): boolean {
+  return !plan.isOneOfMany && nodes.kind === "program" && nodes.notesBlocking === true;
+}
+
+/** Whether invariants on the nodes' internal state were checked during the run. */
+function checksInvariants({ plan, system: { nodes } }: Case): boolean {
+  const { driver, ignoresInvariants = false } = plan;
+  const hasInvariants = nodes.kind === "program" && nodes.invariants !== undefined;
+  return !ignoresInvariants && driver === "sim" && hasInvariants;
+}
+
+/** Options for the fault coverage checker. A run that ends with a liveness check leaves some faults unhealed. */
+function coverageOf(testCase: Case): CoverageOptions {
+  const { definedFaults = [], plan } = testCase;
+  const { faults, flipFlops = false, isOneOfMany = false, livenessMs, nodes } = plan;
+  return {
+    // With random timing, a fault can last for most of the run and hit any number of nodes.
+    mayStop: (f) => flipFlops || wantsAllNodes(testCase, f),
+    requested: isOneOfMany ? [] : [...faults, ...definedFaults.map(({ name }) => name)],
+    mayStay: livenessMs > 0,
+    // A single node cannot respond while it is paused or down.
+    ...(nodes.length === 1 ? { minOkOpsPerFault: 0 } : {}),
+  };
+}
+
+function notesOf<K extends HarnessNote["note"]>(notes: readonly HarnessNote[], kind: K) {
+  return notes.filter((note): note is Extract<HarnessNote, { note: K }> => note.note === kind);
+}
+
+function durationMs(history: History): number {
+  const first = history.ops[0]?.time ?? 0;
+  const last = history.ops.at(-1)?.time ?? 0;
+  return Math.round((last - first) / NS_PER_MS);
+}
+
+/** The reason given by the first checker whose result equals the overall verdict. */
+function reasonOf(
+  valid: Validity,
+  results: Readonly<Record<string, CheckerResult>>,
+  history: History,
+): string {
+  if (valid === true) {
+    const checkerNames = Object.keys(results).join(", ");
+    return `No violation found in ${history.operations.length} operations (${checkerNames}).`;
+  }
+  const { nodes, ...others } = results;
+  // A node that exited or printed unreadable output may have caused the other unknown results, so it comes first.
+  const ordered = valid === "unknown" && nodes ? { nodes, ...others } : results;
+  for (const [name, result] of Object.entries(ordered))
+    if (result.valid === valid)
+      return result.reason ?? `The ${name} checker returned ${JSON.stringify(valid)}`;
+  return "No checker gave a reason.";
+}
+
+/** The round-trip time between nodes, or null if the run adds no latency. */
+function roundTripMsOf({ latency }: Plan): number | null {
+  return latency.kind === "none" ? null : 2 * latency.meanMs;
+}

@@ -1,0 +1,53 @@
+import { SYSTEMS } from "../../systems-under-test/registry.ts";
+import { WORKLOADS } from "../../workloads/registry.ts";
+import type { Workload } from "../../workloads/workload.ts";
+import { UsageError } from "../core/errors.ts";
+import { findNamed } from "../core/find-named.ts";
+import type { Plan } from "../core/plan.ts";
+import type { Fault } from "../nemesis/fault.ts";
+import type { System } from "../system/system.ts";
+import { systemGivenBy, unknownSystem } from "../system/user-systems.ts";
+
+/** The environment variable that sets the seed of runs started from tests. */
+export const SEED_VARIABLE = "FAULTLINE_SEED";
+
+/** A plan with its system and workload resolved, so that code that runs or checks it needs no lookups. */
+export interface Case {
+  readonly plan: Plan;
+  readonly system: System;
+  readonly workload: Workload;
+  /** User-defined faults, which exist only in this process and not in the plan. Default: none. */
+  readonly definedFaults?: readonly Fault<string>[];
+}
+
+/**
+ * @param system Default: the built-in system or `--bin` program that the plan names. The configuration is not loaded,
+ * because a recorded run can be checked without it.
+ * @param workload Default: the built-in workload that the plan names.
+ * @throws UsageError for an unknown workload.
+ */
+export function caseOf(
+  plan: Plan,
+  system: System = recordedSystem(plan),
+  workload: Workload | null = null,
+): Case {
+  return { plan, system, workload: workload ?? recordedWorkload(plan) };
+}
+
+function recordedWorkload({ reproduce, workload }: Plan): Workload {
+  const isInTest = reproduce.startsWith(`${SEED_VARIABLE}=`);
+  if (!isInTest || WORKLOADS.some(({ name }) => name === workload))
+    return findNamed("workload", workload, WORKLOADS);
+  throw new UsageError(
+    `The workload '${workload}' is defined in a test, so its checkers are not available here`,
+    {
+      hint: `Call check(folder, { workload }) in that test, or run a single checker: faultline check FOLDER --checker linearizable. To repeat the run: ${reproduce}`,
+    },
+  );
+}
+
+function recordedSystem({ binary, service, system }: Plan): System {
+  if (binary !== null) return systemGivenBy(binary);
+  const known = service === undefined && SYSTEMS.find(({ name }) => name === system);
+  return known || unknownSystem(system);
+}

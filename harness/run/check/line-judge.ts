@@ -1,0 +1,51 @@
+import { RegisterHistoriesStream } from "../../checkers/linearizability/register-stream.ts";
+import type { RegisterSurvey } from "../../checkers/linearizability/register-survey.ts";
+import type { Json } from "../../core/json.ts";
+import type { Op } from "../../core/op.ts";
+import { withLines } from "../../core/render.ts";
+import type { CheckerResult } from "../../core/verdict.ts";
+import type { StraightLine, StraightVisitor } from "../../history/reading/straight-pass.ts";
+import { LinePlaces } from "./line-places.ts";
+
+/** Looks for the first violation in lines of registers as they come. Without one, the survey tells in the end. */
+export class LineJudge implements StraightVisitor {
+  readonly survey: RegisterSurvey;
+  readonly #stream: RegisterHistoriesStream;
+  readonly #places = new LinePlaces();
+  #found: CheckerResult | null = null;
+
+  constructor(survey: RegisterSurvey, initial: Json) {
+    this.survey = survey;
+    this.#stream = new RegisterHistoriesStream(initial, this.#places);
+  }
+
+  visit(line: StraightLine): void {
+    const index = this.#places.add(line.line);
+    this.survey.visit(line);
+    if (!this.isEnough)
+      this.#found = this.#stream.take({ ...line, index, time: 0, value: line.value ?? null } as Op);
+  }
+
+  get isEnough(): boolean {
+    return this.#found !== null || this.survey.isEnough;
+  }
+
+  get violation(): CheckerResult | null {
+    if (this.#found?.valid !== false) return null;
+    return withLines(this.#found, this.#places);
+  }
+
+  /** Why the lines do not tell one by one whether all is well. */
+  get doubt(): string {
+    const reason = this.#found?.valid === "unknown" ? this.#found.reason : undefined;
+    return reason ?? "it takes all lines to know what they mean";
+  }
+
+  get operationCount(): number {
+    return this.#stream.operationCount;
+  }
+
+  get progress(): string {
+    return `${this.operationCount} operations, no violation so far, ${this.#stream.heldCount} values held`;
+  }
+}

@@ -1,0 +1,46 @@
+import { History } from "../../core/history.ts";
+import { NEMESIS, type Process } from "../../core/ids.ts";
+import type { Json } from "../../core/json.ts";
+import type { Op, Position } from "../../core/op.ts";
+import type { StraightLine, StraightVisitor } from "../../history/reading/straight-pass.ts";
+
+/** Keeps the operations on some keys of a history, each with the index that it has in the whole. */
+export class SomeKeys implements StraightVisitor {
+  readonly isEnough = false;
+  readonly #isAsked: (key: Json | undefined) => boolean;
+  readonly #ops: Op[] = [];
+  readonly #open = new Map<Process, Op>();
+  #count = 0;
+
+  constructor(isAsked: (key: Json | undefined) => boolean) {
+    this.#isAsked = isAsked;
+  }
+
+  visit(entry: StraightLine & Omit<Position, "index">): void {
+    const { arrayIndex, error, f, key, line, observed, process, type, value } = entry;
+    const index = this.#count++;
+    const invoke = this.#open.get(process);
+    const isKept = type === "invoke" ? this.#isAsked(key) : invoke !== undefined;
+    if (process === NEMESIS || !isKept) return;
+    const op: Op = {
+      index,
+      time: index,
+      process,
+      type,
+      f,
+      ...(key !== undefined && { key }),
+      value: (value === undefined ? invoke?.value : value) ?? null,
+      ...(error !== undefined && { error }),
+      ...(observed !== undefined && { observed }),
+      ...(line !== index + 1 && { line }),
+      ...(arrayIndex !== undefined && { arrayIndex }),
+    };
+    this.#ops.push(op);
+    if (type === "invoke") this.#open.set(process, op);
+    else this.#open.delete(process);
+  }
+
+  historyOf(file: string): History {
+    return new History(this.#ops, { file, hasTimes: false, hasRealTime: true, setAside: [] });
+  }
+}

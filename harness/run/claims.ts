@@ -1,0 +1,50 @@
+import { existsSync } from "node:fs";
+import { basename, dirname } from "node:path";
+import {
+  CONSISTENCY_MODELS,
+  type ConsistencyModel,
+  objectModelsIn,
+  type PromisedModel,
+} from "../core/consistency.ts";
+import { unknownName } from "../core/unknown-name.ts";
+import { type Case, caseOf } from "./case.ts";
+import { openRunFolder, readPlan } from "./folder/run-folder.ts";
+
+/** The consistency models that a history must satisfy. */
+export interface Claims {
+  /** Null if unspecified. */
+  readonly models: readonly ConsistencyModel[] | null;
+  /** Where the models came from. */
+  readonly source: "--claims" | "plan.json" | "nobody";
+}
+
+/**
+ * The models to check a history file against: those of `--claims`, or else those that the run's system claims.
+ * @param file null if the history is read from stdin.
+ * @throws UsageError for an unknown model, or if the plan in the history's folder is unreadable.
+ */
+export function claimsOn(file: string | null, named: string | undefined): Claims {
+  if (named !== undefined) return { models: parseClaims(named), source: "--claims" };
+  const folder = file !== null && basename(file) === "history.jsonl" ? dirname(file) : null;
+  const run = folder === null ? null : openRunFolder(folder);
+  const models =
+    run !== null && existsSync(run.file("plan.json"))
+      ? objectModelsIn(claimedBy(caseOf(readPlan(run))))
+      : null;
+  return { models, source: models === null ? "nobody" : "plan.json" };
+}
+
+/** The models that the user specified, or else those that the system claims. Null if there are neither. */
+export function claimedBy({ plan, system }: Case): readonly PromisedModel[] | null {
+  return plan.consistencyModels ?? system.claimOf(plan.settings, plan.workload).models;
+}
+
+/** @throws UsageError for an unknown model. */
+export function parseClaims(text: string): readonly ConsistencyModel[] {
+  return text.split(",").map((part) => {
+    const name = part.trim();
+    const model = CONSISTENCY_MODELS.find((each) => each === name);
+    if (model === undefined) throw unknownName("consistency model", name, CONSISTENCY_MODELS);
+    return model;
+  });
+}

@@ -1,0 +1,27 @@
+import { UsageError } from "../../core/errors.ts";
+
+/**
+ * Checks that optional npm packages, such as a server's client library or the telemetry SDK, are installed. Few users
+ * need them, so they are not installed with Faultline.
+ * @throws UsageError with the command that installs the missing packages.
+ */
+export async function assertPackages(
+  what: string,
+  packages: readonly string[] = [],
+): Promise<void> {
+  for (const name of packages) {
+    try {
+      await import(name);
+    } catch (cause) {
+      if (!isMissing(cause)) throw cause;
+      throw new UsageError(`${what} needs the package ${name}, which is not installed`, {
+        hint: `Install it in the same project as Faultline: npm install ${packages.join(" ")}`,
+        cause,
+      });
+    }
+  }
+}
+
+function isMissing(cause: unknown): boolean {
+  return cause instanceof Error && "code" in cause && cause.code === "ERR_MODULE_NOT_FOUND";
+}

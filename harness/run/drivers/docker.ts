@@ -1,0 +1,88 @@
+import type { Capabilities } from "../../cluster/cluster.ts";
+import { probeDockerCapabilities } from "../../cluster/docker/capabilities.ts";
+import { whyNoServerClocks } from "../../cluster/docker/clock/server-clock.ts";
+import { createDockerCluster } from "../../cluster/docker/docker-cluster.ts";
+import { connectEngine, type Engine } from "../../cluster/docker/engine.ts";
+import { ensureImages, type ImageNames } from "../../cluster/docker/images/images.ts";
+import { sweepDeadRuns } from "../../cluster/docker/sweep.ts";
+import { inTrialRun } from "../../cluster/docker/trial-run.ts";
+import { inImages } from "../../cluster/server/in-images.ts";
+import { initTimeoutMsOf, type Server } from "../../cluster/server/server.ts";
+import { assert } from "../../core/assert.ts";
+import type { Plan } from "../../core/plan.ts";
+import { deriveSeed } from "../../core/random.ts";
+import { createRealClock } from "../../core/real-clock.ts";
+import type { System } from "../../system/system.ts";
+import type { Driver } from "./driver.ts";
+
+/**
+ * Opens the driver that runs nodes as containers on a private network. Cleans up after crashed runs, builds missing
+ * images, and probes which faults the Docker daemon and the kernel support.
+ * @param say reports slow steps.
+ * @throws HarnessError if there is no usable Docker daemon or the images cannot be built.
+ */
+export async function openDockerDriver(
+  { nodes }: Pick<System, "nodes">,
+  settings: Plan["settings"],
+  say: (message: string) => void,
+): Promise<Driver> {
+  const { base, engine, image } = await prepareEngine(say);
+  const servers =
+    nodes.kind === "server"
+      ? await inImages({ engine, onProgress: say }, base, nodes, settings)
+      : null;
+  const [abilities, clock] = await Promise.all([
+    probeDockerCapabilities(engine, image),
+    servers && inTrialRun((runId) => whyNoServerClocks(engine, image, runId)),
+  ]);
+  return {
+    abilities: servers ? { ...abilities, ...disksOf(servers.server), clock } : abilities,
+    stage({ plan }, folder) {
+      const clock = createRealClock();
+      const { latency, lossPpm, duplicatePpm, reorderPpm, bugs, settings } = plan;
+      const common = {
+        engine,
+        image,
+        clock,
+        nodes: plan.nodes,
+        dataRoot: folder.nodesPath,
+        program: { bugs, settings },
+        seed: deriveSeed(plan.seed, "cluster"),
+        linkConditions: { latency, lossPpm, duplicatePpm, reorderPpm },
+        partitionPorts: plan.partitionPorts,
+      };
+      const cluster = createDockerCluster(
+        servers
+          ? { ...common, ...servers, initTimeoutMs: initTimeoutMsOf(servers.server) }
+          : { ...common, entry: entryOf(nodes) },
+      );
+      return { clock, cluster, play: (work) => work() };
+    },
+  };
+}
+
+/** Connects to Docker, cleans up after crashed runs and builds the images. @throws as {@link openDockerDriver}. */
+export async function prepareEngine(
+  say: (message: string) => void,
+): Promise<ImageNames & { readonly engine: Engine }> {
+  const engine = await connectEngine();
+  const swept = await sweepDeadRuns(engine);
+  if (swept.runs.length > 0) say(`Cleaned up after ${swept.runs.length} crashed runs.`);
+  return { engine, ...(await ensureImages({ engine, onProgress: say })) };
+}
+
+function entryOf(nodes: System["nodes"]): string {
+  assert(
+    nodes.kind === "program",
+    "assertStartable must have checked that this driver can start the system",
+  );
+  return nodes.entry;
+}
+
+const NO_DISK = "this server has no persistent data: its definition names no data folder";
+
+/** Disables the disk faults for a server that has no data folder. */
+function disksOf({ dataFolder }: Server): Partial<Capabilities> {
+  if (dataFolder !== undefined) return {};
+  return { "power-loss": NO_DISK, corruption: NO_DISK, "disk-full": NO_DISK };
+}

@@ -1,0 +1,27 @@
+import type { Capabilities, Cluster } from "../../cluster/cluster.ts";
+import type { MessageObserver } from "../../cluster/local/message-observer.ts";
+import type { Clock } from "../../core/clock.ts";
+import type { Case } from "../case.ts";
+import type { RunFolder } from "../folder/run-folder.ts";
+import type { Watch } from "../runner/watch.ts";
+
+/** A driver that is ready to create clusters on this machine. */
+export interface Driver {
+  /** The faults that the driver can inject on this machine. */
+  readonly abilities: Capabilities;
+  /**
+   * Sets up a cluster for one run.
+   * @param onlooker observes messages. Only the local driver routes messages through this process.
+   */
+  stage(testCase: Case, folder: RunFolder, onlooker?: MessageObserver): ClusterSetup;
+}
+
+/** A cluster that has not been started yet, and its clock. */
+export interface ClusterSetup {
+  readonly clock: Clock;
+  readonly cluster: Cluster;
+  /** Undefined if the driver cannot inspect the nodes' internal state. */
+  readonly watch?: Watch;
+  /** Runs `work`, advancing the clock until it completes. @throws whatever `work` throws. */
+  play<T>(work: () => Promise<T>): Promise<T>;
+}

@@ -1,0 +1,37 @@
+import { PROJECT_CAPABILITIES, projectNodes } from "../../cluster/docker/project/project-nodes.ts";
+import { ADDRESS_CAPABILITIES, nodesAt } from "../../cluster/existing/addresses.ts";
+import { ExistingCluster } from "../../cluster/existing/existing-cluster.ts";
+import type { ExistingServer, Server } from "../../cluster/server/server.ts";
+import { createRealClock } from "../../core/real-clock.ts";
+import { prepareEngine } from "./docker.ts";
+import type { Driver } from "./driver.ts";
+
+/** Opens the driver for nodes that are already running. @throws HarnessError if it needs Docker and finds none. */
+export async function openExistingDriver(
+  server: Server,
+  existing: ExistingServer,
+  say: (message: string) => void,
+): Promise<Driver> {
+  const isProject = "project" in existing;
+  const prepared = isProject ? await prepareEngine(say) : null;
+  return {
+    abilities: isProject ? PROJECT_CAPABILITIES : ADDRESS_CAPABILITIES,
+    stage({ plan: { nodes, settings } }) {
+      const clock = createRealClock();
+      const found =
+        prepared && isProject
+          ? projectNodes({
+              engine: prepared.engine,
+              image: prepared.image,
+              project: existing.project,
+              nodes,
+              ports: server.ports,
+              settings,
+              say,
+            })
+          : nodesAt(nodes, "addresses" in existing ? existing.addresses : [], settings);
+      const cluster = new ExistingCluster({ clock, server, existing: found });
+      return { clock, cluster, play: (work) => work() };
+    },
+  };
+}

@@ -1,0 +1,119 @@
+import { rmSync } from "node:fs";
+import { join } from "node:path";
+import type { Capabilities } from "../../cluster/cluster.ts";
+import { whyNoClockSkew } from "../../cluster/common/vdso/probe-clocks.ts";
+import { localCapabilities, localServerCapabilities } from "../../cluster/local/capabilities.ts";
+import { createLocalCluster } from "../../cluster/local/local-cluster.ts";
+import type { LocalClusterOptions } from "../../cluster/local/options.ts";
+import { serveDefinition } from "../../cluster/server/definition-socket.ts";
+import { assertVersions } from "../../cluster/server/versions.ts";
+import { assert, assertNever } from "../../core/assert.ts";
+import type { Plan } from "../../core/plan.ts";
+import { deriveSeed } from "../../core/random.ts";
+import { createRealClock } from "../../core/real-clock.ts";
+import { compiledEntry } from "../../node/compiled-entry.ts";
+import { WITHOUT_CERTIFICATES } from "../../node/without-certificates.ts";
+import type { System } from "../../system/system.ts";
+import type { Driver } from "./driver.ts";
+import { type LocalServer, localServer, serverNodes } from "./local-server.ts";
+
+/** Opens the driver that runs nodes as child processes. */
+export async function openLocalDriver(
+  system: System,
+  nodeCount: number,
+  settings: Plan["settings"],
+): Promise<Driver> {
+  const { kind } = system.nodes;
+  const isPackagedServer =
+    kind === "server" &&
+    system.config === undefined &&
+    (system.nodes.packages ?? system.nodes.versionedPackage);
+  assert(
+    kind !== "absent",
+    "assertStartable must have checked that this driver can start the system",
+  );
+  const { abilities, howNodesStart, definition } = await preparationOf(system, nodeCount, settings);
+  return {
+    abilities,
+    stage({ plan, workload }, folder, observer) {
+      const clock = createRealClock();
+      const served = definition && serveDefinition(definition.server, definition.ports === null);
+      const { nodes, latency, lossPpm, duplicatePpm, reorderPpm, bugs, settings } = plan;
+      const cluster = createLocalCluster({
+        nodes,
+        clock,
+        observer,
+        ...howNodesStart(plan, served?.path ?? null),
+        introduction: workload.introduction?.(plan),
+        dataRoot: folder.nodesPath,
+        program: { bugs, settings },
+        seed: deriveSeed(plan.seed, "cluster"),
+        linkConditions: { latency, lossPpm, duplicatePpm, reorderPpm },
+      });
+      const tidyUp = (): void => {
+        served?.close();
+        if (isPackagedServer) removeData(folder.nodesPath, nodes);
+      };
+      return { clock, cluster, play: (work) => work().finally(tidyUp) };
+    },
+  };
+}
+
+/** Databases leave hundreds of megabytes that add nothing to their logs. The docker driver keeps no data either. */
+function removeData(nodesPath: string, nodes: Plan["nodes"]): void {
+  for (const node of nodes) rmSync(join(nodesPath, node, "data"), { recursive: true, force: true });
+}
+
+type Start = Pick<
+  LocalClusterOptions,
+  "command" | "isServer" | "isForeign" | "nodeEnv" | "initTimeoutMs" | "ownNetworks"
+>;
+
+interface Preparation {
+  readonly abilities: Capabilities;
+  readonly howNodesStart: (plan: Plan, socket: string | null) => Start;
+  /** A server definition that exists only in this process, which the node processes request over a socket. */
+  readonly definition?: LocalServer;
+}
+
+async function preparationOf(
+  system: System,
+  nodeCount: number,
+  settings: Plan["settings"],
+): Promise<Preparation> {
+  const { nodes } = system;
+  switch (nodes.kind) {
+    case "program": {
+      const command = { file: process.execPath, args: [compiledEntry(nodes.entry)] };
+      return {
+        abilities: localCapabilities("program"),
+        howNodesStart: () => ({ command, nodeEnv: WITHOUT_CERTIFICATES }),
+      };
+    }
+    case "binary": {
+      // As in Maelstrom, programs run in the current directory, because their arguments may be relative paths.
+      const command = { file: nodes.path, args: nodes.args, folder: process.cwd() };
+      return {
+        abilities: localCapabilities("binary"),
+        howNodesStart: ({ initTimeoutMs }) => ({
+          command,
+          isForeign: true,
+          ...(initTimeoutMs === undefined ? {} : { initTimeoutMs }),
+        }),
+      };
+    }
+    case "server": {
+      assertVersions(nodes, settings);
+      const local = await localServer(system, nodes, nodeCount);
+      return {
+        abilities: localServerCapabilities(local.network, await whyNoClockSkew()),
+        howNodesStart: (plan, socket) => serverNodes(local, plan, socket),
+        ...(local.isOnlyHere && { definition: local }),
+      };
+    }
+    case "absent":
+      throw new Error("there is nothing to start");
+    default:
+      return assertNever(nodes);
+  }
+}

@@ -1,0 +1,129 @@
+import { guardRealWorld } from "../../cluster/sim/real-world.ts";
+import { createSimCluster, type SimObserver } from "../../cluster/sim/sim-cluster.ts";
+import { SIM_CAPABILITIES } from "../../cluster/sim/sim-disturbances.ts";
+import type { SimNode } from "../../cluster/sim/sim-node.ts";
+import { runInVirtualTime } from "../../cluster/sim/virtual-time.ts";
+import { World } from "../../cluster/sim/world.ts";
+import { UsageError } from "../../core/errors.ts";
+import { deriveSeed } from "../../core/random.ts";
+import type { Invariants, Program, System } from "../../system/system.ts";
+import type { Case } from "../case.ts";
+import type { Breach, Watch } from "../runner/watch.ts";
+import type { ClusterSetup, Driver } from "./driver.ts";
+
+/** Opens the driver that runs nodes as objects in this process, in virtual time. */
+export function openSimDriver(): Driver {
+  return { abilities: SIM_CAPABILITIES, stage: (testCase) => setUpSim(testCase) };
+}
+
+export interface SimSetup extends ClusterSetup {
+  readonly world: World;
+  readonly watch: Watch;
+  /** How often the nodes reported each coverage mark. */
+  readonly marks: ReadonlyMap<string, number>;
+}
+
+export interface SimSetupOptions {
+  /** Creates an observer of all simulator events. */
+  readonly look?: (world: World) => SimObserver;
+}
+
+/** Sets up a simulated cluster. */
+export function setUpSim(
+  { plan, system }: Case,
+  { look = () => ({}) }: SimSetupOptions = {},
+): SimSetup {
+  const program = programOf(system);
+  const {
+    ignoresInvariants = false,
+    nodes,
+    latency,
+    lossPpm,
+    duplicatePpm,
+    reorderPpm,
+    bugs,
+    settings,
+  } = plan;
+  const world = new World();
+  const { watch, onHandled } = watchInvariants(
+    world,
+    ignoresInvariants ? null : (program.invariants?.() ?? null),
+  );
+  const marks = new Map<string, number>();
+  const own = look(world);
+  const cluster = createSimCluster({
+    world,
+    nodes,
+    createProgram: program.create,
+    createByzantine: program.createLiar,
+    program: { bugs: new Set(bugs), settings },
+    seed: deriveSeed(plan.noiseSeed, "cluster"),
+    clockDriftPpm: program.clockDriftPpm?.(settings) ?? 0,
+    linkConditions: { latency, lossPpm, duplicatePpm, reorderPpm },
+    observer: {
+      ...own,
+      onHandled(node) {
+        own.onHandled?.(node);
+        onHandled(node);
+      },
+      onNote(node, event) {
+        own.onNote?.(node, event);
+        marks.set(event, (marks.get(event) ?? 0) + 1);
+      },
+    },
+  });
+  return {
+    clock: world.clock,
+    cluster,
+    world,
+    watch,
+    marks,
+    play: (work) => runGuarded(world, work),
+  };
+}
+
+function programOf({ nodes }: System): Program {
+  if (nodes.kind === "program") return nodes;
+  throw new UsageError("The simulator runs built-in systems only", {
+    hint: "Run other programs with --on local.",
+  });
+}
+
+async function runGuarded<T>(world: World, work: () => Promise<T>): Promise<T> {
+  const removeGuards = guardRealWorld();
+  try {
+    return await runInVirtualTime(world, work());
+  } finally {
+    removeGuards();
+  }
+}
+
+/** Checks the invariants after every event, until the first violation. */
+function watchInvariants(
+  world: World,
+  invariants: Invariants | null,
+): { readonly watch: Watch; readonly onHandled: (node: SimNode) => void } {
+  let isChecking = invariants !== null;
+  let report = (_: Breach): void => {};
+  return {
+    watch: {
+      hash: () => world.hash,
+      onBreach: (listener) => {
+        report = listener;
+      },
+    },
+    onHandled(node) {
+      if (!isChecking || node.program === null) return;
+      const message = invariants?.observe(node.id, node.program) ?? null;
+      if (message === null) return;
+      isChecking = false;
+      world.wake();
+      report({ name: nameOf(message), message, node: node.id });
+    },
+  };
+}
+
+/** Extracts the invariant's name, which is the part of the message before the colon. */
+function nameOf(message: string): string {
+  return message.split(":")[0] ?? message;
+}

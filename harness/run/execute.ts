@@ -1,0 +1,232 @@
+import type { WorkloadOptions } from "../../workloads/workload.ts";
+import { broadcastSession } from "../client/broadcast-session.ts";
+import type { Session } from "../client/client.ts";
+import { notifyingOnClose } from "../client/notify-on-close.ts";
+import { retryingSession } from "../client/retrying-session.ts";
+import { bothMessageObservers, type MessageObserver } from "../cluster/local/message-observer.ts";
+import { MessageRecorder } from "../cluster/local/message-recorder.ts";
+import { initTimeoutMsOf } from "../cluster/server/server.ts";
+import { SERVICE_NAMES } from "../cluster/services/service.ts";
+import { HarnessError } from "../core/errors.ts";
+import type { History } from "../core/history.ts";
+import { NEMESIS, type Process, type ProcessId } from "../core/ids.ts";
+import type { Op } from "../core/op.ts";
+import { DEFAULT_TRANSACTION_SHAPE, type Plan } from "../core/plan.ts";
+import { deriveSeed } from "../core/random.ts";
+import { createRealClock } from "../core/real-clock.ts";
+import type { Trace } from "../core/trace.ts";
+import { HistoryWriter } from "../history/history-writer.ts";
+import { administrationOf } from "../system/administration.ts";
+import type { Telemetry } from "../telemetry/telemetry.ts";
+import type { Case } from "./case.ts";
+import type { ClusterSetup, Driver } from "./drivers/driver.ts";
+import type { RunFolder } from "./folder/run-folder.ts";
+import { matchingResponsesNeeded } from "./matching-responses.ts";
+import { activityOf } from "./run-schedule.ts";
+import type { LivenessOptions } from "./runner/liveness.ts";
+import { type RunOptions, type RunPhase, runPlan } from "./runner/run.ts";
+import { votersOf } from "./voters.ts";
+
+/** A client that follows redirects makes several calls for one operation. */
+const CALLS_PER_OP = 4;
+const WAITING_CLIENT_EVERY = 4;
+
+export interface ExecuteOptions {
+  readonly testCase: Case;
+  readonly driver: Driver;
+  readonly folder: RunFolder;
+  readonly interrupt: AbortSignal;
+  readonly onOp: (op: Op) => void;
+  readonly onPhase: (phase: RunPhase) => void;
+  readonly log: (message: string) => void;
+  /** Passed to `Driver.stage`. */
+  readonly onlooker?: MessageObserver | undefined;
+  readonly telemetry?: Telemetry | null | undefined;
+}
+
+export interface Observers
+  extends Pick<RunOptions, "interrupt" | "sink" | "onPhase" | "log" | "realtime"> {
+  /** Called with the ID of the session that the client of `process` uses. */
+  readonly onSession?: (process: ProcessId, session: string) => void;
+  /** Returns the trace context to attach to this client's requests to a server. Default: none. */
+  readonly traceparentOf?: Telemetry["traceparentOf"] | undefined;
+}
+
+export interface Execution {
+  readonly history: History;
+  /** Errors from writing the history file. The in-memory history is complete regardless. */
+  readonly problems: readonly string[];
+  /** The messages and their causes. Null if messages were not routed through this process. */
+  readonly messages: Trace | null;
+}
+
+/**
+ * Runs a plan on its driver and records the history in the run folder.
+ * @throws as `runPlan`, and HarnessError if the folder is removed during the run. It holds the nodes' data, so their
+ * responses would prove nothing after that.
+ */
+export async function execute(options: ExecuteOptions): Promise<Execution> {
+  const { folder } = options;
+  const removal = new AbortController();
+  const writer = new HistoryWriter(folder.file("history.jsonl"), () => removal.abort());
+  const interrupt = AbortSignal.any([options.interrupt, removal.signal]);
+  try {
+    const recorder = recorderFor(options.testCase);
+    const history = await record({ ...options, interrupt }, writer, recorder);
+    writer.close();
+    if (removal.signal.aborted) throw removed(folder);
+    const problems = writer.problem === null ? [] : [writer.problem];
+    return { history, problems, messages: recorder?.trace() ?? null };
+  } finally {
+    writer.close();
+  }
+}
+
+function removed({ path }: RunFolder): HarnessError {
+  return new HarnessError(`${path} was removed during the run, so its results are lost`, {
+    hint: "Run again with --out set to a folder that is not cleaned up automatically.",
+  });
+}
+
+/** Returns null unless messages pass through this process. Servers talk to each other directly. */
+function recorderFor({ plan, system }: Case): MessageRecorder | null {
+  if (plan.driver !== "local" || system.nodes.kind === "server") return null;
+  return new MessageRecorder({
+    clock: createRealClock(),
+    nodes: plan.nodes,
+    services: system.nodes.kind === "binary" ? SERVICE_NAMES : [],
+  });
+}
+
+function record(
+  options: ExecuteOptions,
+  writer: HistoryWriter,
+  recorder: MessageRecorder | null,
+): Promise<History> {
+  const { driver, folder, interrupt, onlooker, onPhase, log, telemetry, testCase } = options;
+  const sink = (op: Op): void => {
+    writer.append(op);
+    recorder?.onOp(op);
+    telemetry?.onOp(op);
+    options.onOp(op);
+  };
+  const observer = onlooker && recorder ? bothMessageObservers(onlooker, recorder) : recorder;
+  return runOnCluster(testCase, driver.stage(testCase, folder, observer ?? onlooker), {
+    interrupt,
+    sink,
+    onPhase,
+    log,
+    traceparentOf: telemetry?.traceparentOf,
+    realtime: Date.now,
+    onSession: (process, session) => recorder?.onSession(process, session),
+  });
+}
+
+/** Runs a plan on a cluster that has been set up for it. @throws as `runPlan`. */
+export function runOnCluster(
+  testCase: Case,
+  stage: ClusterSetup,
+  { onSession, traceparentOf, ...observers }: Observers,
+): Promise<History> {
+  const { clock, cluster, watch } = stage;
+  const { plan, system, workload } = testCase;
+  const workloadOptions = workloadOptionsOf(plan);
+  return stage.play(() =>
+    runPlan({
+      clock,
+      cluster,
+      watch,
+      seed: deriveSeed(plan.seed, "threads"),
+      concurrency: plan.concurrency,
+      ...activityOf(testCase, stage, workloadOptions),
+      openClient: async (process, node) => {
+        const session = traced(sessionFor(process, testCase, stage), () =>
+          system.nodes.kind === "server" ? traceparentOf?.(process) : undefined,
+        );
+        if (process !== NEMESIS) onSession?.(process, session.id);
+        return workload.openClient(session, node, workloadOptions);
+      },
+      liveness: livenessOf(testCase, (client, attempt) =>
+        workload.demands(client, workloadOptions, attempt),
+      ),
+      opTimeoutMs: CALLS_PER_OP * plan.callTimeoutMs,
+      startMs: system.nodes.kind === "server" ? initTimeoutMsOf(system.nodes) : 0,
+      ...observers,
+    }),
+  );
+}
+
+/**
+ * Opens a client session that retries requests if the plan says so; the system must then deduplicate them. With fault
+ * scenarios, every fourth client waits for its first response instead, because a deposed leader may send a late, wrong
+ * one. All clients then also resend some requests that already got a response.
+ */
+function sessionFor(process: Process, testCase: Case, { clock, cluster }: ClusterSetup): Session {
+  const { nodes, requestCopies: copies = 1, scenes = false } = testCase.plan;
+  const isServer = testCase.system.nodes.kind === "server";
+  const opened = isServer ? notifyingOnClose(cluster.openSession()) : cluster.openSession();
+  const wanted = process === NEMESIS ? null : matchingResponsesNeeded(testCase);
+  const session = wanted === null ? opened : broadcastSession(opened, { nodes, wanted });
+  const waitsForResponse = scenes && process !== NEMESIS && process % WAITING_CLIENT_EVERY === 0;
+  if (copies === 1) return session;
+  return retryingSession(session, {
+    clock,
+    nodes,
+    copies: waitsForResponse ? 1 : copies,
+    repeats: scenes,
+  });
+}
+
+/** Adds the current operation's trace context to each request. */
+function traced(session: Session, traceparent: () => string | undefined): Session {
+  return {
+    id: session.id,
+    call(node, body, timeoutMs, id) {
+      const value = traceparent();
+      const carrying = value === undefined ? body : { ...body, traceparent: value };
+      return session.call(node, carrying, timeoutMs, id);
+    },
+    close: () => session.close(),
+  };
+}
+
+function livenessOf(
+  { plan, system }: Case,
+  demands: LivenessOptions["demands"],
+): LivenessOptions | null {
+  const { livenessMs: budgetMs } = plan;
+  if (budgetMs === 0) return null;
+  const quorumsIn = plan.faults.includes("membership")
+    ? administrationOf(system)?.quorumsIn
+    : undefined;
+  const voters = votersOf({ plan, system });
+  return {
+    seed: deriveSeed(plan.seed, "liveness"),
+    budgetMs,
+    voters,
+    needed: system.neededToServe?.(voters.length, plan.settings),
+    demands,
+    quorumsIn,
+  };
+}
+
+function workloadOptionsOf(plan: Plan): WorkloadOptions {
+  const { nodes, concurrency, keyCount, valueCount, callTimeoutMs, settings } = plan;
+  const { readers = false, scenes = false, topology } = plan;
+  const { transactions = DEFAULT_TRANSACTION_SHAPE } = plan;
+  const seed = deriveSeed(plan.seed, "workload");
+  return {
+    seed,
+    nodes,
+    concurrency,
+    keyCount,
+    valueCount,
+    callTimeoutMs,
+    settings,
+    readers,
+    turns: scenes,
+    nodesStayAway: plan.livenessMs > 0,
+    transactions,
+    ...(topology === undefined ? {} : { topology }),
+  };
+}

@@ -1,0 +1,101 @@
+import { relative } from "node:path";
+import { messageOf } from "../core/errors.ts";
+import type { History } from "../core/history.ts";
+import type { Trace } from "../core/trace.ts";
+import { appendTo, writeWhole } from "../history/files.ts";
+import { plantedBugDetection } from "../hunt/detection/planted-bugs.ts";
+import { renderGithubSummary } from "../report/github-summary.ts";
+import { renderHtmlReport } from "../report/html-report.tsx";
+import { renderJunit } from "../report/junit.ts";
+import type { RunData } from "../report/run-data.ts";
+import { asJson } from "../report/text/as-json.ts";
+import { analyze } from "./analyze.ts";
+import type { Case } from "./case.ts";
+import { packMessages, readMessages } from "./folder/messages-file.ts";
+import { type RunFile, type RunFolder, readNodeLogTails } from "./folder/run-folder.ts";
+
+const LOG_TAIL_BYTES = 32 * 1024;
+
+/** What a run that has just ended provides in addition to its history. */
+export interface Recorded {
+  /** Errors that left the history file incomplete. */
+  readonly problems: readonly string[];
+  readonly trace?: Trace | null;
+  readonly messages?: Trace | null;
+}
+
+/**
+ * Checks a run's history, writes the verdict and reports to its folder, and returns them. Write errors are added to the
+ * verdict's problems. INVALID stands regardless, but a newly `recorded` VALID run becomes UNKNOWN, because it cannot be
+ * rechecked.
+ */
+export async function finish(
+  folder: RunFolder,
+  testCase: Case,
+  history: History,
+  recorded: Recorded | null = null,
+): Promise<RunData> {
+  const verdict = await analyze(history, testCase);
+  const checked: RunData = {
+    plan: testCase.plan,
+    verdict,
+    history,
+    trace: recorded?.trace ?? null,
+    messages: recorded === null ? readMessages(folder) : (recorded.messages ?? null),
+    nodeLogs: readNodeLogTails(folder, LOG_TAIL_BYTES),
+    runFolder: relative(process.cwd(), folder.path),
+    plantedBugs: plantedBugDetection(folder, testCase),
+  };
+  const unwritten = [...(recorded?.problems ?? []), ...writeFiles(folder, checked)];
+  let data = checked;
+  if (unwritten.length > 0) {
+    data = withUnwritten(checked, unwritten, recorded !== null);
+    // Write again, so that any file that still fits reports the errors.
+    writeFiles(folder, data);
+  }
+  try {
+    writeGithubSummary(data);
+    return data;
+  } catch (thrown) {
+    return withUnwritten(data, [messageOf(thrown)], false);
+  }
+}
+
+function writeGithubSummary(data: RunData): void {
+  const file = process.env.GITHUB_STEP_SUMMARY;
+  if (file) appendTo(file, renderGithubSummary(data));
+}
+
+/** @returns the error for each file that could not be written. */
+function writeFiles(folder: RunFolder, data: RunData): readonly string[] {
+  const { messages } = data;
+  const files: Partial<Record<RunFile, () => string | Buffer>> = {
+    ...(messages && { "messages.json.gz": () => packMessages(messages) }),
+    "report.html": () => renderHtmlReport(data),
+    "junit.xml": () => renderJunit(data),
+    "verdict.json": () => asJson(data.verdict),
+  };
+  return Object.entries(files).flatMap(([name, render]) => {
+    try {
+      writeWhole(folder.file(name as RunFile), render());
+      return [];
+    } catch (thrown) {
+      return [messageOf(thrown)];
+    }
+  });
+}
+
+function withUnwritten(data: RunData, unwritten: readonly string[], isNew: boolean): RunData {
+  const { problems, reason, valid } = data.verdict;
+  const outcome =
+    isNew && valid === true
+      ? {
+          valid: "unknown" as const,
+          reason: `The run folder is incomplete: ${unwritten[0]}. ${reason}`,
+        }
+      : { valid, reason };
+  return {
+    ...data,
+    verdict: { ...data.verdict, ...outcome, problems: [...problems, ...unwritten] },
+  };
+}

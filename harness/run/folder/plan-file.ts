@@ -1,0 +1,53 @@
+import { readFileSync } from "node:fs";
+import { z } from "zod";
+import { messageOf, UsageError } from "../../core/errors.ts";
+import { type Plan, planSchema } from "../../core/plan.ts";
+import { textOf } from "../../history/reading/encoding.ts";
+
+const CURRENT_SCHEMA: Plan["schema"] = 1;
+
+/** @throws UsageError naming the file, what is wrong with it, and what makes it anew. */
+export function readPlanFile(file: string): Plan {
+  let document: unknown;
+  try {
+    document = JSON.parse(textOf(readFileSync(file)));
+  } catch (cause) {
+    throw new UsageError(`${file} is not JSON: ${messageOf(cause)}`, {
+      cause,
+      hint: "It is to be the plan.json of a run.",
+    });
+  }
+  const other = otherSchema(document);
+  if (other !== null) throw new UsageError(`${file} ${other}`, { hint: madeAnew(document) });
+  const parsed = planSchema.safeParse(document);
+  if (parsed.success) return parsed.data;
+  const problems = parsed.error.issues.map(
+    ({ path, message }) => `  ${path.join(".") || "(all)"} ${valueAt(document, path)}: ${message}`,
+  );
+  throw new UsageError(`${file} is not the plan of a run:\n${problems.join("\n")}`, {
+    hint: madeAnew(document),
+  });
+}
+
+/** Says so of a file of a run that another version wrote in another way; null: it did not. */
+export function otherSchema(document: unknown): string | null {
+  const version = z.looseObject({ schema: z.unknown() }).safeParse(document);
+  const schema = version.success ? version.data.schema : undefined;
+  if (schema === undefined || schema === CURRENT_SCHEMA) return null;
+  return `has schema ${JSON.stringify(schema)}; this version reads ${CURRENT_SCHEMA}`;
+}
+
+function valueAt(document: unknown, path: readonly PropertyKey[]): string {
+  let value = document;
+  for (const step of path) value = (value as Record<PropertyKey, unknown> | undefined)?.[step];
+  return value === undefined ? "is missing" : (JSON.stringify(value) ?? "").slice(0, 100);
+}
+
+function madeAnew(document: unknown): string {
+  const origin = z
+    .looseObject({ reproduce: z.string(), versions: z.looseObject({ faultline: z.string() }) })
+    .safeParse(document);
+  if (!origin.success) return "Give a plan.json as a run or a hunt has written it.";
+  const { reproduce, versions } = origin.data;
+  return `Faultline ${versions.faultline} wrote it. Make it anew: ${reproduce}`;
+}

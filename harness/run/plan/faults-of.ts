@@ -1,0 +1,117 @@
+import { SYSTEMS } from "../../../systems-under-test/registry.ts";
+import type { Capabilities } from "../../cluster/cluster.ts";
+import { INSTALLED } from "../../cluster/server/versions.ts";
+import { UsageError } from "../../core/errors.ts";
+import type { FaultName } from "../../core/faults.ts";
+import type { NodeId } from "../../core/ids.ts";
+import type { Plan } from "../../core/plan.ts";
+import { DEFAULT_FAULTS, parseFaults, withAdministration } from "../../nemesis/packages.ts";
+import { administrationOf } from "../../system/administration.ts";
+import type { System } from "../../system/system.ts";
+import type { RunFlags } from "./run-request.ts";
+
+/**
+ * Determines which faults a run injects, and which faults of `all` it skips.
+ * @throws UsageError if a fault that was requested by name is unavailable.
+ */
+export function faultsOf(
+  flags: RunFlags,
+  system: System,
+  {
+    abilities,
+    nodes,
+    settings,
+  }: Pick<Plan, "nodes" | "settings"> & { readonly abilities: Capabilities },
+): Pick<Plan, "faults" | "faultsBeyondClaim" | "leftOutFaults" | "unboundedDamage"> {
+  const tolerated = toleratedFaults(flags, system, settings);
+  const able = {
+    ...withAdministration(abilities, administrationOf(system)),
+    upgrade: abilities.upgrade ?? whyNoUpgrade(system, settings),
+    byzantine: abilities.byzantine ?? (hasByzantineNode(system) ? null : NO_BYZANTINE_NODE),
+  };
+  const named = flags.nemesis ?? defaultFaults(system, tolerated, able);
+  const parsed = parseFaults(named, { abilities: able, tolerated });
+  const { faults, leftOut } = withoutLinks(parsed, nodes, system);
+  const beyondClaim = faults.filter((fault) => !tolerated.includes(fault));
+  if (flags.unboundedDamage && !UNBOUNDED.some((fault) => faults.includes(fault)))
+    throw nothingUnbounded();
+  return {
+    faults,
+    leftOutFaults: leftOut,
+    ...(beyondClaim.length > 0 ? { faultsBeyondClaim: beyondClaim } : {}),
+    ...(flags.unboundedDamage ? { unboundedDamage: true } : {}),
+  };
+}
+
+const BETWEEN_NODES: readonly FaultName[] = ["partition", "clog", "packet"];
+
+/** Skips network faults with one node, so that users can try a single node first with the same command. */
+function withoutLinks(
+  parsed: ReturnType<typeof parseFaults>,
+  nodes: readonly NodeId[],
+  system: System,
+): ReturnType<typeof parseFaults> {
+  if (nodes.length > 1 || system.nodes.kind === "program") return parsed;
+  const none = parsed.faults.filter((fault) => BETWEEN_NODES.includes(fault));
+  const why = "a single node has no links to other nodes";
+  return {
+    faults: parsed.faults.filter((fault) => !none.includes(fault)),
+    leftOut: [...parsed.leftOut, ...none.map((fault) => ({ fault, why }))],
+  };
+}
+
+const NO_BYZANTINE_NODE = "this system has no Byzantine node implementation (try pbft-kv)";
+
+function hasByzantineNode({ nodes }: System): boolean {
+  return nodes.kind === "program" && nodes.createLiar !== undefined;
+}
+
+function whyNoUpgrade(
+  system: System,
+  { upgrade, version = INSTALLED }: Plan["settings"],
+): string | null {
+  if (upgrade === version)
+    return `the nodes already start with version '${version}': pass --set version=OTHER,upgrade=${version}`;
+  if (upgrade !== undefined) return null;
+  const isBuiltIn = SYSTEMS.includes(system);
+  if (isBuiltIn && !system.settings.some(({ name }) => name === "upgrade"))
+    return "this system has only one version";
+  return "no target version is set: pass --set upgrade=VERSION";
+}
+
+/** The faults that the system claims to tolerate. No system is guaranteed to survive unbounded corruption. */
+function toleratedFaults(
+  { unboundedDamage }: RunFlags,
+  system: System,
+  settings: Plan["settings"],
+): readonly FaultName[] {
+  const claimed = system.claimOf(settings).tolerates;
+  // It is unknown which kinds of corruption a third-party server detects.
+  const isUnbounded = unboundedDamage || system.nodes.kind === "server";
+  return isUnbounded ? claimed.filter((fault) => fault !== "corruption") : claimed;
+}
+
+/** The faults whose limits `--unbounded-damage` removes. */
+const UNBOUNDED: readonly FaultName[] = ["corruption", "byzantine"];
+
+function nothingUnbounded(): UsageError {
+  return new UsageError("--unbounded-damage has no effect with the faults of this run", {
+    hint: "It applies only to the faults 'corruption' and 'byzantine'. Name one of them, for example: --faults corruption,kill",
+  });
+}
+
+/** The default faults that the system tolerates and the driver supports. None for a `--bin` program. */
+function defaultFaults(
+  { nodes }: System,
+  tolerated: readonly FaultName[],
+  abilities: Capabilities,
+): string {
+  const usual = nodes.kind === "server" ? DEFAULT_FAULTS.filter(isForServers) : DEFAULT_FAULTS;
+  const faults = usual.filter((fault) => tolerated.includes(fault) && abilities[fault] === null);
+  return nodes.kind === "binary" || faults.length === 0 ? "none" : faults.join();
+}
+
+/** Many servers document that power loss can lose acknowledged writes, so that fault is opt-in for servers. */
+function isForServers(fault: FaultName): boolean {
+  return fault !== "power-loss";
+}

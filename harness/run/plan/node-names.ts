@@ -1,0 +1,74 @@
+import type { ExistingServer } from "../../cluster/server/server.ts";
+import { SERVICE_NAMES } from "../../cluster/services/service.ts";
+import { UsageError } from "../../core/errors.ts";
+import type { NodeId } from "../../core/ids.ts";
+import { MOST } from "../../core/limits.ts";
+import type { System } from "../../system/system.ts";
+import type { RunFlags } from "./run-request.ts";
+
+const NODE_COUNT = 5;
+/** A node's name is also used as a folder name. */
+const NAME = /^[A-Za-z0-9][\w.-]*$/;
+/** Names that are reserved for clients. */
+const CLIENT = /^c\d+$/;
+
+/**
+ * The node names: n1, n2, ... as in Jepsen. A `--bin` program gets Maelstrom's names instead: n0, n1, ... with
+ * `--node-count`, or the names in `--nodes`.
+ * @throws UsageError for invalid names.
+ */
+export function nodesOf({ nodeCount, nodes }: RunFlags, system: System): readonly NodeId[] {
+  const existing = system.nodes.kind === "server" ? system.nodes.existing : undefined;
+  if (existing) return existingNodes(existing, nodeCount, system);
+  const isBinary = system.nodes.kind === "binary";
+  if (nodes !== undefined) {
+    if (isBinary && nodeCount === undefined) return namesIn(nodes);
+    throw new UsageError(`--nodes ${nodes} cannot be used in this run`, {
+      hint: isBinary
+        ? "Pass --nodes or --node-count, not both."
+        : `--nodes applies only to --bin programs. Use --node-count for ${system.name}.`,
+    });
+  }
+  const first = isBinary && nodeCount !== undefined ? 0 : 1;
+  const length = nodeCount ?? system.nodeCount ?? NODE_COUNT;
+  return Array.from({ length }, (_, position) => `n${first + position}`);
+}
+
+/** The names of the nodes that are already running, limited to the first `nodeCount`. */
+function existingNodes(
+  existing: ExistingServer,
+  nodeCount: number | undefined,
+  { name }: System,
+): readonly NodeId[] {
+  const all =
+    "services" in existing
+      ? existing.services
+      : existing.addresses.map((_, position) => `n${1 + position}`);
+  if (nodeCount === undefined || nodeCount <= all.length) return all.slice(0, nodeCount);
+  throw new UsageError(`--node-count ${nodeCount}: ${name} has ${all.length} nodes`, {
+    hint: "Faultline cannot add nodes to an existing cluster. Lower --node-count.",
+  });
+}
+
+function namesIn(given: string): readonly NodeId[] {
+  const names = given.split(",").map((name) => name.trim());
+  const wrong = names.find(
+    (name, at) =>
+      !NAME.test(name) ||
+      CLIENT.test(name) ||
+      SERVICE_NAMES.some((service) => service === name) ||
+      names.indexOf(name) !== at,
+  );
+  if (wrong === undefined && names.length <= MOST.nodes) return names;
+  throw new UsageError(
+    wrong === undefined
+      ? `--nodes: ${names.length} nodes are too many`
+      : `--nodes ${given}: '${wrong}' is not a valid node name`,
+    {
+      hint:
+        wrong === undefined
+          ? `The maximum is ${MOST.nodes}.`
+          : "Names must be unique, contain only letters, digits, '.', '_' and '-', and differ from client names (c1) and service names (lin-kv).",
+    },
+  );
+}

@@ -1,0 +1,237 @@
+import { randomInt } from "node:crypto";
+import { register } from "../../../workloads/register/register.ts";
+import { WORKLOADS } from "../../../workloads/registry.ts";
+import type { Workload } from "../../../workloads/workload.ts";
+import { promisedModelsNamed } from "../../checkers/transactions/transaction-models.ts";
+import type { Capabilities } from "../../cluster/cluster.ts";
+import { requestsOf } from "../../cluster/server/server-requests.ts";
+import { UsageError } from "../../core/errors.ts";
+import { FAULT_NAMES } from "../../core/faults.ts";
+import { findNamed } from "../../core/find-named.ts";
+import { MOST } from "../../core/limits.ts";
+import type { Plan, TransactionShape } from "../../core/plan.ts";
+import { unknownName } from "../../core/unknown-name.ts";
+import { packageVersion } from "../../node/compiled-entry.ts";
+import { builtInOrGiven } from "../../system/find-system.ts";
+import type { System } from "../../system/system.ts";
+import { faultTimingOf } from "./fault-timing.ts";
+import { faultsOf } from "./faults-of.ts";
+import { nodesOf } from "./node-names.ts";
+import { reproduceCommand } from "./run-arguments.ts";
+import type { RunFlags } from "./run-request.ts";
+
+/** Capabilities that allow every fault, for validating flags before a driver is open. */
+export const ALL_CAPABILITIES = Object.fromEntries(
+  FAULT_NAMES.map((fault) => [fault, null]),
+) as Capabilities;
+
+const MIN_CALL_TIMEOUT_MS = 1_000;
+/** Attempts per request: a client without a response tries the next node, which also exposes double execution. */
+const REQUEST_COPIES = 4;
+
+/** The seed of the first run: the given one, or a random one. */
+export function firstSeed({ seed }: Pick<RunFlags, "seed"> = {}): number {
+  return seed ?? randomInt(2 ** 31);
+}
+
+/**
+ * Turns flags into a plan: resolves names, fills in defaults, and drops unavailable faults from `all`.
+ * @throws UsageError for an unknown name, or if a fault that was requested by name is unavailable.
+ */
+export function planOf(
+  flags: RunFlags,
+  seed: number,
+  startedAt: Date,
+  abilities: Capabilities,
+  system: System = builtInOrGiven(flags),
+  ownWorkload: Workload | null = null,
+): Plan {
+  const settings = settingsOf(flags.set, system);
+  const nodes = nodesOf(flags, system);
+  const faults = faultsOf(flags, system, { abilities, nodes, settings });
+  const workload = ownWorkload
+    ? understood(ownWorkload, system).name
+    : workloadOf(flags, system, settings);
+  const timeLimitMs = Math.round(flags.timeLimit * 1_000);
+  return {
+    schema: 1,
+    system: system.name,
+    binary: binaryOf(system),
+    ...(system.config === undefined ? {} : { service: { config: system.config } }),
+    bugs: checkedBugs(flags.bug, system),
+    settings,
+    workload,
+    keyCount: flags.keyCount,
+    valueCount: flags.valueCount ?? null,
+    transactions: transactionShapeOf(flags),
+    ...(flags.availability === undefined ? {} : { availability: flags.availability }),
+    ...(Object.keys(flags.threshold).length === 0 ? {} : { thresholds: flags.threshold }),
+    ...(flags.topology === undefined ? {} : { topology: flags.topology }),
+    ...modelsToStore(flags, system, settings, workload),
+    rate: flags.rate,
+    concurrency: concurrencyOf(flags, nodes.length),
+    timeLimitMs,
+    callTimeoutMs: callTimeoutMsOf(flags, system, workload),
+    ...initTimeoutOf(flags, system),
+    driver: driverOf(flags, system),
+    nodes,
+    latency: { kind: flags.latency === 0 ? "none" : flags.latencyDist, meanMs: flags.latency },
+    lossPpm: flags.loss,
+    duplicatePpm: flags.duplicate,
+    reorderPpm: flags.reorder,
+    ...faults,
+    ...faultTimingOf(flags, system, { faults: faults.faults, nodes }),
+    readers: true,
+    ...(system.carriesOutOnce ? { requestCopies: REQUEST_COPIES } : {}),
+    partitionPorts: flags.partitionPort,
+    schedule: null,
+    noiseSeed: seed,
+    livenessMs: 0,
+    nemesisIntervalMs: Math.round(flags.nemesisInterval * 1_000),
+    checkerTimeoutMs: Math.round(flags.checkerTimeout * 1_000),
+    seed,
+    startedAt: startedAt.toISOString(),
+    reproduce: reproduceCommand(flags, seed),
+    versions: { faultline: packageVersion(), node: process.version },
+  };
+}
+
+export function nodeCountOf(flags: RunFlags, system: System): number {
+  return nodesOf(flags, system).length;
+}
+
+/** For an existing cluster, the driver depends on where the nodes run, not on `--on`. */
+function driverOf({ on }: RunFlags, { nodes }: System): Plan["driver"] {
+  if (nodes.kind !== "server" || !nodes.existing) return on;
+  return "project" in nodes.existing ? "docker" : "local";
+}
+
+/** Maelstrom's client timeout for all workloads except lin-kv. */
+const MAELSTROM_CALL_TIMEOUT_MS = 5_000;
+
+function callTimeoutMsOf({ latency }: RunFlags, { nodes }: System, workload: string): number {
+  const usualMs = Math.max(MIN_CALL_TIMEOUT_MS, Math.round(10 * latency));
+  const usesMaelstromTimeout = nodes.kind === "binary" && workload !== register.name;
+  return usesMaelstromTimeout ? Math.max(MAELSTROM_CALL_TIMEOUT_MS, usualMs) : usualMs;
+}
+
+function initTimeoutOf(
+  { initTimeout }: RunFlags,
+  { name, nodes }: System,
+): Pick<Plan, "initTimeoutMs"> {
+  if (initTimeout === undefined) return {};
+  if (nodes.kind === "binary") return { initTimeoutMs: Math.round(initTimeout * 1_000) };
+  throw new UsageError(
+    `--init-timeout ${initTimeout} does not apply to ${name}, which has its own startup timeout`,
+    {
+      hint: "Remove the flag. It applies only to --bin programs.",
+    },
+  );
+}
+
+function binaryOf({ nodes }: System): Plan["binary"] {
+  return nodes.kind === "binary" ? { path: nodes.path, args: nodes.args } : null;
+}
+
+/** The models to store in the plan: the user's, or those of a configured system, which `check` does not load. */
+function modelsToStore(
+  { consistencyModels }: RunFlags,
+  { claimOf, config }: System,
+  settings: Plan["settings"],
+  workload: string,
+): Pick<Plan, "consistencyModels"> {
+  if (consistencyModels !== undefined)
+    return { consistencyModels: promisedModelsNamed(consistencyModels) };
+  const { models } = claimOf(settings, workload);
+  return config === undefined || models === null ? {} : { consistencyModels: models };
+}
+
+/** @throws UsageError if the server's client lacks a method for one of the workload's requests. */
+function understood(workload: Workload, { name, nodes }: System): Workload {
+  if (nodes.kind !== "server" || "open" in nodes.client) return workload;
+  const known = requestsOf(nodes.client);
+  const missing = workload.requests.filter((request) => !known.includes(request));
+  if (missing.length === 0) return workload;
+  throw new UsageError(
+    `The client of ${name} lacks methods that the workload ${workload.name} needs: ${missing.join(", ")}`,
+    {
+      hint: `Add them, or choose another workload. The client has: ${known.join(", ") || "none"}.`,
+    },
+  );
+}
+
+function workloadOf(
+  { workload: given }: RunFlags,
+  { bugs, configurations = [], name: system, nodes, workloads, workloadsFor }: System,
+  settings: Plan["settings"],
+): string {
+  const understood = nodes.kind === "server" ? workloads : null;
+  const suitable = workloadsFor?.(settings) ?? understood;
+  if (given === undefined && suitable?.length === 0)
+    throw new UsageError(`No built-in workload matches the client of ${system}`, {
+      hint: "Write your own workload with defineWorkload.",
+    });
+  const name = given ?? suitable?.[0] ?? workloads?.[0] ?? "lin-kv";
+  const workload = findNamed("workload", name, WORKLOADS).name;
+  if (suitable === null || suitable.includes(workload)) return workload;
+  const example = [...configurations, ...bugs].find((it) => it.workload === workload)?.settings;
+  const set = Object.entries(example ?? {}).map((pair) => pair.join("="));
+  throw new UsageError(
+    `${understood ? "" : "With these settings, "}${system} supports the workload ${suitable.join(" or ")}, not ${workload}`,
+    {
+      hint:
+        set.length === 0
+          ? `Pass -w ${suitable[0] ?? "with a supported workload"}, or choose another system (see: faultline list systems).`
+          : `To run ${workload}, use settings such as --set ${set.join()}.`,
+    },
+  );
+}
+
+function transactionShapeOf(flags: RunFlags): TransactionShape {
+  const { keyDist, maxTxnLength, maxWritesPerKey, minTxnLength } = flags;
+  if (minTxnLength > maxTxnLength)
+    throw new UsageError(`--min-txn-length ${minTxnLength} is more than --max-txn-length`, {
+      hint: `--max-txn-length is ${maxTxnLength}. Raise it too.`,
+    });
+  return {
+    minLength: minTxnLength,
+    maxLength: maxTxnLength,
+    maxWritesPerKey,
+    keyDistribution: keyDist,
+  };
+}
+
+function checkedBugs(names: readonly string[], system: System): readonly string[] {
+  const known = system.bugs.map((bug) => bug.name);
+  for (const name of names) if (!known.includes(name)) throw unknownName("bug", name, known);
+  return names;
+}
+
+function settingsOf(pairs: readonly string[], system: System): Readonly<Record<string, string>> {
+  const settings = Object.fromEntries(
+    pairs.flatMap(splitPairs).map((pair) => {
+      const at = pair.indexOf("=");
+      if (at < 1)
+        throw new UsageError(`--set ${pair}: expected key=value`, {
+          hint: "For example: --set election-timeout-ms=500",
+        });
+      return [pair.slice(0, at), pair.slice(at + 1)];
+    }),
+  );
+  system.checkSettings(settings);
+  return settings;
+}
+
+/** Splits `n=3,r=2,w=2` into three pairs. A comma that is not followed by `key=` is part of the value. */
+function splitPairs(text: string): readonly string[] {
+  return text.split(/,(?=[a-z][a-z0-9-]*=)/);
+}
+
+function concurrencyOf({ concurrency }: RunFlags, nodeCount: number): number {
+  const given = Number.parseInt(concurrency, 10);
+  const count = concurrency.endsWith("n") ? given * nodeCount : given;
+  if (count <= MOST.clients) return count;
+  throw new UsageError(`--concurrency ${concurrency}: ${count} clients are too many`, {
+    hint: `The maximum is ${MOST.clients}. To add load, raise --rate instead.`,
+  });
+}

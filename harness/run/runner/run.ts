@@ -1,0 +1,240 @@
+import type { Cluster, MessageCounts } from "../../cluster/cluster.ts";
+import { blockedSpans } from "../../core/blocking.ts";
+import type { Clock } from "../../core/clock.ts";
+import { messageOf } from "../../core/errors.ts";
+import type { History } from "../../core/history.ts";
+import { NEMESIS, type NodeId } from "../../core/ids.ts";
+import type { Op } from "../../core/op.ts";
+import type { Seed } from "../../core/random.ts";
+import { withDeadline } from "../../core/waiting.ts";
+import type { Generator, ThreadId } from "../../generator/generator.ts";
+import {
+  any,
+  concat,
+  nemesis,
+  nothing,
+  onLane,
+  onThreads,
+  timeLimit,
+} from "../../generator/index.ts";
+import { timeLimitOnceOk } from "../../generator/time-limit-once-ok.ts";
+import type { Nemesis, NemesisPackage } from "../../nemesis/package.ts";
+import { Interpreter } from "./interpreter.ts";
+import { Journal } from "./journal.ts";
+import { type LivenessOptions, requireProgress } from "./liveness.ts";
+import { RunClock } from "./run-clock.ts";
+import type { Watch } from "./watch.ts";
+import {
+  createClientWorker,
+  createNemesisWorker,
+  type OpenClient,
+  type Worker,
+} from "./workers.ts";
+
+export const RUN_PHASES = [
+  "starting",
+  "faults",
+  "healing",
+  "liveness",
+  "final",
+  "stopping",
+] as const;
+export type RunPhase = (typeof RUN_PHASES)[number];
+
+export interface RunOptions {
+  readonly clock: Clock;
+  /** Decides which free client gets each operation. The generators have their own seeds. */
+  readonly seed: Seed;
+  readonly cluster: Cluster;
+  readonly concurrency: number;
+  readonly openClient: OpenClient;
+  /** The client operations for the main phase, already rate-limited. */
+  readonly generator: Generator;
+  /** The final client operations, which run after all faults are healed. */
+  readonly finalGenerator: Generator | null;
+  /** Default: {@link FINAL_TIMEOUT_MS}. */
+  readonly finalTimeoutMs?: number | undefined;
+  /** How long a started node may take to be ready. Extends the heal and final timeouts. Default: 0. */
+  readonly startMs?: number | undefined;
+  readonly nemeses: readonly NemesisPackage[];
+  /** The scenario scheduler, which drives all packages that have no generator. It also sees client events. */
+  readonly scheduler?: Generator | null;
+  readonly timeLimitMs: number;
+  /** The fault-free period at the end of the time limit, in which the cluster must recover. */
+  readonly recoveryMs: number;
+  /**
+   * If set, a liveness phase replaces healing and the final operations: a majority must make progress while the other
+   * nodes stay faulty. Faults then last until the time limit and beyond.
+   */
+  readonly liveness?: LivenessOptions | null;
+  /** Checks invariants on the nodes' internal state. The first violation ends the run. */
+  readonly watch?: Watch | undefined;
+  /** The timeout for each client operation. */
+  readonly opTimeoutMs: number;
+  /** Stops the workload and the faults. Active faults are healed. */
+  readonly interrupt: AbortSignal;
+  /** Receives each history entry as it is recorded. */
+  readonly sink: (op: Op) => void;
+  /** The wall-clock time in milliseconds since 1970. Omitted for simulated runs. */
+  readonly realtime?: (() => number) | undefined;
+  readonly onPhase: (phase: RunPhase) => void;
+  readonly log: (message: string) => void;
+}
+
+/** Timeouts for steps that have no other limit, so that no phase of a run can hang. */
+const NEMESIS_OP_TIMEOUT_MS = 30_000;
+const HEAL_TIMEOUT_MS = 45_000;
+export const FINAL_TIMEOUT_MS = 10_000;
+const STOP_TIMEOUT_MS = 15_000;
+
+/**
+ * Executes one run: starts the cluster, runs clients and faults until the time limit, heals, runs the final operations,
+ * and stops the cluster. An error after startup becomes a note in the history, so the history is never lost.
+ * @throws HarnessError or UsageError if the cluster did not start. The cluster is stopped in that case.
+ */
+export async function runPlan(given: RunOptions): Promise<History> {
+  const clock = new RunClock(given.clock);
+  const options = { ...given, clock };
+  const journal = new Journal(clock, options.sink);
+  const problem = (message: string): void => journal.note({ note: "problem", message });
+  const { cluster, watch } = options;
+  cluster.onIncident((incident) => {
+    journal.note({ note: "incident", ...incident });
+    if (incident.kind === "infrastructure") problem(incident.message);
+  });
+
+  let messages: MessageCounts | null = null;
+  try {
+    options.onPhase("starting");
+    await cluster.start();
+    clock.begin();
+    if (options.realtime) journal.note({ note: "began", realtimeMs: options.realtime() });
+    try {
+      await drive(options, journal);
+    } catch (thrown) {
+      problem(`the run ended early: ${messageOf(thrown)}`);
+    }
+  } finally {
+    options.onPhase("stopping");
+    messages = cluster.messageCounts();
+    await withDeadline(clock, STOP_TIMEOUT_MS, cluster.stop(), () =>
+      problem(`the cluster did not stop within ${STOP_TIMEOUT_MS} ms`),
+    ).catch((thrown: unknown) => problem(`stopping the cluster failed: ${messageOf(thrown)}`));
+  }
+  noteBlocked(options, journal);
+  journal.note({ note: "finished", messages, ...(watch ? { hash: watch.hash() } : {}) });
+  return journal.history();
+}
+
+function noteBlocked({ clock, cluster }: { clock: RunClock; cluster: Cluster }, journal: Journal) {
+  const notes = cluster.nodeNotes().map((note) => ({ ...note, at: clock.inRun(note.at) }));
+  if (notes.length === 0) return;
+  for (const span of blockedSpans(notes, journal.history()))
+    journal.note({ note: "blocked", ...span, keys: [...span.keys] });
+}
+
+async function drive(options: RunOptions, journal: Journal): Promise<void> {
+  const { clock, seed, interrupt, onPhase } = options;
+  const workers = createWorkers(options, journal);
+  const interpreter = new Interpreter({ clock, seed, journal, workers, log: options.log });
+  options.watch?.onBreach((breach) => {
+    for (const { nemesis } of options.nemeses) recordUnderWay(nemesis, journal);
+    journal.note({ note: "invariant", ...breach });
+    interpreter.halt();
+  });
+  const noteInterrupt = (): void => journal.note({ note: "interrupted" });
+  interrupt.addEventListener("abort", noteInterrupt, { once: true });
+  if (interrupt.aborted) noteInterrupt();
+  try {
+    onPhase("faults");
+    await interpreter.run(mainGenerator(options), interrupt);
+    if (!interpreter.isHalted) await end(options, journal, interpreter);
+  } finally {
+    interrupt.removeEventListener("abort", noteInterrupt);
+    for (const worker of workers.values()) worker.close();
+  }
+}
+
+/** Records a nemesis operation that an invariant violation interrupted, because it may have caused the violation. */
+function recordUnderWay(nemesis: Nemesis, journal: Journal): void {
+  const begun = nemesis.underWay?.() ?? null;
+  if (begun === null) return;
+  const { f, record } = begun;
+  journal.record({ process: NEMESIS, type: "info", f, value: { ...record } });
+}
+
+/** Runs the last phase after the workload ends: healing (after an interrupt), liveness, or the final operations. */
+async function end(options: RunOptions, journal: Journal, interpreter: Interpreter): Promise<void> {
+  const { cluster, interrupt, liveness = null, nemeses, onPhase } = options;
+  if (interrupt.aborted) {
+    onPhase("healing");
+    const healers = nemeses.map(({ name, finalGenerator }) => onLane(name, finalGenerator));
+    await interpreter.run(timeLimit(HEAL_TIMEOUT_MS, any(...healers)));
+  } else if (liveness) {
+    onPhase("liveness");
+    const homes = Array.from({ length: options.concurrency }, (_, thread) =>
+      homeOf(cluster, thread),
+    );
+    const drive = async (generator: Generator): Promise<boolean> => {
+      await interpreter.run(generator, interrupt);
+      return !interpreter.isHalted && !interrupt.aborted;
+    };
+    await requireProgress({ liveness, cluster, journal, homes, drive });
+  } else if (options.finalGenerator) {
+    onPhase("final");
+    const final = onLiveNodes(options, options.finalGenerator);
+    const { finalTimeoutMs = FINAL_TIMEOUT_MS, startMs = 0 } = options;
+    // Nodes may be restarting on their own, so start the timeout at the first successful operation.
+    const limited = timeLimitOnceOk(finalTimeoutMs, final);
+    await interpreter.run(timeLimit(startMs + finalTimeoutMs, limited), interrupt);
+  }
+}
+
+/** Excludes clients of nodes that are still down after healing. They would retry until the timeout. */
+function onLiveNodes({ cluster, concurrency }: RunOptions, generator: Generator): Generator {
+  const threads = Array.from({ length: concurrency }, (_, thread) => thread);
+  const { processes } = cluster;
+  const served = threads.filter((thread) => {
+    const home = homeOf(cluster, thread);
+    return !processes.isDamaged(home) && processes.state(home) !== "down";
+  });
+  if (served.length === 0) return nothing;
+  return onThreads((thread) => served.some((each) => each === thread), generator);
+}
+
+/** Each lane heals its faults when they end, while the clients continue. With a liveness phase, nothing is healed. */
+function mainGenerator(options: RunOptions): Generator {
+  const { scheduler = null, liveness = null, nemeses, recoveryMs, timeLimitMs } = options;
+  const clients = timeLimit(timeLimitMs, options.generator);
+  const faultsMs = liveness ? timeLimitMs : timeLimitMs - recoveryMs;
+  const thenHeal = (faults: Generator, packages: readonly NemesisPackage[]): Generator => {
+    if (liveness) return faults;
+    return concat(faults, any(...packages.map((it) => onLane(it.name, it.finalGenerator))));
+  };
+  const lanes = nemeses.flatMap((own) =>
+    own.generator === null
+      ? []
+      : [thenHeal(onLane(own.name, timeLimit(faultsMs, own.generator)), [own])],
+  );
+  const scheduled = nemeses.filter(({ generator }) => generator === null);
+  return any(clients, nemesis(any(...lanes)), thenHeal(scheduler ?? nothing, scheduled));
+}
+
+function createWorkers(options: RunOptions, journal: Journal): ReadonlyMap<ThreadId, Worker> {
+  const { clock, cluster, openClient, opTimeoutMs } = options;
+  const workers = new Map<ThreadId, Worker>();
+  for (let thread = 0; thread < options.concurrency; thread++) {
+    const node = homeOf(cluster, thread);
+    workers.set(thread, createClientWorker({ clock, node, openClient, opTimeoutMs }));
+  }
+  for (const { name, nemesis } of options.nemeses) {
+    const onProblem = (message: string): void => journal.note({ note: "problem", message });
+    const limits = { opTimeoutMs: NEMESIS_OP_TIMEOUT_MS + (options.startMs ?? 0), onProblem };
+    workers.set(name, createNemesisWorker({ clock, nemesis, ...limits }));
+  }
+  return workers;
+}
+
+function homeOf({ nodes }: Cluster, thread: number): NodeId {
+  return nodes[thread % nodes.length] as NodeId;
+}

@@ -1,0 +1,37 @@
+import { expect } from "vitest";
+import { parseRunFlags } from "../../cli/run-flags.ts";
+import { faultRecords } from "../../core/faults.ts";
+import type { History } from "../../core/history.ts";
+import { caseOf } from "../case.ts";
+import type { Driver } from "../drivers/driver.ts";
+import { planOf } from "../plan/plan.ts";
+import { RUN_DEFAULTS } from "../plan/run-request.ts";
+import { runForHistory } from "./run-for-history.ts";
+
+export const ADMIN_FAULTS = "membership,hand-over";
+
+/** The outcome of each attempt to inject this fault. */
+export function outcomesOf(history: History, fault: string): readonly string[] {
+  return faultRecords(history)
+    .filter(({ record }) => record.fault === fault && record.phase === "start")
+    .map(({ record }) => record.outcome);
+}
+
+/** Expects each admin operation of a live run to succeed, and the membership to be restored at the end. */
+export async function expectAdminOperations(driver: Driver, request: object): Promise<void> {
+  // Keep the client load low, so that it does not slow down the admin operations.
+  const given = {
+    nemesis: ADMIN_FAULTS,
+    nemesisInterval: 1,
+    rate: 20,
+    set: ["initial-members=3"],
+    json: false,
+  };
+  const flags = parseRunFlags({ ...RUN_DEFAULTS, ...given, ...request });
+  const plan = planOf(flags, 5, new Date(), driver.abilities);
+  const history = await runForHistory(driver, caseOf(plan));
+  for (const fault of plan.faults) expect(outcomesOf(history, fault)).toContain("installed");
+  const heals = faultRecords(history).filter(({ record }) => record.phase === "stop");
+  const last = heals.findLast(({ record }) => record.fault === "membership");
+  expect(last?.record).toMatchObject({ outcome: "healed", nodes: ["n1", "n2", "n3"] });
+}

@@ -1,0 +1,148 @@
+import type { Quarantine } from "../system/config.ts";
+import type { Task } from "./order.ts";
+import type { ResultLine } from "./results-log.ts";
+import { compareRunNames, dayOf } from "./suite-run-names.ts";
+import { type TrackRecord, trackRecords } from "./track-record.ts";
+
+/** A task with its result. `line` is null if the task was not run. */
+export interface TaskResult {
+  readonly task: RecordedTask;
+  readonly line: ResultLine | null;
+  /** The status of the violation, if there is one. */
+  readonly standing: ViolationStatus | null;
+}
+
+/** The fields of a task that are needed to evaluate a suite run. */
+export type RecordedTask = Pick<Task, "id" | "why" | "seed" | "estimateMs"> & {
+  readonly cell: Pick<Task["cell"], "id" | "system" | "workload" | "nemesis" | "driver" | "bug">;
+};
+
+/** `new`: not seen in an earlier suite run. `quarantined`: reported, but does not fail the suite run. */
+export type ViolationStatus = "new" | "known" | "quarantined" | "quarantine-expired";
+
+export interface SuiteRunResult {
+  readonly suite: string;
+  readonly night: string;
+  readonly cells: readonly TaskResult[];
+  readonly records: readonly TrackRecord[];
+  readonly quarantine: readonly (Quarantine & { readonly isExpired: boolean })[];
+  readonly counts: {
+    readonly violation: number;
+    readonly quarantined: number;
+    readonly unknown: number;
+    readonly infrastructure: number;
+    readonly notRun: number;
+    readonly passed: number;
+  };
+  readonly canaries: { readonly planned: number; readonly found: number };
+  /** The reasons why the suite run did not pass, most severe first. */
+  readonly objections: readonly Objection[];
+}
+
+export interface Objection {
+  readonly exitCode: 1 | 2 | 255;
+  readonly message: string;
+  readonly cell: string | null;
+}
+
+export interface SuiteRunFacts {
+  readonly suite: string;
+  readonly night: string;
+  readonly tasks: readonly RecordedTask[];
+  /** The results of all suite runs, including this one. Later suite runs are ignored. */
+  readonly log: readonly ResultLine[];
+  readonly quarantine: readonly Quarantine[];
+  /** Other problems with the suite run, such as missing shards. */
+  readonly problems?: readonly string[];
+}
+
+/**
+ * Evaluates a suite run. From most to least severe: a violation that is not under an active quarantine (exit code 1),
+ * an infrastructure error (255), and an inconclusive result (2). A missed canary or an expired quarantine makes the
+ * whole suite run inconclusive.
+ */
+export function evaluateSuiteRun(facts: SuiteRunFacts): SuiteRunResult {
+  const { night, suite, tasks } = facts;
+  const log = facts.log.filter((line) => compareRunNames(line.night, night) <= 0);
+  const records = trackRecords(log);
+  const quarantine = facts.quarantine.map((entry) => ({
+    ...entry,
+    isExpired: dayOf(night) > entry.until,
+  }));
+  const lines = new Map(
+    log.filter((line) => line.night === night).map((line) => [line.task, line]),
+  );
+  const jobs = tasks.map((task) => {
+    const line = lines.get(task.id) ?? null;
+    return { task, line, standing: statusOf(line, records, quarantine) };
+  });
+  const canaries = jobs.filter(({ task }) => task.why === "canary");
+  const of = (outcome: ResultLine["outcome"]) =>
+    jobs.filter(({ line }) => line?.outcome === outcome).length;
+  const quarantined = jobs.filter(({ standing }) => standing === "quarantined").length;
+  return {
+    suite,
+    night,
+    cells: jobs,
+    records,
+    quarantine,
+    counts: {
+      violation: of("violation") - quarantined,
+      quarantined,
+      unknown: of("unknown"),
+      infrastructure: of("infrastructure"),
+      notRun: jobs.filter(({ line }) => line === null).length,
+      passed: of("passed"),
+    },
+    canaries: {
+      planned: canaries.length,
+      found: canaries.filter(({ line }) => line?.outcome === "passed").length,
+    },
+    objections: objectionsTo(jobs, quarantine, facts.problems ?? []),
+  };
+}
+
+function statusOf(
+  line: ResultLine | null,
+  records: readonly TrackRecord[],
+  quarantine: SuiteRunResult["quarantine"],
+): ViolationStatus | null {
+  if (line?.outcome !== "violation") return null;
+  const entry = quarantine.find(({ fingerprint }) => fingerprint === line.fingerprint);
+  if (entry) return entry.isExpired ? "quarantine-expired" : "quarantined";
+  const record = records.find(({ fingerprint }) => fingerprint === line.fingerprint);
+  return record?.firstSeen.night === line.night ? "new" : "known";
+}
+
+function objectionsTo(
+  jobs: readonly TaskResult[],
+  quarantine: SuiteRunResult["quarantine"],
+  problems: readonly string[],
+): readonly Objection[] {
+  const objections: Objection[] = [];
+  const object = (exitCode: Objection["exitCode"], message: string, job: string | null) =>
+    objections.push({ exitCode, message, cell: job });
+  for (const { line, standing, task } of jobs) {
+    if (task.why === "canary" && line?.outcome !== "passed")
+      object(2, `inconclusive, as a canary failed: ${line?.reason ?? NOT_RUN}`, task.id);
+    if (line === null || standing === "quarantined") continue;
+    if (line.outcome === "violation") object(1, `${standing}: ${line.reason}`, task.id);
+    if (line.outcome === "infrastructure") object(255, line.reason, task.id);
+    if (line.outcome === "unknown" && task.why !== "canary") object(2, line.reason, task.id);
+  }
+  for (const { fingerprint, isExpired, owner, until } of quarantine)
+    if (isExpired)
+      object(
+        2,
+        `the quarantine of ${fingerprint} (${owner}) expired on ${until}: fix the bug, or extend the quarantine`,
+        null,
+      );
+  for (const problem of problems) object(255, problem, null);
+  const planned = jobs.filter(({ task }) => task.why !== "canary");
+  if (planned.length > 0 && planned.every(({ line }) => line === null))
+    object(2, "no job was run: none fit into the budget", null);
+  const rank = ({ exitCode }: Objection): number => [1, 255, 2].indexOf(exitCode);
+  return objections.toSorted((left, right) => rank(left) - rank(right));
+}
+
+const NOT_RUN = "the canary was not run because it did not fit into the budget";

@@ -1,0 +1,167 @@
+import { isDeepStrictEqual } from "node:util";
+import { UsageError } from "../core/errors.ts";
+import type { JobMatch, Suite } from "../system/config.ts";
+
+/** A job: one combination of system, topology, workload and faults, independent of the seed. */
+export interface SuiteJob {
+  /** Stable across suite runs, for example `raft-kv/register/partition/local/5n`. */
+  readonly id: string;
+  readonly system: string;
+  readonly settings: Readonly<Record<string, string>>;
+  readonly workload: string | null;
+  readonly nemesis: string | null;
+  readonly driver: "sim" | "local" | "docker";
+  readonly nodeCount: number;
+  /** The planted bug that the job must find. */
+  readonly bug: string | null;
+  /** If a canary does not find its expected violation, the whole suite run is inconclusive. */
+  readonly isCanary: boolean;
+  readonly timeLimit: number;
+  readonly nemesisInterval: number;
+  readonly rate: number;
+  readonly concurrency: string;
+  readonly keyCount: number;
+  readonly availability?: number | undefined;
+  readonly thresholds: Readonly<Record<string, string>>;
+  readonly testCount: number;
+  readonly weight: number;
+  /** The violation that the job is expected to find, or null. */
+  readonly expected: { readonly anomaly: string | null; readonly why: string } | null;
+}
+
+/** Information about built-in systems that a suite's configuration does not repeat. */
+export interface SystemCatalog {
+  /** Returns the settings and workload that expose a planted bug, or null if unknown. Canaries default to them. */
+  readonly whereItShows: (
+    system: string,
+    bug: string,
+  ) => { readonly settings?: SuiteJob["settings"]; readonly workload?: string } | null;
+  readonly configurationsOf: (system: string) => readonly KnownConfiguration[];
+}
+
+/** A configuration of a built-in system, with its run defaults. `shows` names its known anomaly. */
+export interface KnownConfiguration
+  extends Pick<SuiteJob, "settings" | "workload" | "nemesis" | "nodeCount">,
+    Partial<Pick<SuiteJob, "concurrency" | "nemesisInterval" | "timeLimit">> {
+  readonly shows?: string | undefined;
+  readonly theory: string;
+}
+
+const EMPTY_CATALOG: SystemCatalog = { whereItShows: () => null, configurationsOf: () => [] };
+
+/**
+ * Returns all jobs of a suite: its canaries, its known configurations, and the product of its axes minus exclusions.
+ *
+ * @throws UsageError if no job is left or a job appears twice.
+ */
+export function jobsOfSuite(suite: Suite, catalog = EMPTY_CATALOG): readonly SuiteJob[] {
+  const jobs = [
+    ...canariesOf(suite, catalog),
+    ...configurationsOf(suite, catalog),
+    ...productOf(suite),
+  ];
+  if (jobs.length === 0)
+    throw new UsageError("The suite has no jobs: all are excluded, and there are no canaries.");
+  const seen = new Set<string>();
+  for (const { id } of jobs) {
+    if (seen.has(id)) throw new UsageError(`The suite contains the job ${id} twice.`);
+    seen.add(id);
+  }
+  return jobs;
+}
+
+/** The fields of a job that `match` rules are compared with. */
+type Coordinates = Pick<
+  SuiteJob,
+  "system" | "settings" | "workload" | "nemesis" | "driver" | "nodeCount" | "bug"
+>;
+
+function canariesOf(
+  { canaries, run }: Suite,
+  { whereItShows }: SystemCatalog,
+): readonly SuiteJob[] {
+  return canaries.map((canary) => {
+    const { nemesis = null, timeLimit = run.timeLimit, testCount } = canary;
+    const { system, bug, driver, nodeCount } = canary;
+    const place = whereItShows(system, bug);
+    const { settings = place?.settings ?? {}, workload = place?.workload ?? null } = canary;
+    const coordinates = { system, settings, workload, nemesis, driver, nodeCount, bug };
+    const common = { ...run, timeLimit, testCount, isCanary: true, weight: 1, expected: null };
+    return { ...common, ...coordinates, id: idOf(coordinates) };
+  });
+}
+
+/** A known anomaly can take a few runs to appear. */
+const RUNS_PER_CANARY = 3;
+
+function configurationsOf(suite: Suite, catalog: SystemCatalog): readonly SuiteJob[] {
+  const { axes, exclude, run } = suite;
+  return suite.configurationsOf.flatMap((system) =>
+    catalog.configurationsOf(system).flatMap(({ shows, theory, ...usual }) =>
+      axes.driver.flatMap((driver) => {
+        const { nemesis, nodeCount, settings, workload } = usual;
+        const coordinates = { system, settings, workload, nemesis, driver, nodeCount, bug: null };
+        if (exclude.some((match) => matches(coordinates, match))) return [];
+        const isCanary = shows !== undefined;
+        return {
+          ...run,
+          ...usual,
+          ...coordinates,
+          id: idOf(coordinates),
+          isCanary,
+          testCount: isCanary ? RUNS_PER_CANARY : run.testCount,
+          weight: 1,
+          expected: isCanary ? { anomaly: null, why: `${shows}: ${theory}` } : null,
+        };
+      }),
+    ),
+  );
+}
+
+function productOf({ axes, exclude, expectations, run, weights }: Suite): readonly SuiteJob[] {
+  const coordinates: Coordinates[] = [];
+  for (const { name: system, settings } of axes.system)
+    for (const workload of axes.workload)
+      for (const nemesis of axes.nemesis)
+        for (const driver of axes.driver)
+          for (const nodeCount of axes.nodeCount)
+            coordinates.push({ system, settings, workload, nemesis, driver, nodeCount, bug: null });
+  return coordinates
+    .filter((each) => !exclude.some((match) => matches(each, match)))
+    .map((each) => {
+      const expectation = expectations.find(({ match }) => matches(each, match));
+      const expected = expectation
+        ? { anomaly: expectation.anomaly ?? null, why: expectation.why }
+        : null;
+      const weight = weights
+        .filter(({ match }) => matches(each, match))
+        .reduce((product, rule) => product * rule.weight, 1);
+      return { ...run, ...each, id: idOf(each), isCanary: false, weight, expected };
+    });
+}
+
+function matches(coordinates: Coordinates, match: JobMatch): boolean {
+  return Object.entries(match).every(
+    ([key, value]) =>
+      value === undefined || isDeepStrictEqual(coordinates[key as keyof JobMatch], value),
+  );
+}
+
+function idOf({
+  bug,
+  driver,
+  nemesis,
+  nodeCount,
+  settings,
+  system,
+  workload,
+}: Coordinates): string {
+  const set = Object.entries(settings).map(([key, value]) => `${key}=${value}`);
+  return [
+    `${system}${set.length === 0 ? "" : `[${set.join(",")}]`}${bug === null ? "" : `+${bug}`}`,
+    workload ?? "default",
+    (nemesis ?? "default").replaceAll(",", "+"),
+    driver,
+    `${nodeCount}n`,
+  ].join("/");
+}

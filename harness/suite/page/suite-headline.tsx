@@ -1,0 +1,66 @@
+import { Headline, LongText } from "../../report/html/parts.tsx";
+import { countText } from "../../report/text/numbers.ts";
+import type { SuiteRunResult } from "../evaluate-suite-run.ts";
+import { countsText, coverageText, type SuiteVerdict, suiteVerdictOf } from "../labels.ts";
+import { reportHref } from "./report-href.ts";
+
+/** The page that lists all runs, in the same folder as the trend page. */
+export const RUNS_PAGE = "runs.html";
+const MAX_OBJECTIONS = 20;
+const LOOKS = {
+  PASS: { tone: "valid", sign: "✓" },
+  FAIL: { tone: "invalid", sign: "✗" },
+  UNKNOWN: { tone: "unknown", sign: "?" },
+  ERROR: { tone: "trouble", sign: "!" },
+} as const satisfies Record<SuiteVerdict, object>;
+/** The style of a pass in which some jobs did not run. Green is reserved for a complete pass. */
+const PART = { tone: "none", sign: "◐" } as const;
+
+interface SuiteHeadlineProps {
+  readonly night: SuiteRunResult;
+}
+
+/** Shows how many jobs ran, the verdict, and any problems. */
+export function SuiteHeadline({ night }: SuiteHeadlineProps) {
+  const word = suiteVerdictOf(night);
+  const coverage = coverageText(night);
+  const isPart = word === "PASS" && coverage !== null;
+  return (
+    <Headline {...(isPart ? PART : LOOKS[word])}>
+      <h1>
+        {coverage === null ? null : `${coverage}. `}
+        {word}: {night.suite}, run {night.night}
+      </h1>
+      <p class="reason">{countsText(night)}.</p>
+      {coverage === null ? null : (
+        <p>The other jobs did not fit into the budget. The next suite run gives them priority.</p>
+      )}
+      <Objections night={night} />
+      <p>
+        <a href={RUNS_PAGE}>All runs</a>, with filters and comparisons.
+      </p>
+    </Headline>
+  );
+}
+
+function Objections({ night: { cells, objections } }: SuiteHeadlineProps) {
+  if (objections.length === 0) return null;
+  const folderOf = (id: string | null) =>
+    cells.find(({ task }) => task.id === id)?.line?.result.folder ?? null;
+  const more = objections.length - MAX_OBJECTIONS;
+  return (
+    <ul class="objections">
+      {objections.slice(0, MAX_OBJECTIONS).map(({ cell, message }) => {
+        const folder = folderOf(cell);
+        const name = <b>{cell ?? "The suite"}</b>;
+        return (
+          <li key={`${cell}${message}`}>
+            {folder === null ? name : <a href={reportHref(folder)}>{name}</a>}:{" "}
+            <LongText text={message} chars={300} />
+          </li>
+        );
+      })}
+      {more > 0 ? <li>{countText(more)} more below.</li> : null}
+    </ul>
+  );
+}

@@ -1,0 +1,75 @@
+import { z } from "zod";
+import { appendLine, type LineFormat, parseLines, readLines } from "../history/json-lines.ts";
+import { jobResultSchema, OUTCOMES, REASONS_TO_RUN } from "./job-result.ts";
+
+const resultLineSchema = z
+  .object({
+    schema: z.literal(1),
+    suite: z.string(),
+    night: z.string(),
+    /** Unique within a suite run. One job (`cell`) becomes several tasks if it runs with several seeds. */
+    task: z.string(),
+    cell: z.string(),
+    why: z.enum(REASONS_TO_RUN),
+    outcome: z.enum(OUTCOMES),
+    /** A one-sentence explanation of the outcome. */
+    reason: z.string(),
+    fingerprint: z.string().nullable(),
+    /** The planted bug, if the job is a canary. */
+    bug: z.string().nullable(),
+    /** Whether the suite expects this job to find a violation. */
+    isExpected: z.boolean(),
+    system: z.string(),
+    workload: z.string().nullable(),
+    nemesis: z.string().nullable(),
+    driver: z.string(),
+    /** More than one if the job was retried after an infrastructure error or too little fault coverage. */
+    attempts: z.number().int().positive(),
+    /** The failing seed reproduced in `hits` of `tries` runs, including the first. Both are 0 without a violation. */
+    hits: z.number().int().nonnegative(),
+    tries: z.number().int().nonnegative(),
+    result: jobResultSchema,
+    /** Time since the suite run started, excluding the time between a crash and the resumption. */
+    elapsedMs: z.number().nonnegative(),
+    /** ISO 8601, UTC. */
+    finishedAt: z.string(),
+    /** The tested commit, or null outside a repository. */
+    commit: z.string().nullable(),
+  })
+  .readonly();
+
+/** A line of the results log: the permanent record of one task. `night` is the name of the suite run. */
+export type ResultLine = z.infer<typeof resultLineSchema>;
+
+const FORMAT: LineFormat<ResultLine> = {
+  schema: resultLineSchema,
+  hint: "A results log must contain one JSON object per line, as written by `faultline suite run`.",
+};
+
+/**
+ * Reads a results log in order. Only the first line for each task of a suite run counts, so logs can be merged by
+ * concatenation. A last line that was truncated by a crash is ignored.
+ *
+ * @throws UsageError naming the file and line of any other malformed entry.
+ */
+export function readResultsLog(file: string): readonly ResultLine[] {
+  return deduplicate(readLines(file, FORMAT));
+}
+
+export function parseResultsLog(text: string, file: string): readonly ResultLine[] {
+  return deduplicate(parseLines(text, file, FORMAT));
+}
+
+/** Appends a line and syncs it, so that the task never runs again. @throws HarnessError if the write fails. */
+export function appendToResultsLog(file: string, line: ResultLine): void {
+  appendLine(file, line);
+}
+
+function deduplicate(lines: readonly ResultLine[]): readonly ResultLine[] {
+  const byTask = new Map<string, ResultLine>();
+  for (const line of lines) {
+    const key = JSON.stringify([line.suite, line.night, line.task]);
+    if (!byTask.has(key)) byTask.set(key, line);
+  }
+  return [...byTask.values()];
+}

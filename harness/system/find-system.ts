@@ -1,0 +1,71 @@
+import { existsSync } from "node:fs";
+import { SYSTEMS } from "../../systems-under-test/registry.ts";
+import { UsageError } from "../core/errors.ts";
+import { findNamed } from "../core/find-named.ts";
+import { unknownName } from "../core/unknown-name.ts";
+import type { RunFlags } from "../run/plan/run-request.ts";
+import { CONFIG_FILE, loadConfig } from "./load-config.ts";
+import type { System } from "./system.ts";
+import { systemDefinedIn, systemGivenBy } from "./user-systems.ts";
+
+type Named = Pick<RunFlags, "args" | "bin" | "system">;
+
+/**
+ * Resolves a request to a built-in system, a system in the user's configuration, or a `--bin` program.
+ * @throws UsageError if the configuration fails to load or the name is unknown.
+ */
+export async function findSystem(request: Named & Pick<RunFlags, "config">): Promise<System> {
+  const { bin, config = CONFIG_FILE, system: name } = request;
+  const isOwn = bin === undefined && name !== undefined && !SYSTEMS.some((it) => it.name === name);
+  if (!isOwn || (request.config === undefined && !existsSync(config)))
+    return builtInOrGiven(request);
+  const { systems } = await loadConfig(config);
+  const defined = systems[name];
+  if (defined) return systemDefinedIn(config, name, defined);
+  throw unknownName("system", name, [...Object.keys(systems), ...SYSTEMS.map((it) => it.name)]);
+}
+
+/** Like `findSystem`, but without loading the configuration. */
+export function builtInOrGiven({ args, bin, system }: Named): System {
+  if (system !== undefined && bin !== undefined)
+    throw new UsageError(`Pass a system or --bin, not both: got '${system}' and '${bin}'`, {
+      hint: "Put the program's arguments after --, for example: faultline run --bin ./node.py -- --verbose",
+    });
+  if (system !== undefined) return findNamed("system", system, SYSTEMS);
+  if (bin !== undefined) return systemGivenBy({ path: bin, args });
+  throw new UsageError("No system given", {
+    hint: `Try faultline run ${SYSTEMS[0]?.name}, or faultline run --bin ./program -w lin-kv. To see all systems, run faultline list systems.`,
+  });
+}
+
+/** @throws UsageError if the system does not define how to start it on this driver. */
+export function assertStartable({ config, name, nodes }: System, on: RunFlags["on"]): void {
+  if (nodes.kind === "program") return;
+  if (nodes.kind === "absent")
+    throw new UsageError(`Cannot start ${name}: it is known only from a recorded run`);
+  if (nodes.kind === "binary") {
+    if (on === "local") return;
+    throw new UsageError(`--on ${on} runs built-in systems only`, {
+      hint: `Run a --bin program with --on local${on === "sim" ? ": the simulator cannot control external programs" : ""}.`,
+    });
+  }
+  if (nodes.existing && on !== "sim") return;
+  const isInContainers = nodes.image !== undefined || nodes.packages !== undefined;
+  if (on === "sim") {
+    const isLocal = nodes.command !== undefined || nodes.existing !== undefined;
+    const drivers = [...(isLocal ? ["local"] : []), ...(isInContainers ? ["docker"] : [])];
+    throw new UsageError("--on sim runs built-in systems only", {
+      hint: `${name} runs with --on ${drivers.join(" or ")}.`,
+    });
+  }
+  if (on === "local" && config === undefined && isInContainers && nodes.command === undefined)
+    throw new UsageError(`${name} runs only in containers`, { hint: "Run it with --on docker." });
+  const lacking = on === "local" ? nodes.command === undefined : !isInContainers;
+  if (!lacking) return;
+  throw new UsageError(
+    `${config}: systems.${name} has no ${on === "local" ? "command" : "image"}, which --on ${on} needs`,
+    {
+      hint: `Add it (see docs/test-your-own-service.md), or run with --on ${on === "local" ? "docker" : "local"}.`,
+    },
+  );
+}

@@ -1,5 +1,0 @@
-import { installPackages } from "../cluster/local/install-packages.ts";
-import { missingPackages } from "./test-kinds.ts";
-
-/** Installs the programs that tests need and this machine lacks. */
-await installPackages([...new Set(missingPackages())]);

@@ -1,0 +1,17 @@
+import type { ConfigurationSpec } from "../../kit/define-system.ts";
+
+/** What `faultline hunt pbft-kv --every-configuration` compares. */
+export const PBFT_CONFIGURATIONS: readonly ConfigurationSpec[] = [
+  {
+    name: "up to f liars",
+    theory: "any two quorums of 2f + 1 nodes share an honest node (Castro and Liskov 1999)",
+  },
+  {
+    name: "a liar too many",
+    settings: { liars: "none" },
+    faults: ["byzantine"],
+    breaks: ["linearizable"],
+    theory:
+      "with f = 0, clients trust the first reply, so a single Byzantine node exceeds the limit",
+  },
+];

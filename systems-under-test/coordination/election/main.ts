@@ -1,0 +1,4 @@
+import { host } from "../../../harness/node/host.ts";
+import { election } from "./system.ts";
+
+host(election.nodes.create);

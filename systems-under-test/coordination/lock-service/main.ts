@@ -1,0 +1,4 @@
+import { host } from "../../../harness/node/host.ts";
+import { lockService } from "./system.ts";
+
+host(lockService.nodes.create);

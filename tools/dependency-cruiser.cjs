@@ -1,0 +1,92 @@
+// Enforces the layers in ARCHITECTURE.md: a folder may import only the folders that are listed for it.
+
+const harness = (...folders) => `^harness/(${folders.join("|")})/`;
+const test = "\\.(test|contract)\\.tsx?$|/(fixtures|testing)/";
+
+/** Interfaces that lower layers are written against, although they are defined next to their implementations. */
+const clusterInterface = "^harness/cluster/([^/]+|server/server)\\.ts$";
+const systemInterface = "^harness/system/system\\.ts$";
+/** The one file in checkers/ that imports workloads, because some checkers are defined there. */
+const checkerRegistry = "^harness/checkers/registry\\.ts$";
+const catalog = "^(workloads|systems-under-test)/";
+const base = harness("core", "node", "client", "generator", "cluster", "nemesis", "checkers");
+const belowRun = [base, catalog, harness("system", "history", "report", "telemetry")];
+
+/** Source files in `from` may import only each other and `to`. */
+const only = (name, from, to, except = []) => ({
+  name,
+  severity: "error",
+  from: { path: from, pathNot: [test, ...except] },
+  to: { path: "^(harness|workloads|systems-under-test|bench|tools)/", pathNot: [from, ...to] },
+});
+const layer = (folder, to, except) => only(`layer-${folder}`, harness(folder), to, except);
+
+module.exports = {
+  forbidden: [
+    { name: "no-cycles", severity: "error", from: {}, to: { circular: true } },
+    {
+      name: "no-orphans",
+      severity: "error",
+      from: { orphan: true, pathNot: [test, "^bench/", "\\.d\\.ts$", "(^|/)main\\.ts$"] },
+      to: {},
+    },
+    {
+      name: "no-tests-in-code",
+      comment: "Only tests and benchmarks may import test support.",
+      severity: "error",
+      from: { pathNot: [test, "^bench/"] },
+      to: { path: test },
+    },
+    layer("core", []),
+    layer("porcupine-ts", []),
+    layer("node", [harness("core")]),
+    layer("generator", [harness("core")]),
+    layer("history", [harness("core")]),
+    layer("client", [harness("core"), "^harness/node/message.ts"]),
+    layer("cluster", [harness("core", "node", "client")]),
+    layer("checkers", [harness("core", "porcupine-ts")], [checkerRegistry]),
+    layer("nemesis", [
+      harness("core", "generator", "client"),
+      "^harness/node/program.ts",
+      clusterInterface,
+    ]),
+    layer("telemetry", [harness("core"), clusterInterface]),
+    layer("report", [harness("core"), "^harness/node/compiled-entry.ts"]),
+    layer("system", [harness("core", "node", "cluster/server"), catalog]),
+    layer("run/runner", [
+      harness("core", "generator", "client", "nemesis", "history", "run/folder"),
+      "^harness/node/program.ts",
+      clusterInterface,
+    ]),
+    layer("run", belowRun),
+    layer("hunt", [...belowRun, harness("run")]),
+    layer("suite", [...belowRun, harness("run", "hunt")]),
+    layer("api", [...belowRun, harness("run", "hunt", "suite")]),
+    only("layer-workloads", "^workloads/", [
+      harness("core", "generator", "client", "checkers"),
+      "^harness/node/message.ts",
+    ]),
+    only("layer-systems-under-test", "^systems-under-test/", [
+      harness("core", "node"),
+      "^harness/cluster/server/server.ts",
+      systemInterface,
+    ]),
+    {
+      name: "programs-do-no-io",
+      comment: "Built-in node programs also run in the simulator, so they import no node:* module.",
+      severity: "error",
+      from: { path: "^systems-under-test/", pathNot: [test, "(^|/)main\\.ts$", "/servers/"] },
+      to: { dependencyTypes: ["core"] },
+    },
+  ],
+  options: {
+    doNotFollow: { path: "node_modules" },
+    exclude: { path: "(^|/)dist/" },
+    tsConfig: { fileName: "tsconfig.json" },
+    tsPreCompilationDeps: true,
+    enhancedResolveOptions: {
+      exportsFields: ["exports"],
+      conditionNames: ["import", "types", "default"],
+    },
+  },
+};

@@ -1,0 +1,139 @@
+import { existsSync } from "node:fs";
+import path from "node:path";
+import { connectEngine } from "../../harness/cluster/docker/engine.ts";
+import { localBase } from "../../harness/cluster/docker/images/base-image.ts";
+import { isProgramHere } from "../../harness/cluster/local/program-in-path.ts";
+import { messageOf } from "../../harness/core/errors.ts";
+import { whyNoDisks } from "../../harness/history/testing/small-disk.ts";
+
+/** A prerequisite of some tests, beyond Node.js and the npm packages. */
+interface TestKind {
+  readonly needs: string;
+  /** Maps each required program to the Debian packages that provide it. `a|b` accepts either program. */
+  readonly programs: Readonly<Record<string, string>>;
+  /** Returns why the prerequisite is unavailable, or null. Default: checks that the programs are installed. */
+  readonly whyNot?: () => Promise<string | null> | string | null;
+  /** The prerequisite cannot be installed, so it is allowed to be missing even in CI. */
+  readonly mayBeMissing?: true;
+}
+
+/**
+ * The kinds of tests that `npm run test:all` runs and `npm test` does not. A file's name lists its kinds:
+ * `nodes.docker.test.ts`, or `pages.docker.browser.test.ts` if it needs both. Kinds whose prerequisites are missing are
+ * skipped and reported at the end. With FAULTLINE_MUST_RUN=all, a missing prerequisite is an error.
+ */
+export const TEST_KINDS: Readonly<Record<string, TestKind>> = {
+  live: { needs: "real processes running in real time", programs: {} },
+  docker: {
+    needs: "a Docker daemon",
+    programs: { dockerd: "docker.io", iptables: "iptables", mmdebstrap: "mmdebstrap" },
+    whyNot: whyNoContainers,
+  },
+  namespaces: {
+    needs: "root, a C compiler and the Linux networking tools",
+    programs: { ip: "iproute2", iptables: "iptables", gcc: "gcc libc6-dev" },
+    whyNot: () => (process.getuid?.() === 0 ? programMissing("ip", "iptables", "gcc") : "no root"),
+  },
+  servers: {
+    needs: "third-party servers",
+    programs: {
+      etcd: "etcd-server",
+      "redis-server": "redis-server",
+      "nats-server": "nats-server",
+      "/usr/lib/postgresql": "postgresql",
+      patroni: "patroni python3-etcd",
+      "/usr/lib/rabbitmq/bin/rabbitmq-server": "rabbitmq-server",
+      mariadbd: "mariadb-server",
+      "/usr/share/java/zookeeper.jar": "zookeeper",
+    },
+  },
+  browser: {
+    needs: "Chromium",
+    programs: { "chromium-headless-shell|chromium": "chromium-headless-shell" },
+  },
+  redis: {
+    needs: "a Redis server",
+    programs: { "redis-server": "redis-server" },
+  },
+  disks: { needs: "small in-memory disks that tests can fill", programs: {}, whyNot: whyNoDisks },
+  releases: {
+    needs: "files written by released versions",
+    programs: {},
+    whyNot: () => (existsSync("../shared/releases") ? null : "../shared/releases does not exist"),
+    mayBeMissing: true,
+  },
+  programs: {
+    needs: "small Maelstrom programs with typical beginner habits",
+    programs: { python3: "python3" },
+    whyNot: () =>
+      existsSync("../shared/programs")
+        ? programMissing("python3")
+        : "../shared/programs does not exist",
+    mayBeMissing: true,
+  },
+  histories: {
+    needs: "histories recorded by other projects",
+    programs: {},
+    whyNot: () => (existsSync("../shared/histories") ? null : "../shared/histories does not exist"),
+    mayBeMissing: true,
+  },
+};
+
+/**
+ * The vitest projects and their test kinds. All kinds except `live` share a project, because each project has its own
+ * processes and each process must first load the whole source.
+ */
+export const PROJECTS: Readonly<Record<string, readonly string[]>> = {
+  live: ["live"],
+  equipped: Object.keys(TEST_KINDS).filter((kind) => kind !== "live"),
+};
+
+/** Container tests need both a Docker daemon and a base image. */
+async function whyNoContainers(): Promise<string | null> {
+  try {
+    const base = await localBase(await connectEngine());
+    return base === null ? "no base image: create one with `npx faultline doctor --fix`" : null;
+  } catch (thrown) {
+    return messageOf(thrown);
+  }
+}
+
+/** Names the first of these programs that is missing, or returns null. */
+function programMissing(...programs: readonly string[]): string | null {
+  const missing = programs.find((program) => !isOneHere(program));
+  return missing === undefined ? null : `no ${missing} in PATH`;
+}
+
+/** The kinds in a file's name: `docker` and `browser` for `pages.docker.browser.test.ts`. */
+export function kindsOf(file: string): readonly string[] {
+  return path
+    .basename(file)
+    .replace(/\.test\.tsx?$/, "")
+    .split(".")
+    .slice(1);
+}
+
+/** Returns the glob that matches all test files of a kind. */
+export function filesOf(kind: string): string {
+  return `**/*.${kind}.{test,*.test}.{ts,tsx}`;
+}
+
+/** The kinds that cannot be tested here, with the reason. */
+export async function missingKinds(): Promise<ReadonlyMap<string, string>> {
+  const missing = new Map<string, string>();
+  for (const [kind, { programs, whyNot }] of Object.entries(TEST_KINDS)) {
+    const why = whyNot ? await whyNot() : programMissing(...Object.keys(programs));
+    if (why !== null) missing.set(kind, why);
+  }
+  return missing;
+}
+
+/** Returns the Debian packages of all missing programs. */
+export function missingPackages(): readonly string[] {
+  const wanted = Object.values(TEST_KINDS).flatMap(({ programs }) => Object.entries(programs));
+  return wanted.flatMap(([program, packages]) => (isOneHere(program) ? [] : packages.split(" ")));
+}
+
+function isOneHere(programs: string): boolean {
+  return programs.split("|").some(isProgramHere);
+}

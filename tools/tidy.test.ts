@@ -1,0 +1,60 @@
+import { readdirSync, readFileSync } from "node:fs";
+import { fileURLToPath } from "node:url";
+import { expect, test } from "vitest";
+
+const ROOT = fileURLToPath(new URL("../", import.meta.url));
+
+/** Patterns that no linter forbids, each with its replacement and the files in which it is allowed. */
+const BANNED = [
+  {
+    pattern: /\bMath\.random\(/,
+    instead: "random(seed, purpose) of core/random.ts",
+    allowed: /^$/,
+  },
+  {
+    pattern: /\bDate\.now\b|\bperformance\.now\b|\bset(?:Timeout|Interval|Immediate)\b/,
+    instead: "the Clock of core/clock.ts",
+    allowed:
+      /^harness\/(cli|api|suite|hunt|run|cluster|node|history|porcupine-ts|report\/(?:html|app))\/|^harness\/core\/real-clock\.ts$|^harness\/checkers\/transactions\/levels\/asked-models\.ts$|^bench\//,
+  },
+  {
+    pattern: /\blocaleCompare\b|\btoLocaleString\b|\bIntl\./,
+    instead: "compareTexts of core/text-order.ts, and text/numbers.ts of the report",
+    allowed: /^harness\/report\/|^bench\//,
+  },
+  {
+    pattern: /\bprocess\.std(?:out|err)\.write\(|\bconsole\./,
+    instead: "print and say of cli/output.ts",
+    allowed:
+      /^harness\/(?:cli\/output\.ts|cluster\/common\/requests\/|node\/|porcupine-ts\/)|-main\.ts$|^bench\//,
+  },
+  {
+    pattern: /\.\.\.\{/,
+    instead: "explicit names, one per line if they do not fit on one line",
+    allowed: /^$/,
+  },
+  {
+    pattern: /\b(?:TODO|FIXME|XXX|HACK)\b/,
+    instead: "an issue",
+    allowed: /^tools\/tidy\.test\.ts$/,
+  },
+] as const;
+
+const files = ["harness", "workloads", "systems-under-test", "bench"]
+  .flatMap((folder) =>
+    readdirSync(`${ROOT}${folder}`, { recursive: true }).map((file) => `${folder}/${file}`),
+  )
+  .filter((file) => /\.tsx?$/.test(file) && !/\/(dist|node_modules)\//.test(file));
+
+test("finds the source files", () => {
+  expect(files).toContain("harness/core/op.ts");
+  expect(files.length).toBeGreaterThan(200);
+});
+
+test.each(BANNED)("$pattern: use $instead", ({ pattern, allowed }) => {
+  const offenders = files
+    .filter((file) => !allowed.test(file) && file !== "tools/tidy.test.ts")
+    .filter((file) => !/\.(test|contract)\.tsx?$|\/(testing|fixtures|bench)\//.test(file))
+    .filter((file) => pattern.test(readFileSync(`${ROOT}${file}`, "utf8")));
+  expect(offenders).toEqual([]);
+});
