@@ -51,7 +51,7 @@ export type RunActivity = Pick<
   | "finalGenerator"
   | "finalTimeoutMs"
   | "nemeses"
-  | "campaign"
+  | "scheduler"
   | "timeLimitMs"
   | "recoveryMs"
 >;

@@ -54,7 +54,7 @@ export function trendOf(suiteRun: SuiteRunResult, fullLog: readonly ResultLine[]
     const own = log.filter((line) => line.cell === cell);
     return {
       cell,
-      nights: suiteRuns.map((night) =>
+      suiteRuns: suiteRuns.map((night) =>
         worstMark(
           own.filter((line) => line.night === night),
           quarantined,
