@@ -9,6 +9,7 @@ import { filesOf, missingKinds, PROJECTS, TEST_KINDS } from "./tools/testing/tes
 
 const ALL = "{harness,workloads,systems-under-test,bench,tools}/**/*.test.{ts,tsx}";
 const NEVER = ["**/node_modules/**", "**/dist/**"];
+const UNKNOWN_VERDICT = /^(?![\s\S]*INVALID)[\s\S]*(?:\bUNKNOWN\b|expected 'unknown' to )/;
 const CORES = availableParallelism();
 const SLOWEST = Number(process.env.FAULTLINE_SLOWEST ?? 0);
 
@@ -26,24 +27,24 @@ export default defineConfig(async () => {
     name,
     include: kinds.map((kind) => `**/*.${kind}.test.{ts,tsx}`),
     exclude: [...NEVER, ...[...missing.keys()].map(filesOf)],
-    // They wait more than they compute.
+    // These tests mostly wait, so they can share cores.
     maxWorkers: CORES + 2,
-    // Time limits of kernels, engines and servers run out on a machine that does everything at once. A second try is told.
-    retry: process.env.CI ? 1 : 0,
+    // A busy machine can make a live run UNKNOWN. Any other failure may be a false alarm or a crash, and is never retried.
+    retry: { count: process.env.CI ? 1 : 0, condition: UNKNOWN_VERDICT },
     sequence: { groupOrder: 1 },
   }));
   return {
     // tsconfig.json covers the source only, so tests need the JSX settings here.
     oxc: { jsx: { runtime: "automatic" as const, importSource: "preact" } },
     test: {
-      // Files of one worker share their modules: to load them for each file took longer than most of their tests.
+      // Test files in one worker share modules, because reloading them takes longer than most tests.
       isolate: false,
-      // Node.js loads what is tested, and vitest the tests alone: source-hooks.mjs says why.
+      // Node.js loads the source and vitest loads only the tests. See source-hooks.mjs.
       execArgv: [
-        // Simulations make little but garbage: as in hunts, there is more room for it.
+        // Simulations allocate mostly short-lived objects, so they get a larger young generation, as hunts do.
         "--min-semi-space-size=32",
         "--max-semi-space-size=32",
-        // Most code is hot for one file of tests alone: to inline into it takes longer than it saves.
+        // Most code is hot for one test file only, so inlining costs more than it saves.
         "--no-turbo-inlining",
         "--enable-source-maps",
         "--import",
@@ -52,10 +53,10 @@ export default defineConfig(async () => {
       server: {
         deps: { inline: [/own-temporary-folder/], external: [/(?<!\.test|\.contract)\.tsx?$/] },
       },
-      // Tests start thousands of programs, of which npm alone may ask a server elsewhere.
+      // Extra CA certificates slow down every process start, and only npm needs them.
       env: { ...WITHOUT_CERTIFICATES, CERTIFICATES_FOR_NPM: process.env.NODE_EXTRA_CA_CERTS ?? "" },
       globalSetup: "./tools/testing/own-temporary-folder.ts",
-      // Tests wait for what happens, however busy the machine is: these only end what hangs.
+      // Tests wait for events, however busy the machine is. These timeouts only stop a test that hangs.
       testTimeout: 300_000,
       hookTimeout: 300_000,
       maxConcurrency: 2,

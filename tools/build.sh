@@ -1,6 +1,6 @@
 #!/bin/sh
-# Builds types, programs and the browser side of reports, unless what was built last is newer than all that it is made of.
-# That is not for speed alone: npm builds before it tests or packs, and nodes that start meanwhile would load half a file.
+# Builds the types, the programs and the report's browser app, unless the last build is newer than every source file.
+# Skipping also matters for safety: npm builds before it tests or packs, and a node starting then could load half a file.
 set -e
 built=dist/.built
 if [ -f "$built" ]; then
@@ -10,10 +10,10 @@ if [ -f "$built" ]; then
 fi
 mkdir -p dist
 rm -f "$built"
-# What is saved while this runs is newer than the build.
-touch "$built.begun"
+# The stamp predates the build, so a file saved during the build counts as newer.
+touch "$built.started"
 node node_modules/typescript-native/bin/tsc -b harness/porcupine-ts harness/porcupine-ts/commonjs tools/tsconfig.types.json tools/commonjs
 vite build --config tools/vite.config.ts
 vite build --config harness/report/app/vite.config.ts
 chmod +x dist/harness/cli/main.js
-mv "$built.begun" "$built"
+mv "$built.started" "$built"

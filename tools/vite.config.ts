@@ -2,20 +2,20 @@ import { readdirSync, readFileSync } from "node:fs";
 import { defineConfig } from "vite";
 
 const { peerDependencies } = JSON.parse(readFileSync("package.json", "utf8"));
-/** At any depth. */
+/** Entry points, at any depth. */
 const PROGRAMS = /(?:^|[/-])main\.ts$/;
-const MEASUREMENTS = /^[\w-]+(?<!\.test)\.ts$/;
-const ONLY_HERE = /[/](?:bench|testing|fixtures)[/]/;
+const BENCHMARKS = /^[\w-]+(?<!\.test)\.ts$/;
+const NOT_PACKAGED = /[/](?:bench|testing|fixtures)[/]/;
 
 /**
- * Puts each program into few files: to load a thousand modules one by one takes longer than most commands do, and each node of a
- * cluster is a program.
+ * Bundles each program into a few files. Loading a thousand modules takes longer than most commands run, and every node
+ * of a cluster is a program.
  */
 export default defineConfig({
   logLevel: "warn",
   publicDir: false,
   oxc: { jsx: { runtime: "automatic", importSource: "preact" } },
-  // Whoever has not installed these, or does not need them, does without.
+  // Optional and rarely needed packages stay external, and load only when they are used.
   ssr: {
     noExternal: true,
     external: [...Object.keys(peerDependencies), "dockerode", "jiti", "playwright-core"],
@@ -33,7 +33,7 @@ export default defineConfig({
         keepNames: true,
         entryFileNames: "[name].js",
         chunkFileNames: ({ moduleIds }) =>
-          moduleIds.some((id) => ONLY_HERE.test(id))
+          moduleIds.some((id) => NOT_PACKAGED.test(id))
             ? "chunks/testing/[name].js"
             : "chunks/[name].js",
       },
@@ -51,7 +51,7 @@ function entries(): readonly string[] {
     ...filesIn("systems-under-test", PROGRAMS),
     ...filesIn("tools/testing", PROGRAMS),
     ...filesIn("bench", PROGRAMS),
-    ...filesIn("bench", MEASUREMENTS),
+    ...filesIn("bench", BENCHMARKS),
   ];
 }
 

@@ -19,7 +19,7 @@ jobs:
         with:
           node-version: ${{ matrix.node }}
           cache: npm
-      # These machines have an engine and Chromium. As root, tests also get networks and disks of their own.
+      # The runner has Docker and Chromium. As root, tests can also create network namespaces and disks.
       - run: sudo --preserve-env env "PATH=$PATH" .ci/run
       - if: always()
         run: sudo chown -R "$USER" results ~/.npm
@@ -27,7 +27,7 @@ jobs:
         uses: actions/upload-artifact@v4
         with:
           name: results-node${{ matrix.node }}
-          # Links are followed: what `latest` points at would be there twice.
+          # The upload follows links, so the target of `latest` would be stored twice.
           path: |
             results
             !results/**/latest/**

@@ -7,7 +7,7 @@ permissions:
   contents: read
 concurrency: nightly
 jobs:
-  # One name for all shards, also when some of them begin after midnight.
+  # One suite run name for all shards, even if some start after midnight.
   night:
     runs-on: ubuntu-24.04
     outputs:
@@ -30,15 +30,15 @@ jobs:
           node-version: "22"
           cache: npm
       - run: npm ci
-      # All shards begin with the ledger of the night before: it decides the order.
+      # Every shard starts from the previous results log, which determines the order of jobs.
       - uses: actions/cache/restore@v4
         with:
           path: results/suites/nightly/ledger.jsonl
           key: nightly-ledger-${{ github.run_id }}
           restore-keys: nightly-ledger-
       - run: npx faultline doctor --fix
-      # What the night says is said by the job that merges; here, only bad arguments and interrupts fail.
-      # As root, servers that run as processes get a network each, which partitions need.
+      # The merge job reports the result. This step fails only on bad arguments or an interrupt.
+      # As root, each local server gets its own network namespace, which partitions need.
       - run: |
           code=0
           sudo --preserve-env env "PATH=$PATH" \
@@ -49,7 +49,7 @@ jobs:
         uses: actions/upload-artifact@v4
         with:
           name: nightly-shard${{ matrix.shard }}
-          # Links are followed: what `latest` points at would be there twice.
+          # The upload follows links, so the target of `latest` would be stored twice.
           path: |
             results/suites
             !results/suites/**/latest/**

@@ -56,12 +56,6 @@ export const TEST_KINDS: Readonly<Record<string, TestKind>> = {
     programs: { "redis-server": "redis-server" },
   },
   disks: { needs: "small in-memory disks that tests can fill", programs: {}, whyNot: whyNoDisks },
-  releases: {
-    needs: "files written by released versions",
-    programs: {},
-    whyNot: () => (existsSync("../shared/releases") ? null : "../shared/releases does not exist"),
-    mayBeMissing: true,
-  },
   programs: {
     needs: "small Maelstrom programs with typical beginner habits",
     programs: { python3: "python3" },
