@@ -46,18 +46,18 @@ describe("an expected violation", () => {
   };
 
   test("passes the suite run when found, without reruns", async () => {
-    const { code, jobs, judged, line } = await nightOf(expecting(), (job) =>
+    const { code, jobs, suiteRun, line } = await nightOf(expecting(), (job) =>
       violating(job, "stale-read"),
     );
-    expect([code, judged.counts.passed, judged.counts.violation]).toEqual([0, 2, 0]);
+    expect([code, suiteRun.counts.passed, suiteRun.counts.violation]).toEqual([0, 2, 0]);
     expect(line).toMatchObject({ outcome: "passed", isExpected: true });
     expect(line?.reason).toBe("as expected (R=W=1): stale-read on key 1");
     expect(jobs).toHaveLength(2);
   });
 
   test("makes the suite run unknown when not found", async () => {
-    const { code, judged, line } = await nightOf(expecting(), passing);
-    expect([code, judged.objections.length]).toEqual([2, 1]);
+    const { code, suiteRun, line } = await nightOf(expecting(), passing);
+    expect([code, suiteRun.objections.length]).toEqual([2, 1]);
     expect(line).toMatchObject({
       outcome: "unknown",
       reason: "the expected violation was not found: R=W=1",
@@ -95,7 +95,7 @@ test("runs all configurations of a system, starting with those that have a known
   expect(jobs[0]).toMatchObject({ cell: known });
   expect(jobs[0]?.args.join(" ")).toContain("--time-limit 45");
   expect(jobs.map(({ cell }) => cell)).toContain("redis/redis-1/default/sim/3n");
-  expect((await play(passing)).judged.objections).toMatchObject([
+  expect((await play(passing)).suiteRun.objections).toMatchObject([
     { exitCode: 2, cell: known, message: expect.stringContaining("a canary failed") },
   ]);
 });
@@ -115,8 +115,8 @@ test("samples jobs in proportion to their weight", async () => {
   const folder = newFolder();
   const runs = new Map<string, number>();
   for (let n = 1; n <= 28; n++) {
-    const { judged } = await runScriptedSuite(folder, config, n, passing);
-    for (const { line, task } of judged.cells)
+    const { suiteRun } = await runScriptedSuite(folder, config, n, passing);
+    for (const { line, task } of suiteRun.cells)
       if (line !== null && task.why === "fill")
         runs.set(task.cell.id, (runs.get(task.cell.id) ?? 0) + 1);
   }

@@ -54,7 +54,7 @@ describe("fourteen suite runs, with a bug introduced in the fifth and fixed in t
     const nights: ScriptedSuiteRun[] = [];
     for (let n = 1; n <= 14; n++) {
       nights.push(await night(folder, n, script(n), quarantine));
-      const [record] = nights.at(-1)?.judged.records ?? [];
+      const [record] = nights.at(-1)?.suiteRun.records ?? [];
       // After the sixth suite run, the violation is quarantined until the seventh day.
       if (n === 6 && record)
         quarantine.push({
@@ -67,11 +67,11 @@ describe("fourteen suite runs, with a bug introduced in the fifth and fixed in t
     // Fails on 5 and 6, is quarantined on 7, and expires on 8. After the fix, the expired entry remains.
     expect(nights.map(({ code }) => code)).toEqual([0, 0, 0, 0, 1, 1, 0, 1, 2, 2, 2, 2, 2, 2]);
     const standings = nights.map(
-      ({ judged }) => judged.cells.find(({ line }) => line?.outcome === "violation")?.standing,
+      ({ suiteRun }) => suiteRun.cells.find(({ line }) => line?.outcome === "violation")?.standing,
     );
     expect(standings.slice(4, 8)).toEqual(["new", "known", "quarantined", "quarantine-expired"]);
 
-    const [record, ...others] = nights.at(-1)?.judged.records ?? [];
+    const [record, ...others] = nights.at(-1)?.suiteRun.records ?? [];
     expect(others).toEqual([]);
     expect(record).toMatchObject({
       anomaly: "stale-read",
@@ -88,7 +88,7 @@ describe("fourteen suite runs, with a bug introduced in the fifth and fixed in t
     expect(record?.hitRate.high).toBeLessThan(0.7);
 
     // Failing seeds run right after the canaries. After the fix, they remain as regression seeds.
-    const why = (n: number) => nights[n - 1]?.judged.cells.map(({ task }) => task.why) ?? [];
+    const why = (n: number) => nights[n - 1]?.suiteRun.cells.map(({ task }) => task.why) ?? [];
     expect(why(6).slice(0, 2)).toEqual(["canary", "failing"]);
     expect(why(9).filter((each) => each === "failing")).toHaveLength(4);
     expect(why(10)).not.toContain("failing");
@@ -99,7 +99,7 @@ describe("fourteen suite runs, with a bug introduced in the fifth and fixed in t
     expect(rows.find((row) => row.startsWith(CELL))).toContain("✓✓✓✓qqqq✓✓✓✓✓✓");
     expect(page).toContain(`${suiteRunName(8)} (c0ffee8), not seen for 6 suite runs`);
     expect(page).toContain("ada, expired 2026-11-07");
-    expect(renderSuiteJunit(nights[6]?.judged as SuiteRunResult)).toContain('type="quarantined"');
+    expect(renderSuiteJunit(nights[6]?.suiteRun as SuiteRunResult)).toContain('type="quarantined"');
   });
 });
 
@@ -107,7 +107,7 @@ test("a missed canary makes the suite run unknown, but a violation takes precede
   const folder = new SuiteFolder(mkdtempSync(join(tmpdir(), "faultline-canary-")), "nightly");
   const missed = await night(folder, 1, (job) => passing(job));
   expect(missed.code).toBe(2);
-  expect(missed.judged.objections[0]?.message).toContain("did not find the planted bug stale-read");
+  expect(missed.suiteRun.objections[0]?.message).toContain("did not find the planted bug stale-read");
   const both = await night(folder, 2, (job) =>
     job.cell.includes("/set/kill/") ? violating(job, "lost-write") : passing(job),
   );
@@ -116,7 +116,7 @@ test("a missed canary makes the suite run unknown, but a violation takes precede
 
 test("an infrastructure error is retried once, and a violation never", async () => {
   const folder = new SuiteFolder(mkdtempSync(join(tmpdir(), "faultline-infra-")), "nightly");
-  const { code, judged, jobs } = await night(folder, 1, (job) => {
+  const { code, suiteRun, jobs } = await night(folder, 1, (job) => {
     if (isCanary(job)) return violating(job, "nonlinearizable");
     if (job.cell.includes("/set/kill/"))
       return passing(job, { outcome: "infrastructure", reason: "no space left on device" });
@@ -125,20 +125,20 @@ test("an infrastructure error is retried once, and a violation never", async () 
     if (job.cell.includes("/register/kill/") && job.attempt === 1) return violating(job, "G1c");
     return passing(job);
   });
-  const line = (part: string) => judged.cells.find(({ task }) => task.id.includes(part))?.line;
+  const line = (part: string) => suiteRun.cells.find(({ task }) => task.id.includes(part))?.line;
   expect(line("/set/kill/")).toMatchObject({ outcome: "infrastructure", attempts: 2 });
   expect(line("/set/pause/")).toMatchObject({ outcome: "passed", attempts: 2 });
   // It stays a violation although three reruns did not reproduce it.
   expect(line("/register/kill/")).toMatchObject({ outcome: "violation", hits: 1, tries: 4 });
   expect(jobs.filter(({ cell }) => cell.includes("/set/kill/"))).toHaveLength(2);
   expect(code).toBe(1);
-  expect(judged.objections.map(({ exitCode }) => exitCode)).toEqual([1, 255]);
+  expect(suiteRun.objections.map(({ exitCode }) => exitCode)).toEqual([1, 255]);
 });
 
 test("a run with too little fault coverage is retried once, and other unknown runs are not", async () => {
   const folder = new SuiteFolder(mkdtempSync(join(tmpdir(), "faultline-thin-")), "nightly");
   const thin = { outcome: "unknown", isTooThin: true } as const;
-  const { judged } = await night(folder, 1, (job) => {
+  const { suiteRun } = await night(folder, 1, (job) => {
     if (isCanary(job)) return violating(job, "nonlinearizable");
     if (job.cell.includes("/set/kill/")) return passing(job, thin);
     if (job.cell.includes("/set/pause/") && job.attempt === 1) return passing(job, thin);
@@ -146,22 +146,22 @@ test("a run with too little fault coverage is retried once, and other unknown ru
       return passing(job, { outcome: "unknown", reason: "n1 crashed" });
     return passing(job);
   });
-  const line = (part: string) => judged.cells.find(({ task }) => task.id.includes(part))?.line;
+  const line = (part: string) => suiteRun.cells.find(({ task }) => task.id.includes(part))?.line;
   expect(line("/set/kill/")).toMatchObject({ outcome: "unknown", attempts: 2 });
   expect(line("/set/pause/")).toMatchObject({ outcome: "passed", attempts: 2 });
   expect(line("/register/kill/")).toMatchObject({ outcome: "unknown", attempts: 1 });
-  expect(renderSuiteText(judged)).toContain("2 jobs needed a second attempt");
+  expect(renderSuiteText(suiteRun)).toContain("2 jobs needed a second attempt");
 });
 
 test("reports jobs that did not fit into the budget first, and is unknown if no job ran", async () => {
   const folder = new SuiteFolder(mkdtempSync(join(tmpdir(), "faultline-budget-")), "nightly");
-  const { judged, code } = await night(folder, 1, (job) =>
+  const { suiteRun, code } = await night(folder, 1, (job) =>
     isCanary(job) ? { ...violating(job, "nonlinearizable"), durationMs: 590_000 } : passing(job),
   );
-  expect(judged.counts).toMatchObject({ passed: 1, notRun: 6 });
-  expect(judged.canaries).toEqual({ planned: 1, found: 1 });
-  expect(renderSuiteJunit(judged)).toMatch(/<testcase [^>]*><skipped message="Only 0 of 6 jobs/);
-  expect(renderSuiteText(judged)).toMatch(/^0 of 6 jobs were run: UNKNOWN {2}nightly, run/);
+  expect(suiteRun.counts).toMatchObject({ passed: 1, notRun: 6 });
+  expect(suiteRun.canaries).toEqual({ planned: 1, found: 1 });
+  expect(renderSuiteJunit(suiteRun)).toMatch(/<testcase [^>]*><skipped message="Only 0 of 6 jobs/);
+  expect(renderSuiteText(suiteRun)).toMatch(/^0 of 6 jobs were run: UNKNOWN {2}nightly, run/);
   expect(code).toBe(2);
   // The next suite run starts with the least recently run job.
   const slow = (job: JobAttempt) =>
@@ -169,8 +169,8 @@ test("reports jobs that did not fit into the budget first, and is unknown if no 
   const next = await night(folder, 2, slow);
   const third = await night(folder, 3, slow);
   expect(next.code).toBe(0);
-  expect(renderSuiteText(next.judged)).toMatch(/^1 of 6 jobs was run: PASS/);
-  const ran = ({ judged: { cells } }: ScriptedSuiteRun) =>
+  expect(renderSuiteText(next.suiteRun)).toMatch(/^1 of 6 jobs was run: PASS/);
+  const ran = ({ suiteRun: { cells } }: ScriptedSuiteRun) =>
     cells.filter(({ line, task }) => line && task.why !== "canary").map(({ task }) => task.id);
   expect(ran(next)).toHaveLength(1);
   // The job that is known to be quick still fits after it.
@@ -192,8 +192,8 @@ test("aborts jobs that overrun the budget, including canaries", async () => {
   const late = await night(folder, 2, (job) =>
     isCanary(job) ? hanging({ ...job, limitMs: 700_000 }) : passing(job),
   );
-  expect(late.judged.canaries).toEqual({ planned: 1, found: 0 });
-  expect(late.judged.objections.map(({ message }) => message)).toContainEqual(
+  expect(late.suiteRun.canaries).toEqual({ planned: 1, found: 0 });
+  expect(late.suiteRun.objections.map(({ message }) => message)).toContainEqual(
     expect.stringContaining("the canary was missed"),
   );
 });

@@ -14,10 +14,10 @@ export function renderTrendPage(suiteRun: SuiteRunResult, trend: Trend): string 
   const title = `${verdictText(suiteRun)} · ${suiteRun.suite} · run ${suiteRun.night}`;
   const body = renderToString(
     <main>
-      <SuiteHeadline night={suiteRun} />
+      <SuiteHeadline suiteRun={suiteRun} />
       <EffortSection trend={trend} />
-      <JobsSection night={suiteRun} trend={trend} />
-      <ViolationsSection night={suiteRun} />
+      <JobsSection suiteRun={suiteRun} trend={trend} />
+      <ViolationsSection suiteRun={suiteRun} />
     </main>,
   );
   return htmlDocument(showHidden(renderToString(<title>{title}</title>)), showHidden(body), "");

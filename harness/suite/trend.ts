@@ -17,14 +17,14 @@ export interface TrendRow {
 
 export interface TrendMark {
   readonly outcome: ResultLine["outcome"] | "quarantined";
-  readonly night: string;
+  readonly runName: string;
   readonly reason: string;
   readonly fingerprint: string | null;
 }
 
 /** How much a suite run tested. A silent drop means that the test has become weaker. */
 export interface TrendEffort {
-  readonly night: string;
+  readonly runName: string;
   readonly ops: number;
   /** The fraction of operations with an unknown outcome, or null if there were no operations. */
   readonly indeterminate: number | null;
@@ -54,9 +54,9 @@ export function trendOf(suiteRun: SuiteRunResult, fullLog: readonly ResultLine[]
     const own = log.filter((line) => line.cell === cell);
     return {
       cell,
-      suiteRuns: suiteRuns.map((night) =>
+      suiteRuns: suiteRuns.map((runName) =>
         worstMark(
-          own.filter((line) => line.night === night),
+          own.filter((line) => line.night === runName),
           quarantined,
         ),
       ),
@@ -64,9 +64,9 @@ export function trendOf(suiteRun: SuiteRunResult, fullLog: readonly ResultLine[]
       runs: own.length,
     };
   });
-  const effort = suiteRuns.map((night) => effortOf(night, log));
+  const effort = suiteRuns.map((runName) => effortOf(runName, log));
   return {
-    suiteRuns: suiteRuns,
+    suiteRuns,
     effort,
     rows: rows.toSorted((left, right) => rank(left) - rank(right)),
     medianOps: median(effort.slice(0, -1).map(({ ops }) => ops)),
@@ -84,7 +84,7 @@ function worstMark(
     const isQuarantined = fingerprint !== null && quarantined.has(fingerprint);
     return {
       fingerprint,
-      night,
+      runName: night,
       reason,
       outcome: isQuarantined ? "quarantined" : outcome,
     } as const;
@@ -100,12 +100,12 @@ function rank({ suiteRuns, violations }: TrendRow): number {
   return violations > 0 ? BY_SEVERITY.length : BY_SEVERITY.length + 1;
 }
 
-function effortOf(night: string, log: readonly ResultLine[]): TrendEffort {
-  const lines = log.filter((line) => line.night === night);
+function effortOf(runName: string, log: readonly ResultLine[]): TrendEffort {
+  const lines = log.filter((line) => line.night === runName);
   const sum = (of: (line: ResultLine) => number) => lines.reduce((all, line) => all + of(line), 0);
   const ops = sum(({ result }) => result.ops.invoked);
   return {
-    night,
+    runName,
     ops,
     indeterminate: ops === 0 ? null : sum(({ result }) => result.ops.info) / ops,
     faultsVerified: sum(({ result }) => result.faultsVerified),

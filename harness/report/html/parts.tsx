@@ -20,7 +20,7 @@ export function Section({ id, title, children }: SectionProps) {
 }
 
 interface MarkProps {
-  /** Selects the colors: `valid`, `invalid`, `unknown`, `trouble` or `none`. */
+  /** Selects the colors: `valid`, `invalid`, `unknown`, `error` or `none`. */
   readonly tone: string;
   readonly sign: string;
   readonly children: ComponentChildren;

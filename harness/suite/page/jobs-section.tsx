@@ -15,18 +15,18 @@ const LOOKS = {
   violation: { tone: "invalid", sign: "✗" },
   quarantined: { tone: "quarantined", sign: "q" },
   unknown: { tone: "unknown", sign: "?" },
-  infrastructure: { tone: "trouble", sign: "!" },
+  infrastructure: { tone: "error", sign: "!" },
   "not-run": { tone: "none", sign: "–" },
   passed: { tone: "valid", sign: "✓" },
 } as const satisfies Record<Outcome, object>;
 
 interface JobsSectionProps {
-  readonly night: SuiteRunResult;
+  readonly suiteRun: SuiteRunResult;
   readonly trend: Trend;
 }
 
 /** Shows each job over the recent suite runs, failures first. Jobs that never ran are collapsed. */
-export function JobsSection({ night, trend }: JobsSectionProps) {
+export function JobsSection({ suiteRun, trend }: JobsSectionProps) {
   const { suiteRuns, rows } = trend;
   const run = rows.filter((row) => row.suiteRuns.some((mark) => mark !== null));
   const never = rows.filter((row) => !run.includes(row));
@@ -54,7 +54,7 @@ export function JobsSection({ night, trend }: JobsSectionProps) {
             <JobRow
               key={row.cell}
               row={row}
-              cells={night.cells.filter(({ task }) => task.cell.id === row.cell)}
+              cells={suiteRun.cells.filter(({ task }) => task.cell.id === row.cell)}
             />
           ))}
         </Table>
@@ -119,7 +119,7 @@ function reasonOf({ line, task }: TaskResult): string {
 
 function Mark({ mark }: { readonly mark: TrendMark | null }) {
   const { sign, tone } = LOOKS[mark?.outcome ?? "not-run"];
-  const title = mark === null ? "not run" : `${mark.night}: ${oneLine(mark.reason, 300)}`;
+  const title = mark === null ? "not run" : `${mark.runName}: ${oneLine(mark.reason, 300)}`;
   return (
     <i class={`square tone-${tone}`} title={title}>
       {sign}

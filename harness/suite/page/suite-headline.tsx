@@ -11,31 +11,31 @@ const LOOKS = {
   PASS: { tone: "valid", sign: "✓" },
   FAIL: { tone: "invalid", sign: "✗" },
   UNKNOWN: { tone: "unknown", sign: "?" },
-  ERROR: { tone: "trouble", sign: "!" },
+  ERROR: { tone: "error", sign: "!" },
 } as const satisfies Record<SuiteVerdict, object>;
 /** The style of a pass in which some jobs did not run. Green is reserved for a complete pass. */
 const PART = { tone: "none", sign: "◐" } as const;
 
 interface SuiteHeadlineProps {
-  readonly night: SuiteRunResult;
+  readonly suiteRun: SuiteRunResult;
 }
 
 /** Shows how many jobs ran, the verdict, and any problems. */
-export function SuiteHeadline({ night }: SuiteHeadlineProps) {
-  const word = suiteVerdictOf(night);
-  const coverage = coverageText(night);
+export function SuiteHeadline({ suiteRun }: SuiteHeadlineProps) {
+  const word = suiteVerdictOf(suiteRun);
+  const coverage = coverageText(suiteRun);
   const isPart = word === "PASS" && coverage !== null;
   return (
     <Headline {...(isPart ? PART : LOOKS[word])}>
       <h1>
         {coverage === null ? null : `${coverage}. `}
-        {word}: {night.suite}, run {night.night}
+        {word}: {suiteRun.suite}, run {suiteRun.night}
       </h1>
-      <p class="reason">{countsText(night)}.</p>
+      <p class="reason">{countsText(suiteRun)}.</p>
       {coverage === null ? null : (
         <p>The other jobs did not fit into the budget. The next suite run gives them priority.</p>
       )}
-      <Objections night={night} />
+      <Objections suiteRun={suiteRun} />
       <p>
         <a href={RUNS_PAGE}>All runs</a>, with filters and comparisons.
       </p>
@@ -43,7 +43,7 @@ export function SuiteHeadline({ night }: SuiteHeadlineProps) {
   );
 }
 
-function Objections({ night: { cells, objections } }: SuiteHeadlineProps) {
+function Objections({ suiteRun: { cells, objections } }: SuiteHeadlineProps) {
   if (objections.length === 0) return null;
   const folderOf = (id: string | null) =>
     cells.find(({ task }) => task.id === id)?.line?.result.folder ?? null;

@@ -8,8 +8,8 @@ import type { TrackRecord } from "../track-record.ts";
 const COMMAND_CHARS = 2_000;
 
 /** Lists violations by fingerprint, most recently seen first, each with a command to reproduce it. */
-export function ViolationsSection({ night }: { readonly night: SuiteRunResult }) {
-  const { quarantine, records } = night;
+export function ViolationsSection({ suiteRun }: { readonly suiteRun: SuiteRunResult }) {
+  const { quarantine, records } = suiteRun;
   return (
     <Section id="violations" title="Violations by fingerprint">
       {records.length === 0 ? <p>No violations have been found.</p> : null}
@@ -73,8 +73,8 @@ function quietText(count: number): string {
   return count === 0 ? "" : `, not seen for ${countOf(count, "suite run")}`;
 }
 
-function seenText({ commit, night }: TrackRecord["firstSeen"]): string {
-  return commit === null ? night : `${night} (${commit.slice(0, 7)})`;
+function seenText({ commit, night: run }: TrackRecord["firstSeen"]): string {
+  return commit === null ? run : `${run} (${commit.slice(0, 7)})`;
 }
 
 /** Allows only HTTP links, so that a link cannot run a script. */

@@ -16,7 +16,7 @@ export function suiteRunName(n: number): string {
 }
 
 export interface ScriptedSuiteRun {
-  readonly judged: SuiteRunResult;
+  readonly suiteRun: SuiteRunResult;
   readonly code: number;
   readonly jobs: readonly JobAttempt[];
 }
@@ -53,6 +53,6 @@ export async function runScriptedSuite(
     onStart: () => {},
     onLine: (line) => appendToResultsLog(folder.log, line),
   });
-  const judged = folder.conclude(name, SHARD, quarantine);
-  return { judged, jobs, code: judged.objections[0]?.exitCode ?? 0 };
+  const suiteRun = folder.conclude(name, SHARD, quarantine);
+  return { suiteRun, jobs, code: suiteRun.objections[0]?.exitCode ?? 0 };
 }
