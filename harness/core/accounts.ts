@@ -1,2 +1,2 @@
-/** What an account of the workload `bank` holds before its first transfer: clients and systems both go by it. */
+/** The initial balance of each account in the `bank` workload. Clients and systems both use it. */
 export const START_BALANCE = 10;

@@ -2,8 +2,8 @@ import type { Cancel, Clock } from "./clock.ts";
 import type { TimeNs } from "./ids.ts";
 
 /**
- * One timer for deadlines that hardly ever pass. A timer for each call, set and taken away again, costs more than the rest of
- * the call; this one stays set, and asks when it goes off whether there is a deadline left to wait for.
+ * One shared timer for deadlines that rarely expire. Setting and canceling a timer per call costs more than the call
+ * itself, so this timer stays set and looks up the next deadline when it fires.
  */
 export class Alarm {
   readonly #clock: Clock;
@@ -11,13 +11,13 @@ export class Alarm {
   #setFor: TimeNs = Number.POSITIVE_INFINITY;
   #cancel: Cancel | null = null;
 
-  /** @param onRing deals with the deadlines that have passed by `now`, which may be none, and tells the next one. */
+  /** @param onRing handles any deadlines that have expired by `now`, and returns the next one. */
   constructor(clock: Clock, onRing: (now: TimeNs) => TimeNs | null) {
     this.#clock = clock;
     this.#onRing = onRing;
   }
 
-  /** Lets it ring at `deadline`; before that, it may ring for others. */
+  /** Makes the alarm fire at `deadline`. It may also fire earlier, for other deadlines. */
   setFor(deadline: TimeNs): void {
     if (deadline >= this.#setFor) return;
     this.#cancel?.();
@@ -25,7 +25,6 @@ export class Alarm {
     this.#cancel = this.#clock.schedule(deadline, this.#ring);
   }
 
-  /** It rings no more, until it is set again. */
   clear(): void {
     this.#cancel?.();
     this.#cancel = null;

@@ -1,4 +1,4 @@
-/** What people call anomalies that have a code in the literature. */
+/** Common names of the anomalies that have a code in the literature. */
 const NAMES: Readonly<Record<string, string>> = {
   G0: "dirty write",
   G1a: "dirty read",
@@ -7,10 +7,10 @@ const NAMES: Readonly<Record<string, string>> = {
   "G-single": "read skew",
   "G-nonadjacent": "long fork",
   "G2-item": "write skew",
-  internal: "transaction at odds with itself",
+  internal: "internal inconsistency",
 };
 
-/** `write skew` for `G2-item-realtime`; other names say it themselves. */
+/** Returns `write skew` for `G2-item-realtime`. Names without a code are returned unchanged. */
 export function plainNameOf(anomaly: string): string {
   const family = anomaly.replace(/-(process|realtime)$/, "");
   return Object.hasOwn(NAMES, family) ? (NAMES[family] ?? anomaly) : anomaly;

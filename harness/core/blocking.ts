@@ -4,7 +4,7 @@ import type { History } from "./history.ts";
 import type { NodeId, TimeNs } from "./ids.ts";
 import type { JsonObject } from "./json.ts";
 
-/** Something that a node noted of itself. */
+/** An event that a node reported about itself. */
 export interface NodeNote {
   readonly node: NodeId;
   readonly at: TimeNs;
@@ -12,34 +12,34 @@ export interface NodeNote {
   readonly detail: JsonObject;
 }
 
-/** By these notes a node tells that something of it waits for another node, and that it waits no longer. */
+/** The events with which a node reports that a transaction starts and stops waiting for another node. */
 export const BLOCKING_EVENTS: readonly string[] = ["blocked", "unblocked"];
 
 const blockedSchema = z.object({
   id: z.string(),
   keys: z.array(z.string()).readonly(),
   waitingFor: z.string(),
-  /** How long it had waited when it was noted. */
+  /** How long the transaction had waited when the node reported it. */
   forMs: z.number(),
-  /** It had waited before the node started: nobody knows since when. */
+  /** The wait began before the node restarted, at an unknown time. */
   isRecovered: z.boolean(),
 });
 
-/** Keys of a node that nobody could have, since the transaction that held them waited for another node. */
+/** A period in which keys were unavailable because the transaction that held them waited for another node. */
 export interface BlockedSpan {
   readonly node: NodeId;
-  /** The transaction. */
+  /** The transaction ID. */
   readonly id: string;
   readonly keys: readonly string[];
   readonly waitingFor: NodeId;
   readonly fromNs: TimeNs;
-  /** Null: to the end of the run. */
+  /** Null if the wait lasted until the end of the run. */
   readonly toNs: TimeNs | null;
 }
 
 /**
- * Pairs what nodes noted. A restart does not end a wait; one that began before a crash and was not noted counts from the
- * fault that took the node down.
+ * Pairs `blocked` and `unblocked` events. A restart does not end a wait. An unreported wait that began before a crash
+ * is counted from the fault that took the node down.
  */
 export function blockedSpans(notes: readonly NodeNote[], history: History): readonly BlockedSpan[] {
   const spans = new Map<string, { -readonly [K in keyof BlockedSpan]: BlockedSpan[K] }>();
@@ -65,7 +65,7 @@ function lastFaultOf(node: NodeId, beforeNs: TimeNs, history: History): TimeNs {
   return before.at(-1)?.fromNs ?? beforeNs;
 }
 
-/** The checker of verdict.json whose details tell what was blocked. */
+/** The checker in verdict.json whose details describe blocked keys. */
 export const BLOCKING_CHECKER = "blocking";
 
 const keysBlockedSchema = z.object({
@@ -74,23 +74,23 @@ const keysBlockedSchema = z.object({
   waitingFor: z.string(),
   fromMs: z.number(),
   forMs: z.number(),
-  /** It lasted to the end of the run. */
+  /** Whether the wait lasted until the end of the run. */
   isOpen: z.boolean(),
-  /** What was in place meanwhile between the node that waited and the one that it waited for: `kill of n2`, `partition`. */
+  /** The faults that affected the two nodes during the wait: `kill of n2`, `partition`. */
   faults: z.array(z.string()).readonly(),
 });
 
 const blockingSchema = z.object({
   transactions: z.number(),
   longestMs: z.number(),
-  /** How long each key could not be had, all in all. */
+  /** The total time for which each key was unavailable. */
   byKey: z.record(z.string(), z.number()).readonly(),
   /** Longest first. */
   longest: z.array(keysBlockedSchema).readonly(),
 });
 export type Blocking = Readonly<z.infer<typeof blockingSchema>>;
 
-/** What was blocked, from the details of a checker; null where nothing was, and where it is another checker's. */
+/** Parses a checker's details. Null if nothing was blocked, or if the details belong to another checker. */
 export function blockingIn(details: JsonObject | undefined): Blocking | null {
   const parsed = blockingSchema.safeParse(details);
   return parsed.success && parsed.data.transactions > 0 ? parsed.data : null;

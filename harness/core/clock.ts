@@ -3,12 +3,12 @@ import type { TimeNs } from "./ids.ts";
 export type Cancel = () => void;
 
 /**
- * The only source of time in the harness. A run on real nodes gets {@link RealClock}, a simulated run one that
- * jumps from event to event; nothing above may tell the difference.
+ * The only source of time in the harness. Real runs use {@link RealClock}, and simulated runs use a clock that jumps
+ * from event to event. Callers must not depend on which one they have.
  */
 export interface Clock {
-  /** Nanoseconds since this clock was made; never goes back. */
+  /** Monotonic nanoseconds since the clock was created. */
   now(): TimeNs;
-  /** Calls `run` once, at `at` or as soon after it as possible. The answer cancels it. */
+  /** Calls `run` once, at `at` or as soon as possible afterward. Returns a function that cancels the call. */
   schedule(at: TimeNs, run: () => void): Cancel;
 }

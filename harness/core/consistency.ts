@@ -1,4 +1,4 @@
-/** What a store of objects may promise of the history that its clients see, strongest first. */
+/** Consistency models for single-object operations, strongest first. */
 export const CONSISTENCY_MODELS = [
   "linearizable",
   "sequential",
@@ -17,25 +17,26 @@ export const CONSISTENCY_MODELS = [
 ] as const;
 export type ConsistencyModel = (typeof CONSISTENCY_MODELS)[number];
 
-/** What clients may rely on, in one clause; docs/consistency-models.md has it in full. */
+/** A one-line summary of each model. See docs/consistency-models.md for the definitions. */
 export const MODEL_PROMISES: Readonly<Record<ConsistencyModel, string>> = {
-  linearizable: "each operation takes effect at one moment between its call and its return",
-  sequential: "one order of all operations, the same for all, in which each session's keep theirs",
-  "causal-memory": "each session sees all that it knows of in one causal order",
-  "causal-convergence": "causal order, and one order of the writes for all",
-  causal: "each read sees what is in its causal past",
-  pram: "all see each session's writes in its order",
-  "writes-follow-reads": "who sees a write sees what its writer had read",
-  "monotonic-writes": "who sees a write sees its session's earlier ones",
-  "monotonic-reads": "no session goes back to what it saw replaced",
-  "read-your-writes": "no session misses its own writes",
-  regular: "each read returns the latest write or one that goes on meanwhile",
-  safe: "each read beside which nobody writes is regular",
-  "no-lost-writes": "no acknowledged write is gone in the end that nothing can have overwritten",
-  convergence: "in the end all sessions read one version of each key",
+  linearizable: "each operation takes effect atomically between its invocation and its completion",
+  sequential: "all sessions see one order of all operations, which keeps each session's order",
+  "causal-memory": "each session sees the operations that it knows of in one causal order",
+  "causal-convergence": "causal order, and all sessions agree on the order of writes",
+  causal: "each read sees the writes in its causal past",
+  pram: "all sessions see each session's writes in the order they were issued",
+  "writes-follow-reads": "a session that sees a write also sees what the writer had read",
+  "monotonic-writes": "a session that sees a write also sees the writer's earlier writes",
+  "monotonic-reads": "a session never reads a value that it has seen overwritten",
+  "read-your-writes": "each session sees its own writes",
+  regular: "each read returns the latest write or a concurrent one",
+  safe: "each read with no concurrent write returns the latest write",
+  "no-lost-writes":
+    "each acknowledged write survives unless another write could have overwritten it",
+  convergence: "all sessions eventually read the same version of each key",
 };
 
-/** What a store of transactions may promise, by the names that Jepsen uses, strongest first. */
+/** Consistency models for transactions, with Jepsen's names, strongest first. */
 export const TRANSACTION_MODELS = [
   "strict-serializable",
   "strong-session-serializable",
@@ -65,17 +66,17 @@ export const TRANSACTION_MODELS = [
 ] as const;
 export type TransactionModel = (typeof TRANSACTION_MODELS)[number];
 
-/** Whatever a system may promise: of its objects, of its transactions, or of both. */
+/** Any model that a system can claim. */
 export type PromisedModel = ConsistencyModel | TransactionModel;
 
-/** The promises about objects among these; null where nobody said anything. */
+/** The single-object models among the claims. Null if the claims are unspecified. */
 export function objectModelsIn(
   promised: readonly PromisedModel[] | null,
 ): readonly ConsistencyModel[] | null {
   return promised && CONSISTENCY_MODELS.filter((model) => promised.includes(model));
 }
 
-/** The promises about transactions among these; null where nobody said anything. */
+/** The transaction models among the claims. Null if the claims are unspecified. */
 export function transactionModelsIn(
   promised: readonly PromisedModel[] | null,
 ): readonly TransactionModel[] | null {

@@ -1,16 +1,13 @@
-/** 254: the user asked for something impossible. 255: the harness, or what it stands on, failed. */
+/** 254: usage error. 255: the harness or its environment failed. */
 export type FailureExitCode = 254 | 255;
 
 export interface ErrorFacts {
-  /** What to do about it, in one or two sentences. */
+  /** How to fix the problem, in one or two sentences. */
   readonly hint?: string;
   readonly cause?: unknown;
 }
 
-/**
- * An error whose text is written for the person at the terminal: what is wrong, with the offending value,
- * and a hint. The command line prints it without a stack.
- */
+/** An error for the user: what failed, with the value, and a hint. The CLI prints it without a stack trace. */
 export class FaultlineError extends Error {
   readonly exitCode: FailureExitCode;
   readonly hint: string | undefined;
@@ -30,14 +27,13 @@ export class UsageError extends FaultlineError {
   }
 }
 
-/** The harness, the machine or the system under test failed to come up: exit code 255. */
+/** The harness, the machine or the system under test failed to start: exit code 255. */
 export class HarnessError extends FaultlineError {
   constructor(message: string, facts: ErrorFacts = {}) {
     super(255, message, facts);
   }
 }
 
-/** The text of anything that was thrown. */
 export function messageOf(thrown: unknown): string {
   return thrown instanceof Error ? thrown.message : String(thrown);
 }

@@ -1,16 +1,16 @@
 import { canonicalJson, isJsonArray, isKeyword, type Json } from "./json.ts";
 
 /*
- * Values that JSON has no word for, as JSON: an object whose one member has a name with a `#`. So they pass through files,
- * `JSON.stringify` and workers, are equal exactly when their texts are, and never equal a number or a string. They are always
- * made here, in one form for each value.
+ * Encodes values that JSON cannot represent as an object with one member whose name starts with `#`. Such values survive files,
+ * `JSON.stringify` and workers, are equal exactly when their JSON is, and never equal a number or a string. Only this module
+ * creates them, so each value has one canonical form.
  *
- *     {"#exact":"1700000000000000001"}   a number that JavaScript would round; 1.0, 1/2, 1.5M, \c and symbols of EDN
- *     {"#set":[1,2]}  {"#map":[[1,"a"]]}  {"#inst":"2025-01-01"}   sets, maps with keys that are no texts, tagged values
- *     ":a"                               a keyword; a text that looks like one is {"#exact":"\":a\""}
+ *     {"#exact":"1700000000000000001"}   a number that JavaScript would round; EDN's 1.0, 1/2, 1.5M, \c and symbols
+ *     {"#set":[1,2]}  {"#map":[[1,"a"]]}  {"#inst":"2025-01-01"}   sets, maps with non-string keys, tagged values
+ *     ":a"                               a keyword; a string that looks like one is {"#exact":"\":a\""}
  */
 
-/** A decimal number as JSON writes it: 1, 1.0 and 1e0 are one, and no digit is lost. */
+/** Parses a JSON number without losing digits. 1, 1.0 and 1e0 are equal. */
 export function exactNumber(digits: string): Json {
   const number = Number(digits);
   if (digits.length < 16 && Number.isFinite(number)) return number;
@@ -20,37 +20,37 @@ export function exactNumber(digits: string): Json {
     : { "#exact": text };
 }
 
-/** The digits of a whole number that is too long for JSON's; null for anything else. */
+/** The digits of an integer that is too long for a JavaScript number. Null for other values. */
 export function longDigitsOf(value: Json): string | null {
   if (typeof value !== "object" || value === null || isJsonArray(value)) return null;
   const text = String(value["#exact"]);
   return /^-?\d+$/.test(text) ? text : null;
 }
 
-/** A whole number of any size; null for anything else. */
+/** An integer of any size. Null for other values. */
 export function wholeNumberOf(value: Json): bigint | null {
   if (typeof value === "number") return Number.isInteger(value) ? BigInt(value) : null;
   const digits = longDigitsOf(value);
   return digits === null ? null : BigInt(digits);
 }
 
-/** Something that has no word in JSON, by the text that is its own in its format. */
+/** Wraps the source text of a value that JSON cannot represent. */
 export function exact(text: string): Json {
   return { "#exact": text };
 }
 
-/** A text, in a format that has keywords too. */
+/** Encodes a string from a format that has keywords, so that it never equals a keyword. */
 export function textBesideKeywords(text: string): Json {
   return isKeyword(text) ? exact(JSON.stringify(text)) : text;
 }
 
-/** A set: the order of its elements makes no difference. */
+/** Encodes a set, with its elements in canonical order. */
 export function setOf(elements: readonly Json[]): Json {
   const byText = new Map(elements.map((element) => [canonicalJson(element), element]));
   return { "#set": [...byText].sort(byFirst).map(([, element]) => element) };
 }
 
-/** A map with keys of any kind. */
+/** Encodes a map with keys of any type. */
 export function mapOf(pairs: readonly (readonly [Json, Json])[]): Json {
   if (pairs.every((pair): pair is readonly [string, Json] => typeof pair[0] === "string"))
     return Object.fromEntries(pairs);
@@ -66,7 +66,7 @@ export function elementsOf(value: Json): readonly Json[] | null {
   return Array.isArray(elements) ? elements : null;
 }
 
-/** The pairs of a map, of whatever keys, keywords without their colon; null for anything else. */
+/** The entries of a map, with the colon removed from keyword keys. Null for other values. */
 export function pairsOf(value: Json): readonly (readonly [Json, Json])[] | null {
   if (typeof value !== "object" || value === null || isJsonArray(value)) return null;
   const pairs = value["#map"];
@@ -76,7 +76,7 @@ export function pairsOf(value: Json): readonly (readonly [Json, Json])[] | null 
   return names.map((name) => [wordOf(name), value[name] as Json]);
 }
 
-/** `append` for the keyword `:append` as for the text `append`: what formats with and without keywords call a thing. */
+/** Removes the colon from a keyword: both `:append` and `append` become `append`. */
 export function wordOf(value: string): string;
 export function wordOf(value: Json): Json;
 export function wordOf(value: Json): Json {
@@ -85,7 +85,7 @@ export function wordOf(value: Json): Json {
 
 const DECIMAL = /^(-?)(\d+)(?:\.(\d*))?(?:[eE]([+-]?\d+))?$/;
 
-/** One text for each decimal number: `1700`, `0.25`, and with an exponent where that would be long. */
+/** The canonical form of a decimal number: `1700`, `0.25`, or with an exponent if that would be too long. */
 function plainDecimal(text: string): string {
   const [, sign = "", whole = "", fraction = "", exponent = "0"] = DECIMAL.exec(text) ?? [];
   const digits = `${whole}${fraction}`.replace(/^0+/, "");

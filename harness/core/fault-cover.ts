@@ -2,19 +2,19 @@ import type { FaultWindow } from "./faults.ts";
 import type { TimeNs } from "./ids.ts";
 
 /**
- * Tells whether any of these faults was in place at some moment from one time to another, both included. An hour has thousands of
- * faults and millions of operations: each question takes logarithmic time.
+ * Returns a function that tests whether any fault was active during a closed time interval. Each query takes
+ * logarithmic time, because an hour-long run has thousands of faults and millions of operations.
  */
 export function faultCover(
   windows: readonly FaultWindow[],
 ): (fromNs: TimeNs, toNs: TimeNs) => boolean {
-  const stretches = joined(windows);
+  const stretches = merged(windows);
   return (fromNs, toNs) => {
     let low = 0;
     let high = stretches.length;
     while (low < high) {
       const middle = (low + high) >> 1;
-      if ((stretches[middle] as Stretch).toNs < fromNs) low = middle + 1;
+      if ((stretches[middle] as Interval).toNs < fromNs) low = middle + 1;
       else high = middle;
     }
     const next = stretches[low];
@@ -22,14 +22,14 @@ export function faultCover(
   };
 }
 
-interface Stretch {
+interface Interval {
   readonly fromNs: TimeNs;
   toNs: TimeNs;
 }
 
-/** In the order of time, with none that touch. */
-function joined(windows: readonly FaultWindow[]): readonly Stretch[] {
-  const stretches: Stretch[] = [];
+/** Merges overlapping windows, in time order. */
+function merged(windows: readonly FaultWindow[]): readonly Interval[] {
+  const stretches: Interval[] = [];
   for (const { fromNs, toNs } of windows.toSorted((a, b) => a.fromNs - b.fromNs)) {
     const endNs = toNs ?? Number.POSITIVE_INFINITY;
     const last = stretches.at(-1);

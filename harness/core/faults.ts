@@ -4,7 +4,6 @@ import type { NodeId, TimeNs } from "./ids.ts";
 import type { Json, JsonObject } from "./json.ts";
 import type { Op } from "./op.ts";
 
-/** Every kind of fault there is. */
 export const FAULT_NAMES = [
   "partition",
   "kill",
@@ -30,46 +29,46 @@ export const FAULT_NAMES = [
 ] as const;
 export type FaultName = (typeof FAULT_NAMES)[number];
 
-/** Those that are asked of the system itself, in its own words: any driver can have them, if the system has the words. */
+/** Admin operations, which are requests to the system itself. They work on any driver if the system supports them. */
 export const ADMINISTRATIVE_FAULTS = ["membership", "hand-over", ...CHORES] as const;
 
-/** `installed` and `healed` are proven by evidence; `skipped` was not possible now; `failed` did not bite. */
+/** `installed` and `healed` are verified by evidence. `skipped`: not possible at the time. `failed`: had no effect. */
 export const FAULT_OUTCOMES = ["installed", "healed", "skipped", "failed"] as const;
 export type FaultOutcome = (typeof FAULT_OUTCOMES)[number];
 
-/** The value of a nemesis completion: what was done to whom, and how we know. */
+/** The value of a nemesis completion: the fault, the affected nodes and the evidence. */
 export interface FaultRecord {
-  /** The package: `partition`, `kill`, `pause`, ... */
+  /** The fault type: `partition`, `kill`, `pause`, ... */
   readonly fault: string;
   readonly phase: "start" | "stop";
   readonly outcome: FaultOutcome;
-  /** What was aimed at: `majorities-ring`, `one`, `leaders`, ... */
+  /** `majorities-ring`, `one`, `leaders`, ... */
   readonly target: string;
-  /** The nodes that were hit. */
+  /** The affected nodes. */
   readonly nodes: readonly NodeId[];
-  /** One line for people: `{n1 n2} | {n3 n4 n5}`. */
+  /** A one-line description: `{n1 n2} | {n3 n4 n5}`. */
   readonly description: string;
-  /** What was observed after the act: probes, process states, rules. */
+  /** Observations made afterward: probes, process states, firewall rules. */
   readonly evidence: Json;
   /**
-   * Of starts that did something: the value that makes the same start operation do the same again, with nothing left
-   * to be drawn. Absent in stops, in starts that were skipped, and in records of versions that did not write it.
+   * The value that makes a start operation repeat this injection exactly, with no random choices. Absent for stops, for
+   * skipped starts, and in records from older versions.
    */
   readonly effect?: Json;
 }
 
-/** The time during which a fault was proven to be in place. */
+/** A period during which a fault was verified to be active. */
 export interface FaultWindow {
   readonly fault: string;
   readonly target: string;
   readonly description: string;
   readonly nodes: readonly NodeId[];
   readonly fromNs: TimeNs;
-  /** Null when the record ends before the fault was healed. */
+  /** Null if the history ends before the fault was healed. */
   readonly toNs: TimeNs | null;
 }
 
-/** Nemesis completions of a history as records, in order; lines of another shape are left out. */
+/** The fault records of a history, in order. Other nemesis lines are ignored. */
 export function faultRecords(history: History): readonly { op: Op; record: FaultRecord }[] {
   return history.view(recordsIn);
 }
@@ -81,12 +80,11 @@ function recordsIn({ nemesisOps }: History): readonly { op: Op; record: FaultRec
   });
 }
 
-/** The record that a nemesis line carries, or null. */
 export function faultRecord(op: Op): FaultRecord | null {
   return isFaultRecord(op.value) ? op.value : null;
 }
 
-/** Each proven fault from its installation to its cure. A fault started again before it was healed opens a new window. */
+/** Each verified fault, from injection to healing. Injecting a fault again before it heals opens a new window. */
 export function faultWindows(history: History): readonly FaultWindow[] {
   return history.view(windowsIn);
 }
@@ -111,7 +109,6 @@ function windowsIn(history: History): readonly FaultWindow[] {
   return windows;
 }
 
-/** Whether a nemesis line says this of what it did. */
 export function isFaultRecord(value: Json | undefined): value is Json & FaultRecord {
   if (typeof value !== "object" || value === null || Array.isArray(value)) return false;
   const record = value as JsonObject;

@@ -4,47 +4,46 @@ import { canonicalJson, type Json } from "./json.ts";
 import { lineOf, type Op, type Position, positionText } from "./op.ts";
 import type { SetAside } from "./set-aside.ts";
 
-/** An invocation with what became of it. */
+/** An invocation and its completion. */
 export interface Operation {
   readonly invoke: Op;
-  /** Null when the record ends before the operation did: as open as an `info`. */
+  /** Null if the history ends first, which is equivalent to `info`. */
   readonly completion: Op | null;
 }
 
-/** What happened to an operation, an unfinished one counted as `info`. */
+/** An operation without a completion counts as `info`. */
 export function outcomeOf(operation: Operation): "ok" | "fail" | "info" {
   const type = operation.completion?.type;
   return type === "ok" || type === "fail" ? type : "info";
 }
 
-/** What is known of a record beside its operations. */
+/** Metadata of a history. */
 export interface RecordFacts {
-  /** The file that it was read from; null: it was never in one. */
+  /** The source file. Null if the history was not read from a file. */
   readonly file: string | null;
-  /** Whether operations have times of a clock. Otherwise `time` only counts lines, and says nothing in milliseconds. */
+  /** Whether operations have timestamps. Otherwise `time` is only a line counter. */
   readonly hasTimes: boolean;
   /**
-   * Whether the order of `ops` tells what had ended before something else began. Otherwise it is known of each process alone, as
-   * in files of sessions.
+   * Whether `ops` is in real-time order. Otherwise only the order within each process is known, as in session formats.
    */
   readonly hasRealTime: boolean;
-  /** What stands in the file, and is not in `ops`. */
+  /** The parts of the file that were skipped and are not in `ops`. */
   readonly setAside: readonly SetAside[];
 }
 
-const OWN_RECORD: RecordFacts = { file: null, hasTimes: true, hasRealTime: true, setAside: [] };
+const DEFAULT_FACTS: RecordFacts = { file: null, hasTimes: true, hasRealTime: true, setAside: [] };
 
 /**
- * A recorded history, immutable. Views are made once, on first use, and shared by all checkers.
+ * An immutable history. Views are computed on first use and shared by all checkers.
  *
- * @throws UsageError when a completion has no invocation, or a process invokes while it has an operation open.
+ * @throws UsageError if a completion has no invocation, or a process invokes while it has a pending operation.
  */
 export class History {
   readonly ops: readonly Op[];
   readonly facts: RecordFacts;
   readonly #views = new Map<(history: History) => unknown, unknown>();
 
-  constructor(ops: readonly Op[], facts: RecordFacts = OWN_RECORD) {
+  constructor(ops: readonly Op[], facts: RecordFacts = DEFAULT_FACTS) {
     this.ops = ops;
     this.facts = facts;
   }
@@ -54,7 +53,7 @@ export class History {
     return this.view(pairClientOps);
   }
 
-  /** Nemesis lines in order. Faults run side by side, so they are paired by `f` (see `core/faults.ts`). */
+  /** Nemesis lines in order. Faults can overlap, so their lines are paired by `f` (see `core/faults.ts`). */
   get nemesisOps(): readonly Op[] {
     return this.view(linesOfNemesis);
   }
@@ -64,7 +63,7 @@ export class History {
     return this.view(groupByProcess);
   }
 
-  /** Client operations of each key, in order; those without a key stand under `undefined`. */
+  /** Client operations of each key, in order. Operations without a key are under `undefined`. */
   byKey(): ReadonlyMap<Json | undefined, readonly Operation[]> {
     return this.view(groupByKey);
   }
@@ -75,7 +74,7 @@ export class History {
     return op?.index === index ? op : (this.view(opsByIndex).get(index) ?? { index });
   }
 
-  /** What `make` makes of this history; it is called the first time only. */
+  /** Returns `make(this)`, memoized. */
   view<T>(make: (history: History) => T): T {
     if (!this.#views.has(make)) this.#views.set(make, make(this));
     return this.#views.get(make) as T;
@@ -130,7 +129,7 @@ function pairingError(file: string | null, op: Op, problem: string): UsageError 
   return new UsageError(
     `${where}: '${op.type}' of '${op.f}', but process ${op.process} ${problem}`,
     {
-      hint: "A process does one thing at a time: each invoke is followed by one ok, fail or info.",
+      hint: "A process runs one operation at a time: each invoke must be followed by one ok, fail or info.",
     },
   );
 }

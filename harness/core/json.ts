@@ -1,4 +1,4 @@
-/** Whatever JSON can carry: keys, values, message bodies and evidence are made of this. */
+/** Any JSON value. Used for keys, values, message bodies and evidence. */
 export type Json =
   | null
   | boolean
@@ -13,15 +13,15 @@ export type JsonObject = { readonly [name: string]: Json };
 export function jsonEqual(left: Json, right: Json): boolean {
   if (left === right) return true;
   if (typeof left === "number" || typeof right === "number")
-    return asCarried(left) === asCarried(right);
+    return asSerialized(left) === asSerialized(right);
   if (typeof left !== "object" || typeof right !== "object") return false;
   if (left === null || right === null) return false;
   if (isJsonArray(left)) return isJsonArray(right) && sameElements(left, right);
   return !isJsonArray(right) && sameMembers(left, right);
 }
 
-/** JSON has no number that is not finite: null stands for it. */
-function asCarried(value: Json): Json {
+/** JSON serializes NaN and Infinity as null. */
+function asSerialized(value: Json): Json {
   return typeof value === "number" && !Number.isFinite(value) ? null : value;
 }
 
@@ -41,7 +41,7 @@ function sameMembers(left: JsonObject, right: JsonObject): boolean {
   return true;
 }
 
-/** An order of JSON values for sorting: by their canonical text. */
+/** Orders JSON values by their canonical text. */
 export function compareJson(left: Json, right: Json): number {
   const [a, b] = [canonicalJson(left), canonicalJson(right)];
   if (a === b) return 0;
@@ -49,8 +49,8 @@ export function compareJson(left: Json, right: Json): number {
 }
 
 /**
- * One text for each value, whatever the order of its members: usable as a Map key, and as people read it. That is JSON, and
- * what JSON has no word for (`exact.ts`) as it stands in EDN: `1700000000000000001`, `:a`, `#{1,2}`.
+ * The canonical text of a value, independent of member order, for Map keys and messages. It is JSON, except that the
+ * values of `exact.ts` are printed as in EDN: `1700000000000000001`, `:a`, `#{1,2}`.
  */
 export function canonicalJson(value: Json): string {
   if (typeof value === "number") return Number.isFinite(value) ? String(value) : "null";
@@ -65,7 +65,7 @@ export function canonicalJson(value: Json): string {
   return `{${members.join(",")}}`;
 }
 
-/** Whether a text reads as a keyword of EDN, such as `:a`. */
+/** Whether a string is an EDN keyword, such as `:a`. */
 export function isKeyword(text: string): boolean {
   return text.charCodeAt(0) === COLON && KEYWORD.test(text);
 }
@@ -83,7 +83,7 @@ function exactText(name: string, value: JsonObject): string {
   return `${name} ${canonicalJson(content)}`;
 }
 
-/** Arrays alone; the language forgets that they are read-only. */
+/** `Array.isArray` does not narrow to read-only arrays. */
 export function isJsonArray(value: readonly Json[] | JsonObject): value is readonly Json[] {
   return Array.isArray(value);
 }

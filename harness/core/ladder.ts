@@ -3,28 +3,28 @@ import { CONSISTENCY_MODELS, type ConsistencyModel } from "./consistency.ts";
 import type { JsonObject } from "./json.ts";
 import type { Validity } from "./verdict.ts";
 
-/** The checker of verdict.json whose details are a ladder. */
+/** The checker in verdict.json whose details are a `Ladder`. */
 export const LADDER_CHECKER = "ladder";
 
-/** What is known of one consistency model. */
+/** The result for one consistency model. */
 export interface Rung {
   readonly model: ConsistencyModel;
   readonly holds: Validity;
-  /** Whether the system promises it. */
+  /** Whether the system claims this model. */
   readonly isClaimed: boolean;
-  /** One sentence: how it is known, why it does not hold, or why nobody can say. */
+  /** One sentence on why the model holds, is violated, or is unknown. */
   readonly reason: string;
-  /** The proof that it does not hold, one step a line; null otherwise. */
+  /** The counterexample, one step per line. Null unless the model is violated. */
   readonly proof: string | null;
-  /** The history lines of the proof. */
+  /** The history lines of the counterexample. */
   readonly ops: readonly number[];
 }
 
-/** What one history says about every model. */
+/** The results of one history for every model in the consistency hierarchy. */
 export interface Ladder {
   /** Strongest first. */
   readonly rungs: readonly Rung[];
-  /** Models that hold, and of which nothing stronger is known to hold. */
+  /** The satisfied models for which no stronger model is known to hold. */
   readonly strongest: readonly ConsistencyModel[];
 }
 
@@ -43,13 +43,13 @@ const ladderSchema = z.object({
   strongest: z.array(model),
 });
 
-/** The ladder in the details of a checker, or null where there is none. */
+/** Parses a checker's details. Null if they are not a ladder. */
 export function ladderIn(details: JsonObject | undefined): Ladder | null {
   const parsed = ladderSchema.safeParse(details);
   return parsed.success ? parsed.data : null;
 }
 
-/** The same as JSON, for the details of a checker. */
+/** Serializes a ladder for a checker's details. */
 export function ladderDetails({ rungs, strongest }: Ladder): JsonObject {
   return {
     strongest,

@@ -1,14 +1,14 @@
-/** Text, which is let be, or a number. */
+/** A string, which is left unchanged, or a number. */
 const TOKEN = /"(?:[^"\\]|\\.)*"|-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?/g;
-/** JavaScript keeps 53 bits of an integer. Programs have 64, in ids and in what they store. */
+/** JavaScript integers have 53 bits, but node programs use 64-bit IDs and values. */
 const MAY_BE_LONG = /\d{16}/;
 const INTEGER = /^-?\d+$/;
 
-/** No program writes text that begins so. */
+/** A prefix that real strings are not expected to have. */
 const MARK = "\\u0000";
 const MARKED = /"\\u0000(-?\d+)"/g;
 
-/** The same JSON with marked text in place of each integer that JavaScript may not keep. */
+/** Replaces each unsafe integer in a JSON text with a marked string. */
 export function hideLongIntegers(json: string, mark = MARK): string {
   if (!MAY_BE_LONG.test(json)) return json;
   return json.replace(TOKEN, (token) => (isLong(token) ? `"${mark}${token}"` : token));
@@ -23,10 +23,7 @@ export function showLongIntegers(json: string): string {
   return json.includes(MARK) ? json.replace(MARKED, "$1") : json;
 }
 
-/**
- * The body of the message on this line. Long integers are text in it, for those who compare them: to JavaScript, two ids may be
- * one number.
- */
+/** The body of the message on this line, with unsafe integers as strings, so that different IDs never compare equal. */
 export function exactBody<Body extends object>(body: Body, line: string): Body {
   return MAY_BE_LONG.test(line) ? JSON.parse(hideLongIntegers(line, "")).body : body;
 }

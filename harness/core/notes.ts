@@ -5,33 +5,33 @@ import type { JsonObject } from "./json.ts";
 import type { Op } from "./op.ts";
 
 const noteSchema = z.discriminatedUnion("note", [
-  /** The run began at this time of day, in milliseconds since 1970: what nodes logged can be put on its time axis. */
+  /** The start of the run in Unix milliseconds, used to align node logs with the history. */
   z.object({ note: z.literal("began"), realtimeMs: z.number() }),
-  /** A node did something that nobody ordered. */
+  /** A node did something unexpected, such as crashing. */
   z.object({
     note: z.literal("incident"),
     node: z.string(),
     kind: z.string(),
     message: z.string(),
-    /** The fault that brought it about, where that is known. */
+    /** The fault that caused the incident, if known. */
     cause: z.string().exactOptional(),
   }),
-  /** Something went wrong in the harness itself. */
+  /** An error in the harness itself. */
   z.object({ note: z.literal("problem"), message: z.string() }),
-  /** What a system promises of its own state did not hold after an event of `node`. */
+  /** An invariant of the system was violated after an event on `node`. */
   z.object({
     note: z.literal("invariant"),
     name: z.string(),
     message: z.string(),
     node: z.string(),
   }),
-  /** From here on only these nodes are whole, and must serve; all others stay as broken as they are. */
+  /** The liveness phase starts: the `core` nodes are healed and must make progress, while the others stay faulty. */
   z.object({ note: z.literal("liveness"), core: z.array(z.string()) }),
-  /** Too few nodes can be made whole for anybody to owe progress: what is missing is damaged for good. */
+  /** Progress is not required, because too many nodes are permanently corrupted. */
   z.object({ note: z.literal("liveness-not-owed"), damaged: z.array(z.string()) }),
-  /** They did not. `waitingFor` tells what is missing, and what each of them says of itself. */
+  /** The healed nodes made no progress. `waitingFor` describes what is missing and the state of each node. */
   z.object({ note: z.literal("stall"), waitingFor: z.string() }),
-  /** A transaction held keys of `node` and waited for another node to say how it ended. See `core/blocking.ts`. */
+  /** A transaction held keys on `node` while it waited for its outcome from another node. See `core/blocking.ts`. */
   z.object({
     note: z.literal("blocked"),
     node: z.string(),
@@ -39,12 +39,12 @@ const noteSchema = z.discriminatedUnion("note", [
     keys: z.array(z.string()).readonly(),
     waitingFor: z.string(),
     fromNs: z.number(),
-    /** Null: it waited to the end. */
+    /** Null if the wait lasted until the end of the run. */
     toNs: z.number().nullable(),
   }),
-  /** The user stopped the run; what follows is the clean-up. */
+  /** The user stopped the run. Only cleanup follows. */
   z.object({ note: z.literal("interrupted") }),
-  /** The last line of every run that came to its end. Without it, the controller died. */
+  /** The last line of every completed run. If it is missing, the controller crashed. */
   z.object({
     note: z.literal("finished"),
     messages: z
@@ -52,32 +52,31 @@ const noteSchema = z.discriminatedUnion("note", [
         sent: z.number(),
         delivered: z.number(),
         dropped: z.number(),
-        /** Of those sent, the ones that no client sent or was to get. */
+        /** The sent messages that were neither from nor to a client. */
         betweenServers: z.number().exactOptional(),
       })
       .nullable(),
-    /** Over all events of the run, where the driver repeats them exactly. */
+    /** A hash of all events of the run, if the driver is deterministic. */
     hash: z.string().exactOptional(),
   }),
 ]);
 
 /**
- * What the harness has to say about a run beside its operations. It stands in the history, on the nemesis' process with
- * `f` = the kind of note, so that it survives a crash and a later check of the same file knows it too.
+ * An event of the run that is not an operation. It is stored in the history as a nemesis line whose `f` is the kind of
+ * note, so it survives a crash and is available when the file is checked again.
  */
 export type HarnessNote = z.infer<typeof noteSchema>;
 
-/** The history line of a note, without its place. */
+/** The history line for a note, without index and time. */
 export function noteOp(note: HarnessNote): Omit<Op, "index" | "time"> {
   return { process: NEMESIS, type: "info", f: note.note, value: note as JsonObject };
 }
 
-/** The notes of a history, in order. */
 export function harnessNotes(history: History): readonly HarnessNote[] {
   return notedLines(history).map(({ note }) => note);
 }
 
-/** The same with the lines that carry them. */
+/** The notes of a history, each with its line. */
 export function notedLines(history: History): readonly { op: Op; note: HarnessNote }[] {
   return history.view(notesIn);
 }
@@ -89,7 +88,6 @@ function notesIn({ nemesisOps }: History): readonly { op: Op; note: HarnessNote 
   });
 }
 
-/** The note that a nemesis line carries, or null. */
 export function harnessNote({ value }: Op): HarnessNote | null {
   if (typeof value !== "object" || value === null || !("note" in value)) return null;
   const parsed = noteSchema.safeParse(value);

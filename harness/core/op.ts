@@ -4,8 +4,8 @@ import type { Json } from "./json.ts";
 export const OP_TYPES = ["invoke", "ok", "fail", "info"] as const;
 
 /**
- * `invoke` opens an operation; exactly one of the others closes it: `ok` happened, `fail` certainly did not,
- * `info` may happen at any later time, so it stays concurrent for ever.
+ * `invoke` starts an operation, and exactly one other type completes it. `ok`: it took effect. `fail`: it did not.
+ * `info`: it may take effect at any later time, so it stays concurrent forever.
  */
 export type OpType = (typeof OP_TYPES)[number];
 
@@ -22,15 +22,18 @@ export interface Op {
   readonly f: string;
   readonly key?: Json;
   readonly value: Json;
-  /** The node that the client spoke to. */
+  /** The node that the client sent the request to. */
   readonly node?: NodeId;
-  /** Why it failed, or why nobody knows. */
+  /** Why the operation failed or is indeterminate. */
   readonly error?: Json;
-  /** What a failed cas found instead: that is a read. Of a dequeue that may yet happen: the element that it then takes. */
+  /**
+   * For a failed cas, the value it found, which counts as a read. For an indeterminate dequeue, the element it would
+   * take.
+   */
   readonly observed?: Json;
   /** Marks a read that the test made after the system had recovered (Jepsen's `:final? true`). */
   readonly final?: true;
-  /** Where it stands in its file, from 1. Left out: on line `index + 1`, as in the files that runs write. */
+  /** The 1-based line in the source file. Default: `index + 1`, as in the files that runs write. */
   readonly line?: number;
   /**
    * The index of its record in the file's array of records, from 0. Readers set it only for files in which several records share
@@ -51,17 +54,17 @@ export function positionText(op: Position): string {
   return op.arrayIndex === undefined ? `line ${lineOf(op)}` : `array index ${op.arrayIndex}`;
 }
 
-/** The line of its file that an operation stands on, from 1: what people look up. */
+/** The 1-based line of an operation in its file. */
 export function lineOf(op: Position): number {
   return op.line ?? op.index + 1;
 }
 
-/** An error is a name, or begins with one. */
+/** An error is either a name or an array that starts with a name. */
 export function errorName({ error }: { readonly error?: Json | undefined }): Json | undefined {
   return Array.isArray(error) ? (error as readonly Json[])[0] : error;
 }
 
-/** What a client, or a nemesis, is asked to do. */
+/** An operation for a client or the nemesis to execute. */
 export interface Invocation {
   readonly process: Process;
   readonly f: string;
@@ -69,7 +72,7 @@ export interface Invocation {
   readonly value: Json;
 }
 
-/** How a client says an operation ended. `value` defaults to the invoked one. */
+/** The outcome that a client reports. `value` defaults to the invocation's value. */
 export interface Completion {
   readonly type: "ok" | "fail" | "info";
   readonly value?: Json;

@@ -1,26 +1,26 @@
 import { z } from "zod";
 import type { JsonObject } from "./json.ts";
 
-/** The checker of verdict.json whose details tell what each side of each cut served. */
+/** The checker in verdict.json whose details give the availability of each side of each partition. */
 export const PARTITION_SIDES_CHECKER = "partition-sides";
 
 const servedSchema = z.object({ asked: z.number(), ok: z.number() }).readonly();
 
 const sidesSchema = z
   .object({
-    /** What was served where a cut left no majority. */
+    /** How the system behaved on sides without a majority. */
     underPartition: z.enum(["available", "consistent", "partly available", "not measured"]),
-    /** Of all cuts together. */
+    /** Totals over all partitions. */
     majority: servedSchema,
     minority: servedSchema,
-    /** How long operations took while nothing was cut. */
+    /** Latency without partitions. */
     withoutCut: z
       .object({
-        /** Whether clients waited for other nodes than the one that they asked. Only a network with a known delay tells. */
+        /** Whether operations waited for other nodes. Measurable only if the network delay is known. */
         stand: z.enum(["low latency", "consistent", "partly low latency", "not measured"]),
-        /** By kind of operation. */
+        /** By operation type. */
         medianMs: z.record(z.string(), z.number()).readonly(),
-        /** The same in round trips between nodes, where their mean delay is known. */
+        /** The same medians in round trips between nodes. Null if the mean delay is unknown. */
         roundTrips: z.record(z.string(), z.number()).readonly().nullable(),
       })
       .readonly(),
@@ -47,7 +47,7 @@ const sidesSchema = z
   .readonly();
 export type PartitionSides = z.infer<typeof sidesSchema>;
 
-/** What the sides of cuts served, from the details of a checker; null where nothing parted the cluster. */
+/** Parses a checker's details. Null if the run had no partition. */
 export function partitionSidesIn(details: JsonObject | undefined): PartitionSides | null {
   const parsed = sidesSchema.safeParse(details);
   return parsed.success && parsed.data.cuts.length > 0 ? parsed.data : null;

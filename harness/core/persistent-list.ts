@@ -1,14 +1,14 @@
-/** Children of a node, as a power of two. */
+/** Each tree node has 2 ** BITS children. */
 const BITS = 5;
 const MASK = 2 ** BITS - 1;
 
 type Node<T> = readonly (Node<T> | T | undefined)[];
 
-/** An immutable list in which one value can be replaced without copying the others: there may be a million. */
+/** An immutable list of up to a million values, in which one can be replaced without copying the others. */
 export class PersistentList<T> {
   readonly length: number;
   readonly #initialAt: (index: number) => T;
-  /** What was replaced, in a tree as high as the length demands. */
+  /** The replaced values, in a trie whose height depends on the length. */
   readonly #root: Node<T>;
   readonly #topShift: number;
 
@@ -24,7 +24,7 @@ export class PersistentList<T> {
     this.#topShift = topShift;
   }
 
-  /** `initialAt` must give the same answer for the same place. */
+  /** `initialAt` must be a pure function. */
   static of<T>(length: number, initialAt: (index: number) => T): PersistentList<T> {
     const bits = Math.floor(Math.log2(Math.max(1, length - 1)));
     return new PersistentList(length, initialAt, [], bits - (bits % BITS));

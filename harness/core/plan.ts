@@ -18,16 +18,15 @@ const transactionShapeSchema = z
   .object({
     minLength: z.number().int().positive(),
     maxLength: z.number().int().positive(),
-    /** A key that was written so often is not used again: another one takes its place. */
+    /** After this many writes, a key is retired and replaced by a new one. */
     maxWritesPerKey: z.number().int().positive(),
     /** Exponential: each key is used twice as often as the one before it. */
     keyDistribution: z.enum(KEY_DISTRIBUTIONS),
   })
   .readonly();
-/** How many micro-operations the transactions of clients have, and on which keys. */
+/** The number of micro-operations per transaction, and how their keys are chosen. */
 export type TransactionShape = z.infer<typeof transactionShapeSchema>;
 
-/** How long transactions are, and what keys they choose, where nobody says otherwise. */
 export const DEFAULT_TRANSACTION_SHAPE: TransactionShape = {
   minLength: 1,
   maxLength: 4,
@@ -35,7 +34,7 @@ export const DEFAULT_TRANSACTION_SHAPE: TransactionShape = {
   keyDistribution: "exponential",
 };
 
-/** How the program of a node is started, when it is not a built-in system. */
+/** The command that starts a node of a third-party system. */
 const binarySchema = z
   .object({ path: z.string(), args: z.array(z.string()).readonly() })
   .readonly();
@@ -47,33 +46,33 @@ export const planSchema = z
     system: z.string(),
     /** Null for a built-in system. */
     binary: binarySchema.nullable(),
-    /** Where the system stands, when it is a user's own service. */
+    /** The configuration file that defines the system, for a user's own service. */
     service: z.object({ config: z.string() }).readonly().exactOptional(),
     bugs: z.array(z.string()).readonly(),
     settings: z.record(z.string(), z.string()).readonly(),
     workload: z.string(),
     keyCount: z.number().int().positive(),
-    /** Written values are 0 up to this; null: each value is written once. */
+    /** Written values range from 0 up to this number. Null: every written value is unique. */
     valueCount: z.number().int().positive().nullable(),
-    /** Left out: `DEFAULT_TRANSACTION_SHAPE`. */
+    /** Default: `DEFAULT_TRANSACTION_SHAPE`. */
     transactions: transactionShapeSchema.exactOptional(),
-    /** Who is whose neighbour, where the workload tells nodes; left out: a grid. */
+    /** The neighbor topology, for workloads that send one to the nodes. Default: a grid. */
     topology: z.enum(TOPOLOGY_NAMES).exactOptional(),
-    /** Which share of all operations must succeed, at least; left out: none. */
+    /** The minimum fraction of operations that must succeed. Default: no minimum. */
     availability: z.number().min(0).max(1).exactOptional(),
-    /** How long outages, recovery and operations may take; left out: as long as they do. */
+    /** Limits on outages, recovery time and latency. Default: no limits. */
     thresholds: thresholdsSchema.exactOptional(),
-    /** What must hold, as the user says. Left out: what the system claims. */
+    /** The models that the user requires. Default: the system's claims. */
     consistencyModels: z
       .array(z.enum([...CONSISTENCY_MODELS, ...TRANSACTION_MODELS]))
       .readonly()
       .exactOptional(),
-    /** Operations a second over all workers; 0 asks for none. */
+    /** Operations per second over all workers. 0 means no operations. */
     rate: z.number().nonnegative(),
     concurrency: z.number().int().positive(),
     timeLimitMs: z.number().int().nonnegative(),
     callTimeoutMs: z.number().int().positive(),
-    /** How long a foreign program may take to answer `init`; left out: as long as under Maelstrom. */
+    /** How long a third-party program has to respond to `init`. Default: the same as in Maelstrom. */
     initTimeoutMs: z.number().int().positive().exactOptional(),
     driver: z.enum(["local", "docker", "sim"]),
     nodes: z.array(z.string()).readonly(),
@@ -82,50 +81,55 @@ export const planSchema = z
     duplicatePpm: z.number().int().nonnegative(),
     reorderPpm: z.number().int().nonnegative(),
     faults: z.array(z.enum(FAULT_NAMES)).readonly(),
-    /** Faults that `--nemesis all` would have had if driver, machine or the system's claim allowed. */
+    /** Faults omitted from `--nemesis all` because the driver, the machine or the system's claims exclude them. */
     leftOutFaults: z.array(z.object({ fault: z.enum(FAULT_NAMES), why: z.string() })).readonly(),
-    /** Of `faults`, those that the system does not claim to survive. Left out: none. */
+    /** The subset of `faults` that the system does not claim to tolerate. Default: none. */
     faultsBeyondClaim: z.array(z.enum(FAULT_NAMES)).readonly().exactOptional(),
-    /** Ports of nodes that partitions cut. Empty: those that nodes use among themselves. */
+    /** The node ports that partitions block. Empty: the ports that nodes use to reach each other. */
     partitionPorts: z.array(z.number().int().positive()).readonly(),
     nemesisIntervalMs: z.number().int().positive(),
-    /** What clients and nemesis do, and when; null: drawn from the seed while the run goes on. */
+    /** A fixed schedule of operations and faults. Null: they are generated from the seed during the run. */
     schedule: scheduleSchema.nullable(),
-    /** Decides all that the simulator draws for network, disks and timing. Other drivers do not look at it. */
+    /** Seeds the simulator's network, disk and timing randomness. Other drivers ignore it. */
     noiseSeed: z.number().int().nonnegative(),
-    /** Simulator: how long a random majority has, at the end, to show progress while all others stay broken; 0: not asked. */
+    /**
+     * Simulator only: the time that a random majority has at the end to make progress while the other nodes stay
+     * faulty. 0 disables the check.
+     */
     livenessMs: z.number().int().nonnegative(),
-    /** How long the cluster is left alone between healing and the final operations, at most. */
+    /** The maximum wait between healing and the final operations. */
     recoveryMs: z.number().int().nonnegative(),
     checkerTimeoutMs: z.number().int().positive(),
-    /** Whom faults hit, by fault; of one that is left out: everybody. */
+    /** The allowed targets of each fault. Default: all targets. */
     faultTargets: z
       .partialRecord(z.enum(FAULT_NAMES), z.array(z.string()).readonly())
       .readonly()
       .exactOptional(),
     /**
-     * Whether faults come in scenes, aimed at what shows mistakes, one as soon as the last has healed; left out: in rounds, each
-     * kind in its turn.
+     * Whether faults run as scenarios designed to expose bugs, each starting as soon as the previous one heals.
+     * Default: fault types take turns in rounds.
      */
     scenes: z.boolean().exactOptional(),
-    /** Whether each fault comes and goes at random times of its own, as Jepsen's do; left out: as `scenes` says. */
+    /** Whether each fault starts and stops at independent random times, as in Jepsen. Default: `scenes` decides. */
     flipFlops: z.boolean().exactOptional(),
-    /** Whether every second crash is over within milliseconds; left out: none is. */
+    /** Whether every second crashed node restarts within milliseconds. Default: false. */
     quickRestarts: z.boolean().exactOptional(),
     /**
-     * Whether corruption damages anything on any nodes, which no system survives for certain. Left out: only what a host finds
-     * out, on a minority.
+     * Whether corruption can hit any data on any number of nodes, which no system is guaranteed to survive. Default:
+     * only corruption that the host detects, on a minority of nodes.
      */
     unboundedDamage: z.boolean().exactOptional(),
-    /** Whether every second client only reads; left out: all do everything. */
+    /** Whether every second client only reads. Default: false. */
     readers: z.boolean().exactOptional(),
-    /** Whether nobody looks into the nodes, so that clients alone judge; left out: the simulator looks after every event. */
+    /**
+     * Whether to skip invariant checks and rely on the history alone. Default: the simulator checks after every event.
+     */
     ignoresInvariants: z.boolean().exactOptional(),
-    /** How many copies of one request clients send, under one `msg_id`, while no answer comes; left out: one. */
+    /** How many times a client sends an unanswered request with the same `msg_id`. Default: 1. */
     requestCopies: z.number().int().positive().exactOptional(),
     /**
-     * One of a hunt's thousands: whether each kind of fault came, and what succeeded meanwhile, is summed over all of them
-     * and asked of none. Left out: a run that stands for itself.
+     * Whether the run is part of a hunt. Fault coverage is then required of the hunt as a whole instead of each run.
+     * Default: false.
      */
     isOneOfMany: z.boolean().exactOptional(),
     seed: z.number().int().nonnegative(),

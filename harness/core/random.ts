@@ -2,10 +2,10 @@ import { uniformInt } from "pure-rand/distribution/uniformInt";
 import { xoroshiro128plus } from "pure-rand/generator/xoroshiro128plus";
 import type { RandomGenerator } from "pure-rand/types/RandomGenerator";
 
-/** A non-negative safe integer from which every random choice of a run follows. */
+/** A non-negative safe integer that determines every random choice of a run. */
 export type Seed = number;
 
-/** A stream of random integers. Its state is its own: two streams of one seed give the same numbers. */
+/** A stream of random integers with its own state. Two streams with the same seed produce the same numbers. */
 export interface Random {
   /** An integer from 0 up to, not including, `limit`. */
   below(limit: number): number;
@@ -20,8 +20,8 @@ export interface Random {
 }
 
 /**
- * A seed that depends on `seed` and on the purpose alone, never on what was drawn before: so that leaving one
- * fault out of a run does not reshuffle the rest.
+ * Derives a seed from `seed` and the purpose only, never from earlier samples. Removing one fault from a run therefore
+ * does not change the other random choices.
  */
 export function deriveSeed(seed: Seed, ...purpose: readonly (string | number)[]): Seed {
   let low = mix(0x9e3779b9 ^ (seed >>> 0));
@@ -37,12 +37,12 @@ export function deriveSeed(seed: Seed, ...purpose: readonly (string | number)[])
   return (high & 0x1f_ffff) * 0x1_0000_0000 + (low >>> 0);
 }
 
-/** The stream of one purpose: `random(seed, "partition", 3)`. */
+/** The stream for one purpose: `random(seed, "partition", 3)`. */
 export function random(seed: Seed, ...purpose: readonly (string | number)[]): Random {
   return new SeededRandom(deriveSeed(seed, ...purpose));
 }
 
-/** A class, as many streams are made for a single draw: an object with five closures took a tenth of a run's memory. */
+/** A class, because many streams are used only once: objects with five closures took a tenth of a run's memory. */
 class SeededRandom implements Random {
   readonly #generator: RandomGenerator;
 
@@ -78,10 +78,10 @@ class SeededRandom implements Random {
 }
 
 /**
- * Draw number `n` of a seed: an integer from 0 up to, not including, `limit`, without any stream behind it. For
- * immutable values that draw again and again: they carry a seed and a count instead of a generator's state.
+ * The `n`th random integer of a seed, in [0, limit), computed without a stream. Immutable values use it, so that they can
+ * store a seed and a counter instead of a generator's state.
  *
- * @param limit a positive safe integer. No outcome is likelier than another by more than `limit / 2^53`.
+ * @param limit a positive safe integer. The probabilities of two outcomes differ by at most `limit / 2^53`.
  */
 export function drawBelow(seed: Seed, n: number, limit: number): number {
   const low = mix((seed >>> 0) + mix(n ^ 0x3c6ef372));
@@ -90,7 +90,7 @@ export function drawBelow(seed: Seed, n: number, limit: number): number {
   return ((high & 0x1f_ffff) * 0x1_0000_0000 + (bits >>> 0)) % limit;
 }
 
-/** The 32-bit finaliser of MurmurHash3: every input bit changes about half of the output bits. */
+/** The 32-bit finalizer of MurmurHash3: every input bit changes about half of the output bits. */
 function mix(word: number): number {
   let bits = word | 0;
   bits = Math.imul(bits ^ (bits >>> 16), 0x85ebca6b);

@@ -1,15 +1,15 @@
 import type { Validity } from "./verdict.ts";
 import type { OutcomeCounts } from "./verdict-document.ts";
 
-/** `running`: it was written to a moment ago. `stopped`: it has no verdict, and nobody is writing one. */
+/** `judged`: has a verdict. `running`: was written to recently. `stopped`: has no verdict and no recent writes. */
 export type RunState = "judged" | "running" | "stopped" | "unreadable";
 
-/** A run among others: what a list of runs needs of its files. */
+/** The summary of a run for run lists. */
 export interface RunEntry {
-  /** Below the results folder: `raft-kv-register/20261120T021305.000Z-seed42`. */
+  /** Relative to the results folder: `raft-kv-register/20261120T021305.000Z-seed42`. */
   readonly path: string;
   readonly state: RunState;
-  /** Null unless it was judged. */
+  /** Null if the run has no verdict. */
   readonly valid: Validity | null;
   readonly reason: string;
   readonly system: string;
@@ -21,7 +21,7 @@ export interface RunEntry {
   readonly bugs: readonly string[];
   readonly faults: readonly string[];
   readonly settings: Readonly<Record<string, string>>;
-  /** Of findings of checkers that said invalid, each once. */
+  /** The distinct anomalies found by the checkers that failed. */
   readonly anomalies: readonly string[];
   readonly ops: OutcomeCounts | null;
   readonly faultCounts: { readonly planned: number; readonly verified: number } | null;

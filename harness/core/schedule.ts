@@ -6,9 +6,11 @@ const jsonSchema: z.ZodType<Json> = z.json();
 
 const operationSchema = z
   .object({
-    /** Milliseconds since the run began. When its client is still busy then, it comes as soon as the client is free. */
+    /**
+     * Milliseconds since the start of the run. If the client is busy then, the operation starts as soon as it is free.
+     */
     atMs: z.number().nonnegative(),
-    /** The thread of the generator: which client does it. */
+    /** The generator thread, which identifies the client. */
     thread: z.number().int().nonnegative(),
     f: z.string(),
     key: jsonSchema.exactOptional(),
@@ -21,12 +23,12 @@ const faultSchema = z
     fault: z.enum(FAULT_NAMES),
     startAtMs: z.number().nonnegative(),
     stopAtMs: z.number().nonnegative(),
-    /** What the start operation of the nemesis takes, with nothing left to be drawn. */
+    /** The value of the nemesis start operation, with all random choices resolved. */
     value: jsonSchema,
   })
   .readonly();
 
-/** A run as data: everything that clients and nemesis do, and when. */
+/** All operations and faults of a run, with their times. */
 export const scheduleSchema = z
   .object({
     operations: z.array(operationSchema).readonly(),

@@ -1,21 +1,21 @@
-/** Something that stands in a history and was not judged. Nothing is left out in silence: it is counted, and told. */
+/** A part of a history that was not checked. Everything that is skipped is counted and reported. */
 export interface SetAside {
   /** In the singular: `read of nil`. */
   readonly what: string;
-  /** One sentence: why it was not judged, and what would judge it. */
+  /** One sentence on why it was skipped and how to have it checked. */
   readonly why: string;
   readonly count: number;
-  /** The line of the first one in its file; null: it stands on none. */
+  /** The line of the first occurrence, or null if it has no line. */
   readonly firstLine: number | null;
-  /** Whether a violation may hide in it. Then a history without one is unknown, not valid. */
+  /** Whether skipping could hide a violation. If so, an otherwise valid history is unknown. */
   readonly mayHide: boolean;
 }
 
-/** Counts what is set aside, kind by kind. */
+/** Counts skipped items by kind. */
 export class SetAsideTally {
   readonly #kinds = new Map<string, SetAside>();
 
-  /** One more of a kind, on this line of the file (`lineOf` tells an operation's). */
+  /** Counts one item on this line of the file. For an operation, use `lineOf`. */
   add(kind: Pick<SetAside, "what" | "why" | "mayHide">, line: number | null): void {
     const { what, why, mayHide } = kind;
     const known = this.#kinds.get(what);

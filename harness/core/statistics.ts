@@ -3,28 +3,28 @@ export interface Interval {
   readonly high: number;
 }
 
-/** Of the normal distribution: 95 % lie within. */
+/** The z-score for a two-sided 95% interval. */
 const Z = 1.959963984540054;
 
-/** The 95 % interval of a rate of which `hits` of `tries` were seen (Wilson, JASA 22, 1927). Of no tries: all of it. */
+/** The 95% confidence interval of `hits / tries` (Wilson, JASA 22, 1927). [0, 1] if there are no tries. */
 export function wilson(hits: number, tries: number): Interval {
   if (tries === 0) return { low: 0, high: 1 };
   const rate = hits / tries;
   const z2 = Z * Z;
-  const centre = (rate + z2 / (2 * tries)) / (1 + z2 / tries);
+  const center = (rate + z2 / (2 * tries)) / (1 + z2 / tries);
   const half =
     (Z / (1 + z2 / tries)) * Math.sqrt((rate * (1 - rate)) / tries + z2 / (4 * tries * tries));
   return {
-    low: hits === 0 ? 0 : Math.max(0, centre - half),
-    high: hits === tries ? 1 : Math.min(1, centre + half),
+    low: hits === 0 ? 0 : Math.max(0, center - half),
+    high: hits === tries ? 1 : Math.min(1, center + half),
   };
 }
 
-/** How many runs without a hit make it 95 % certain that what shows at this rate is not there. */
-export function runsToBelieve(rate: number, doubt = 0.05): number {
+/** The number of clean runs needed to rule out a bug with this detection rate, at 95% confidence by default. */
+export function runsToBelieve(rate: number, alpha = 0.05): number {
   if (rate >= 1) return 1;
   if (rate <= 0) return Number.POSITIVE_INFINITY;
-  return Math.ceil(Math.log(doubt) / Math.log(1 - rate));
+  return Math.ceil(Math.log(alpha) / Math.log(1 - rate));
 }
 
 export function median(values: readonly number[]): number | null {

@@ -1,6 +1,6 @@
 import { z } from "zod";
 
-/** What a run may be held to, beside what its history must be. */
+/** Performance limits that a run can be required to meet. */
 export const THRESHOLD_NAMES = [
   "longest-outage",
   "recovery",
@@ -11,7 +11,7 @@ export const THRESHOLD_NAMES = [
 ] as const;
 export type ThresholdName = (typeof THRESHOLD_NAMES)[number];
 
-/** In milliseconds; what is left out has no limit. */
+/** In milliseconds. A missing entry means no limit. */
 export const thresholdsSchema = z
   .partialRecord(z.enum(THRESHOLD_NAMES), z.number().positive())
   .readonly();
@@ -19,7 +19,7 @@ export type Thresholds = z.infer<typeof thresholdsSchema>;
 
 const MS_BY_UNIT = { ms: 1, s: 1_000, m: 60_000 };
 
-/** `50ms`, `2s` or `1.5m` in milliseconds; null: it is none of these. */
+/** Parses `50ms`, `2s` or `1.5m` to milliseconds. Null if the text is invalid. */
 export function durationMs(text: string): number | null {
   const [, number, unit] = /^(\d+(?:\.\d+)?)(ms|s|m)$/.exec(text) ?? [];
   if (number === undefined) return null;

@@ -1,3 +1,3 @@
-/** Maelstrom's. `tree` is `tree2`; the number says how many children a node has. */
+/** Maelstrom's topologies. The number is the children per node, and `tree` means `tree2`. */
 export const TOPOLOGY_NAMES = ["grid", "line", "total", "tree", "tree2", "tree3", "tree4"] as const;
 export type TopologyName = (typeof TOPOLOGY_NAMES)[number];

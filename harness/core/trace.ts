@@ -1,27 +1,27 @@
 import type { NodeId, ProcessId } from "./ids.ts";
 import type { Op } from "./op.ts";
 
-/** What happened inside a cluster, event by event, in order. */
+/** The events inside a cluster, in order. */
 export interface Trace {
   readonly nodes: readonly NodeId[];
-  /** With ascending ids. Older ones than the first are gone. */
+  /** In ascending ID order. */
   readonly events: readonly TraceEvent[];
-  /** How many events before the first one here were not kept. */
+  /** The number of earlier events that were dropped. */
   readonly droppedCount: number;
-  /** Messages among them that were not written down, as too many came at once. Left out: none. */
+  /** The number of messages that were not recorded because too many arrived at once. Default: 0. */
   readonly unwrittenCount?: number;
 }
 
-interface Happened {
-  /** Ascending in the order in which things happened, also at one moment. */
+interface BaseEvent {
+  /** Increases in event order, even among events with the same time. */
   readonly id: number;
   /** Microseconds since the run began. */
   readonly atUs: number;
-  /** To whom: a node by its id, a client as {@link clientLane}, or `nemesis`. */
+  /** A node ID, a client's {@link clientLane}, or `nemesis`. */
   readonly lane: string;
   /**
-   * What directly led to it in the same lane: the message whose handler did this, or the call that a client's message is
-   * for. Null: a timer, a finished sync, somebody from outside, or an event that was not kept.
+   * The direct cause in the same lane: the message being handled, or the invocation behind a client's message. Null for
+   * a timer, a completed sync, an external action, or a dropped event.
    */
   readonly cause: number | null;
 }
@@ -29,63 +29,63 @@ interface Happened {
 interface MessageFacts {
   /** The `type` of its body. */
   readonly type: string;
-  /** The rest of its body in a few words. */
+  /** A short summary of the rest of its body. */
   readonly detail: string;
 }
 
-export interface MessageSent extends Happened, MessageFacts {
+export interface MessageSent extends BaseEvent, MessageFacts {
   readonly kind: "sent";
   readonly to: string;
 }
 
-/** A node handles a message, or a client gets it. */
-export interface MessageReceived extends Happened, MessageFacts {
+/** A node or a client receives a message. */
+export interface MessageReceived extends BaseEvent, MessageFacts {
   readonly kind: "received";
   readonly from: string;
-  /** The sending; null when it was not kept. Two copies of a message have the same one. */
+  /** The ID of the send event, or null if it was dropped. Duplicates of a message share it. */
   readonly sent: number | null;
-  /** Whether the node's account of itself was another one afterwards. */
+  /** Whether the node's reported state changed as a result. */
   readonly changed: boolean;
 }
 
-/** A message will not get there. It stands in the sender's lane, though the sender does not know. */
-export interface MessageLost extends Happened, MessageFacts {
+/** A lost message. It appears in the sender's lane, although the sender is unaware of the loss. */
+export interface MessageLost extends BaseEvent, MessageFacts {
   readonly kind: "lost";
   readonly to: string;
   readonly sent: number | null;
   readonly why: string;
-  /** More than 1: it stands for so many on the same way, one after another. */
+  /** The number of consecutive messages on the same link that this event represents. */
   readonly times: number;
   /** When the last of them was lost. */
   readonly untilUs: number;
 }
 
-export interface StateChanged extends Happened {
+export interface StateChanged extends BaseEvent {
   readonly kind: "state";
   readonly role: string;
   readonly leader: boolean;
   /** Null for systems without terms. */
   readonly term: number | null;
-  /** What is different since the last time, values as clipped JSON. */
+  /** The changes since the previous state, with values as truncated JSON. */
   readonly changes: readonly StateChange[];
 }
 
 export interface StateChange {
   readonly name: string;
-  /** Null: the node has just started. */
+  /** Null if the node has just started. */
   readonly from: string | null;
   readonly to: string;
 }
 
-/** What befell the process of a node. */
+/** A lifecycle event of a node's process. */
 export type ProcessEvent =
-  | (Happened & { readonly kind: "started"; readonly incarnation: number })
-  /** `why` is null when somebody had ordered it. */
-  | (Happened & { readonly kind: "ended"; readonly why: string | null })
-  | (Happened & { readonly kind: "paused" })
-  | (Happened & { readonly kind: "resumed" })
-  /** Writes that were not synced, by what became of them. */
-  | (Happened & { readonly kind: "power-lost"; readonly lost: number; readonly kept: number });
+  | (BaseEvent & { readonly kind: "started"; readonly incarnation: number })
+  /** `why` is null if the harness stopped the process. */
+  | (BaseEvent & { readonly kind: "ended"; readonly why: string | null })
+  | (BaseEvent & { readonly kind: "paused" })
+  | (BaseEvent & { readonly kind: "resumed" })
+  /** The numbers of unsynced writes that were lost and kept. */
+  | (BaseEvent & { readonly kind: "power-lost"; readonly lost: number; readonly kept: number });
 
 export type TraceEvent =
   | MessageSent
@@ -93,10 +93,10 @@ export type TraceEvent =
   | MessageLost
   | StateChanged
   | ProcessEvent
-  | (Happened & { readonly kind: "synced" })
-  | (Happened & { readonly kind: "called"; readonly op: Op })
-  | (Happened & { readonly kind: "returned"; readonly op: Op; readonly called: number | null })
-  | (Happened & {
+  | (BaseEvent & { readonly kind: "synced" })
+  | (BaseEvent & { readonly kind: "called"; readonly op: Op })
+  | (BaseEvent & { readonly kind: "returned"; readonly op: Op; readonly called: number | null })
+  | (BaseEvent & {
       readonly kind: "fault";
       readonly fault: string;
       readonly phase: "start" | "stop";
@@ -104,8 +104,8 @@ export type TraceEvent =
       readonly nodes: readonly NodeId[];
       readonly description: string;
     })
-  /** An invariant was found broken, in the lane of the node that broke it; or the cluster made no progress. */
-  | (Happened & { readonly kind: "violation"; readonly name: string; readonly message: string });
+  /** An invariant violation, in the lane of the node that caused it, or a lack of progress in the cluster. */
+  | (BaseEvent & { readonly kind: "violation"; readonly name: string; readonly message: string });
 
 /** The lane of a client: `p3`. */
 export function clientLane(process: ProcessId): string {

@@ -3,49 +3,49 @@ import type { ProcessId } from "./ids.ts";
 import type { Json, JsonObject } from "./json.ts";
 
 /**
- * Why one transaction comes before another: it wrote first (ww), its write was read (wr), it did not see the other's write (rw),
- * its process did it first, or it had ended before the other began.
+ * Why one transaction precedes another: it wrote first (ww), the other read its write (wr), it missed the other's write
+ * (rw), the same process ran it first, or it completed before the other started.
  */
 export const TRANSACTION_EDGE_KINDS = ["ww", "wr", "rw", "process", "realtime"] as const;
 export type TransactionEdgeKind = (typeof TRANSACTION_EDGE_KINDS)[number];
 
-/** A transaction of a proof. */
+/** A transaction in a counterexample. */
 export interface ProofNode {
-  /** What the proof calls it: `T1`, `T2`, ... in the order in which they are first spoken of. */
+  /** `T1`, `T2`, ... in order of first mention. */
   readonly name: string;
-  /** Null: it stands for what the keys held in the beginning. */
+  /** Null for the initial state. */
   readonly process: ProcessId | null;
   /** The index of its invocation's line. */
   readonly index: number | null;
-  /** The index of its completion's line; null when it never ended. */
+  /** The index of its completion's line. Null if it never completed. */
   readonly completedIndex: number | null;
   readonly outcome: "ok" | "info" | "fail";
   /** Its micro-operations: `["r", key, value]`, `["append", key, value]`, `["w", key, value]`. */
   readonly ops: readonly Json[];
 }
 
-/** One step of a proof, between nodes by their names. */
+/** A dependency between two transactions, identified by name. */
 export interface ProofEdge {
   readonly from: string;
   readonly to: string;
   readonly kind: TransactionEdgeKind;
-  /** Null for an edge of time. */
+  /** Null for process and realtime edges. */
   readonly key: Json;
-  /** The value that `to` wrote (ww, rw), or read from `from` (wr); null for an edge of time. */
+  /** The value that `to` wrote (ww, rw) or read from `from` (wr). Null for process and realtime edges. */
   readonly value: Json;
-  /** One clause, without a full stop. */
+  /** One clause, without a period. */
   readonly reason: string;
 }
 
-/** One anomaly with all that shows it; docs/transactions.md describes the shape. */
+/** The counterexample for one anomaly. docs/transactions.md describes the format. */
 export interface TransactionProof {
   readonly anomaly: string;
   readonly nodes: readonly ProofNode[];
-  /** In the order of the cycle: the last one ends where the first begins. Empty where the anomaly is no cycle. */
+  /** In cycle order. Empty if the anomaly is not a cycle. */
   readonly edges: readonly ProofEdge[];
-  /** What cannot be, in one sentence. */
+  /** One sentence. */
   readonly contradiction: string;
-  /** The same as a graph in Graphviz' language. */
+  /** The graph in Graphviz DOT format. */
   readonly dot: string;
 }
 
@@ -80,13 +80,13 @@ const proofsSchema = z.object({
   ),
 });
 
-/** The proofs in the details of a checker of transactions; none where there are none. */
+/** The counterexamples in a transaction checker's details, if any. */
 export function transactionProofsIn(details: JsonObject | undefined): readonly TransactionProof[] {
   const parsed = proofsSchema.safeParse(details);
   return parsed.success ? parsed.data.proofs : [];
 }
 
-/** The same as JSON, for the details of a checker. */
+/** Serializes counterexamples for a checker's details. */
 export function proofDetails(proofs: readonly TransactionProof[]): JsonObject {
   return { proofs: proofs.map((proof) => ({ ...proof }) as unknown as JsonObject) };
 }

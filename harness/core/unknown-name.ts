@@ -1,7 +1,7 @@
 import { closest, distance } from "fastest-levenshtein";
 import { UsageError } from "./errors.ts";
 
-/** The error for a name that is not among the known ones: with the one that was {@link meant}, and the list. */
+/** The error for an unknown name, with a suggestion and the list of known names. */
 export function unknownName(kind: string, name: string, known: readonly string[]): UsageError {
   const near = meant(name, known);
   const question = near === null ? "" : `Did you mean '${near}'? `;
@@ -13,13 +13,13 @@ export function unknownName(kind: string, name: string, known: readonly string[]
 }
 
 /**
- * Which of the known names was probably meant: the first that begins with this one, else the closest. Null when more than
- * half of it would have to be another.
+ * The known name that the user probably meant: the first with this prefix, or else the closest. Null if more than half
+ * of the characters differ.
  */
 export function meant(name: string, known: readonly string[]): string | null {
   if (name === "" || known.length === 0) return null;
-  const begun = known.find((each) => each.startsWith(name));
-  if (begun !== undefined) return begun;
+  const prefixed = known.find((each) => each.startsWith(name));
+  if (prefixed !== undefined) return prefixed;
   const near = closest(name, known);
   return distance(name, near) * 2 <= Math.max(name.length, near.length) ? near : null;
 }

@@ -1,7 +1,7 @@
 import type { Json } from "./json.ts";
 import type { CheckerResult, Validity } from "./verdict.ts";
 
-/** How many operations of a kind ended in which way; those that had not ended when the record did are in `invoked` alone. */
+/** Operation counts by outcome. Operations that never completed count only in `invoked`. */
 export interface OutcomeCounts {
   readonly invoked: number;
   readonly ok: number;
@@ -9,21 +9,21 @@ export interface OutcomeCounts {
   readonly info: number;
 }
 
-/** What became of one kind of fault. */
+/** Outcome counts for one fault type. */
 export interface FaultCounts {
-  /** Times that it was started, whatever came of it. */
+  /** Attempts, whatever their outcome. */
   readonly planned: number;
-  /** Times that it was put in place. */
+  /** Injections. */
   readonly installed: number;
-  /** Times that evidence showed it in place. */
+  /** Injections that evidence confirmed. */
   readonly verified: number;
-  /** Times that evidence showed it gone again. */
+  /** Heals that evidence confirmed. */
   readonly healed: number;
   readonly skipped: number;
   readonly failed: number;
 }
 
-/** verdict.json: what was found, and how to see it again. */
+/** verdict.json: the results of a run and how to reproduce it. */
 export interface VerdictDocument {
   readonly schema: 1;
   readonly valid: Validity;
@@ -43,18 +43,20 @@ export interface VerdictDocument {
     readonly byF: Readonly<Record<string, OutcomeCounts>>;
   };
   readonly nemesis: Readonly<Record<string, FaultCounts>>;
-  /** Counts of messages by fate, where the driver knows. */
+  /** Message counts by outcome, if the driver tracks them. */
   readonly messages: Json;
-  /** Nodes that died by themselves, printed garbage, ... */
+  /** Unexpected node behavior, such as crashes or invalid output. */
   readonly incidents: readonly {
     readonly node: string;
     readonly kind: string;
     readonly message: string;
   }[];
-  /** What went wrong in the harness itself without costing the analysis. */
+  /** Harness errors that did not prevent the analysis. */
   readonly problems: readonly string[];
   readonly interrupted: boolean;
-  /** Over all events of a simulated run: the same plan gives the same one everywhere. Null: the driver does not repeat runs. */
+  /**
+   * A hash of all events of a simulated run. The same plan gives the same hash on any machine. Null for other drivers.
+   */
   readonly hash: string | null;
   /** The command that repeats the run. */
   readonly reproduce: string;

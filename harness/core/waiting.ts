@@ -1,7 +1,7 @@
 import type { Clock } from "./clock.ts";
 import { NS_PER_MS } from "./ids.ts";
 
-/** Resolves after `durationMs` of this clock, or at once when `signal` aborts. Never rejects. */
+/** Resolves after `durationMs` on this clock, or as soon as `signal` aborts. Never rejects. */
 export function sleep(clock: Clock, durationMs: number, signal?: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     if (signal?.aborted) return resolve();
@@ -16,8 +16,8 @@ export function sleep(clock: Clock, durationMs: number, signal?: AbortSignal): P
 }
 
 /**
- * What `work` resolves to, or what `onLate` gives when `work` has not settled after `timeoutMs` of this clock. A late
- * result, or a late rejection, of `work` is dropped.
+ * Returns the result of `work`, or of `onLate` if `work` has not settled within `timeoutMs` on this clock. A late
+ * result or rejection is ignored.
  */
 export function withDeadline<T>(
   clock: Clock,
@@ -33,7 +33,7 @@ export function withDeadline<T>(
         reject(thrown);
       }
     });
-    // What is settled stays as it is: nothing below has any effect after `onLate`.
+    // A promise settles only once, so these calls have no effect after `onLate`.
     work.then(
       (value) => {
         cancel();

@@ -1,18 +1,17 @@
 import { closeSync, openSync, readSync } from "node:fs";
 
 /**
- * A file may be longer than the longest string. And texts of up to about 100 kB lie in the young generation: decoding is
- * twenty times faster there than where each text needs fresh pages of memory.
+ * Files are read in chunks because they can exceed the maximum string length. Strings of up to about 100 kB are
+ * allocated in V8's young generation, where decoding is twenty times faster.
  */
 const CHUNK_BYTES = 64 * 1_024;
 
 const LINE_FEED = 0x0a;
 
 /**
- * Calls `visit` with each line of a UTF-8 file that has its line end, without it.
- *
- * @returns what stands after the last line end, as bytes: a writer may have been killed within a character.
- * @throws as `openSync` and `readSync` do, and whatever `visit` throws.
+ * Calls `visit` with each newline-terminated line of a UTF-8 file, without the newline.
+ * @returns the bytes after the last newline. They are not decoded, because a killed writer can leave half a character.
+ * @throws any error of `openSync`, `readSync` or `visit`.
  */
 export function forEachLine(path: string, visit: (line: string) => void): Buffer {
   const file = openSync(path, "r");

@@ -12,7 +12,7 @@ import {
 import { dirname, resolve } from "node:path";
 import { HarnessError, messageOf } from "../core/errors.ts";
 
-/** Writes a file whole, or leaves what was there. @throws HarnessError naming it when the file system refuses. */
+/** Replaces a file atomically. @throws HarnessError on a file system error. */
 export function writeWhole(path: string, content: string | Buffer): void {
   const next = `${path}.${process.pid}.new`;
   try {
@@ -20,46 +20,46 @@ export function writeWhole(path: string, content: string | Buffer): void {
     renameSync(next, path);
   } catch (cause) {
     if (existsSync(next)) rmSync(next);
-    throw refusal(`Cannot write ${path}`, cause);
+    throw writeError(`Cannot write ${path}`, cause);
   }
 }
 
-/** Appends to a file that others append to as well. @throws HarnessError naming it. */
+/** Appends to a file that other processes also append to. @throws HarnessError on a file system error. */
 export function appendTo(path: string, text: string): void {
   try {
     appendFileSync(path, text);
   } catch (cause) {
-    throw refusal(`Cannot write ${path}`, cause);
+    throw writeError(`Cannot write ${path}`, cause);
   }
 }
 
-/** Makes a folder and those above it, where they are missing. @throws HarnessError naming it. */
+/** Creates a folder and any missing parents. @throws HarnessError on a file system error. */
 export function makeFolder(path: string): void {
   try {
-    // Asked for all at once, Node.js calls a file system that is read-only a missing folder.
+    // With `recursive: true`, Node.js reports a read-only file system as a missing folder.
     if (!existsSync(dirname(path))) makeFolder(dirname(path));
     mkdirSync(path);
   } catch (cause) {
     if (cause instanceof HarnessError) throw cause;
     if (existsSync(path) && statSync(path).isDirectory()) return;
-    throw refusal(`Cannot make the folder ${path}`, cause);
+    throw writeError(`Cannot create the folder ${path}`, cause);
   }
 }
 
-/** Looks whether there may be files below `path` before work is spent on them; nothing is made. @throws HarnessError */
+/** Fails early if `path` is not writable. Creates nothing. @throws HarnessError */
 export function assertWritable(path: string): void {
-  let there = resolve(path);
-  while (!existsSync(there)) there = dirname(there);
+  let existing = resolve(path);
+  while (!existsSync(existing)) existing = dirname(existing);
   try {
-    accessSync(there, constants.W_OK);
+    accessSync(existing, constants.W_OK);
   } catch (cause) {
-    throw refusal(`Cannot write to ${there}`, cause);
+    throw writeError(`Cannot write to ${existing}`, cause);
   }
 }
 
-function refusal(what: string, cause: unknown): HarnessError {
+function writeError(what: string, cause: unknown): HarnessError {
   return new HarnessError(`${what}: ${messageOf(cause)}`, {
     cause,
-    hint: "Make room there, or choose another folder with --out.",
+    hint: "Free up disk space, or choose another folder with --out.",
   });
 }

@@ -6,14 +6,13 @@ import { isWholeJson, parseHistoryLine } from "./history-line.ts";
 
 export interface RecordedHistory {
   readonly history: History;
-  /** Bytes of a last line that a crash cut short; they were left out. */
+  /** The size of the last line if a crash truncated it. Such a line is skipped. */
   readonly tornBytes: number;
 }
 
 /**
- * Reads a history.jsonl, also one whose writer was killed: a last line that was cut short is left out.
- *
- * @throws UsageError naming file, line and value when any other line is not an operation, or the file cannot be read.
+ * Reads a history.jsonl. If its writer was killed, a truncated last line is skipped.
+ * @throws UsageError if any other line is not an operation, or if the file cannot be read.
  */
 export function readHistoryFile(path: string): RecordedHistory {
   const ops: Op[] = [];

@@ -3,7 +3,7 @@ import { messageOf, UsageError } from "../core/errors.ts";
 import { NEMESIS } from "../core/ids.ts";
 import { OP_TYPES, type Op } from "../core/op.ts";
 
-/** Of what lines mean. The first line of a history.jsonl says it; readers of version 0.1.0 pass over it. */
+/** The format version, stored in the first line of history.jsonl. Faultline 0.1.0 ignores it. */
 const SCHEMA = 1;
 
 /** One line of history.jsonl, without the line end. */
@@ -11,15 +11,14 @@ export function formatOp(op: Op): string {
   return JSON.stringify(op);
 }
 
-/** The same of the line that begins a file. */
+/** The first line also carries the schema version. */
 export function formatFirstOp(op: Op): string {
   return JSON.stringify({ ...op, schema: SCHEMA });
 }
 
-/** A line was parsed as JSON: whatever it holds is JSON, and need not be walked through again. */
+/** Values come from `JSON.parse`, so they need no further validation. */
 const jsonSchema = z.unknown();
 
-/** What a line holds. */
 export const opSchema = z.object({
   index: z.number().int().nonnegative(),
   time: z.number().int().nonnegative(),
@@ -34,9 +33,8 @@ export const opSchema = z.object({
 });
 
 /**
- * Reads one line of a history; `previous` is the operation of the line before.
- *
- * @throws UsageError naming file, line and value.
+ * Parses one line of a history. `previous` is the operation on the previous line.
+ * @throws UsageError that names the file, the line and the value.
  */
 export function parseHistoryLine(
   line: string,
@@ -59,7 +57,8 @@ export function parseHistoryLine(
 }
 
 /**
- * Whether the schema would take the value and change nothing, told faster, of what nearly all lines hold. No says nothing.
+ * A fast path for typical lines: true if the schema would accept the value unchanged. False means that the schema must
+ * decide.
  */
 function isPlainOp(value: unknown): value is Op {
   if (typeof value !== "object" || value === null) return false;
@@ -91,7 +90,7 @@ function checkedOp(value: unknown, line: string, file: string, lineNumber: numbe
   const schema = typeof value === "object" && value !== null && "schema" in value && value.schema;
   if (typeof schema === "number" && schema > SCHEMA)
     throw new UsageError(`${file} has schema ${schema}; this version reads ${SCHEMA}`, {
-      hint: "A newer Faultline wrote it: judge it with that one.",
+      hint: "A newer version of Faultline wrote this file. Use that version to check it.",
     });
   const parsed = opSchema.safeParse(value);
   if (parsed.success) return parsed.data as Op;
@@ -115,7 +114,7 @@ function lineError(
   });
 }
 
-/** Whether a last line without a line end is whole, and not cut short by a crash. */
+/** Whether a last line without a newline is complete, rather than truncated by a crash. */
 export function isWholeJson(text: string): boolean {
   try {
     JSON.parse(text);

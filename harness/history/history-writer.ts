@@ -3,19 +3,17 @@ import { HarnessError, messageOf } from "../core/errors.ts";
 import type { Op } from "../core/op.ts";
 import { formatFirstOp, formatOp } from "./history-line.ts";
 
-/** An operation is on its way to the disk no later than this after it was appended. */
+/** The maximum time between appending an operation and writing it. */
 const FLUSH_INTERVAL_MS = 50;
 const FLUSH_BYTES = 64 * 1024;
 
 /**
- * Appends operations to a history file while the run goes on, so that a kill -9 costs at most the last 100 ms.
- *
- * A disk that refuses (full, gone) loses nothing that could be kept: what is not yet written stays in memory, is tried
- * again with every flush, and {@link problem} says what is wrong.
+ * Appends operations to a history file during the run, so that a kill -9 loses at most the last 100 ms.
+ * If a write fails (disk full or gone), the data stays in memory, each flush retries it, and {@link problem} has the error.
  */
 export class HistoryWriter {
   readonly path: string;
-  /** Null while all is well. */
+  /** The current write error, or null. */
   problem: string | null = null;
   readonly #fd: number;
   #lines: string[] = [];
@@ -27,8 +25,8 @@ export class HistoryWriter {
   readonly #onRemoved: () => void;
 
   /**
-   * @param onRemoved is called when somebody has removed the file while it was written, with each flush.
-   * @throws HarnessError when the file cannot be made.
+   * @param onRemoved called on each flush after the file has been deleted.
+   * @throws HarnessError if the file cannot be created.
    */
   constructor(path: string, onRemoved: () => void = () => {}) {
     this.path = path;
@@ -52,7 +50,7 @@ export class HistoryWriter {
     else this.#timer ??= setTimeout(() => this.flush(), FLUSH_INTERVAL_MS);
   }
 
-  /** Hands everything appended so far to the operating system. */
+  /** Passes all appended operations to the operating system. */
   flush(): void {
     if (this.#timer) clearTimeout(this.#timer);
     this.#timer = null;
@@ -68,14 +66,14 @@ export class HistoryWriter {
         this.#unwritten = this.#unwritten.subarray(written);
       }
       this.problem = null;
-      // Writes to a removed file succeed, and nobody will ever read them.
+      // Writes to a deleted file succeed, but the data is lost.
       if (fstatSync(this.#fd).nlink === 0) this.#onRemoved();
     } catch (cause) {
       this.problem = `${this.#unwritten.length} bytes of ${this.path} could not be written: ${messageOf(cause)}`;
     }
   }
 
-  /** Flushes, syncs and closes, once; whatever could still not be written is in {@link problem}. */
+  /** Flushes, syncs and closes the file. Idempotent. Any remaining error is in {@link problem}. */
   close(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;

@@ -4,30 +4,28 @@ import type { z } from "zod";
 import { HarnessError, messageOf, UsageError } from "../core/errors.ts";
 import { makeFolder } from "./files.ts";
 
-/** What a file of one JSON object a line has to be made of. */
+/** The expected content of a JSON Lines file. */
 export interface LineFormat<T> {
   readonly schema: z.ZodType<T>;
-  /** What to tell who gives a file that is none. */
+  /** The hint for a file that does not match. */
   readonly hint: string;
 }
 
 /**
- * All whole lines of a file that only grows, in their order; none where there is no file. A last line that a crash tore is left
- * out.
- *
- * @throws UsageError naming file and line of anything else that is no such line.
+ * Reads an append-only file, skipping lines that a crash truncated. A missing file counts as empty.
+ * @throws UsageError that names the file and line of any other invalid line.
  */
 export function readLines<T>(file: string, format: LineFormat<T>): readonly T[] {
   return existsSync(file) ? parseLines(readFileSync(file, "utf8"), file, format) : [];
 }
 
-/** The same of its text; `file` is for messages. */
+/** Like `readLines`, for a text. `file` is used in messages. */
 export function parseLines<T>(text: string, file: string, format: LineFormat<T>): readonly T[] {
   return text.split("\n").flatMap((row, at) => {
     if (row.trim() === "") return [];
     const line = parseLine(row, format.schema);
     if (line.problem === null) return [line.value];
-    // A torn line: the last one, or one behind which a later start began anew.
+    // A truncated line can be in the middle, because a later process appends after it.
     if (isTorn(row)) return [];
     throw new UsageError(`${file}, line ${at + 1}: ${line.problem}: ${row.slice(0, 100)}`, {
       hint: format.hint,
@@ -35,7 +33,7 @@ export function parseLines<T>(text: string, file: string, format: LineFormat<T>)
   });
 }
 
-/** Appends and waits for the disk. @throws HarnessError when it cannot. */
+/** Appends a line and syncs it to disk. @throws HarnessError on a file system error. */
 export function appendLine(file: string, line: unknown): void {
   try {
     makeFolder(dirname(file));
@@ -67,7 +65,7 @@ function parseLine<T>(row: string, schema: z.ZodType<T>): Parsed<T> {
   }
 }
 
-/** The beginning of an object that does not end. */
+/** Whether the row is an unclosed object. */
 function isTorn(row: string): boolean {
   return row.startsWith("{") && !row.trimEnd().endsWith("}");
 }

@@ -15,7 +15,6 @@ import { jsonIn } from "../../history/reading/json-entry.ts";
 import { readHistory } from "../../history/reading/read-history.ts";
 import { CHECKER_MEMORY_MB } from "../../run/analyze.ts";
 import { checkStream } from "../../run/check/check-stream.ts";
-import type { CheckedHistory } from "../../run/check/checked-history.ts";
 import {
   chooseChecker,
   isOfRegisters,
@@ -30,7 +29,7 @@ import {
   namesOf,
   unusedOptions,
 } from "../../run/check/given-options.ts";
-import { surveyFile, surveyFor } from "../../run/check/survey-file.ts";
+import { type CheckedHistory, surveyFile, surveyFor } from "../../run/check/survey-file.ts";
 import { claimsOn, parseClaims } from "../../run/claims.ts";
 import type { ExitCode } from "../exit-code.ts";
 import { say } from "../output.ts";
@@ -39,12 +38,12 @@ import { printReport, type Report } from "./check-report.ts";
 
 const DEFAULT_TIMEOUT_S = 60;
 
-/** One checker on one history, from a file or as it comes in on stdin. */
+/** Runs one checker on one history: from a file, or from stdin if `file` is null. */
 export async function checkHistory(flags: CheckFlags, file: string | null): Promise<ExitCode> {
   const named =
     flags.checker === undefined ? undefined : findNamed("checker", flags.checker, CHECKERS);
   const given = givenIn(flags);
-  // An option that is an error should not wait for a long file to be read.
+  // Reject invalid options before reading a long file.
   if (named !== undefined) unusedOptions([named], given);
   const initial = given.initial ?? null;
   const reading = { format: flags.format, keyIn: flags.keyIn, fields: flags.field, ops: flags.op };
@@ -53,15 +52,15 @@ export async function checkHistory(flags: CheckFlags, file: string | null): Prom
   const asRegisters = () => prepared(selectionFor(() => REGISTERS, "", named, given));
   const streams = mayStream(named, given);
   const checkFile = async (path: string, name = path): Promise<Report | CheckedHistory> => {
-    const judge = (history: History) => asRegisters().judge(history);
-    const surveyed = streams ? await surveyFile({ path, name, flags: how, initial, judge }) : null;
+    const check = (history: History) => asRegisters().check(history);
+    const surveyed = streams ? await surveyFile({ path, name, flags: how, initial, check }) : null;
     if (surveyed !== null) return surveyed;
     const read = await readHistory(path, { ...reading, name });
     const selection = chooseChecker(read, named, given);
     const check = prepared(selection);
     const dropsNilReads = flags.nilReads !== "value" && isOfRegisters(selection);
     const history = dropsNilReads ? withoutNilReads(read, initial) : read;
-    const result = withSetAside(await check.judge(history), history.facts.setAside);
+    const result = withSetAside(await check.check(history), history.facts.setAside);
     const operationCount = history.operations.length;
     return { ...check.about, result: withLines(result, history), operationCount };
   };
@@ -107,9 +106,9 @@ function prepare(
   };
   return {
     about: { checker: checker.name, chosen, claims, onlyMeasures, warnings },
-    async judge(history: History) {
-      const judging = checker.create(choice);
-      return explained(judging, await judging.check(history, budget));
+    async check(history: History) {
+      const instance = checker.create(choice);
+      return explained(instance, await instance.check(history, budget));
     },
   };
 }
@@ -124,7 +123,7 @@ function unusedNilReads(
     return [`--nil-reads ${nilReads} is ignored: it applies only to registers.`];
   if (nilReads === "value" || initial !== null) return [];
   return [
-    "--nil-reads unknown is ignored: registers start as nil, so a read of nil is checked. Give another first value with --initial.",
+    "--nil-reads unknown is ignored: registers start as nil, so a read of nil is checked. Set another initial value with --initial.",
   ];
 }
 
@@ -148,6 +147,6 @@ function parseInitial(text: string): Json {
   if (!(value instanceof SyntaxError)) return value;
   throw new UsageError(`--initial ${text}: ${value.message}`, {
     cause: value,
-    hint: 'It is a JSON value: 0, null or "\\"text\\"".',
+    hint: 'Give a JSON value, such as 0, null or "\\"text\\"".',
   });
 }

@@ -4,17 +4,17 @@ import type { CheckerResult, Finding } from "../../core/verdict.ts";
 import { asJson } from "../../report/text/as-json.ts";
 import { ladderText, strongestText } from "../../report/text/ladder.ts";
 import { countOf } from "../../report/text/numbers.ts";
-import type { CheckedHistory } from "../../run/check/checked-history.ts";
 import { type Chosen, chosenText } from "../../run/check/choose-checker.ts";
+import type { CheckedHistory } from "../../run/check/survey-file.ts";
 import type { Claims } from "../../run/claims.ts";
 import type { ExitCode } from "../exit-code.ts";
 import { print, say } from "../output.ts";
 import type { CheckFlags } from "./check-flags.ts";
 
-/** What one checker found in one history. */
+/** The result of one checker on one history. */
 export interface Report extends CheckedHistory {
   readonly checker: string;
-  /** Null: what is claimed makes no difference. */
+  /** Null if the checker does not use claims. */
   readonly claims: Claims | null;
   readonly onlyMeasures: boolean;
   /** Null if the user named the checker and its model. */
@@ -22,12 +22,12 @@ export interface Report extends CheckedHistory {
   readonly warnings: readonly string[];
 }
 
-/** Prints it, as text or as JSON. */
+/** Prints the report as text or JSON, and returns the exit code. */
 export function printReport(flags: CheckFlags, history: string, found: Report): ExitCode {
   const { checker, claims, operationCount, warnings } = found;
   const chosen = operationCount === 0 ? null : found.chosen;
   for (const warning of warnings) say(`Warning: ${warning}`);
-  const result = operationCount === 0 ? NOTHING : found.result;
+  const result = operationCount === 0 ? EMPTY_HISTORY : found.result;
   const { valid } = result;
   const document = { schema: 1, valid, history, operations: operationCount };
   print(
@@ -44,12 +44,12 @@ export function printReport(flags: CheckFlags, history: string, found: Report): 
   return valid === true ? 0 : valid === false ? 1 : 2;
 }
 
-const NOTHING: CheckerResult = {
+const EMPTY_HISTORY: CheckerResult = {
   valid: "unknown",
-  reason: "There is no operation in it: that proves nothing.",
+  reason: "The history has no operations, so nothing was checked.",
 };
 
-const WORDS: Readonly<Record<string, string>> = {
+const HEADLINES: Readonly<Record<string, string>> = {
   true: "VALID",
   false: "INVALID",
   unknown: "UNKNOWN",
@@ -61,33 +61,35 @@ function asText(found: Report): string {
   const ladder = ladderIn(result.details);
   const isMeasured = found.onlyMeasures && result.valid === true;
   const strongest =
-    isMeasured && ladder !== null ? `, strongest that holds: ${strongestText(ladder)}` : "";
+    isMeasured && ladder !== null ? `, strongest satisfied: ${strongestText(ladder)}` : "";
   const lines = [
-    `${isMeasured ? "MEASURED" : WORDS[String(result.valid)]}  ${operationCount} operations${strongest}`,
+    `${isMeasured ? "MEASURED" : HEADLINES[String(result.valid)]}  ${operationCount} operations${strongest}`,
     `${checker}: ${reason}`,
     ...(chosen === null ? [] : [chosenText(chosen)]),
-    ...(result.setAside ?? []).map((aside) => `set aside: ${setAsideText(aside)}`),
+    ...(result.setAside ?? []).map((skipped) => `not checked: ${setAsideText(skipped)}`),
     ...(claims === null ? [] : [`claimed: ${claimsText(claims)}`]),
     ...(ladder === null
-      ? proofText(findings)
-      : [...ladderText(ladder), ...untold(ladder, findings)]),
+      ? counterexampleLines(findings)
+      : [...ladderText(ladder), ...omittedLines(ladder, findings)]),
   ];
   return `${lines.join("\n")}\n`;
 }
 
-function proofText(findings: readonly Finding[]): readonly string[] {
+function counterexampleLines(findings: readonly Finding[]): readonly string[] {
   return findings.flatMap(({ message }) => message.split("\n").map((line) => `  ${line}`));
 }
 
-/** A ladder shows one proof against each model: enough for people to believe it. */
-function untold({ rungs }: Ladder, findings: readonly Finding[]): readonly string[] {
+/** The consistency hierarchy shows one counterexample per model. This line counts the others. */
+function omittedLines({ rungs }: Ladder, findings: readonly Finding[]): readonly string[] {
   const more = findings.filter(({ message }) => rungs.every(({ proof }) => proof !== message));
   if (more.length === 0) return [];
-  return [`${countOf(more.length, "more proof")} against what was claimed: --json shows all`];
+  return [
+    `${countOf(more.length, "more counterexample")} to the claimed models: use --json to see all`,
+  ];
 }
 
 function claimsText({ models, source }: Claims): string {
-  if (models === null) return "nobody said what must hold; --claims model,... does";
+  if (models === null) return "nothing (use --claims MODEL,... to require models)";
   const names = models.length === 0 ? "no model" : models.join(", ");
   return `${names} (${source})`;
 }

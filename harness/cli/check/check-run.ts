@@ -11,9 +11,9 @@ import { print, say } from "../output.ts";
 import { printSummary, sayProblems } from "../print-summary.ts";
 import type { CheckFlags } from "./check-flags.ts";
 
-/** All checkers of the run, and all files that follow from its history. */
+/** Reruns all checkers of a run, and regenerates the files derived from its history. */
 export async function checkRun(path: string, flags: CheckFlags): Promise<ExitCode> {
-  refuseFlagsOfOneChecker(flags);
+  rejectSingleCheckerFlags(flags);
   const folder = openRunFolder(path);
   const planned = readPlan(folder);
   const { checkerTimeout } = flags;
@@ -28,7 +28,7 @@ export async function checkRun(path: string, flags: CheckFlags): Promise<ExitCod
     format: "jsonl",
     keyIn: "field",
   });
-  for (const aside of history.facts.setAside) say(`Set aside: ${setAsideText(aside)}`);
+  for (const skipped of history.facts.setAside) say(`Not checked: ${setAsideText(skipped)}`);
   const data = await finish(folder, caseOf(plan), history);
   if (flags.json) print(asJson(data.verdict));
   else printSummary(data, folder);
@@ -36,8 +36,8 @@ export async function checkRun(path: string, flags: CheckFlags): Promise<ExitCod
   return exitCodeOf(data.verdict);
 }
 
-/** The plan of a run says what its operations mean. */
-function refuseFlagsOfOneChecker(flags: CheckFlags): void {
+/** These flags do not apply to a run, whose plan defines how it is checked. */
+function rejectSingleCheckerFlags(flags: CheckFlags): void {
   const given = Object.entries({
     "--model": flags.model,
     "--initial": flags.initial,

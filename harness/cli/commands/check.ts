@@ -6,110 +6,90 @@ import { type CheckFlags, FORMAT_NAMES, parseCheckFlags } from "../check/check-f
 import { checkHistory } from "../check/check-history.ts";
 import type { Command } from "../command.ts";
 import type { ExitCode } from "../exit-code.ts";
+import { declareFlagGroups, toggle, valued } from "../flags.ts";
 
 export const checkCommand: Command = {
   builder: (yargs) =>
-    yargs
+    declareFlagGroups(yargs, FLAG_GROUPS)
       .positional("history", {
-        describe: "a run folder (results/latest), a test of Jepsen's store, a file, or - for stdin",
+        describe: "a run folder (results/latest), a Jepsen store folder, a file, or - for stdin",
         type: "string",
       })
-      .option("checker", {
-        describe: "the checker to use [default: chosen from the data; all of a run's]",
-        requiresArg: true,
-      })
-      .option("claims", {
-        describe:
-          "consistency models that must hold, for ladder, set-full, counter [default: the run's]",
-        requiresArg: true,
-      })
-      .option("consistency-models", {
-        describe: "models of transactions that must hold [default: strict-serializable]",
-        requiresArg: true,
-      })
-      .options(ASSUMPTIONS)
-      .options(BANK)
-      .options(MAPPINGS)
-      .option("model", {
-        describe: "the data type for the linearizable checker [default: chosen from the data]",
-        requiresArg: true,
-      })
-      .option("initial", {
-        describe: "value before the first write, or the first balances, as JSON [default: null]",
-        requiresArg: true,
-      })
-      .option("format", {
-        describe: `${FORMAT_NAMES.join(", ")} [default: guessed]`,
-        requiresArg: true,
-      })
-      .option("key-in", {
-        describe: "where keys are: field, or value as [k v] [default: found out]",
-        requiresArg: true,
-      })
-      .option("nil-reads", {
-        describe:
-          "a read of null where registers never hold it: unknown, or a value [default: unknown]",
-        requiresArg: true,
-      })
-      .option("checker-timeout", {
-        describe: "seconds that it may take [default: the run's; 60]",
-        requiresArg: true,
-      })
-      .option("json", { type: "boolean", default: false, describe: "print JSON on stdout" })
-      .example("$0 check results/latest", "judge a run again, also one that was killed")
-      .example("$0 check etcd.log --model cas-register", "a history of Jepsen's")
+      .example("$0 check results/latest", "check a run again, even one that was killed")
+      .example("$0 check etcd.log --model cas-register", "check a Jepsen history")
       .example(
         "$0 check etcd.log --checker ladder --claims sequential",
-        "which consistency models hold, and whether that one does",
+        "show which consistency models hold, and require sequential consistency",
       )
       .example(
         "$0 check history.edn --checker rw-register --wfr-keys --consistency-models snapshot-isolation",
-        "transactions on registers, as Elle judges them",
+        "check register transactions, as Elle does",
       )
       .example(
         "tail -n +1 -f history.jsonl | $0 check -",
-        "judge it while it grows, until the first violation",
+        "check a growing history, and stop at the first violation",
       ),
   handler: async (argv) => {
     process.exitCode = await check(parseCheckFlags(argv));
   },
 };
 
-const assumption = (describe: string) => ({ type: "boolean", default: false, describe }) as const;
-
-/** Elle's names. */
-const ASSUMPTIONS = {
-  "wfr-keys": assumption(
-    "rw-register: take it that who reads a key and then writes it, writes later",
-  ),
-  "sequential-keys": assumption("rw-register: take it that each key is sequentially consistent"),
-  "linearizable-keys": assumption("rw-register: take it that each key is linearizable"),
-} as const;
-
-const BANK = {
-  "allow-negative-balances": { type: "boolean", describe: "bank: accounts may be overdrawn" },
-  "total-amount": { describe: "bank: the sum of all balances", requiresArg: true },
-} as const;
-
-const mapping = (describe: string) => ({ type: "string", requiresArg: true, describe }) as const;
-
-const MAPPINGS = {
-  field: mapping("NAME=FIELD: read NAME from a field of the file, as in key=register; repeatable"),
-  op: mapping("THEIRS=OURS: rename an operation of the file, as in increment=add; repeatable"),
+const FLAG_GROUPS = {
+  Checker: {
+    checker: valued(
+      "the checker to use [default: chosen from the data; for a run, all its checkers]",
+    ),
+    model: valued("the data type for the linearizable checker [default: chosen from the data]"),
+    claims: valued(
+      "consistency models that must hold, for ladder, set-full and counter [default: the run's claims]",
+    ),
+    initial: valued("the initial value or the initial balances, as JSON [default: null]"),
+    "nil-reads": valued(
+      "how to treat a read of null from a register that never holds null: unknown (skip it) or value (check it) [default: unknown]",
+    ),
+    "checker-timeout": valued(
+      "time limit for the checker, in seconds [default: the run's limit, or 60]",
+    ),
+  },
+  Input: {
+    format: valued(`${FORMAT_NAMES.join(", ")} [default: detected]`),
+    "key-in": valued(
+      "where the keys are: field, or value for [key value] pairs [default: detected]",
+    ),
+    field: valued(
+      "NAME=FIELD: read NAME from a field of the file, as in key=register; ignore=FIELD ignores a field (repeatable)",
+      { type: "string" },
+    ),
+    op: valued("OLD=NEW: rename an operation of the file, as in increment=add (repeatable)", {
+      type: "string",
+    }),
+  },
+  Transactions: {
+    "consistency-models": valued(
+      "transaction models that must hold [default: strict-serializable]",
+    ),
+    // These three flags have Elle's names.
+    "wfr-keys": toggle("rw-register: assume that writes follow reads within a transaction"),
+    "sequential-keys": toggle("rw-register: assume that each key is sequentially consistent"),
+    "linearizable-keys": toggle("rw-register: assume that each key is linearizable"),
+    "allow-negative-balances": { type: "boolean", describe: "bank: allow overdrawn accounts" },
+    "total-amount": valued("bank: the sum of all balances"),
+  },
+  Output: { json: toggle("print JSON on stdout") },
 } as const;
 
 async function check(flags: CheckFlags): Promise<ExitCode> {
-  // yargs makes an empty text of a lone dash.
+  // yargs parses a lone dash as an empty string.
   if (flags.history === "") return checkHistory(flags, null);
   if (!existsSync(flags.history))
     throw new UsageError(`There is no history at ${flags.history}`, {
-      hint: "Give the folder of a run, such as results/latest, or a history file.",
+      hint: "Give a run folder, such as results/latest, or a history file.",
     });
   const path = realpathSync(flags.history);
   const { checker, claims, consistencyModels } = flags;
-  const saysHow = [checker, claims, consistencyModels].some((flag) => flag !== undefined);
-  if (!saysHow && isRunFolder(path)) {
-    // Reports are much to load for those who check a file.
+  const selectsCheck = [checker, claims, consistencyModels].some((flag) => flag !== undefined);
+  if (!selectsCheck && isRunFolder(path)) {
+    // Imported lazily: the report code is slow to load, and checking a file does not need it.
     const { checkRun } = await import("../check/check-run.ts");
     return checkRun(path, flags);
   }

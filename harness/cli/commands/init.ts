@@ -10,28 +10,32 @@ import { print, say } from "../output.ts";
 
 export const initCommand: Command = {
   builder: (yargs) =>
-    yargs.example("$0 init", "in the folder of a Compose project, a package or a program"),
+    yargs.example(
+      "$0 init",
+      "write a configuration for the Compose project, package or program in this folder",
+    ),
   handler: () => {
     const found = lookAround(".", { env: process.env, warn: (text) => say(`Warning: ${text}`) });
     if (found.kind === "maelstrom") {
       print(
-        `${found.file} speaks Maelstrom's protocol, and needs no configuration:\n    npx faultline run --bin ./${shellWord(found.file)} -w broadcast\n`,
+        `${found.file} uses the Maelstrom protocol and needs no configuration. Run:\n    npx faultline run --bin ./${shellWord(found.file)} -w broadcast\n`,
       );
       return;
     }
     if (existsSync(CONFIG_FILE))
-      throw new UsageError(`${CONFIG_FILE} is there already`, {
-        hint: "docs/test-your-own-service.md says what a system needs; put yours in by hand.",
+      throw new UsageError(`${CONFIG_FILE} already exists`, {
+        hint: "Add your system to it by hand. See docs/test-your-own-service.md.",
       });
     const { system, text } = configurationFor(found);
     writeWhole(CONFIG_FILE, text);
-    print(`${CONFIG_FILE}: ${SEEN[found.kind]}\n    npx faultline run ${system} -w sessions\n`);
+    print(
+      `${CONFIG_FILE}: ${NEXT_STEPS[found.kind]}\n    npx faultline run ${system} -w sessions\n`,
+    );
   },
 };
 
-const SEEN: Readonly<Record<Exclude<Surroundings["kind"], "maelstrom">, string>> = {
-  project:
-    "the services of your Compose project. Is `client` what they understand? Then, when they are up:",
-  program: "your program, as it is started. Is `client` what it understands? Then:",
-  nothing: "an example with a mistake, as there is no program here yet. See it fail:",
+const NEXT_STEPS: Readonly<Record<Exclude<Surroundings["kind"], "maelstrom">, string>> = {
+  project: "created for your Compose services. Adapt `client` to their API, start them, and run:",
+  program: "created for your program. Adapt `client` to its API, and run:",
+  nothing: "created with a buggy example, because no program was found. To see it fail, run:",
 };

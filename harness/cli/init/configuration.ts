@@ -7,32 +7,32 @@ export interface Configuration {
   readonly text: string;
 }
 
-/** One that runs as it stands: what it cannot know is guessed, and says so. */
+/** Generates a runnable configuration. Its comments point out the values that are guesses. */
 export function configurationFor(
   found: Exclude<Surroundings, { readonly kind: "maelstrom" }>,
 ): Configuration {
   switch (found.kind) {
     case "project":
       return configuration(found.project, [
-        `// The services of ${found.file}, as they run: docker compose up -d comes first. They are cut off from each other, killed and`,
-        "// paused, never removed, and left as they were.",
-        ...(found.others.length > 0 ? [`// Not among them: ${found.others.join(", ")}.`] : []),
+        `// The services of ${found.file}. Start them first with: docker compose up -d`,
+        "// Faultline partitions, kills and pauses the containers. It never removes them, and restores them afterward.",
+        ...(found.others.length > 0 ? [`// Not tested: ${found.others.join(", ")}.`] : []),
         `existing: { project: ${text(found.project)}, services: [${found.services.map(text).join(", ")}] },`,
         `port: ${found.port}, // in the container`,
       ]);
     case "program":
       return configuration("my-service", [
-        `// From ${found.from}. Each node is a process of its own, which is told its port by the variable PORT.`,
+        `// From ${found.from}. Each node is a separate process that gets its port in the PORT variable.`,
         `command: () => [${found.command.map(text).join(", ")}],`,
-        ...TOLD,
+        ...PORT_AND_ENV,
       ]);
     case "nothing":
       return configuration(
         "my-service",
         [
-          "// An example with a mistake, to be replaced by your own program: each node keeps its values for itself, so reads are stale.",
+          "// Replace this example with your program. It has a bug: nodes do not replicate writes, so reads are stale.",
           'command: () => ["node", "--eval", STORE],',
-          ...TOLD,
+          ...PORT_AND_ENV,
         ],
         EXAMPLE,
       );
@@ -41,8 +41,8 @@ export function configurationFor(
   }
 }
 
-const TOLD = [
-  "port: 8080, // of containers; processes get a free one each",
+const PORT_AND_ENV = [
+  "port: 8080, // for containers; each local process gets a free port",
   "env: ({ name, port, nodes }) => ({",
   "  PORT: String(port),",
   "  NODE: name,",
@@ -71,7 +71,7 @@ export default defineConfig({
   systems: {
     ${text(system)}: {
 ${own}
-      // How clients speak to a node: change it to what your service understands. Which workload asks for which methods:
+      // Adapt this client to your service's API. To see which methods each workload needs, run:
       // npx faultline list workloads
       client: class {
         constructor(private readonly node: { url: string }) {}
@@ -82,7 +82,7 @@ ${own}
           return JSON.parse(await response.text());
         }
         async write(key: string, value: unknown) {
-          // What throws may or may not have happened; what returns has.
+          // Returning means that the write took effect. Throwing means that its outcome is unknown.
           const response = await fetch(\`\${this.node.url}/\${key}\`, { method: "PUT", body: JSON.stringify(value) });
           if (!response.ok) throw new Error(\`status \${response.status}\`);
         }

@@ -4,19 +4,19 @@ import { messageOf, UsageError } from "../../core/errors.ts";
 import { isMapping, type Mapping } from "./compose-files.ts";
 import { composeProjectIn, type Shell } from "./compose-project.ts";
 
-/** What a folder has that can be tested. */
+/** The testable system that was detected in a folder. */
 export type Surroundings =
   | {
       readonly kind: "project";
       readonly file: string;
       readonly project: string;
-      /** Those that are alike, or all that can be reached. */
+      /** The services with the same image or build, or else all services with a port. */
       readonly services: readonly string[];
       readonly others: readonly string[];
       readonly port: number;
     }
   | { readonly kind: "program"; readonly from: string; readonly command: readonly string[] }
-  /** It speaks Maelstrom's protocol, and needs no configuration. */
+  /** A program that uses the Maelstrom protocol and needs no configuration. */
   | { readonly kind: "maelstrom"; readonly file: string }
   | { readonly kind: "nothing" };
 
@@ -27,9 +27,9 @@ const INTERPRETERS: Readonly<Record<string, string>> = {
   rb: "ruby",
 };
 const PROGRAM = /^(?:server|main|app|index|node)\.(js|mjs|py|rb)$/;
-const USUAL_PORT = 8_080;
+const DEFAULT_PORT = 8_080;
 
-/** A Compose project first: it runs already. Then what package.json starts, then a program with a usual name. */
+/** Looks for a Compose project, then a start script in package.json, then a program with a common name. */
 export function lookAround(folder: string, shell: Shell): Surroundings {
   return projectIn(folder, shell) ?? startOf(folder) ?? programIn(folder) ?? { kind: "nothing" };
 }
@@ -52,7 +52,7 @@ function projectIn(folder: string, shell: Shell): Surroundings | null {
   const port = nodes.map(([, service]) => portOf(service)).find((it) => it !== null);
   if (port === undefined)
     shell.warn(
-      `${project.file} gives no TCP port for ${names.join(", ")}. Replace port ${USUAL_PORT} in the configuration with the right one.`,
+      `${project.file} gives no TCP port for ${names.join(", ")}. Replace port ${DEFAULT_PORT} in the configuration with the right one.`,
     );
   return {
     kind: "project",
@@ -60,7 +60,7 @@ function projectIn(folder: string, shell: Shell): Surroundings | null {
     project: project.name,
     services: names,
     others: all.map(([service]) => service).filter((service) => !names.includes(service)),
-    port: port ?? USUAL_PORT,
+    port: port ?? DEFAULT_PORT,
   };
 }
 
@@ -92,7 +92,7 @@ function startOf(folder: string): Surroundings | null {
   if (!existsSync(file)) return null;
   const start = startScriptIn(file);
   if (typeof start !== "string") return null;
-  // What needs no shell is started without npm, and ends at once when it is killed.
+  // A command that needs no shell is started without npm, so that a kill takes effect immediately.
   const isPlain = /^(?:node|bun|deno|tsx) [\w./ =-]+$/.test(start);
   const command = isPlain ? start.split(" ") : ["npm", "start", "--silent"];
   return { kind: "program", from: "package.json", command };

@@ -1,7 +1,7 @@
 import type { Clock } from "../clock.ts";
 import { NS_PER_MS } from "../ids.ts";
 
-/** A clock that stands still until it is told. */
+/** A clock that moves only when `advance` is called. */
 export function manualClock(): Clock & { advance(ms: number): void } {
   let time = 0;
   let timers: { at: number; run: () => void }[] = [];

@@ -15,9 +15,8 @@ const END_OF_SESSION = /^=+$/;
 type Transaction = SessionTransaction & { readonly operations: MicroOperation[] };
 
 /**
- * The text format of AWDIT: `r key value` and `w key value`, a line of dashes between transactions, one of equals signs
- * between sessions. A read of 0 is a read of the write of 0 where the file has one, and otherwise found the key unwritten: its
- * value becomes null.
+ * AWDIT's text format: `r key value` and `w key value`, with a line of dashes between transactions and a line of equals
+ * signs between sessions. Keys are initially 0: see `withoutInitialZeros`.
  */
 export const awdit: Format = {
   name: "awdit",
@@ -51,6 +50,6 @@ function operationIn(text: string, line: number, file: string): MicroOperation {
   const { f, key = "", value = "" } = OPERATION.exec(text)?.groups ?? {};
   if (f === "r" || f === "w") return [f, exactNumber(key), exactNumber(value)];
   throw new UsageError(`${file}:${line}: ${text.slice(0, 120)}`, {
-    hint: "A line is 'r key value' or 'w key value' with whole numbers, ----- between transactions or ===== between sessions.",
+    hint: "Each line must be 'r key value' or 'w key value' with integers, ----- between transactions, or ===== between sessions.",
   });
 }

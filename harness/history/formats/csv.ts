@@ -27,7 +27,7 @@ export const csv: Format = {
 export const tsv: Format = {
   ...csv,
   name: "tsv",
-  summary: "the same with tabs",
+  summary: "a table with a header row, and tabs between the cells",
   recognises: (beginning, names) => delimiterOf(beginning, names) === "\t",
 };
 

@@ -12,7 +12,7 @@ const END_OF_SESSION = /^\s*-+\s*$/;
 const TRANSACTION = /\s*\[(?<events>[^[\]]*)\](?<aborted>!?)\s*/y;
 const EVENT = /^(?<key>\w+)(?:(?<f>:=|==)(?<value>\d+)|==\?)$/;
 
-/** The text format of dbcop, `.hist`: `[x:=1 y==2] [x==?]!`, with dashes between sessions and a `!` behind what was rolled back. */
+/** dbcop's `.hist` format: `[x:=1 y==2] [x==?]!`, with dashes between sessions and `!` after an aborted transaction. */
 export const dbcopText: Format = {
   name: "dbcop-text",
   summary: "[x:=1 y==2], the .hist files of dbcop",
@@ -35,7 +35,8 @@ function transactionsIn(text: string, line: number, file: string): readonly Sess
     TRANSACTION.lastIndex = at;
     const groups = TRANSACTION.exec(text)?.groups;
     const operations = (groups?.events ?? "").trim().split(/\s+/).map(operationOf);
-    if (groups === undefined || operations.includes(null)) throw wrong(file, line, text.slice(at));
+    if (groups === undefined || operations.includes(null))
+      throw syntaxError(file, line, text.slice(at));
     transactions.push({
       line,
       operations: operations as readonly MicroOperation[],
@@ -53,8 +54,8 @@ function operationOf(event: string): MicroOperation | null {
   return [f === ":=" ? "w" : "r", key, exactNumber(value)];
 }
 
-function wrong(file: string, line: number, text: string): UsageError {
+function syntaxError(file: string, line: number, text: string): UsageError {
   return new UsageError(`${file}:${line}: ${text.slice(0, 120)}`, {
-    hint: "A transaction is [x:=1 y==2 z==?]: writes, reads, and reads of what nobody wrote.",
+    hint: "Write a transaction as [x:=1 y==2 z==?]: a write, a read, and a read of an unwritten key.",
   });
 }

@@ -10,8 +10,8 @@ import {
 import { parsed } from "./json.ts";
 
 /**
- * The JSON of dbcop: sessions, which are arrays of transactions `{"events": [...], "committed": true}`, by themselves or as the
- * `data` of an object.
+ * dbcop's JSON format: an array of sessions, at the top level or in the `data` member of an object. Each session is an
+ * array of transactions `{"events": [...], "committed": true}`.
  */
 export const dbcop: Format = {
   name: "dbcop",
@@ -39,10 +39,10 @@ export const dbcop: Format = {
 function transactionOf(value: Json, line: number, file: string): SessionTransaction {
   const { committed, events } = isObject(value) ? value : {};
   if (!Array.isArray(events) || typeof committed !== "boolean")
-    throw wrong(`${file}:${line}: not a transaction`, value);
+    throw shapeError(`${file}:${line}: not a transaction`, value);
   const operations = (events as readonly Json[]).map((event) => {
     const operation = operationOf(event);
-    if (operation === null) throw wrong(`${file}:${line}: not an event`, event);
+    if (operation === null) throw shapeError(`${file}:${line}: not an event`, event);
     return operation;
   });
   return { line, operations, isAborted: !committed };
@@ -65,8 +65,8 @@ function isObject(value: Json | undefined): value is JsonObject {
   return typeof value === "object" && value !== null && !isJsonArray(value);
 }
 
-function wrong(problem: string, value: Json): UsageError {
+function shapeError(problem: string, value: Json): UsageError {
   return new UsageError(`${problem}: ${canonicalJson(value).slice(0, 120)}`, {
-    hint: 'A transaction of dbcop is {"events":[{"Write":{"variable":0,"version":1}}],"committed":true}.',
+    hint: 'A dbcop transaction looks like {"events":[{"Write":{"variable":0,"version":1}}],"committed":true}.',
   });
 }

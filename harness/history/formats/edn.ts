@@ -3,11 +3,8 @@ import { fieldNamed } from "../reading/records/field-names.ts";
 import { ednEntries } from "./edn/edn-entries.ts";
 
 /**
- * Histories of Jepsen, Knossos and Elle: one vector or list of operations, or one operation after another, each a map or a
- * tagged record.
- *
- * Examples of Elle leave out what it does not need: without `:f` an operation is a transaction, and all without `:process`
- * are those of one client.
+ * Jepsen, Knossos and Elle histories: a vector, list or plain sequence of operations, each a map or a tagged record.
+ * Elle's examples omit fields: an operation without `:f` is a transaction, and all without `:process` belong to one client.
  */
 export const edn: Format = {
   name: "edn",

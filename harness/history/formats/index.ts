@@ -10,7 +10,7 @@ import { jsonl } from "./jsonl.ts";
 import { plume } from "./plume.ts";
 import { porcupine } from "./porcupine.ts";
 
-/** All formats, in the order in which they are asked whether a text is theirs. */
+/** All formats, in detection order. */
 export const FORMATS: readonly Format[] = [
   csv,
   tsv,

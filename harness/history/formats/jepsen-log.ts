@@ -22,12 +22,11 @@ import {
 import { Printings } from "./jepsen/printings.ts";
 
 /**
- * What Jepsen prints while it runs, its `jepsen.log`, and its `history.txt`: process, type, function, value and error, with
- * tabs between them, and a header before them where they came through a logger. Other lines are passed over, unless they look
- * like a broken operation.
+ * Jepsen's console output, `jepsen.log` and `history.txt`: tab-separated process, type, function, value and error, after an
+ * optional logger prefix. Other lines are ignored, unless they look like a malformed operation.
  *
- * Versions until 2015 (`jepsen.util - 0`) tested registers alone, and had another habit: an error takes the place of the value,
- * and a cas that failed without one compared and found another value. Elsewhere a failed operation says nothing.
+ * Versions until 2015 (`jepsen.util - 0`) tested only registers and print an error in place of the value. In those logs, a
+ * failed cas without an error found a different value. In all other logs, a failed operation carries no information.
  */
 export const jepsenLog: Format = {
   name: "jepsen-log",
@@ -38,7 +37,7 @@ export const jepsenLog: Format = {
   read: (sink) => new JepsenLogReader(sink),
 };
 
-/** The options of a test and what sets up its nodes may be longer than the beginning of the text. */
+/** Test options and node setup can fill the whole sample that is used for format detection. */
 const LOGGED = /\b(?:DEBUG|INFO|WARN|ERROR)\b.*\bjepsen\.\w/;
 
 function isOperation(line: string): boolean {
@@ -49,13 +48,13 @@ function isOperation(line: string): boolean {
 class JepsenLogReader implements TextReader {
   readonly #sink: EntrySink;
   readonly #printings: Printings;
-  readonly #asked = new Map<string, Json | undefined>();
+  readonly #invokedValues = new Map<string, Json | undefined>();
   readonly #lines = byLines((text, line) => this.#readLine(text, line));
   #firstMs: number | undefined;
   #endsInLine = true;
-  /** Whether the line that is read is the last, and has no line end: its writer may have been killed. */
-  #isCut = false;
-  /** The most characters that a number or a keyword had as a value. */
+  /** Whether the current line is the last and has no newline, so its writer may have been killed. */
+  #isUnterminated = false;
+  /** The length of the longest number or keyword value so far. */
   #longestWord = 0;
   #isFound = false;
 
@@ -70,19 +69,20 @@ class JepsenLogReader implements TextReader {
   }
 
   end(): void {
-    this.#isCut = !this.#endsInLine;
+    this.#isUnterminated = !this.#endsInLine;
     this.#lines.end();
     if (this.#isFound) return;
-    throw new UsageError(`${this.#sink.file}: no operation in it`, {
+    throw new UsageError(`${this.#sink.file}: no operations found`, {
       hint: "Lines of a Jepsen log end in: process :type :f value. Name the right format with --format.",
     });
   }
 
   #readLine(text: string, line: number): void {
     const operation =
-      operationLine(text) ?? (this.#isCut && BEGINNING.test(text) ? "broken" : null);
+      operationLine(text) ??
+      (this.#isUnterminated && PARTIAL_OPERATION.test(text) ? "broken" : null);
     if (operation === null) this.#printings.prose(text);
-    else if (operation === "broken" || (this.#isCut && operation.rest === ""))
+    else if (operation === "broken" || (this.#isUnterminated && operation.rest === ""))
       this.#broken(text, line);
     else if (this.#printings.isRepeated(operation, line)) this.#sink.setAside(PRINTED_AGAIN, line);
     else this.#enter(operation, text, line);
@@ -90,8 +90,8 @@ class JepsenLogReader implements TextReader {
 
   #enter(operation: OperationLine, text: string, line: number): void {
     const { f, header, process, type } = operation;
-    if (this.#mayGoOn(operation)) {
-      this.#sink.setAside(HALF_WORD, line);
+    if (this.#mayBeTruncated(operation)) {
+      this.#sink.setAside(TRUNCATED_VALUE, line);
       return;
     }
     const found = this.#valueAndError(operation);
@@ -109,7 +109,7 @@ class JepsenLogReader implements TextReader {
           hint: "If the file is a table, give it a header row with tabs between the names, such as: process type f key value.",
         },
       );
-    if (type === "invoke") this.#asked.set(process, value);
+    if (type === "invoke") this.#invokedValues.set(process, value);
     const time = this.#timeOf(header);
     this.#sink.entry({
       line,
@@ -124,11 +124,11 @@ class JepsenLogReader implements TextReader {
     });
   }
 
-  /** Whether the value may be the beginning of a longer one: 3 of 31, at the end of a file without a line end. */
-  #mayGoOn({ process, rest, type }: OperationLine): boolean {
+  /** Whether the last value of a file without a final newline could be truncated, such as 3 for 31. */
+  #mayBeTruncated({ process, rest, type }: OperationLine): boolean {
     const isValue = (type === "ok" || type === "invoke") && !process.startsWith(":");
-    if (!isValue || !WORD.test(rest) || WHOLE_WORDS.includes(rest)) return false;
-    if (this.#isCut) return rest.length < this.#longestWord || /^[a-z]/i.test(rest);
+    if (!isValue || !WORD.test(rest) || LITERALS.includes(rest)) return false;
+    if (this.#isUnterminated) return rest.length < this.#longestWord || /^[a-z]/i.test(rest);
     this.#longestWord = Math.max(this.#longestWord, rest.length);
     return false;
   }
@@ -143,7 +143,8 @@ class JepsenLogReader implements TextReader {
     if (found === null) return isEnd ? { error: rest } : null;
     const { error, value } = found;
     if (error !== "") return { value, error: plainWords(errorIn(error, file)) };
-    const isError = isEnd && typeof value === "string" && value !== this.#asked.get(process);
+    const isError =
+      isEnd && typeof value === "string" && value !== this.#invokedValues.get(process);
     if (isError) return { error: plainWords(value) };
     const isComparison = type === "fail" && f === ":cas" && header.endsWith("-");
     return isComparison ? { value, error: "precondition-failed" } : { value };
@@ -156,37 +157,37 @@ class JepsenLogReader implements TextReader {
   }
 
   #broken(text: string, line: number): void {
-    if (!this.#isCut) throw brokenLine(this.#sink.file, line, text);
+    if (!this.#isUnterminated) throw brokenLine(this.#sink.file, line, text);
     this.#sink.setAside(TORN_LINE, line);
   }
 }
 
 interface ValueAndError {
-  /** Left out: it is that of the invocation. */
+  /** Default: the invocation's value. */
   readonly value?: Json;
   readonly error?: Json;
 }
 
-/** Of an operation: its process, and not all of its type. */
-const BEGINNING = /(?:^\s*|[-:]\s+)\d+\s*:?[a-z]*$/;
+/** The start of an operation line: a process and an incomplete type. */
+const PARTIAL_OPERATION = /(?:^\s*|[-:]\s+)\d+\s*:?[a-z]*$/;
 
 const WORD = /^[^\s"()[\]{}]+$/;
-const WHOLE_WORDS = ["nil", "true", "false"];
+const LITERALS = ["nil", "true", "false"];
 
-const HALF_WORD = {
-  what: "value that may be cut short",
-  why: "its line is the last and has no line end, and other values are longer; with a line end behind it, it is judged",
+const TRUNCATED_VALUE = {
+  what: "possibly truncated value",
+  why: "the last line has no newline, and other values are longer; add a newline to have it checked",
   mayHide: true,
 };
 
 const PRINTED_AGAIN = {
-  what: "operation that is printed again",
-  why: "Jepsen prints the history once more when it has judged it",
+  what: "repeated operation",
+  why: "Jepsen prints the history again after its analysis",
   mayHide: false,
 };
 
 function brokenLine(file: string, line: number, text: string): UsageError {
   return new UsageError(`${file}:${line}: not an operation: ${text.trim().slice(0, 120)}`, {
-    hint: "An operation is: process :type :f value, with tabs between them, and an error behind them. The value is EDN.",
+    hint: "An operation line has a process, :type, :f, an EDN value and an optional error, separated by tabs.",
   });
 }

@@ -6,7 +6,7 @@ import { jsonIn, recordOfJson } from "../reading/json-entry.ts";
 import { JsonScanner } from "../reading/json-scanner.ts";
 import { RecordReader } from "../reading/records/record-reader.ts";
 
-/** Operations as JSON objects in one array, or one after another, on as many lines as each takes. */
+/** JSON objects in one array or in sequence. An object can span several lines. */
 export const json: Format = {
   name: "json",
   summary: "one array of operations, as elle-cli takes them, or objects on several lines",
@@ -50,6 +50,6 @@ export function parsed(text: string, line: number, file: string): Json {
   if (!(value instanceof SyntaxError)) return value;
   throw new UsageError(`${file}:${line}: ${value.message}\n  ${text.slice(0, 200)}`, {
     cause: value,
-    hint: "This is not JSON. Name the right format with --format.",
+    hint: "The file is not valid JSON. Name its format with --format.",
   });
 }

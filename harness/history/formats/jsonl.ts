@@ -5,10 +5,10 @@ import { JsonScanner } from "../reading/json-scanner.ts";
 import { RecordReader } from "../reading/records/record-reader.ts";
 import { endsWithinJson, TORN_LINE } from "../reading/torn-line.ts";
 
-/** One JSON object a line: what runs record, and what most programs write first. */
+/** JSON Lines, the format that runs write. */
 export const jsonl: Format = {
   name: "jsonl",
-  summary: "one JSON object a line, as in the history.jsonl of runs",
+  summary: "one JSON object per line, as in a run's history.jsonl",
   hasFields: true,
   recognises: (beginning) => /^\s*(?:\{\s*(?:"|\}|$)|$)/.test(beginning),
   read: (sink, names) => new LineReader(sink, names),
@@ -16,7 +16,7 @@ export const jsonl: Format = {
 
 const CARRIAGE_RETURN = 0x0d;
 
-/** A line that is no JSON: cut short where it is the last one, and wrong where another follows. */
+/** A line with invalid JSON. It counts as truncated if it is the last line, and is an error otherwise. */
 interface Torn {
   readonly text: string;
   readonly line: number;
@@ -56,7 +56,7 @@ class LineReader implements TextReader {
     this.#line++;
     this.#read(last, 0, last.length);
     if (this.#torn !== null) {
-      if (!endsWithinJson(this.#torn.text)) throw this.#wrong(this.#torn);
+      if (!endsWithinJson(this.#torn.text)) throw this.#lineError(this.#torn);
       this.#sink.setAside(TORN_LINE, this.#torn.line);
     }
     this.#records.end();
@@ -68,15 +68,15 @@ class LineReader implements TextReader {
 
   #read(text: string, begin: number, lineEnd: number): void {
     if (this.#torn !== null && text.slice(begin, lineEnd).trim() !== "")
-      throw this.#wrong(this.#torn);
+      throw this.#lineError(this.#torn);
     const end = text.charCodeAt(lineEnd - 1) === CARRIAGE_RETURN ? lineEnd - 1 : lineEnd;
     const scanner = this.#scanner;
     const entry = this.#records.mayScan ? scanner.entry(text, begin, this.#line) : null;
     if (entry === null || scanner.at !== end || !this.#records.takeScanned(entry, scanner.index))
-      this.#readStrange(text.slice(begin, end));
+      this.#parseLine(text.slice(begin, end));
   }
 
-  #readStrange(text: string): void {
+  #parseLine(text: string): void {
     if (text.trim() === "") return;
     const { file } = this.#sink;
     const value = jsonIn(text);
@@ -87,7 +87,7 @@ class LineReader implements TextReader {
     this.#records.take(recordOfJson(value, this.#line, file), this.#line);
   }
 
-  #wrong({ line, problem, text }: Torn): UsageError {
+  #lineError({ line, problem, text }: Torn): UsageError {
     return notAnOperation(this.#sink.file, line, problem, text);
   }
 }

@@ -11,14 +11,14 @@ import {
 const OPERATION =
   /^(?<f>[rw])\(\s*(?<key>\d+)\s*,\s*(?<value>\d+)\s*,\s*(?<session>\d+)\s*,\s*(?<transaction>-?\d+)\s*\)$/;
 
-/** Stands for the transaction of a write that was rolled back. */
+/** The transaction ID of aborted writes. */
 const ABORTED = "-1";
 
 type Transaction = SessionTransaction & { readonly operations: MicroOperation[] };
 
 /**
- * The text format of PolySI and Plume, which AWDIT writes unless told otherwise: `w(key,value,session,transaction)`, one
- * operation a line. Keys hold 0 before anybody writes.
+ * The text format of PolySI and Plume, and AWDIT's default output: one `w(key,value,session,transaction)` per line.
+ * Keys are initially 0.
  */
 export const plume: Format = {
   name: "plume",
@@ -62,6 +62,6 @@ function partsOf(text: string, line: number, file: string): Parts {
   const isKnown = groups !== undefined && /^(?:\d+|-1)$/.test(groups.transaction);
   if (isKnown) return groups;
   throw new UsageError(`${file}:${line}: ${text.slice(0, 120)}`, {
-    hint: "A line is r(key,value,session,transaction) or w(...) with whole numbers; transaction -1 is one that was rolled back.",
+    hint: "Each line must be r(key,value,session,transaction) or w(...) with integers. Transaction -1 means aborted.",
   });
 }

@@ -9,7 +9,7 @@ const OPERATIONS = ["get", "put", "append", "delete"];
 /** The key-value histories of Porcupine's test data: EDN with `:f` get, put or append, a `:key`, and strings as values. */
 export const porcupine: Format = {
   name: "porcupine",
-  summary: "maps of :f :get, :put or :append with a :key, as Porcupine's tests have them",
+  summary: "maps of :f :get, :put or :append with a :key, as in Porcupine's test data",
   recognises(beginning, { fields, ops }) {
     if (Object.keys({ ...fields, ...ops }).length > 0) return false;
     const [first = ""] = beginning.trimStart().split("\n", 1);
@@ -22,7 +22,7 @@ export const porcupine: Format = {
         file: sink.file,
         entry(entry) {
           const isKnown = OPERATIONS.includes(entry.f) && entry.key !== undefined;
-          if (!isKnown && entry.process !== NEMESIS) throw foreign(entry, sink.file);
+          if (!isKnown && entry.process !== NEMESIS) throw unsupportedOperation(entry, sink.file);
           sink.entry(entry);
         },
         setAside: (kind, line) => sink.setAside(kind, line),
@@ -32,7 +32,7 @@ export const porcupine: Format = {
     ),
 };
 
-function foreign({ f, key, line }: Entry, file: string): UsageError {
+function unsupportedOperation({ f, key, line }: Entry, file: string): UsageError {
   const where = key === undefined ? "without a key" : `of key ${canonicalJson(key)}`;
   return new UsageError(`${file}:${line}: the operation is '${f}' ${where}`, {
     hint: "Porcupine's files hold get, put and append with a :key. Try --format edn.",

@@ -3,37 +3,37 @@ import { isJsonArray, type Json } from "../../core/json.ts";
 import type { SetAsideTally } from "../../core/set-aside.ts";
 import type { NamedEntry } from "./processes.ts";
 
-const WITHOUT_BEGINNING = {
-  what: "operation without a beginning",
-  why: "it is taken to have begun as early as its process could, so nothing is judged by what ended before it began",
+const MISSING_INVOCATION = {
+  what: "completion without an invocation",
+  why: "it is assumed to start as early as its process allows, so its real-time order after other operations is not checked",
   mayHide: false,
 };
 
 /**
- * Gives operations of which only the end is recorded a beginning: right behind what their process did before. Whoever ended before
- * that certainly came first, so no violation is made up. That is done where a history has nothing but ends, and for ends that say
- * that nobody knows; any other end without a beginning is left for the history to refuse: lines may be missing.
+ * Adds an invocation for each completion that lacks one, right after the previous line of the same process. That is the
+ * earliest possible start, so it cannot cause a false violation. This applies to histories with only completions, and to
+ * `info` completions. `History` rejects any other unmatched completion, because lines may be missing.
  *
- * @returns the same array where nothing had to be done.
+ * @returns the same array if nothing was added.
  */
 export function withBeginnings(
   entries: readonly NamedEntry[],
   tally: SetAsideTally,
 ): readonly NamedEntry[] {
-  const hasBeginnings = entries.some(
+  const hasInvocations = entries.some(
     ({ process, type }) => process !== NEMESIS && type === "invoke",
   );
   const latest = new Map<Process, { readonly at: number; readonly isOpen: boolean }>();
-  const begun = new Map<number, NamedEntry[]>();
+  const added = new Map<number, NamedEntry[]>();
   entries.forEach((entry, at) => {
     const { line, process, type, value } = entry;
     if (process === NEMESIS) return;
     const last = latest.get(process);
     const isMissing = type !== "invoke" && last?.isOpen !== true;
-    if (isMissing && (!hasBeginnings || type === "info")) {
-      const behind = last?.at ?? -1;
-      const time = entries[Math.max(behind, 0)]?.time;
-      const beginning: NamedEntry = {
+    if (isMissing && (!hasInvocations || type === "info")) {
+      const after = last?.at ?? -1;
+      const time = entries[Math.max(after, 0)]?.time;
+      const invocation: NamedEntry = {
         line,
         arrayIndex: entry.arrayIndex,
         process,
@@ -43,19 +43,19 @@ export function withBeginnings(
         ...(entry.key !== undefined && { key: entry.key }),
         ...(time !== undefined && { time }),
       };
-      begun.set(behind, [...(begun.get(behind) ?? []), beginning]);
-      tally.add(WITHOUT_BEGINNING, line);
+      added.set(after, [...(added.get(after) ?? []), invocation]);
+      tally.add(MISSING_INVOCATION, line);
     }
     latest.set(process, { at, isOpen: type === "invoke" });
   });
-  if (begun.size === 0) return entries;
+  if (added.size === 0) return entries;
   return [
-    ...(begun.get(-1) ?? []),
-    ...entries.flatMap((entry, at) => [entry, ...(begun.get(at) ?? [])]),
+    ...(added.get(-1) ?? []),
+    ...entries.flatMap((entry, at) => [entry, ...(added.get(at) ?? [])]),
   ];
 }
 
-/** What a transaction was asked, by what it answered; other values as they are. */
+/** Derives a transaction's request from its result by setting its reads to null. Other values are unchanged. */
 export function askedIn(value: Json): Json {
   if (!isArray(value) || !value.every((part) => isArray(part) && part.length === 3)) return value;
   return value.map((part) => {

@@ -6,10 +6,9 @@ import { refuseBinary } from "./binary-files.ts";
 import { encodingOf } from "./encoding.ts";
 
 /**
- * The text of a file in pieces, whatever people's programs made of it: packed by gzip, with a byte-order mark, in UTF-16, with
- * carriage returns alone as line ends.
+ * Decodes a file to chunks of text. Handles gzip, byte order marks, UTF-16, and bare carriage returns as line ends.
  *
- * @throws UsageError naming the cause where it is neither, and the first line with bytes that are no text.
+ * @throws UsageError for a binary file, a corrupt gzip stream, or invalid bytes.
  */
 export async function* decodeText(
   bytes: AsyncIterable<Uint8Array>,
@@ -44,13 +43,10 @@ function decoded(
   try {
     return chunk === undefined ? decoder.decode() : decoder.decode(chunk, { stream: true });
   } catch (cause) {
-    throw new UsageError(
-      `${file}: after line ${line} there are bytes that are no ${decoder.encoding.toUpperCase()} text`,
-      {
-        cause,
-        hint: "Save it as UTF-8: `iconv -f WINDOWS-1252 -t UTF-8`, where that is what wrote it.",
-      },
-    );
+    throw new UsageError(`${file}: invalid ${decoder.encoding.toUpperCase()} after line ${line}`, {
+      cause,
+      hint: "Convert the file to UTF-8, for example with `iconv -f WINDOWS-1252 -t UTF-8`.",
+    });
   }
 }
 
@@ -71,7 +67,7 @@ async function* unpacked(
   }
 }
 
-/** @throws UsageError where the archive is damaged. */
+/** @throws UsageError if the gzip stream is corrupt. */
 async function* gunzipped(
   chunks: AsyncIterable<Uint8Array>,
   file: string,
@@ -84,14 +80,14 @@ async function* gunzipped(
   } catch (cause) {
     if (!(cause instanceof Error && "code" in cause && String(cause.code).startsWith("Z_")))
       throw cause;
-    throw new UsageError(`${file} is packed by gzip, and damaged: ${cause.message}`, {
+    throw new UsageError(`${file} is a corrupt gzip file: ${cause.message}`, {
       cause,
-      hint: "Was it copied or downloaded whole? `gzip -dc` unpacks what there is of it.",
+      hint: "Check that it was copied or downloaded completely. `gzip -dc` extracts the readable part.",
     });
   }
 }
 
-/** Enough bytes to tell the encoding by. */
+/** Reads enough bytes to detect the encoding. */
 async function beginning(chunks: AsyncIterator<Uint8Array>): Promise<Uint8Array> {
   let first: Uint8Array = Buffer.alloc(0);
   while (first.length < 4) {
@@ -102,7 +98,7 @@ async function beginning(chunks: AsyncIterator<Uint8Array>): Promise<Uint8Array>
   return first;
 }
 
-/** A stream reads ahead, and chunks are good only until the next one. */
+/** Streams read ahead, but each chunk is valid only until the next one is read. */
 async function* copied(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   for await (const chunk of chunks) yield Buffer.from(chunk);
 }

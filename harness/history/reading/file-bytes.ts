@@ -1,12 +1,9 @@
 import { closeSync, openSync, readSync } from "node:fs";
 
-/**
- * Texts of up to about 100 kB lie in the young generation: decoding is twenty times faster there than where each text needs
- * fresh pages of memory.
- */
+/** Strings of up to about 100 kB are allocated in V8's young generation, where decoding is twenty times faster. */
 const CHUNK_BYTES = 64 * 1_024;
 
-/** The bytes of a file, chunk by chunk. A chunk is good until the next one is asked for. */
+/** Reads a file in chunks. Each chunk is valid only until the next one is read. */
 export async function* fileBytes(path: string): AsyncGenerator<Uint8Array> {
   const file = openSync(path, "r");
   try {

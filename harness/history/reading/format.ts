@@ -2,23 +2,21 @@ import type { Json } from "../../core/json.ts";
 import type { OpType } from "../../core/op.ts";
 
 /**
- * A format that histories are read from. To add one: a file in `formats/` that exports its `Format`, a line in
- * `formats/index.ts` (the first that recognises a text reads it), and a row in `docs/histories.md`.
+ * A history file format. To add one, export its `Format` from a file in `formats/`, list it in `formats/index.ts` (the first
+ * format that recognizes a text reads it), and add a row to `docs/histories.md`.
  *
- * A format says what stands in a text, and nothing more. Bytes are decoded before it (`decode.ts`: gzip, byte-order
- * marks, UTF-16), and what all histories have in common comes after it (`history-builder.ts`: times made relative,
- * order, keys in values, pairing, processes named by a word). Values that JSON cannot carry are made by `core/exact.ts`.
+ * A format only parses. `decode.ts` runs before it (gzip, byte order marks, UTF-16). `history-builder.ts` runs after it
+ * (relative times, ordering, keys in values, pairing, named processes). `core/exact.ts` encodes values that JSON lacks.
  */
 export interface Format {
-  /** As `--format` names it. */
+  /** The value for `--format`. */
   readonly name: string;
-  /** What writes it, in a few words, for `--help` and error messages. */
+  /** A short description for `--help` and error messages. */
   readonly summary: string;
   /** Whether its records have named fields, which `--field` can map. */
   readonly hasFields?: true;
-  /** Whether the beginning of a text, up to 64 KiB of it, is of this format. */
+  /** Whether the first 64 KiB of a text are in this format. */
   recognises(beginning: string, names: Names): boolean;
-  /** Begins to read a text. */
   read(sink: EntrySink, names: Names): TextReader;
 }
 
@@ -33,23 +31,23 @@ export interface Names {
   readonly ops?: Readonly<Record<string, string>> | undefined;
 }
 
-/** Is given a text piece by piece, cut anywhere, so that files may be larger than memory. See {@link byLines}. */
+/** Receives a text in chunks that can be split anywhere, so files can be larger than memory. See {@link byLines}. */
 export interface TextReader {
   take(piece: string): void;
   /** No more text follows. */
   end(): void;
-  /** Called instead of `end` when the caller has seen enough. It may still refuse what was read. */
+  /** Called instead of `end` when the caller stops early. It can still reject what it has read. */
   stop?(): void;
 }
 
-/** Where a format puts what it finds, in the order of the file. */
+/** Receives the entries that a format parses, in file order. */
 export interface EntrySink {
   /** The name of the file, for `UsageError`s: `${file}:${line}: ...`. */
   readonly file: string;
   entry(entry: Entry): void;
-  /** Something that looks like a part of the history, and is left out. Prose between lines of a log is none. */
+  /** Reports something that looks like part of the history but is skipped. Ordinary log lines do not count. */
   setAside(kind: LeftOut, line: number): void;
-  /** The file does not tell what ended before something else began: the order of entries counts within each process alone. */
+  /** Declares that the file has no real-time order: entries are ordered only within each process. */
   withoutRealTime(): void;
 }
 
@@ -57,28 +55,31 @@ export interface EntrySink {
 export interface LeftOut {
   /** In the singular: `operation of another test`. */
   readonly what: string;
-  /** One sentence: why, and what would judge it. */
+  /** One sentence on why it is skipped and how to have it checked. */
   readonly why: string;
   readonly mayHide: boolean;
 }
 
-/** What a text says of one operation's beginning or end. */
+/** An invocation or completion as parsed from a file. */
 export interface Entry {
-  /** Where it begins in the file, from 1. */
+  /** The 1-based line on which the entry starts. */
   readonly line: number;
   /** See `Op.arrayIndex`. */
   readonly arrayIndex?: number | undefined;
-  /** A number, or the word that stands there, without a colon: `nemesis`. */
+  /** A number, or a name without its colon: `nemesis`. */
   readonly process: number | string;
   readonly type: OpType;
   readonly f: string;
-  /** Left out: keys may stand in the values, and are found there. */
+  /** If absent, the key may be inside the value: see `findKeys`. */
   readonly key?: Json | undefined;
-  /** Left out at an end: the value that the operation began with. */
+  /** Default for a completion: the invocation's value. */
   readonly value?: Json | undefined;
-  /** Nanoseconds since any moment, the same for the whole text. A bigint where a number would round it. If any has a fraction, all are seconds. */
+  /**
+   * Nanoseconds since any fixed origin, as a bigint if a number would round. If any time has a fraction, all are
+   * seconds.
+   */
   readonly time?: number | bigint | undefined;
-  /** The node that answered. */
+  /** The node that responded. */
   readonly node?: string | undefined;
   /** `precondition-failed` for a cas that found another value. */
   readonly error?: Json | undefined;
@@ -89,9 +90,7 @@ export interface Entry {
 }
 
 /**
- * Reads a text line by line: `visit` has each without its line end, and its number from 1.
- *
- * @param end is called after the last.
+ * Calls `visit` with each line, without its line end, and its 1-based number. Calls `end` after the last line.
  */
 export function byLines(
   visit: (line: string, lineNumber: number) => void,

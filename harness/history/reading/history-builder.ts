@@ -10,11 +10,11 @@ import { type NamedEntry, nameProcesses } from "./processes.ts";
 import { relativeTimes } from "./times.ts";
 
 export interface BuildOptions extends Names {
-  /** Where the keys are. Default: found out from the values. */
+  /** Where the keys are. Default: detected from the values. */
   readonly keyIn?: KeyIn | undefined;
 }
 
-/** Makes one history of what a format finds in a text: whatever is the same for all formats happens here. */
+/** Builds a history from parsed entries. All format-independent processing happens here. */
 export class HistoryBuilder implements EntrySink {
   readonly file: string;
   readonly #options: BuildOptions;
@@ -39,18 +39,18 @@ export class HistoryBuilder implements EntrySink {
     this.#hasRealTime = false;
   }
 
-  /** @throws UsageError where it cannot be told which key an operation is about. */
+  /** @throws UsageError if the location of the keys is ambiguous. */
   build(): History {
     const named = nameProcesses(this.#entries, this.file, this.#tally);
-    const whole = withBeginnings(named, this.#tally);
-    const hasRealTime = this.#hasRealTime && whole.length === named.length;
-    const keyed = findKeys(whole, this.file, this.#options.keyIn);
+    const paired = withBeginnings(named, this.#tally);
+    const hasRealTime = this.#hasRealTime && paired.length === named.length;
+    const keyed = findKeys(paired, this.file, this.#options.keyIn);
     const { hasTimes, times } = relativeTimes(keyed);
-    const asked = new Map<Process, Op>();
+    const invoked = new Map<Process, Op>();
     const ops: Op[] = [];
     const add = (entry: NamedEntry, time: TimeNs) => {
-      const op = opOf(entry, ops.length, time, asked.get(entry.process));
-      if (op.type === "invoke") asked.set(op.process, op);
+      const op = opOf(entry, ops.length, time, invoked.get(entry.process));
+      if (op.type === "invoke") invoked.set(op.process, op);
       ops.push(op);
     };
     if (!hasTimes || isInOrderOfTime(keyed, times))
@@ -60,12 +60,12 @@ export class HistoryBuilder implements EntrySink {
   }
 }
 
-/** An end that does not repeat the value is about the one that was asked for. */
-function opOf(entry: NamedEntry, index: number, time: TimeNs, asked: Op | undefined): Op {
+/** A completion without a value inherits the value of its invocation. */
+function opOf(entry: NamedEntry, index: number, time: TimeNs, invoked: Op | undefined): Op {
   const { error, f, line, node, observed, process, type } = entry;
-  const isSilent = entry.value === undefined;
-  const value = isSilent ? asked?.value : entry.value;
-  const key = entry.key === undefined && isSilent ? asked?.key : entry.key;
+  const lacksValue = entry.value === undefined;
+  const value = lacksValue ? invoked?.value : entry.value;
+  const key = entry.key === undefined && lacksValue ? invoked?.key : entry.key;
   return {
     index,
     time,

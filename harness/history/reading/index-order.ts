@@ -1,6 +1,6 @@
 import { UsageError } from "../../core/errors.ts";
 
-/** Watches the indexes that operations of a file have: where they do not grow, lines are in disorder or there twice. */
+/** Checks that the indexes in a file increase. Otherwise lines are out of order or duplicated. */
 export class IndexOrder {
   readonly #file: string;
   #latest = -1;
@@ -9,13 +9,13 @@ export class IndexOrder {
     this.#file = file;
   }
 
-  /** @throws UsageError for one that is not greater than those before it. */
+  /** @throws UsageError if the index is not greater than the previous one. */
   follow(index: number, line: number): void {
     if (index <= this.#latest)
       throw new UsageError(
         `${this.#file}:${line}: index ${index} does not come after index ${this.#latest} of the operation before`,
         {
-          hint: "Put the lines in the order in which they were recorded, each once, or leave out the indexes.",
+          hint: "Restore the recorded order and remove duplicate lines, or remove the indexes.",
         },
       );
     this.#latest = index;

@@ -2,8 +2,7 @@ import { canonicalJson } from "../../core/json.ts";
 import type { SessionTransaction } from "./sessions.ts";
 
 /**
- * The same sessions, where keys hold 0 before anybody writes: a read of 0 is a read of the write of 0 where the file has one,
- * and otherwise found the key unwritten. Its value becomes null.
+ * For formats whose keys are initially 0: converts a read of 0 to a read of null, unless the file writes 0 to that key.
  */
 export function withoutInitialZeros<T extends SessionTransaction>(
   sessions: readonly (readonly T[])[],

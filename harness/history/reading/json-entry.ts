@@ -2,13 +2,13 @@ import { UsageError } from "../../core/errors.ts";
 import { exactNumber } from "../../core/exact.ts";
 import { isJsonArray, type Json, type JsonObject } from "../../core/json.ts";
 
-const DEEPEST = 1_000;
+const MAX_DEPTH = 1_000;
 
-/** A text that JSON.parse might round a number of. */
+/** Matches numbers that JSON.parse might round. */
 const LONG_NUMBER = /(?:\d\.?){16}|\d[eE][+-]?\d{3}/;
 const STRING_OR_NUMBER = /"(?:[^"\\]|\\.)*"|-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?/g;
 
-/** JSON with all its numbers exact; an error where it is none. */
+/** Parses JSON without rounding numbers. Returns the error for invalid JSON. */
 export function jsonIn(text: string): Json | SyntaxError {
   try {
     return JSON.parse(LONG_NUMBER.test(text) ? withExactNumbers(text) : text) as Json;
@@ -24,24 +24,24 @@ function withExactNumbers(text: string): string {
   );
 }
 
-/** @throws UsageError for a value that is no object, or that is nested too deeply. */
+/** @throws UsageError if the value is not an object or is nested too deeply. */
 export function recordOfJson(value: Json, line: number, file: string): JsonObject {
   if (typeof value !== "object" || value === null || isJsonArray(value))
-    throw notAnOperation(file, line, "operation: it is no object", JSON.stringify(value));
-  if (isDeeperThan(value, DEEPEST))
-    throw new UsageError(`${file}:${line}: values nested more than ${DEEPEST} deep`, {
-      hint: "No checker goes down as deep. Is this a history?",
+    throw notAnOperation(file, line, "an operation must be an object", JSON.stringify(value));
+  if (isDeeperThan(value, MAX_DEPTH))
+    throw new UsageError(`${file}:${line}: values nested more than ${MAX_DEPTH} deep`, {
+      hint: "Checkers do not support such deep values. Check that this file is a history.",
     });
   return value;
 }
 
-/** Checkers go down into values by calls within calls, and a value nested without end would exhaust their stack. */
+/** Checkers recurse into values, so unlimited nesting would overflow the stack. */
 function isDeeperThan(value: Json, levels: number): boolean {
   if (typeof value !== "object" || value === null) return false;
   return levels === 0 || Object.values(value).some((inner) => isDeeperThan(inner, levels - 1));
 }
 
-/** @param text what stands there instead of one. */
+/** @param text the invalid line. */
 export function notAnOperation(
   file: string,
   line: number,

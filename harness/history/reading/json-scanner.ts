@@ -52,7 +52,7 @@ export class JsonScanner extends OperationScanner {
     return this.take(Code.closeBracket) ? elements : STRANGE;
   }
 
-  /** Takes this character, and a blank behind it. */
+  /** Consumes this character and an optional space after it. */
   #takeBefore(code: number): boolean {
     if (!this.take(code)) return false;
     this.take(Code.space);

@@ -8,10 +8,10 @@ export const KEY_PLACES = ["field", "value"] as const;
 export type KeyIn = (typeof KEY_PLACES)[number];
 
 /**
- * Takes keys out of values where they stand there: every value is a pair, and who reads asks with `[key nil]`.
+ * Extracts keys from values if the history stores them there: every value is a pair, and reads are invoked with `[key nil]`.
  *
- * @param keyIn what the user says; undefined: nothing.
- * @throws UsageError where both readings are possible, and where what the user says cannot be.
+ * @param keyIn the value of `--key-in`, if given.
+ * @throws UsageError if the history is ambiguous or contradicts `keyIn`.
  */
 export function findKeys(
   entries: readonly NamedEntry[],
@@ -28,7 +28,6 @@ export function findKeys(
   });
 }
 
-/** Where the keys of a history are. */
 function placeOfKeys(entries: readonly NamedEntry[], file: string): KeyIn {
   const search = new KeySearch();
   for (const entry of entries) {
@@ -39,20 +38,23 @@ function placeOfKeys(entries: readonly NamedEntry[], file: string): KeyIn {
   const reader = entries.find(({ f, type }) => (f === "read" || f === "cas") && type === "invoke");
   if (search.callCount === 0 || reader === undefined) return "field";
   throw new UsageError(
-    `${file}:${reader.line}: every value is a pair: it cannot be told whether ${canonicalJson(reader.value ?? null)} is a value, or a key and its value`,
+    `${file}:${reader.line}: every value is a pair, so ${canonicalJson(reader.value ?? null)} could be either a value or a key and its value`,
     {
-      hint: "Say --key-in value where values are [key value], and --key-in field where they are values.",
+      hint: "Use --key-in value if the pairs are [key value], or --key-in field if they are plain values.",
     },
   );
 }
 
-/** Finds out where keys are, entry by entry. */
+/** Detects where the keys are, one entry at a time. */
 export class KeySearch {
-  /** Whether somebody asked with `[key nil]` or `[key [nil nil]]`: so keys are in the values, unless some value is no pair. */
+  /**
+   * Whether an invocation had `[key nil]` or `[key [nil nil]]`. Keys are then in the values, unless some value is not a
+   * pair.
+   */
   isLikely = false;
   callCount = 0;
 
-  /** @returns null as long as that is not sure. */
+  /** @returns null while the location is undecided. */
   take({ f, key, process, type, value }: NamedEntry): KeyIn | null {
     if (process === NEMESIS || value === undefined) return null;
     const pair = keyAndValue(f, value);
@@ -62,7 +64,7 @@ export class KeySearch {
     if (type !== "invoke") return null;
     if (f === "cas" && pairOf(pair[1]) === null) return "field";
     this.callCount++;
-    if (pair[0] !== null && isQuestion(pair[1])) this.isLikely = true;
+    if (pair[0] !== null && isPlaceholder(pair[1])) this.isLikely = true;
     return null;
   }
 }
@@ -73,14 +75,14 @@ export function keyAndValue(f: string, value: Json): readonly [Json, Json] | nul
   return [value[0], value.slice(1)];
 }
 
-/** A pair, also where it is printed as the tuple that it is. */
+/** Accepts a plain pair or a tagged tuple. */
 function pairOf(value: Json): readonly [Json, Json] | null {
   const inner = isTuple(value) ? Object.values(value as object)[0] : value;
   return Array.isArray(inner) && inner.length === 2 ? (inner as unknown as [Json, Json]) : null;
 }
 
-function isQuestion(value: Json): boolean {
-  return value === null || (Array.isArray(value) && value.length > 0 && value.every(isQuestion));
+function isPlaceholder(value: Json): boolean {
+  return value === null || (Array.isArray(value) && value.length > 0 && value.every(isPlaceholder));
 }
 
 function isTuple(value: Json): boolean {
@@ -89,7 +91,7 @@ function isTuple(value: Json): boolean {
   return names.length === 1 && /^#.*tuple$/i.test(names[0] ?? "");
 }
 
-/** `[[:r 1 nil] [:w 2 3]]` is no pair of a key and a value. */
+/** `[[:r 1 nil] [:w 2 3]]` is a transaction, not a key and a value. */
 function isTransaction(value: Json): boolean {
   return (
     Array.isArray(value) &&
@@ -102,7 +104,7 @@ function notKeyed({ line, value }: NamedEntry, file: string): UsageError {
   return new UsageError(
     `${file}:${line}: value ${canonicalJson(value ?? null)} is not [key value]`,
     {
-      hint: "The keys of this history are not in the values. Leave --key-in out.",
+      hint: "The keys of this history are not in the values. Remove --key-in.",
     },
   );
 }

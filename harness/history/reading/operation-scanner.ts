@@ -19,17 +19,17 @@ export const Code = {
   closeBrace: 0x7d,
 } as const;
 
-/** What a scanner leaves to the whole reader of its format. */
+/** Returned for input that the scanner leaves to the full parser. */
 export const STRANGE = Symbol("strange");
 
-/** Longer texts would keep the whole piece of the file in memory that they are cut from. */
-const LONGEST_TEXT = 12;
+/** A longer substring would keep the whole chunk that it was sliced from in memory. */
+const MAX_STRING_LENGTH = 12;
 /** Longer numbers may not be exact. */
-const MOST_DIGITS = 15;
-/** Lists in lists: deeper ones are for the whole reader, which tells where they are too deep. */
+const MAX_DIGITS = 15;
+/** Deeper lists are left to the full parser, which enforces the depth limit. */
 export const MOST_LEVELS = 8;
-/** So many words are remembered; a power of two. */
-const WORDS = 64;
+/** The size of the string cache, a power of two. */
+const CACHE_SIZE = 64;
 
 const MEMBERS = [
   "index",
@@ -49,18 +49,18 @@ const MEMBERS_BY_LETTER: readonly (readonly string[])[] = Array.from({ length: 2
 );
 
 /**
- * Reads operations of the usual shape, whole numbers and short texts, straight from the text, several times as fast as reading all
- * that a format can hold. Whatever else stands there, the answer is null, and the whole reader must tell.
+ * A fast path for typical operations, which have only integers and short strings. It is several times faster than the
+ * full parser. For any other input it returns null, and the caller uses the full parser.
  */
 export abstract class OperationScanner {
-  /** The `index` of the last entry, -1 where it had none. */
+  /** The `index` of the last entry, or -1 if it had none. */
   index = -1;
-  /** Where the next character is. */
+  /** The offset of the next character. */
   at = 0;
   protected text = "";
-  readonly #words: string[] = new Array<string>(WORDS).fill("");
+  readonly #words: string[] = new Array<string>(CACHE_SIZE).fill("");
 
-  /** The operation that begins here. */
+  /** Scans the operation that starts at `begin`. */
   entry(text: string, begin: number, line: number): Entry | null {
     this.text = text;
     this.at = begin;
@@ -84,7 +84,7 @@ export abstract class OperationScanner {
           break;
         }
         case "time": {
-          const found = this.#moment();
+          const found = this.#timestamp();
           if (found === STRANGE) return null;
           time = found;
           break;
@@ -142,22 +142,22 @@ export abstract class OperationScanner {
     return { line, process, type, f, key, value, time, node, error, observed };
   }
 
-  /** Takes what stands before the first member. */
+  /** Consumes the text before the first member. */
   protected abstract begins(): boolean;
-  /** Takes what stands before the name of a member. */
+  /** Consumes the text before a member's name. */
   protected abstract beginsMember(): boolean;
-  /** Takes what stands behind the name of a member. */
+  /** Consumes the text after a member's name. */
   protected abstract endsMember(): boolean;
-  /** Takes what stands between members; false: there are no more. */
+  /** Consumes a separator. Returns false if no member follows. */
   protected abstract goesOn(): boolean;
   protected abstract isAtWord(): boolean;
-  /** A short text or keyword, as a plain text. */
+  /** A short string, or a keyword without its colon. */
   protected abstract word(): string | typeof STRANGE;
   /** Any value. */
   protected abstract form(): Json | typeof STRANGE;
   protected abstract error(): Json | typeof STRANGE;
 
-  /** What an operation is about. */
+  /** The operation's `value` member. */
   protected value(): Json | typeof STRANGE {
     return this.form();
   }
@@ -179,13 +179,13 @@ export abstract class OperationScanner {
     }
     const digits = this.at - begin;
     const isPlain = digits === 1 || (digits > 1 && this.text.charCodeAt(begin) !== Code.zero);
-    return isPlain && digits <= MOST_DIGITS ? number : STRANGE;
+    return isPlain && digits <= MAX_DIGITS ? number : STRANGE;
   }
 
-  /** The text up to a quote. */
+  /** A quoted string without escapes. */
   protected string(): string | typeof STRANGE {
     const begin = this.at + 1;
-    for (let end = begin; end <= begin + LONGEST_TEXT; end++) {
+    for (let end = begin; end <= begin + MAX_STRING_LENGTH; end++) {
       const code = this.text.charCodeAt(end);
       if (code === Code.backslash || !(code >= Code.space)) return STRANGE;
       if (code !== Code.quote) continue;
@@ -195,10 +195,10 @@ export abstract class OperationScanner {
     return STRANGE;
   }
 
-  /** The same few words stand on every line: they are not made anew. */
+  /** Caches strings, because the same few occur on every line. */
   protected remembered(begin: number, end: number): string {
     if (begin === end) return "";
-    const place = (7 * (end - begin) + this.text.charCodeAt(begin)) & (WORDS - 1);
+    const place = (7 * (end - begin) + this.text.charCodeAt(begin)) & (CACHE_SIZE - 1);
     const known = this.#words[place] as string;
     if (known.length === end - begin) {
       let at = 0;
@@ -210,11 +210,11 @@ export abstract class OperationScanner {
     return word;
   }
 
-  /** Those since 1970 take more digits than a number keeps. */
-  #moment(): number | bigint | typeof STRANGE {
+  /** Unix timestamps in nanoseconds need a bigint. */
+  #timestamp(): number | bigint | typeof STRANGE {
     const begin = this.at;
     const number = this.number();
-    if (number !== STRANGE || this.at - begin <= MOST_DIGITS) return number;
+    if (number !== STRANGE || this.at - begin <= MAX_DIGITS) return number;
     return BigInt(this.text.slice(begin, this.at));
   }
 

@@ -8,13 +8,14 @@ export interface TimedEntry {
 }
 
 /**
- * Clocks are read a moment before a line is written, so times jitter against lines: by microseconds in Jepsen's own files. What
- * is less than both of these is jitter: so many nanoseconds, and such a share of the whole time.
+ * A clock is read shortly before its line is written, so times can be slightly out of order (by microseconds in
+ * Jepsen's files). A difference counts as jitter if it is below both this duration and this fraction of the history's
+ * duration.
  */
 const JITTER_NS = NS_PER_MS;
 const JITTER_SHARE = 0.01;
 
-/** Whether lines stand in the order of their times, but for jitter. */
+/** Whether the lines are in time order, ignoring jitter. */
 export function isInOrderOfTime(entries: readonly NamedEntry[], times: readonly TimeNs[]): boolean {
   const watch = new TimeWatch();
   entries.forEach((entry, at) => {
@@ -24,9 +25,8 @@ export function isInOrderOfTime(entries: readonly NamedEntry[], times: readonly 
 }
 
 /**
- * Puts entries whose lines were written later than things happened, such as both lines of an operation at its end, in the order
- * of their times, and tells that. Times that go back within one process are not believed: then the order of lines stays, and that
- * is told.
+ * Sorts entries by time, for files that are written out of order, such as both lines of an operation at its completion.
+ * If time goes backward within a process, the times are unreliable and the line order is kept. Either case is reported.
  */
 export function inOrderOfTime(
   lines: readonly NamedEntry[],
@@ -44,26 +44,26 @@ export function inOrderOfTime(
 }
 
 const PLACE = {
-  what: "place of a line",
-  why: "an earlier line tells of something later, so the times are judged and not the order of lines",
+  what: "position of a line",
+  why: "an earlier line has a later time, so operations are ordered by time instead of by line",
   mayHide: false,
 };
 
 const TIME = {
   what: "time of a line",
-  why: "times go back within one process, so the order of lines is judged and not the times",
+  why: "time goes backward within a process, so operations are ordered by line instead of by time",
   mayHide: false,
 };
 
-/** Looks at the lines of clients as they come, and tells whether their order is that of their times. */
+/** Tracks whether a stream of client lines is in time order. */
 export class TimeWatch {
-  /** How many lines tell of something earlier than a line before them. */
+  /** The number of lines with an earlier time than a previous line. */
   lateCount = 0;
   #worst = 0;
   #earliest = Number.POSITIVE_INFINITY;
   #latest = Number.NEGATIVE_INFINITY;
   #caller: Process | null = null;
-  /** Whether the two lines of every operation stand together: then only times can say what ran side by side. */
+  /** Whether each operation's two lines are adjacent. Then only the times show concurrency. */
   #isInPairs = true;
 
   /** @returns whether this line is late. */
@@ -96,7 +96,7 @@ function goesBackWithinProcess(entries: readonly TimedEntry[]): boolean {
   });
 }
 
-/** At one moment, what begins comes before what ends: they may have overlapped. */
+/** At equal times, invocations come before completions, because the operations may have overlapped. */
 function sortedByTime(entries: readonly TimedEntry[]): readonly TimedEntry[] {
   const waiting = [...entries].sort((a, b) => a.time - b.time);
   const sorted: TimedEntry[] = [];

@@ -5,13 +5,13 @@ import type { Json } from "../../core/json.ts";
 import type { SetAsideTally } from "../../core/set-aside.ts";
 import type { Entry } from "./format.ts";
 
-/** An entry whose process has the name that it has in histories. */
+/** An entry whose process is a number or `nemesis`. */
 export type NamedEntry = Entry & { readonly process: Process };
 
-/** In place of a process where a file names none. */
+/** The placeholder for a missing process. */
 export const NO_PROCESS = "";
 
-/** What an operation calls its process, as a number or a word; null: it is neither. Numbers beyond 2^53 are words. */
+/** Parses a process as a number or a name, or returns null. Integers beyond 2^53 become names. */
 export function processIn(value: Json | undefined): number | string | null {
   if (value === undefined || value === null) return NO_PROCESS;
   if (typeof value === "number") return value;
@@ -19,11 +19,10 @@ export function processIn(value: Json | undefined): number | string | null {
 }
 
 /**
- * Gives each process the number that histories know it by. One that is called by a word is a client when it begins with an
- * invocation, or where nobody does, and gets a number that no other has; otherwise it is the harness that speaks, and is set aside.
- * Operations of nobody are those of one client, one after the other.
+ * Numbers the named processes. A named process is a client if its first line is an invocation, or if the history has no
+ * invocations. Otherwise its lines are skipped as harness output. Lines without a process belong to one sequential client.
  *
- * @throws UsageError where those of nobody overlap: then nobody knows which end belongs to which beginning.
+ * @throws UsageError if operations without a process overlap, because they cannot be paired.
  */
 export function nameProcesses(
   entries: readonly Entry[],
@@ -31,41 +30,41 @@ export function nameProcesses(
   tally: SetAsideTally,
 ): readonly NamedEntry[] {
   if (entries.every(({ process }) => isName(process))) return entries as readonly NamedEntry[];
-  refuseOverlap(entries, file);
-  const hasBeginnings = entries.some(({ type }) => type === "invoke");
+  rejectOverlap(entries, file);
+  const hasInvocations = entries.some(({ type }) => type === "invoke");
   const names = new Map<number | string, number | null>();
   let next =
     1 + entries.reduce((most, { process }) => Math.max(most, isNumber(process) ? process : -1), -1);
   return entries.flatMap((entry) => {
     const { line, process, type } = entry;
     if (isName(process)) return entry as NamedEntry;
-    const isClient = type === "invoke" || process === NO_PROCESS || !hasBeginnings;
+    const isClient = type === "invoke" || process === NO_PROCESS || !hasInvocations;
     if (!names.has(process)) names.set(process, isClient ? next++ : null);
-    if (process === NO_PROCESS) tally.add(OF_NOBODY, line);
+    if (process === NO_PROCESS) tally.add(MISSING_PROCESS, line);
     const number = names.get(process) ?? null;
     if (number !== null) return { ...entry, process: number };
-    tally.add(speakerOf(process), line);
+    tally.add(nonClientLine(process), line);
     return [];
   });
 }
 
-const OF_NOBODY = {
+const MISSING_PROCESS = {
   what: "line without a process",
-  why: "all of them are taken for those of one client, one operation after the other",
+  why: "all such lines are treated as sequential operations of one client",
   mayHide: false,
 };
 
-function refuseOverlap(entries: readonly Entry[], file: string): void {
+function rejectOverlap(entries: readonly Entry[], file: string): void {
   let open: Entry | null = null;
   for (const entry of entries) {
     if (entry.process !== NO_PROCESS) continue;
-    const isBeginning = entry.type === "invoke";
-    if (open !== null && (isBeginning || open.f !== entry.f))
+    const isInvocation = entry.type === "invoke";
+    if (open !== null && (isInvocation || open.f !== entry.f))
       throw new UsageError(
-        `${file}:${entry.line}: it has no process, and that of line ${open.line} has not ended`,
-        { hint: "Say of each line which client's it is: a process is a number or a word." },
+        `${file}:${entry.line}: this line has no process, and the operation on line ${open.line} has not completed`,
+        { hint: "Give each line a process: a number or a name that identifies its client." },
       );
-    open = isBeginning ? entry : null;
+    open = isInvocation ? entry : null;
   }
 }
 
@@ -77,10 +76,10 @@ function isNumber(process: number | string): process is number {
   return Number.isSafeInteger(process) && (process as number) >= 0;
 }
 
-function speakerOf(process: number | string) {
+function nonClientLine(process: number | string) {
   return {
     what: `line of process ${process}`,
-    why: "it begins with no invocation, so it is taken for a remark of the harness",
+    why: "the process does not start with an invocation, so its lines are treated as harness output",
     mayHide: false,
   };
 }

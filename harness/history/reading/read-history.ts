@@ -12,19 +12,18 @@ import { RenamingSink } from "./operation-names.ts";
 import { StraightPass, type StraightVisitor } from "./straight-pass.ts";
 
 export interface ReadOptions extends BuildOptions {
-  /** The name of its format. Default: the one that recognises the beginning. */
+  /** Default: detected from the start of the file. */
   readonly format?: string | undefined;
-  /** What messages call the file. Default: its path. */
+  /** The file name for messages. Default: its path. */
   readonly name?: string | undefined;
 }
 
-/** A format is recognised by so much of a text. */
-const BEGINNING = 64 * 1024;
+/** The number of characters used for format detection. */
+const SAMPLE_LENGTH = 64 * 1024;
 
 /**
- * Reads a history from a file of any format that is known: the one way in for all that people bring.
- *
- * @throws UsageError that names file, line, value and cure.
+ * Reads a history file in any supported format.
+ * @throws UsageError that names the file, the line, the value and the fix.
  */
 export async function readHistory(path: string, options: ReadOptions = {}): Promise<History> {
   try {
@@ -38,7 +37,7 @@ export async function readHistory(path: string, options: ReadOptions = {}): Prom
   }
 }
 
-/** The same from bytes that come in. */
+/** Like `readHistory`, for a stream of bytes. */
 export async function readHistoryFrom(
   bytes: AsyncIterable<Uint8Array>,
   name: string,
@@ -50,10 +49,9 @@ export async function readHistoryFrom(
 }
 
 /**
- * Shows a visitor each line of a history as it comes and keeps none, so that there may be any number of them.
- *
- * @returns what was set aside; null when it takes the whole history to know what its lines mean: then what was visited means
- * nothing.
+ * Streams the lines of a history to a visitor without storing them.
+ * @returns the skipped items, or null if the lines cannot be interpreted without the complete history. The visitor's
+ * result is then invalid.
  */
 export async function passThrough(
   bytes: AsyncIterable<Uint8Array>,
@@ -79,7 +77,7 @@ async function readEntries(
     if (reader !== null) reader.take(piece);
     else {
       beginning += piece;
-      if (options.format === undefined && beginning.length < BEGINNING) continue;
+      if (options.format === undefined && beginning.length < SAMPLE_LENGTH) continue;
       reader = readerOf(beginning, sink, options);
       reader.take(beginning);
     }
@@ -92,10 +90,10 @@ async function readEntries(
   reader.end();
 }
 
-/** The same from a text. */
+/** Like `readHistory`, for a string. */
 export function historyIn(text: string, name: string, options: ReadOptions = {}): History {
   const builder = new HistoryBuilder(name, options);
-  const reader = readerOf(text.slice(0, BEGINNING), builder, options);
+  const reader = readerOf(text.slice(0, SAMPLE_LENGTH), builder, options);
   reader.take(text);
   reader.end();
   return builder.build();
@@ -126,7 +124,7 @@ function readerOf(beginning: string, sink: EntrySink, options: ReadOptions): Tex
   };
 }
 
-/** @throws UsageError for a format that nobody knows, and where none recognises the text. */
+/** @throws UsageError if the named format is unknown, or if no format recognizes the text. */
 export function formatOf(
   beginning: string,
   file: string,
@@ -143,7 +141,7 @@ export function formatOf(
   if (/\.[ct]sv(?:\.gz)?$/i.test(file)) return csv;
   const first = beginning.split("\n").findIndex((line) => line.trim() !== "");
   const text = beginning.split("\n")[first]?.trim().slice(0, 120) ?? "";
-  throw new UsageError(`${file}:${first + 1}: no format of histories begins like this: ${text}`, {
-    hint: `Leave out what is no history, or name its format: --format ${names.join(", ")}.`,
+  throw new UsageError(`${file}:${first + 1}: cannot detect the history format from: ${text}`, {
+    hint: `Remove any text that is not part of the history, or name the format: --format ${names.join(", ")}.`,
   });
 }

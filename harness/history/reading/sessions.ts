@@ -1,34 +1,31 @@
 import type { Json } from "../../core/json.ts";
 import type { EntrySink } from "./format.ts";
 
-/** What a transaction did with one key. */
+/** A read or write of one key within a transaction. */
 export type MicroOperation = readonly ["r" | "w", Json, Json];
 
-/** A transaction of a format that knows sessions, and no time. */
+/** A transaction from a format that has sessions but no times. */
 export interface SessionTransaction {
-  /** Where it begins in the file. */
+  /** The line on which it starts. */
   readonly line: number;
   readonly operations: readonly MicroOperation[];
-  /** Whether it was rolled back. */
   readonly isAborted?: boolean;
 }
 
 /**
- * Enters sessions of transactions: each session becomes a process, each transaction one `txn`.
- *
- * Without times, transaction n of each session stands beside transaction n of the others, and the history knows that this means
- * nothing.
+ * Emits each session as a process and each transaction as a `txn` operation. The nth transactions of all sessions are
+ * emitted together, and the history is marked as having no real-time order.
  */
 export function enterSessions(
   sessions: readonly (readonly SessionTransaction[])[],
   sink: EntrySink,
 ): void {
   sink.withoutRealTime();
-  const whole = sessions.filter(({ length }) => length > 0);
-  const longest = whole.reduce((most, { length }) => Math.max(most, length), 0);
+  const nonEmpty = sessions.filter(({ length }) => length > 0);
+  const longest = nonEmpty.reduce((most, { length }) => Math.max(most, length), 0);
   for (let turn = 0; turn < longest; turn++)
     for (const type of ["invoke", "ok"] as const)
-      for (const [process, session] of whole.entries()) {
+      for (const [process, session] of nonEmpty.entries()) {
         const transaction = session[turn];
         if (transaction === undefined) continue;
         const { isAborted = false, line, operations } = transaction;

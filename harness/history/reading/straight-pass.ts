@@ -9,7 +9,7 @@ import { TimeWatch } from "./order.ts";
 import type { NamedEntry } from "./processes.ts";
 import { hasFraction } from "./times.ts";
 
-/** A line of a history, before anybody holds the whole of it. */
+/** A line of a history that is being streamed. */
 export interface StraightLine {
   readonly line: number;
   readonly arrayIndex?: number | undefined;
@@ -25,17 +25,17 @@ export interface StraightLine {
 
 export interface StraightVisitor {
   visit(line: StraightLine): void;
-  /** Whether it wants no more lines. */
+  /** Whether the visitor needs no more lines. */
   readonly isEnough: boolean;
 }
 
-/** Whoever asks does so earlier, or the whole history must tell where the keys are. */
-const MOST_HELD = 1_000;
+/** If this many entries do not reveal where the keys are, the complete history is needed. */
+const MAX_BUFFERED = 1_000;
 
 /**
- * Hands on the lines of a history as they come, without keeping any: as `HistoryBuilder` would have them, as long as that takes no
- * knowledge of the whole. Most histories are so. Where one is not, such as where processes have names or lines are in disorder,
- * `isStraight` says that all of it was in vain.
+ * Streams the lines of a history without storing them, in the form that `HistoryBuilder` would produce. This works for
+ * most histories. If the complete history is needed, as for named processes or out-of-order lines, `isStraight` becomes
+ * false and the caller must discard the result.
  */
 export class StraightPass implements EntrySink {
   readonly file: string;
@@ -45,7 +45,7 @@ export class StraightPass implements EntrySink {
   readonly #watch = new TimeWatch();
   readonly #keySearch = new KeySearch();
   #keyIn: KeyIn | null;
-  /** Entries that came before it was known where the keys are. */
+  /** Entries buffered until the location of the keys is known. */
   #held: NamedEntry[] = [];
   #begin: number | bigint | null = null;
 
@@ -84,7 +84,7 @@ export class StraightPass implements EntrySink {
     const place = this.#keySearch.take(entry);
     this.#held.push(entry);
     if (place === null && !this.#keySearch.isLikely) {
-      if (this.#held.length === MOST_HELD) this.isStraight = false;
+      if (this.#held.length === MAX_BUFFERED) this.isStraight = false;
       return;
     }
     this.#keyIn = place ?? "value";

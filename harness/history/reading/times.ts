@@ -2,9 +2,8 @@ import { isJsonArray, type Json } from "../../core/json.ts";
 import type { Entry } from "./format.ts";
 
 /**
- * A number as a time, whatever its size, and also in quotes as Protocol Buffers write it. Null if it is no number.
- *
- * @param power converts the number to nanoseconds, if its unit is known.
+ * Parses a numeric time of any size, also if quoted as in Protocol Buffers JSON. Null if it is not a number.
+ * @param power the power of ten that converts the number to nanoseconds, if its unit is known.
  */
 export function momentOf(value: Json, power?: number): number | bigint | null {
   if (Number.isSafeInteger(value) && power === undefined) return value as number;
@@ -48,8 +47,8 @@ export function hasFraction(time: Entry["time"]): boolean {
 }
 
 /**
- * Times of entries in nanoseconds since the run began, which fit into a number: those since 1970 are counted from the first.
- * Where no entry has a time, the place in the file stands for it.
+ * The entries' times as nanoseconds that fit in a number. Unix timestamps are made relative to the earliest one. If no
+ * entry has a time, its position in the file is used.
  */
 export function relativeTimes(entries: readonly Entry[]): {
   readonly hasTimes: boolean;

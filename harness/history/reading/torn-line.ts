@@ -2,12 +2,12 @@ import type { LeftOut } from "./format.ts";
 
 /** The last line of a file whose writer was killed. */
 export const TORN_LINE: LeftOut = {
-  what: "line that was cut short",
-  why: "the writer was killed while it wrote; the operation counts as one that never ended",
+  what: "truncated line",
+  why: "the writer was killed in the middle of the line; the operation counts as never completed",
   mayHide: false,
 };
 
-/** Whether nothing but its end is wrong with a text that is no JSON. A loss of power leaves zeros there. */
+/** Whether invalid JSON is merely truncated. A power loss can leave zero bytes at the end. */
 export function endsWithinJson(text: string): boolean {
   const outside = text.replace(/"(?:[^"\\]|\\.)*"/g, "");
   const count = (pattern: RegExp) => outside.match(pattern)?.length ?? 0;

@@ -9,7 +9,7 @@ export interface SmallDisk {
   remove(): void;
 }
 
-/** Why this machine gives no disks of their own to tests; null: it does. */
+/** Why tests cannot mount a disk on this machine, or null if they can. */
 export function whyNoDisks(): string | null {
   if (process.platform !== "linux") return "needs Linux";
   try {
@@ -20,7 +20,7 @@ export function whyNoDisks(): string | null {
   }
 }
 
-/** A disk in memory that has room for so many bytes. */
+/** Mounts a tmpfs of this size. */
 export function smallDisk(bytes: number): SmallDisk {
   const path = mkdtempSync(join(tmpdir(), "faultline-disk-"));
   const mount = (...args: string[]) => execFileSync("mount", args, { stdio: "pipe" });

@@ -7,29 +7,28 @@ import type { Json } from "../../core/json.ts";
 import { withSetAside } from "../../core/verdict.ts";
 import { jsonl } from "../../history/formats/jsonl.ts";
 import { passThrough, type ReadOptions } from "../../history/reading/read-history.ts";
-import type { CheckedHistory } from "./checked-history.ts";
 import { LineJudge } from "./line-judge.ts";
-import { type ShapedSurvey, surveyed } from "./survey-file.ts";
+import { type CheckedHistory, type ShapedSurvey, surveyed } from "./survey-file.ts";
 
-const SAY_EVERY_MS = 5_000;
+const PROGRESS_INTERVAL_MS = 5_000;
 const NAME = "stdin";
 
 export interface StreamCheckOptions<Whole> {
   readonly input: Readable;
-  /** Null: the input is read to its end before it is judged. */
+  /** Null: read all input before checking it. */
   readonly survey: ShapedSurvey | null;
   readonly initial: Json;
   readonly reading: ReadOptions;
   readonly say: (message: string) => void;
-  /** Judges a whole history from a file, where a stream cannot. */
+  /** The fallback for histories that the streaming check cannot decide. */
   readonly checkFile: (path: string, name: string) => Promise<Whole>;
 }
 
 /**
- * Judges a history while it comes in, if it is of JSON lines, and ends at the first violation. All of it also goes to a temporary
- * file: when it turns out that a stream cannot decide, the file is judged as a whole when the input ends.
+ * Checks a JSON Lines history as it arrives, and stops at the first violation. The input is also copied to a temporary file,
+ * which is checked at the end if the streaming check is inconclusive.
  *
- * @throws UsageError as the readers of history files do.
+ * @throws UsageError if the input is not a valid history.
  */
 export async function checkStream<Whole>(
   options: StreamCheckOptions<Whole>,
@@ -37,7 +36,7 @@ export async function checkStream<Whole>(
   const { checkFile, input, survey } = options;
   const folder = mkdtempSync(join(tmpdir(), "faultline-stdin-"));
   const path = join(folder, NAME);
-  const chunks = keptIn(path, input);
+  const chunks = copiedTo(path, input);
   try {
     const found = survey === null ? null : await follow(chunks, survey, options);
     if (found !== null) return found;
@@ -49,7 +48,7 @@ export async function checkStream<Whole>(
   }
 }
 
-async function* keptIn(path: string, input: Readable): AsyncGenerator<Uint8Array> {
+async function* copiedTo(path: string, input: Readable): AsyncGenerator<Uint8Array> {
   const file = openSync(path, "w");
   try {
     for await (const chunk of input) {
@@ -61,7 +60,7 @@ async function* keptIn(path: string, input: Readable): AsyncGenerator<Uint8Array
   }
 }
 
-/** Null: the whole history must tell. */
+/** Null if the complete history is needed. */
 async function follow(
   chunks: AsyncIterator<Uint8Array>,
   survey: ShapedSurvey,
@@ -69,27 +68,28 @@ async function follow(
 ): Promise<CheckedHistory | null> {
   const beginning = await firstLineIn(chunks);
   if (!IS_OPERATION.test(beginning.toString("latin1"))) return null;
-  refuseHeadless(beginning.toString("latin1"));
-  const judge = new LineJudge(survey, initial);
-  const timer = setInterval(() => say(judge.progress), SAY_EVERY_MS);
+  rejectMissingStart(beginning.toString("latin1"));
+  const checker = new LineJudge(survey, initial);
+  const timer = setInterval(() => say(checker.progress), PROGRESS_INTERVAL_MS);
   try {
-    const bytes = behind(beginning, chunks);
-    const setAside = await passThrough(bytes, NAME, { ...reading, format: jsonl.name }, judge);
-    const { operationCount, violation } = judge;
+    const bytes = prepended(beginning, chunks);
+    const setAside = await passThrough(bytes, NAME, { ...reading, format: jsonl.name }, checker);
+    const { operationCount, violation } = checker;
     const isSure = setAside !== null && survey.shape.disguised === null;
     // Before the first write, a read of 0 may be the start of a counter's history.
     if (isSure && violation !== null && survey.shape.hasWrites)
       return { result: withSetAside(violation, setAside), operationCount };
     const whole = isSure && violation === null ? surveyed(survey, setAside) : null;
     if (whole === null)
-      say(`A stream cannot decide this: ${judge.doubt}. All of it is judged at its end.`);
+      say(
+        `The streaming check is inconclusive: ${checker.inconclusiveReason}. The history will be checked when the input ends.`,
+      );
     return whole;
   } finally {
     clearInterval(timer);
   }
 }
 
-/** A line of JSON that is an operation. */
 const IS_OPERATION = /^\s*\{[^\n]*"type"\s*:/;
 const LONGEST_LINE = 64 * 1_024;
 
@@ -103,8 +103,8 @@ async function firstLineIn(chunks: AsyncIterator<Uint8Array>): Promise<Buffer> {
   return text;
 }
 
-/** All of them, without an end for who stops listening. */
-async function* behind(
+/** Yields `beginning` and then `chunks`, which stays open if the consumer stops early. */
+async function* prepended(
   beginning: Uint8Array,
   chunks: AsyncIterator<Uint8Array>,
 ): AsyncGenerator<Uint8Array> {
@@ -112,11 +112,14 @@ async function* behind(
   for (let next = await chunks.next(); !next.done; next = await chunks.next()) yield next.value;
 }
 
-/** Reads of what was written before would look like reads out of thin air. */
-function refuseHeadless(beginning: string): void {
+/** Without the start of the history, reads of earlier writes would look like reads of values never written. */
+function rejectMissingStart(beginning: string): void {
   const index = /^[^\n]*?"index"\s*:\s*([1-9]\d*)/.exec(beginning)?.[1];
   if (index === undefined) return;
-  throw new UsageError(`The first line of stdin has index ${index}: its beginning is missing`, {
-    hint: "`tail -n +1 -f history.jsonl` begins with the first line; without `-n +1` it begins with the last ten.",
-  });
+  throw new UsageError(
+    `The first line of stdin has index ${index}, so the start of the history is missing`,
+    {
+      hint: "Use `tail -n +1 -f history.jsonl`. Without `-n +1`, tail prints only the last ten lines.",
+    },
+  );
 }

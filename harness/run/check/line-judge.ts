@@ -7,7 +7,7 @@ import type { CheckerResult } from "../../core/verdict.ts";
 import type { StraightLine, StraightVisitor } from "../../history/reading/straight-pass.ts";
 import { LinePlaces } from "./line-places.ts";
 
-/** Looks for the first violation in lines of registers as they come. Without one, the survey tells in the end. */
+/** Finds the first violation in a stream of register operations. If there is none, the survey decides at the end. */
 export class LineJudge implements StraightVisitor {
   readonly survey: RegisterSurvey;
   readonly #stream: RegisterHistoriesStream;
@@ -35,10 +35,9 @@ export class LineJudge implements StraightVisitor {
     return withLines(this.#found, this.#places);
   }
 
-  /** Why the lines do not tell one by one whether all is well. */
-  get doubt(): string {
+  get inconclusiveReason(): string {
     const reason = this.#found?.valid === "unknown" ? this.#found.reason : undefined;
-    return reason ?? "it takes all lines to know what they mean";
+    return reason ?? "the lines cannot be interpreted without the complete history";
   }
 
   get operationCount(): number {
@@ -46,6 +45,6 @@ export class LineJudge implements StraightVisitor {
   }
 
   get progress(): string {
-    return `${this.operationCount} operations, no violation so far, ${this.#stream.heldCount} values held`;
+    return `${this.operationCount} operations, no violation so far, ${this.#stream.heldCount} values in memory`;
   }
 }

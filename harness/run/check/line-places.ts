@@ -1,12 +1,12 @@
 import type { Position } from "../../core/op.ts";
 
-/** Remembers which line each operation stands on, at the cost of the gaps alone: blank lines, mostly. */
+/** Maps operation indexes to line numbers. It stores only the gaps, which are mostly blank lines. */
 export class LinePlaces {
   #count = 0;
-  /** From the operation `index` on, lines are so many more than indexes. */
+  /** From operation `index` on, the line number is the index plus `more`. */
   readonly #gaps: { readonly index: number; readonly more: number }[] = [{ index: 0, more: 1 }];
 
-  /** @returns the index of the operation that stands on this line. */
+  /** @returns the index of the operation on this line. */
   add(line: number): number {
     const index = this.#count++;
     const more = line - index;

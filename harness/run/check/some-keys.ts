@@ -4,23 +4,23 @@ import type { Json } from "../../core/json.ts";
 import type { Op, Position } from "../../core/op.ts";
 import type { StraightLine, StraightVisitor } from "../../history/reading/straight-pass.ts";
 
-/** Keeps the operations on some keys of a history, each with the index that it has in the whole. */
+/** Collects the operations on selected keys, keeping their original indexes. */
 export class SomeKeys implements StraightVisitor {
   readonly isEnough = false;
-  readonly #isAsked: (key: Json | undefined) => boolean;
+  readonly #isSelected: (key: Json | undefined) => boolean;
   readonly #ops: Op[] = [];
   readonly #open = new Map<Process, Op>();
   #count = 0;
 
-  constructor(isAsked: (key: Json | undefined) => boolean) {
-    this.#isAsked = isAsked;
+  constructor(isSelected: (key: Json | undefined) => boolean) {
+    this.#isSelected = isSelected;
   }
 
   visit(entry: StraightLine & Omit<Position, "index">): void {
     const { arrayIndex, error, f, key, line, observed, process, type, value } = entry;
     const index = this.#count++;
     const invoke = this.#open.get(process);
-    const isKept = type === "invoke" ? this.#isAsked(key) : invoke !== undefined;
+    const isKept = type === "invoke" ? this.#isSelected(key) : invoke !== undefined;
     if (process === NEMESIS || !isKept) return;
     const op: Op = {
       index,

@@ -11,11 +11,15 @@ import type { SetAside } from "../../core/set-aside.ts";
 import { type CheckerResult, withSetAside } from "../../core/verdict.ts";
 import { fileBytes } from "../../history/reading/file-bytes.ts";
 import { passThrough, type ReadOptions } from "../../history/reading/read-history.ts";
-import type { CheckedHistory } from "./checked-history.ts";
 import { RegisterShape } from "./register-shape.ts";
 import { SomeKeys } from "./some-keys.ts";
 
-/** What the user says of a file that is to be judged. */
+export interface CheckedHistory {
+  readonly result: CheckerResult;
+  readonly operationCount: number;
+}
+
+/** The user's options for reading a file. */
 export interface HowToRead extends ReadOptions {
   readonly model?: string | undefined;
   readonly nilReads?: "unknown" | "value" | undefined;
@@ -38,17 +42,17 @@ export class ShapedSurvey extends RegisterSurvey {
 
 export interface FileSurvey {
   readonly path: string;
-  /** What messages call it. */
+  /** The file name for messages. */
   readonly name: string;
   readonly flags: HowToRead;
   readonly initial: Json;
-  /** The checker of whole histories. */
-  readonly judge: (history: History) => Promise<CheckerResult>;
+  /** Checks a history that is held in memory. */
+  readonly check: (history: History) => Promise<CheckerResult>;
 }
 
 /**
- * Judges a file of registers in one pass that keeps a few numbers of each operation, and a second one for the few keys that these
- * do not prove right. Null when only the whole history can tell.
+ * Checks a register history in one pass that keeps a few numbers per operation. A second pass checks the few keys that
+ * the first could not prove linearizable. Returns null if the complete history is needed.
  */
 export async function surveyFile(file: FileSurvey): Promise<CheckedHistory | null> {
   const { flags, initial, name, path } = file;
@@ -56,17 +60,17 @@ export async function surveyFile(file: FileSurvey): Promise<CheckedHistory | nul
   if (survey === null) return null;
   const setAside = await passThrough(fileBytes(path), name, flags, survey);
   if (setAside === null || survey.shape.disguised !== null) return null;
-  return surveyed(survey, setAside) ?? judgeSuspects(survey, setAside, file);
+  return surveyed(survey, setAside) ?? checkUndecidedKeys(survey, setAside, file);
 }
 
-/** Null where the history is not of registers. */
+/** Null if the model is not a register. */
 export function surveyFor({ model, nilReads }: HowToRead, initial: Json): ShapedSurvey | null {
   if (model !== undefined && model !== "cas-register" && model !== "register") return null;
   const mayHoldNil = initial === null || nilReads === "value";
   return new ShapedSurvey(initial, { mayCas: model !== "register", mayHoldNil });
 }
 
-/** What the checker of whole histories would say; null where only that one can tell. */
+/** The valid result, if the survey proved all keys linearizable. Otherwise null. */
 export function surveyed(
   survey: RegisterSurvey,
   setAside: readonly SetAside[],
@@ -82,18 +86,18 @@ export function surveyed(
   return { result: withSetAside({ valid: true, details }, setAside), operationCount };
 }
 
-async function judgeSuspects(
+async function checkUndecidedKeys(
   survey: RegisterSurvey,
   setAside: readonly SetAside[],
-  { flags, judge, name, path }: FileSurvey,
+  { check, flags, name, path }: FileSurvey,
 ): Promise<CheckedHistory | null> {
   const { judgedCount, keyCount, operationCount, suspectCount, work } = survey.finish();
   if (suspectCount === null || 2 * suspectCount > keyCount) return null;
-  const suspects = new SomeKeys((key) => survey.isSuspect(key));
-  await passThrough(fileBytes(path), name, flags, suspects);
-  const history = suspects.historyOf(name);
-  const found = await judge(history);
-  // Nothing may have succeeded on these keys alone.
+  const undecided = new SomeKeys((key) => survey.isSuspect(key));
+  await passThrough(fileBytes(path), name, flags, undecided);
+  const history = undecided.historyOf(name);
+  const found = await check(history);
+  // The result can be unknown merely because no operation on these keys succeeded.
   if (found.valid === "unknown") return null;
   const details = {
     ...found.details,

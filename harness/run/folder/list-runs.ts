@@ -7,34 +7,33 @@ import { compareTexts } from "../../core/text-order.ts";
 import { otherSchema } from "./plan-file.ts";
 import { openRunFolder, type RunFile, type RunFolder } from "./run-folder.ts";
 
-/** A folder with any of these was that of a run. */
-const SIGNS_OF_A_RUN = ["plan.json", "history.jsonl", "verdict.json"] as const;
+/** A folder with any of these files is a run folder. */
+const RUN_FILES = ["plan.json", "history.jsonl", "verdict.json"] as const;
 
-/** A run that nobody wrote to for so long is not running. */
+/** A run with no writes for this long counts as stopped. */
 const STALE_MS = 30_000;
 
 /**
- * All runs below a results folder, the newest first. A run whose files cannot be read is listed with the reason.
- *
- * @throws UsageError when there is no such folder.
+ * All runs in a results folder, newest first. An unreadable run is listed with the reason.
+ * @throws UsageError if the folder does not exist.
  */
 export function listRuns(results: string, nowMs: number): readonly RunEntry[] {
   return listRunsAt(results, runPaths(results), nowMs);
 }
 
-/** Those of these run folders, by their paths below `root`, that are there, the newest first. */
+/** The existing runs among these paths, which are relative to `root`, newest first. */
 export function listRunsAt(
   root: string,
   paths: readonly string[],
   nowMs: number,
 ): readonly RunEntry[] {
   return paths
-    .filter((path) => SIGNS_OF_A_RUN.some((name) => existsSync(join(root, path, name))))
+    .filter((path) => RUN_FILES.some((name) => existsSync(join(root, path, name))))
     .map((path) => entryOf(root, path, nowMs))
     .sort((left, right) => compareTexts(right.startedAt, left.startedAt));
 }
 
-/** The newest runs beside a run: those of the same system and workload. None where they cannot be listed. */
+/** The newest runs with the same system and workload as this run. Empty if they cannot be listed. */
 export function runsBeside({ path }: RunFolder, most: number, nowMs: number): readonly RunEntry[] {
   const group = dirname(path);
   try {
@@ -56,7 +55,7 @@ function runPaths(results: string): readonly string[] {
   } catch (cause) {
     throw new UsageError(`Cannot list the runs in ${results}: ${messageOf(cause)}`, {
       cause,
-      hint: "Give the folder that --out of faultline run names: results, if it was not given.",
+      hint: "Give the folder that you passed to faultline run --out (default: results).",
     });
   }
 }
@@ -104,23 +103,23 @@ function entryOf(results: string, path: string, nowMs: number): RunEntry {
   const hasReport = existsSync(folder.file("report.html"));
   try {
     const { schema: _, ...plan } = partOf(folder, "plan.json", planPart);
-    return { path, hasReport, ...plan, ...judgement(folder, nowMs) };
+    return { path, hasReport, ...plan, ...verdictSummary(folder, nowMs) };
   } catch (thrown) {
     return { ...UNREADABLE, path, hasReport, reason: messageOf(thrown) };
   }
 }
 
-/** @throws Error that says in words what is wrong with the file. */
+/** @throws Error that describes the problem with the file. */
 function partOf<T>(folder: RunFolder, name: RunFile, schema: z.ZodType<T>): T {
   const file = folder.file(name);
-  if (!existsSync(file)) throw new Error(`There is no ${name}`);
+  if (!existsSync(file)) throw new Error(`${name} is missing`);
   const document = readJson(file, name);
   const other = otherSchema(document);
   if (other !== null) throw new Error(`${name} ${other}`);
   const parsed = schema.safeParse(document);
   if (parsed.success) return parsed.data;
   const [issue] = parsed.error.issues;
-  throw new Error(`${name} is not of a run: ${issue?.path.join(".")}: ${issue?.message}`);
+  throw new Error(`${name} is invalid: ${issue?.path.join(".")}: ${issue?.message}`);
 }
 
 function readJson(file: string, name: string): unknown {
@@ -131,7 +130,7 @@ function readJson(file: string, name: string): unknown {
   }
 }
 
-const UNJUDGED = {
+const NO_VERDICT = {
   valid: null,
   durationMs: null,
   anomalies: [],
@@ -141,7 +140,7 @@ const UNJUDGED = {
 } as const;
 
 const UNREADABLE = {
-  ...UNJUDGED,
+  ...NO_VERDICT,
   state: "unreadable",
   system: "",
   workload: "",
@@ -154,7 +153,7 @@ const UNREADABLE = {
   settings: {},
 } as const;
 
-type Judgement = Pick<
+type VerdictSummary = Pick<
   RunEntry,
   | "state"
   | "valid"
@@ -166,12 +165,12 @@ type Judgement = Pick<
   | "longestOutageMs"
 >;
 
-function judgement(folder: RunFolder, nowMs: number): Judgement {
+function verdictSummary(folder: RunFolder, nowMs: number): VerdictSummary {
   if (!existsSync(folder.file("verdict.json"))) {
     const isRunning = nowMs - lastWriteMs(folder) < STALE_MS;
     const state = isRunning ? "running" : "stopped";
-    const reason = isRunning ? "It is still running." : "It ended without a verdict.";
-    return { ...UNJUDGED, state, reason };
+    const reason = isRunning ? "The run is still in progress." : "The run ended without a verdict.";
+    return { ...NO_VERDICT, state, reason };
   }
   const verdict = partOf(folder, "verdict.json", verdictPart);
   const { valid, reason, durationMs, ops, nemesis, checkers } = verdict;

@@ -6,7 +6,7 @@ import { textOf } from "../../history/reading/encoding.ts";
 
 const CURRENT_SCHEMA: Plan["schema"] = 1;
 
-/** @throws UsageError naming the file, what is wrong with it, and what makes it anew. */
+/** @throws UsageError that names the file, the problem and how to regenerate the plan. */
 export function readPlanFile(file: string): Plan {
   let document: unknown;
   try {
@@ -14,22 +14,22 @@ export function readPlanFile(file: string): Plan {
   } catch (cause) {
     throw new UsageError(`${file} is not JSON: ${messageOf(cause)}`, {
       cause,
-      hint: "It is to be the plan.json of a run.",
+      hint: "Give the plan.json of a run.",
     });
   }
   const other = otherSchema(document);
-  if (other !== null) throw new UsageError(`${file} ${other}`, { hint: madeAnew(document) });
+  if (other !== null) throw new UsageError(`${file} ${other}`, { hint: regenerateHint(document) });
   const parsed = planSchema.safeParse(document);
   if (parsed.success) return parsed.data;
   const problems = parsed.error.issues.map(
     ({ path, message }) => `  ${path.join(".") || "(all)"} ${valueAt(document, path)}: ${message}`,
   );
-  throw new UsageError(`${file} is not the plan of a run:\n${problems.join("\n")}`, {
-    hint: madeAnew(document),
+  throw new UsageError(`${file} is not a valid plan:\n${problems.join("\n")}`, {
+    hint: regenerateHint(document),
   });
 }
 
-/** Says so of a file of a run that another version wrote in another way; null: it did not. */
+/** Describes the mismatch if a run file has an unsupported schema version. Otherwise null. */
 export function otherSchema(document: unknown): string | null {
   const version = z.looseObject({ schema: z.unknown() }).safeParse(document);
   const schema = version.success ? version.data.schema : undefined;
@@ -43,11 +43,11 @@ function valueAt(document: unknown, path: readonly PropertyKey[]): string {
   return value === undefined ? "is missing" : (JSON.stringify(value) ?? "").slice(0, 100);
 }
 
-function madeAnew(document: unknown): string {
+function regenerateHint(document: unknown): string {
   const origin = z
     .looseObject({ reproduce: z.string(), versions: z.looseObject({ faultline: z.string() }) })
     .safeParse(document);
-  if (!origin.success) return "Give a plan.json as a run or a hunt has written it.";
+  if (!origin.success) return "Give a plan.json that a run or a hunt wrote.";
   const { reproduce, versions } = origin.data;
-  return `Faultline ${versions.faultline} wrote it. Make it anew: ${reproduce}`;
+  return `Faultline ${versions.faultline} wrote this file. To regenerate it, run: ${reproduce}`;
 }

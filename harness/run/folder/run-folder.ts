@@ -25,29 +25,27 @@ export type RunFile =
   | "report.html"
   | "junit.xml";
 
-/** One run on disk. Every file of it can be made again from those before it. */
+/** One run on disk. Each `RunFile` can be regenerated from those listed before it. */
 export interface RunFolder {
   readonly path: string;
   file(name: RunFile): string;
-  /** Where the nodes' own folders are. */
+  /** The parent of the per-node folders. */
   readonly nodesPath: string;
 }
 
 export interface NewRunFolder extends RunFolder {
-  /** Takes back that there was a run, unless something was recorded in it. */
+  /** Deletes the folder and restores `latest`, unless the history has operations. */
   discard(): void;
 }
 
-/** Where the run of this plan is kept below `results`. */
 export function runPath(results: string, { seed, startedAt, system, workload }: Plan): string {
   const time = startedAt.replace(/[-:]/g, "");
   return resolve(results, `${system}-${workload}`, `${time}-seed${seed}`);
 }
 
 /**
- * Makes the folder of a new run below `results` and points `results/latest` at it.
- *
- * @throws HarnessError when the file system refuses.
+ * Creates the folder of a new run in `results`, and points `results/latest` at it.
+ * @throws HarnessError on a file system error.
  */
 export function createRunFolder(results: string, plan: Plan): NewRunFolder {
   const path = runPath(results, plan);
@@ -67,17 +65,16 @@ export function createRunFolder(results: string, plan: Plan): NewRunFolder {
   return { ...folder, discard };
 }
 
-/** The folder of an earlier run; nothing is read yet. */
+/** Does not read any file. */
 export function openRunFolder(path: string): RunFolder {
   return { path, file: (name) => join(path, name), nodesPath: join(path, "nodes") };
 }
 
-/** Whether `path` is the folder of a run. */
 export function isRunFolder(path: string): boolean {
   return existsSync(join(path, "history.jsonl")) && statSync(path).isDirectory();
 }
 
-/** @throws UsageError as {@link readPlanFile}. */
+/** @throws UsageError if the plan is missing or invalid. */
 export function readPlan(folder: RunFolder): Plan {
   return readPlanFile(folder.file("plan.json"));
 }
@@ -86,11 +83,11 @@ export interface NodeLogTail {
   readonly node: string;
   readonly name: string;
   readonly tail: string;
-  /** How much of the beginning is not shown. */
+  /** The number of bytes omitted from the start. */
   readonly truncatedBytes: number;
 }
 
-/** The ends of the nodes' logs; a folder without any gives none. */
+/** The end of each node's stderr log, if it has one. */
 export function readNodeLogTails(folder: RunFolder, maxBytes: number): readonly NodeLogTail[] {
   if (!existsSync(folder.nodesPath)) return [];
   const tails: NodeLogTail[] = [];
@@ -115,7 +112,7 @@ function tailOf(path: string, maxBytes: number): Pick<NodeLogTail, "tail" | "tru
   }
 }
 
-/** The run that `results/latest` points at; null: there is none. */
+/** The run that `results/latest` points at, or null. */
 function latestIn(results: string): string | null {
   try {
     return resolve(results, readlinkSync(join(results, "latest")));
@@ -124,7 +121,7 @@ function latestIn(results: string): string | null {
   }
 }
 
-/** A new link renamed over the old one: readers never see `latest` missing. */
+/** Renames a new link over the old one, so that readers never see `latest` missing. */
 function pointLatestAt(results: string, runPath: string): void {
   const next = join(results, `.latest-${process.pid}`);
   try {

@@ -3,13 +3,13 @@ import type { Json } from "../../../core/json.ts";
 
 /** `0x1F` and `017`. */
 const IN_BASE = /^(?<sign>[+-]?)0(?:[xX](?<hex>[\da-fA-F]+)|(?<octal>[0-7]+))N?$/;
-const WHOLE = /^[+-]?\d+N?$/;
+const INTEGER = /^[+-]?\d+N?$/;
 const DECIMAL = /^[+-]?\d+(?:\.\d*)?(?:[eE][+-]?\d+)?(?<isExact>M?)$/;
 const RATIO = /^(?<above>[+-]?\d+)\/(?<below>\d+)$/;
 
 /**
- * A word of EDN. Numbers are equal as Clojure has it: 1 is 1N, and neither 1.0 nor 1M; 2/4 is 1/2. What JSON has no word for
- * keeps its text.
+ * Parses an EDN token. Numbers compare as in Clojure: 1 equals 1N but not 1.0 or 1M, and 2/4 equals 1/2. A value that
+ * JSON cannot represent keeps its text.
  */
 export function atomOf(word: string): Json {
   if (word === "nil") return null;
@@ -19,7 +19,7 @@ export function atomOf(word: string): Json {
   const { hex, octal, sign } = IN_BASE.exec(word)?.groups ?? {};
   if (sign !== undefined)
     return exactNumber(`${sign === "-" ? sign : ""}${BigInt(hex ? `0x${hex}` : `0o${octal}`)}`);
-  if (WHOLE.test(word)) return exactNumber(word.replace("+", "").replace("N", ""));
+  if (INTEGER.test(word)) return exactNumber(word.replace("+", "").replace("N", ""));
   if (DECIMAL.test(word)) return decimalOf(word);
   const ratio = RATIO.exec(word)?.groups;
   return ratio === undefined
@@ -27,7 +27,7 @@ export function atomOf(word: string): Json {
     : ratioOf(BigInt(ratio.above ?? 0), BigInt(ratio.below ?? 1));
 }
 
-/** A whole number that is floating is not the whole number. */
+/** The float 1.0 must stay distinct from the integer 1. */
 function decimalOf(word: string): Json {
   if (word.endsWith("M")) {
     const number = exactNumber(word.slice(0, -1).replace("+", ""));
@@ -48,7 +48,7 @@ function ratioOf(above: bigint, below: bigint): Json {
   return bottom === 1n ? exactNumber(String(top)) : exact(`${top}/${bottom}`);
 }
 
-/** The key `:a` of the map `#:x{:a 1}`, which is `:x/a`; `:_/a` says that it has no namespace. */
+/** Applies a map's namespace to a key: `:a` in `#:x{:a 1}` is `:x/a`. The key `:_/a` has no namespace. */
 export function qualified(name: Json, namespace: string): Json {
   if (typeof name !== "string" || !name.startsWith(":")) return name;
   if (name.startsWith(":_/")) return `:${name.slice(3)}`;

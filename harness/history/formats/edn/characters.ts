@@ -1,4 +1,4 @@
-/** Characters that mean something in EDN. */
+/** EDN's syntax characters. */
 export const CharCode = {
   lineFeed: 10,
   quote: 34,
@@ -25,7 +25,7 @@ export function isBlank(code: number): boolean {
   return code <= 32 || code === CharCode.comma || code === 0xfeff || code === 0xa0;
 }
 
-/** Whether a character ends a word. */
+/** Whether a character ends a token. */
 export function isDelimiter(code: number): boolean {
   return (
     isBlank(code) ||
@@ -38,7 +38,7 @@ export function isDelimiter(code: number): boolean {
   );
 }
 
-/** Whether this is a closing bracket, and that of `open` where it is given. */
+/** Whether `code` is a closing bracket and, if `open` is given, matches it. */
 export function closes(code: number, open?: number): boolean {
   switch (code) {
     case CharCode.closeParenthesis:

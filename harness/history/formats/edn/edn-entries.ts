@@ -8,26 +8,26 @@ import { EdnScanner } from "./edn-scanner.ts";
 import { EdnParser, INCOMPLETE } from "./parser.ts";
 
 /**
- * Reads each value of a text as a record. If the whole text is one vector or list, its elements are the records. A last line
- * that breaks off is left out, unless it is inside such a vector or list.
+ * Reads each top-level value as a record. If the text is a single vector or list, its elements are the records. A
+ * truncated last line is skipped, except inside such a vector or list.
  */
 export function ednEntries(sink: EntrySink, names: Names): TextReader {
   const parser = new EdnParser(sink.file);
   const scanner = new EdnScanner();
   const records = new RecordReader(sink, names, "edn");
-  /** The bracket around all values, once it is known. */
+  /** The opening bracket of the enclosing vector or list, if any. */
   let around: number | null = null;
   let aroundLine = 0;
-  let isBegun = false;
-  let isBehindOthers = false;
-  /** As long as the text is shorter, the value that it breaks off in cannot have come to its end. */
-  let enough = 0;
+  let hasStarted = false;
+  let hasRecords = false;
+  /** Do not retry an incomplete value until the text has this length. */
+  let retryLength = 0;
 
   const readOne = (): boolean => {
     const code = parser.peek();
     if (Number.isNaN(code)) return false;
-    if (!isBegun) {
-      isBegun = true;
+    if (!hasStarted) {
+      hasStarted = true;
       if (code === CharCode.openBracket || code === CharCode.openParenthesis) {
         around = code;
         aroundLine = parser.line;
@@ -47,7 +47,7 @@ export function ednEntries(sink: EntrySink, names: Names): TextReader {
       const record = recordOf(parser.value(), line, sink.file);
       records.take(record, line, parser.line === line && isRecordAhead(parser.text, parser.at));
     }
-    isBehindOthers = true;
+    hasRecords = true;
     return true;
   };
 
@@ -68,10 +68,10 @@ export function ednEntries(sink: EntrySink, names: Names): TextReader {
     take(piece) {
       parser.text = parser.text.slice(parser.at) + piece;
       parser.at = 0;
-      if (parser.text.length < enough) return;
+      if (parser.text.length < retryLength) return;
       readAll();
       const left = parser.text.length - parser.at;
-      enough = left < piece.length ? 0 : 2 * left;
+      retryLength = left < piece.length ? 0 : 2 * left;
     },
     end() {
       parser.isWhole = true;
@@ -79,8 +79,7 @@ export function ednEntries(sink: EntrySink, names: Names): TextReader {
       const isInValue = !isAtEnd(parser);
       if (around !== null) throw parser.unclosed(String.fromCharCode(around), aroundLine);
       if (isInValue) {
-        if (!isBehindOthers || /\n\s*\S/.test(parser.text.slice(parser.at)))
-          throw parser.unfinished();
+        if (!hasRecords || /\n\s*\S/.test(parser.text.slice(parser.at))) throw parser.unfinished();
         sink.setAside(TORN_LINE, parser.line);
       }
       records.end();
@@ -93,7 +92,7 @@ export function ednEntries(sink: EntrySink, names: Names): TextReader {
 function recordOf(value: Json, line: number, file: string): JsonObject {
   if (typeof value !== "object" || value === null || isJsonArray(value))
     throw new UsageError(
-      `${file}:${line}: operation: it is no map in ${canonicalJson(value).slice(0, 120)}`,
+      `${file}:${line}: an operation must be a map, but found ${canonicalJson(value).slice(0, 120)}`,
       {
         hint: "An operation is a map with :process, :type (:invoke :ok :fail :info), :f and :value.",
       },

@@ -21,7 +21,7 @@ export class EdnScanner extends OperationScanner {
   }
 
   protected override goesOn(): boolean {
-    this.#passBlanks();
+    this.#skipWhitespace();
     return this.text.charCodeAt(this.at) === Code.colon;
   }
 
@@ -41,7 +41,7 @@ export class EdnScanner extends OperationScanner {
     return Array.isArray(found) ? withPlainNames(found as Json) : found;
   }
 
-  /** Keywords in longer ones are made plain by the whole reader. */
+  /** Compound errors are left to the full parser, which converts their keywords to strings. */
   protected override error(): Json | typeof STRANGE {
     return this.isAtWord() ? this.word() : STRANGE;
   }
@@ -57,12 +57,12 @@ export class EdnScanner extends OperationScanner {
     return this.#endOf(null);
   }
 
-  /** A text that looks like a keyword is none. */
+  /** A string that looks like a keyword is left to the full parser, which keeps the two distinct. */
   #plainString(): string | typeof STRANGE {
     return this.text.charCodeAt(this.at + 1) === Code.colon ? STRANGE : this.string();
   }
 
-  /** The keyword at hand, from `begin` on. */
+  /** Consumes the current keyword, and returns its text from `begin`. */
   #keyword(begin: number): string | typeof STRANGE {
     if (!this.take(Code.colon)) return STRANGE;
     const first = this.at;
@@ -74,7 +74,7 @@ export class EdnScanner extends OperationScanner {
     const elements: Json[] = [];
     this.at++;
     for (;;) {
-      this.#passBlanks();
+      this.#skipWhitespace();
       if (this.take(Code.closeBracket)) return elements;
       const element = this.form(level);
       if (element === STRANGE) return STRANGE;
@@ -82,7 +82,7 @@ export class EdnScanner extends OperationScanner {
     }
   }
 
-  /** A word goes on up to a blank or a bracket: `1.5`, `1N` and `nilpotent` begin like others. */
+  /** Requires a delimiter after a token, so that `1.5`, `1N` and `nilpotent` are not read as `1` or `nil`. */
   #endOf<T>(found: T): T | typeof STRANGE {
     const code = this.text.charCodeAt(this.at);
     const isEnd =
@@ -93,7 +93,7 @@ export class EdnScanner extends OperationScanner {
     return isEnd ? found : STRANGE;
   }
 
-  #passBlanks(): void {
+  #skipWhitespace(): void {
     for (;;) {
       const code = this.text.charCodeAt(this.at);
       if (code !== Code.space && code !== Code.comma) return;

@@ -3,13 +3,12 @@ import { exact, mapOf, setOf, textBesideKeywords } from "../../../core/exact.ts"
 import type { Json } from "../../../core/json.ts";
 import { atomOf, qualified } from "./atoms.ts";
 import { CharCode, closes, isBlank, isDelimiter } from "./characters.ts";
-import { unescaped } from "./strings.ts";
 import { tagged } from "./tags.ts";
 
-/** Deeper values are refused: every checker would have to go down as deep. */
-const DEEPEST = 1_000;
+/** Deeper values are rejected, because checkers recurse into values. */
+const MAX_DEPTH = 1_000;
 
-/** Thrown where the text ends before a value does: more of it may come. */
+/** Thrown when the text ends in the middle of a value. More text may follow. */
 export const INCOMPLETE = Symbol("incomplete");
 
 /** Reads EDN values from a text that may still grow. */
@@ -18,7 +17,7 @@ export class EdnParser {
   at = 0;
   /** The line of `at`, from 1. */
   line = 1;
-  /** Whether the text ends here, so that a word at its end is whole. */
+  /** Whether the input has ended, so that a token at its end is complete. */
   isWhole = false;
   readonly #file: string;
   #depth = 0;
@@ -27,7 +26,7 @@ export class EdnParser {
     this.#file = file;
   }
 
-  /** Passes over blanks, commas, comments and discarded values; the character that follows, NaN at the end. */
+  /** Skips whitespace, commas, comments and discarded values. Returns the next character code, or NaN at the end. */
   peek(): number {
     for (;;) {
       const code = this.text.charCodeAt(this.at);
@@ -42,14 +41,13 @@ export class EdnParser {
         this.text.charCodeAt(this.at + 1) === CharCode.underscore
       ) {
         this.at += 2;
-        this.#valueBehind();
+        this.#nestedValue();
         continue;
       } else if (!isBlank(code)) return code;
       this.at++;
     }
   }
 
-  /** The next value. */
   value(): Json {
     const code = this.peek();
     switch (code) {
@@ -65,21 +63,21 @@ export class EdnParser {
       case CharCode.caret:
         // Metadata does not affect equality.
         this.at++;
-        this.#valueBehind();
-        return this.#valueBehind();
+        this.#nestedValue();
+        return this.#nestedValue();
       case CharCode.apostrophe:
       case CharCode.at:
       case CharCode.backtick:
       case CharCode.tilde:
         this.at++;
-        return tagged(String.fromCharCode(code), this.#valueBehind());
+        return tagged(String.fromCharCode(code), this.#nestedValue());
       default:
-        if (closes(code)) throw this.error(`a '${this.text[this.at]}' that closes nothing`);
+        if (closes(code)) throw this.error(`unmatched '${this.text[this.at]}'`);
         return atomOf(this.word());
     }
   }
 
-  /** What stands up to the next blank or bracket. */
+  /** Reads the token up to the next delimiter. */
   word(): string {
     const { text } = this;
     const begin = this.at;
@@ -92,20 +90,20 @@ export class EdnParser {
 
   error(problem: string, line = this.line): UsageError {
     return new UsageError(`${this.#file}:${line}: ${problem}`, {
-      hint: "This is not whole EDN. Was the file cut short, or is it of another format? --format names it.",
+      hint: "The file is not valid EDN. Check whether it is truncated, or name its format with --format.",
     });
   }
 
-  /** What is wrong with a value that the text ends in. */
+  /** The error for an input that ends in the middle of a value. */
   unfinished(): UsageError {
     const isText = (this.text.slice(this.at).match(/(?<!\\)"/g)?.length ?? 0) % 2 === 1;
     return isText
-      ? this.error("a string that never ends")
+      ? this.error("unterminated string")
       : this.unclosed(this.text[this.at] ?? "", this.line);
   }
 
   unclosed(bracket: string, line: number): UsageError {
-    return this.error(`a '${bracket}' that is never closed`, line);
+    return this.error(`unclosed '${bracket}'`, line);
   }
 
   #string(): string {
@@ -149,14 +147,14 @@ export class EdnParser {
   }
 
   #descend(): void {
-    if (++this.#depth > DEEPEST) throw this.error(`values nested more than ${DEEPEST} deep`);
+    if (++this.#depth > MAX_DEPTH) throw this.error(`values nested more than ${MAX_DEPTH} deep`);
   }
 
   #isAtEnd(open: number): boolean {
     const code = this.peek();
     if (Number.isNaN(code)) throw INCOMPLETE;
     if (!closes(code)) return false;
-    if (!closes(code, open)) throw this.error(`a '${this.text[this.at]}' that closes nothing`);
+    if (!closes(code, open)) throw this.error(`unmatched '${this.text[this.at]}'`);
     this.at++;
     this.#depth--;
     return true;
@@ -175,10 +173,12 @@ export class EdnParser {
     const tag = this.word();
     if (tag.startsWith(":") && this.peek() === CharCode.openBrace)
       return mapOf(this.#pairs().map(([name, value]) => [qualified(name, tag), value]));
-    return tagged(tag, this.#valueBehind());
+    return tagged(tag, this.#nestedValue());
   }
 
-  /** `<Exception java.io.IOException: closed>`, as old versions of Clojure print objects. Brackets nest; `->` is none. */
+  /**
+   * `<Exception java.io.IOException: closed>`, as old Clojure versions print objects. Brackets nest, except in `->`.
+   */
   #unreadable(): string {
     const { at: begin, text } = this;
     let depth = 0;
@@ -193,18 +193,29 @@ export class EdnParser {
     throw INCOMPLETE;
   }
 
-  /** What a tag or `#_` belongs to. */
-  #valueBehind(): Json {
+  /** Reads the value after a tag or `#_`. */
+  #nestedValue(): Json {
     this.#descend();
     const value = this.value();
     this.#depth--;
     return value;
   }
 
-  /** Begins anew where a value began, once there is more text. */
+  /** Rewinds to the start of an incomplete value, to retry when more text arrives. */
   returnTo(at: number, line: number): void {
     this.at = at;
     this.line = line;
     this.#depth = 0;
   }
+}
+
+const ESCAPES: Readonly<Record<string, string>> = { n: "\n", r: "\r", t: "\t", b: "\b", f: "\f" };
+
+/** Resolves the escape sequences of a string literal. */
+export function unescaped(text: string): string {
+  return text.replace(/\\(?:u([0-9a-fA-F]{4})|([\s\S]))/g, (_, hex?: string, character?: string) =>
+    hex === undefined
+      ? (ESCAPES[character ?? ""] ?? character ?? "")
+      : String.fromCharCode(Number.parseInt(hex, 16)),
+  );
 }

@@ -2,8 +2,8 @@ import { elementsOf, pairsOf, wordOf } from "../../../core/exact.ts";
 import { canonicalJson, type Json } from "../../../core/json.ts";
 
 /**
- * The same with plain texts for keywords, and lists for sets: errors, and what a nemesis says, are there to be read, and nobody
- * asks whether two of them are equal.
+ * Converts keywords to strings and sets to lists. Used for errors and nemesis values, which are displayed but never
+ * compared.
  */
 export function plainWords(value: Json): Json {
   if (typeof value !== "object" || value === null) return wordOf(value);
@@ -18,7 +18,7 @@ function textOf(name: Json): string {
   return typeof name === "string" ? wordOf(name) : canonicalJson(name);
 }
 
-/** `[[:append 4 1] [:r 4 nil]]` with the names of its operations as checkers know them. Other values stay as they are. */
+/** Converts the micro-operation names in `[[:append 4 1] [:r 4 nil]]` to strings. Other values are unchanged. */
 export function withPlainNames(value: Json): Json {
   if (!Array.isArray(value) || !Array.isArray(value.at(-1))) return value;
   if (value.length === 2 && !Array.isArray(value[0])) return [value[0], withPlainNames(value[1])];

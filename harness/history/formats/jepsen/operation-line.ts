@@ -3,30 +3,31 @@ import type { Json } from "../../../core/json.ts";
 import type { OpType } from "../../../core/op.ts";
 import { EdnParser, INCOMPLETE } from "../edn/parser.ts";
 
-/** What a line of Jepsen's logs and of its `history.txt` says of an operation. */
+/** An operation line of a Jepsen log or `history.txt`. */
 export interface OperationLine {
   /** A number as text, or a keyword: `:nemesis`. */
   readonly process: string;
   readonly type: OpType;
   /** With its colon. */
   readonly f: string;
-  /** All that follows: a value, and after it an error. */
+  /** The rest of the line: a value and an optional error. */
   readonly rest: string;
-  /** What the logger put before it; empty in `history.txt` and in reports. */
+  /** The logger prefix. Empty in `history.txt` and in reports. */
   readonly header: string;
 }
 
 /**
- * Process, type and function. A process begins the line, or stands behind a header (`INFO  jepsen.util - `,
- * `2025-03-01 10:00:00,100{GMT} INFO [jepsen worker 0] jepsen.util: `); where tabs part the fields, behind any blank.
+ * Matches process, type and function. The process starts the line or follows a logger prefix (`INFO  jepsen.util - `,
+ * `2025-03-01 10:00:00,100{GMT} INFO [jepsen worker 0] jepsen.util: `). With tab-separated fields, it can follow any
+ * whitespace.
  */
 const OPERATION =
   /(?:^\s*|[-:]\s+|\s(?=\S+\t:))(?<process>\d+|:[\w.*+!?<>=-]+)\s+:(?<type>invoke|ok|fail|info)\s+(?<f>:[^\s"(){}[\],]+|nil)(?=\s|$)/;
-/** The same, cut short or damaged behind the process, and without one. */
+/** Matches an operation that is truncated or malformed after the process, or that has no process. */
 const BROKEN =
   /(?:^\s*|[-:]\s+|\s)(?:\d+|:[\w.*+!?<>=-]+)(?:\t+:(?:invoke|ok|fail|info|$)|\s+:(?:invoke|ok|fail|info)\s*$)|(?:^|\t):(?:invoke|ok|fail|info)\t+:/;
 
-/** Null for prose, `"broken"` for what looks like a part of an operation. */
+/** Returns null for other log lines, and `"broken"` for a partial operation. */
 export function operationLine(text: string): OperationLine | "broken" | null {
   const found = OPERATION.exec(text);
   if (found === null) return BROKEN.test(text) ? "broken" : null;
@@ -36,7 +37,7 @@ export function operationLine(text: string): OperationLine | "broken" | null {
   return { process, type: type as OpType, f, rest: text.slice(end).trim(), header };
 }
 
-/** The value at the beginning of a text, and what stands behind it; null where there is none that can be read. */
+/** Splits a text into its leading EDN value and the rest. Null if it does not start with a valid value. */
 export function splitValue(
   text: string,
   file: string,
@@ -53,7 +54,7 @@ export function splitValue(
   }
 }
 
-/** An error as EDN where it is, and as it stands where it is prose. */
+/** Parses an error as EDN if possible, and otherwise keeps its text. */
 export function errorIn(text: string, file: string): Json {
   const found = splitValue(text, file);
   return found === null || found.error !== "" || isSymbol(found.value) ? text : found.value;
@@ -63,7 +64,7 @@ function isSymbol(value: Json): boolean {
   return typeof value === "object" && value !== null && "#exact" in value;
 }
 
-/** When the logger wrote a line, in milliseconds since 1970; undefined: it does not say. */
+/** The logger's timestamp in Unix milliseconds, if the prefix has one. */
 export function loggedAt(header: string): number | undefined {
   const [, day, time, milliseconds] = STAMP.exec(header) ?? [];
   const moment = Date.parse(`${day}T${time}.${milliseconds}Z`);

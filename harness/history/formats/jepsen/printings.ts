@@ -1,16 +1,16 @@
 import { UsageError } from "../../../core/errors.ts";
 import type { OperationLine } from "./operation-line.ts";
 
-/** What `jepsen.core` says when the clients are done. */
+/** The line that `jepsen.core` logs when the clients finish. */
 const END_OF_RUN = /\bjepsen\.core\b.*\b(?:Run complete|Analy[sz])/;
 
 /**
- * Tells the operations of a run from those that Jepsen prints again when it has judged them: as a whole, or as the parts of a
- * report ("Linearizable prefix was:", "with pending operations:").
+ * Detects operations that Jepsen prints again after its analysis, either as a complete history or in a report
+ * ("Linearizable prefix was:", "with pending operations:").
  */
 export class Printings {
   readonly #file: string;
-  /** The operations of the run, one after the other, as hashes. */
+  /** Hashes of the run's operations, in order. */
   readonly #run: number[] = [];
   readonly #known = new Set<string>();
   readonly #open = new Set<string>();
@@ -23,12 +23,12 @@ export class Printings {
     this.#file = file;
   }
 
-  /** A line that is no operation. */
+  /** Takes a line that is not an operation. */
   prose(text: string): void {
     if (this.#run.length > 0 && END_OF_RUN.test(text)) this.#isOver = true;
   }
 
-  /** @throws UsageError where another run begins in the same file. */
+  /** @throws UsageError if a second run starts in the same file. */
   isRepeated(operation: OperationLine, line: number): boolean {
     const { f, header, process, rest, type } = operation;
     const hash = hashOf(`${process} ${type} ${f} ${rest}`);
@@ -38,8 +38,8 @@ export class Printings {
       this.#isOver = true;
       const isReport = header === "" && this.#known.has(name);
       if (isReport || hash === this.#run[this.#repeated++]) return true;
-      throw new UsageError(`${this.#file}:${line}: another run begins here`, {
-        hint: "Give the file of one run: Jepsen keeps each in a folder of its own, store/<test>/<time>.",
+      throw new UsageError(`${this.#file}:${line}: a second run starts here`, {
+        hint: "Give the log of a single run. Jepsen stores each run in store/<test>/<time>.",
       });
     }
     this.#run.push(hash);

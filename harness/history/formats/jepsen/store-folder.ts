@@ -2,16 +2,15 @@ import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { UsageError } from "../../../core/errors.ts";
 
-/** The files that hold the history, best first: the log alone is there when a test broke off. */
+/** History files in order of preference. An aborted test leaves only the log. */
 const HISTORIES = ["history.edn", "history.txt", "jepsen.log"].flatMap((name) => [
   name,
   `${name}.gz`,
 ]);
 
 /**
- * The history in a folder that Jepsen or Maelstrom keeps a test in: `store/<test>/<time>`, or a link to it.
- *
- * @throws UsageError that says which folder or file to give instead.
+ * Finds the history in a Jepsen or Maelstrom test folder: `store/<test>/<time>`, or a link to it.
+ * @throws UsageError that suggests another folder or file.
  */
 export function historyFileIn(folder: string): string {
   const names = readdirSync(folder);
@@ -19,7 +18,7 @@ export function historyFileIn(folder: string): string {
     names.includes(name) && statSync(join(folder, name), { throwIfNoEntry: false })?.size !== 0;
   const found = HISTORIES.find(isThere);
   if (found !== undefined) return join(folder, found);
-  throw new UsageError(`${folder} is a folder without a history in it`, {
+  throw new UsageError(`The folder ${folder} contains no history`, {
     hint: hintFor(folder, names),
   });
 }
@@ -32,10 +31,10 @@ function hintFor(folder: string, names: readonly string[]): string {
   return "Runs are two levels below results: results/<system>-<workload>/<time>-seed<seed>. Jepsen's tests are in store/<test>/<time>.";
 }
 
-/** Jepsen's own binary format. */
+/** The hint for Jepsen's binary format. */
 export const TEST_JEPSEN =
-  'Jepsen writes test.jepsen for itself. `lein repl` makes a history.edn of it: (require \'[jepsen.store :as s]) (s/write-history! (s/test "<folder>")).';
+  'test.jepsen is internal to Jepsen. To export a history.edn, run this in `lein repl`: (require \'[jepsen.store :as s]) (s/write-history! (s/test "<folder>")).';
 
-/** The binary files of dbcop and Cobra. */
+/** The hint for the binary files of dbcop and Cobra. */
 export const BINARY_SESSIONS =
-  "Binary histories of Cobra and dbcop are read as text: `awdit convert --from-format cobra <folder> history.txt`, or `dbcop`.";
+  "Convert the binary history to text: `awdit convert --from-format cobra <folder> history.txt`. For dbcop files, use `--from-format dbcop`.";

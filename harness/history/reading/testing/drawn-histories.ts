@@ -3,7 +3,7 @@ import { exactNumber, mapOf, setOf, textBesideKeywords } from "../../../core/exa
 import type { Json } from "../../../core/json.ts";
 import type { Op } from "../../../core/op.ts";
 
-/** Numbers of all sizes, some of them neighbours that a double takes for one. */
+/** Integers of all sizes, including neighbors that round to the same double. */
 const numbers = fc
   .oneof(
     fc.bigInt({ min: -20n, max: 20n }),
@@ -25,7 +25,7 @@ export const plainValues = fc.letrec<{ value: Json }>((tie) => ({
   ),
 })).value;
 
-/** Values that EDN can hold: sets, maps with any keys, keywords beside texts. */
+/** Values that EDN can hold: sets, maps with any keys, keywords and strings. */
 export const ednValues = fc.letrec<{ value: Json }>((tie) => ({
   value: fc.oneof(
     { maxDepth: 2, depthSize: "small" },
@@ -38,7 +38,7 @@ export const ednValues = fc.letrec<{ value: Json }>((tie) => ({
   ),
 })).value;
 
-/** One client that writes and reads each value in turn, at times since 1970 or since the beginning. */
+/** Sequential writes of the values, cycling through the keys and three processes. */
 export function historyOf(values: readonly Json[], keys: readonly Json[]): readonly Op[] {
   return values.flatMap((value, at): readonly Op[] => {
     const [index, key] = [2 * at, keys[at % keys.length] ?? null];

@@ -1,7 +1,7 @@
 import { elementsOf, pairsOf } from "../../../core/exact.ts";
 import { isJsonArray, type Json } from "../../../core/json.ts";
 
-/** A value as other programs write it in JSON: numbers of any size stand there as they are. */
+/** Serializes a value as other programs do, with long integers as plain JSON numbers. */
 export function asJsonText(value: Json): string {
   if (typeof value !== "object" || value === null) return JSON.stringify(value);
   if (isJsonArray(value)) return `[${value.map(asJsonText).join(",")}]`;
@@ -12,17 +12,14 @@ export function asJsonText(value: Json): string {
   return `{${members.join(",")}}`;
 }
 
-/** A value as Clojure prints it. `turned` puts what has no order the other way round. */
-export function asEdnText(value: Json, turned = false): string {
+/** Prints a value as Clojure does. `reversed` reverses the order of sets and maps. */
+export function asEdnText(value: Json, reversed = false): string {
   if (value === null) return "nil";
   if (typeof value === "string") return /^:[\w/]+$/.test(value) ? value : JSON.stringify(value);
   if (typeof value !== "object") return String(value);
   if (!isJsonArray(value) && typeof value["#exact"] === "string") return value["#exact"];
-  const inner = (parts: readonly Json[]) => {
-    const words = parts.map((part) => asEdnText(part, turned));
-    return words;
-  };
-  const order = <T>(parts: readonly T[]) => (turned ? [...parts].reverse() : parts);
+  const inner = (parts: readonly Json[]) => parts.map((part) => asEdnText(part, reversed));
+  const order = <T>(parts: readonly T[]) => (reversed ? [...parts].reverse() : parts);
   if (isJsonArray(value)) return `[${inner(value).join(" ")}]`;
   const elements = elementsOf(value);
   if (elements !== null) return `#{${order(inner(elements)).join(" ")}}`;
