@@ -10,7 +10,7 @@ const MAIN = compiledEntry("harness/cli/main.js");
 const TUTORIAL = fileURLToPath(new URL("../../../docs/find-a-raft-bug.md", import.meta.url));
 const TIMEOUT_MS = 180_000;
 
-/** The commands of the tutorial, in order: indented lines that begin with `npx faultline`. */
+/** The commands of the tutorial, in order: indented lines that start with `npx faultline`. */
 const commands = readFileSync(TUTORIAL, "utf8")
   .split("\n")
   .flatMap((line) => /^ {4}npx faultline (.*)$/.exec(line)?.[1] ?? []);
@@ -28,12 +28,16 @@ describe("docs/find-a-raft-bug.md", () => {
       const options = { cwd, reject: false, stdin: "ignore" } as const;
       const args = command.split(" ");
       const { exitCode, stdout } = await execa(process.execPath, [MAIN, ...args], options);
-      const shows = command.includes("--bug") || command.startsWith("replay");
-      expect(exitCode).toBe(shows ? 1 : 0);
-      expect(stdout).toMatch(shows ? /stale-read|linearizable/ : /stale-read|No violation found/);
-      if (!command.startsWith("hunt") || !shows) return;
+      const violates = command.includes("--bug") || command.startsWith("replay");
+      expect(exitCode).toBe(violates ? 1 : 0);
+      if (!violates) {
+        expect(stdout).toContain(command.startsWith("list") ? "stale-read" : "No violation found");
+        return;
+      }
+      expect(stdout).toContain("linearizable/nonlinearizable");
       const report = readFileSync(join(cwd, "results", "latest", "report.html"), "utf8");
-      expect(report).toContain("How it came about");
+      for (const title of ["Counterexample", "Causal trace", "Event log"])
+        expect(report).toContain(`>${title}<`);
     },
     TIMEOUT_MS,
   );
