@@ -57,12 +57,12 @@ export async function checkHistory(flags: CheckFlags, file: string | null): Prom
     if (surveyed !== null) return surveyed;
     const read = await readHistory(path, { ...reading, name });
     const selection = chooseChecker(read, named, given);
-    const check = prepared(selection);
+    const checker = prepared(selection);
     const dropsNilReads = flags.nilReads !== "value" && isOfRegisters(selection);
     const history = dropsNilReads ? withoutNilReads(read, initial) : read;
-    const result = withSetAside(await check.check(history), history.facts.setAside);
+    const result = withSetAside(await checker.check(history), history.facts.setAside);
     const operationCount = history.operations.length;
-    return { ...check.about, result: withLines(result, history), operationCount };
+    return { ...checker.about, result: withLines(result, history), operationCount };
   };
   const isOfLines = (flags.format ?? jsonl.name) === jsonl.name;
   const checked = await (file === null
