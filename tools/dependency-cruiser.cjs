@@ -8,6 +8,8 @@ const clusterInterface = "^harness/cluster/([^/]+|server/server)\\.ts$";
 const systemInterface = "^harness/system/system\\.ts$";
 /** The one file in checkers/ that imports workloads, because some checkers are defined there. */
 const checkerRegistry = "^harness/checkers/registry\\.ts$";
+/** Translates the names of earlier releases. It imports only core, so lower layers may import it. */
+const oldNames = "^harness/api/compat/old-names\\.ts$";
 const catalog = "^(workloads|systems-under-test)/";
 const base = harness("core", "node", "client", "generator", "cluster", "nemesis", "checkers");
 const belowRun = [base, catalog, harness("system", "history", "report", "telemetry")];
@@ -38,6 +40,7 @@ module.exports = {
       to: { path: test },
     },
     layer("core", []),
+    only("layer-old-names", oldNames, [harness("core")]),
     layer("porcupine-ts", []),
     layer("node", [harness("core")]),
     layer("generator", [harness("core")]),
@@ -46,13 +49,14 @@ module.exports = {
     layer("cluster", [harness("core", "node", "client")]),
     layer("checkers", [harness("core", "porcupine-ts")], [checkerRegistry]),
     layer("nemesis", [
+      oldNames,
       harness("core", "generator", "client"),
       "^harness/node/program.ts",
       clusterInterface,
     ]),
     layer("telemetry", [harness("core"), clusterInterface]),
     layer("report", [harness("core"), "^harness/node/compiled-entry.ts"]),
-    layer("system", [harness("core", "node", "cluster/server"), catalog]),
+    layer("system", [harness("core", "node", "cluster/server"), catalog, oldNames]),
     layer("run/runner", [
       harness("core", "generator", "client", "nemesis", "history", "run/folder"),
       "^harness/node/program.ts",

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { packageRoot } from "../node/compiled-entry.ts";
 import { apiPage } from "./testing/api-page.ts";
 
-test("docs/api.md says what the docstrings say, and each export has one", async () => {
+test("docs/api.md matches the docstrings, and every export has a docstring", async () => {
   const page = apiPage();
   const undocumented = page
     .split("\n### ")

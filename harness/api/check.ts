@@ -20,11 +20,11 @@ import { parseClaims } from "../run/claims.ts";
 import { finish } from "../run/finish.ts";
 import { isRunFolder, openRunFolder, readPlan } from "../run/folder/run-folder.ts";
 import type { System } from "../system/system.ts";
-import type { Judgement } from "./judge.ts";
+import type { CheckerOptions } from "./checker-options.ts";
 import { resultOf } from "./run-result.ts";
 
 /** How to read and check a recorded history. */
-export interface CheckOptions extends Judgement {
+export interface CheckOptions extends CheckerOptions {
   /** The result of `defineSystem`, if the run used one. */
   readonly system?: System;
   /** The result of `defineWorkload`, if the run used one. */
@@ -45,9 +45,9 @@ export interface CheckOptions extends Judgement {
 
 /** The result of checking a recorded history. */
 export interface CheckResult {
-  /** `"unknown"`: the history proves too little, and `summary` says why. */
+  /** `"unknown"`: the check is inconclusive, and `summary` says why. */
   readonly valid: Validity;
-  /** By the names of the checkers. */
+  /** Each checker's result, keyed by its name. */
   readonly results: Readonly<Record<string, CheckerResult>>;
   /** The verdict and its counterexamples. */
   readonly summary: string;
@@ -60,17 +60,19 @@ export interface CheckResult {
 const TIMEOUT_MS = 60_000;
 
 /**
- * Checks a recorded history. A run folder is checked by the run's own checkers, and its report is written again. Any other history is checked by the checkers that you name, or by the one that fits its operations.
+ * Checks a recorded history. A run folder is checked by the run's own checkers, and its report is written again. Any
+ * other history is checked by the checkers that you name, or by the one that fits its operations.
  *
  * @param recorded the folder of a run, or a history in one of the formats that `faultline check` reads.
- * @throws UsageError for a malformed history, for data that fits no single checker, and for an unused option that could change the verdict.
+ * @throws UsageError for a malformed history, for data that fits no single checker, and for an unused option that could
+ * change the verdict.
  */
 export async function check(recorded: string, options: CheckOptions = {}): Promise<CheckResult> {
   const { checkers, claims, consistencyModels, fields, initial, model, ops } = options;
-  const how = [checkers, claims, consistencyModels, initial, model];
+  const checkerOptions = [checkers, claims, consistencyModels, initial, model];
   const folder = isRunFolder(recorded) ? openRunFolder(recorded) : null;
   const history = await readHistory(folder?.file("history.jsonl") ?? recorded, { fields, ops });
-  if (folder === null || how.some((it) => it !== undefined))
+  if (folder === null || checkerOptions.some((it) => it !== undefined))
     return checkHistory(recorded, history, options);
   const unused = (["allowNegativeBalances", "totalAmount", "fields", "ops"] as const).find(
     (name) => options[name] !== undefined && options[name] !== false,
@@ -102,11 +104,11 @@ async function checkHistory(
   const chosen = selections.find((it) => it.chosen !== null)?.chosen;
   const warnings = [...ignored, ...unusedOptions(named, given, model)];
   const create = (name: string) => findNamed("checker", name, named).create(choiceOf(given, model));
-  const judges = (checkers ?? named.map(({ name }) => name)).map((it) =>
+  const instances = (checkers ?? named.map(({ name }) => name)).map((it) =>
     typeof it === "string" ? create(it) : it,
   );
   const budget = { timeoutMs: TIMEOUT_MS, memoryMb: CHECKER_MEMORY_MB };
-  const found = Object.entries(await composeCheckers(judges, history, budget));
+  const found = Object.entries(await composeCheckers(instances, history, budget));
   const results = Object.fromEntries(
     found.map(([name, result]) => [name, withSetAside(result, history.facts.setAside)]),
   );

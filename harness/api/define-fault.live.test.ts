@@ -10,7 +10,7 @@ import { withCluster } from "./with-cluster.ts";
 const out = mkdtempSync(join(tmpdir(), "faultline-own-fault-"));
 afterAll(() => rmSync(out, { recursive: true }));
 
-/** Gives out numbers, and the same ones again while its memory is out of order. */
+/** Generates IDs, and repeats them while the custom fault is active. */
 const IDS = `
   let last = 0, isForgetful = false;
   require("node:http").createServer(({ method, url }, response) => {
@@ -29,17 +29,17 @@ const ids = defineSystem({
     }
   },
 });
-const tell = (path) => (node) => fetch(`${node.url}${path}`, { method: "PUT" });
+const put = (path) => (node) => fetch(`${node.url}${path}`, { method: "PUT" });
 const isForgetful = async (node) => (await fetch(`${node.url}/state`)).json();
 const forgetful = defineFault({
   name: "forgetful",
-  act: tell("/forgetful"),
-  proof: isForgetful,
-  cure: tell("/well"),
+  inject: put("/forgetful"),
+  verify: isForgetful,
+  heal: put("/well"),
 });
 const options = { system: ids, workload: "unique-ids", nodeCount: 2, timeLimit: 5, out };
 
-test("a fault of one's own comes and goes beside others, and what it does is found", async () => {
+test("a custom fault is injected and healed alongside others, and its effect is found", async () => {
   const { valid, verdict } = await run({ ...options, nemesis: ["pause", forgetful] });
   expect(valid).toBe(false);
   const { healed, installed, verified } = verdict.nemesis.forgetful;
@@ -47,28 +47,28 @@ test("a fault of one's own comes and goes beside others, and what it does is fou
   expect([healed, verified]).toEqual([installed, installed]);
 });
 
-test("one that does not bite proves nothing", async () => {
-  const toothless = defineFault({ ...forgetful, name: "toothless", act: () => {} });
-  const { reason, valid } = await run({ ...options, timeLimit: 3, nemesis: [toothless] });
+test("a fault that never takes effect makes the run inconclusive", async () => {
+  const ineffective = defineFault({ ...forgetful, name: "ineffective", inject: () => {} });
+  const { reason, valid } = await run({ ...options, timeLimit: 3, nemesis: [ineffective] });
   expect(valid).toBe("unknown");
-  expect(reason).toContain("toothless");
+  expect(reason).toContain("ineffective");
 });
 
-test("it is brought about by hand, and healed at the end of the test", async () => {
+test("a custom fault can be injected manually, and is healed at the end of the test", async () => {
   const seen = [];
   const asked = { system: ids, nodeCount: 2, timeLimit: undefined, out };
-  const { summary } = await withCluster(asked, async ({ inflict, kill, nodes }) => {
+  const { summary } = await withCluster(asked, async ({ inject, kill, nodes }) => {
     await expect(kill("n1", "n3")).rejects.toThrow("There is no node 'n3'");
-    await inflict(forgetful, { nodes: ["n2"] });
+    await inject(forgetful, { nodes: ["n2"] });
     seen.push(await isForgetful(nodes[0]), await isForgetful(nodes[1]));
   });
   expect(seen).toEqual([false, true]);
   expect(summary).toMatch(/forgetful 1: .*verified and healed/);
 });
 
-test("names that are taken, or none, are refused", () => {
-  expect(() => defineFault({ ...forgetful, name: "kill" })).toThrow("There is a fault 'kill'");
+test("built-in and invalid names are rejected", () => {
+  expect(() => defineFault({ ...forgetful, name: "kill" })).toThrow("name of a built-in fault");
   expect(() => defineFault({ ...forgetful, name: "Slow it" })).toThrow(
-    "cannot be called 'Slow it'",
+    "Invalid fault name 'Slow it'",
   );
 });

@@ -1,23 +1,26 @@
 import { UsageError } from "../core/errors.ts";
 import { FAULT_NAMES } from "../core/faults.ts";
-import type { FaultDefinition } from "../nemesis/defined-fault.ts";
+import { type FaultDefinition, stepsOf } from "../nemesis/defined-fault.ts";
 
 const NAME = /^[a-z][a-z0-9-]*$/;
 
 /**
- * A fault of your own, to be named beside others under `nemesis`: a cache that is lost, a payment provider that answers late.
+ * Defines a custom fault, such as a flushed cache or a slow payment provider. List it in the `nemesis` option.
  *
- * @throws UsageError for a name that another fault has, or that is none.
+ * @throws UsageError if the name is invalid or belongs to a built-in fault, or if a step is missing.
  */
-export function defineFault(definition: FaultDefinition): FaultDefinition {
+export function defineFault<Definition extends FaultDefinition>(
+  definition: Definition,
+): Definition {
   const { name } = definition;
   if (!NAME.test(name))
-    throw new UsageError(`A fault cannot be called '${name}'`, {
-      hint: "Small letters, digits and hyphens: slow-payments.",
+    throw new UsageError(`Invalid fault name '${name}'`, {
+      hint: "Use lowercase letters, digits and hyphens, such as slow-payments.",
     });
   if (FAULT_NAMES.some((it) => it === name))
-    throw new UsageError(`There is a fault '${name}' already`, {
-      hint: "Give yours another name.",
+    throw new UsageError(`'${name}' is the name of a built-in fault`, {
+      hint: "Rename your fault.",
     });
+  stepsOf(definition);
   return definition;
 }

@@ -8,69 +8,74 @@ import type {
 } from "../cluster/server/server.ts";
 import type { PromisedModel } from "../core/consistency.ts";
 import { UsageError } from "../core/errors.ts";
-import type { FaultName } from "../core/faults.ts";
 import { definedSystemSchema } from "../system/defined-system.ts";
 import type { System } from "../system/system.ts";
 import { systemDefinedIn } from "../system/user-systems.ts";
+import type { AcceptedFaultName } from "./compat/old-names.ts";
 
 /**
- * One client of one node, with a method for each request that it understands. Those that {@link ServerClient} has are what the
- * workloads that come with Faultline ask for; others are for workloads of your own.
+ * A client of one node, with a method for each request that it supports. Built-in workloads call the methods of {@link
+ * ServerClient}. Your own workloads can call others.
  */
 export type ClientOf<Methods> = Methods & {
   readonly [Name in keyof Methods & keyof ServerClient]: ServerClient[Name];
 };
 
-/** A service of yours: how a node is started, and how clients speak to it. */
+/** Describes your service: how to start a node, and how clients talk to it. */
 export interface SystemDefinition<Methods extends object> {
   readonly name: string;
-  /** For child processes: a program and its arguments, started in the working directory. */
+  /** For the local driver: the program and its arguments, started in the working directory. */
   readonly command?: readonly string[] | ((node: ServerNode) => readonly string[]);
-  /** For containers: an image on the engine. */
+  /** For the docker driver: an image that the Docker daemon already has. */
   readonly image?: string;
   /**
-   * Nodes that are there already, and stay: services of a Docker Compose project, which are cut off, killed and paused, or addresses
-   * such as `http://10.0.0.1:8080`, to which nothing is done.
+   * Nodes that are already running, and that Faultline does not remove. Services of a Docker Compose project can be
+   * partitioned, killed and paused. Plain addresses such as `http://10.0.0.1:8080` get no faults.
    */
   readonly existing?: ExistingServer;
-  /** On which a container answers clients. Processes get a free one each, by the variable PORT. Left out: 8080. */
+  /** The client port in a container. Each local process gets a free port in the PORT variable. Default: 8080. */
   readonly port?: number;
-  /** Where there are more than one: by name, the first for clients. */
+  /** Named ports, if a node has several. The first is the client port. */
   readonly ports?: Readonly<Record<string, number>>;
-  /** Environment variables. Left out: PORT, and the name of the node as NODE. */
+  /** Environment variables. Default: PORT, and NODE with the node's name. */
   readonly env?: (node: ServerNode) => Readonly<Record<string, string>>;
-  /** Where containers keep what must be there after a kill. Left out: nothing is kept. */
+  /** The container path of data that must survive a kill. Default: no data is kept. */
   readonly dataFolder?: string;
-  /** True as soon as a node serves clients; it is asked until then. Left out: when somebody listens on its port. */
+  /** Polled until it returns true, which means that the node can serve clients. Default: its port is open. */
   readonly ready?: (endpoint: ServerEndpoint & { readonly signal: AbortSignal }) => unknown;
-  /** Seconds that it may take to be ready. Left out: 10. */
+  /** Maximum number of seconds for a node to become ready. Default: 10. */
   readonly readyTimeout?: number;
-  /** Whether a node leads the others, so that faults can aim at leaders. */
+  /** Whether the node is the leader, so that faults can target leaders. */
+  readonly isLeader?: (endpoint: ServerEndpoint) => boolean | Promise<boolean>;
+  /** @deprecated Use `isLeader`. */
   readonly leads?: (endpoint: ServerEndpoint) => boolean | Promise<boolean>;
-  readonly administration?: ServerAdministration;
-  /** What it promises, by the names that `faultline list models` gives. Left out: what the workload demands. */
+  readonly administration?: ServerAdministration & {
+    /** @deprecated Use `transferLeadership`. */
+    readonly handOver?: ServerAdministration["transferLeadership"];
+  };
+  /** The consistency models that the system guarantees, such as `linearizable`. Default: the workload's model. */
   readonly claims?: readonly PromisedModel[];
-  /** Faults under which it promises that. Left out: all. */
-  readonly tolerates?: readonly FaultName[];
-  /** Made for each client of a run. What its methods throw may or may not have happened, but for a `DefiniteFailure`. */
+  /** The faults under which those guarantees hold. Default: all faults. */
+  readonly tolerates?: readonly AcceptedFaultName[];
+  /** Instantiated once per client. If a method throws anything but a `DefiniteFailure`, the outcome is unknown. */
   readonly client: new (
     endpoint: ServerEndpoint,
   ) => ClientOf<Methods>;
 }
 
-const USUAL_PORT = 8_080;
+const DEFAULT_PORT = 8_080;
 
 /**
- * A service of your own, as a value that {@link run} takes.
+ * Defines your service as a system that you can pass to {@link run}.
  *
- * @throws UsageError naming what is wrong with the definition.
+ * @throws UsageError listing the invalid fields of the definition.
  */
 export function defineSystem<Methods extends object>(
   definition: SystemDefinition<Methods>,
 ): System {
-  const { claims, command, image, name, port = USUAL_PORT, readyTimeout, tolerates } = definition;
+  const { claims, command, image, name, port = DEFAULT_PORT, readyTimeout, tolerates } = definition;
   const { env = portAndName, ports = { client: port }, ready = listens } = definition;
-  const { administration, client, dataFolder, existing, leads } = definition;
+  const { administration, client, dataFolder, existing, isLeader, leads } = definition;
   const parsed = definedSystemSchema.safeParse({
     ...((claims ?? tolerates) && { claimOf: () => ({ models: claims ?? null, tolerates }) }),
     nodes: {
@@ -83,6 +88,7 @@ export function defineSystem<Methods extends object>(
       dataFolder,
       ready,
       readyTimeoutMs: readyTimeout === undefined ? undefined : 1_000 * readyTimeout,
+      isLeader,
       leads,
       administration,
       client,
@@ -92,7 +98,7 @@ export function defineSystem<Methods extends object>(
   const problems = parsed.error.issues.map(
     ({ message, path }) => `${path.filter((step) => step !== "nodes").join(".")}: ${message}`,
   );
-  throw new UsageError(`The system ${name} is not defined as it should be: ${problems.join("; ")}`);
+  throw new UsageError(`Invalid definition of the system ${name}: ${problems.join("; ")}`);
 }
 
 function portAndName({ name, port }: ServerNode): Readonly<Record<string, string>> {

@@ -11,13 +11,13 @@ import { withCluster } from "./with-cluster.ts";
 
 const SERVICES = ["kv1", "kv2", "kv3"];
 const project = realpathSync(mkdtempSync(join(tmpdir(), "faultline-project-")));
-/** Other runs of this test may be on the same engine. */
+/** Other runs of this test may share the Docker daemon. */
 const name = `shop-${process.pid}`;
 let docker = null;
 let network = null;
 const containers = [];
 
-/** What `docker compose up` makes of the page's file, from an image that is there. */
+/** Creates what `docker compose up` would create from the page's file, using a local image. */
 beforeAll(async () => {
   const { engine, image } = await dockerForTests();
   docker = engine.docker;
@@ -56,7 +56,7 @@ test("the test of a Compose project in docs/in-your-tests.md finds the stale rea
   expect(await states()).toEqual(["running", "running", "running"]);
 });
 
-test("containers are cut off, killed and paused by hand, and run on as before", async () => {
+test("containers are partitioned, killed and paused manually, and are left running", async () => {
   class Store {
     async read() {
       return null;
@@ -72,7 +72,7 @@ test("containers are cut off, killed and paused by hand, and run on as before", 
     await pause("kv3");
     seen.push(...(await states()));
     await heal();
-    // Each begins anew while others are still down.
+    // Each node restarts while others are still down.
     await kill("kv1", "kv2", "kv3");
   });
   expect(seen).toEqual(["running", "exited", "paused"]);
@@ -83,7 +83,7 @@ test("containers are cut off, killed and paused by hand, and run on as before", 
   expect(history.match(/"outcome":"healed"/g)).toHaveLength(4);
 });
 
-test("whoever is killed meanwhile leaves them running all the same", async () => {
+test("containers are left running even if the controller is killed", async () => {
   const crash = `
     import { defineSystem, withCluster } from "faultline";
     const existing = ${JSON.stringify({ project: name, services: SERVICES })};
@@ -104,14 +104,14 @@ test("whoever is killed meanwhile leaves them running all the same", async () =>
       containers.some(({ id }) => id === Labels["faultline.beside"]),
     );
   await expect.poll(ours, { timeout: 30_000 }).toEqual([]);
-  // The cut is gone with the agents.
+  // Removing the agents also removes the partition.
   const script = "fetch('http://kv2:8080/x').then((it) => console.log(it.status))";
   const exec = await containers[0].exec({ Cmd: ["node", "--eval", script], AttachStdout: true });
   const stream = await exec.start({});
   expect(String(Buffer.concat(await stream.toArray()))).toMatch(/\d{3}/);
 });
 
-test("a service that is not there is told with those that are", async () => {
+test("the error for an unknown service lists the existing ones", async () => {
   const existing = { project: name, services: ["kv9"] };
   const system = defineSystem({ name: "shop", existing, client: class {} });
   await expect(withCluster({ system, out: project }, () => {})).rejects.toMatchObject({

@@ -8,7 +8,7 @@ import { run } from "./run.ts";
 
 const out = mkdtempSync(join(tmpdir(), "faultline-addresses-"));
 let last = 0;
-/** Two nodes, one memory: it gives each id twice when it is asked to. */
+/** Two nodes that share a counter. The path /twice returns each ID twice. */
 const servers = [1, 2].map(() =>
   createServer((request, response) => {
     response.end(JSON.stringify(request.url === "/twice" ? Math.floor(last++ / 2) : last++));
@@ -41,22 +41,20 @@ const idsAt = (path) =>
   });
 const options = { workload: "unique-ids", nemesis: "none", timeLimit: 2, out };
 
-test("clients alone look for mistakes of nodes of which only the addresses are known", async () => {
+test("nodes given by address are tested without faults", async () => {
   expect(await run({ ...options, system: idsAt("/twice") })).toMatchObject({ valid: false });
   expect(await run({ ...options, system: idsAt("/") })).toMatchObject({ valid: true });
 });
 
-test("nothing can be done to them, and that is said before the start", async () => {
+test("faults on nodes given by address are rejected before the run starts", async () => {
   const asked = { ...options, system: idsAt("/"), nemesis: ["kill"] };
-  await expect(run(asked)).rejects.toThrow(
-    "The fault 'kill' is not possible here: only the addresses of these nodes are known",
-  );
+  await expect(run(asked)).rejects.toThrow(/'kill' is not supported here: .*addresses/);
 });
 
-test("an address that is none is told with its cure", async () => {
+test("an invalid address is rejected with a hint", async () => {
   addresses = ["127.0.0.1"];
   await expect(run({ ...options, system: idsAt("/") })).rejects.toMatchObject({
-    message: "'127.0.0.1' is no address",
+    message: expect.stringContaining("'127.0.0.1'"),
     hint: expect.stringContaining("10.0.0.1:8080"),
   });
 });

@@ -10,7 +10,7 @@ import "./vitest.ts";
 const out = mkdtempSync(join(tmpdir(), "faultline-hunt-"));
 afterAll(() => rmSync(out, { recursive: true }));
 
-test("tutorial: a hunt finds a run that goes wrong; it is played again, and judged again", async () => {
+test("tutorial: a hunt finds a failing run, which is then replayed and rechecked", async () => {
   const hunted = await hunt({ system: "raft-kv", bugs: ["ack-before-commit"], seeds: 200, out });
   expect(hunted).toMatchObject({ valid: false, summary: expect.stringContaining("Shrunk to") });
   await expect(expect(hunted).toBeValid()).rejects.toThrow(hunted.finds[0].reason);
@@ -24,13 +24,13 @@ test("tutorial: a hunt finds a run that goes wrong; it is played again, and judg
   expect(summary).toContain("linearizable: ");
 });
 
-test("nothing is found where nothing is wrong", async () => {
+test("a hunt finds nothing in a correct system", async () => {
   const hunted = await hunt({ system: "raft-kv", seeds: 20, out });
   expect(hunted).toMatchObject({ valid: true, seeds: 20, finds: [] });
   await expect(hunted).toBeValid();
 });
 
-test("options that are none are told with what was expected", async () => {
+test("invalid options are rejected with what was expected", async () => {
   await expect(hunt({ system: "raft-kv", seeds: 0 })).rejects.toThrow(/seeds 0: .*>0/);
   await expect(hunt({ system: "raft-vk" })).rejects.toThrow("raft-vk");
 });

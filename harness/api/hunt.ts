@@ -1,47 +1,47 @@
-import type { FaultName } from "../core/faults.ts";
 import type { Validity } from "../core/verdict.ts";
 import { huntReport } from "../hunt/hunt-report.ts";
 import { huntFlagsOf, huntFlagsSchema } from "../hunt/hunt-request.ts";
 import { huntForSmallest } from "../hunt/hunt-smallest.ts";
 import { saveAndShrink, searchSeeds } from "../hunt/search-seeds.ts";
+import type { AcceptedFaultName } from "./compat/old-names.ts";
 import { parsedOptions, type RunOptions, requestOf } from "./run-options.ts";
 
-/** What is looked for, and how long: each option is a flag of `faultline hunt`, and has its default. Times are seconds. */
+/** The options of a hunt. Each matches a flag of `faultline hunt` and has the same default. Times are in seconds. */
 export interface HuntOptions
   extends Pick<RunOptions, "bugs" | "log" | "out" | "seed" | "settings" | "signal"> {
-  /** One that comes with Faultline: the simulator sees into no other. */
+  /** The name of a built-in system. The simulator cannot run other systems. */
   readonly system: string;
   readonly workload?: string;
-  /** Left out: all. */
-  readonly nemesis?: "none" | "all" | readonly FaultName[];
-  /** How many runs. Left out: as many as `timeLimit` allows. */
+  /** The faults to inject. Default: all. */
+  readonly nemesis?: "none" | "all" | readonly AcceptedFaultName[];
+  /** The number of runs. Default: as many as fit in `timeLimit`. */
   readonly seeds?: number;
-  /** Left out: 60, or none where there are `seeds`. */
+  /** Default: 60, or no limit if `seeds` is set. */
   readonly timeLimit?: number;
-  /** Virtual seconds of faults that a run has, at most. */
+  /** The maximum duration of a run's fault phase, in virtual seconds. */
   readonly runTime?: number;
-  /** Processes that simulate. Left out: one for each core. */
+  /** The number of simulator processes. Default: one per CPU core. */
   readonly jobs?: number;
-  /** Collects violations that differ, instead of stopping at the first. */
+  /** Collects distinct violations instead of stopping at the first. */
   readonly keepGoing?: boolean;
-  /** False: the run that was found is not made smaller. */
+  /** Set to false to keep a failing run as it is, without shrinking it. */
   readonly shrink?: boolean;
 }
 
-/** What came of a hunt. */
+/** The result of a hunt. */
 export interface HuntResult {
-  /** False: something was found. `"unknown"`: some runs could not be decided. */
+  /** False if a violation was found. `"unknown"` if none was found but some runs were inconclusive. */
   readonly valid: Validity;
   readonly seeds: number;
-  /** The folders of the runs that were found, made as small as they get: {@link replay} takes them. */
-  readonly finds: readonly Find[];
-  /** What `faultline hunt` prints in the end. */
+  /** The failing runs, after shrinking. Pass a run's folder to {@link replay}. */
+  readonly finds: readonly HuntFinding[];
+  /** The summary that `faultline hunt` prints. */
   readonly summary: string;
 }
 
-/** A run that goes wrong. */
-export interface Find {
-  /** What is wrong, in a form by which runs can be compared: `linearizable/nonlinearizable`. */
+/** A failing run that a hunt found. */
+export interface HuntFinding {
+  /** Identifies the kind of violation, for comparing runs: `linearizable/nonlinearizable`. */
   readonly fingerprint: string | null;
   readonly reason: string;
   readonly seed: number;
@@ -49,16 +49,16 @@ export interface Find {
 }
 
 /**
- * Looks for a run that goes wrong, one seed after the other in the simulator, and makes it small.
+ * Runs one seed after another in the deterministic simulator until a run fails, and then shrinks that run.
  *
- * @throws UsageError for what does not exist, or is no option.
+ * @throws UsageError for an unknown name or an invalid option.
  */
 export async function hunt(options: HuntOptions): Promise<HuntResult> {
   const { jobs, keepGoing, runTime, seeds, shrink, timeLimit, ...run } = options;
   const { log = () => {}, signal } = run;
   const { flags } = await requestOf({ nemesis: "all", ...run, on: "sim" });
-  const asked = { jobs, keepGoing, runTime, seeds, shrink, timeLimit };
-  const limits = parsedOptions(huntFlagsSchema, asked, "hunt");
+  const given = { jobs, keepGoing, runTime, seeds, shrink, timeLimit };
+  const limits = parsedOptions(huntFlagsSchema, given, "hunt");
   const interrupt = signal ?? new AbortController().signal;
   const { catches, result } = await huntForSmallest(huntFlagsOf(limits, flags), (each) =>
     searchSeeds(each, { interrupt, say: log }, saveAndShrink),

@@ -1,4 +1,4 @@
-/** What `import { ... } from "faultline"` gives. */
+/** The exports of `faultline`. */
 
 export {
   defineWorkload,
@@ -25,11 +25,21 @@ export type { History, Operation } from "../core/history.ts";
 export type { FaultDefinition } from "../nemesis/defined-fault.ts";
 export { type Config, defineConfig } from "../system/config.ts";
 export { type CheckOptions, type CheckResult, check } from "./check.ts";
+export type { CheckerOptions } from "./checker-options.ts";
 export { defineFault } from "./define-fault.ts";
 export { defineSystem, type SystemDefinition } from "./define-system.ts";
-export { type Find, type HuntOptions, type HuntResult, hunt } from "./hunt.ts";
+export type { FaultControls } from "./fault-controls.ts";
+export {
+  type HuntFinding,
+  /** @deprecated Use `HuntFinding`. */
+  type HuntFinding as Find,
+  type HuntOptions,
+  type HuntResult,
+  hunt,
+} from "./hunt.ts";
 export { matchers } from "./matchers.ts";
 export { type RecordingOptions, recordHistory } from "./record-history.ts";
+export type { Recorder, RecordOptions } from "./recorder.ts";
 export { type ReplayOptions, replay } from "./replay.ts";
 export { run } from "./run.ts";
 export type { RunOptions } from "./run-options.ts";

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { packageRoot } from "../node/compiled-entry.ts";
 
-const NOT_OURS = /(test|contract)\.ts$|testing|registry/;
+const NOT_WORKLOADS = /(test|contract)\.ts$|testing|registry/;
 const IMPORT = /^import (\{[^}]*\}) from "(?:\.\.\/)+harness\/[^"]+"/gm;
 const EXPORTED = /^export (\{[^}]*\}|\*) from "(.+)"/gm;
 
@@ -19,10 +19,10 @@ const exportsOf = (path) =>
     names === "*" ? exportsOf(join(path, "..", from)) : namesIn(names),
   );
 
-test("the workloads that come with Faultline use nothing that a user's cannot", () => {
+test("built-in workloads use only what faultline/parts exports", () => {
   const folder = join(packageRoot(), "workloads");
   const files = readdirSync(folder, { recursive: true }).filter(
-    (file) => file.endsWith(".ts") && !NOT_OURS.test(file),
+    (file) => file.endsWith(".ts") && !NOT_WORKLOADS.test(file),
   );
   const used = files.flatMap((file) =>
     [...readFileSync(join(folder, file), "utf8").matchAll(IMPORT)].flatMap(([, names]) =>

@@ -1,20 +1,21 @@
-/** What `import { ... } from "faultline/parts"` gives: all that the workloads that come with Faultline are made of. */
+/** The exports of `faultline/parts`: everything that the built-in workloads are built from. */
 
 export { counterBounds } from "../checkers/collections/counters/counter.ts";
 export { queue } from "../checkers/collections/queues/queue.ts";
 export { setFull } from "../checkers/collections/sets/set-full.ts";
 export {
   healedAtNs,
-  restOf,
+  restOf as quietPeriodOf,
   SETTLE_MS,
   whyNotSettled,
 } from "../checkers/consistency/convergence/settling.ts";
 export { ladder } from "../checkers/consistency/ladder/ladder.ts";
 export { staleness } from "../checkers/consistency/staleness/checker.ts";
 export { defineChecker } from "../checkers/define-checker.ts";
-export { namedReason, verdictOn } from "../checkers/findings.ts";
+export { isRead } from "../checkers/final-reads.ts";
+export { namedReason, verdictOn as resultOfFindings } from "../checkers/findings.ts";
 export { linearizable } from "../checkers/linearizability/linearizable.ts";
-export { whyNothingIsProven } from "../checkers/nothing-succeeded.ts";
+export { whyNothingIsProven as whyInconclusive } from "../checkers/nothing-succeeded.ts";
 export { outcomesOf } from "../checkers/outcomes-of.ts";
 export { TRANSACTION_ANOMALIES } from "../checkers/transactions/anomalies/meanings.ts";
 export { isolation } from "../checkers/transactions/levels/isolation.ts";
@@ -22,7 +23,7 @@ export { ISOLATION_MODELS } from "../checkers/transactions/levels/isolation-leve
 export { listAppend } from "../checkers/transactions/list-append.ts";
 export {
   forbiddenFirst,
-  judgeModels,
+  judgeModels as checkModels,
   modelsBrokenBy,
   modelsImpliedBy,
 } from "../checkers/transactions/models.ts";
@@ -37,10 +38,10 @@ export {
 } from "../client/outcomes.ts";
 export { START_BALANCE } from "../core/accounts.ts";
 export { assertNever } from "../core/assert.ts";
-export { objectModelsIn, transactionModelsIn } from "../core/consistency.ts";
+export { objectModelsIn, TRANSACTION_MODELS, transactionModelsIn } from "../core/consistency.ts";
 export { UsageError } from "../core/errors.ts";
-export { pairsOf, wordOf } from "../core/exact.ts";
-export { outcomeOf } from "../core/history.ts";
+export { elementsOf, pairsOf, wholeNumberOf, wordOf as keywordName } from "../core/exact.ts";
+export { groupBy, outcomeOf } from "../core/history.ts";
 export { NEMESIS, NS_PER_MS } from "../core/ids.ts";
 export { canonicalJson, compareJson, jsonEqual } from "../core/json.ts";
 export { harnessNote } from "../core/notes.ts";
@@ -49,9 +50,14 @@ export { PersistentList } from "../core/persistent-list.ts";
 export { DEFAULT_TRANSACTION_SHAPE } from "../core/plan.ts";
 export { random } from "../core/random.ts";
 export { renderFinding, renderResult, renderText } from "../core/render.ts";
-export { SetAsideTally } from "../core/set-aside.ts";
+export { SetAsideTally as SkippedOperations } from "../core/set-aside.ts";
 export { joinText, opRange, opRef, opRefs, text } from "../core/text.ts";
 export { unknownName } from "../core/unknown-name.ts";
-export { unknownHere, wrongLine } from "../core/wrong-line.ts";
+export { withSetAside as withSkippedOperations } from "../core/verdict.ts";
+export {
+  unknownHere as unknownOperationError,
+  wrongLine as invalidLineError,
+} from "../core/wrong-line.ts";
 export { followedBy } from "../generator/followed-by.ts";
 export * from "../generator/index.ts";
+export * from "./compat/old-parts.ts";

@@ -10,9 +10,9 @@ expect.extend(matchers);
 const out = mkdtempSync(join(tmpdir(), "faultline-recorded-"));
 afterAll(() => rmSync(out, { recursive: true }));
 
-test("tutorial: what a test's own clients do is recorded, and judged", async () => {
+test("tutorial: the operations of a test's own clients are recorded and checked", async () => {
   let value = null;
-  const recorded = recordHistory({ name: "cell", out }, async ({ record }) => {
+  const recorded = recordHistory({ name: "register", out }, async ({ record }) => {
     await record("write", 1, async () => {
       value = 1;
     });
@@ -45,7 +45,7 @@ test("a lost update is found, with its operations, and a report", async () => {
   expect(report).toContain("report.html");
 });
 
-test("what throws may have happened, unless it says that it has not", async () => {
+test("an exception is an unknown outcome, unless it is a DefiniteFailure", async () => {
   const { history } = await recordHistory({ out }, async ({ record }) => {
     const failing = (error) => record("write", 1, () => Promise.reject(error)).catch(() => {});
     await failing(new DefiniteFailure("full"));
@@ -63,7 +63,7 @@ test("what throws may have happened, unless it says that it has not", async () =
   ]);
 });
 
-test("what a client says to a change is not taken for what was written", async () => {
+test("the response to a write is not mistaken for the written value", async () => {
   const recorded = recordHistory({ out }, async ({ record }) => {
     expect(await record("write", 1, () => "OK")).toBe("OK");
     await record("cas", [1, 2], () => true);
@@ -79,7 +79,7 @@ test("what a client says to a change is not taken for what was written", async (
   await expect(counted).toBeValid();
 });
 
-test("clients that take turns are not taken for one", async () => {
+test("sequential operations of different clients belong to different sessions", async () => {
   const readBy = (client) =>
     recordHistory({ out, checkers: ["read-your-writes"] }, async ({ record }) => {
       await record("write", 1, () => "OK", { client: "writer" });

@@ -6,43 +6,42 @@ import { createRunFolder } from "../run/folder/run-folder.ts";
 import { ALL_CAPABILITIES, firstSeed, planOf } from "../run/plan/plan.ts";
 import { Journal } from "../run/runner/journal.ts";
 import { unknownSystem } from "../system/user-systems.ts";
-import { testCommand } from "./command-to-repeat.ts";
-import { type Judgement, judgingWorkload } from "./judge.ts";
+import { type CheckerOptions, checkOnlyWorkload } from "./checker-options.ts";
 import { createRecorder, type Recorder } from "./recorder.ts";
 import { requestOf } from "./run-options.ts";
-import { type RunResult, resultOf } from "./run-result.ts";
+import { type RunResult, resultOf, testCommand } from "./run-result.ts";
 
-/** By what the recorded history is judged. */
-export interface RecordingOptions extends Judgement {
-  /** What reports call it. Left out: `recorded`. */
+/** How to name, store and check a history that you record. */
+export interface RecordingOptions extends CheckerOptions {
+  /** The system's name in reports. Default: `recorded`. */
   readonly name?: string;
-  /** Where run folders go; left out: `results`. */
+  /** The parent folder of run folders. Default: `results`. */
   readonly out?: string;
 }
 
 /**
- * Records what a test's own clients do, and judges it.
+ * Records the operations of your own clients, and checks the history.
  *
- * @param drive lets them work, with each operation in `record`; the history ends when it does.
+ * @param drive runs the clients and wraps each operation in `record`. The history ends when this function finishes.
  */
 export async function recordHistory(
   options: RecordingOptions,
   drive: (history: Recorder) => unknown,
 ): Promise<RunResult> {
   const { name = "recorded", out } = options;
-  const workload = judgingWorkload("recorded", options);
+  const workload = checkOnlyWorkload("recorded", options);
   const system = unknownSystem(name);
-  const asked = {
+  const runOptions = {
     system,
     workload,
     nemesis: "none",
     rate: 0,
     ...(out !== undefined && { out }),
   } as const;
-  const { flags } = await requestOf(asked);
+  const { flags } = await requestOf(runOptions);
   const seed = firstSeed(flags);
-  const drawn = planOf(flags, seed, new Date(), ALL_CAPABILITIES, system, workload);
-  const plan = { ...drawn, nodes: [], reproduce: testCommand(seed) };
+  const planned = planOf(flags, seed, new Date(), ALL_CAPABILITIES, system, workload);
+  const plan = { ...planned, nodes: [], reproduce: testCommand(seed) };
   const folder = createRunFolder(flags.out, plan);
   const writer = new HistoryWriter(folder.file("history.jsonl"));
   const clock = createRealClock();

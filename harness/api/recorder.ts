@@ -3,24 +3,26 @@ import type { Json } from "../core/json.ts";
 import type { Completion } from "../core/op.ts";
 import type { Journal } from "../run/runner/journal.ts";
 
+/** Optional details of a recorded operation. */
 export interface RecordOptions {
-  /** Which of many objects it is about. Left out: there is one. */
+  /** The key that the operation accesses. Default: there is a single object. */
   readonly key?: Json;
-  /** The node that is asked. */
+  /** The node that receives the request. */
   readonly node?: string;
-  /** Who asks, for promises about what one client sees. Left out: there is one client for each node. */
+  /** Identifies the client, for session guarantees such as read-your-writes. Default: one client per node. */
   readonly client?: string | number;
 }
 
-/** Records operations that somebody else carries out. */
+/** Records operations that your test executes. */
 export interface Recorder {
   /**
-   * Records an operation as it is carried out.
+   * Executes an operation, and records its invocation and completion.
    *
-   * @param f what it does: `read`, `write`, `add`, ...
-   * @param value what it is given; null: nothing, as a read.
-   * @param call does it. What it returns is recorded in place of `value`, unless that is undefined; a `cas` that returns false has
-   * not happened. What it throws may or may not have happened, but for a `DefiniteFailure`, and is thrown again.
+   * @param f the name of the operation, such as `read`, `write` or `add`.
+   * @param value its argument, or null if it has none.
+   * @param call executes the operation. Its result replaces `value` in the completion, unless it is undefined. A `cas`
+   * that returns false is recorded as failed. An exception is rethrown, and means that the outcome is unknown unless it
+   * is a `DefiniteFailure`.
    */
   readonly record: <T>(
     f: string,
@@ -31,7 +33,7 @@ export interface Recorder {
 }
 
 export function createRecorder(journal: Journal): Recorder {
-  /** By client, processes with nothing to do. Each does one thing at a time, and one whose last operation may still happen does no more. */
+  /** Each client's idle processes. A process runs one operation at a time, and retires after an unknown outcome. */
   const idleOf = new Map<RecordOptions["client"], number[]>();
   let processCount = 0;
   return {
@@ -47,9 +49,9 @@ export function createRecorder(journal: Journal): Recorder {
         if (completion.type !== "info") idle.push(process);
       };
       try {
-        const told = await call();
-        end(completionOf(f, told));
-        return told;
+        const result = await call();
+        end(completionOf(f, result));
+        return result;
       } catch (thrown) {
         const isDefinite = (thrown as { definite?: unknown } | null)?.definite === true;
         end({ type: isDefinite ? "fail" : "info", error: messageOf(thrown) });
@@ -59,13 +61,13 @@ export function createRecorder(journal: Journal): Recorder {
   };
 }
 
-function completionOf(f: string, told: unknown): Completion {
-  if (f === "cas" && told === false) return { type: "fail", error: "precondition-failed" };
-  if (told === undefined) return { type: "ok" };
-  return { type: "ok", value: asJson(told) };
+function completionOf(f: string, result: unknown): Completion {
+  if (f === "cas" && result === false) return { type: "fail", error: "precondition-failed" };
+  if (result === undefined) return { type: "ok" };
+  return { type: "ok", value: asJson(result) };
 }
 
-/** As it will be read from the file of the history. */
+/** The value as it will be read back from the history file. */
 function asJson(value: unknown): Json {
   return JSON.parse(JSON.stringify(value) ?? "null");
 }

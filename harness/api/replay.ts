@@ -12,20 +12,20 @@ import { runOnNodes } from "./run.ts";
 import type { RunOptions } from "./run-options.ts";
 import { type RunResult, resultOf } from "./run-result.ts";
 
-/** Where a run is done again, and its parts that stand in a test. */
+/** Where to replay a run, and the definitions that it needs from your test. */
 export interface ReplayOptions extends Pick<RunOptions, "log" | "on" | "out" | "signal"> {
-  /** What `defineSystem` gave, if the run was of one. */
+  /** The result of `defineSystem`, if the run used one. */
   readonly system?: System;
-  /** What `defineWorkload` gave, if the run had one. */
+  /** The result of `defineWorkload`, if the run used one. */
   readonly workload?: Workload;
 }
 
 /**
- * Does again what a run did: the same operations and faults at the same times. The simulator repeats its runs exactly; on real
- * nodes the timing is another one.
+ * Replays a run with the same operations and faults at the same times. A replay in the simulator is exact. On real
+ * nodes, the timing differs.
  *
  * @param recorded the folder of a run, or its `plan.json`.
- * @throws UsageError when there is no run, or one that cannot be repeated so.
+ * @throws UsageError if there is no such run, or if the driver cannot replay it.
  */
 export async function replay(recorded: string, options: ReplayOptions = {}): Promise<RunResult> {
   const { log = () => {}, out = "results", system, workload } = options;

@@ -1,7 +1,6 @@
 import type { z } from "zod";
 import type { Workload } from "../../workloads/workload.ts";
 import { UsageError } from "../core/errors.ts";
-import type { FaultName } from "../core/faults.ts";
 import type { ThresholdName } from "../core/thresholds.ts";
 import { unknownName } from "../core/unknown-name.ts";
 import { type FaultDefinition, faultOf } from "../nemesis/defined-fault.ts";
@@ -10,55 +9,56 @@ import { SEED_VARIABLE } from "../run/case.ts";
 import { defaultsOf, type RunFlags, runFlagsSchema } from "../run/plan/run-request.ts";
 import { findSystem } from "../system/find-system.ts";
 import type { System } from "../system/system.ts";
-import { listening } from "./listening.ts";
+import type { AcceptedFaultName } from "./compat/old-names.ts";
+import { trackEndpoints } from "./track-endpoints.ts";
 
-/** What is run, and how: each option is a flag of `faultline run`, and has its default. Times are seconds. */
+/** The options of a run. Each matches a flag of `faultline run` and has the same default. Times are in seconds. */
 export interface RunOptions {
-  /** What `defineSystem` gives, or the name of one that comes with Faultline or stands in faultline.config.ts. */
+  /** The result of `defineSystem`, or the name of a system that is built in or defined in faultline.config.ts. */
   readonly system: System | string;
-  /** What `defineWorkload` gives, or the name of one that comes with Faultline. Left out: the first that fits the system. */
+  /** The result of `defineWorkload`, or a built-in workload's name. Default: the first that fits the system. */
   readonly workload?: Workload | string;
-  /** Names of faults, and what `defineFault` gives. Left out: partitions, kills, pauses and their like, as far as they are possible. */
-  readonly nemesis?: "none" | "all" | readonly (FaultName | FaultDefinition)[];
+  /** Fault names and results of `defineFault`. Default: the default faults that driver and system support. */
+  readonly nemesis?: "none" | "all" | readonly (AcceptedFaultName | FaultDefinition)[];
   readonly nemesisInterval?: number;
-  /** `local`: child processes; `docker`: containers; `sim`: virtual time, for systems that come with Faultline. */
+  /** The driver. `local`: child processes. `docker`: containers. `sim`: the simulator (built-in systems only). */
   readonly on?: "local" | "docker" | "sim";
   readonly nodeCount?: number;
-  /** Clients: a number, or `"2n"` for two a node. */
+  /** The number of clients, or `"2n"` for two per node. */
   readonly concurrency?: number | `${number}n`;
-  /** Operations a second, over all clients. */
+  /** Operations per second, over all clients. */
   readonly rate?: number;
   readonly timeLimit?: number;
   readonly keyCount?: number;
-  /** Of the system: what `--set` sets. */
+  /** The system's settings, as for `--set`. */
   readonly settings?: Readonly<Record<string, string | number | boolean>>;
-  /** Planted bugs of systems that come with Faultline. */
+  /** Planted bugs (deliberate defects) to enable in a built-in system. */
   readonly bugs?: readonly string[];
-  /** The share of operations that must succeed, 0 to 1. */
+  /** The fraction of operations that must succeed, from 0 to 1. */
   readonly availability?: number;
-  /** What may take so long and no longer: `{ "latency-p99": "50ms", recovery: "2s" }`. */
+  /** Upper limits on durations: `{ "latency-p99": "50ms", recovery: "2s" }`. */
   readonly thresholds?: Readonly<Partial<Record<ThresholdName, string>>>;
-  /** Decides all that is random. Left out: what the variable FAULTLINE_SEED says, or another one each time. */
+  /** Seeds all random choices. Default: the FAULTLINE_SEED variable, or a new seed for each run. */
   readonly seed?: number;
-  /** Sends operations and faults to an OpenTelemetry collector, as the variable OTEL_EXPORTER_OTLP_ENDPOINT says. */
+  /** Sends operations and faults to the OpenTelemetry collector at OTEL_EXPORTER_OTLP_ENDPOINT. */
   readonly telemetry?: boolean;
-  /** Where run folders go; left out: `results`. */
+  /** The parent folder of run folders. Default: `results`. */
   readonly out?: string;
-  /** Ends the run early, in order: faults are healed, and what was recorded is judged. */
+  /** Stops the run gracefully: faults are healed, and the history so far is checked. */
   readonly signal?: AbortSignal;
-  /** Is told what happens; left out: nobody is. */
+  /** Receives progress messages. Default: they are discarded. */
   readonly log?: (message: string) => void;
 }
 
 export interface Request {
   readonly flags: RunFlags;
   readonly system: System;
-  /** Null: `flags` name it. */
+  /** Null if `flags` selects the workload. */
   readonly workload: Workload | null;
   readonly definedFaults: readonly Fault<string>[];
 }
 
-/** @throws UsageError naming each option that is wrong, and what was expected. */
+/** @throws UsageError listing each invalid option and what was expected. */
 export async function requestOf(options: RunOptions): Promise<Request> {
   const {
     bugs,
@@ -100,13 +100,17 @@ export async function requestOf(options: RunOptions): Promise<Request> {
     workload: typeof workload === "object" ? workload : null,
     definedFaults: [],
   };
-  const own = faults.filter((it) => typeof it === "object");
-  if (own.length === 0) return request;
-  const { endpointOf, system: told } = listening(found);
-  return { ...request, system: told, definedFaults: own.map((it) => faultOf(it, endpointOf)) };
+  const custom = faults.filter((it) => typeof it === "object");
+  if (custom.length === 0) return request;
+  const { endpointOf, system: tracked } = trackEndpoints(found);
+  return {
+    ...request,
+    system: tracked,
+    definedFaults: custom.map((it) => faultOf(it, endpointOf)),
+  };
 }
 
-/** @throws UsageError naming each option that is wrong, and what was expected. */
+/** @throws UsageError listing each invalid option and what was expected. */
 export function parsedOptions<Schema extends z.ZodType>(
   schema: Schema,
   given: Readonly<Record<string, unknown>>,

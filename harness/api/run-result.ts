@@ -4,21 +4,22 @@ import type { Validity } from "../core/verdict.ts";
 import type { VerdictDocument } from "../core/verdict-document.ts";
 import type { RunData } from "../report/run-data.ts";
 import { renderTerminalSummary } from "../report/terminal/terminal-summary.ts";
+import { SEED_VARIABLE } from "../run/case.ts";
 import type { RunFolder } from "../run/folder/run-folder.ts";
 
-/** What came of a run. */
+/** The result of a run. */
 export interface RunResult {
-  /** `"unknown"`: the run proves too little, and `reason` says why. */
+  /** `"unknown"`: the run is inconclusive, and `reason` says why. */
   readonly valid: Validity;
   readonly reason: string;
-  /** As `verdict.json` has it: what each checker found, counts of operations and faults. */
+  /** The content of `verdict.json`: each checker's result, and counts of operations and faults. */
   readonly verdict: VerdictDocument;
   readonly history: History;
-  /** Where all files of the run are. */
+  /** The path of the run folder. */
   readonly folder: string;
-  /** The report, to be opened in a browser. */
+  /** The path of the HTML report. */
   readonly report: string;
-  /** What `faultline run` prints in the end: the verdict, its proof, and how it is seen again. */
+  /** The summary that `faultline run` prints: the verdict, any counterexample, and the command to reproduce it. */
   readonly summary: string;
 }
 
@@ -27,8 +28,16 @@ const SUMMARY_WIDTH = 100;
 export function resultOf(data: RunData, folder: RunFolder): RunResult {
   const { history, verdict } = data;
   const report = relative(process.cwd(), folder.file("report.html"));
-  const looks = { color: false, width: SUMMARY_WIDTH, reportPath: report };
-  const summary = renderTerminalSummary(data, looks);
+  const style = { color: false, width: SUMMARY_WIDTH, reportPath: report };
+  const summary = renderTerminalSummary(data, style);
   const { reason, valid } = verdict;
   return { valid, reason, verdict, history, folder: folder.path, report, summary };
+}
+
+/** The command that reruns the current test with the same seed. */
+export function testCommand(seed: number): string {
+  const variable = `${SEED_VARIABLE}=${seed}`;
+  if (process.env.VITEST) return `${variable} npx vitest run`;
+  if (process.env.JEST_WORKER_ID) return `${variable} npx jest`;
+  return `${variable} node ${process.argv[1] ?? ""}`.trim();
 }

@@ -7,18 +7,17 @@ import { createRunFolder } from "../run/folder/run-folder.ts";
 import { openTelemetry } from "../run/open-telemetry.ts";
 import { ALL_CAPABILITIES, firstSeed, nodeCountOf, planOf } from "../run/plan/plan.ts";
 import { isOnlyHere } from "../system/user-systems.ts";
-import { testCommand } from "./command-to-repeat.ts";
 import { type RunOptions, requestOf } from "./run-options.ts";
-import { type RunResult, resultOf } from "./run-result.ts";
+import { type RunResult, resultOf, testCommand } from "./run-result.ts";
 
 /**
- * Starts a cluster, lets clients use it while it is broken, and judges what they saw, as `faultline run` does.
+ * Starts a cluster, runs a workload while injecting faults, and checks the history, like `faultline run`.
  *
- * @throws UsageError for what cannot be run as asked, HarnessError where nodes do not start.
+ * @throws UsageError for invalid options, or HarnessError if the nodes fail to start.
  */
 export async function run(options: RunOptions): Promise<RunResult> {
   const { definedFaults, flags, system, workload } = await requestOf(options);
-  // Mistakes are told before anything starts.
+  // Planning first reports invalid options before anything starts.
   const { settings } = planOf(flags, 0, new Date(), ALL_CAPABILITIES, system, workload);
   const driver = await openDriver(system, {
     settings,
@@ -27,14 +26,14 @@ export async function run(options: RunOptions): Promise<RunResult> {
     say: options.log ?? (() => {}),
   });
   const seed = firstSeed(flags);
-  const drawn = planOf(flags, seed, new Date(), driver.abilities, system, workload);
+  const planned = planOf(flags, seed, new Date(), driver.abilities, system, workload);
   const isInTest = workload !== null || isOnlyHere(system);
-  const plan = isInTest ? { ...drawn, reproduce: testCommand(seed) } : drawn;
+  const plan = isInTest ? { ...planned, reproduce: testCommand(seed) } : planned;
   const testCase = { ...caseOf(plan, system, workload), definedFaults };
   return runOnNodes(testCase, driver, { ...options, out: flags.out, telemetry: flags.telemetry });
 }
 
-/** Plays it, and judges what came of it. */
+/** Executes a planned run on real nodes and checks its history. */
 export async function runOnNodes(
   testCase: Case,
   driver: Driver,
@@ -59,6 +58,6 @@ export async function runOnNodes(
   });
   const data = await finish(folder, testCase, history, { problems, messages });
   const unsent = await telemetry?.end(data.verdict, history);
-  if (unsent) log(`Telemetry did not arrive: ${unsent}`);
+  if (unsent) log(`Could not send telemetry: ${unsent}`);
   return resultOf(data, folder);
 }

@@ -3,7 +3,7 @@ import { matchers } from "./matchers.ts";
 
 declare module "vitest" {
   interface Matchers<T> {
-    /** Waits for a run of Faultline, and fails with its proof. */
+    /** Awaits a Faultline run, and fails with its counterexample unless it is valid. */
     toBeValid: () => Promise<void>;
   }
 }

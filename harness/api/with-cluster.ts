@@ -7,48 +7,47 @@ import { createRunFolder } from "../run/folder/run-folder.ts";
 import { ALL_CAPABILITIES, firstSeed, planOf } from "../run/plan/plan.ts";
 import { Journal } from "../run/runner/journal.ts";
 import { RunClock } from "../run/runner/run-clock.ts";
-import { testCommand } from "./command-to-repeat.ts";
-import { type FaultsByHand, faultsByHand } from "./faults-by-hand.ts";
-import { type Judgement, judgingWorkload } from "./judge.ts";
-import { listening } from "./listening.ts";
+import { type CheckerOptions, checkOnlyWorkload } from "./checker-options.ts";
+import { type FaultControls, faultControls } from "./fault-controls.ts";
 import { createRecorder, type Recorder } from "./recorder.ts";
 import { type RunOptions, requestOf } from "./run-options.ts";
-import { type RunResult, resultOf } from "./run-result.ts";
+import { type RunResult, resultOf, testCommand } from "./run-result.ts";
+import { trackEndpoints } from "./track-endpoints.ts";
 
-/** Which cluster, and by what is judged what the test records. */
+/** Which cluster to start, and how to check the history that the test records. */
 export interface ClusterOptions
-  extends Judgement,
+  extends CheckerOptions,
     Pick<RunOptions, "log" | "nodeCount" | "on" | "out" | "seed" | "settings" | "system"> {}
 
-/** A cluster that a test drives itself. */
-export interface TestCluster extends FaultsByHand, Recorder {
-  /** Where its nodes answer clients. */
+/** A running cluster that your test controls. */
+export interface TestCluster extends FaultControls, Recorder {
+  /** The endpoints at which the nodes serve clients. */
   readonly nodes: readonly ServerEndpoint[];
 }
 
 /**
- * Starts a cluster for a test that drives and breaks it by hand. When `use` has ended, or thrown, all faults are healed and the
- * cluster is gone.
+ * Starts a cluster, and lets your test send requests and inject faults. When `use` returns or throws, all faults are
+ * healed and the cluster is stopped.
  *
- * @returns the verdict on what was recorded.
- * @throws what `use` throws; HarnessError where nodes do not start.
+ * @returns the result of checking the recorded operations.
+ * @throws any error that `use` throws, or HarnessError if the nodes fail to start.
  */
 export async function withCluster(
   options: ClusterOptions,
   use: (cluster: TestCluster) => unknown,
 ): Promise<RunResult> {
-  const { checkers: _, initial: __, model: ___, ...asked } = options;
-  const workload = judgingWorkload("by-hand", options);
-  const given = await requestOf({ ...asked, workload, nemesis: "none", rate: 0 });
+  const { checkers: _, initial: __, model: ___, ...runOptions } = options;
+  const workload = checkOnlyWorkload("by-hand", options);
+  const given = await requestOf({ ...runOptions, workload, nemesis: "none", rate: 0 });
   const { flags } = given;
-  const { endpointOf, system } = listening(given.system);
+  const { endpointOf, system } = trackEndpoints(given.system);
   const { on } = flags;
   const say = options.log ?? (() => {});
   const { nodes, settings } = planOf(flags, 0, new Date(), ALL_CAPABILITIES, system, workload);
   const driver = await openDriver(system, { on, nodeCount: nodes.length, settings, say });
   const seed = firstSeed(flags);
-  const drawn = planOf(flags, seed, new Date(), driver.abilities, system, workload);
-  const plan = { ...drawn, reproduce: testCommand(seed) };
+  const planned = planOf(flags, seed, new Date(), driver.abilities, system, workload);
+  const plan = { ...planned, reproduce: testCommand(seed) };
   const folder = createRunFolder(flags.out, plan);
   const testCase = caseOf(plan, system, workload);
   const stage = driver.stage(testCase, folder);
@@ -62,7 +61,7 @@ export async function withCluster(
       await cluster.start();
       clock.begin();
       journal.note({ note: "began", realtimeMs: Date.now() });
-      const faults = faultsByHand({ cluster, endpointOf, journal, seed });
+      const faults = faultControls({ cluster, endpointOf, journal, seed });
       try {
         await use({ ...faults, ...createRecorder(journal), nodes: nodes.map(endpointOf) });
       } finally {

@@ -1,5 +1,7 @@
+import { type OldFaultSteps, optionNamed } from "../api/compat/old-names.ts";
 import type { Cluster, Verification } from "../cluster/cluster.ts";
 import type { ServerEndpoint } from "../cluster/server/server.ts";
+import { UsageError } from "../core/errors.ts";
 import type { FaultRecord } from "../core/faults.ts";
 import type { NodeId } from "../core/ids.ts";
 import type { Json } from "../core/json.ts";
@@ -17,15 +19,33 @@ import type { Fault, NemesisContext } from "./fault.ts";
 import type { Nemesis } from "./package.ts";
 import { chooseNodes, firstNodeTargets, leadersFor, type NodeTarget } from "./targets.ts";
 
+type FaultStep = (node: ServerEndpoint) => unknown;
+
+/** The three functions of a user-defined fault. Each receives the endpoint of one target node. */
+export interface FaultSteps {
+  readonly inject: FaultStep;
+  /** Returns true while the fault is active. Called to verify both the injection and the heal. */
+  readonly verify: FaultStep;
+  readonly heal: FaultStep;
+}
+
 /** A user-defined fault: how to inject it on a running node, how to verify that it is active, and how to heal it. */
-export interface FaultDefinition {
+export type FaultDefinition = {
   readonly name: string;
   /** The targets to rotate through. Default: one node. */
   readonly targets?: readonly NodeTarget[];
-  readonly act: (node: ServerEndpoint) => unknown;
-  /** Returns true while the fault is active. Called to verify both the injection and the heal. */
-  readonly proof: (node: ServerEndpoint) => unknown;
-  readonly cure: (node: ServerEndpoint) => unknown;
+} & (FaultSteps | OldFaultSteps<FaultStep>);
+
+/** @throws UsageError if a step is missing, or is defined under both its new and its old name. */
+export function stepsOf(definition: FaultDefinition): FaultSteps {
+  const step = (name: keyof FaultSteps): FaultStep => {
+    const found = optionNamed(definition, name);
+    if (typeof found === "function") return found.bind(definition);
+    throw new UsageError(`The fault '${definition.name}' has no ${name} function`, {
+      hint: "Define inject, verify and heal, such as heal: ({ url }) => fetch(url).",
+    });
+  };
+  return { inject: step("inject"), verify: step("verify"), heal: step("heal") };
 }
 
 /** @param endpointOf returns a node's current endpoint. */
@@ -92,7 +112,7 @@ class DefinedNemesis implements Nemesis {
           });
     this.#target = spec.kind === "explicit" ? EXPLICIT : spec.target;
     for (const node of chosen.nodes) this.#affected.add(node);
-    const effects = await Promise.all(chosen.nodes.map((node) => this.#do("act", node)));
+    const effects = await Promise.all(chosen.nodes.map((node) => this.#do("inject", node)));
     const hit = nodesWith(effects, "verified");
     return {
       ...recordOfStart(effects, {
@@ -106,26 +126,27 @@ class DefinedNemesis implements Nemesis {
   }
 
   async #stop(): Promise<FaultRecord> {
-    const effects = await Promise.all([...this.#affected].map((node) => this.#do("cure", node)));
+    const effects = await Promise.all([...this.#affected].map((node) => this.#do("heal", node)));
     for (const node of nodesWith(effects, "verified")) this.#affected.delete(node);
     const target = effects.length === 0 ? "none" : this.#target;
     return recordOfStop(effects, { fault: this.#fault.name, target, labels: LABELS.stop });
   }
 
   /** If another fault takes the node down during injection, the result is `superseded` rather than a failure. */
-  async #do(step: "act" | "cure", node: NodeId): Promise<Effect> {
+  async #do(step: "inject" | "heal", node: NodeId): Promise<Effect> {
     const { holds, evidence } = await attempt(() => this.#verified(step, this.#endpointOf(node)));
     if (holds) return { node, result: "verified", evidence };
-    const isGone = step === "act" && this.#cluster.processes.state(node) !== "running";
+    const isGone = step === "inject" && this.#cluster.processes.state(node) !== "running";
     return { node, result: isGone ? "superseded" : "unverified", evidence };
   }
 
-  async #verified(step: "act" | "cure", node: ServerEndpoint): Promise<Verification> {
-    await this.#fault[step](node);
-    const proof = await this.#fault.proof(node);
+  async #verified(step: "inject" | "heal", node: ServerEndpoint): Promise<Verification> {
+    const steps = stepsOf(this.#fault);
+    await steps[step](node);
+    const evidence = await steps.verify(node);
     return {
-      holds: Boolean(proof) === (step === "act"),
-      evidence: JSON.parse(JSON.stringify(proof) ?? "null"),
+      holds: Boolean(evidence) === (step === "inject"),
+      evidence: JSON.parse(JSON.stringify(evidence) ?? "null"),
     };
   }
 }

@@ -52,7 +52,9 @@ test("a fault given by name must be supported, but need not be tolerated", () =>
 test("an unknown fault is rejected with the closest match and the list", () => {
   const error = usageErrorOf(() => parseFaults("kill,partiton"));
   expect(error.message).toBe("Unknown fault 'partiton'");
-  expect(error.hint).toBe(`Did you mean 'partition'? Known: ${FAULT_NAMES.join(", ")}, all, none.`);
+  expect(error.hint).toBe(
+    `Did you mean 'partition'? Known: ${FAULT_NAMES.join(", ").replace("hand-over", "leader-transfer")}, all, none.`,
+  );
   expect(usageErrorOf(() => parseFaults("")).message).toBe("Unknown fault ''");
   expect(usageErrorOf(() => parseFaults("all,kill")).message).toBe(
     "'all,kill': all and none cannot be combined with other faults",

@@ -1,3 +1,4 @@
+import { displayFaultName, storedFaultName } from "../api/compat/old-names.ts";
 import type { Capabilities } from "../cluster/cluster.ts";
 import { type Administration, CHORES, type Chore } from "../core/administration.ts";
 import { UsageError } from "../core/errors.ts";
@@ -51,7 +52,8 @@ export function parseFaults(text: string, limits: FaultLimits = {}): ParsedFault
   for (const fault of faults) {
     const why = limits.abilities?.[fault] ?? null;
     if (why !== null) {
-      throw new UsageError(`The fault '${fault}' is not supported here: ${why}`, {
+      const typed = names.find((name) => storedFaultName(name) === fault);
+      throw new UsageError(`The fault '${typed}' is not supported here: ${why}`, {
         hint: "Remove it, or use all, which skips unsupported faults. Run `faultline doctor` for details.",
       });
     }
@@ -65,10 +67,10 @@ export function parseFaults(text: string, limits: FaultLimits = {}): ParsedFault
  */
 export function faultsNamed(names: readonly string[]): readonly FaultName[] {
   for (const name of names) {
-    if (!FAULT_NAMES.some((fault) => fault === name))
-      throw unknownName("fault", name, [...FAULT_NAMES, "all", "none"]);
+    if (!FAULT_NAMES.some((fault) => fault === storedFaultName(name)))
+      throw unknownName("fault", name, [...FAULT_NAMES.map(displayFaultName), "all", "none"]);
   }
-  return FAULT_NAMES.filter((name) => names.includes(name));
+  return FAULT_NAMES.filter((name) => names.map(storedFaultName).includes(name));
 }
 
 /** Restricts the driver's capabilities to the admin operations that the system supports, if it has any. */

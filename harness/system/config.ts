@@ -1,10 +1,13 @@
 import { z } from "zod";
+import { storedFaultName } from "../api/compat/old-names.ts";
 import { UsageError } from "../core/errors.ts";
 import { MOST } from "../core/limits.ts";
 import { durationMs, THRESHOLD_NAMES } from "../core/thresholds.ts";
 import { definedSystemSchema } from "./defined-system.ts";
 
 const name = z.string().min(1);
+/** Job ids contain this text, so it must not depend on which name of a fault the user wrote. */
+const faultList = name.transform((list) => list.split(",").map(storedFaultName).join(","));
 const seconds = z.number().positive().max(MOST.timeLimitS);
 const settings = z.record(z.string(), z.coerce.string());
 
@@ -21,7 +24,7 @@ const matchSchema = z.strictObject({
   system: name.optional(),
   settings: settings.optional(),
   workload: name.optional(),
-  nemesis: name.optional(),
+  nemesis: faultList.optional(),
   driver: driverSchema.optional(),
   nodeCount: z.number().int().positive().optional(),
 });
@@ -54,7 +57,7 @@ const canarySchema = z.strictObject({
   /** `settings` and `workload` default to those that the system lists for the bug. */
   settings: settings.optional(),
   workload: name.optional(),
-  nemesis: name.optional(),
+  nemesis: faultList.optional(),
   driver: driverSchema.default("sim"),
   nodeCount: z.number().int().positive().default(5),
   timeLimit: seconds.optional(),
@@ -88,7 +91,7 @@ const suiteSchema = z.strictObject({
   axes: z.strictObject({
     system: z.array(systemSchema).min(1),
     workload: z.array(name).min(1),
-    nemesis: z.array(name).min(1),
+    nemesis: z.array(faultList).min(1),
     driver: z.array(driverSchema).min(1),
     nodeCount: z.array(z.number().int().positive()).min(1).default([5]),
   }),

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { storedFaultName, whyAmbiguous } from "../api/compat/old-names.ts";
 import { listens } from "../cluster/server/listens.ts";
 import type {
   Server,
@@ -52,17 +53,35 @@ const clientSchema = z.custom<ServerClients>(
 );
 
 const maintenanceSchema = func<NonNullable<ServerAdministration[Chore]>>("async ({ url }) => {}");
-const administrationSchema = z.strictObject({
-  members: func<ServerAdministration["members"]>('async ({ url }) => ["n1", "n2"]'),
-  changeMembers: func<ServerAdministration["changeMembers"]>(
-    "async ({ url }, { add, remove }) => {}",
-  ),
-  handOver: func<NonNullable<ServerAdministration["handOver"]>>(
-    "async ({ url }, to) => {}",
-  ).optional(),
-  compaction: maintenanceSchema.optional(),
-  defragmentation: maintenanceSchema.optional(),
-});
+const transferSchema = func<NonNullable<ServerAdministration["transferLeadership"]>>(
+  "async ({ url }, to) => {}",
+);
+const isLeaderSchema = func<NonNullable<Server["isLeader"]>>("async ({ url }) => true");
+
+const hasOneName =
+  (option: "isLeader" | "transferLeadership") =>
+  (options: object, context: z.RefinementCtx): void => {
+    const message = whyAmbiguous(options, option);
+    if (message !== null) context.addIssue({ code: "custom", message, path: [option] });
+  };
+
+const administrationSchema = z
+  .strictObject({
+    members: func<ServerAdministration["members"]>('async ({ url }) => ["n1", "n2"]'),
+    changeMembers: func<ServerAdministration["changeMembers"]>(
+      "async ({ url }, { add, remove }) => {}",
+    ),
+    transferLeadership: transferSchema.optional(),
+    /** @deprecated Use `transferLeadership`. */
+    handOver: transferSchema.optional(),
+    compaction: maintenanceSchema.optional(),
+    defragmentation: maintenanceSchema.optional(),
+  })
+  .superRefine(hasOneName("transferLeadership"))
+  .transform(
+    ({ handOver, ...rest }): ServerAdministration =>
+      handOver ? { ...rest, transferLeadership: handOver } : rest,
+  );
 
 const existingSchema = z.union([
   z.strictObject({ project: name, services: z.array(name).min(1) }),
@@ -75,7 +94,9 @@ const commonFields = {
   env: func<Environment>("({ name }) => ({ NODE: name })").optional(),
   existing: existingSchema.optional(),
   ready: func<Server["ready"]>("async ({ url }) => (await fetch(url)).ok").default(() => listens),
-  leads: func<NonNullable<Server["leads"]>>("async ({ url }) => isLeader").optional(),
+  isLeader: isLeaderSchema.optional(),
+  /** @deprecated Use `isLeader`. */
+  leads: isLeaderSchema.optional(),
   administration: administrationSchema.optional(),
   files: func<NonNullable<Server["files"]>>('() => ({ "server.conf": "..." })').optional(),
   diskMegabytes: z.number().int().min(16).max(65_536).optional(),
@@ -106,11 +127,16 @@ const serverSchema = z
     readyTimeoutMs: z.number().int().positive().optional(),
   })
   .refine(isStartable, NOT_STARTABLE)
+  .superRefine(hasOneName("isLeader"))
   .transform(checked);
 
 const claimSchema = z.strictObject({
   models: z.array(z.enum([...CONSISTENCY_MODELS, ...TRANSACTION_MODELS])).nullable(),
-  tolerates: z.array(z.enum(FAULT_NAMES)).default([...FAULT_NAMES]),
+  tolerates: z
+    .array(
+      z.enum([...FAULT_NAMES, "leader-transfer"]).transform((it) => storedFaultName<FaultName>(it)),
+    )
+    .default([...FAULT_NAMES]),
   assumptions: z.string().default(""),
 });
 
@@ -146,6 +172,7 @@ const serviceSchema = z
     readyTimeout: z.number().positive().max(86_400).default(10),
   })
   .refine(isStartable, NOT_STARTABLE)
+  .superRefine(hasOneName("isLeader"))
   .transform(({ data, peerPort, port: client, readyTimeout, ...rest }): DefinedSystem => {
     const ports = peerPort === undefined ? { client } : { client, peer: peerPort };
     const readyTimeoutMs = 1_000 * readyTimeout;
@@ -174,10 +201,14 @@ export const definedSystemSchema = z
     return z.NEVER;
   });
 
-/** Wraps the server's `env` function so that its result is validated. */
-function checked(server: Server): Server {
+/** Renames `leads` to `isLeader`, and wraps the `env` function so that its result is validated. */
+function checked({ leads, ...server }: Server & { readonly leads?: Server["isLeader"] }): Server {
   const { env } = server;
-  return env === undefined ? server : { ...server, env: checkedEnvironment(env) };
+  return {
+    ...server,
+    ...(leads && { isLeader: leads }),
+    ...(env && { env: checkedEnvironment(env) }),
+  };
 }
 
 function isStartable({

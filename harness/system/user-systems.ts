@@ -57,7 +57,7 @@ export function systemDefinedIn(
     ...(config !== null && { config }),
     name,
     workloads: defined.workloads ?? suitableWorkloads(nodes, config !== null),
-    hasLeaders: nodes.leads !== undefined,
+    hasLeaders: nodes.isLeader !== undefined,
   };
 }
 

@@ -96,7 +96,7 @@ test("an unresponsive collector is reported and does not prevent a verdict", asy
   const log = (message) => logged.push(message);
   const { valid } = await run({ ...options, nemesis: "none", timeLimit: 2, log });
   expect([valid, gone]).toEqual([true, expect.any(String)]);
-  expect(logged.at(-1)).toMatch(/^Telemetry did not arrive: /);
+  expect(logged.at(-1)).toMatch(/^Could not send telemetry: /);
 });
 
 test("rejects telemetry for simulated runs, which have no wall-clock times", async () => {

@@ -5,66 +5,100 @@ import { compiledEntry } from "../../node/compiled-entry.ts";
 const ENTRY = compiledEntry("harness/api/index.d.ts");
 const PARTS = compiledEntry("harness/api/parts.d.ts");
 
-/** docs/api.md: all that `import ... from "faultline"` gives, as its docstrings say it. */
+/** Generates docs/api.md from the docstrings of the public exports. */
 export function apiPage(): string {
   const program = ts.createProgram([ENTRY, PARTS], { module: ts.ModuleKind.NodeNext });
   const checker = program.getTypeChecker();
-  const entriesOf = (path: string): readonly Entry[] => {
+  const exportsOf = (path: string): readonly ts.Symbol[] => {
     const file = program.getSourceFile(path);
     const module = file && checker.getSymbolAtLocation(file);
     if (!module) throw new Error(`${path} exports nothing`);
-    return checker
-      .getExportsOfModule(module)
-      .map((symbol) => entryOf(symbol, checker))
-      .sort((a, b) => (a.name < b.name ? -1 : 1));
+    return checker.getExportsOfModule(module).filter((it) => !isDeprecated(it));
   };
-  const entries = entriesOf(ENTRY);
-  const parts = entriesOf(PARTS)
+  const entriesOf = (symbols: readonly ts.Symbol[]): readonly Entry[] =>
+    symbols.map((symbol) => entryOf(symbol, checker)).sort((a, b) => (a.name < b.name ? -1 : 1));
+  const entries = entriesOf(exportsOf(ENTRY));
+  const mentioned = entriesOf(typesMentionedBy(exportsOf(ENTRY), checker)).map(
+    ({ text }) => `#${text}`,
+  );
+  const parts = entriesOf(exportsOf(PARTS))
     .filter(({ isValue }) => isValue)
-    .map(({ name, said }) => `| \`${name}\` | ${withoutLinks(firstSentence(said))} |`);
+    .map(({ name, docstring }) => `| \`${name}\` | ${withoutLinks(firstSentence(docstring))} |`);
   const section = (title: string, isValue: boolean): string =>
     [`## ${title}`, ...entries.filter((it) => it.isValue === isValue).map(({ text }) => text)].join(
       "\n\n",
     );
-  return `${[INTRODUCTION, section("Functions and values", true), section("Types", false), `${PARTS_INTRODUCTION}\n${parts.join("\n")}`].join("\n\n")}\n`;
+  return `${[INTRODUCTION, section("Functions and values", true), section("Types", false), MENTIONED_INTRODUCTION, ...mentioned, `${PARTS_INTRODUCTION}\n${parts.join("\n")}`].join("\n\n")}\n`;
 }
 
-const INTRODUCTION = `# What \`import ... from "faultline"\` gives
+const INTRODUCTION = `# API reference
 
-[Faultline in your own tests](in-your-tests.md) shows how these parts go together. This page is made of the docstrings in the source:
-\`npx vitest run harness/api/api-page -u\` writes it anew.`;
+[Faultline in your own tests](in-your-tests.md) shows how to use the exports of \`faultline\`. This page is generated from
+the docstrings in the source. To update it, build and run \`npx vitest run harness/api/api-page --update\`.`;
+
+const MENTIONED_INTRODUCTION = `## Supporting types
+
+The declarations above refer to these types. They are not exported.`;
 
 const PARTS_INTRODUCTION = `## Parts
 
-\`import { mix, random } from "faultline/parts"\` gives what the workloads that come with Faultline are made of, for those who write a whole \`Workload\`
-or \`Checker\`; the folders in \`workloads/\` are the examples.
+\`faultline/parts\` exports the building blocks of the built-in workloads. Use them to write a complete \`Workload\` or
+\`Checker\`: \`import { mix, random } from "faultline/parts"\`. See the folders in \`workloads/\` for examples.
 
-| | |
+| Export | Description |
 |---|---|`;
 
 interface Entry {
   readonly name: string;
   readonly isValue: boolean;
-  /** Its docstring, without tags. */
-  readonly said: string;
+  /** The docstring, without tags. */
+  readonly docstring: string;
   readonly text: string;
 }
 
 function entryOf(exported: ts.Symbol, checker: ts.TypeChecker): Entry {
   const { name } = exported;
-  const isAlias = (exported.flags & ts.SymbolFlags.Alias) !== 0;
-  const symbol = isAlias ? checker.getAliasedSymbol(exported) : exported;
-  const declarations = (symbol.declarations ?? []).filter(isOurs);
+  const symbol = resolved(exported, checker);
+  const declarations = (symbol.declarations ?? []).filter(isOwnSource);
   const code = declarations.map((it) => codeOf(it).replace(/^export (declare )?/, "")).join("\n");
-  const said = ts.displayPartsToString(symbol.getDocumentationComment(checker));
+  const docstring = ts.displayPartsToString(symbol.getDocumentationComment(checker));
   const tags = symbol.getJsDocTags(checker).map(tagText);
-  const words = [said, tags.join("\n")].filter((text) => text !== "").map(withoutLinks);
+  const words = [docstring, tags.join("\n")].filter((text) => text !== "").map(withoutLinks);
   return {
     name,
-    said,
+    docstring,
     isValue: (symbol.flags & ts.SymbolFlags.Value) !== 0,
     text: [`### \`${name}\``, ...words, `\`\`\`ts\n${code}\n\`\`\``].join("\n\n"),
   };
+}
+
+function resolved(symbol: ts.Symbol, checker: ts.TypeChecker): ts.Symbol {
+  return symbol.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(symbol) : symbol;
+}
+
+function isDeprecated({ declarations = [] }: ts.Symbol): boolean {
+  return declarations.some(
+    (it) => ts.isExportSpecifier(it) && it.getFullText().includes("@deprecated"),
+  );
+}
+
+/** The types that the exports refer to directly, and that are not exported themselves. */
+function typesMentionedBy(
+  exports: readonly ts.Symbol[],
+  checker: ts.TypeChecker,
+): readonly ts.Symbol[] {
+  const known = exports.map((it) => resolved(it, checker));
+  const found = new Set<ts.Symbol>();
+  const visit = (node: ts.Node): void => {
+    const symbol = ts.isIdentifier(node) && checker.getSymbolAtLocation(node);
+    if (symbol) found.add(resolved(symbol, checker));
+    ts.forEachChild(node, visit);
+  };
+  for (const { declarations = [] } of known) declarations.forEach(visit);
+  const typeFlags = ts.SymbolFlags.Interface | ts.SymbolFlags.TypeAlias;
+  return [...found].filter(
+    (it) => it.flags & typeFlags && !known.includes(it) && it.declarations?.every(isOwnSource),
+  );
 }
 
 function tagText({ name, text = [] }: ts.JSDocTagInfo): string {
@@ -72,18 +106,18 @@ function tagText({ name, text = [] }: ts.JSDocTagInfo): string {
   return name === "param" ? `- ${words.replace(/^(\w+)/, "`$1`:")}` : `- *${name}* ${words}`;
 }
 
-function isOurs(declaration: ts.Declaration): boolean {
+function isOwnSource(declaration: ts.Declaration): boolean {
   return !relative(".", declaration.getSourceFile().fileName).includes(`node_modules${sep}`);
 }
 
-/** Of a value, the whole statement that declares it. */
+/** For a variable, returns the whole statement that declares it. */
 function codeOf(declaration: ts.Declaration): string {
   const statement = ts.isVariableDeclaration(declaration) ? declaration.parent.parent : declaration;
   return statement.getText();
 }
 
-function firstSentence(said: string): string {
-  return /^.+?(?:\.(?= |$)|$)/.exec(said.replace(/\s+/g, " "))?.[0] ?? "";
+function firstSentence(docstring: string): string {
+  return /^.+?(?:\.(?= |$)|$)/.exec(docstring.replace(/\s+/g, " "))?.[0] ?? "";
 }
 
 function withoutLinks(text: string): string {

@@ -7,7 +7,7 @@ import { packageRoot } from "../../node/compiled-entry.ts";
 const PAGE = readFileSync(join(packageRoot(), "docs/in-your-tests.md"), "utf8");
 const VITEST = dirname(createRequire(import.meta.url).resolve("vitest/package.json"));
 
-/** The files of docs/in-your-tests.md: a name alone on a line, and the block below it. */
+/** The files in docs/in-your-tests.md. Each is a file name on its own line, followed by a code block. */
 export const files = new Map(
   [...PAGE.matchAll(/^`([\w.]+)`\n\n```\w+\n([\s\S]*?)^```$/gm)].map(([, name = "", text = ""]) => [
     name,
@@ -15,14 +15,14 @@ export const files = new Map(
   ]),
 );
 
-/** Puts packages into a project, as npm would. */
+/** Links packages into a project's node_modules. */
 export function install(project: string, packages: Readonly<Record<string, string>>): void {
   mkdirSync(join(project, "node_modules"), { recursive: true });
   for (const [name, folder] of Object.entries({ vitest: VITEST, ...packages }))
     symlinkSync(folder, join(project, "node_modules", name));
 }
 
-/** Runs one of its tests, as people do. */
+/** Runs one test file of the project with vitest, and returns its output. */
 export async function vitest(project: string, file: string): Promise<string> {
   const args = [join(VITEST, "vitest.mjs"), "run", file];
   const { VITEST: _, ...env } = process.env;

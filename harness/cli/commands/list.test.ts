@@ -18,6 +18,8 @@ test("list faults is advertised, and list nemeses still works", async () => {
   expect(JSON.parse(await list(undefined, true)).nemeses).toEqual(faults);
   expect(await list()).toMatch(/^faults$/m);
   expect(await list()).not.toContain("nemeses");
+  expect(await list("faults")).toMatch(/^ {2}leader-transfer /m);
+  expect(faults.map(({ name }) => name)).toContain("hand-over");
 });
 
 test("list workloads names the requests of each workload", async () => {

@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { CATALOGUE, SYSTEMS } from "../../../systems-under-test/registry.ts";
 import { WORKLOADS } from "../../../workloads/registry.ts";
+import { displayFaultName } from "../../api/compat/old-names.ts";
 import { MODELS } from "../../checkers/linearizability/models.ts";
 import { CHECKERS } from "../../checkers/registry.ts";
 import { messageOf } from "../../core/errors.ts";
@@ -123,5 +124,5 @@ function titleOf(kind: string, { group, system }: Entry): string {
 function lineOf({ initial, name, requests = [], summary }: Entry, width: number): string {
   const unset = initial === undefined ? "" : ` [${initial}]`;
   const sends = requests.length === 0 ? "" : ` (requests: ${requests.join(", ")})`;
-  return `  ${name.padEnd(width)}  ${summary}${unset}${sends}`;
+  return `  ${displayFaultName(name).padEnd(width)}  ${summary}${unset}${sends}`;
 }

@@ -215,7 +215,7 @@ test("a client class declares its requests through its methods, and receives the
     async add() {}
   }
   expect(requestsOf(Lists)).toEqual(["txn", "add"]);
-  const server = { client: Lists, ready: () => true, leads: ({ name }) => name === "n1" };
+  const server = { client: Lists, ready: () => true, isLeader: ({ name }) => name === "n1" };
   const adapter = new ServerAdapter(jumpingClock(), server, ENDPOINT);
   const ask = async (body) => (await adapter.answer({ src: "c1", dest: "n1", body })).body;
   expect(await ask({ type: "txn", txn: [["r", 1, null]] })).toMatchObject({

@@ -24,7 +24,7 @@ const CRASH = 13;
 /** The parts of a server definition that the adapter needs. */
 export type AdaptedServer = Pick<
   Server,
-  "administration" | "client" | "leads" | "ready" | "readyTimeoutMs"
+  "administration" | "client" | "isLeader" | "ready" | "readyTimeoutMs"
 >;
 
 /** Speaks the Maelstrom protocol on behalf of one incarnation of a server node. `init` runs the readiness probe. */
@@ -106,10 +106,10 @@ export class ServerAdapter {
   }
 
   async #inspect(): Promise<Body> {
-    const { administration, leads } = this.#server;
-    if (!leads) return errorReply(NOT_SUPPORTED, "the system does not define isLeader");
+    const { administration, isLeader } = this.#server;
+    if (!isLeader) return errorReply(NOT_SUPPORTED, "the system does not define isLeader");
     const [leader, members] = await Promise.all([
-      leads(this.#endpoint),
+      isLeader(this.#endpoint),
       // A node can be the leader even if it cannot list the members right now.
       administration?.members(this.#endpoint).catch(() => undefined),
     ]);

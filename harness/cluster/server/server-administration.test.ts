@@ -12,7 +12,7 @@ const ENDPOINT = {
 
 /** A server definition with only these admin operations. */
 function serverWith(administration) {
-  const server = { administration, leads: () => true, ready: () => true, client: class {} };
+  const server = { administration, isLeader: () => true, ready: () => true, client: class {} };
   const adapter = new ServerAdapter(createRealClock(), server, ENDPOINT);
   const ask = async (body) =>
     (await adapter.answer({ src: "c1", dest: "n1", body: { msg_id: 1, ...body } })).body;
@@ -27,7 +27,7 @@ test("membership changes and leadership transfers call the server's admin functi
       for (const node of add) members.add(node);
       for (const node of remove) members.delete(node);
     },
-    async handOver(_, to) {
+    async transferLeadership(_, to) {
       if (!members.has(to)) throw new DefiniteFailure(`${to} is no member`);
     },
   });

@@ -21,7 +21,7 @@ export function serverAdministration({ administration }: Server): Administration
     membersAtStart: (nodes) => nodes,
     membersIn: (view) => viewSchema.safeParse(view).data?.members ?? null,
     changeRequest: (change) => ({ type: CHANGE_MEMBERS, ...change }),
-    ...(administration.handOver && {
+    ...(administration.transferLeadership && {
       transferRequest: (to) => ({ type: TRANSFER_LEADER_REQUEST, to }),
     }),
     chores: Object.fromEntries(
@@ -39,7 +39,7 @@ export async function administer(
   if (request.type === MAINTENANCE_REQUEST)
     await administration?.[maintenanceSchema.parse(request).chore]?.(endpoint);
   else if (request.type === TRANSFER_LEADER_REQUEST)
-    await administration?.handOver?.(endpoint, transferSchema.parse(request).to);
+    await administration?.transferLeadership?.(endpoint, transferSchema.parse(request).to);
   else await administration?.changeMembers(endpoint, changeSchema.parse(request));
   return { type: `${request.type}_ok` };
 }

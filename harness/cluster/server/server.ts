@@ -108,7 +108,9 @@ export interface ServerAdministration {
     change: { readonly add: readonly NodeId[]; readonly remove: readonly NodeId[] },
   ): Promise<unknown>;
   /** Requests that the leader transfer leadership to the member `to`. */
-  readonly handOver?: ((endpoint: ServerEndpoint, to: NodeId) => Promise<unknown>) | undefined;
+  readonly transferLeadership?:
+    | ((endpoint: ServerEndpoint, to: NodeId) => Promise<unknown>)
+    | undefined;
   /** Makes the node discard its old revisions or log entries. */
   readonly compaction?: ((endpoint: ServerEndpoint) => Promise<unknown>) | undefined;
   /** Makes the node rewrite its files to reclaim free space. */
@@ -158,7 +160,7 @@ export interface Server {
   /** Default: 10 seconds. */
   readonly readyTimeoutMs?: number | undefined;
   /** Whether the node is the leader, so that faults can target leaders. Default: the leader is unknown. */
-  readonly leads?: ((endpoint: ServerEndpoint) => boolean | Promise<boolean>) | undefined;
+  readonly isLeader?: ((endpoint: ServerEndpoint) => boolean | Promise<boolean>) | undefined;
   /** Admin operations. Default: none, and membership is fixed for the whole run. */
   readonly administration?: ServerAdministration | undefined;
   readonly client: ServerClients;

@@ -22,7 +22,7 @@ export const consul: System = {
     diskMegabytes: 256,
     ready: async (endpoint) => (await leaderOf(endpoint)) !== "",
     readyTimeoutMs: 30_000,
-    leads: async (endpoint) => {
+    isLeader: async (endpoint) => {
       const { host, ports } = endpoint.address;
       return (await leaderOf(endpoint)) === `${host}:${ports.server}`;
     },

@@ -29,7 +29,7 @@ export const ETCD_ADMINISTRATION: ServerAdministration = {
     for (const name of add)
       await call(endpoint.url, "cluster/member/add", { peerURLs: [peerUrlOf(endpoint, name)] });
   },
-  async handOver(endpoint, to) {
+  async transferLeadership(endpoint, to) {
     const targetID = (await membersOf(endpoint)).get(peerUrlOf(endpoint, to));
     if (targetID === undefined) throw new DefiniteFailure(`${to} is not a member`);
     await call(endpoint.url, "maintenance/transfer-leadership", { targetID });

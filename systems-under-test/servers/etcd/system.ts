@@ -45,7 +45,7 @@ export const etcd: System = {
     }),
     ready: async ({ signal, url }) => (await fetch(`${url}/health`, { signal })).ok,
     readyTimeoutMs: 20_000,
-    leads,
+    isLeader,
     administration: ETCD_ADMINISTRATION,
     client: EtcdClient,
   },
@@ -90,7 +90,7 @@ export const etcd: System = {
 };
 
 /** Reads the metrics, because a status request crashes an etcd 3.4 member that is being removed. */
-async function leads({ url }: ServerEndpoint): Promise<boolean> {
+async function isLeader({ url }: ServerEndpoint): Promise<boolean> {
   const metrics = await (await fetch(`${url}/metrics`)).text();
   return /^etcd_server_is_leader 1$/m.test(metrics);
 }

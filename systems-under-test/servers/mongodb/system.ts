@@ -29,7 +29,7 @@ export const mongodb: System = {
     diskMegabytes: 1_024,
     ready,
     readyTimeoutMs: 40_000,
-    leads: async (endpoint) => {
+    isLeader: async (endpoint) => {
       const client = await connectTo(endpoint);
       return roleOf(client)
         .then(({ isWritablePrimary }) => isWritablePrimary)

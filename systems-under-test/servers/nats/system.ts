@@ -31,7 +31,7 @@ export const nats: System = {
     dataFolder: "/data",
     ready,
     readyTimeoutMs: 30_000,
-    leads,
+    isLeader,
     client: NatsClient,
   },
   nodeCount: 3,
@@ -85,7 +85,7 @@ function claimOf(given: Settings): Claim {
   };
 }
 
-async function leads(endpoint: ServerEndpoint): Promise<boolean> {
+async function isLeader(endpoint: ServerEndpoint): Promise<boolean> {
   const connection = await connectTo(endpoint);
   try {
     const { streamInfo } = await (await openBucket(connection, endpoint)).status();

@@ -25,7 +25,7 @@ export const patroni: System = {
     diskMegabytes: 768,
     ready,
     readyTimeoutMs: 60_000,
-    leads: isPrimary,
+    isLeader: isPrimary,
     client: sqlClient({
       ...DIALECT,
       connect: connectToPrimary,

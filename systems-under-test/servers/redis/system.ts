@@ -24,7 +24,7 @@ export const redis: System = {
       return isPrimary || isLinked;
     },
     readyTimeoutMs: 20_000,
-    leads: async (endpoint) => (await roleOf(endpoint)).isPrimary,
+    isLeader: async (endpoint) => (await roleOf(endpoint)).isPrimary,
     client: RedisClient,
   },
   nodeCount: 3,

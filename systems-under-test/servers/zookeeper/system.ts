@@ -31,7 +31,7 @@ export const zookeeper: System = {
     dataFolder: "/data",
     ready: async (endpoint) => (await modeOf(endpoint)) !== null,
     readyTimeoutMs: 60_000,
-    leads: async (endpoint) => (await modeOf(endpoint)) === "leader",
+    isLeader: async (endpoint) => (await modeOf(endpoint)) === "leader",
     client: ZookeeperClient,
   },
   nodeCount: 3,

@@ -8,7 +8,7 @@ import type { Json } from "../core/json.ts";
 import { choiceOf, modelNamed, unusedOptions } from "../run/check/given-options.ts";
 
 /** How a recorded history is checked. */
-export interface Judgement {
+export interface CheckerOptions {
   /** Results of `defineChecker`, or names from `faultline list checkers`. Default: `linearizable`; `check` chooses from the data. */
   readonly checkers?: readonly (Checker | string)[];
   /** For `linearizable`: a name from `faultline list models`. Default: `cas-register`; `check` chooses from the data. */
@@ -18,9 +18,9 @@ export interface Judgement {
 }
 
 /** A workload that generates no operations and only checks them. */
-export function judgingWorkload(
+export function checkOnlyWorkload(
   name: string,
-  { checkers = ["linearizable"], initial, model }: Judgement,
+  { checkers = ["linearizable"], initial, model }: CheckerOptions,
 ): Workload {
   const given = { model: modelNamed(model), initial };
   const find = (checker: string) => findNamed("checker", checker, CHECKERS);

@@ -1,0 +1,52 @@
+// Translates between the names of earlier releases and today's. It imports only core, so any layer can use it.
+
+import { UsageError } from "../../core/errors.ts";
+import type { FaultName } from "../../core/faults.ts";
+
+/** A name from `faultline list faults`. `hand-over` is the earlier name of `leader-transfer`. */
+export type AcceptedFaultName = FaultName | "leader-transfer";
+
+/** Stored files and `--json` keep the name `hand-over`. */
+export function storedFaultName<Name>(name: Name | "leader-transfer"): Name | "hand-over" {
+  return name === "leader-transfer" ? "hand-over" : name;
+}
+
+export function displayFaultName(name: string): string {
+  return name === "hand-over" ? "leader-transfer" : name;
+}
+
+/** The steps of a user-defined fault under their earlier names. */
+export interface OldFaultSteps<Step> {
+  /** @deprecated Use `inject`. */
+  readonly act: Step;
+  /** @deprecated Use `verify`. */
+  readonly proof: Step;
+  /** @deprecated Use `heal`. */
+  readonly cure: Step;
+}
+
+const OLD_NAMES = {
+  inject: "act",
+  verify: "proof",
+  heal: "cure",
+  isLeader: "leads",
+  transferLeadership: "handOver",
+} as const;
+type NewName = keyof typeof OLD_NAMES;
+
+/** Why `options` is ambiguous, or null if it has the option under at most one of its names. */
+export function whyAmbiguous(options: object, name: NewName): string | null {
+  const old = OLD_NAMES[name];
+  if ([name, old].some((key) => Reflect.get(options, key) === undefined)) return null;
+  return `${name} and its earlier name ${old} are both set; remove ${old}`;
+}
+
+/**
+ * Reads an option under its new or its old name.
+ * @throws UsageError if both are set.
+ */
+export function optionNamed(options: object, name: NewName): unknown {
+  const problem = whyAmbiguous(options, name);
+  if (problem !== null) throw new UsageError(problem);
+  return Reflect.get(options, name) ?? Reflect.get(options, OLD_NAMES[name]);
+}

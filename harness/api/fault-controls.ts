@@ -1,0 +1,129 @@
+import type { Cluster } from "../cluster/cluster.ts";
+import type { ServerEndpoint } from "../cluster/server/server.ts";
+import { HarnessError } from "../core/errors.ts";
+import { NEMESIS } from "../core/ids.ts";
+import type { Json } from "../core/json.ts";
+import { type FaultDefinition, faultOf } from "../nemesis/defined-fault.ts";
+import type { Fault } from "../nemesis/fault.ts";
+import { NodeHolds } from "../nemesis/node-holds.ts";
+import type { Nemesis } from "../nemesis/package.ts";
+import { FAULTS } from "../nemesis/packages.ts";
+import type { Journal } from "../run/runner/journal.ts";
+import { type AcceptedFaultName, displayFaultName, storedFaultName } from "./compat/old-names.ts";
+
+/** Injects and heals faults. Each call resolves once its effect is verified, or rejects with a HarnessError. */
+export interface FaultControls {
+  /** Blocks traffic between the groups. The nodes that you do not name form one more group. */
+  partition(...sides: readonly (readonly string[])[]): Promise<void>;
+  /** Kills the nodes' processes. They stay down until {@link heal}. */
+  kill(...nodes: readonly string[]): Promise<void>;
+  /** Suspends the nodes' processes until {@link heal}. */
+  pause(...nodes: readonly string[]): Promise<void>;
+  /**
+   * Injects any built-in or custom fault.
+   *
+   * @param value the target nodes and parameters, in the format of `effect` in a run's fault records.
+   */
+  inject(fault: AcceptedFaultName | FaultDefinition, value: Json): Promise<void>;
+  /** @deprecated Use `inject`. */
+  inflict(fault: AcceptedFaultName | FaultDefinition, value: Json): Promise<void>;
+  /** Heals the fault: partitions are removed, and nodes are running and ready. Default: all faults. */
+  heal(fault?: AcceptedFaultName | FaultDefinition): Promise<void>;
+}
+
+interface Subject {
+  readonly cluster: Cluster;
+  readonly endpointOf: (node: string) => ServerEndpoint;
+  readonly journal: Journal;
+  readonly seed: number;
+}
+
+const MAX_HEAL_ATTEMPTS = 5;
+
+export function faultControls({ cluster, endpointOf, journal, seed }: Subject): FaultControls {
+  const holds = new NodeHolds();
+  /** The faults that have not been healed yet, in the order of injection. */
+  const active = new Map<string, { readonly nemesis: Nemesis; readonly stop: string }>();
+
+  const execute = async (nemesis: Nemesis, f: string, value: Json): Promise<string | null> => {
+    journal.record({ process: NEMESIS, type: "info", f, value });
+    const record = await nemesis.invoke(f, value);
+    journal.record({ process: NEMESIS, type: "info", f, value: { ...record } });
+    const { description, evidence, outcome } = record;
+    const isVerified = outcome === "installed" || outcome === "healed";
+    return isVerified ? null : `${f}: ${description} (${outcome}: ${JSON.stringify(evidence)})`;
+  };
+
+  const inject = async (
+    requested: AcceptedFaultName | FaultDefinition,
+    value: Json,
+  ): Promise<void> => {
+    const fault =
+      typeof requested === "string" ? faultNamed(requested) : faultOf(requested, endpointOf);
+    const { name, start, stop } = fault;
+    const nemesis = active.get(name)?.nemesis ?? fault.create({ cluster, seed, holds });
+    active.delete(name);
+    active.set(name, { nemesis, stop });
+    const problem = await execute(nemesis, start, value);
+    if (problem !== null) throw new HarnessError(problem);
+  };
+
+  const healOne = async (name: string, nemesis: Nemesis, stop: string): Promise<void> => {
+    let problem: string | null = null;
+    for (let tries = 0; tries < MAX_HEAL_ATTEMPTS; tries++) {
+      problem = await execute(nemesis, stop, null);
+      if (problem !== null) continue;
+      active.delete(name);
+      return;
+    }
+    throw new HarnessError(problem ?? name);
+  };
+
+  return {
+    inject,
+    inflict: inject,
+    partition: async (...sides) =>
+      inject("partition", {
+        grudge: grudgeOf(
+          cluster.nodes,
+          sides.map((side) => knownNodes(cluster.nodes, side)),
+        ),
+      }),
+    kill: async (...nodes) => inject("kill", { nodes: knownNodes(cluster.nodes, nodes) }),
+    pause: async (...nodes) => inject("pause", { nodes: knownNodes(cluster.nodes, nodes) }),
+    async heal(requested) {
+      const one = typeof requested === "object" ? requested.name : requested;
+      for (const [name, { nemesis, stop }] of [...active].reverse())
+        if (one === undefined || one === name || one === displayFaultName(name))
+          await healOne(name, nemesis, stop);
+    },
+  };
+}
+
+function faultNamed(name: AcceptedFaultName): Fault {
+  const fault = FAULTS.find((it) => it.name === storedFaultName(name));
+  if (fault) return fault;
+  throw new HarnessError(`There is no fault '${name}'`, {
+    hint: `Use one of: ${FAULTS.map((it) => displayFaultName(it.name)).join(", ")}.`,
+  });
+}
+
+/** Validates node names, because faults would silently ignore an unknown one. */
+function knownNodes(nodes: readonly string[], named: readonly string[]): readonly string[] {
+  const unknown = named.find((node) => !nodes.includes(node));
+  if (unknown === undefined) return named;
+  throw new HarnessError(`There is no node '${unknown}'`, {
+    hint: `Use one of: ${nodes.join(", ")}.`,
+  });
+}
+
+/** For each node, the nodes whose messages it drops. */
+function grudgeOf(
+  nodes: readonly string[],
+  sides: readonly (readonly string[])[],
+): Readonly<Record<string, readonly string[]>> {
+  const sideOf = (node: string): number => sides.findIndex((side) => side.includes(node));
+  return Object.fromEntries(
+    nodes.map((node) => [node, nodes.filter((other) => sideOf(other) !== sideOf(node))]),
+  );
+}
