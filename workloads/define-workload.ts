@@ -20,48 +20,49 @@ import {
 import type { Body } from "../harness/node/message.ts";
 import type { Workload } from "./workload.ts";
 
-/** One kind of thing that clients ask for. */
+/** One type of request that clients send. */
 export interface Request {
-  /** What it is given: drawn anew each time, the `count`-th time that clients ask for anything. Left out: nothing. */
+  /** Generates the argument of each request. `count` is the number of requests so far. Default: no argument. */
   readonly argument?: (draw: Random, count: number) => Json;
-  /** Whether it changes nothing: then it has failed if it was not answered. Left out: it may have been carried out. */
+  /** Whether the request is read-only, so that a timeout is a `fail` and not an `info`. Default: false. */
   readonly isRead?: boolean;
-  /** How often it comes, as a whole number. Left out: 1. */
+  /** Relative frequency, as an integer. Default: 1. */
   readonly weight?: number;
-  /** The fields of its message. Left out: `value` is what it is given. */
+  /** Builds the fields of the message from the argument. Default: `{ value: argument }`. */
   readonly fields?: (value: Json) => Readonly<Record<string, Json>>;
-  /** What its answer tells; undefined: that is no answer. Left out: the field `value`. */
+  /** Extracts the result from a reply, or returns undefined if it is malformed. Default: the field `value`. */
   readonly answer?: (reply: Body) => Json | undefined;
 }
 
-/** What clients do, told by the requests that they send. */
+/** A workload defined by the requests that its clients send. */
 export interface WorkloadOfRequests {
   readonly name: string;
   readonly summary?: string;
-  /** By name, which is that of the message, and of the method of a server's client. A function draws what the request is given. */
+  /** By message type, which is also the method name of a server's client. A function is short for `{ argument }`. */
   readonly requests: Readonly<Record<string, Request | NonNullable<Request["argument"]>>>;
-  /** Requests that each client makes in the end, when all faults are over, one after the other until it has an answer. */
+  /** Requests that each client sends in order after all faults are healed. Each is retried until it succeeds. */
   readonly atTheEnd?: readonly string[];
-  /** What the history must be. */
+  /** The checkers to run on the history. */
   readonly checkers:
     | readonly Checker[]
     | ((claimed: readonly PromisedModel[] | null) => readonly Checker[]);
 }
 
 /**
- * A workload, told by its requests. One that needs a generator or clients of its own is written as a {@link Workload}, and handed
- * through.
+ * Builds a workload from its requests. A full {@link Workload}, with its own generator and client, is returned as is.
  */
 export function defineWorkload(definition: Workload | WorkloadOfRequests): Workload {
   if ("openClient" in definition) return definition;
-  const { atTheEnd = [], checkers, name, summary = "your own" } = definition;
+  const { atTheEnd = [], checkers, name, summary = "custom workload" } = definition;
   const requests = new Map(
     Object.entries(definition.requests).map(([f, it]): [string, Request] => [
       f,
       typeof it === "function" ? { argument: it } : it,
     ]),
   );
-  const lots = [...requests].flatMap(([f, { weight = 1 }]) => Array<string>(weight).fill(f));
+  const weightedNames = [...requests].flatMap(([f, { weight = 1 }]) =>
+    Array<string>(weight).fill(f),
+  );
   const draw = (f: string, stream: Random, count: number): OpTemplate => ({
     f,
     value: requests.get(f)?.argument?.(stream, count) ?? null,
@@ -75,7 +76,7 @@ export function defineWorkload(definition: Workload | WorkloadOfRequests): Workl
       clients(
         emitEach((count) => {
           const stream = random(seed, "request", count);
-          return draw(lots[stream.below(lots.length)] as string, stream, count);
+          return draw(weightedNames[stream.below(weightedNames.length)] as string, stream, count);
         }),
       ),
     finalGenerator: ({ seed }) =>
@@ -90,16 +91,16 @@ export function defineWorkload(definition: Workload | WorkloadOfRequests): Workl
       [...requests.keys()].map((f) => draw(f, random(seed, "demand", client, attempt, f), attempt)),
     openClient: (session, node, { callTimeoutMs }): Client => ({
       async invoke({ f, value }) {
-        const { answer = itsValue, fields = asValue, isRead = false } = requests.get(f) ?? {};
+        const { answer = valueOfReply, fields = asValue, isRead = false } = requests.get(f) ?? {};
         const changesState = !isRead;
         try {
           const reply = await session.call(node, { type: f, ...fields(value) }, callTimeoutMs);
           if (reply.type === "error")
             return { ...completionOfErrorReply(reply, changesState), node };
-          const told = reply.type === `${f}_ok` ? answer(reply) : undefined;
-          if (told === undefined)
+          const result = reply.type === `${f}_ok` ? answer(reply) : undefined;
+          if (result === undefined)
             return { ...completionOfMalformedReply(reply, changesState), node };
-          return { type: "ok", value: told, node };
+          return { type: "ok", value: result, node };
         } catch (thrown) {
           return { ...completionOfThrown(thrown, changesState), node };
         }
@@ -114,6 +115,6 @@ function asValue(value: Json): Readonly<Record<string, Json>> {
   return { value };
 }
 
-function itsValue({ value = null }: Body): Json {
+function valueOfReply({ value = null }: Body): Json {
   return value;
 }

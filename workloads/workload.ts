@@ -8,73 +8,68 @@ import type { TopologyName } from "../harness/core/topology.ts";
 import type { Generator, OpTemplate } from "../harness/generator/generator.ts";
 import type { Body } from "../harness/node/message.ts";
 
-/** What a workload may depend on. */
+/** The run options that a workload may depend on. */
 export interface WorkloadOptions {
   readonly seed: Seed;
   readonly nodes: readonly NodeId[];
   readonly concurrency: number;
   readonly keyCount: number;
-  /** Written values are 0 up to this, drawn at random; null: each value is written once. */
+  /** Written values are random integers below this number. Null: every written value is unique. */
   readonly valueCount: number | null;
   /** How long a client waits for one reply. */
   readonly callTimeoutMs: number;
-  /** Whether every second client is to do nothing but read, where the workload has reads; left out: none. */
+  /** Whether every second client only reads, if the workload has reads. Default: false. */
   readonly readers?: boolean;
-  /** Whether keys take turns to be written, where the workload knows how; left out: they do not. */
+  /** Whether writes rotate through groups of keys, if the workload supports that. Default: false. */
   readonly turns?: boolean;
-  /** Whether clients must get on in the end while some nodes stay away; left out: all come back. */
+  /** Whether clients must make progress at the end while some nodes are still down. Default: false. */
   readonly nodesStayAway?: boolean;
-  /** What the run sets of its system (`--set key=value`). */
+  /** The system's settings for this run (`--set key=value`). */
   readonly settings: Plan["settings"];
-  /** Who is whose neighbour, where nodes are told; left out: a grid. */
+  /** The neighbor topology, for workloads that send one to the nodes. Default: a grid. */
   readonly topology?: TopologyName;
-  /** How transactions look, where the workload has any; left out: as `DEFAULT_TRANSACTION_SHAPE` says. */
+  /** The shape of generated transactions. Default: `DEFAULT_TRANSACTION_SHAPE`. */
   readonly transactions?: TransactionShape;
 }
 
-/** What clients do, how they speak, and what their history must be: one folder each. */
+/** A generator of operations, a client that executes them, and checkers for the resulting history. */
 export interface Workload {
   readonly name: string;
   readonly aliases: readonly string[];
   readonly summary: string;
   /** The requests of Maelstrom's protocol that its clients send. */
   readonly requests: readonly string[];
-  /** Operations for clients while faults come and go: endless and without pauses, time limit and rate are set outside. */
+  /** Operations during the fault phase: infinite and without delays. The run applies the time limit and the rate. */
   generator(options: WorkloadOptions): Generator;
-  /** Operations for clients after everything is healed; finite. Null: none. */
+  /** A finite sequence of operations to run after all faults are healed, or null. */
   finalGenerator(options: WorkloadOptions): Generator | null;
   /**
-   * What one client must be able to get done wherever a majority of nodes is whole: every kind of thing at least once.
-   *
-   * @param attempt another number each time that the client tries again.
+   * The liveness check: operations, at least one of each type, that must succeed while a majority is healthy.
+   * @param attempt differs on each retry.
    */
   demands(client: number, options: WorkloadOptions, attempt: number): readonly OpTemplate[];
   /**
-   * What a client does instead of this operation when it is only to look: for a moment after faults everybody does, as new
-   * writes would cover what is wrong with old ones. Left out: they cover nothing here, or nothing can be looked at without a change.
+   * Returns a read-only replacement for an operation. Clients only read for a short time after faults, because new
+   * writes would hide lost or stale values. Omit it if writes hide nothing, or if there is no read-only operation.
    */
   readonly lookInstead?: (op: OpTemplate) => OpTemplate;
-  /**
-   * What each node is told when it is ready, and again when it was started anew, before any client speaks to it. Left out:
-   * nothing.
-   */
+  /** A message sent to each node after every start, before any client request. Default: none. */
   introduction?(options: Pick<WorkloadOptions, "nodes" | "topology">): Body;
-  /** How long the final operations may take; left out: ten seconds. */
+  /** Time limit for the final operations. Default: 10 seconds. */
   readonly finalTimeoutMs?: number;
-  /** A client of process `process`, whose home is `node`. */
+  /** Opens a client whose home node is `node`. */
   openClient(session: Session, node: NodeId, options: WorkloadOptions): Client;
   /**
-   * What the history is judged by, besides the checkers of every run.
-   *
-   * @param claimed what the system promises in this configuration; null: nobody said, and the workload's own promise counts.
-   * @param settings of the run, as {@link WorkloadOptions.settings}.
+   * The checkers to run in addition to those of every run.
+   * @param claimed the models that the system claims in this configuration. Null: use the workload's default.
+   * @param settings see {@link WorkloadOptions.settings}.
    */
   checkers(
     claimed: readonly PromisedModel[] | null,
     settings: Plan["settings"],
   ): readonly Checker[];
-  /** Kinds of operation that touch data of all nodes, so that none may succeed while one is away. Left out: none. */
+  /** Operation types that touch data on all nodes, and so may all fail while a node is down. Default: none. */
   readonly wantsAllNodes?: readonly string[];
-  /** What is told about the history of a single run beside that, and never makes it invalid. Left out: nothing. */
+  /** Informational checkers for a single run. They never make it invalid. Default: none. */
   remarks?(claimed: readonly PromisedModel[] | null): readonly Checker[];
 }

@@ -16,15 +16,15 @@ export interface AddReadClientOptions {
   readonly session: Session;
   readonly home: NodeId;
   readonly callTimeoutMs: number;
-  /** Under which name an add carries its value. */
+  /** The request field that holds the value of an add. */
   readonly operand: "element" | "delta";
-  /** What a read gives. */
+  /** The schema of a read's result. */
   readonly value: z.ZodType<Json>;
-  /** What a key holds that does not exist. */
+  /** The value of a key that does not exist. */
   readonly empty: Json;
 }
 
-/** Adds to keys and reads them, at its home node alone. */
+/** Sends adds and reads to the client's home node only. */
 export function openAddReadClient(options: AddReadClientOptions): Client {
   return {
     invoke: (op) => invoke(op, options),
@@ -45,7 +45,7 @@ async function invoke(op: Invocation, options: AddReadClientOptions): Promise<Co
 }
 
 function requestOf({ f, key, value }: Invocation, { operand }: AddReadClientOptions): Body {
-  // Maelstrom's sets and counters are alone in their cluster, and have no key.
+  // Maelstrom has one set or counter per cluster, so its requests have no key.
   const place = key === undefined ? {} : { key };
   switch (f) {
     case "add":

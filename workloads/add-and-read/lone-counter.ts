@@ -7,10 +7,10 @@ import { lastReads, PATIENT_FINAL_MS, PATIENT_SETTLE_MS } from "../final-reads/l
 import type { Workload } from "../workload.ts";
 import { openAddReadClient } from "./client.ts";
 
-/** What Maelstrom adds at most. */
-const MOST_ADDED = 4;
+/** The largest delta in Maelstrom. */
+const MAX_DELTA = 4;
 
-/** One counter for the whole cluster, as in Maelstrom. `least`: what is added at least. */
+/** One counter for the whole cluster, as in Maelstrom. `least` is the smallest delta. */
 export function loneCounter({
   least,
   ...words
@@ -22,9 +22,9 @@ export function loneCounter({
     generator: ({ seed }) =>
       clients(
         emitEach((n) => {
-          const draw = random(seed, "lone-counter", n);
-          const value = draw.between(least, MOST_ADDED);
-          return draw.chance(1, 2) ? { f: "add", value } : { f: "read", value: null };
+          const rng = random(seed, "lone-counter", n);
+          const value = rng.between(least, MAX_DELTA);
+          return rng.chance(1, 2) ? { f: "add", value } : { f: "read", value: null };
         }),
       ),
     finalGenerator: () => lastReads(),
@@ -47,7 +47,7 @@ export function loneCounter({
       counterBounds({
         claimed: objectModelsIn(claimed),
         settleMs: PATIENT_SETTLE_MS,
-        // Maelstrom looks at the last reads alone.
+        // Maelstrom checks only the final reads.
         mayWander: claimed === null,
       }),
     ],

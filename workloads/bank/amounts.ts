@@ -1,10 +1,10 @@
 import type { Json } from "../../harness/core/json.ts";
 
-/** So much is one: sums of whole numbers of any size are exact, and so are those of cents. */
+/** Amounts are bigints in millionths, so that sums of large integers and of decimals are exact. */
 const ONE = 1_000_000n;
 const DECIMALS = 6;
 
-/** An amount of money in millionths; null: it is none. */
+/** Parses an amount into millionths. Null if the value is not an amount. */
 export function amountOf(value: Json): bigint | null {
   const [, sign = "", whole, fraction = ""] = DECIMAL.exec(textOf(value)) ?? [];
   if (whole === undefined) return null;

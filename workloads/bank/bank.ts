@@ -12,23 +12,22 @@ import type { Workload } from "../workload.ts";
 import { bankChecker } from "./checker.ts";
 import { openBankClient } from "./client.ts";
 
-/** As in Jepsen's workload of this name. */
+/** As in Jepsen's `bank`. */
 const MAX_TRANSFER = 5;
 
 const READ: OpTemplate = { f: "read", value: null };
 
-/** Between two attempts of a final read. */
+/** The delay between attempts of a final read. */
 const INTERVAL_MS = 5;
 
-/** See README.md of this folder. */
 export const bank: Workload = {
   name: "bank",
   aliases: [],
-  summary: "transfers between accounts and reads of all: no money comes or goes, none is overdrawn",
+  summary: "transfers between accounts: the total stays constant, and no account is overdrawn",
   requests: ["txn"],
   generator: ({ keyCount, seed }) => clients(emitEach((n) => bankOp(seed, n, keyCount))),
   finalGenerator: () => delay(INTERVAL_MS, clients(eachThread(untilOk(emit(READ))))),
-  // A transfer that is tried again may find too little, which is no lack of progress.
+  // Only reads: a transfer may fail for insufficient funds, which is not a liveness failure.
   demands: () => [READ],
   wantsAllNodes: [READ.f],
   openClient: (session, home, { callTimeoutMs, keyCount }) =>
@@ -38,15 +37,15 @@ export const bank: Workload = {
 
 /** Half transfers, half reads of all accounts. */
 export function bankOp(seed: Seed, n: number, keyCount: number): OpTemplate {
-  const draw = random(seed, "bank", n);
-  if (draw.chance(1, 2)) return READ;
+  const rng = random(seed, "bank", n);
+  if (rng.chance(1, 2)) return READ;
   const accounts = accountCount(keyCount);
-  const from = draw.below(accounts);
-  const to = (from + draw.between(1, accounts - 1)) % accounts;
-  return { f: "transfer", value: { from, to, amount: draw.between(1, MAX_TRANSFER) } };
+  const from = rng.below(accounts);
+  const to = (from + rng.between(1, accounts - 1)) % accounts;
+  return { f: "transfer", value: { from, to, amount: rng.between(1, MAX_TRANSFER) } };
 }
 
-/** A transfer needs two. */
+/** A transfer needs at least two accounts. */
 function accountCount(keyCount: number): number {
   return Math.max(2, keyCount);
 }

@@ -56,22 +56,22 @@ const WORKLOAD_RULES: BankRules = {
 };
 
 /** The number of findings that are explained. All are counted. */
-const MAX_TOLD = 8;
+const MAX_EXPLAINED = 8;
 
-/** No money comes or goes only where reads see no transfer by halves, and no two transfers overwrite each other. */
+/** A model preserves the total only if it forbids both reading half a transfer and losing an update. */
 const KEEPS_TOTALS_ONLY_WITHOUT = ["G-single", "lost-update"] as const;
 
 /**
- * Every read of all accounts must find the initial total, and no balance below zero (Jepsen's `bank`). The history is invalid
- * when a read does not and a promised model keeps totals; the default model is strict-serializable. It is unknown when no read
- * succeeded. Each key is a bank of its own.
+ * Every read must find the initial total and no negative balance (Jepsen's `bank`). A violation makes the history
+ * invalid if a claimed model preserves totals. Default model: strict-serializable. The result is unknown if no read
+ * succeeded. Each key is a separate bank.
  */
 export function bankChecker(
-  promised: readonly PromisedModel[] | null,
+  claimed: readonly PromisedModel[] | null,
   rules: BankRules = WORKLOAD_RULES,
 ): Checker {
-  const models = transactionModelsIn(promised) ?? ["strict-serializable"];
-  const keepers = models.filter(keepsTotals);
+  const models = transactionModelsIn(claimed) ?? ["strict-serializable"];
+  const totalPreserving = models.filter(keepsTotals);
   return {
     name: "bank",
     anomalies: {
@@ -83,25 +83,25 @@ export function bankChecker(
       const banks = [...history.byKey().values()].map((each) => bankOf(each, rules.opening));
       const setAside = othersIn(history);
       const wrong = banks.flatMap((bank) =>
-        bank.reads.flatMap((read) => wrongIn(read, bank, rules)),
+        bank.reads.flatMap((read) => violationsIn(read, bank, rules)),
       );
       const anomalies: Record<string, number> = {};
       for (const { anomaly } of wrong) anomalies[anomaly] = (anomalies[anomaly] ?? 0) + 1;
       const findings = wrong
-        .slice(0, MAX_TOLD)
+        .slice(0, MAX_EXPLAINED)
         .map(({ anomaly, explain }) => renderFinding({ anomaly, ...explain() }, history));
       const rest = {
         ...(findings.length > 0 && { findings }),
         ...(setAside.length > 0 && { setAside }),
-        details: { anomalies, ...figuresOf(banks) },
+        details: { anomalies, ...statisticsOf(banks) },
       };
-      if (wrong.length > 0 && keepers.length > 0) {
-        const reason = `${keepers.join(", ")} cannot hold. Found: ${Object.keys(anomalies).join(", ")}.`;
+      if (wrong.length > 0 && totalPreserving.length > 0) {
+        const reason = `${totalPreserving.join(", ")} cannot hold. Found: ${Object.keys(anomalies).join(", ")}.`;
         return { valid: false, reason, ...rest };
       }
-      const doubts = banks.map((bank) => whyUntested(bank, rules));
-      if (doubts.includes(null)) return { valid: true, ...rest };
-      return { valid: "unknown", reason: doubts[0] ?? NO_READ, ...rest };
+      const untestedReasons = banks.map((bank) => whyUntested(bank, rules));
+      if (untestedReasons.includes(null)) return { valid: true, ...rest };
+      return { valid: "unknown", reason: untestedReasons[0] ?? NO_READ, ...rest };
     },
   };
 }
@@ -166,7 +166,7 @@ interface Violation {
   explain(): Omit<DraftFinding, "anomaly">;
 }
 
-function wrongIn(read: Read, bank: Bank, rules: BankRules): readonly Violation[] {
+function violationsIn(read: Read, bank: Bank, rules: BankRules): readonly Violation[] {
   const { balances, invokedAt, ops } = read;
   const violation = (anomaly: string, what: string, key?: string): Violation => ({
     anomaly,
@@ -200,7 +200,7 @@ function wrongIn(read: Read, bank: Bank, rules: BankRules): readonly Violation[]
   return found;
 }
 
-function figuresOf(banks: readonly Bank[]) {
+function statisticsOf(banks: readonly Bank[]) {
   const reads = banks.flatMap((bank) => bank.reads);
   const totals = reads.flatMap(({ balances }) =>
     balances === null ? [] : [Number(amountText(sumOf(balances)))],

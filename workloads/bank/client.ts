@@ -14,7 +14,7 @@ export interface BankClientOptions {
   readonly accountCount: number;
 }
 
-/** Asks for transfers and reads of all accounts as transactions of `add` and `r`. */
+/** Sends transfers and reads as transactions of `add` and `r` micro-operations. */
 export function openBankClient({ accountCount, ...options }: BankClientOptions): Client {
   const client = openTransactionClient(options);
   return {
@@ -45,7 +45,7 @@ function transactionOf({ f, value }: Invocation, accountCount: number): Json {
 
 const readSchema = z.array(z.tuple([z.literal("r"), z.union([z.number(), z.string()]), z.json()]));
 
-/** By account what it holds. Whatever is no such answer is left for the checker, which says so. */
+/** The balances by account. A malformed result is passed through for the checker to report. */
 function balancesIn(answer: Json): Json {
   const reads = readSchema.safeParse(answer);
   if (!reads.success) return answer;

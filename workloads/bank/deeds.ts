@@ -12,7 +12,7 @@ export type Balances = ReadonlyMap<string, bigint>;
 
 /** A read that succeeded. */
 export interface Read {
-  /** The index of the line on which it began. */
+  /** The history index of the invocation. */
   readonly invokedAt: number;
   readonly completedAt: number;
   readonly value: Json;
@@ -28,7 +28,7 @@ export interface Transfer {
   readonly amount: bigint;
   readonly outcome: "ok" | "info" | "fail";
   readonly invokedAt: number;
-  /** Infinity: nobody knows when it ended. */
+  /** Infinity if the transfer is indeterminate. */
   readonly completedAt: number;
 }
 
@@ -73,7 +73,7 @@ function accountName(account: Json): string {
   return typeof name === "string" ? name : canonicalJson(name);
 }
 
-/** Operations of which a bank knows nothing. */
+/** The operations that the bank checker does not recognize. */
 export function othersIn(history: History): readonly SetAside[] {
   const others = new SetAsideTally();
   for (const operation of history.operations) {

@@ -5,10 +5,10 @@ import { amountText } from "./amounts.ts";
 import type { Read, Transfer } from "./deeds.ts";
 import type { ExpectedTotal } from "./totals.ts";
 
-/** So many transfers are named. */
+/** The maximum number of transfers that one finding lists. */
 const MAX_NAMED = 6;
 
-/** Why a total is wrong: the read, by how much, and the transfers that it can have seen in part. */
+/** Explains a wrong total: the read, the difference, and the transfers that it may have partly observed. */
 export function proofOfTotal(
   read: Read,
   { expected, total }: { readonly expected: ExpectedTotal; readonly total: bigint },
@@ -19,16 +19,16 @@ export function proofOfTotal(
   const possible = transfers.filter(
     ({ invokedAt, outcome }) => outcome !== "fail" && invokedAt < read.completedAt,
   );
-  const beside = possible.filter(({ completedAt }) => completedAt > read.invokedAt);
+  const concurrent = possible.filter(({ completedAt }) => completedAt > read.invokedAt);
   const fits = possible.filter(({ amount }) => amount === size);
-  // Nearest first: the longer ago, the less likely.
-  const named = [...new Set([...both(beside, fits), ...beside, ...[...fits].reverse()])];
+  // List the most likely causes first: concurrent transfers, then the most recent ones.
+  const named = [...new Set([...both(concurrent, fits), ...concurrent, ...[...fits].reverse()])];
   const sentences = [
-    text`The read at ${opRef(read.invokedAt)} found ${amountText(total)} in all, ${amountText(size)} ${difference < 0n ? "less" : "more"} than the ${amountText(expected.amount)} that ${expected.origin}: ${canonicalJson(read.value)}.`,
-    `It can have seen any of the ${possible.length} transfers that were asked for before it ended and did not fail; ${beside.length} of them ran beside it.`,
+    text`The read at ${opRef(read.invokedAt)} found a total of ${amountText(total)}, ${amountText(size)} ${difference < 0n ? "less" : "more"} than the ${amountText(expected.amount)} that ${expected.origin}: ${canonicalJson(read.value)}.`,
+    `It may have observed any of the ${possible.length} transfers that were invoked before it completed and did not fail; ${concurrent.length} of them were concurrent with it.`,
     ...named
       .slice(0, MAX_NAMED)
-      .map((transfer) => describe(transfer, difference, beside.includes(transfer))),
+      .map((transfer) => describe(transfer, difference, concurrent.includes(transfer))),
   ];
   return {
     message: joinText(sentences, "\n"),
@@ -45,17 +45,17 @@ function both(left: readonly Transfer[], right: readonly Transfer[]): readonly T
 function describe(
   { amount, from, invokedAt, outcome, to }: Transfer,
   difference: bigint,
-  isBeside: boolean,
+  isConcurrent: boolean,
 ): Text {
-  const when = isBeside ? "beside it" : "before it";
+  const when = isConcurrent ? "concurrent with the read" : "before the read";
   const known = outcome === "ok" ? "" : ", of unknown outcome";
   const half =
     difference < 0n
-      ? `taken from ${from} and not given to ${to}`
-      : `given to ${to} and not taken from ${from}`;
+      ? `debited from ${from} but not credited to ${to}`
+      : `credited to ${to} but not debited from ${from}`;
   const what =
     amount === difference || amount === -difference
-      ? ` Seen by half, it explains the total: ${half}.`
+      ? ` Observing half of this transfer would explain the total: ${half}.`
       : "";
   return text`The transfer at ${opRef(invokedAt)}, ${when}: ${amountText(amount)} from ${from} to ${to}${known}.${what}`;
 }

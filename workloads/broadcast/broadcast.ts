@@ -7,11 +7,10 @@ import type { Workload } from "../workload.ts";
 import { openBroadcastClient } from "./client.ts";
 import { topologyOf } from "./topologies.ts";
 
-/** See README.md of this folder. */
 export const broadcast: Workload = {
   name: "broadcast",
   aliases: [],
-  summary: "Maelstrom's broadcast: what one node was told, all nodes have in the end",
+  summary: "Maelstrom's broadcast: every message eventually reaches every node",
   requests: ["topology", "broadcast", "read"],
   introduction: ({ nodes, topology = "grid" }) => ({
     type: "topology",

@@ -12,7 +12,7 @@ import type { Body } from "../../harness/node/message.ts";
 
 const readOkSchema = z.object({ type: z.literal("read_ok"), messages: z.array(z.json()) });
 
-/** Speaks Maelstrom's `broadcast` and `read` with its home node. */
+/** Sends Maelstrom's `broadcast` and `read` requests to the client's home node. */
 export function openBroadcastClient(session: Session, home: NodeId, timeoutMs: number): Client {
   return {
     async invoke(op) {

@@ -3,20 +3,20 @@ import type { TopologyName } from "../../harness/core/topology.ts";
 
 type Topology = Readonly<Record<NodeId, readonly NodeId[]>>;
 
-/** Who is whose neighbour, exactly as in Maelstrom. */
+/** The neighbors of each node, exactly as in Maelstrom. */
 export function topologyOf(name: TopologyName, nodes: readonly NodeId[]): Topology {
-  // Maelstrom has no line of one.
+  // Maelstrom's line topology is empty for a single node.
   if (name === "line" && nodes.length < 2) return {};
   return Object.fromEntries(
     nodes.map((node, at) => [
       node,
-      neighboursOf(name, at, nodes.length).flatMap((place) => nodes[place] ?? []),
+      neighborsOf(name, at, nodes.length).flatMap((place) => nodes[place] ?? []),
     ]),
   );
 }
 
-/** Places among all nodes; some are beyond the last. */
-function neighboursOf(name: TopologyName, at: number, count: number): readonly number[] {
+/** Node indexes. Some may be out of range. */
+function neighborsOf(name: TopologyName, at: number, count: number): readonly number[] {
   switch (name) {
     case "total":
       return Array.from({ length: count }, (_, place) => place).filter((place) => place !== at);

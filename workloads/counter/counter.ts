@@ -7,19 +7,18 @@ import { openAddReadClient } from "../add-and-read/client.ts";
 import { settledReads } from "../final-reads/settled-reads.ts";
 import type { Workload } from "../workload.ts";
 
-const MOST_ADDED = 5;
+const MAX_DELTA = 5;
 
-/** The type of value whose keys can be decremented. */
+/** The value type that supports decrements. */
 const WITH_DECREMENTS = "pn-counter";
 
-/** See README.md of this folder. */
 export const counter: Workload = {
   name: "counter",
   aliases: [],
-  summary: "adds to counters and reads of them; each acknowledged add must count, once",
+  summary: "adds and reads on counters: each acknowledged add counts exactly once",
   requests: ["read", "add"],
   generator: ({ seed, keyCount, settings }) => {
-    const least = settings.value === WITH_DECREMENTS ? -MOST_ADDED : 1;
+    const least = settings.value === WITH_DECREMENTS ? -MAX_DELTA : 1;
     return clients(emitEach((n) => counterOp(seed, { keyCount, least }, n)));
   },
   finalGenerator: ({ keyCount }) => settledReads(keyCount),
@@ -43,14 +42,14 @@ export const counter: Workload = {
 
 interface CounterMix {
   readonly keyCount: number;
-  /** The least that is added. */
+  /** The smallest delta. */
   readonly least: number;
 }
 
 /** Half adds and half reads. */
 function counterOp(seed: Seed, { keyCount, least }: CounterMix, n: number): OpTemplate {
-  const draw = random(seed, "counter", n);
-  const key = draw.below(keyCount);
-  const value = draw.between(least, MOST_ADDED);
-  return draw.chance(1, 2) ? { f: "add", key, value } : { f: "read", key, value: null };
+  const rng = random(seed, "counter", n);
+  const key = rng.below(keyCount);
+  const value = rng.between(least, MAX_DELTA);
+  return rng.chance(1, 2) ? { f: "add", key, value } : { f: "read", key, value: null };
 }

@@ -12,23 +12,23 @@ import { judgeSet } from "./sets.ts";
 import type { CrdtType } from "./value-type.ts";
 
 /**
- * Replicas must come to one value, and that value must be one that the operations can have led to. Of a system that claims no
- * convergence, only reads on the way are judged.
+ * Replicas must converge to a value that the operations can produce. If the system does not claim convergence, the
+ * final state is not checked.
  */
 export function crdtChecker(type: CrdtType, claimed: readonly ConsistencyModel[] | null): Checker {
   return {
     name: "crdt",
     anomalies: {
-      "lost-element": "An element that nobody removed is gone.",
-      "resurrected-element": "An element that was removed is back, although nobody added it again.",
-      "impossible-total": "The total is one that no combination of the operations makes.",
+      "lost-element": "An element is missing although no client removed it.",
+      "resurrected-element": "A removed element reappeared although no client added it again.",
+      "impossible-total": "No combination of the operations produces this total.",
     },
     async check(history) {
       const end = mustConverge(claimed) ? finalStateOf(history) : NOTHING_READ;
       const keys = keyHistories(history, end);
       const findings = [
         ...end.findings,
-        ...keys.flatMap((keyHistory) => judge(type, keyHistory, claimed ?? [])),
+        ...keys.flatMap((keyHistory) => checkKey(type, keyHistory, claimed ?? [])),
       ].map((draft) => renderFinding(draft, history));
       const details = {
         type,
@@ -45,7 +45,7 @@ export function crdtChecker(type: CrdtType, claimed: readonly ConsistencyModel[]
   };
 }
 
-function judge(
+function checkKey(
   type: CrdtType,
   keyHistory: KeyHistory,
   claimed: readonly ConsistencyModel[],

@@ -22,12 +22,12 @@ interface CrdtClientOptions {
   readonly callTimeoutMs: number;
 }
 
-/** By the text of a key: what its last read came with. */
+/** The context of the last read of each key, by the key's JSON. */
 type Contexts = Map<string, Json>;
 
 /**
- * Speaks to its home node alone. A remove carries the context of the client's last read of the key, where the system gives
- * one; it completes with `[element, whether a context was sent]`. Sets are sorted: their order means nothing.
+ * Sends requests to the home node only. A remove includes the context of the client's last read of the key, if any, and
+ * completes with `[element, whether a context was sent]`. Sets are sorted for comparison.
  */
 export function openCrdtClient(options: CrdtClientOptions): Client {
   const contexts: Contexts = new Map();
@@ -87,7 +87,7 @@ function completionOf(request: Body, reply: Body, type: CrdtType): Completion {
   const changesState = request.type !== "read";
   if (reply.type === "error") {
     const isMissing = errorMeaning(reply.code).name === "key-does-not-exist";
-    if (isMissing && !changesState) return { type: "ok", value: valueOfNothing(type) };
+    if (isMissing && !changesState) return { type: "ok", value: emptyValue(type) };
     return completionOfErrorReply(reply, changesState);
   }
   if (reply.type === `${request.type}_ok`) {
@@ -98,7 +98,7 @@ function completionOf(request: Body, reply: Body, type: CrdtType): Completion {
   return completionOfMalformedReply(reply, changesState);
 }
 
-function valueOfNothing(type: CrdtType): Json {
+function emptyValue(type: CrdtType): Json {
   switch (type) {
     case "g-counter":
     case "pn-counter":
@@ -116,7 +116,7 @@ function valueOfNothing(type: CrdtType): Json {
 const countSchema = z.number().int();
 const elementsSchema = z.array(z.json());
 
-/** Undefined when it is no value of this type. */
+/** Undefined if the value does not match the type. */
 function valueIn(value: Json | undefined, type: CrdtType): Json | undefined {
   switch (type) {
     case "g-counter":

@@ -4,25 +4,25 @@ import { opRef, text } from "../../harness/core/text.ts";
 import type { Read } from "../final-reads/final-state.ts";
 import type { KeyHistory, Update } from "./key-history.ts";
 
-/** With more sums than this to choose from, only the lowest and the highest count. */
-const MOST_SUMS = 100_000;
+/** Above this number of possible sums, only the lower and upper bounds are checked. */
+const MAX_SUMS = 100_000;
 
 /**
- * A read may miss adds, but not count what was not asked for by then; at the end, all acknowledged adds are in it once, and of
- * those whose end nobody knows, some.
+ * A read may miss adds, but must not count an add that was invoked after it completed. A final read counts every
+ * acknowledged add once, and any subset of the indeterminate adds.
  */
 export function judgeCounter({ key, updates, reads, finals }: KeyHistory): readonly DraftFinding[] {
   const applied = updates.filter(({ outcome }) => outcome !== "fail");
   const early = impossibleReads(applied, reads).map(({ read, low, high }) => ({
     anomaly: "impossible-total",
-    message: `Process ${read.completion.process} read ${read.completion.value} in key ${canonicalJson(key)},\nbut all that was added until then gives ${low} at least and ${high} at most.`,
+    message: `Process ${read.completion.process} read ${read.completion.value} in key ${canonicalJson(key)},\nbut the adds invoked until then sum to at least ${low} and at most ${high}.`,
     ops: [read.invoke.index, read.completion.index],
     key,
   }));
   return [...early.slice(0, 1), ...wrongTotals(applied, finals, key)];
 }
 
-/** Reads below the sum of all that was subtracted before their end, or above the sum of what was added. */
+/** Reads below the sum of the decrements, or above the sum of the increments, invoked before they completed. */
 function impossibleReads(applied: readonly Update[], reads: readonly Read[]) {
   let [low, high, next] = [0, 0, 0];
   return reads.flatMap((read) => {
@@ -51,26 +51,28 @@ function wrongTotals(
   const wrong = finals.find(({ completion }) => !isPossible(Number(completion.value)));
   if (wrong === undefined) return [];
   const { invoke, completion } = wrong;
-  const doubt =
-    open.length === 0 ? "and nothing else can have been" : `and ${open.join(", ")} may have been`;
+  const indeterminate =
+    open.length === 0
+      ? "and no add is indeterminate"
+      : `and the indeterminate adds are ${open.join(", ")}`;
   return [
     {
       anomaly: "wrong-total",
-      message: text`At the end key ${canonicalJson(key)} reads ${canonicalJson(completion.value)}\n(process ${completion.process} at ${completion.node ?? "the cluster"}, ${opRef(completion.index)}),\nbut ${certain.length} acknowledged adds give ${acknowledged}, ${doubt}.`,
+      message: text`The final read of key ${canonicalJson(key)} returned ${canonicalJson(completion.value)}\n(process ${completion.process} at ${completion.node ?? "the cluster"}, ${opRef(completion.index)}),\nbut ${certain.length} acknowledged adds sum to ${acknowledged}, ${indeterminate}.`,
       ops: [invoke.index, completion.index],
       key,
     },
   ];
 }
 
-/** Which sums there are of `base` and any of `open`. */
+/** Returns a test for whether a number is `base` plus the sum of a subset of `open`. */
 function sumsWith(base: number, open: readonly number[]): (sum: number) => boolean {
   const low = open.reduce((sum, delta) => sum + Math.min(0, delta), base);
   const high = open.reduce((sum, delta) => sum + Math.max(0, delta), base);
   let sums = new Set([base]);
   for (const delta of open) {
     sums = new Set([...sums, ...[...sums].map((sum) => sum + delta)]);
-    if (sums.size > MOST_SUMS) return (sum) => sum >= low && sum <= high;
+    if (sums.size > MAX_SUMS) return (sum) => sum >= low && sum <= high;
   }
   return (sum) => sums.has(sum);
 }

@@ -7,12 +7,11 @@ import { openCrdtClient } from "./client.ts";
 import { crdtDemands, crdtOps } from "./generator.ts";
 import { crdtTypeOf } from "./value-type.ts";
 
-/** See README.md of this folder. */
 export const crdt: Workload = {
   name: "crdt",
   aliases: [],
   summary:
-    "counters, sets and registers that merge (--set value=...); replicas must converge to what was done",
+    "CRDT counters, sets and registers (--set value=...): replicas converge to a correct value",
   requests: ["read", "write", "add", "remove"],
   generator: ({ seed, keyCount, settings }) =>
     clients(crdtOps({ seed, keyCount, type: crdtTypeOf(settings) })),

@@ -11,35 +11,35 @@ export interface CrdtMix {
   readonly type: CrdtType;
 }
 
-/** A counter moves by this at most: numbers so different that a lost or repeated one shows in the sum. */
-const MOST_DELTA = 1_000;
+/** Deltas vary widely, so that a lost or repeated add is visible in the sum. */
+const MAX_DELTA = 1_000;
 
-/** Elements below this are added again and again, by everybody; those from it on once. */
+/** Elements below this number are added repeatedly by all clients. All others are added once. */
 const SHARED_ELEMENTS = 5;
 
-/** Of a set that is larger, clients only remove: what all have to hold and send stays small. */
+/** Above this size, clients only remove elements, which keeps state and messages small. */
 const MANY_ELEMENTS = 12;
 
 /**
- * Two of five operations read, the others change something, on keys 0 up to `keyCount`, endless. A client removes only what
- * it has read itself. Written values and most elements are unique.
+ * An infinite stream of 40% reads and 60% updates on `keyCount` keys. A client removes only elements that it has read.
+ * Written values and most elements are unique.
  */
 export function crdtOps({ keyCount, seed, type }: CrdtMix): Generator {
   return emitKnowing(
     new Map<string, readonly Json[]>(),
     (count, thread, lastRead) => {
-      const draw = random(seed, "op", count);
-      const key = draw.below(keyCount);
-      if (draw.chance(2, 5)) return { f: "read", key };
+      const rng = random(seed, "op", count);
+      const key = rng.below(keyCount);
+      if (rng.chance(2, 5)) return { f: "read", key };
       const { f, value = null } = changeOf(
         type,
-        draw,
+        rng,
         count,
         lastRead.get(placeOf(thread, key)) ?? [],
       );
       return { f, key, value };
     },
-    // By thread and key: what was last read there.
+    // Tracks the last read of each thread and key.
     (lastRead, { f, key, thread, type: outcome, value }) =>
       type === "or-set" &&
       outcome === "ok" &&
@@ -51,19 +51,19 @@ export function crdtOps({ keyCount, seed, type }: CrdtMix): Generator {
   );
 }
 
-function changeOf(type: CrdtType, draw: Random, count: number, seen: readonly Json[]): OpTemplate {
+function changeOf(type: CrdtType, rng: Random, count: number, seen: readonly Json[]): OpTemplate {
   const element = (): number =>
-    draw.chance(1, 4) ? draw.below(SHARED_ELEMENTS) : SHARED_ELEMENTS + count;
+    rng.chance(1, 4) ? rng.below(SHARED_ELEMENTS) : SHARED_ELEMENTS + count;
   switch (type) {
     case "g-counter":
-      return { f: "add", value: draw.between(1, MOST_DELTA) };
+      return { f: "add", value: rng.between(1, MAX_DELTA) };
     case "pn-counter":
-      return { f: "add", value: draw.between(1, MOST_DELTA) * (draw.chance(1, 2) ? 1 : -1) };
+      return { f: "add", value: rng.between(1, MAX_DELTA) * (rng.chance(1, 2) ? 1 : -1) };
     case "g-set":
       return { f: "add", value: element() };
     case "or-set":
-      return seen.length > MANY_ELEMENTS || (seen.length > 0 && draw.chance(2, 5))
-        ? { f: "remove", value: draw.pick(seen) }
+      return seen.length > MANY_ELEMENTS || (seen.length > 0 && rng.chance(2, 5))
+        ? { f: "remove", value: rng.pick(seen) }
         : { f: "add", value: element() };
     case "lww-register":
       return { f: "write", value: count };
@@ -72,7 +72,7 @@ function changeOf(type: CrdtType, draw: Random, count: number, seen: readonly Js
   }
 }
 
-/** What one client must get done: each kind of operation, with values that nobody else has. */
+/** The liveness operations of one client: each operation type, with values unique to the client. */
 export function crdtDemands(
   type: CrdtType,
   client: number,

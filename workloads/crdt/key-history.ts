@@ -3,32 +3,31 @@ import { canonicalJson, type Json } from "../../harness/core/json.ts";
 import type { Op } from "../../harness/core/op.ts";
 import type { FinalState, Read } from "../final-reads/final-state.ts";
 
-/** An operation that changes something. One that certainly failed changed nothing, and stands here to name its values. */
+/** An add, remove or write. Failed updates are kept so that findings can cite them. */
 export interface Update {
   readonly invoke: Op;
   readonly outcome: "ok" | "fail" | "info";
-  /** The line after which it cannot take effect any more; Infinity: it may at any time. */
+  /** The history index by which the update took effect. Infinity unless it was acknowledged. */
   readonly endIndex: number;
   /** Whether the update was sent with the context of `lastRead`. */
   readonly hasContext: boolean;
-  /** What its client last read of the key. */
+  /** The same client's previous read of the key. */
   readonly lastRead: Read | null;
 }
 
-/** What clients did to one key, and what they read. */
+/** The updates and reads of one key. */
 export interface KeyHistory {
   readonly key: Json;
   /** In the order of their invocations. */
   readonly updates: readonly Update[];
-  /** All reads that came back, in the order of their completions. */
+  /** All successful reads, in completion order. */
   readonly reads: readonly Read[];
-  /** Those at the end, when replicas had had their time. */
+  /** The final reads, after the settling period. */
   readonly finals: readonly Read[];
 }
 
 const UPDATES = ["add", "remove", "write"];
 
-/** The keys of a history, each with what became of it. */
 export function keyHistories(history: History, { byKey }: FinalState): readonly KeyHistory[] {
   return [...history.byKey()].map(([key = null, operations]) => {
     const reads = operations

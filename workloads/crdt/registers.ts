@@ -5,7 +5,7 @@ import { joinText, opRef, text } from "../../harness/core/text.ts";
 import type { Read } from "../final-reads/final-state.ts";
 import type { KeyHistory, Update } from "./key-history.ts";
 
-/** Models under which the writes of one client stand in its order. */
+/** Models that preserve the order of each client's writes. */
 const KEEP_CLIENT_ORDER: readonly ConsistencyModel[] = [
   "linearizable",
   "sequential",
@@ -17,9 +17,9 @@ const KEEP_CLIENT_ORDER: readonly ConsistencyModel[] = [
 ];
 
 /**
- * A read shows a value that somebody had begun to write, or nothing. At the end there is something if a write was
- * acknowledged, and it is no value that was certainly overwritten. Last-write-wins alone never makes that certain: clocks
- * differ. A system that claims more is held to it.
+ * A read returns null or a value whose write was already invoked. A final read is not null if a write was acknowledged,
+ * and is not a value that was definitely overwritten. Because clocks differ, last-write-wins alone never proves an
+ * overwrite. That takes a claimed model that orders writes.
  */
 export function judgeRegister(
   { key, updates, reads, finals }: KeyHistory,
@@ -35,20 +35,20 @@ export function judgeRegister(
     const write = writeOf(read);
     if (read.completion.value === null && write === undefined) continue;
     if (write === undefined || write.invoke.index > read.completion.index)
-      return [finding("thin-air-read", "nobody had written it", read)];
+      return [finding("thin-air-read", "no client had written this value", read)];
     if (write.outcome === "fail")
-      return [finding("aborted-read", "its write failed for certain", read, write)];
+      return [finding("aborted-read", "the write of this value definitely failed", read, write)];
   }
   for (const read of finals) {
     const write = writeOf(read);
     const acknowledged = updates.find(({ outcome }) => outcome === "ok");
     if (write === undefined && acknowledged !== undefined)
-      return [finding("lost-write", "though a write was acknowledged", read, acknowledged)];
+      return [finding("lost-write", "an acknowledged write is missing", read, acknowledged)];
     const overwriter = updates.find(
       (other) => write !== undefined && isOverwrittenBy(write, other, claimed),
     );
     if (write !== undefined && overwriter !== undefined)
-      return [finding("lost-write", "it was overwritten before", read, write, overwriter)];
+      return [finding("lost-write", "this value had been overwritten", read, write, overwriter)];
   }
   return [];
 }

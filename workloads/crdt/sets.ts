@@ -4,7 +4,7 @@ import { joinText, opRef, text } from "../../harness/core/text.ts";
 import type { Read } from "../final-reads/final-state.ts";
 import type { KeyHistory, Update } from "./key-history.ts";
 
-/** What was done with one element. Updates that failed are left out. */
+/** The updates of one element, without those that failed. */
 interface Element {
   readonly value: Json;
   readonly adds: readonly Update[];
@@ -12,15 +12,17 @@ interface Element {
 }
 
 /**
- * A read shows what was added before its end, each element once. At the end an element is there if an acknowledged add of it
- * can have been seen by no remove; and it is gone if every add of it was certainly seen by an acknowledged one. Between the
- * two, both are right: adds and removes ran side by side.
+ * A read returns only elements that were added before it completed, each once. A final read must contain an element
+ * with an acknowledged add that no remove can have observed. It must not contain an element whose adds were all
+ * observed by acknowledged removes. Otherwise, the updates were concurrent and either result is valid.
  */
 export function judgeSet(keyHistory: KeyHistory): readonly DraftFinding[] {
   const elements = elementsOf(keyHistory);
-  const strange = first(keyHistory.reads, (read) => strangeElement(read, elements, keyHistory));
-  const wrong = first(keyHistory.finals, (read) => wrongEnd(read, elements, keyHistory.key));
-  return [...strange, ...wrong];
+  const unexpected = first(keyHistory.reads, (read) =>
+    unexpectedElement(read, elements, keyHistory),
+  );
+  const wrong = first(keyHistory.finals, (read) => wrongFinalRead(read, elements, keyHistory.key));
+  return [...unexpected, ...wrong];
 }
 
 function elementsOf({ updates }: KeyHistory): ReadonlyMap<string, Element> {
@@ -39,17 +41,17 @@ function elementsOf({ updates }: KeyHistory): ReadonlyMap<string, Element> {
 
 function first(
   reads: readonly Read[],
-  judge: (read: Read) => DraftFinding | null,
+  check: (read: Read) => DraftFinding | null,
 ): readonly DraftFinding[] {
   for (const read of reads) {
-    const finding = judge(read);
+    const finding = check(read);
     if (finding !== null) return [finding];
   }
   return [];
 }
 
-/** An element that nobody had added yet, or that stands there twice. */
-function strangeElement(
+/** An element that no client had added yet, or that appears twice. */
+function unexpectedElement(
   read: Read,
   elements: ReadonlyMap<string, Element>,
   { key, updates }: KeyHistory,
@@ -65,13 +67,13 @@ function strangeElement(
         outcome === "fail" && invoke.f === "add" && canonicalJson(invoke.value) === text,
     );
     return failed === undefined
-      ? findingOf("thin-air-read", `${text}, which nobody had added`, read, key)
-      : findingOf("aborted-read", `${text}, whose add failed for certain`, read, key, failed);
+      ? findingOf("thin-air-read", `${text}, which no client had added`, read, key)
+      : findingOf("aborted-read", `${text}, whose add definitely failed`, read, key, failed);
   }
   return null;
 }
 
-function wrongEnd(
+function wrongFinalRead(
   read: Read,
   elements: ReadonlyMap<string, Element>,
   key: Json,
@@ -81,26 +83,26 @@ function wrongEnd(
     if (present.has(text)) {
       const remover = allSeenBy(adds, removes, text);
       if (remover === null) continue;
-      const what = `${text} at the end, though every add of it was read before it was removed`;
+      const what = `${text} at the end, although an acknowledged remove had observed every add of it`;
       return findingOf("resurrected-element", what, read, key, ...adds, remover);
     }
     const lost = adds.find(
       (add) => add.outcome === "ok" && !removes.some((remove) => mayHaveSeen(remove, add)),
     );
     if (lost === undefined) continue;
-    const what = `no ${text} at the end, though its add was acknowledged and no remove can have seen it`;
+    const what = `no ${text} at the end, although its add was acknowledged and no remove can have observed it`;
     return findingOf("lost-element", what, read, key, lost);
   }
   return null;
 }
 
-/** A remove takes away what its context shows; without one, whatever the nodes have when it runs. */
+/** A remove affects the adds in its context. Without a context, it affects whatever the nodes hold at the time. */
 function mayHaveSeen({ endIndex, hasContext, lastRead }: Update, { invoke }: Update): boolean {
   const seenUpTo = hasContext ? (lastRead?.completion.index ?? -1) : endIndex;
   return invoke.index < seenUpTo;
 }
 
-/** An acknowledged remove, if for each of the adds there is one that has certainly seen it; the last of them. */
+/** If acknowledged removes definitely observed every add, returns the last of those removes. */
 function allSeenBy(
   adds: readonly Update[],
   removes: readonly Update[],
@@ -115,7 +117,7 @@ function allSeenBy(
   return last;
 }
 
-/** Certain when the read showed the element, and this add was the only one that can have put it there. */
+/** True if the preceding read returned the element, and only this add can have inserted it. */
 function hasSeen(
   { hasContext, lastRead, outcome }: Update,
   add: Update,
@@ -147,7 +149,10 @@ function findingOf(
   const ops = [invoke.index, completion.index, ...updates.map((update) => update.invoke.index)];
   return {
     anomaly,
-    message: joinText([text`Key ${canonicalJson(key)} reads ${what} (${where}).`, ...steps], "\n"),
+    message: joinText(
+      [text`A read of key ${canonicalJson(key)} returned ${what} (${where}).`, ...steps],
+      "\n",
+    ),
     ops: [...new Set(ops)].sort((a, b) => a - b),
     key,
   };

@@ -8,31 +8,30 @@ import { transactionWorkload } from "../transactions/transaction-workload.ts";
 import type { Transaction } from "../transactions/transactions-of.ts";
 import type { Workload } from "../workload.ts";
 
-/** More would make conflicts of nearly all writers. */
-const MOST_KEYS = 4;
+/** With more keys, nearly all writers would conflict. */
+const MAX_KEYS = 4;
 
-/** See README.md of this folder. */
 export const dirtyRead: Workload = transactionWorkload({
   name: "dirty-read",
-  summary: "each writer gives all keys one value: readers see one, and of no writer that failed",
+  summary: "each writer sets all keys to one value: readers see no mixed or aborted writes",
   op: dirtyReadOp,
   finalGenerator: ({ keyCount }) => everybodyReads(keysIn(keyCount)),
   find: findDirtyReads,
 });
 
-/** Half of the transactions give all keys a value of their own, half read all; each in an order of its own. */
+/** Half of the transactions write a unique value to all keys, and half read all keys, in random order. */
 export function dirtyReadOp(seed: Seed, n: number, keyCount: number): OpTemplate {
-  const draw = random(seed, "op", n);
-  const keys = draw.shuffle(Array.from({ length: keysIn(keyCount) }, (_, key) => key));
-  const isWriter = draw.chance(1, 2);
+  const rng = random(seed, "op", n);
+  const keys = rng.shuffle(Array.from({ length: keysIn(keyCount) }, (_, key) => key));
+  const isWriter = rng.chance(1, 2);
   return { f: "txn", value: keys.map((key) => (isWriter ? ["w", key, n + 1] : ["r", key, null])) };
 }
 
 function keysIn(keyCount: number): number {
-  return Math.min(MOST_KEYS, Math.max(2, keyCount));
+  return Math.min(MAX_KEYS, Math.max(2, keyCount));
 }
 
-/** Reads of values that nobody wrote, or a writer that failed, and reads of two writers at a time. */
+/** Finds reads of unwritten values, of failed writes, and of values from two different writers. */
 export function findDirtyReads(transactions: readonly Transaction[]): readonly FoundAnomaly[] {
   const writers = new Map<string, Transaction>();
   for (const transaction of transactions)
@@ -52,7 +51,7 @@ function badReads(
     if (writer === undefined)
       found.push({
         anomaly: "garbage-read",
-        message: text`${reader.name} read ${value}, which nobody wrote.`,
+        message: text`${reader.name} read ${value}, which no transaction wrote.`,
         ops: reader.ops,
       });
     else if (writer.outcome === "fail")
@@ -64,7 +63,7 @@ function badReads(
   }
   if (values.length > 1) {
     const shown = [...reader.reads].map(([key, value]) => `${key}: ${canonicalJson(value)}`);
-    const message = text`${reader.name} read ${shown.join(", ")}, although every writer gives all keys one value.`;
+    const message = text`${reader.name} read ${shown.join(", ")}, although every writer sets all keys to the same value.`;
     found.push({ anomaly: "fractured-read", message, ops: reader.ops });
   }
   return found;

@@ -6,15 +6,15 @@ import type { CheckerResult, Finding } from "../../harness/core/verdict.ts";
 
 export const ECHO: NamedChecker = {
   name: "echo",
-  summary: "every echo is what was sent",
+  summary: "every echo reply equals its request",
   create: () => echoChecker(),
 };
 
-/** Every answer must be what was sent. An operation without an answer is no finding. */
+/** Every reply must equal its request. An operation without a reply is not a violation. */
 export function echoChecker(): Checker {
   return {
     name: "echo",
-    anomalies: { "wrong-echo": "What came back is not what was sent." },
+    anomalies: { "wrong-echo": "The reply differs from the request." },
     async check(history): Promise<CheckerResult> {
       const findings: Finding[] = [];
       for (const { invoke, completion } of history.operations) {
@@ -28,8 +28,8 @@ export function echoChecker(): Checker {
       const first = findings[0];
       if (first !== undefined)
         return { valid: false, reason: `Wrong echo: ${first.message}`, findings };
-      const doubt = whyNothingIsProven(history);
-      return doubt === null ? { valid: true } : { valid: "unknown", reason: doubt };
+      const unknownReason = whyNothingIsProven(history);
+      return unknownReason === null ? { valid: true } : { valid: "unknown", reason: unknownReason };
     },
   };
 }

@@ -1,10 +1,9 @@
 import { defineWorkload } from "../define-workload.ts";
 import { echoChecker } from "./checker.ts";
 
-/** See README.md of this folder. */
 export const echo = defineWorkload({
   name: "echo",
-  summary: "nodes send back what they are sent; the first program that anyone writes",
+  summary: "nodes reply with the value that they receive; a good first workload",
   requests: {
     echo: {
       argument: (_, count) => `Please echo ${count}`,

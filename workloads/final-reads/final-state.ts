@@ -8,7 +8,7 @@ import type { DraftFinding } from "../../harness/core/render.ts";
 import { joinText, opRef, text } from "../../harness/core/text.ts";
 import { FINAL_READ } from "./rounds.ts";
 
-/** A read that came back. */
+/** A successful read. */
 export interface Read {
   readonly invoke: Op;
   readonly completion: Op;
@@ -20,19 +20,19 @@ interface FinalKey {
   readonly reads: readonly Read[];
 }
 
-/** What clients read at the end. */
+/** The results of the final reads. */
 export interface FinalState {
-  /** By the text of the key. Only what came late enough to be judged. */
+  /** By the key's JSON. Only keys that were read after the settling period. */
   readonly byKey: ReadonlyMap<string, FinalKey>;
-  /** Keys that clients read differently, with two reads that show it. */
+  /** Keys on which clients disagree, each with two conflicting reads. */
   readonly findings: readonly DraftFinding[];
-  /** Why nothing, or not everything, can be said about the end; null: all can. */
+  /** Why the final state cannot be fully checked, or null if it can. */
   readonly undecided: string | null;
-  /** From the last change or fault up to the first round in which all clients read the same; null: there was none. */
+  /** The time from the last update or fault to the first round in which all clients agreed, if any. */
   readonly agreedAfterMs: number | null;
 }
 
-/** Of a system that need not come to one value: its end is not looked at. */
+/** The final state of a system that need not converge. It is not checked. */
 export const NOTHING_READ: FinalState = {
   byKey: new Map(),
   findings: [],
@@ -41,8 +41,8 @@ export const NOTHING_READ: FinalState = {
 };
 
 /**
- * What the final reads say ({@link FINAL_READ}). Replicas have five seconds after the last change and the last fault; reads
- * before that prove nothing. Values count as equal when their JSON is: clients sort what has no order.
+ * Analyzes the {@link FINAL_READ} operations. Replicas have five seconds to converge after the last update and the last
+ * fault, so earlier reads prove nothing. Values are compared as JSON; clients sort unordered values.
  */
 export function finalStateOf(history: History): FinalState {
   const reads = history.operations.flatMap(finalReadOf);
@@ -58,11 +58,11 @@ export function finalStateOf(history: History): FinalState {
     if (last.length < 2) problems.push(`only one client read key ${text} at the end`);
     else if (waitedMs < SETTLE_MS)
       problems.push(
-        `key ${text} was last read ${Math.round(waitedMs)} ms after the last change or fault, and replicas may take ${SETTLE_MS} ms`,
+        `key ${text} was last read ${Math.round(waitedMs)} ms after the last update or fault, but replicas have ${SETTLE_MS} ms to converge`,
       );
     else byKey.set(text, { key, reads: last });
   }
-  if (reads.length === 0) problems.push("no client read at the end, so nothing is known of it");
+  if (reads.length === 0) problems.push("no final read succeeded, so the final state is unknown");
   return {
     byKey,
     findings: [...byKey.values()].flatMap(disagreementOf),
@@ -75,7 +75,7 @@ function finalReadOf({ invoke, completion }: Operation): readonly Read[] {
   return invoke.f === FINAL_READ && completion?.type === "ok" ? [{ invoke, completion }] : [];
 }
 
-/** When the last line was written that can have changed anything: an update, a fault or its end, a node that crashed. */
+/** The time of the last event that can have changed state: an update, a fault, a heal or a node crash. */
 function quietSince({ ops }: History): TimeNs {
   return ops.findLast(changesSomething)?.time ?? 0;
 }
@@ -103,7 +103,7 @@ function disagreementOf({ key, reads }: FinalKey): readonly DraftFinding[] {
   return [
     {
       anomaly: "divergence",
-      message: text`Replicas of key ${canonicalJson(key)} did not come to the same value:\n${joinText(reports, ",\n")}.`,
+      message: text`Replicas of key ${canonicalJson(key)} did not converge:\n${joinText(reports, ",\n")}.`,
       ops: [first, other].flatMap(({ invoke, completion }) => [invoke.index, completion.index]),
       key,
     },

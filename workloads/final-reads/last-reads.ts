@@ -9,18 +9,18 @@ import {
   untilOk,
 } from "../../harness/generator/index.ts";
 
-/** As long as Maelstrom waits before its final reads: its programs may tell each other every few seconds only. */
+/** Maelstrom's wait before the final reads. Programs written for it may gossip only every few seconds. */
 export const PATIENT_SETTLE_MS = 10_000;
 
-/** That, and the time to read. */
+/** The settling period plus time for the reads. */
 export const PATIENT_FINAL_MS = 20_000;
 
-/** Beside what checkers wait for: clocks tick in steps. */
+/** Added to the checkers' settling period, because clocks have limited resolution. */
 const MARGIN_MS = 100;
-/** Between two tries of a client whose node does not answer. */
+/** The delay between retries. */
 const INTERVAL_MS = 100;
 
-/** Every client reads all there is once more, when even slow programs had the time to tell each other. */
+/** Every client does one final read, after a wait that is long enough for slow gossip. */
 export function lastReads(): Generator {
   const read = delay(INTERVAL_MS, untilOk(emit({ f: "read", value: null })));
   return clients(eachThread(concat(sleep(PATIENT_SETTLE_MS + MARGIN_MS), read)));

@@ -10,18 +10,18 @@ import {
   sleep,
 } from "../../harness/generator/index.ts";
 
-/** A read at the end, in rounds: at its invocation the value is the number of the round. */
+/** The name of a final read. The value of its invocation is the round number. */
 export const FINAL_READ = "final-read";
 
-/** Between the rounds. Replicas need time to tell each other what they missed, and a run should not take for ever. */
+/** The pauses between rounds: long enough for replicas to catch up, without making the run too long. */
 const PAUSES_MS = [1_000, 2_000, 3_000] as const;
 
-/** The reads of one round are spread over this, so that a cluster that refuses at once is not flooded. */
+/** The reads of a round are spread over this time, to avoid flooding a cluster that fails fast. */
 const ROUND_MS = 250;
 
 /**
- * Every client reads each of the keys 0 up to `keyCount`, four times: at once, to see how soon replicas agree, and after six
- * seconds, when they must.
+ * Every client reads all keys in four rounds. The early rounds measure how soon replicas agree. By the last round,
+ * after six seconds, they must agree.
  */
 export function finalRounds(concurrency: number, keyCount: number): Generator {
   const intervalMs = ROUND_MS / Math.max(1, concurrency * keyCount);

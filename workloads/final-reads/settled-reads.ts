@@ -11,18 +11,18 @@ import {
   untilOk,
 } from "../../harness/generator/index.ts";
 
-/** Beside what checkers wait for: clocks tick in steps. */
+/** Added to the checkers' settling period, because clocks have limited resolution. */
 const MARGIN_MS = 100;
 
-/** Between two operations, so that a cluster that refuses at once is not flooded. */
+/** The delay between operations, to avoid flooding a cluster that fails fast. */
 const INTERVAL_MS = 5;
 
-/** Every client reads every key once more, when replicas have had the time to come together. */
+/** Every client reads every key once after the settling period. */
 export function settledReads(keyCount: number): Generator {
   return settled(keyCount, (key) => untilOk(emit({ f: "read", key, value: null })));
 }
 
-/** Every client goes through `count` steps, one after the other, when replicas have had the time to come together. */
+/** Every client runs `count` steps in order after the settling period. */
 export function settled(count: number, step: (position: number) => Generator): Generator {
   const pause = sleep(SETTLE_MS + MARGIN_MS);
   return clients(eachThread(concat(pause, delay(INTERVAL_MS, inTurn(count, step)))));

@@ -8,14 +8,14 @@ import {
   untilOk,
 } from "../../harness/generator/index.ts";
 
-/** The same operation again and again until one of them gave nothing: an answer of which `isSomething` is false. */
+/** Repeats an operation until it succeeds with a value for which `isSomething` is false. */
 export function untilEmpty(op: OpTemplate, isSomething: (value: Json) => boolean): Generator {
   const gaveSomething = ({ type, value = null }: GeneratorEvent) =>
     type === "ok" && isSomething(value);
   return draining(untilOk(emit(op)), gaveSomething);
 }
 
-/** As long as something came there may be more: that does not end it, no more than a failure does. */
+/** Presents a non-empty result to `untilOk` as a failure, so that it keeps retrying. */
 function draining(
   operations: Generator,
   gaveSomething: (event: GeneratorEvent) => boolean,

@@ -7,11 +7,10 @@ import { openAddReadClient } from "../add-and-read/client.ts";
 import { lastReads, PATIENT_FINAL_MS, PATIENT_SETTLE_MS } from "../final-reads/last-reads.ts";
 import type { Workload } from "../workload.ts";
 
-/** See README.md of this folder. */
 export const gSet: Workload = {
   name: "g-set",
   aliases: [],
-  summary: "Maelstrom's grow-only set: what was added is in the end on every node",
+  summary: "Maelstrom's grow-only set: every added element eventually reaches every node",
   requests: ["read", "add"],
   generator: ({ seed }) =>
     clients(

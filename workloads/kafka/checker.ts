@@ -11,13 +11,13 @@ import { readCycles, TRANSACTION_LOG_ANOMALIES } from "./read-cycles.ts";
 
 export const KAFKA: NamedChecker = {
   name: "kafka",
-  summary: "each message of a log has one place, and polls miss none",
+  summary: "each message of a log has one offset, and polls skip no message",
   create: () => logChecker(),
 };
 
 /**
- * Whether logs keep what Maelstrom's `kafka` asks of them (after Jepsen's checker of that name). An acknowledged message that no
- * poll had is lost where a poll went past it, or found nothing more when all had been quiet for long.
+ * Checks the guarantees of Maelstrom's `kafka` workload (based on Jepsen's checker). An acknowledged message that no
+ * poll returned is lost if a poll skipped it, or found nothing more after the settling period.
  */
 export function logChecker(): Checker {
   return {
@@ -37,7 +37,7 @@ export function logChecker(): Checker {
       const details = { logs: logs.length, acknowledged, unseen, ...counts };
       return verdictOn(
         findings,
-        doubtAbout(acknowledged, unseen),
+        whyInconclusive(acknowledged, unseen),
         { details },
         namedReason(findings),
       );
@@ -45,13 +45,13 @@ export function logChecker(): Checker {
   };
 }
 
-function doubtAbout(acknowledged: number, unseen: number): string | null {
+function whyInconclusive(acknowledged: number, unseen: number): string | null {
   if (acknowledged === 0) return "No message was acknowledged.";
   if (unseen === 0) return null;
-  return `${unseen} of ${acknowledged} acknowledged messages were in no poll, and none has shown that they are lost.`;
+  return `No poll returned ${unseen} of the ${acknowledged} acknowledged messages, but no poll proves that they are lost.`;
 }
 
-/** One mistake may show a thousand times, and another one once. */
+/** Puts the first finding of each anomaly first, so that a frequent anomaly does not hide a rare one. */
 function ofEachKindFirst(findings: readonly Finding[]): readonly Finding[] {
   const kinds = new Set<string>();
   const isFirst = findings.map(({ anomaly }) => !kinds.has(anomaly) && kinds.add(anomaly) !== null);

@@ -17,10 +17,10 @@ export interface LogClientOptions {
   readonly callTimeoutMs: number;
 }
 
-/** Read from the start, all logs together are longer than the 64 KiB that a line may have for Maelstrom's Go library. */
+/** Polls from offset 0 are split, because one reply could exceed the 64 KiB line limit of Maelstrom's Go library. */
 const PARTS = 5;
 
-/** From where the client reads each log next. */
+/** The next offset to poll in each log. */
 type Offsets = Readonly<Record<string, number>>;
 
 const offset = z.number().int();
@@ -35,8 +35,8 @@ const listOk = z.object({
 });
 
 /**
- * Speaks Maelstrom's `kafka`. As there, a client goes on where it was, and begins where clients before it have committed to; it
- * commits what it polled.
+ * A client for Maelstrom's `kafka` protocol. As in Maelstrom, it starts at the committed offsets, continues from its
+ * own position, and commits what it has polled.
  */
 export function openLogClient(options: LogClientOptions): Client {
   return new LogClient(options);
@@ -45,7 +45,7 @@ export function openLogClient(options: LogClientOptions): Client {
 class LogClient implements Client {
   readonly #options: LogClientOptions;
   #offsets: Offsets | null = null;
-  /** Which part of the logs is polled next; after the last one, all are. */
+  /** The group of logs to poll next. After the last group, each poll covers all logs. */
   #part = PARTS;
 
   constructor(options: LogClientOptions) {
@@ -55,7 +55,7 @@ class LogClient implements Client {
   async invoke(op: Invocation): Promise<Completion> {
     const { home: node } = this.#options;
     try {
-      return { ...(await this.#carryOut(op)), node };
+      return { ...(await this.#execute(op)), node };
     } catch (thrown) {
       return { ...completionOfThrown(thrown, op.f === "send"), node };
     }
@@ -65,7 +65,7 @@ class LogClient implements Client {
     this.#options.session.close();
   }
 
-  #carryOut(op: Invocation): Promise<Completion> {
+  #execute(op: Invocation): Promise<Completion> {
     switch (op.f) {
       case "send":
         return this.#send(op);
@@ -81,7 +81,7 @@ class LogClient implements Client {
   async #send({ key, value: msg }: Invocation): Promise<Completion> {
     const reply = await this.#call({ type: "send", key: String(key), msg });
     const ok = sendOk.safeParse(reply);
-    return ok.success ? { type: "ok", value: [ok.data.offset, msg] } : refusal(reply, true);
+    return ok.success ? { type: "ok", value: [ok.data.offset, msg] } : failureOf(reply, true);
   }
 
   async #poll(): Promise<Completion> {
@@ -93,7 +93,7 @@ class LogClient implements Client {
     const from = this.#part < PARTS ? partOf(offsets, this.#part++) : offsets;
     const reply = await this.#call({ type: "poll", offsets: from });
     const ok = pollOk.safeParse(reply);
-    if (!ok.success) return refusal(reply, false);
+    if (!ok.success) return failureOf(reply, false);
     const { msgs } = ok.data;
     const polled = Object.entries(msgs).flatMap(([key, pairs]) =>
       pairs.length === 0 ? [] : [[key, Math.max(...pairs.map(([at]) => at))] as const],
@@ -104,7 +104,7 @@ class LogClient implements Client {
     return { type: "ok", value: { from, msgs } };
   }
 
-  /** What was polled was polled, whether or not the node takes note of it. */
+  /** A failed commit does not affect the result of the poll. */
   async #commit(offsets: Offsets): Promise<void> {
     try {
       await this.#call({ type: "commit_offsets", offsets });
@@ -122,7 +122,7 @@ class LogClient implements Client {
     }
     const reply = await this.#call({ type: "list_committed_offsets", keys });
     const ok = listOk.safeParse(reply);
-    if (!ok.success) return refusal(reply, false);
+    if (!ok.success) return failureOf(reply, false);
     const { offsets } = ok.data;
     const own = this.#offsets;
     this.#offsets = Object.fromEntries(keys.map((key) => [key, own?.[key] ?? offsets[key] ?? 0]));
@@ -139,7 +139,7 @@ function partOf(offsets: Offsets, part: number): Offsets {
   return Object.fromEntries(Object.entries(offsets).filter((_, at) => at % PARTS === part));
 }
 
-function refusal(reply: Body, changesState: boolean): Completion {
+function failureOf(reply: Body, changesState: boolean): Completion {
   return reply.type === "error"
     ? completionOfErrorReply(reply, changesState)
     : completionOfMalformedReply(reply, changesState);

@@ -3,28 +3,27 @@ import type { DraftFinding } from "../../harness/core/render.ts";
 import { opRef, type Text, text } from "../../harness/core/text.ts";
 import type { LogHistory, Poll, Send } from "./log-history.ts";
 
-/** What each kind of finding means. */
 export const LOG_ANOMALIES = {
   "inconsistent-offsets": "One offset of a log had two messages.",
   duplicate: "One message had two offsets.",
-  "thin-air-read": "A poll gave a message that nobody was sending.",
-  "aborted-read": "A poll gave a message whose send had certainly failed.",
-  "nonmonotonic-poll": "A poll gave offsets out of order, or from before where it was to begin.",
+  "thin-air-read": "A poll returned a message that no client had sent.",
+  "aborted-read": "A poll returned a message whose send had definitely failed.",
+  "nonmonotonic-poll": "A poll returned offsets out of order, or below its start offset.",
   "nonmonotonic-send": "A client's later message got an earlier offset.",
-  "poll-skip": "A poll went past a message that the log has: its client will never see it.",
+  "poll-skip": "A poll skipped a message that is in the log, so its client will never see it.",
   "lost-write":
-    "An acknowledged message was in no poll, though polls asked from before its place had what follows it, or all there was in the end.",
+    "No poll returned an acknowledged message, although polls read past its offset or to the end of the log.",
 } as const;
 
 type LogAnomaly = keyof typeof LOG_ANOMALIES;
 
-/** A message at its place, and the line that shows it there. */
+/** The message at an offset, and the operation that observed it there. */
 interface Placed {
   readonly message: string;
   readonly shownBy: Op;
 }
 
-/** All that is wrong with one log. */
+/** All findings for one log. */
 export function findingsIn(log: LogHistory): readonly DraftFinding[] {
   const placed = new Map<number, Placed>();
   const places = new Map<string, readonly [number, Op]>();
@@ -56,34 +55,35 @@ export function findingsIn(log: LogHistory): readonly DraftFinding[] {
   const allPolls = [...log.polls, ...(log.abortedPolls ?? [])];
   for (const { end, pairs } of allPolls)
     for (const [offset, message] of pairs) place(offset, message, end);
-  judgeMessages(log, report);
-  judgeSends(log, (message) => places.get(message)?.[0] ?? null, report);
+  checkMessages(log, report);
+  checkSends(log, (message) => places.get(message)?.[0] ?? null, report);
   const offsets = [...placed.keys()].sort((a, b) => a - b);
-  for (const poll of allPolls) judgeOrder(poll, report);
-  judgeGaps(log, { offsets, placed }, report);
+  for (const poll of allPolls) checkOrder(poll, report);
+  checkGaps(log, { offsets, placed }, report);
   return findings;
 }
 
 type Report = (anomaly: LogAnomaly, message: Text, ops: readonly Op[]) => void;
 
-function judgeMessages({ polls, sends }: LogHistory, report: Report): void {
+function checkMessages({ polls, sends }: LogHistory, report: Report): void {
   const sentAs = new Map(sends.map((send) => [send.message, send]));
-  const told = new Set<string>();
+  const reported = new Set<string>();
   for (const { end, invoke, pairs } of polls)
     for (const [, message] of pairs) {
       const send = sentAs.get(message);
-      if (told.has(message)) continue;
+      if (reported.has(message)) continue;
       if (send === undefined || send.invoke.index > end.index) {
-        told.add(message);
-        report("thin-air-read", text`${opRef(end.index)} has ${message}, which nobody had sent`, [
-          invoke,
-          end,
-        ]);
+        reported.add(message);
+        report(
+          "thin-air-read",
+          text`the poll at ${opRef(end.index)} returned ${message}, which no client had sent`,
+          [invoke, end],
+        );
       } else if (send.outcome === "fail") {
-        told.add(message);
+        reported.add(message);
         report(
           "aborted-read",
-          text`${opRef(end.index)} has ${message}, whose send (${opRef(send.invoke.index)}) failed`,
+          text`the poll at ${opRef(end.index)} returned ${message}, whose send (${opRef(send.invoke.index)}) failed`,
           [send.invoke, send.end ?? send.invoke, end],
         );
       }
@@ -91,7 +91,7 @@ function judgeMessages({ polls, sends }: LogHistory, report: Report): void {
 }
 
 /** @param offsetOf gives the offset at which a poll returned a message, for sends that were acknowledged without one. */
-function judgeSends(
+function checkSends(
   { sends }: LogHistory,
   offsetOf: (message: string) => number | null,
   report: Report,
@@ -113,16 +113,17 @@ function judgeSends(
   }
 }
 
-function judgeOrder({ end, from, invoke, pairs }: Poll, report: Report): void {
+function checkOrder({ end, from, invoke, pairs }: Poll, report: Report): void {
   let previous = from - 1;
   for (const [offset] of pairs) {
     if (offset <= previous) {
       const instead =
         previous === from - 1 ? `but should start at ${from} or later` : `after ${previous}`;
-      report("nonmonotonic-poll", text`${opRef(end.index)} has offset ${offset}, ${instead}`, [
-        invoke,
-        end,
-      ]);
+      report(
+        "nonmonotonic-poll",
+        text`the poll at ${opRef(end.index)} returned offset ${offset}, ${instead}`,
+        [invoke, end],
+      );
       return;
     }
     previous = offset;
@@ -130,17 +131,17 @@ function judgeOrder({ end, from, invoke, pairs }: Poll, report: Report): void {
 }
 
 interface Places {
-  /** All that are known, in order. */
+  /** All known offsets, in ascending order. */
   readonly offsets: readonly number[];
   readonly placed: ReadonlyMap<number, Placed>;
 }
 
-/** What polls went past. One that a settled poll did not get, though it got nothing later either, is gone too. */
-function judgeGaps({ polls, readThrough, sends }: LogHistory, known: Places, report: Report): void {
+/** Finds messages that polls skipped, or that lie beyond an empty poll after the settling period. */
+function checkGaps({ polls, readThrough, sends }: LogHistory, known: Places, report: Report): void {
   const seen = new Set(polls.flatMap(({ pairs }) => pairs.map(([, message]) => message)));
   const sent = new Map(sends.map((send) => [send.message, send]));
-  const told = new Set<number>();
-  // A node may give as little at a time as it likes: only the last time counts.
+  const reported = new Set<number>();
+  // A node may return as few messages as it likes, so only a client's last poll marks the end of the log.
   const last = new Map(polls.map((poll) => [poll.invoke.process, poll]));
   for (const poll of polls) {
     const { end, from, invoke, isSettled, pairs } = poll;
@@ -150,14 +151,14 @@ function judgeGaps({ polls, readThrough, sends }: LogHistory, known: Places, rep
     for (let at = firstFrom(known.offsets, from); at < known.offsets.length; at++) {
       const offset = known.offsets[at] as number;
       if (offset >= until) break;
-      if (had.has(offset) || told.has(offset)) continue;
-      told.add(offset);
+      if (had.has(offset) || reported.has(offset)) continue;
+      reported.add(offset);
       const { message, shownBy } = known.placed.get(offset) as Placed;
       const isLost = !seen.has(message) && sent.get(message)?.outcome === "ok";
-      const found = isOver ? "found nothing more" : `went on to ${until}`;
+      const found = isOver ? "found no more messages" : `skipped to offset ${until}`;
       report(
         isLost ? "lost-write" : "poll-skip",
-        text`${message} is at offset ${offset} (${opRef(shownBy.index)}), and ${opRef(end.index)} polled from offset ${from} and ${found}${isLost ? "; no poll ever had it" : ""}`,
+        text`${message} is at offset ${offset} (${opRef(shownBy.index)}), but the poll at ${opRef(end.index)} started at offset ${from} and ${found}${isLost ? "; no poll ever returned it" : ""}`,
         [shownBy, invoke, end],
       );
     }
@@ -167,7 +168,7 @@ function judgeGaps({ polls, readThrough, sends }: LogHistory, known: Places, rep
   const found = Number.isFinite(reached) ? `returned offset ${reached}` : "found no more messages";
   for (const { end: sentAt, message, offset } of sends) {
     if (sentAt === null || offset === null || offset >= reached) continue;
-    if (seen.has(message) || told.has(offset)) continue;
+    if (seen.has(message) || reported.has(offset)) continue;
     report(
       "lost-write",
       text`${message} is at offset ${offset} (${opRef(sentAt.index)}), and the poll at ${opRef(end.index)} ${found}, but no poll returned ${message}`,
@@ -176,7 +177,7 @@ function judgeGaps({ polls, readThrough, sends }: LogHistory, known: Places, rep
   }
 }
 
-/** The place of the first of these sorted offsets that is not less than `from`. */
+/** The index of the first of the sorted offsets that is at least `from`. */
 function firstFrom(offsets: readonly number[], from: number): number {
   let low = 0;
   let high = offsets.length;

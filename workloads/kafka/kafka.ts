@@ -18,15 +18,14 @@ import { openLogClient } from "./client.ts";
 import { SETTLE_MS } from "./log-history.ts";
 
 const POLL: OpTemplate = { f: "poll", value: null };
-/** Between two polls at the end, and how many there are: those who find less than all leave the run undecided. */
+/** The interval and number of final polls. If they do not return every message, the result is unknown. */
 const POLL_INTERVAL_MS = 100;
 const LAST_POLLS = 80;
 
-/** See README.md of this folder. */
 export const kafka: Workload = {
   name: "kafka",
   aliases: [],
-  summary: "Maelstrom's logs: what was sent has one place, and whoever polls misses none of it",
+  summary: "Maelstrom's Kafka-style logs: each message has one offset, and polls skip no message",
   requests: ["send", "poll", "commit_offsets", "list_committed_offsets"],
   generator: (options) => clients(emitEach((n) => operation(options, n))),
   finalGenerator: () =>
@@ -54,7 +53,7 @@ function keysOf(count: number): readonly string[] {
 }
 
 function operation({ seed, keyCount }: WorkloadOptions, n: number): OpTemplate {
-  const draw = random(seed, "kafka", n);
-  if (draw.chance(1, 64)) return { f: "assign", value: "committed" };
-  return draw.chance(1, 2) ? POLL : { f: "send", key: String(draw.below(keyCount)), value: n };
+  const rng = random(seed, "kafka", n);
+  if (rng.chance(1, 64)) return { f: "assign", value: "committed" };
+  return rng.chance(1, 2) ? POLL : { f: "send", key: String(rng.below(keyCount)), value: n };
 }

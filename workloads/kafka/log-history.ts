@@ -9,21 +9,21 @@ import { unknownHere, wrongLine } from "../../harness/core/wrong-line.ts";
 /** How long after the last send and the last fault a poll may still miss what was sent. */
 export const SETTLE_MS = 5_000;
 
-/** What became of the sending of one message. */
+/** The send of one message, and its outcome. */
 export interface Send {
   readonly message: string;
   readonly invoke: Op;
   readonly end: Op | null;
   readonly outcome: "ok" | "fail" | "info";
-  /** Null: nobody was told. */
+  /** Null if the offset is unknown. */
   readonly offset: number | null;
 }
 
-/** What one poll gave of one log. */
+/** The messages that one poll returned for one log. */
 export interface Poll {
   readonly invoke: Op;
   readonly end: Op;
-  /** The least offset that it asked for. */
+  /** The offset at which the poll started. */
   readonly from: number;
   readonly pairs: readonly OffsetAndMessage[];
   readonly isSettled: boolean;

@@ -21,19 +21,18 @@ import { vacanciesIn } from "./vacancies.ts";
 
 export const LEADER: NamedChecker = {
   name: "leader",
-  summary: "no two nodes lead at once, terms go up, and in the end all name one leader",
+  summary:
+    "at most one leader at a time, terms increase, and all nodes eventually agree on the leader",
   uses: ["claims"],
   create: ({ claimed }) => leaderChecker({ claimed }),
 };
 
 /**
- * Whether nodes agree on who leads.
+ * Checks leader election. Time without a leader and time with two leaders are always reported.
  *
- * - linearizable, or nobody said: no two nodes lead at once.
- * - sequential: no two nodes lead in one term, and who takes office later has a higher one.
- * - convergence: when everything has settled, all nodes name one leader.
- *
- * How long nobody led, and how long two did, is told whatever is promised.
+ * - linearizable, or unspecified: at most one node is the leader at a time.
+ * - sequential: each term has at most one leader, and later leaders have higher terms.
+ * - convergence: after the settling period, all nodes report the same leader.
  */
 export function leaderChecker({
   claimed,
@@ -44,16 +43,16 @@ export function leaderChecker({
   return {
     name: "leader",
     anomalies: {
-      "two-leaders": "Two nodes led at once.",
+      "two-leaders": "Two nodes acted as the leader at the same time.",
       "term-went-back":
-        "A node took office in a term that another leader had already reached: terms do not tell who came later.",
-      "no-agreement": "When everything had settled, nodes did not name one leader.",
+        "A node became the leader in a term that an earlier leader had already reached.",
+      "no-agreement": "After the settling period, the nodes did not agree on a leader.",
     },
     async check(history) {
       const answers = answersIn(history);
-      const offices = officesIn(answers);
+      const leaderships = officesIn(answers);
       const atOnce = overlapsIn(
-        offices,
+        leaderships,
         ({ first }) => first.index,
         ({ last }) => last.index,
       );
@@ -62,7 +61,7 @@ export function leaderChecker({
       const render = (draft: DraftFinding) => renderFinding(draft, history);
       const findings = {
         linearizable: atOnce.map(twoLeaders).map(render),
-        sequential: termsGoingBack(offices).map(render),
+        sequential: termsGoingBack(leaderships).map(render),
         convergence: end.findings.map(render),
       };
       const wrong = [
@@ -71,15 +70,17 @@ export function leaderChecker({
         ...(mustConverge(claimed) ? findings.convergence : []),
       ];
       const details = {
-        offices: offices.length,
-        ...vacanciesIn(offices, answers),
+        offices: leaderships.length,
+        ...vacanciesIn(leaderships, answers),
         ...outcomesOf(findings),
       };
-      const doubt =
+      const unknownReason =
         whyNothingIsProven(history) ??
-        (offices.length === 0 ? "No node ever said that it leads: that proves nothing." : null) ??
+        (leaderships.length === 0
+          ? "No node ever reported itself as the leader, so nothing was tested."
+          : null) ??
         (mustConverge(claimed) ? end.undecided : null);
-      return verdictOn(wrong, doubt, { details });
+      return verdictOn(wrong, unknownReason, { details });
     },
   };
 }
@@ -87,14 +88,14 @@ export function leaderChecker({
 function twoLeaders({ earlier, later }: { earlier: Office; later: Office }): DraftFinding {
   return {
     anomaly: "two-leaders",
-    message: text`${earlier.node} led from ${opRef(earlier.first.index)} to ${opRef(earlier.last.index)}, and ${later.node} led as well from ${opRef(later.first.index)} on`,
+    message: text`${earlier.node} was the leader from ${opRef(earlier.first.index)} to ${opRef(earlier.last.index)}, and ${later.node} was also the leader from ${opRef(later.first.index)} on`,
     ops: [earlier.first, earlier.last, later.first, later.last].map(({ index }) => index),
   };
 }
 
-/** By offices of which it is known that they began after another one was seen whose term is no lower. */
-function termsGoingBack(offices: readonly Office[]): readonly DraftFinding[] {
-  const withTerms = offices.filter(({ term }) => term !== null);
+/** Finds leaderships that are known to have started after one with an equal or higher term was observed. */
+function termsGoingBack(leaderships: readonly Office[]): readonly DraftFinding[] {
+  const withTerms = leaderships.filter(({ term }) => term !== null);
   const highest: Office[] = [];
   const holders = new Map<number, Office>();
   return withTerms.flatMap((later) => {
@@ -108,7 +109,7 @@ function termsGoingBack(offices: readonly Office[]): readonly DraftFinding[] {
     return [
       {
         anomaly: "term-went-back",
-        message: text`${other.node} led in term ${String(other.term)} at ${opRef(other.first.index)}, and ${later.node} took office after it in term ${term}, at ${opRef(later.first.index)}`,
+        message: text`${other.node} was the leader in term ${String(other.term)} at ${opRef(other.first.index)}, and ${later.node} later became the leader in term ${term}, at ${opRef(later.first.index)}`,
         ops: [other.first, ...(later.after ? [later.after] : []), later.first].map(
           ({ index }) => index,
         ),
@@ -119,11 +120,11 @@ function termsGoingBack(offices: readonly Office[]): readonly DraftFinding[] {
 
 interface End {
   readonly findings: readonly DraftFinding[];
-  /** Why nothing can be said about it; null: something can. */
+  /** Why the final state cannot be checked, or null if it can. */
   readonly undecided: string | null;
 }
 
-/** What nodes say when a leader had the time to be found. */
+/** Checks that the nodes agree on a leader after the settling period. */
 function endOf(history: History, answers: readonly Answer[]): End {
   const healedNs = healedAtNs(history);
   const { settledNs } = restOf(healedNs, 0, SETTLE_MS);
@@ -131,13 +132,13 @@ function endOf(history: History, answers: readonly Answer[]): End {
   for (const answer of answers) if (answer.invoke.time >= settledNs) last.set(answer.node, answer);
   const [first, ...others] = last.values();
   if (first === undefined || others.length === 0)
-    return { findings: [], undecided: whyNotSettled(healedNs, SETTLE_MS, "answer") };
+    return { findings: [], undecided: whyNotSettled(healedNs, SETTLE_MS, "response") };
   const other =
     first.leader === null ? first : others.find(({ leader }) => leader !== first.leader);
   if (other === undefined) return { findings: [], undecided: null };
-  const says = ({ completion, leader, node }: Answer): Text =>
-    text`${node} says that ${leader === null ? "nobody leads" : `${leader} leads`} (${opRef(completion.index)})`;
-  const message = text`${SETTLE_MS} ms after the last fault, ${joinText([...new Set([first, other])].map(says), ", and ")}`;
+  const describe = ({ completion, leader, node }: Answer): Text =>
+    text`${node} reports ${leader === null ? "no leader" : `${leader} as the leader`} (${opRef(completion.index)})`;
+  const message = text`${SETTLE_MS} ms after the last fault, ${joinText([...new Set([first, other])].map(describe), ", and ")}`;
   const ops = [...new Set([first, other])].flatMap(({ completion, invoke }) => [
     invoke.index,
     completion.index,

@@ -6,11 +6,10 @@ import type { Workload } from "../workload.ts";
 import { leaderChecker } from "./checker.ts";
 import { answerSchema } from "./offices.ts";
 
-/** See README.md of this folder. */
 export const leader: Workload = {
   ...defineWorkload({
     name: "leader",
-    summary: "clients ask their nodes who leads: no two at once, and in the end one for all",
+    summary: "leader election: at most one leader at a time, and all nodes eventually agree on it",
     requests: {
       leader: {
         isRead: true,

@@ -3,39 +3,38 @@ import type { History } from "../../harness/core/history.ts";
 import type { NodeId } from "../../harness/core/ids.ts";
 import { errorName, type Op } from "../../harness/core/op.ts";
 
-/** What a node says of who leads. One that knows nobody says that it cannot tell now. */
+/** A node's view of the leader. A node that knows of no leader replies with `temporarily-unavailable`. */
 export const answerSchema = z.object({
   leader: z.string(),
-  /** Of a node that leads: tells this time in office from all others of any node. */
+  /** Sent by the leader: identifies this period of leadership uniquely across all nodes. */
   office: z.number().nullable().default(null),
-  /** Goes up with each leader, where others can tell by it who came later. */
+  /** Increases with each new leader, if the system has terms. */
   term: z.number().int().nullable().default(null),
 });
 
-interface Said extends Omit<z.infer<typeof answerSchema>, "leader"> {
-  /** Null: nobody that it knows of. */
+interface LeaderView extends Omit<z.infer<typeof answerSchema>, "leader"> {
+  /** Null if the node knows of no leader. */
   readonly leader: NodeId | null;
 }
 
-/** A node's answer. */
-export interface Answer extends Said {
+export interface Answer extends LeaderView {
   readonly node: NodeId;
   readonly invoke: Op;
   readonly completion: Op;
 }
 
-/** A time during which one node took itself for the leader. */
+/** A period in which one node considered itself the leader. */
 export interface Office {
   readonly node: NodeId;
   readonly term: number | null;
-  /** The first answer in which it said so, and the call of the last one: in between it led. */
+  /** The completion of the first such response and the invocation of the last. The node was the leader in between. */
   readonly first: Op;
   readonly last: Op;
-  /** The call of an answer before, in which this node said otherwise: it took office after that. */
+  /** The invocation of an earlier request in which the node was not the leader. It became the leader after that. */
   readonly after: Op | null;
 }
 
-/** All answers, in the order in which they were asked for. */
+/** All responses, in invocation order. */
 export function answersIn(history: History): readonly Answer[] {
   return history.view(readAnswers);
 }
@@ -49,16 +48,16 @@ function readAnswers({ operations }: History): readonly Answer[] {
   });
 }
 
-/** Null: it is none. */
-function answerIn(completion: Op): Said | null {
+/** Null if the completion is not a valid response. */
+function answerIn(completion: Op): LeaderView | null {
   if (errorName(completion) === "temporarily-unavailable")
     return { leader: null, office: null, term: null };
   return completion.type === "ok" ? (answerSchema.safeParse(completion.value).data ?? null) : null;
 }
 
-/** All that were seen, in the order of their first answers. */
+/** All observed leaderships, ordered by their first response. */
 export function officesIn(answers: readonly Answer[]): readonly Office[] {
-  const offices = new Map<string, { -readonly [K in keyof Office]: Office[K] }>();
+  const leaderships = new Map<string, { -readonly [K in keyof Office]: Office[K] }>();
   const denials = answers
     .filter(({ leader, node }) => leader !== node)
     .sort((a, b) => a.completion.index - b.completion.index);
@@ -66,20 +65,20 @@ export function officesIn(answers: readonly Answer[]): readonly Office[] {
   let seen = 0;
   for (const { completion, invoke, leader, node, office, term } of answers) {
     if (leader !== node) continue;
-    // What had been said before this was asked.
+    // Record the "not the leader" responses that completed before this invocation.
     for (; (denials[seen]?.completion.index ?? Infinity) < invoke.index; seen++) {
       const { invoke: call, node: who } = denials[seen] as Answer;
       if (call.index > (denied.get(who)?.index ?? -1)) denied.set(who, call);
     }
     const name = `${node} ${office ?? term}`;
-    const known = offices.get(name);
+    const known = leaderships.get(name);
     if (known === undefined) {
       const after = denied.get(node) ?? null;
-      offices.set(name, { node, term, first: completion, last: invoke, after });
+      leaderships.set(name, { node, term, first: completion, last: invoke, after });
     } else {
       known.last = invoke;
       if (completion.index < known.first.index) known.first = completion;
     }
   }
-  return [...offices.values()].sort((a, b) => a.first.index - b.first.index);
+  return [...leaderships.values()].sort((a, b) => a.first.index - b.first.index);
 }

@@ -7,11 +7,10 @@ import { transactionOps } from "../transactions/generator.ts";
 import { everybodyReads, readAll, readsInstead } from "../transactions/read-all.ts";
 import type { Workload } from "../workload.ts";
 
-/** See README.md of this folder. */
 export const listAppend: Workload = {
   name: "list-append",
   aliases: ["txn-list-append"],
-  summary: "transactions that append to lists and read them; judged as Elle does, with proofs",
+  summary: "transactions that append to and read lists, checked for dependency cycles as in Elle",
   requests: ["txn"],
   generator: ({
     seed,
@@ -22,7 +21,7 @@ export const listAppend: Workload = {
   }) =>
     clients(transactionOps({ ...transactions, seed, keyCount, readers, turns, writer: "append" })),
   finalGenerator: ({ keyCount }) => everybodyReads(keyCount),
-  // Attempts are repeated, and an append that is repeated would stand twice.
+  // Only reads: these operations are retried, and a retried append would appear twice.
   demands: (_client, { keyCount }) => [readAll(keyCount)],
   lookInstead: readsInstead,
   openClient: (session, home, { callTimeoutMs }) =>

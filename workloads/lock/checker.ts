@@ -15,7 +15,7 @@ import { lateWrites, type Overlap, overlapsIn, tokensGoingBack } from "./overlap
 
 export const LOCK: NamedChecker = {
   name: "lock",
-  summary: "no two clients hold a lock at once, and tokens go up",
+  summary: "no two clients hold a lock at once, and fencing tokens increase",
   uses: ["claims"],
   create: ({ claimed }) => lockChecker({ claimed }),
 };
@@ -46,10 +46,11 @@ export function lockChecker({ claimed, endsAtLastUse }: LockOptions): Checker {
   return {
     name: "lock",
     anomalies: {
-      "two-holders": "A client was given a lock while another one still acted as its holder.",
-      "overlapping-leases": "A client was given a lock before the lease of another one had ended.",
+      "two-holders": "A client was granted a lock while another client still acted as its holder.",
+      "overlapping-leases":
+        "A client was granted a lock before another client's lease had expired.",
       "token-went-back":
-        "A lock came with a token that does not go beyond an earlier one: who guards by tokens takes writes of both holders.",
+        "A fencing token was not greater than an earlier one, so a resource that checks tokens would accept writes from both holders.",
     },
     async check(history) {
       const ignored = new SetAsideTally();
@@ -88,7 +89,7 @@ export function lockChecker({ claimed, endsAtLastUse }: LockOptions): Checker {
         if (details.acquired === 0)
           return whyNothingIsProven(history) ?? "No acquire succeeded, so nothing was tested.";
         if (needsTokens && locks.flat().every(({ token }) => token === null))
-          return "No lock came with a token, and nothing else was promised.";
+          return "No acquire returned a fencing token, and the system claims only that tokens increase.";
         if ([...held, ...leased, ...tokens].some(hasDifferentValues))
           return 'Acquires with different values conflict, but those values may name different locks. Invoke them with {"lock":...} or {"client":...}, and return tokens as {"token":...}.';
         const possible = locks.flatMap((each) => withinLeases(each, Number.POSITIVE_INFINITY));

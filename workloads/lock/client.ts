@@ -12,16 +12,16 @@ import type { Completion, Invocation } from "../../harness/core/op.ts";
 import type { Body } from "../../harness/node/message.ts";
 import type { Resource } from "./resource.ts";
 
-/** What comes with a lock, as far as the system has it. */
+/** The optional fields of a successful acquire. */
 const grantSchema = z.object({
   token: z.number().int().optional(),
   lease_ms: z.number().positive().optional(),
 });
 
-/** Tokens of the locks that a client takes itself to hold, by name; null: none came with it. */
+/** The tokens of the locks that the client believes it holds, by lock name. Null: the lock has no token. */
 type Held = Map<string, number | null>;
 
-/** Takes locks from the system and gives them back. What it writes to in between is no part of the system. */
+/** Acquires and releases locks in the system. Writes go to `resource`, which is outside the system. */
 export function openLockClient(options: LeaderSeekerOptions, resource: Resource): Client {
   const held: Held = new Map();
   return {
@@ -32,9 +32,9 @@ export function openLockClient(options: LeaderSeekerOptions, resource: Resource)
         if (token === undefined) return { type: "fail", error: "not-held" };
         return { type: "ok", value: { token, count: resource.write(name) } };
       }
-      // From here on it counts on the lock no more, whatever comes of the release.
+      // The client stops relying on the lock here, whatever the outcome of the release.
       held.delete(name);
-      const completion = await ask(op, requestOf(op, token ?? null), options);
+      const completion = await send(op, requestOf(op, token ?? null), options);
       if (op.f === "acquire" && completion.type === "ok") held.set(name, tokenIn(completion));
       return completion;
     },
@@ -53,7 +53,7 @@ function requestOf({ f, key = null }: Invocation, token: number | null): Body {
   }
 }
 
-async function ask(
+async function send(
   { f }: Invocation,
   request: Body,
   options: LeaderSeekerOptions,

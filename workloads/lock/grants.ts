@@ -4,7 +4,7 @@ import { lineOf, type Op } from "../../harness/core/op.ts";
 import type { SetAsideTally } from "../../harness/core/set-aside.ts";
 import { wrongLine } from "../../harness/core/wrong-line.ts";
 
-/** What came with a lock. */
+/** The token and lease of a successful acquire. */
 export interface Grant {
   readonly token: bigint | null;
   /** Infinity: the lock has no lease. Null: it has a lease of unknown length. */

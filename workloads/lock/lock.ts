@@ -6,15 +6,14 @@ import { openLockClient } from "./client.ts";
 import { Resource } from "./resource.ts";
 import { sections } from "./sections.ts";
 
-/** See README.md of this folder. */
 export const lock: Workload = {
   name: "lock",
   aliases: [],
-  summary: "locks around a resource that counts who writes to it; no two clients hold one at once",
+  summary: "locks that guard a shared resource: no two clients hold the same lock at once",
   requests: ["acquire", "release"],
   generator: ({ keyCount, seed }) => clients(sections(seed, keyCount)),
   finalGenerator: () => null,
-  // A lock of its own: another client may hold any other for as long as it likes. What is given back must be held, and may be no more.
+  // Each attempt uses a fresh lock, because others may be held indefinitely. A release could fail on an expired lease.
   demands: (client, { concurrency }, attempt) => [
     { f: "acquire", key: -1 - client - concurrency * attempt, value: null },
   ],
@@ -22,10 +21,10 @@ export const lock: Workload = {
     const { callTimeoutMs, nodes } = options;
     return openLockClient({ session, home, nodes, callTimeoutMs }, resourceOf(options));
   },
-  checkers: (promised) => [lockChecker({ claimed: objectModelsIn(promised), endsAtLastUse: true })],
+  checkers: (claimed) => [lockChecker({ claimed: objectModelsIn(claimed), endsAtLastUse: true })],
 };
 
-/** By the options of a run, which all its clients have in common. */
+/** One resource per run, keyed by the options object that all its clients share. */
 const resources = new WeakMap<WorkloadOptions, Resource>();
 
 function resourceOf(options: WorkloadOptions): Resource {

@@ -1,16 +1,15 @@
 import type { Holding } from "./holdings.ts";
 
-/** Somebody began to have what somebody else had: a lock, or an office. */
+/** Two conflicting periods of holding a lock or of leadership. */
 export interface Overlap<Span = Holding> {
   readonly earlier: Span;
   readonly later: Span;
 }
 
 /**
- * For each span that began within an earlier one, that one, or the one of them that lasted longest.
- *
- * @param spans in the order in which they began.
- * @param endOf until when a span counts, on the scale of `startOf`.
+ * Pairs each span that starts inside earlier spans with the one of those that ends last.
+ * @param spans ordered by their start.
+ * @param endOf the end of a span, in the unit of `startOf`.
  */
 export function overlapsIn<Span>(
   spans: readonly Span[],
@@ -27,7 +26,7 @@ export function overlapsIn<Span>(
   return overlaps;
 }
 
-/** For each holding whose token does not go beyond all that were given before it was asked for, the one with the highest. */
+/** Finds tokens that repeat, or that do not exceed every token granted before the acquire was invoked. */
 export function tokensGoingBack(holdings: readonly Holding[]): readonly Overlap[] {
   const withTokens = holdings.filter(({ token }) => token !== null);
   const asked = withTokens.toSorted((a, b) => a.acquire.index - b.acquire.index);
@@ -57,7 +56,7 @@ function tokenOf({ token }: Holding): bigint | number {
   return token ?? Number.NEGATIVE_INFINITY;
 }
 
-/** Writes that came after one of a later holder, and whether one who looks at tokens would have turned them away. */
+/** Counts writes that followed a later holder's write, and how many of them a token check would have rejected. */
 export function lateWrites(holdings: readonly Holding[]): {
   late: number;
   stoppedByTokens: number;

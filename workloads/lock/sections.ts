@@ -11,21 +11,21 @@ import {
   sleep,
 } from "../../harness/generator/index.ts";
 
-/** Who did not get a lock tries another one after so long. */
+/** The delay after a failed acquire. */
 const RETRY_MS = 20;
-/** A client that works holds a lock for some of these. */
-const MOST_PAUSE_MS = 40;
-/** One section in so many has a client that stops in its middle, as if it collected garbage, and knows nothing of it. */
-const STOPS_EACH = 8;
-const LEAST_STOP_MS = 500;
-const MOST_STOP_MS = 5_000;
+/** The longest normal pause before each write. */
+const MAX_PAUSE_MS = 40;
+/** In one of this many critical sections, the client stalls, as in a garbage collection pause. */
+const SECTIONS_PER_STALL = 8;
+const MIN_STALL_MS = 500;
+const MAX_STALL_MS = 5_000;
 
-/** Each client takes a lock, writes to what it guards a few times, and gives it back, endlessly. */
+/** Each client repeatedly acquires a lock, writes to the guarded resource a few times, and releases the lock. */
 export function sections(seed: Seed, keyCount: number): Generator {
   return eachThread(ownSections(seed, keyCount));
 }
 
-/** Each thread draws for itself, so it is known only when it asks. */
+/** Each thread has its own random stream, and the thread is known only when `next` is called. */
 function ownSections(seed: Seed, keyCount: number): Generator {
   const self: Generator = {
     next(context) {
@@ -38,14 +38,14 @@ function ownSections(seed: Seed, keyCount: number): Generator {
   return self;
 }
 
-function section(draw: Random, keyCount: number): Generator {
-  // Every other time all want the same: a lock that is lost shows where somebody waits for it.
-  const key = draw.chance(1, 2) ? 0 : draw.below(keyCount);
-  const writeCount = draw.between(1, 3);
-  const stopsBefore = draw.chance(1, STOPS_EACH) ? draw.below(writeCount) : null;
+function section(rng: Random, keyCount: number): Generator {
+  // Half of the sections use lock 0, because a lost lock is visible only under contention.
+  const key = rng.chance(1, 2) ? 0 : rng.below(keyCount);
+  const writeCount = rng.between(1, 3);
+  const stopsBefore = rng.chance(1, SECTIONS_PER_STALL) ? rng.below(writeCount) : null;
   const writes = Array.from({ length: writeCount }, (_, at) => {
     const pauseMs =
-      at === stopsBefore ? draw.between(LEAST_STOP_MS, MOST_STOP_MS) : draw.below(MOST_PAUSE_MS);
+      at === stopsBefore ? rng.between(MIN_STALL_MS, MAX_STALL_MS) : rng.below(MAX_PAUSE_MS);
     return [sleep(pauseMs), emit({ f: "write", key, value: null })];
   });
   return ifAcquired(
@@ -54,7 +54,7 @@ function section(draw: Random, keyCount: number): Generator {
   );
 }
 
-/** One try to acquire, and `inside` if it was ok; a moment's rest if it was not. */
+/** Tries to acquire once. Runs `inside` on success, and otherwise waits briefly. */
 function ifAcquired(acquire: OpTemplate, inside: Generator): Generator {
   const self: Generator = {
     next(context) {

@@ -6,31 +6,30 @@ import { transactionWorkload } from "../transactions/transaction-workload.ts";
 import type { Transaction } from "../transactions/transactions-of.ts";
 import type { Workload } from "../workload.ts";
 
-/** Two writes of a pair of keys, and so many reads of both while they go on. */
-const READS_A_PAIR = 6;
-const OPS_A_PAIR = READS_A_PAIR + 2;
+/** Each pair of keys gets two writes and this many concurrent reads of both keys. */
+const READS_PER_PAIR = 6;
+const OPS_PER_PAIR = READS_PER_PAIR + 2;
 
-/** See README.md of this folder. */
 export const longFork: Workload = transactionWorkload({
   name: "long-fork",
-  summary: "two writes, and readers who see them come in two orders: no one snapshot explains both",
+  summary: "two concurrent writes: no two readers observe them in opposite orders",
   op: longForkOp,
   find: findLongForks,
 });
 
-/** Pairs of keys (0, 1), (2, 3) ... one after the other; each key is written once. */
+/** Uses the key pairs (0, 1), (2, 3) and so on, in order. Each key is written once. */
 export function longForkOp(seed: Seed, n: number): OpTemplate {
-  const pair = Math.floor(n / OPS_A_PAIR);
-  const place = n % OPS_A_PAIR;
+  const pair = Math.floor(n / OPS_PER_PAIR);
+  const place = n % OPS_PER_PAIR;
   const keys = [2 * pair, 2 * pair + 1];
   if (place < 2) return { f: "txn", value: [["w", keys[place] as number, 1]] };
   const ordered = random(seed, "read", n).shuffle(keys);
   return { f: "txn", value: ordered.map((key) => ["r", key, null]) };
 }
 
-/** Readers of a pair of whom each saw a write that the other missed. */
+/** Finds two readers of a pair that each saw a write that the other missed. */
 export function findLongForks(transactions: readonly Transaction[]): readonly FoundAnomaly[] {
-  /** By pair, by the one key that was seen: the first who saw it so. */
+  /** By pair, and by the only key that was visible: the first reader that saw this state. */
   const forks = new Map<string, Map<string, Transaction>>();
   for (const transaction of transactions) {
     const keys = [...transaction.reads.keys()];
@@ -50,7 +49,7 @@ function longForkOf(
   const [one, other] = halves;
   if (one === undefined || other === undefined) return [];
   const [[key, reader], [otherKey, otherReader]] = [one, other];
-  const message = text`${reader.name} saw key ${key} written and key ${otherKey} not; ${otherReader.name} saw key ${otherKey} written and key ${key} not: of two writes, one came first.`;
+  const message = text`${reader.name} saw the write of key ${key} but not of key ${otherKey}; ${otherReader.name} saw the write of key ${otherKey} but not of key ${key}. No order of the two writes explains both.`;
   return [
     {
       anomaly: "G-nonadjacent",

@@ -7,24 +7,22 @@ import { transactionWorkload } from "../transactions/transaction-workload.ts";
 import type { Transaction } from "../transactions/transactions-of.ts";
 import type { Workload } from "../workload.ts";
 
-/** So many transactions in a row replace the value of a key. */
-const UPDATES_A_KEY = 8;
+const UPDATES_PER_KEY = 8;
 
-/** See README.md of this folder. */
 export const lostUpdate: Workload = transactionWorkload({
   name: "lost-update",
-  summary: "transactions that read a key and replace what they read: nothing is replaced twice",
+  summary: "read-modify-write transactions: no two of them overwrite the same version",
   op: lostUpdateOp,
   looks: false,
   find: findLostUpdates,
 });
 
 /**
- * One key after the other; each value is written once. With `turns` the first one follows the last one, so that what a fault has left
- * in doubt is met again.
+ * Updates one key after another, with unique values. With `turns`, it cycles through `keyCount` keys, so that it
+ * revisits keys that a fault left in an uncertain state.
  */
 export function lostUpdateOp(_seed: Seed, n: number, keyCount: number, turns: boolean): OpTemplate {
-  const turn = Math.floor(n / UPDATES_A_KEY);
+  const turn = Math.floor(n / UPDATES_PER_KEY);
   const key = turns ? turn % keyCount : turn;
   return {
     f: "txn",
@@ -35,9 +33,9 @@ export function lostUpdateOp(_seed: Seed, n: number, keyCount: number, turns: bo
   };
 }
 
-/** Transactions that committed, read the same value of a key, and replaced it. */
+/** Finds committed transactions that read the same version of a key and overwrote it. */
 export function findLostUpdates(transactions: readonly Transaction[]): readonly FoundAnomaly[] {
-  /** By key and value: who replaced it. */
+  /** By key and value: the transactions that overwrote that version. */
   const replaced = new Map<string, Transaction[]>();
   for (const transaction of transactions)
     for (const [key, value] of transaction.reads) {

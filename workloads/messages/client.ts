@@ -14,7 +14,7 @@ export interface MessagesClientOptions {
   readonly callTimeoutMs: number;
 }
 
-/** Asks its home node alone. */
+/** Sends requests to the client's home node only. */
 export function openMessagesClient(options: MessagesClientOptions): Client {
   const { callTimeoutMs, home, session } = options;
   return {

@@ -4,12 +4,11 @@ import { queue } from "../queue/queue.ts";
 import type { Workload } from "../workload.ts";
 import { openMessagesClient } from "./client.ts";
 
-/** See README.md of this folder. */
 export const messages: Workload = {
   ...queue,
   name: "messages",
   summary:
-    "enqueues and dequeues of a broker, drained in the end; nothing is lost, and what comes twice is counted",
+    "enqueues and dequeues on a message broker: no message is lost, and redeliveries are counted",
   requests: ["enqueue", "dequeue"],
   openClient: (session, home, { callTimeoutMs }) =>
     openMessagesClient({ session, home, callTimeoutMs }),

@@ -8,37 +8,36 @@ import { transactionWorkload } from "../transactions/transaction-workload.ts";
 import type { Transaction } from "../transactions/transactions-of.ts";
 import type { Workload } from "../workload.ts";
 
-/** So many appends to a key at most, about: then others take their place. */
-const OPS_A_ROUND = 60;
+/** After this many operations, the workload moves to fresh keys, which keeps the lists short. */
+const OPS_PER_ROUND = 60;
 
-/** See README.md of this folder. */
 export const monotonic: Workload = transactionWorkload({
   name: "monotonic",
-  summary: "lists that grow: no client sees one shrink, or misses what it appended itself",
+  summary: "append-only lists: no client sees a list shrink or misses its own appends",
   op: monotonicOp,
   finalGenerator: ({ keyCount }) => everybodyReads(keyCount),
   find: findGoingsBack,
 });
 
-/** Half appends of numbers that go up, half reads, a key at a time. */
+/** Half appends of increasing numbers and half reads, each on a single key. */
 export function monotonicOp(seed: Seed, n: number, keyCount: number): OpTemplate {
-  const draw = random(seed, "op", n);
-  const key = keyCount * Math.floor(n / OPS_A_ROUND) + draw.below(keyCount);
-  return { f: "txn", value: [draw.chance(1, 2) ? ["append", key, n + 1] : ["r", key, null]] };
+  const rng = random(seed, "op", n);
+  const key = keyCount * Math.floor(n / OPS_PER_ROUND) + rng.below(keyCount);
+  return { f: "txn", value: [rng.chance(1, 2) ? ["append", key, n + 1] : ["r", key, null]] };
 }
 
 /** What a client knows of one list. */
 interface Known {
-  /** What it read last, and by whom. */
+  /** The list that the client last read, and the transaction that read it. */
   readonly list: readonly Json[];
   readonly reader: Transaction | null;
-  /** Its own appends that were acknowledged, in order. */
+  /** The client's acknowledged appends, in order. */
   readonly own: readonly (readonly [value: Json, by: Transaction])[];
 }
 
 const NOTHING: Known = { list: [], reader: null, own: [] };
 
-/** Reads in which a client went back behind what it had read or appended. */
+/** Finds reads that contradict the same client's earlier reads or appends. */
 export function findGoingsBack(transactions: readonly Transaction[]): readonly FoundAnomaly[] {
   const found: FoundAnomaly[] = [];
   const known = new Map<string, Known>();
@@ -48,7 +47,7 @@ export function findGoingsBack(transactions: readonly Transaction[]): readonly F
       const place = `${transaction.process} ${key}`;
       const before = known.get(place) ?? NOTHING;
       const list = Array.isArray(value) ? value : [];
-      found.push(...goingsBack(transaction, key, list, before));
+      found.push(...regressionsIn(transaction, key, list, before));
       known.set(place, { ...before, list, reader: transaction });
     }
     for (const [key, value] of transaction.writes) {
@@ -60,33 +59,33 @@ export function findGoingsBack(transactions: readonly Transaction[]): readonly F
   return found;
 }
 
-function goingsBack(
+function regressionsIn(
   read: Transaction,
   key: string,
   list: readonly Json[],
   { list: before, own, reader }: Known,
 ): readonly FoundAnomaly[] {
   const found: FoundAnomaly[] = [];
-  const tell = (anomaly: FoundAnomaly["anomaly"], other: Transaction, message: Text) =>
+  const report = (anomaly: FoundAnomaly["anomaly"], other: Transaction, message: Text) =>
     found.push({ anomaly, message, key, ops: [...other.ops, ...read.ops] });
   const shown = canonicalJson(list);
   const common = Math.min(list.length, before.length);
   const parts = list.slice(0, common).findIndex((value, at) => value !== before[at]);
   if (reader !== null && parts >= 0)
-    tell(
+    report(
       "incompatible-order",
       reader,
-      text`${read.name} read key ${key} as ${shown}, and ${reader.name} of the same client as ${canonicalJson(before)}: neither goes on where the other ends.`,
+      text`${read.name} read key ${key} as ${shown}, and ${reader.name} of the same client as ${canonicalJson(before)}: neither is a prefix of the other.`,
     );
   else if (reader !== null && list.length < before.length)
-    tell(
+    report(
       "G-single-process",
       reader,
       text`${read.name} read key ${key} as ${shown}, after ${reader.name} of the same client had read ${canonicalJson(before)}.`,
     );
   const [missed] = own.filter(([value]) => !list.includes(value));
   if (missed !== undefined)
-    tell(
+    report(
       "G-single-process",
       missed[1],
       text`${read.name} read key ${key} as ${shown}, without ${canonicalJson(missed[0])}, which its own client had appended in ${missed[1].name}.`,
@@ -94,10 +93,10 @@ function goingsBack(
   const places = own.map(([value]) => list.indexOf(value)).filter((place) => place >= 0);
   const turned = places.findIndex((place, at) => at > 0 && place < (places[at - 1] as number));
   if (turned > 0)
-    tell(
+    report(
       "G0-process",
       own[turned]?.[1] ?? read,
-      text`${read.name} read key ${key} as ${shown}, in which its own client's appends stand in another order than it made them.`,
+      text`${read.name} read key ${key} as ${shown}, which has its own client's appends out of order.`,
     );
   return found;
 }

@@ -11,32 +11,31 @@ import type { Json } from "../../harness/core/json.ts";
 import type { Completion, Invocation } from "../../harness/core/op.ts";
 import type { Creations } from "./creations.ts";
 
-/** So often somebody else may come first. */
-const MOST_TRIES = 5;
+/** The maximum number of compare-and-set attempts per operation. */
+const MAX_ATTEMPTS = 5;
 
 /**
- * Queues on Maelstrom's lin-kv: each key holds the list of its elements, and a key that does not exist is an empty queue.
- * Operations read the list and `cas` it to the one that they want; when somebody else came first, they begin again.
- *
- * @param creations those of all clients of the run.
+ * Implements queues on Maelstrom's lin-kv. Each key holds a list, and a missing key is an empty queue. An operation
+ * reads the list, updates it with `cas`, and retries on a conflict.
+ * @param creations shared by all clients of the run.
  */
 export function openQueueClient(options: LeaderSeekerOptions, creations: Creations): Client {
   return {
     async invoke(op) {
       const leader = new LeaderSeeker(options);
-      const completion = await carryOut(op, leader, creations);
+      const completion = await execute(op, leader, creations);
       return { ...completion, node: leader.node };
     },
     close: () => options.session.close(),
   };
 }
 
-async function carryOut(
+async function execute(
   op: Invocation,
   leader: LeaderSeeker,
   creations: Creations,
 ): Promise<Completion> {
-  for (let tries = 0; tries < MOST_TRIES; tries++) {
+  for (let tries = 0; tries < MAX_ATTEMPTS; tries++) {
     const found = await readList(op, leader);
     if (!("elements" in found)) return found;
     const change = changeOf(op, found.elements);
@@ -47,7 +46,7 @@ async function carryOut(
       if (failure !== null) return failure;
     } else if (completion !== "too-late") return completion;
   }
-  return { type: "fail", error: ["precondition-failed", `${MOST_TRIES} times in a row`] };
+  return { type: "fail", error: ["precondition-failed", `${MAX_ATTEMPTS} times in a row`] };
 }
 
 interface FoundList {
@@ -55,7 +54,7 @@ interface FoundList {
   readonly exists: boolean;
 }
 
-/** Nothing has happened yet, so an operation that ends here has failed for certain. */
+/** Nothing has been modified yet, so an error here is a definite failure. */
 async function readList(
   { key = null }: Invocation,
   leader: LeaderSeeker,
@@ -76,11 +75,11 @@ async function readList(
 
 interface Change {
   readonly to: readonly Json[];
-  /** Left out: nothing. */
+  /** The dequeued element, if any. */
   readonly taken?: Json;
 }
 
-/** Null: there is nothing to take. */
+/** Null for a dequeue from an empty queue. */
 function changeOf({ f, value }: Invocation, elements: readonly Json[]): Change | null {
   if (f === "enqueue") return { to: [...elements, value] };
   if (f !== "dequeue")
@@ -105,14 +104,14 @@ async function swap(
     if (failure === "precondition-failed") return "too-late";
     const isError = reply.type === "error";
     const end = isError ? completionOfErrorReply : completionOfMalformedReply;
-    return telling(end(reply, true), taken);
+    return withObserved(end(reply, true), taken);
   } catch (thrown) {
-    return telling(completionOfThrown(thrown, true), taken);
+    return withObserved(completionOfThrown(thrown, true), taken);
   }
 }
 
-/** A dequeue of which nobody knows whether it happened took this element, or none. */
-function telling(completion: Completion, taken: Json | undefined): Completion {
+/** Records which element an indeterminate dequeue may have removed. */
+function withObserved(completion: Completion, taken: Json | undefined): Completion {
   const isOpen = completion.type === "info" && taken !== undefined;
   return isOpen ? { ...completion, observed: taken } : completion;
 }

@@ -8,14 +8,13 @@ import { canonicalJson, type Json } from "../../harness/core/json.ts";
 import type { Completion } from "../../harness/core/op.ts";
 
 /**
- * The lists that the clients of one run made with a `write`, where a `cas` makes none: `create_if_not_exists` is known to
- * Maelstrom's services, and not to the programs that it tests. A second `write` could wipe out what is in the list by then, so
- * there is none, unless the first one has certainly failed.
+ * Creates each list with a `write` when `cas` cannot: Maelstrom's services support `create_if_not_exists`, but tested
+ * programs need not. A second `write` could erase elements, so it is sent only if the first definitely failed.
  */
 export class Creations {
   readonly #begun = new Map<string, Promise<Completion | null>>();
 
-  /** Null: the list is there, or may be there soon. */
+  /** Resolves to null if the list exists or may exist soon, and otherwise to the failure. */
   make(key: Json, leader: LeaderSeeker): Promise<Completion | null> {
     const name = canonicalJson(key);
     const creation = this.#begun.get(name) ?? this.#write(name, key, leader);

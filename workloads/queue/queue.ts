@@ -8,18 +8,17 @@ import type { Workload, WorkloadOptions } from "../workload.ts";
 import { openQueueClient } from "./client.ts";
 import { Creations } from "./creations.ts";
 
-/** See README.md of this folder. */
 export const queue: Workload = {
   name: "queue",
   aliases: [],
-  summary: "enqueues and dequeues, drained in the end; nothing is lost, comes twice, or overtakes",
+  summary: "enqueues and dequeues with a final drain: no element is lost, duplicated or reordered",
   requests: ["read", "cas"],
   generator: ({ seed, keyCount }) => clients(emitEach((n) => queueOp(seed, keyCount, n))),
   finalGenerator: ({ keyCount }) =>
     settled(keyCount, (key) =>
       untilEmpty({ f: "dequeue", key, value: null }, (taken) => taken !== null),
     ),
-  // What clients enqueued before is never negative, and an attempt that failed may yet have put its element in.
+  // Negative values are unused so far. Each attempt needs a new one, because an earlier attempt may have taken effect.
   demands: (client, { concurrency, keyCount }, attempt) =>
     Array.from({ length: keyCount }, (_, key) => key).flatMap((key) => [
       { f: "enqueue", key, value: -1 - client - concurrency * attempt },
@@ -32,7 +31,7 @@ export const queue: Workload = {
   checkers: (promised) => [queueChecker({ claimed: objectModelsIn(promised) })],
 };
 
-/** By the options of a run, which all its clients have in common. */
+/** One instance per run, keyed by the options object that all its clients share. */
 const creations = new WeakMap<WorkloadOptions, Creations>();
 
 function creationsOf(options: WorkloadOptions): Creations {
@@ -41,9 +40,9 @@ function creationsOf(options: WorkloadOptions): Creations {
   return known;
 }
 
-/** Half enqueues, each of an element of its own, and half dequeues. */
+/** Half enqueues of unique elements, and half dequeues. */
 function queueOp(seed: Seed, keyCount: number, n: number): OpTemplate {
-  const draw = random(seed, "queue", n);
-  const key = draw.below(keyCount);
-  return draw.chance(1, 2) ? { f: "enqueue", key, value: n } : { f: "dequeue", key, value: null };
+  const rng = random(seed, "queue", n);
+  const key = rng.below(keyCount);
+  return rng.chance(1, 2) ? { f: "enqueue", key, value: n } : { f: "dequeue", key, value: null };
 }

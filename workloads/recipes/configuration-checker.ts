@@ -13,29 +13,30 @@ import { opRef, type Text, text } from "../../harness/core/text.ts";
 
 const seenSchema = z.object({ version: z.number(), parts: z.array(z.json()) });
 
-interface Look {
+interface Read {
   readonly operation: Operation;
   readonly version: number;
   readonly parts: readonly unknown[];
 }
 
-/** A configuration of several parts is seen whole, nobody goes back to an earlier one, and all have the same in the end. */
+/** Checks that reads of a multi-part configuration are atomic and monotonic, and eventually agree. */
 export function configurationChecker(): Checker {
   return defineChecker({
     name: "configuration",
     anomalies: {
-      "torn-configuration": "A client saw parts of two configurations as one.",
-      "older-configuration": "A client saw an earlier configuration than before.",
-      "different-configurations": "When everything had settled, clients saw different ones.",
+      "torn-configuration": "A read returned a mix of two configurations.",
+      "older-configuration": "A client read an older configuration than it had read before.",
+      "different-configurations":
+        "After the settling period, clients read different configurations.",
     },
     violations: (history) => {
-      const looks = looksIn(history);
-      return [...looks.flatMap(torn), ...goingBack(looks), ...different(looks, history)];
+      const reads = readsIn(history);
+      return [...reads.flatMap(torn), ...goingBack(reads), ...different(reads, history)];
     },
   });
 }
 
-function looksIn({ operations }: History): readonly Look[] {
+function readsIn({ operations }: History): readonly Read[] {
   return operations.flatMap((operation) => {
     const { completion, invoke } = operation;
     if (invoke.f !== "read" || completion?.type !== "ok") return [];
@@ -44,35 +45,35 @@ function looksIn({ operations }: History): readonly Look[] {
   });
 }
 
-function torn({ operation, parts, version }: Look): readonly Violation[] {
+function torn({ operation, parts, version }: Read): readonly Violation[] {
   if (new Set(parts.map((part) => JSON.stringify(part))).size === 1) return [];
   const message = text`Version ${version} was seen as ${JSON.stringify(parts)}, at ${placeOf(operation)}`;
   return [{ anomaly: "torn-configuration", message, operations: [operation] }];
 }
 
-function goingBack(looks: readonly Look[]): readonly Violation[] {
-  const last = new Map<Process, Look>();
-  return looks.flatMap((look) => {
-    const { process } = look.operation.invoke;
+function goingBack(reads: readonly Read[]): readonly Violation[] {
+  const last = new Map<Process, Read>();
+  return reads.flatMap((read) => {
+    const { process } = read.operation.invoke;
     const before = last.get(process);
-    last.set(process, look);
-    if (before === undefined || before.version <= look.version) return [];
-    const message = text`Process ${process} saw version ${before.version} at ${placeOf(before.operation)}, and then version ${look.version} at ${placeOf(look.operation)}`;
+    last.set(process, read);
+    if (before === undefined || before.version <= read.version) return [];
+    const message = text`Process ${process} saw version ${before.version} at ${placeOf(before.operation)}, and then version ${read.version} at ${placeOf(read.operation)}`;
     return [
-      { anomaly: "older-configuration", message, operations: [before.operation, look.operation] },
+      { anomaly: "older-configuration", message, operations: [before.operation, read.operation] },
     ];
   });
 }
 
-function different(looks: readonly Look[], history: History): readonly Violation[] {
+function different(reads: readonly Read[], history: History): readonly Violation[] {
   const changes = history.operations.filter(({ invoke }) => invoke.f === "configure");
   const last = changes.at(-1);
   const lastNs = last?.completion?.time ?? last?.invoke.time ?? 0;
   const { settledNs } = restOf(healedAtNs(history), lastNs, SETTLE_MS);
-  const [first, ...others] = looks.filter(({ operation }) => operation.invoke.time >= settledNs);
-  const other = others.find((look) => textOf(look) !== textOf(first as Look));
+  const [first, ...others] = reads.filter(({ operation }) => operation.invoke.time >= settledNs);
+  const other = others.find((read) => textOf(read) !== textOf(first as Read));
   if (first === undefined || other === undefined) return [];
-  const message = text`In the end one client saw version ${first.version} at ${placeOf(first.operation)}, another one version ${other.version} at ${placeOf(other.operation)}`;
+  const message = text`After the settling period, one client saw version ${first.version} at ${placeOf(first.operation)}, and another saw version ${other.version} at ${placeOf(other.operation)}`;
   const operations = [first.operation, other.operation];
   return [{ anomaly: "different-configurations", message, operations }];
 }
@@ -81,6 +82,6 @@ function placeOf({ completion, invoke }: Operation): Text {
   return opRef((completion ?? invoke).index);
 }
 
-function textOf({ parts, version }: Look): string {
+function textOf({ parts, version }: Read): string {
   return canonicalJson([version, parts as string[]]);
 }

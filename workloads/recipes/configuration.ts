@@ -8,18 +8,17 @@ import type { Workload } from "../workload.ts";
 import { configurationChecker } from "./configuration-checker.ts";
 import { recipeClient, ZnodeClient } from "./znode-client.ts";
 
-/** Changed last with each configuration: its version is that of the whole. */
+/** Written with every update. Its version is the version of the whole configuration. */
 const READY = "/ready";
 const PARTS = ["/part-1", "/part-2", "/part-3"];
-/** So often a configuration may change while somebody reads it. */
-const MOST_TRIES = 4;
+/** The maximum number of attempts of a read during which the configuration keeps changing. */
+const MAX_ATTEMPTS = 4;
 
-/** See README.md of this folder. */
 export const configuration: Workload = {
   name: "configuration",
   aliases: [],
   summary:
-    "settings in several znodes, changed together: all see them whole, and the same in the end",
+    "a configuration in several znodes: reads are atomic and monotonic, and eventually agree",
   requests: ["get", "multi"],
   generator: ({ seed }) =>
     clients(
@@ -43,38 +42,38 @@ function openConfigurationClient(
   session: Session,
   home: string,
   timeoutMs: number,
-  draw: Random,
+  rng: Random,
 ): Client {
   const znodes = new ZnodeClient(session, home, timeoutMs);
   return recipeClient(
     session,
     home,
     (f) => f === "configure",
-    ({ f, value }) => (f === "read" ? read(znodes) : configure(znodes, value, draw)),
+    ({ f, value }) => (f === "read" ? read(znodes) : configure(znodes, value, rng)),
   );
 }
 
-/** Nothing is changed unless the version is still the one that was seen; in what order the parts come makes no difference. */
-async function configure(znodes: ZnodeClient, data: Json, draw: Random): Promise<Completion> {
+/** The `multi` is atomic and conditional on the version that was read, so the order of its parts must not matter. */
+async function configure(znodes: ZnodeClient, data: Json, rng: Random): Promise<Completion> {
   const { refusal, reply } = await znodes.try({ type: "get", path: READY });
   const parts = PARTS.map((path) => ({ op: "write", path, data }));
   const ready =
     refusal === null
       ? { op: "set", path: READY, data, version: reply.version ?? null }
       : { op: "create", path: READY, data };
-  const operations = draw.shuffle([...parts, ready]);
+  const operations = rng.shuffle([...parts, ready]);
   const done = await znodes.try({ type: "multi", operations });
   return done.refusal === null ? { type: "ok" } : { type: "fail", error: done.refusal };
 }
 
 /**
- * ZooKeeper paper, section 2.3: who watches for the next configuration while it reads this one is told of that before it sees any
- * part of it, and begins again.
+ * ZooKeeper paper, section 2.3: a reader that watches the ready znode is notified of a new configuration before it sees
+ * any part of it, and then starts over.
  */
 async function read(znodes: ZnodeClient): Promise<Completion> {
-  for (let tries = 0; tries < MOST_TRIES; tries++) {
+  for (let tries = 0; tries < MAX_ATTEMPTS; tries++) {
     const ready = await znodes.try({ type: "get", path: READY, watch: true });
-    // What had changed before that was read is in it.
+    // This read already reflects all earlier changes.
     znodes.changed.clear();
     if (ready.refusal !== null) return { type: "ok", value: null };
     const parts: Json[] = [];
@@ -83,5 +82,5 @@ async function read(znodes: ZnodeClient): Promise<Completion> {
     if (!znodes.changed.has(READY))
       return { type: "ok", value: { version: ready.reply.version ?? 0, parts } };
   }
-  return { type: "fail", error: "it changed again and again" };
+  return { type: "fail", error: "the configuration changed during every attempt" };
 }

@@ -6,33 +6,33 @@ import { NS_PER_MS, type TimeNs } from "../../harness/core/ids.ts";
 import { opRef, text } from "../../harness/core/text.ts";
 
 /**
- * Whoever looks at a group may see how it was, but never goes back behind what it did itself; and who has left or fallen silent is
- * gone in the end.
+ * A membership read may be stale, but must reflect the client's own leaves. A member that has left or become inactive
+ * must eventually disappear.
  */
 export function groupChecker(): Checker {
   return defineChecker({
     name: "group",
     anomalies: {
-      "ghost-member": "Somebody was a member still, long after they had left or fallen silent.",
+      "ghost-member": "A member was still listed long after it had left or become inactive.",
       "own-leave-unseen": "A client saw itself as a member after it had left.",
-      "unknown-member": "Somebody was a member who never joined.",
+      "unknown-member": "The group listed a member that never joined.",
     },
     violations: (history) => {
       const group = groupIn(history);
-      return history.operations.flatMap((look) =>
-        namesIn(look).flatMap((name) => wrongMember(name, look, group) ?? []),
+      return history.operations.flatMap((read) =>
+        namesIn(read).flatMap((name) => wrongMember(name, read, group) ?? []),
       );
     },
   });
 }
 
 interface Group {
-  /** By name, where the client was told that it had joined. */
+  /** The successful joins, by member name. */
   readonly joined: ReadonlyMap<string, Operation>;
   readonly left: ReadonlyMap<string, Operation>;
-  /** Joins of which nobody knows whether, and as whom. */
+  /** Unacknowledged joins, whose member names are unknown. */
   readonly open: readonly Operation[];
-  /** When the client of this operation did anything for the last time. */
+  /** The time of the last activity of this operation's client. */
   readonly lastNs: (by: Operation) => TimeNs;
   readonly healedNs: TimeNs;
 }
@@ -64,26 +64,30 @@ function namesIn({ completion, invoke }: Operation): readonly string[] {
   return Array.isArray(completion.value) ? completion.value.map(String) : [];
 }
 
-function wrongMember(name: string, look: Operation, group: Group): Violation | null {
-  const { completion, invoke } = look;
-  const tell = (anomaly: string, why: string, other: Operation | undefined): Violation => ({
+function wrongMember(name: string, read: Operation, group: Group): Violation | null {
+  const { completion, invoke } = read;
+  const violation = (anomaly: string, why: string, other: Operation | undefined): Violation => ({
     anomaly,
     message: text`${name} was a member at ${opRef((completion ?? invoke).index)}, ${why}`,
-    operations: other === undefined ? [look] : [other, look],
+    operations: other === undefined ? [read] : [other, read],
   });
   const { healedNs, joined, lastNs, left, open } = group;
   const leave = left.get(name);
-  const isOver = leave?.completion && leave.completion.index < invoke.index;
-  if (isOver && leave.invoke.process === invoke.process)
-    return tell("own-leave-unseen", "after its own client had taken it away", leave);
+  const hasLeft = leave?.completion && leave.completion.index < invoke.index;
+  if (hasLeft && leave.invoke.process === invoke.process)
+    return violation("own-leave-unseen", "after the same client had removed it", leave);
   const join = joined.get(name);
-  const suspects =
+  const candidates =
     join === undefined ? open.filter((it) => it.invoke.index < invoke.index) : [join];
-  if (suspects.length === 0)
-    return tell("unknown-member", "and nobody had joined as that", undefined);
-  const goneNs = isOver
+  if (candidates.length === 0)
+    return violation("unknown-member", "but no client had joined under that name", undefined);
+  const goneNs = hasLeft
     ? (leave.completion?.time ?? 0)
-    : suspects.reduce((last, by) => Math.max(last, lastNs(by)), 0);
+    : candidates.reduce((last, by) => Math.max(last, lastNs(by)), 0);
   if (invoke.time - Math.max(goneNs, healedNs) < SETTLE_MS * NS_PER_MS) return null;
-  return tell("ghost-member", `${SETTLE_MS} ms and more after it had left or fallen silent`, join);
+  return violation(
+    "ghost-member",
+    `at least ${SETTLE_MS} ms after it had left or become inactive`,
+    join,
+  );
 }

@@ -7,23 +7,23 @@ import { groupChecker } from "./group-checker.ts";
 import { recipeClient, ZnodeClient } from "./znode-client.ts";
 
 const GROUP = "/group";
-const DEEDS = ["join", "join", "leave", "members", "members"] as const;
+const OPERATIONS = ["join", "join", "leave", "members", "members"] as const;
 
-/** See README.md of this folder. */
 export const group: Workload = {
   name: "group",
   aliases: [],
-  summary: "who is there: clients join and leave a group, and who falls silent is gone in the end",
+  summary:
+    "group membership on ephemeral znodes: members that leave or go idle eventually disappear",
   requests: ["connect", "create", "children", "delete"],
   generator: ({ seed }) =>
-    clients(emitEach((n) => ({ f: random(seed, "group", n).pick(DEEDS), value: null }))),
+    clients(emitEach((n) => ({ f: random(seed, "group", n).pick(OPERATIONS), value: null }))),
   finalGenerator: () => settled(1, () => untilOk(emit({ f: "members", value: null }))),
   demands: () => ["join", "members", "leave"].map((f) => ({ f, value: null })),
   openClient: (session, home, { callTimeoutMs }) => openGroupClient(session, home, callTimeoutMs),
   checkers: () => [groupChecker()],
 };
 
-/** A member is an ephemeral znode. Who joins twice is a member twice. */
+/** Each member is an ephemeral znode. A client that joins twice has two members. */
 function openGroupClient(session: Session, home: string, timeoutMs: number): Client {
   const znodes = new ZnodeClient(session, home, timeoutMs);
   const own: string[] = [];
@@ -43,7 +43,7 @@ function openGroupClient(session: Session, home: string, timeoutMs: number): Cli
       }
       const path = own.pop();
       if (path === undefined) return { type: "fail", error: "not-a-member" };
-      // It may be gone already, with its session.
+      // The znode may already have expired with its session.
       await znodes.try({ type: "delete", path });
       return { type: "ok", value: path };
     },

@@ -5,35 +5,36 @@ import { lock } from "../lock/lock.ts";
 import type { Workload } from "../workload.ts";
 import { Refused, ZnodeClient } from "./znode-client.ts";
 
-/** So often somebody else may be before a client that waits. */
-const MOST_WAITS = 2;
+/** The maximum number of times that a client waits for its predecessor. */
+const MAX_WAITS = 2;
 
-/** See README.md of this folder. */
 export const smallestNode: Workload = {
   ...lock,
   name: "smallest-node",
-  summary: "the workload lock on znodes: whose sequential znode is the smallest holds the lock",
+  summary:
+    "the lock workload on znodes: the client with the lowest sequential znode holds the lock",
   requests: ["connect", "create", "children", "await", "delete"],
   openClient: (session, home, options) =>
     lock.openClient(withRecipe(session, options.callTimeoutMs), home, options),
 };
 
-/** A line on which `acquire` and `release` are understood: each is several requests on the one below. */
-function withRecipe(line: Session, timeoutMs: number): Session {
+/** Wraps a session so that `acquire` and `release` each become several znode requests. */
+function withRecipe(session: Session, timeoutMs: number): Session {
   const held = new Map<string, string>();
   let znodes: ZnodeClient | null = null;
   return {
-    id: line.id,
-    close: () => line.close(),
+    id: session.id,
+    close: () => session.close(),
     async call(node, { key = null, type }) {
-      znodes ??= new ZnodeClient(line, node, timeoutMs);
+      znodes ??= new ZnodeClient(session, node, timeoutMs);
       const name = canonicalJson(key);
       try {
         if (type === "release") return await release(znodes, held.get(name));
         const own = await acquire(znodes, `/lock-${encodeURIComponent(name)}`);
-        if (own === null) return { type: "error", code: 22, text: "others are before this client" };
+        if (own === null)
+          return { type: "error", code: 22, text: "other clients are ahead in the lock queue" };
         held.set(name, own);
-        // Numbers go up, and the smallest goes first: so they are tokens.
+        // Sequence numbers increase and the lowest holds the lock, so they serve as fencing tokens.
         return { type: "acquire_ok", token: Number(own.slice(own.lastIndexOf("-") + 1)) };
       } catch (thrown) {
         znodes.abandon();
@@ -44,7 +45,7 @@ function withRecipe(line: Session, timeoutMs: number): Session {
   };
 }
 
-/** ZooKeeper's recipe for locks: each waits for the one right before it, so that nobody wakes up in vain. */
+/** ZooKeeper's lock recipe: each client waits only for its predecessor, which avoids a thundering herd. */
 async function acquire(znodes: ZnodeClient, parent: string): Promise<string | null> {
   const own = await znodes.createOwn(parent);
   for (let waits = 0; ; waits++) {
@@ -53,7 +54,7 @@ async function acquire(znodes: ZnodeClient, parent: string): Promise<string | nu
     const place = queue.indexOf(own);
     if (place === 0) return own;
     if (place < 0) return null;
-    if (waits === MOST_WAITS) break;
+    if (waits === MAX_WAITS) break;
     await znodes.try({ type: "await", path: queue[place - 1] as string });
   }
   await znodes.try({ type: "delete", path: own });

@@ -8,10 +8,10 @@ import type { NodeId } from "../../harness/core/ids.ts";
 import type { Completion, Invocation } from "../../harness/core/op.ts";
 import type { Body } from "../../harness/node/message.ts";
 
-/** Why a request was refused in a way that recipes count on. */
+/** The errors that recipes expect and handle. */
 const EXPECTED = ["key-does-not-exist", "precondition-failed", "key-already-exists"];
 
-/** The service refused what it should not have, or cannot serve now: the recipe ends. */
+/** An unexpected error reply, which aborts the recipe. */
 export class Refused extends Error {
   readonly reply: Body;
 
@@ -21,25 +21,29 @@ export class Refused extends Error {
   }
 }
 
-/** What a client says to a service of znodes, under a session that goes on as long as it speaks. */
+/** A client of a znode service. Its session stays alive as long as it sends requests. */
 export class ZnodeClient {
-  readonly #line: Session;
+  readonly #connection: Session;
   readonly #home: NodeId;
   readonly #timeoutMs: number;
   #session: number | null = null;
-  /** Watched znodes that have changed since they were looked at. */
+  /** Watched znodes that have changed since they were read. */
   readonly changed = new Set<string>();
 
-  constructor(line: Session, home: NodeId, timeoutMs: number) {
-    this.#line = line;
+  constructor(connection: Session, home: NodeId, timeoutMs: number) {
+    this.#connection = connection;
     this.#home = home;
     this.#timeoutMs = timeoutMs;
   }
 
-  /** Null, or why it was refused. @throws what ends a recipe. */
+  /** `refusal` is the name of an expected error, or null. @throws Refused for any other error. */
   async try(request: Body): Promise<{ readonly reply: Body; readonly refusal: string | null }> {
     const session = this.#session === null ? {} : { session: this.#session };
-    const reply = await this.#line.call(this.#home, { ...request, ...session }, this.#timeoutMs);
+    const reply = await this.#connection.call(
+      this.#home,
+      { ...request, ...session },
+      this.#timeoutMs,
+    );
     for (const path of Array.isArray(reply.changed) ? reply.changed : [])
       this.changed.add(String(path));
     if (reply.type !== "error") return { reply, refusal: null };
@@ -48,16 +52,16 @@ export class ZnodeClient {
     throw new Refused(reply);
   }
 
-  /** The same for what cannot be refused. */
+  /** Like `try`, but throws on every error. */
   async ask(request: Body): Promise<Body> {
     const { refusal, reply } = await this.try(request);
     if (refusal !== null) throw new Refused(reply);
     return reply;
   }
 
-  /** Creates a znode that goes with this client, below `parent`, and gives its path. */
+  /** Creates an ephemeral, sequential znode under `parent`, and returns its path. */
   async createOwn(parent: string): Promise<string> {
-    // Whoever comes first makes the parent.
+    // The first client to get here creates the parent.
     await this.try({ type: "create", path: parent });
     for (let hasTried = false; ; hasTried = true) {
       this.#session ??= Number((await this.ask({ type: "connect" })).session);
@@ -65,19 +69,19 @@ export class ZnodeClient {
       const own = { type: "create", path, ephemeral: true, sequential: true };
       const { refusal, reply } = await this.try(own);
       if (refusal === null) return String(reply.path);
-      // It was silent for too long, and its session has ended.
+      // The session expired because the client was idle for too long.
       this.#session = null;
       if (hasTried) throw new Refused(reply);
     }
   }
 
-  /** What belongs to this client goes soon, as it never speaks for that session again. */
+  /** Stops using the session, so that it expires along with its ephemeral znodes. */
   abandon(): void {
     this.#session = null;
   }
 }
 
-/** @param changesState whether `invoke` may have done something though it did not end. */
+/** @param changesState whether an operation may have taken effect although it did not complete. */
 export function recipeClient(
   { close }: Pick<Session, "close">,
   home: NodeId,

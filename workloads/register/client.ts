@@ -13,8 +13,8 @@ import type { Completion, Invocation } from "../../harness/core/op.ts";
 import type { Body } from "../../harness/node/message.ts";
 
 /**
- * Speaks Maelstrom's lin-kv: `read`, `write`, `cas`. A node that refuses for certain and names a `leader` is taken at
- * its word, and the leader asked instead.
+ * A client for Maelstrom's lin-kv: `read`, `write` and `cas`. If a definite error names a `leader`, the client retries
+ * at that node.
  */
 export function openRegisterClient(options: LeaderSeekerOptions): Client {
   return {
@@ -37,7 +37,7 @@ async function invoke(op: Invocation, options: LeaderSeekerOptions): Promise<Com
   }
 }
 
-/** @param completion one that nobody else has. */
+/** @param completion is mutated, so it must not be shared. */
 function from(node: NodeId, completion: Writable<Completion>): Completion {
   completion.node = node;
   return completion;
@@ -68,7 +68,7 @@ function completionOf(op: Invocation, reply: Body, changesState: boolean): Compl
   return completionOfMalformedReply(reply, changesState);
 }
 
-/** A key that does not exist reads as null; a cas that found something else is a read of what it found. */
+/** A missing key reads as null. A failed cas counts as a read of the value that it found. */
 function completionOfError(op: Invocation, reply: Body, changesState: boolean): Completion {
   const { name } = errorMeaning(reply.code);
   const isMissing = name === "key-does-not-exist";

@@ -18,24 +18,24 @@ export interface RegisterMix {
   /** Null: each value is written once. */
   readonly valueCount: number | null;
   /**
-   * Whether clients of odd number only read; left out: none does. A client that wrote to a deposed leader waits for an
-   * answer; one that reads goes on, and is the one to whom old values are told.
+   * Whether odd-numbered clients only read. A writer blocks on a deposed leader, but a reader continues and can observe
+   * its stale values. Default: false.
    */
   readonly readers?: boolean;
   /**
-   * Whether keys take turns: `keyCount` of them are in use, and as many as {@link keysInAll} says are read. What went wrong with one
-   * that rests is not covered by new values until somebody sees it. Many reads ask for what was changed last instead: only there
-   * can a value be stale, or lost. Left out: all are in use.
+   * Whether writes rotate through groups of `keyCount` keys, while reads cover all {@link keysInAll} keys. A wrong
+   * value in an idle key is then read before it is overwritten. Many reads target the most recently changed keys, where
+   * values can be stale or lost. Default: false.
    */
   readonly turns?: boolean;
 }
 
 const TURNS = 4;
-/** So few that the last value of a key is often one of the first ones of its turn. */
-const OPERATIONS_A_KEY = 10;
+/** Small, so that the last value of a key is often one of the first written in its turn. */
+const OPERATIONS_PER_KEY = 10;
 const LAST_CHANGES = 3;
 
-/** How many keys there are when `keyCount` are in use at a time. Who wants a single one gets it. */
+/** The total number of keys when `keyCount` are active at a time. A single key never rotates. */
 export function keysInAll({
   keyCount,
   turns = false,
@@ -44,8 +44,8 @@ export function keysInAll({
 }
 
 /**
- * Half reads, a quarter writes, a quarter cas, endless. A cas expects the value last seen
- * in its key: a blind guess among unique values would never succeed.
+ * An infinite stream of 50% reads, 25% writes and 25% cas. A cas expects the value last seen in its key, because a
+ * random guess among unique values would never succeed.
  */
 export function registerOps(mix: RegisterMix): Generator {
   return new RegisterOps(
@@ -56,8 +56,8 @@ export function registerOps(mix: RegisterMix): Generator {
   );
 }
 
-/** What the next operation will be, but for what a cas expects. */
-interface Draw {
+/** The random choices for the next operation. */
+interface Choice {
   readonly key: number;
   readonly value: number;
   readonly kind: number;
@@ -68,30 +68,30 @@ class RegisterOps implements Generator {
   readonly #count: number;
   /** By key. */
   readonly #lastSeen: PersistentList<Json>;
-  /** Keys of the last changes that were seen, where keys take turns. */
+  /** The most recently changed keys, if keys rotate. */
   readonly #changed: readonly number[];
-  /** Made when it is first asked for. */
-  #draw: Draw | null;
+  /** Computed lazily. */
+  #choice: Choice | null;
 
   constructor(
     mix: RegisterMix,
     count: number,
     lastSeen: PersistentList<Json>,
     changed: readonly number[],
-    draw: Draw | null = null,
+    draw: Choice | null = null,
   ) {
     this.#mix = mix;
     this.#count = count;
     this.#lastSeen = lastSeen;
     this.#changed = changed;
-    this.#draw = draw;
+    this.#choice = draw;
   }
 
   next(context: Context): Next {
     const thread = context.pickFree();
     if (thread === null) return pendingUntilEvent(this);
-    this.#draw ??= drawOp(this.#mix, this.#count);
-    const { key, value, kind } = this.#draw;
+    this.#choice ??= chooseOp(this.#mix, this.#count);
+    const { key, value, kind } = this.#choice;
     const isReader = this.#mix.readers === true && Number(thread) % 2 === 1;
     const looksBack = kind === 1 || (isReader && kind > 0);
     const changed = looksBack ? this.#changed[this.#count % LAST_CHANGES] : undefined;
@@ -115,7 +115,7 @@ class RegisterOps implements Generator {
       this.#count,
       this.#lastSeen.with(key, seen),
       changed,
-      this.#draw,
+      this.#choice,
     );
   }
 
@@ -128,7 +128,7 @@ class RegisterOps implements Generator {
   }
 }
 
-function drawOp(mix: RegisterMix, count: number): Draw {
+function chooseOp(mix: RegisterMix, count: number): Choice {
   const { keyCount, seed, valueCount } = mix;
   const draw = random(seed, "op", count);
   const inUse = draw.below(keyCount);
@@ -137,6 +137,6 @@ function drawOp(mix: RegisterMix, count: number): Draw {
   const all = keysInAll(mix);
   if (all === keyCount) return { key: inUse, value, kind };
   if (kind === 0) return { key: draw.below(all), value, kind };
-  const turn = Math.floor(count / (OPERATIONS_A_KEY * keyCount));
+  const turn = Math.floor(count / (OPERATIONS_PER_KEY * keyCount));
   return { key: (turn * keyCount + inUse) % all, value, kind };
 }

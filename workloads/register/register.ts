@@ -14,15 +14,14 @@ import type { Workload } from "../workload.ts";
 import { openRegisterClient } from "./client.ts";
 import { keysInAll, registerOps } from "./generator.ts";
 
-/** Between two final reads, so that a cluster that refuses at once is not flooded. */
+/** The delay between final reads, to avoid flooding a cluster that fails fast. */
 const FINAL_READ_INTERVAL_MS = 5;
 
-/** See README.md of this folder. */
 export const register: Workload = {
   name: "register",
   aliases: ["lin-kv"],
   summary:
-    "reads, writes and compare-and-set on independent keys; linearizable, unless less is promised",
+    "reads, writes and compare-and-set on independent keys: linearizable, unless the system claims less",
   requests: ["read", "write", "cas"],
   generator: ({ seed, keyCount, valueCount, readers = false, turns = false }) =>
     clients(registerOps({ seed, keyCount, valueCount, readers, turns })),
@@ -32,7 +31,7 @@ export const register: Workload = {
     );
     return delay(FINAL_READ_INTERVAL_MS, clients(eachThread(reads)));
   },
-  // What clients wrote before is never negative.
+  // Negative values cannot collide with earlier writes.
   demands: (client, { keyCount }) =>
     Array.from({ length: keyCount }, (_, key) => key).flatMap((key) => [
       { f: "read", key, value: null },
@@ -52,7 +51,7 @@ export const register: Workload = {
   ],
 };
 
-/** So the workload's own promise is, where nobody promises less. */
+/** Linearizability is the default, unless the system claims only weaker models. */
 function mustBeLinearizable(claimed: readonly PromisedModel[] | null): boolean {
   const models = objectModelsIn(claimed) ?? [];
   return models.length === 0 || models.includes("linearizable");

@@ -4,25 +4,25 @@ import { ISOLATION_MODELS } from "../../harness/checkers/transactions/levels/iso
 import { modelsImpliedBy } from "../../harness/checkers/transactions/models.ts";
 import type { TransactionModel } from "../../harness/core/consistency.ts";
 
-/** What runs tell of every history, promised or not. */
+/** Models that every run reports on, whether or not they are claimed. */
 const MEASURED: readonly TransactionModel[] = ["read-atomic", "causal-cerone"];
 
-/** Of registers it decides more than Adya's: reads of one transaction must not go back. */
+/** For registers, the `isolation` checker is stricter than Adya: reads within a transaction must be monotonic. */
 const STRONGER_THAN_ITS_NAME: readonly TransactionModel[] = ["read-committed"];
 
 /**
- * Decides read atomic and causal consistency, which no cycle of single dependencies shows, and whatever else is promised and can
- * be decided. What stronger models imply is judged without sessions, which they need not keep. Invalid when a model is certainly broken that is promised, or that a promised one implies; what could not be
- * decided accuses nobody.
+ * Decides read atomic and causal consistency, which no cycle of single dependencies shows, and any other claimed model
+ * that can be decided. Sessions are ignored, because stronger models need not preserve them. The result is invalid only
+ * if a claimed or implied model is definitely violated.
  */
-export function decidedModels(promised: readonly TransactionModel[]): Checker {
-  const asked = ISOLATION_MODELS.filter(
+export function decidedModels(claimed: readonly TransactionModel[]): Checker {
+  const requested = ISOLATION_MODELS.filter(
     (model) =>
       MEASURED.includes(model) ||
-      (promised.includes(model) && !STRONGER_THAN_ITS_NAME.includes(model)),
+      (claimed.includes(model) && !STRONGER_THAN_ITS_NAME.includes(model)),
   );
-  const binding = new Set(promised.flatMap((model) => [model, ...modelsImpliedBy(model)]));
-  const inner = isolation({ initial: null, consistencyModels: asked, hasSessions: false });
+  const binding = new Set(claimed.flatMap((model) => [model, ...modelsImpliedBy(model)]));
+  const inner = isolation({ initial: null, consistencyModels: requested, hasSessions: false });
   return {
     ...inner,
     async check(history, budget) {

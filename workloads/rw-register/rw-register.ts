@@ -12,16 +12,15 @@ import { decidedModels } from "./decided-models.ts";
 
 const BY_DEFAULT: readonly TransactionModel[] = ["strict-serializable"];
 
-/** See README.md of this folder. */
 export const rwRegister: Workload = {
   name: "rw-register",
   aliases: ["txn-rw-register"],
-  summary: "transactions that write registers and read them; judged as Elle does, with proofs",
+  summary: "transactions that write and read registers, checked for dependency cycles as in Elle",
   requests: ["txn"],
   generator: ({ seed, keyCount, readers = false, transactions = DEFAULT_TRANSACTION_SHAPE }) =>
     clients(transactionOps({ ...transactions, seed, keyCount, readers, writer: "w" })),
   finalGenerator: ({ keyCount }) => everybodyReads(keyCount),
-  // Attempts are repeated, and a value that is written again would be written twice.
+  // Only reads: these operations are retried, and a retried write would no longer be unique.
   demands: (_client, { keyCount }) => [readAll(keyCount)],
   lookInstead: readsInstead,
   openClient: (session, home, { callTimeoutMs }) =>

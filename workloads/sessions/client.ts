@@ -13,7 +13,7 @@ import type { Completion, Invocation } from "../../harness/core/op.ts";
 import { random, type Seed } from "../../harness/core/random.ts";
 import type { Body } from "../../harness/node/message.ts";
 
-/** So many operations a client that wanders does at one node, at least and at most. */
+/** The range of the number of operations that a roaming client sends to one node. */
 const SHORTEST_STAY = 2;
 const LONGEST_STAY = 6;
 
@@ -23,49 +23,48 @@ interface SessionsClientOptions {
   readonly nodes: readonly NodeId[];
   readonly callTimeoutMs: number;
   readonly seed: Seed;
-  /** Whether it goes home from a node that does not answer: to wait there would look like a stall of those that do. */
+  /** Whether the client returns to its home node after a timeout, so that a down node does not look like a stall. */
   readonly fleesSilence?: boolean;
 }
 
-/** What the last answer said of how much this client has seen, for whom it asks next; null: no answer did. */
+/** The `seen` field of the last reply that had one. It is sent with the next request. */
 interface Seen {
   last: Json | null;
 }
 
 /**
- * Reads and writes. Half of the clients speak to their home node alone; the others begin there and go on to another node
- * every few operations, as clients behind a load balancer do. A hint to another node is never followed: who answers is
- * part of what is tested.
+ * Half of the clients use only their home node. The others start there and switch nodes every few operations, as behind
+ * a load balancer. Redirects are never followed, because the choice of node is part of the test.
  */
 export function openSessionsClient(options: SessionsClientOptions): Client {
-  const nodeOf = wayThrough(options);
+  const nodeOf = nodePicker(options);
   const seen: Seen = { last: null };
-  let isFleeing = false;
+  let shouldGoHome = false;
   return {
     async invoke(op) {
-      const completion = await invoke(op, nodeOf(isFleeing), seen, options);
-      isFleeing = options.fleesSilence === true && completion.error === "timeout";
+      const completion = await invoke(op, nodeOf(shouldGoHome), seen, options);
+      shouldGoHome = options.fleesSilence === true && completion.error === "timeout";
       return completion;
     },
     close: () => options.session.close(),
   };
 }
 
-/** Answers at each call which node to speak to. */
-function wayThrough({
+/** Returns a function that picks the node for each request. */
+function nodePicker({
   session,
   home,
   nodes,
   seed,
-}: SessionsClientOptions): (isFleeing: boolean) => NodeId {
-  const draw = random(seed, "wandering", session.id);
-  if (!draw.chance(1, 2)) return () => home;
+}: SessionsClientOptions): (shouldGoHome: boolean) => NodeId {
+  const rng = random(seed, "wandering", session.id);
+  if (!rng.chance(1, 2)) return () => home;
   let node = home;
-  let staysFor = draw.between(SHORTEST_STAY, LONGEST_STAY);
-  return (isFleeing) => {
-    if (staysFor === 0 || isFleeing) {
-      node = isFleeing ? home : draw.pick(nodes);
-      staysFor = draw.between(SHORTEST_STAY, LONGEST_STAY);
+  let staysFor = rng.between(SHORTEST_STAY, LONGEST_STAY);
+  return (shouldGoHome) => {
+    if (staysFor === 0 || shouldGoHome) {
+      node = shouldGoHome ? home : rng.pick(nodes);
+      staysFor = rng.between(SHORTEST_STAY, LONGEST_STAY);
     }
     staysFor--;
     return node;
@@ -81,8 +80,8 @@ async function invoke(
   const changesState = op.f === "write";
   const request = requestOf(op);
   try {
-    const asked = seen.last === null ? request : { ...request, seen: seen.last };
-    const reply = await session.call(node, asked, callTimeoutMs);
+    const withSeen = seen.last === null ? request : { ...request, seen: seen.last };
+    const reply = await session.call(node, withSeen, callTimeoutMs);
     seen.last = reply.seen ?? seen.last;
     return { ...completionOf(op, reply), node };
   } catch (thrown) {

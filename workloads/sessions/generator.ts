@@ -12,15 +12,15 @@ export interface SessionsMix {
   readonly keyCount: number;
 }
 
-/** So many operations of one client belong together. */
+/** The number of consecutive operations of one client that form a pattern. */
 const EPISODE_LENGTH = 4;
 
-/** What a client does with neighbouring keys. `step` counts from 0; the key is that many after the first one. */
+/** A pattern of operations on adjacent keys. `step` starts at 0, and `keyOffset` is relative to the first key. */
 type Episode = (step: number) => { readonly f: "read" | "write"; readonly keyOffset: number };
 
 /**
- * Shapes in which broken guarantees show: writers go up the keys and readers come down, so that a reader who has seen
- * the later write must see the earlier one; clients look at what they wrote themselves; and they hand on what they read.
+ * Patterns that expose violations. Writers ascend the keys and readers descend, so a reader that sees a later write
+ * must then see the earlier one. Clients also read their own writes, and write after reading.
  */
 const EPISODES: readonly Episode[] = [
   (step) => ({ f: "write", keyOffset: step }),
@@ -30,7 +30,7 @@ const EPISODES: readonly Episode[] = [
   (step) => ({ f: step % 2 === 0 ? "read" : "write", keyOffset: step }),
 ];
 
-/** Reads and writes on keys 0 up to `keyCount`, endless. Each value is written once. */
+/** An infinite stream of reads and writes on `keyCount` keys. Written values are unique. */
 export function sessionOps(mix: SessionsMix): Generator {
   return new SessionOps(mix, 0, new Map());
 }
@@ -38,7 +38,7 @@ export function sessionOps(mix: SessionsMix): Generator {
 class SessionOps implements Generator {
   readonly #mix: SessionsMix;
   readonly #count: number;
-  /** How many operations each thread was given. */
+  /** The number of operations generated for each thread. */
   readonly #counts: ReadonlyMap<ThreadId, number>;
 
   constructor(mix: SessionsMix, count: number, counts: ReadonlyMap<ThreadId, number>) {
@@ -65,9 +65,9 @@ class SessionOps implements Generator {
 
   #template(thread: ThreadId, own: number): Required<OpTemplate> {
     const { seed, keyCount } = this.#mix;
-    const draw = random(seed, "episode", thread, Math.floor(own / EPISODE_LENGTH));
-    const firstKey = draw.below(keyCount);
-    const { f, keyOffset } = draw.pick(EPISODES)(own % EPISODE_LENGTH);
+    const rng = random(seed, "episode", thread, Math.floor(own / EPISODE_LENGTH));
+    const firstKey = rng.below(keyCount);
+    const { f, keyOffset } = rng.pick(EPISODES)(own % EPISODE_LENGTH);
     const key = (firstKey + keyOffset) % keyCount;
     return { f, key, value: f === "write" ? this.#count + 1 : null };
   }

@@ -7,15 +7,14 @@ import type { Workload } from "../workload.ts";
 import { openSessionsClient } from "./client.ts";
 import { sessionOps } from "./generator.ts";
 
-/** See README.md of this folder. */
 export const sessions: Workload = {
   name: "sessions",
   aliases: [],
-  summary: "reads and writes of clients that go through several keys; judged by the whole ladder",
+  summary: "reads and writes across several keys, checked against the whole consistency hierarchy",
   requests: ["read", "write"],
   generator: ({ seed, keyCount }) => clients(sessionOps({ seed, keyCount })),
   finalGenerator: ({ keyCount }) => settledReads(keyCount),
-  // What clients wrote before is never negative, and an attempt that failed may yet have written its value.
+  // Negative values are unused so far. Each attempt needs a new one, because an earlier attempt may have taken effect.
   demands: (client, { concurrency, keyCount }, attempt) =>
     Array.from({ length: keyCount }, (_, key) => key).flatMap((key) => [
       { f: "write", key, value: -1 - client - concurrency * attempt },

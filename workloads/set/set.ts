@@ -8,16 +8,14 @@ import { openAddReadClient } from "../add-and-read/client.ts";
 import { settledReads } from "../final-reads/settled-reads.ts";
 import type { Workload } from "../workload.ts";
 
-/** See README.md of this folder. */
 export const set: Workload = {
   name: "set",
   aliases: [],
-  summary:
-    "adds to sets and reads of them; what was acknowledged must stay, and be there in the end",
+  summary: "adds and reads on sets: every acknowledged element is in the final reads",
   requests: ["read", "add"],
   generator: ({ seed, keyCount }) => clients(emitEach((n) => setOp(seed, keyCount, n))),
   finalGenerator: ({ keyCount }) => settledReads(keyCount),
-  // What clients added before is never negative.
+  // Negative values cannot collide with earlier adds.
   demands: (client, { keyCount }) =>
     Array.from({ length: keyCount }, (_, key) => key).flatMap((key) => [
       { f: "add", key, value: -1 - client },
@@ -40,9 +38,9 @@ export const set: Workload = {
   },
 };
 
-/** Half adds, each of an element of its own, and half reads. */
+/** Half adds of unique elements, and half reads. */
 function setOp(seed: Seed, keyCount: number, n: number): OpTemplate {
-  const draw = random(seed, "set", n);
-  const key = draw.below(keyCount);
-  return draw.chance(1, 2) ? { f: "add", key, value: n } : { f: "read", key, value: null };
+  const rng = random(seed, "set", n);
+  const key = rng.below(keyCount);
+  return rng.chance(1, 2) ? { f: "add", key, value: n } : { f: "read", key, value: null };
 }

@@ -10,8 +10,9 @@ import { type SiblingKey, siblingKeys } from "./key-history.ts";
 const BYTES_A_MB = 1_048_576;
 
 /**
- * Every acknowledged write is in what is read later, or something is that has seen it: later means at the end, and sooner
- * where the system claims it. What was overwritten never comes back, and all clients read the same at the end. Of a system that claims no convergence, the end is not judged.
+ * A final read must return every acknowledged write, or a write that observed it. Stronger claims apply this to earlier
+ * reads too. Overwritten values must not reappear, and all clients must agree at the end. If the system does not claim
+ * convergence, the final state is not checked.
  */
 export function siblingsChecker(claimed: readonly ConsistencyModel[] | null): Checker {
   return {
@@ -29,7 +30,7 @@ export function siblingsChecker(claimed: readonly ConsistencyModel[] | null): Ch
       };
       const tooLong = keys.find((key) => !fits(key, budget));
       if (tooLong !== undefined) {
-        const reason = `Key ${canonicalJson(tooLong.key)} has ${tooLong.writes.length} writes, too many for ${budget.memoryMb} MB.`;
+        const reason = `Key ${canonicalJson(tooLong.key)} has ${tooLong.writes.length} writes, too many to check in ${budget.memoryMb} MB.`;
         return { valid: "unknown", reason, details };
       }
       const findings = [
@@ -44,7 +45,7 @@ export function siblingsChecker(claimed: readonly ConsistencyModel[] | null): Ch
       if (first !== undefined)
         return { valid: false, reason: `${first.anomaly}: ${first.message}`, findings, details };
       if (end.undecided === null) return { valid: true, details };
-      return { valid: "unknown", reason: `Undecided: ${end.undecided}.`, details };
+      return { valid: "unknown", reason: `Inconclusive: ${end.undecided}.`, details };
     },
   };
 }

@@ -20,10 +20,10 @@ interface SiblingsClientOptions {
   readonly callTimeoutMs: number;
 }
 
-/** By the text of a key: the context of the client's last read or write. */
+/** The context of the client's last read or write of each key, by the key's JSON. */
 type Contexts = Map<string, Json>;
 
-/** Speaks to its home node alone, and hands each context back with the next write of its key. */
+/** Sends requests to the home node only. Each write includes the last context of its key. */
 export function openSiblingsClient(options: SiblingsClientOptions): Client {
   const contexts: Contexts = new Map();
   return {
@@ -66,7 +66,7 @@ function requestOf({ f, key = null, value }: Invocation, context: Json): Body {
 
 interface Outcome {
   readonly completion: Completion;
-  /** What the client has seen, in the system's own words; null: nothing. */
+  /** The system's opaque record of what the client has observed, or null. */
   readonly context: Json;
 }
 
@@ -83,7 +83,7 @@ function written(reply: Body): Outcome {
   return { completion: completionOfMalformedReply(reply, true), context: null };
 }
 
-/** Values without a context could not be overwritten. */
+/** Values need a context, or they could never be overwritten. */
 const readOkSchema = z
   .object({
     type: z.literal("read_ok"),
@@ -92,7 +92,7 @@ const readOkSchema = z
   })
   .refine(({ values, context }) => values.length === 0 || context !== null);
 
-/** A key that does not exist has no values. Values are sorted: their order means nothing. */
+/** A missing key has no values. Values are sorted for comparison. */
 function read(reply: Body): Outcome {
   if (reply.type === "error") {
     if (errorMeaning(reply.code).name === "key-does-not-exist")

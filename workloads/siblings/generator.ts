@@ -8,23 +8,23 @@ export interface SiblingsMix {
   readonly keyCount: number;
 }
 
-/** A write without a context, also where its client has one. */
+/** A write that omits the context, even if the client has one. */
 export const BLIND_WRITE = "blind-write";
 
 /**
- * Clients read a key and mostly write it next, on keys 0 up to `keyCount`, endless; one of six operations is a blind write. Each
- * value is written once.
+ * An infinite stream in which clients read a key and usually write it next. One in six operations is a blind write.
+ * Written values are unique.
  */
 export function siblingOps({ seed, keyCount }: SiblingsMix): Generator {
   return emitKnowing(
     new Map<ThreadId, Json>(),
     (count, thread, justRead) => {
-      const draw = random(seed, "op", count);
-      const drawn = draw.below(keyCount);
-      if (draw.chance(1, 6)) return { f: BLIND_WRITE, key: drawn, value: count };
-      const known = draw.chance(4, 5) ? justRead.get(thread) : undefined;
+      const rng = random(seed, "op", count);
+      const randomKey = rng.below(keyCount);
+      if (rng.chance(1, 6)) return { f: BLIND_WRITE, key: randomKey, value: count };
+      const known = rng.chance(4, 5) ? justRead.get(thread) : undefined;
       return known === undefined
-        ? { f: "read", key: drawn }
+        ? { f: "read", key: randomKey }
         : { f: "write", key: known, value: count };
     },
     // The key that each thread has just read.

@@ -18,93 +18,100 @@ const SHOW_OWN: readonly ConsistencyModel[] = [
   "read-your-writes",
 ];
 
-interface Judging extends SiblingKey {
-  /** By the place of a write: all that it took the place of. */
+interface KeyContext extends SiblingKey {
+  /** By write index: all writes that it overwrote. */
   readonly overwritten: readonly Places[];
   readonly claimed: readonly ConsistencyModel[];
 }
 
 /**
- * The first thing that is wrong with a key; none: nothing is.
- *
- * @param isFinal the lines on which reads begin that must show everything.
+ * Returns the first finding for a key, if any.
+ * @param isFinal the invocation indexes of the final reads.
  */
 export function judgeKey(
   key: SiblingKey,
   isFinal: ReadonlySet<number>,
   claimed: readonly ConsistencyModel[],
 ): readonly DraftFinding[] {
-  const judging: Judging = { ...key, overwritten: overwrittenBy(key.writes), claimed };
+  const context: KeyContext = { ...key, overwritten: overwrittenBy(key.writes), claimed };
   for (const read of key.reads) {
     const finding =
-      strangeValue(read, judging) ??
-      siblingOfItsSuccessor(read, judging) ??
-      (isFinal.has(read.invoke.index) ? comeBack(read, judging) : null) ??
-      lostWrite(read, judging, isFinal.has(read.invoke.index));
+      unexpectedValue(read, context) ??
+      siblingOfItsSuccessor(read, context) ??
+      (isFinal.has(read.invoke.index) ? resurrectedSibling(read, context) : null) ??
+      lostWrite(read, context, isFinal.has(read.invoke.index));
     if (finding !== null) return [finding];
   }
   return [];
 }
 
-/** A value that nobody had written, that certainly was not written, or that stands there twice. */
-function strangeValue(read: SiblingRead, { key, writes }: Judging): DraftFinding | null {
+/** A value that was never written, whose write failed, or that appears twice. */
+function unexpectedValue(read: SiblingRead, { key, writes }: KeyContext): DraftFinding | null {
   const [unknown] = read.unknown;
   if (unknown !== undefined)
-    return findingOf("thin-air-read", `${unknown}, which nobody had written`, read, key);
+    return findingOf("thin-air-read", `${unknown}, which no client had written`, read, key);
   const place = read.shown.find((shown) => writes[shown]?.outcome === "fail");
   const failed = place === undefined ? undefined : writes[place];
   if (failed !== undefined)
-    return findingOf("aborted-read", "a value whose write failed for certain", read, key, failed);
+    return findingOf("aborted-read", "a value whose write definitely failed", read, key, failed);
   if (read.twice === null) return null;
-  return findingOf("duplicate-sibling", `${read.twice} twice, written once`, read, key);
+  return findingOf(
+    "duplicate-sibling",
+    `${read.twice} twice, although it was written once`,
+    read,
+    key,
+  );
 }
 
-/** Whoever holds a write knows what it took the place of: the two never stand side by side. */
+/** A replica that has a write knows what it overwrote, so the two are never siblings. */
 function siblingOfItsSuccessor(
   read: SiblingRead,
-  { key, overwritten, writes }: Judging,
+  { key, overwritten, writes }: KeyContext,
 ): DraftFinding | null {
   for (const later of read.shown)
     for (const place of read.shown)
       if (hasPlace(overwritten[later], place)) {
         const both = [writes[place], writes[later]].flatMap((write) => write ?? []);
-        const what = "a value beside one that had overwritten it";
+        const what = "a value together with the value that had overwritten it";
         return findingOf("overwritten-sibling", what, read, key, ...both);
       }
   return null;
 }
 
-/** A value at the end that an acknowledged write had seen and taken the place of. */
-function comeBack(read: SiblingRead, { key, overwritten, writes }: Judging): DraftFinding | null {
+/** A value in a final read that an acknowledged write had overwritten. */
+function resurrectedSibling(
+  read: SiblingRead,
+  { key, overwritten, writes }: KeyContext,
+): DraftFinding | null {
   for (const place of read.shown) {
     const later = writes.findIndex(
       ({ outcome }, other) => outcome === "ok" && hasPlace(overwritten[other], place),
     );
     const both = [writes[place], writes[later]].flatMap((write) => write ?? []);
     if (both.length < 2) continue;
-    const what = "a value at the end that had been overwritten";
+    const what = "an overwritten value at the end";
     return findingOf("resurrected-sibling", what, read, key, ...both);
   }
   return null;
 }
 
-/** An acknowledged write that must be there, is not, and was seen by nothing that is. */
-function lostWrite(read: SiblingRead, judging: Judging, isFinal: boolean): DraftFinding | null {
-  const { key, overwritten, writes } = judging;
+/** An acknowledged write that is missing, although no returned value overwrote it. */
+function lostWrite(read: SiblingRead, context: KeyContext, isFinal: boolean): DraftFinding | null {
+  const { key, overwritten, writes } = context;
   const known = withOverwritten(read.shown, overwritten, writes.length);
   const lost = writes.find(
     (write, place) =>
       write.outcome === "ok" &&
       !hasPlace(known, place) &&
-      (isFinal || mustShow(read, write, judging)),
+      (isFinal || mustShow(read, write, context)),
   );
   if (lost === undefined) return null;
   const value = canonicalJson(lost.invoke.value);
-  const what = `${canonicalJson(read.completion.value)}, without ${value}, and nothing there has seen it`;
+  const what = `${canonicalJson(read.completion.value)}, which has neither ${value} nor a write that observed it`;
   return findingOf("lost-write", what, read, key, lost);
 }
 
-function mustShow(read: SiblingRead, write: SiblingWrite, { claimed }: Judging): boolean {
+function mustShow(read: SiblingRead, write: SiblingWrite, { claimed }: KeyContext): boolean {
   if (write.ackIndex > read.invoke.index) return false;
   if (claimed.some((model) => SHOW_ALL.includes(model))) return true;
   const isOwn = write.invoke.process === read.invoke.process;
@@ -126,7 +133,10 @@ function findingOf(
   const lines = [invoke.index, completion.index, ...writes.map((write) => write.invoke.index)];
   return {
     anomaly,
-    message: joinText([text`Key ${canonicalJson(key)} reads ${what} (${where}).`, ...steps], "\n"),
+    message: joinText(
+      [text`A read of key ${canonicalJson(key)} returned ${what} (${where}).`, ...steps],
+      "\n",
+    ),
     ops: [...new Set(lines)].sort((a, b) => a - b),
     key,
   };

@@ -5,30 +5,30 @@ import type { Op } from "../../harness/core/op.ts";
 import { FINAL_READ } from "../final-reads/rounds.ts";
 import { BLIND_WRITE } from "./generator.ts";
 
-/** A write, known by its place among the writes of its key. */
+/** A write, identified by its index among the writes of its key. */
 export interface SiblingWrite {
   readonly invoke: Op;
   readonly outcome: "ok" | "fail" | "info";
-  /** The line of its acknowledgement; Infinity: none. */
+  /** The history index of the acknowledgment, or Infinity. */
   readonly ackIndex: number;
-  /** Places of the writes that its client had seen: what it read last, or its own last write and what that had seen. */
+  /** The indexes of the writes in its context: the client's last read, plus its own writes since then. */
   readonly seen: readonly number[];
 }
 
 export interface SiblingRead {
   readonly invoke: Op;
   readonly completion: Op;
-  /** Places of the writes whose values were read, each once, ascending. */
+  /** The indexes of the writes whose values were returned, unique and ascending. */
   readonly shown: readonly number[];
-  /** Texts of the values that it cannot show: nobody had written them yet. */
+  /** The JSON of returned values that no client had written yet. */
   readonly unknown: readonly string[];
-  /** The text of a value that stands there twice. */
+  /** The JSON of a value that was returned twice. */
   readonly twice: string | null;
 }
 
 export interface SiblingKey {
   readonly key: Json;
-  /** In the order of their invocations, so none has seen a later one. */
+  /** In invocation order, so no write has observed a later one. */
   readonly writes: readonly SiblingWrite[];
   /** In the order of their completions. */
   readonly reads: readonly SiblingRead[];

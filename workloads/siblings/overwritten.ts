@@ -1,21 +1,18 @@
 import type { SiblingWrite } from "./key-history.ts";
 
-/** A set of places of writes, one bit each. */
+/** A bit set of write indexes. */
 export type Places = Uint32Array;
 
 const WORD_BITS = 32;
 
-/**
- * Of each write, all that it took the place of: what its client had seen, and what that had taken the place of. `n` writes take
- * `n * n / 8` bytes.
- */
+/** For each write, all writes that it overwrote, directly or transitively. `n` writes take `n * n / 8` bytes. */
 export function overwrittenBy(writes: readonly SiblingWrite[]): readonly Places[] {
   const result: Places[] = [];
   for (const { seen } of writes) result.push(withOverwritten(seen, result, writes.length));
   return result;
 }
 
-/** These writes and all that they took the place of. */
+/** The given writes and all writes that they overwrote. */
 export function withOverwritten(
   places: readonly number[],
   overwritten: readonly Places[],

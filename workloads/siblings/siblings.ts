@@ -6,15 +6,14 @@ import { siblingsChecker } from "./checker.ts";
 import { openSiblingsClient } from "./client.ts";
 import { BLIND_WRITE, siblingOps } from "./generator.ts";
 
-/** See README.md of this folder. */
 export const siblings: Workload = {
   name: "siblings",
   aliases: [],
-  summary: "writes that hand back what they have seen; concurrent ones must all survive",
+  summary: "writes with a causal context: concurrent writes all survive as siblings",
   requests: ["read", "write with context"],
   generator: ({ seed, keyCount }) => clients(siblingOps({ seed, keyCount })),
   finalGenerator: ({ concurrency, keyCount }) => finalRounds(concurrency, keyCount),
-  // What clients wrote before is never negative.
+  // Negative values cannot collide with earlier writes.
   demands: (client, { keyCount }) =>
     Array.from({ length: keyCount }, (_, key) => key).flatMap((key) => [
       { f: "read", key },

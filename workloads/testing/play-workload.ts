@@ -11,7 +11,7 @@ import type { Workload, WorkloadOptions } from "../workload.ts";
 
 export const NODES = ["n0", "n1", "n2"];
 const THREADS = [0, 1, 2];
-/** Between the last operation and the final ones: longer than any checker waits. */
+/** The gap before the final operations, longer than any checker's settling period. */
 const QUIET_MS = 20_000;
 
 const OPTIONS: WorkloadOptions = {
@@ -24,10 +24,10 @@ const OPTIONS: WorkloadOptions = {
   settings: {},
 };
 
-/** What node `node` answers; it may throw what sessions throw. */
+/** A fake node's reply to a request. It may throw the errors that sessions throw. */
 type Answer = (node: number, request: Body) => Body;
 
-/** Plays a workload, one operation after the other, on three nodes that answer like this, and judges what came of it. */
+/** Runs a workload sequentially against three fake nodes, and checks the history. */
 export async function playWorkload(
   workload: Workload,
   answer: Answer,
@@ -69,7 +69,7 @@ export async function playWorkload(
   };
 }
 
-/** The verdict of the workload's own checker, and the kinds of anomaly that it found. */
+/** The result of the workload's first checker, and the anomalies that it found. */
 export async function verdictOn(workload: Workload, answer: Answer, count?: number) {
   const { results } = await playWorkload(workload, answer, count);
   const [{ findings = [], valid } = { valid: "unknown" }] = results;

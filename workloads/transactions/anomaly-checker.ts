@@ -18,27 +18,27 @@ import type { DraftFinding } from "../../harness/core/render.ts";
 import { renderFinding } from "../../harness/core/render.ts";
 import { type Transaction, transactionsOf } from "./transactions-of.ts";
 
-/** Something in a history that no serial run would show, by the name that transaction checkers give it. */
+/** An anomaly, with the name that the transaction checkers use for it. */
 export interface FoundAnomaly extends DraftFinding {
   readonly anomaly: AnomalyName;
   /** A model that this instance violates although the name of the anomaly does not rule it out. */
   readonly violates?: TransactionModel;
 }
 
-/** So many findings are told; all are counted. */
-const MAX_TOLD = 8;
+/** The maximum number of findings shown. All are counted. */
+const MAX_SHOWN = 8;
 
 /**
- * Judges the transactions of a workload that looks for a few anomalies alone. Invalid when one was found that a promised model
- * forbids; those stand first. By default that is strict-serializable. Its details are those of the checker of list-append.
- * Unknown when no transaction committed.
+ * The checker for workloads that look for a few specific anomalies. The history is invalid if a claimed model (default:
+ * strict-serializable) forbids one of them, and those findings come first. The result is unknown if no transaction
+ * committed. `details` has the same shape as in list-append.
  */
 export function anomalyChecker(
   name: string,
-  promised: readonly PromisedModel[] | null,
+  claimed: readonly PromisedModel[] | null,
   find: (transactions: readonly Transaction[]) => readonly FoundAnomaly[],
 ): Checker {
-  const models = transactionModelsIn(promised) ?? ["strict-serializable"];
+  const models = transactionModelsIn(claimed) ?? ["strict-serializable"];
   return {
     name,
     anomalies: TRANSACTION_ANOMALIES,
@@ -69,7 +69,7 @@ export function anomalyChecker(
         }),
         ...(findings.length > 0 && {
           findings: findings
-            .slice(0, MAX_TOLD)
+            .slice(0, MAX_SHOWN)
             .map(({ violates: _, ...draft }) => renderFinding(draft, history)),
         }),
         details: {

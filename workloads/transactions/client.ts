@@ -16,7 +16,7 @@ export interface TransactionClientOptions {
   readonly callTimeoutMs: number;
 }
 
-/** Speaks Maelstrom's `txn`: a list of micro-operations there, the same list with what was read back. */
+/** A client for Maelstrom's `txn`: it sends micro-operations and receives them with the read values filled in. */
 export function openTransactionClient(options: TransactionClientOptions): Client {
   return {
     invoke: (op) => invoke(op, options),
@@ -31,7 +31,7 @@ async function invoke(
   { session, home, callTimeoutMs }: TransactionClientOptions,
 ): Promise<Completion> {
   if (f !== "txn")
-    throw new UsageError(`Workloads of transactions do not know the operation '${f}'`);
+    throw new UsageError(`Transaction workloads do not support the operation '${f}'`);
   const changesState = writesIn(value);
   try {
     const reply = await session.call(home, { type: "txn", txn: value }, callTimeoutMs);
@@ -41,12 +41,12 @@ async function invoke(
   }
 }
 
-/** A transaction that only reads changes nothing: it may always end as `fail`. */
+/** A read-only transaction has no effect, so it can always complete as `fail`. */
 function writesIn(txn: Json): boolean {
   return !Array.isArray(txn) || txn.some((operation) => operation[0] !== "r");
 }
 
-/** Whether each answer suits its question is for checkers to say. */
+/** The checkers verify that the returned micro-operations match the request. */
 function completionOf(
   reply: Awaited<ReturnType<Session["call"]>>,
   changesState: boolean,

@@ -11,21 +11,21 @@ export interface TransactionMix extends TransactionShape {
   readonly keyCount: number;
   /** The micro-operation that writes. */
   readonly writer: "append" | "w";
-  /** Whether clients of odd number only read. */
+  /** Whether odd-numbered clients only read. */
   readonly readers: boolean;
   /**
-   * Whether those also look at keys whose turn is over; left out: they do not. Writes that fail under a fault use keys up, and nobody
-   * would see what became of them.
+   * Whether readers also read retired keys. Writes that fail during a fault use up keys, whose state would otherwise
+   * never be observed. Default: false.
    */
   readonly turns?: boolean;
 }
 
-/** Transactions `txn` of `["r", key, null]` and `[writer, key, value]`, half and half, endless; each value once a key. */
+/** An infinite stream of transactions, with equally many reads and writes. Values are unique per key. */
 export function transactionOps(mix: TransactionMix): Generator {
   return new TransactionOps(mix, 0, KeyPool.of(mix.keyCount));
 }
 
-interface Draw {
+interface Choice {
   readonly isReader: boolean;
   readonly txn: readonly Json[];
   readonly pool: KeyPool;
@@ -35,8 +35,8 @@ class TransactionOps implements Generator {
   readonly #mix: TransactionMix;
   readonly #count: number;
   readonly #pool: KeyPool;
-  /** Made when it is first asked for. */
-  #draw: Draw | null = null;
+  /** Computed lazily. */
+  #choice: Choice | null = null;
 
   constructor(mix: TransactionMix, count: number, pool: KeyPool) {
     this.#mix = mix;
@@ -48,9 +48,9 @@ class TransactionOps implements Generator {
     const thread = context.pickFree();
     if (thread === null) return pendingUntilEvent(this);
     const isReader = this.#mix.readers && Number(thread) % 2 === 1;
-    if (this.#draw?.isReader !== isReader)
-      this.#draw = drawTransaction(this.#mix, this.#count, this.#pool, isReader);
-    const { pool, txn: value } = this.#draw;
+    if (this.#choice?.isReader !== isReader)
+      this.#choice = generateTransaction(this.#mix, this.#count, this.#pool, isReader);
+    const { pool, txn: value } = this.#choice;
     return {
       kind: "op",
       op: { kind: "invoke", time: context.time, thread, f: "txn", value },
@@ -63,20 +63,20 @@ class TransactionOps implements Generator {
   }
 }
 
-function drawTransaction(
+function generateTransaction(
   { keyDistribution, maxLength, maxWritesPerKey, minLength, seed, turns, writer }: TransactionMix,
   count: number,
   before: KeyPool,
   isReader: boolean,
-): Draw {
-  const draw = random(seed, "txn", count);
+): Choice {
+  const rng = random(seed, "txn", count);
   const txn: Json[] = [];
-  const looksBack = turns === true && isReader && draw.chance(1, 4);
+  const looksBack = turns === true && isReader && rng.chance(1, 4);
   let pool = before;
-  for (let left = draw.between(minLength, maxLength); left > 0; left--) {
-    const place = pool.drawPlace(draw, keyDistribution);
-    const key = looksBack ? pool.drawRecentKey(draw) : pool.keyAt(place);
-    if (draw.chance(1, 2) || isReader) txn.push(["r", key, null]);
+  for (let left = rng.between(minLength, maxLength); left > 0; left--) {
+    const place = pool.drawPlace(rng, keyDistribution);
+    const key = looksBack ? pool.drawRecentKey(rng) : pool.keyAt(place);
+    if (rng.chance(1, 2) || isReader) txn.push(["r", key, null]);
     else {
       const written = pool.write(place, maxWritesPerKey);
       pool = written.pool;

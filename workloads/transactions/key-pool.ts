@@ -2,19 +2,19 @@ import { PersistentList } from "../../harness/core/persistent-list.ts";
 import type { TransactionShape } from "../../harness/core/plan.ts";
 import type { Random } from "../../harness/core/random.ts";
 
-/** Those of a few seconds: as long as a fault lasts. */
+/** About the number of keys used in a few seconds, which is the duration of a fault. */
 const RECENT_KEYS = 20;
 
-/** The widest range that one draw spans: beyond it, the keys used least would be drawn never anyway. */
-const MOST_BITS = 30;
+/** Limits the exponential distribution. Keys beyond it would practically never be chosen. */
+const MAX_BITS = 30;
 
 /**
- * The keys in use, as Elle chooses them: always `keyCount` of them, and one that was written `maxWritesPerKey` times makes way
- * for a new one, so that lists stay short. Immutable.
+ * An immutable pool of `keyCount` active keys, as in Elle. A key that has been written `maxWritesPerKey` times is
+ * replaced by a new one, so that lists stay short.
  */
 export class KeyPool {
   readonly #keys: PersistentList<number>;
-  /** By place: how often its key was written. */
+  /** The number of writes to the key in each slot. */
   readonly #writes: PersistentList<number>;
   readonly #nextKey: number;
 
@@ -28,43 +28,39 @@ export class KeyPool {
     this.#nextKey = nextKey;
   }
 
-  /** Of the keys 0 up to `keyCount`. */
   static of(keyCount: number): KeyPool {
-    const keys = PersistentList.of(keyCount, (place) => place);
+    const keys = PersistentList.of(keyCount, (slot) => slot);
     const writes = PersistentList.of(keyCount, () => 0);
     return new KeyPool(keys, writes, keyCount);
   }
 
-  /** A place to read or write. */
-  drawPlace(draw: Random, distribution: TransactionShape["keyDistribution"]): number {
+  /** Picks a random slot. */
+  drawPlace(rng: Random, distribution: TransactionShape["keyDistribution"]): number {
     const count = this.#keys.length;
-    if (distribution === "uniform") return draw.below(count);
-    const bits = Math.min(count, MOST_BITS);
-    const highestBit = 31 - Math.clz32(draw.between(1, 2 ** bits - 1));
+    if (distribution === "uniform") return rng.below(count);
+    const bits = Math.min(count, MAX_BITS);
+    const highestBit = 31 - Math.clz32(rng.between(1, 2 ** bits - 1));
     return count - bits + highestBit;
   }
 
-  /** One of the keys that came into use last, whether it still is or not. */
-  drawRecentKey(draw: Random): number {
-    return this.#nextKey - 1 - draw.below(Math.min(this.#nextKey, RECENT_KEYS));
+  /** Picks one of the newest keys, active or retired. */
+  drawRecentKey(rng: Random): number {
+    return this.#nextKey - 1 - rng.below(Math.min(this.#nextKey, RECENT_KEYS));
   }
 
-  keyAt(place: number): number {
-    return this.#keys.at(place);
+  keyAt(slot: number): number {
+    return this.#keys.at(slot);
   }
 
-  /** The value to write next at a place, unique for its key, and the keys in use afterwards. */
-  write(
-    place: number,
-    maxWritesPerKey: number,
-  ): { readonly value: number; readonly pool: KeyPool } {
-    const value = this.#writes.at(place) + 1;
+  /** Returns the next unique value for the key in a slot, and the updated pool. */
+  write(slot: number, maxWritesPerKey: number): { readonly value: number; readonly pool: KeyPool } {
+    const value = this.#writes.at(slot) + 1;
     if (value < maxWritesPerKey)
       return {
         value,
-        pool: new KeyPool(this.#keys, this.#writes.with(place, value), this.#nextKey),
+        pool: new KeyPool(this.#keys, this.#writes.with(slot, value), this.#nextKey),
       };
-    const keys = this.#keys.with(place, this.#nextKey);
-    return { value, pool: new KeyPool(keys, this.#writes.with(place, 0), this.#nextKey + 1) };
+    const keys = this.#keys.with(slot, this.#nextKey);
+    return { value, pool: new KeyPool(keys, this.#writes.with(slot, 0), this.#nextKey + 1) };
   }
 }

@@ -9,7 +9,7 @@ import {
   untilOk,
 } from "../../harness/generator/index.ts";
 
-/** Between two attempts, so that a cluster that refuses at once is not flooded. */
+/** The delay between attempts, to avoid flooding a cluster that fails fast. */
 const INTERVAL_MS = 5;
 
 /** One transaction that reads the keys 0 up to `keyCount`. */
@@ -17,12 +17,12 @@ export function readAll(keyCount: number): OpTemplate {
   return { f: "txn", value: Array.from({ length: keyCount }, (_, key) => ["r", key, null]) };
 }
 
-/** Every client reads all of them until it has succeeded. */
+/** Every client reads all keys, and retries until it succeeds. */
 export function everybodyReads(keyCount: number): Generator {
   return delay(INTERVAL_MS, clients(eachThread(untilOk(emit(readAll(keyCount))))));
 }
 
-/** The same keys, only read. */
+/** A read-only transaction on the same keys. */
 export function readsInstead({ f, value = null }: OpTemplate): OpTemplate {
   const operations = Array.isArray(value) ? value : [];
   return { f, value: operations.map((operation) => ["r", (operation as Json[])[1] ?? null, null]) };

@@ -10,15 +10,15 @@ import type { Transaction } from "./transactions-of.ts";
 interface TransactionWorkload {
   readonly name: string;
   readonly summary: string;
-  /** Transaction number `n`, always the same for the same number. */
+  /** Generates transaction number `n` deterministically. */
   readonly op: (seed: Seed, n: number, keyCount: number, turns: boolean) => OpTemplate;
   readonly finalGenerator?: Workload["finalGenerator"];
-  /** False: transactions that only read show nothing here, so clients go on writing after faults. */
+  /** False if read-only transactions reveal nothing in this workload, so that clients keep writing after faults. */
   readonly looks?: boolean;
   readonly find: (transactions: readonly Transaction[]) => readonly FoundAnomaly[];
 }
 
-/** A workload whose transactions depend on nothing but their number, and that looks for certain anomalies alone. */
+/** A workload whose transactions depend only on their number, and that looks for specific anomalies. */
 export function transactionWorkload({
   find,
   finalGenerator = () => null,
@@ -35,7 +35,7 @@ export function transactionWorkload({
     finalGenerator,
     generator: ({ keyCount, seed, turns = false }: WorkloadOptions) =>
       clients(emitEach((n) => op(seed, n, keyCount, turns))),
-    // Attempts are repeated, and a value that is written again would be written twice.
+    // Only reads: these operations are retried, and a retried write would no longer be unique.
     demands: () => [readAll(1)],
     ...(looks ? { lookInstead: readsInstead } : {}),
     openClient: (session, home, { callTimeoutMs }) =>

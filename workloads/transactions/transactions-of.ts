@@ -3,21 +3,20 @@ import type { ProcessId } from "../../harness/core/ids.ts";
 import { canonicalJson, type Json } from "../../harness/core/json.ts";
 import { opRef, type Text, text } from "../../harness/core/text.ts";
 
-/** A transaction of clients as workloads look at it. */
 export interface Transaction {
   readonly process: ProcessId;
   readonly outcome: "ok" | "fail" | "info";
-  /** By the text of its key, in order: what each read returned. Empty unless it is known to have committed. */
+  /** The value read from each key, by the key's JSON. Empty unless the transaction is known to have committed. */
   readonly reads: ReadonlyMap<string, Json>;
-  /** By the text of its key: the last value that it wrote or appended. */
+  /** The last value written or appended to each key, by the key's JSON. */
   readonly writes: ReadonlyMap<string, Json>;
-  /** The lines of its invocation and its completion. */
+  /** The history indexes of the invocation and the completion. */
   readonly ops: readonly number[];
-  /** What it is called in messages. */
+  /** How findings refer to the transaction. */
   readonly name: Text;
 }
 
-/** The transactions (`f` is `txn`) of a history, by their invocations. Micro-operations of no known shape are passed over. */
+/** The `txn` operations of a history, in invocation order. Malformed micro-operations are skipped. */
 export function transactionsOf(history: History): readonly Transaction[] {
   return history.operations.flatMap((operation): readonly Transaction[] => {
     const { completion, invoke } = operation;

@@ -11,11 +11,11 @@ import type { Finding } from "../../harness/core/verdict.ts";
 
 export const UNIQUE_IDS: NamedChecker = {
   name: "unique-ids",
-  summary: "no id was given twice",
+  summary: "no id is generated twice",
   create: () => uniqueIds(),
 };
 
-/** No two ids that were given are equal, whatever they are made of. */
+/** Checks that all generated ids, of any JSON type, are distinct. */
 export function uniqueIds(): Checker {
   return {
     name: "unique-ids",
@@ -37,7 +37,7 @@ export function uniqueIds(): Checker {
         acknowledged,
         duplicated: findings.length,
       };
-      const reason = `Of ${acknowledged} ids, ${findings.length} had been given before: ${findings[0]?.message}`;
+      const reason = `${findings.length} of ${acknowledged} ids are duplicates: ${findings[0]?.message}`;
       return verdictOn(findings, whyNothingIsProven(history), { details }, reason);
     },
   };
@@ -47,7 +47,7 @@ function duplicated(id: string, earlier: Op, later: Op): DraftFinding {
   const from = ({ node, process }: Op) => node ?? `process ${process}`;
   return {
     anomaly: "duplicated-id",
-    message: text`${from(earlier)} gave ${id} (${opRef(earlier.index)}), and ${from(later)} gave it again (${opRef(later.index)})`,
+    message: text`${from(earlier)} returned ${id} (${opRef(earlier.index)}), and ${from(later)} returned it again (${opRef(later.index)})`,
     ops: [earlier.index, later.index].sort((a, b) => a - b),
   };
 }

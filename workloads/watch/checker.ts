@@ -17,48 +17,53 @@ import { wrongChanges } from "./wrong-changes.ts";
 
 export const WATCH: NamedChecker = {
   name: "watch",
-  summary: "who watches a key sees every change, once, in order",
+  summary: "a watcher of a key receives every change exactly once, in order",
   uses: ["claims"],
   create: ({ claimed }) => watchChecker({ claimed }),
 };
 
-/** What a system promises that brings its replicas together: the last change reaches everybody. */
-const TELL_THE_LAST: readonly ConsistencyModel[] = ["convergence", "sequential", "no-lost-writes"];
+/** Models under which every watcher must eventually receive the last change. */
+const DELIVER_LAST_CHANGE: readonly ConsistencyModel[] = [
+  "convergence",
+  "sequential",
+  "no-lost-writes",
+];
 
 /**
- * Whether watchers are told of changes as they were, once, and in order. Where writes are claimed to be linearizable, or nobody said
- * anything, they must be told of each, in the order in which it was written.
+ * Checks that watchers receive only real changes, at most once and in order. If the system claims linearizability, or
+ * claims nothing, they must receive every change in the order of the writes.
  */
 export function watchChecker({
   claimed,
 }: {
   readonly claimed: readonly ConsistencyModel[] | null;
 }): Checker {
-  const tellsAll = claimed === null || claimed.includes("linearizable");
-  const tellsLast = tellsAll || TELL_THE_LAST.some((model) => claimed.includes(model));
+  const mustDeliverAll = claimed === null || claimed.includes("linearizable");
+  const mustDeliverLast =
+    mustDeliverAll || DELIVER_LAST_CHANGE.some((model) => claimed.includes(model));
   return {
     name: "watch",
     anomalies: {
-      "missed-change": "A watcher was not told of a change, although it was told of later ones.",
-      "repeated-change": "A watcher was told twice of one change.",
-      "reordered-change": "Watchers were told of changes in another order than they happened.",
-      "different-change": "Two watchers were told different things of the same revision.",
+      "missed-change": "A watcher did not receive a change, although it received later changes.",
+      "repeated-change": "A watcher received the same change twice.",
+      "reordered-change": "Watchers received changes out of order.",
+      "different-change": "Two watchers received different values for the same revision.",
     },
     async check(history) {
       const keys = watchedKeysOf(history);
       const drafts = keys.flatMap((watched) => {
-        const stretches = stretchesOf(watched, settledNs(watched, history));
+        const ranges = stretchesOf(watched, settledNs(watched, history));
         return [
           ...wrongChanges(watched),
-          ...(tellsAll ? [...skippedChanges(watched), ...turnedChanges(watched)] : []),
-          ...(tellsAll ? untoldWrites(watched, stretches) : []),
-          ...(tellsLast ? laggards(watched, stretches) : []),
+          ...(mustDeliverAll ? [...skippedChanges(watched), ...turnedChanges(watched)] : []),
+          ...(mustDeliverAll ? untoldWrites(watched, ranges) : []),
+          ...(mustDeliverLast ? laggards(watched, ranges) : []),
         ];
       });
       const findings = drafts.map((draft) => renderFinding(draft, history));
       const details = countsOf(keys);
-      const doubt = whyNothingIsProven(history) ?? "No watcher was told of any change.";
-      return verdictOn(findings, details.told > 0 ? null : doubt, { details });
+      const unknownReason = whyNothingIsProven(history) ?? "No watcher received any change.";
+      return verdictOn(findings, details.told > 0 ? null : unknownReason, { details });
     },
   };
 }

@@ -12,10 +12,10 @@ import type { Completion, Invocation } from "../../harness/core/op.ts";
 import type { Body } from "../../harness/node/message.ts";
 import { changesSchema } from "./told.ts";
 
-/** The last revision that a client was told, by key. */
+/** The last revision that the client received, by key. */
 type Known = Map<string, number>;
 
-/** Writes to keys and watches them: each watch goes on where the one before ended. */
+/** Writes and watches keys. Each watch resumes where the previous one ended. */
 export function openWatchClient(options: LeaderSeekerOptions): Client {
   const known: Known = new Map();
   return {
@@ -47,7 +47,7 @@ function requestOf({ f, key = null, value }: Invocation, known: Known): Body {
 function completionOf({ f, key = null }: Invocation, reply: Body, known: Known): Completion {
   const changesState = f !== "watch";
   if (reply.type === "error") {
-    // What came after that revision is kept no more: the next watch begins with how things are.
+    // The revision was compacted, so the next watch starts from the current value.
     if (errorMeaning(reply.code).name === "precondition-failed") known.delete(canonicalJson(key));
     return completionOfErrorReply(reply, changesState);
   }

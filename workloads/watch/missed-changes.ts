@@ -5,7 +5,7 @@ import type { Stretch } from "./stretches.ts";
 import type { WatchedKey, Write } from "./watched-key.ts";
 import { findingOf, nameOf } from "./wrong-changes.ts";
 
-/** Watchers who know less than others although everything has settled. */
+/** Finds watchers that are still behind after the settling period. */
 export function laggards(
   { changes, key }: WatchedKey,
   stretches: readonly Stretch[],
@@ -20,13 +20,13 @@ export function laggards(
     findingOf(
       key,
       "missed-change",
-      text`${nameOf(watch)} asked when everything had settled, and knew of nothing after revision ${last}; ${nameOf(other)} was told of ${canonicalJson(value)} at ${revision}`,
+      text`${nameOf(watch)} polled after the settling period, and received nothing after revision ${last}; ${nameOf(other)} received ${canonicalJson(value)} at revision ${revision}`,
       [watch.end, other.end],
     ),
   );
 }
 
-/** Changes that others were told of, and this watcher was not, although it was told of one before and of one after. */
+/** Finds changes that a watcher skipped, although other watchers received them. */
 export function skippedChanges({ changes, key, watches }: WatchedKey): readonly DraftFinding[] {
   const all = [...changes];
   const placeOf = new Map(all.map(([revision], place) => [revision, place]));
@@ -39,50 +39,50 @@ export function skippedChanges({ changes, key, watches }: WatchedKey): readonly 
     const skipped = all[(places[at - 1] ?? 0) + 1];
     if (at < 0 || skipped === undefined) return [];
     const [revision, { value, watch: other }] = skipped;
-    const message = text`${nameOf(watch)} was told of revision ${String(all[places[at] ?? 0]?.[0])}, and never of ${canonicalJson(value)} at ${revision}, which ${nameOf(other)} was told of`;
+    const message = text`${nameOf(watch)} received revision ${String(all[places[at] ?? 0]?.[0])}, but never ${canonicalJson(value)} at revision ${revision}, which ${nameOf(other)} received`;
     return [findingOf(key, "missed-change", message, [watch.end, other.end])];
   });
 }
 
 /**
- * Acknowledged writes that no watcher was told of, although one was told of a change before and of one after, or that there is no
- * more. One write is before another when it was acknowledged before the other began.
+ * Finds acknowledged writes that no watcher received, although one received an earlier change and then either a later
+ * change or the end of the stream. A write is earlier if it was acknowledged before the other started.
  */
 export function untoldWrites(
   { changes, key, writes }: WatchedKey,
   stretches: readonly Stretch[],
 ): readonly DraftFinding[] {
   const names = new Set([...changes.values()].map(({ value }) => canonicalJson(value)));
-  const told = [...changes].flatMap(([revision, { value }]) => {
+  const delivered = [...changes].flatMap(([revision, { value }]) => {
     const write = writes.get(canonicalJson(value));
     return write === undefined ? [] : [{ revision, write }];
   });
-  const untold = [...writes.values()].filter(
+  const undelivered = [...writes.values()].filter(
     ({ invoke, outcome }) => outcome === "ok" && !names.has(canonicalJson(invoke.value)),
   );
-  const before = highestBefore(untold, told);
-  const after = lowestAfter(untold, told);
-  return untold.flatMap((write) => {
+  const before = highestBefore(undelivered, delivered);
+  const after = lowestAfter(undelivered, delivered);
+  return undelivered.flatMap((write) => {
     const from = before.get(write);
     const to = after.get(write) ?? Number.POSITIVE_INFINITY;
     const stretch = stretches.find((one) => from !== undefined && one.from <= from && one.to >= to);
     if (stretch === undefined) return [];
-    const next = to === Number.POSITIVE_INFINITY ? "that nothing came after it" : `of ${to}`;
-    const message = text`${nameOf(stretch.watch)} was told of revision ${String(from)} and ${next}, and nobody of ${canonicalJson(write.invoke.value)}, which was written and acknowledged between them (${opRef(write.invoke.index)})`;
+    const next = to === Number.POSITIVE_INFINITY ? "then no more changes" : `revision ${to}`;
+    const message = text`${nameOf(stretch.watch)} received revision ${String(from)} and ${next}, but no watcher received ${canonicalJson(write.invoke.value)}, which was written and acknowledged in between (${opRef(write.invoke.index)})`;
     return [findingOf(key, "missed-change", message, [write.invoke, stretch.watch.end])];
   });
 }
 
-interface ToldWrite {
+interface DeliveredWrite {
   readonly revision: number;
   readonly write: Write;
 }
 
 const endOf = ({ end }: Write) => end?.index ?? Number.POSITIVE_INFINITY;
 
-/** For each write the highest revision of those that were acknowledged before it began. */
-function highestBefore(writes: readonly Write[], told: readonly ToldWrite[]) {
-  const ended = told.toSorted((a, b) => endOf(a.write) - endOf(b.write));
+/** For each write, the highest revision among the writes acknowledged before it started. */
+function highestBefore(writes: readonly Write[], delivered: readonly DeliveredWrite[]) {
+  const ended = delivered.toSorted((a, b) => endOf(a.write) - endOf(b.write));
   const found = new Map<Write, number>();
   let highest: number | undefined;
   let at = 0;
@@ -94,9 +94,9 @@ function highestBefore(writes: readonly Write[], told: readonly ToldWrite[]) {
   return found;
 }
 
-/** For each write the lowest revision of those that began after it was acknowledged. */
-function lowestAfter(writes: readonly Write[], told: readonly ToldWrite[]) {
-  const begun = told.toSorted((a, b) => b.write.invoke.index - a.write.invoke.index);
+/** For each write, the lowest revision among the writes that started after it was acknowledged. */
+function lowestAfter(writes: readonly Write[], delivered: readonly DeliveredWrite[]) {
+  const begun = delivered.toSorted((a, b) => b.write.invoke.index - a.write.invoke.index);
   const found = new Map<Write, number>();
   let lowest: number | undefined;
   let at = 0;
@@ -108,16 +108,16 @@ function lowestAfter(writes: readonly Write[], told: readonly ToldWrite[]) {
   return found;
 }
 
-/** Changes in another order than that in which clients wrote, one after the other. */
+/** Finds revisions that contradict the real-time order of their writes. */
 export function turnedChanges({ changes, key, writes }: WatchedKey): readonly DraftFinding[] {
   const found: DraftFinding[] = [];
-  let latest: ToldWrite | null = null;
+  let latest: DeliveredWrite | null = null;
   for (const [revision, { value }] of changes) {
     const write = writes.get(canonicalJson(value));
     if (write === undefined) continue;
     if (latest !== null && endOf(write) < latest.write.invoke.index) {
       const { invoke } = latest.write;
-      const message = text`${canonicalJson(invoke.value)} came at revision ${latest.revision}, before ${canonicalJson(value)} at ${revision}, which had been acknowledged when it was written (${opRefs([write.invoke.index, invoke.index])})`;
+      const message = text`${canonicalJson(invoke.value)} has revision ${latest.revision} and ${canonicalJson(value)} has revision ${revision}, but ${canonicalJson(value)} was acknowledged before ${canonicalJson(invoke.value)} was written (${opRefs([write.invoke.index, invoke.index])})`;
       found.push(findingOf(key, "reordered-change", message, [write.invoke, invoke]));
     }
     if (latest === null || write.invoke.index > latest.write.invoke.index)

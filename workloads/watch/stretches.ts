@@ -1,18 +1,18 @@
 import type { Process, TimeNs } from "../../harness/core/ids.ts";
 import type { Watch, WatchedKey } from "./watched-key.ts";
 
-/** Revisions between which a watcher was told of all that happened, or should have been. */
+/** A range of revisions in which one watcher should have received every change. */
 export interface Stretch {
   readonly from: number;
-  /** Infinity: it asked again when everything had settled, and there was no more. */
+  /** Infinity if the watcher polled again after the settling period. */
   readonly to: number;
-  /** The last revision that it knew in the end. */
+  /** The last revision that the watcher received. */
   readonly last: number;
-  /** Its last watch. */
+  /** The last watch of the range. */
   readonly watch: Watch;
 }
 
-/** Each watcher goes on where it stopped, until it has to begin anew. */
+/** A range continues as long as each watch resumes where the previous one ended. */
 export function stretchesOf({ watches }: WatchedKey, settledNs: TimeNs): readonly Stretch[] {
   const done: Stretch[] = [];
   const open = new Map<Process, Stretch>();

@@ -14,16 +14,15 @@ import { watchChecker } from "./checker.ts";
 import { openWatchClient } from "./client.ts";
 import { toldIn } from "./told.ts";
 
-/** See README.md of this folder. */
 export const watch: Workload = {
   name: "watch",
   aliases: [],
-  summary: "writes, and clients that watch: each sees every change, once, in order",
+  summary: "writes and watches: each watcher receives every change exactly once, in order",
   requests: ["write", "watch"],
   generator({ concurrency, keyCount, seed }) {
     const writes = eachOf(seed, "write", keyCount, (n) => n);
     const watches = eachOf(seed, "watch", keyCount, () => null);
-    // Who lost the answer to a write is replaced by another client, which knows nothing of what this one saw: watchers never write.
+    // Watchers never write: a write that times out replaces the client, which would lose its watch position.
     const watcherCount = Math.floor(concurrency / 2);
     return clients(
       watcherCount === 0 ? flipFlop(writes, watches) : reserve([[watcherCount, watches]], writes),
@@ -33,7 +32,7 @@ export const watch: Workload = {
     settled(keyCount, (key) =>
       untilEmpty({ f: "watch", key, value: null }, (value) => toldIn(value).changes.length > 0),
     ),
-  // What clients wrote before is never negative, and an attempt that failed may yet have written its value.
+  // Negative values are unused so far. Each attempt needs a new one, because an earlier attempt may have taken effect.
   demands: (client, { concurrency, keyCount }, attempt) =>
     Array.from({ length: keyCount }, (_, key) => key).flatMap((key) => [
       { f: "write", key, value: -1 - client - concurrency * attempt },
@@ -45,12 +44,12 @@ export const watch: Workload = {
   checkers: (promised) => [watchChecker({ claimed: objectModelsIn(promised) })],
 };
 
-/** One after the other on keys drawn at random. */
+/** An infinite stream of `f` operations on random keys. */
 function eachOf(
   seed: Seed,
   f: string,
   keyCount: number,
-  drawValue: (n: number) => number | null,
+  valueAt: (n: number) => number | null,
 ): Generator {
-  return emitEach((n) => ({ f, key: random(seed, f, n).below(keyCount), value: drawValue(n) }));
+  return emitEach((n) => ({ f, key: random(seed, f, n).below(keyCount), value: valueAt(n) }));
 }

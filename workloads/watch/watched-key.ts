@@ -3,15 +3,15 @@ import { canonicalJson, type Json } from "../../harness/core/json.ts";
 import type { Op, OpType } from "../../harness/core/op.ts";
 import { type Change, toldIn } from "./told.ts";
 
-/** A write, by the value that it alone has written. */
+/** A write of a unique value. */
 export interface Write {
   readonly invoke: Op;
-  /** Null: nobody knows how it ended. */
+  /** Null if the write is indeterminate. */
   readonly end: Op | null;
   readonly outcome: Exclude<OpType, "invoke">;
 }
 
-/** One answer to a watcher. */
+/** A successful watch. */
 export interface Watch {
   readonly invoke: Op;
   readonly end: Op;
@@ -19,17 +19,17 @@ export interface Watch {
   readonly changes: readonly Change[];
 }
 
-/** What happened to one key, and what watchers were told of it. */
+/** The writes and watches of one key. */
 export interface WatchedKey {
   readonly key: Json | undefined;
   /** By `canonicalJson` of the value. */
   readonly writes: ReadonlyMap<string, Write>;
   readonly watches: readonly Watch[];
-  /** By revision, ascending, whatever anybody was told first of it. */
+  /** The first delivery of each revision, in ascending order of revision. */
   readonly changes: ReadonlyMap<number, Told>;
 }
 
-/** A change, and who was told of it first. */
+/** A change, and the first watch that received it. */
 export interface Told {
   readonly value: Json;
   readonly watch: Watch;

@@ -4,7 +4,7 @@ import type { DraftFinding } from "../../harness/core/render.ts";
 import { opRef, type Text, text } from "../../harness/core/text.ts";
 import type { Watch, WatchedKey } from "./watched-key.ts";
 
-/** What no watcher may be told, whatever is promised: changes that never were, the same one twice, older ones after newer. */
+/** Violations under every model: changes that were never written, duplicated changes and reordered changes. */
 export function wrongChanges(watched: WatchedKey): readonly DraftFinding[] {
   return [...watched.watches.flatMap((watch) => wrongIn(watched, watch)), ...twiceIn(watched)];
 }
@@ -14,28 +14,28 @@ function wrongIn(
   watch: Watch,
 ): readonly DraftFinding[] {
   const found: DraftFinding[] = [];
-  const tell = (anomaly: string, message: Text, others: readonly Op[] = []) =>
+  const report = (anomaly: string, message: Text, others: readonly Op[] = []) =>
     found.push(findingOf(key, anomaly, text`${nameOf(watch)} ${message}`, [watch.end, ...others]));
   let last = watch.after;
   for (const [revision, value] of watch.changes) {
     const change = `${canonicalJson(value)} at revision ${revision}`;
     const write = writes.get(canonicalJson(value));
-    if (write === undefined) tell("thin-air-read", `was told of ${change}, which nobody wrote`);
+    if (write === undefined) report("thin-air-read", `received ${change}, which no client wrote`);
     else if (write.outcome === "fail")
-      tell(
+      report(
         "aborted-read",
-        text`was told of ${change}, whose write failed (${opRef(write.invoke.index)})`,
+        text`received ${change}, whose write failed (${opRef(write.invoke.index)})`,
         [write.invoke],
       );
     if (last !== null && revision === last)
-      tell("repeated-change", `was told of ${change} when it already knew it`);
+      report("repeated-change", `received ${change} a second time`);
     else if (last !== null && revision < last)
-      tell("reordered-change", `was told of ${change}, after revision ${last}`);
+      report("reordered-change", `received ${change} after revision ${last}`);
     const first = known.get(revision);
     if (first !== undefined && canonicalJson(first.value) !== canonicalJson(value))
-      tell(
+      report(
         "different-change",
-        text`was told of ${change}, where ${nameOf(first.watch)} was told of ${canonicalJson(first.value)}`,
+        text`received ${change}, but ${nameOf(first.watch)} received ${canonicalJson(first.value)}`,
         [first.watch.end],
       );
     last = revision;
@@ -57,7 +57,7 @@ function twiceIn({ changes, key }: WatchedKey): readonly DraftFinding[] {
         findingOf(
           key,
           "repeated-change",
-          text`${name}, written once, came at revision ${earlier} (${opRef(before.end.index)}) and again at ${revision} (${opRef(watch.end.index)})`,
+          text`${name} was written once, but appeared at revision ${earlier} (${opRef(before.end.index)}) and again at ${revision} (${opRef(watch.end.index)})`,
           [before.end, watch.end],
         ),
       );
@@ -66,7 +66,7 @@ function twiceIn({ changes, key }: WatchedKey): readonly DraftFinding[] {
   return found;
 }
 
-/** How proofs speak of a watch. */
+/** How findings refer to a watch. */
 export function nameOf({ end }: Watch): Text {
   return text`the watcher at ${opRef(end.index)} (process ${end.process})`;
 }

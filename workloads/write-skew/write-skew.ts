@@ -6,15 +6,14 @@ import { transactionWorkload } from "../transactions/transaction-workload.ts";
 import type { Transaction } from "../transactions/transactions-of.ts";
 import type { Workload } from "../workload.ts";
 
-/** See README.md of this folder. */
 export const writeSkew: Workload = transactionWorkload({
   name: "write-skew",
-  summary: "two transactions read two keys, and write one each: one must see the other's write",
+  summary: "two transactions read two keys and write one each: one must see the other's write",
   op: writeSkewOp,
   find: findWriteSkews,
 });
 
-/** Pairs of keys (0, 1), (2, 3) ... one after the other; each is read by two transactions, which write a key each. */
+/** Uses the key pairs (0, 1), (2, 3) and so on. Two transactions read each pair, and each writes one key. */
 export function writeSkewOp(seed: Seed, n: number): OpTemplate {
   const pair = Math.floor(n / 2);
   const keys = [2 * pair, 2 * pair + 1];
@@ -24,9 +23,9 @@ export function writeSkewOp(seed: Seed, n: number): OpTemplate {
   return { f: "txn", value: [...reads, ["w", keys[n % 2] as number, 1]] };
 }
 
-/** Two transactions that committed, and neither of which saw what the other wrote. */
+/** Finds two committed transactions that each missed the other's write. */
 export function findWriteSkews(transactions: readonly Transaction[]): readonly FoundAnomaly[] {
-  /** By key: who wrote it. */
+  /** The writer of each key. */
   const writers = new Map<string, Transaction>();
   for (const transaction of transactions)
     if (transaction.outcome === "ok")

@@ -4,16 +4,16 @@ import type { Json } from "../../../harness/core/json.ts";
 import type { Completion, Op } from "../../../harness/core/op.ts";
 import { FINAL_READ } from "../rounds.ts";
 
-/** When final reads begin to count, well after everything else. */
+/** The delay before the final reads, well beyond the settling period. */
 const LATE_MS = 60_000;
 
-/** Writes a history of key 0 line by line, a millisecond each. */
+/** Builds a history of key 0, with one event per millisecond. */
 export class Story {
   readonly #lines: Op[] = [];
   readonly #open = new Map<number, Op>();
   #timeMs = 0;
 
-  /** An operation from beginning to end. */
+  /** Adds an invocation and its completion. */
   op(process: number, f: string, value: Json, end: Completion = { type: "ok" }): this {
     return this.begin(process, f, value).end(process, end);
   }
@@ -34,7 +34,7 @@ export class Story {
     return this.op(process, "read", null, { type: "ok", value });
   }
 
-  /** What processes 0, 1, ... read when all has long been quiet. */
+  /** Adds one final read per value, each by a different process, after the settling period. */
   finalReads(...values: readonly Json[]): this {
     this.#timeMs += LATE_MS;
     for (const [process, value] of values.entries())
@@ -42,7 +42,6 @@ export class Story {
     return this;
   }
 
-  /** Time goes by. */
   wait(durationMs: number): this {
     this.#timeMs += durationMs;
     return this;

@@ -11,9 +11,8 @@ import type { Workload } from "../../workload.ts";
 const SEEDS = 40;
 
 /**
- * The anomalies that a workload finds at each level of the reference store, in any of 40 random runs.
- *
- * @throws Error when a level is said to be violated at itself: a false alarm.
+ * The anomalies that a workload finds at each isolation level of the reference store, in 40 random runs.
+ * @throws Error on a false alarm: a run that is not valid at its own level.
  */
 export async function anomaliesAtLevels(
   workload: Workload,

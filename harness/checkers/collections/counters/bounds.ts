@@ -1,25 +1,24 @@
 import { countBelow } from "../../consistency/staleness/ascending.ts";
 import type { CounterAdd, CounterHistory, CounterRead } from "./counter-history.ts";
 
-/** The least and the greatest value that a read can have; both are sums of adds. */
+/** The lowest and highest value that a read may return. Both are sums of adds. */
 export interface Bounds {
   readonly low: bigint;
   readonly high: bigint;
 }
 
-/** What each read of a counter may show, in the order of its reads. */
+/** The values that one read of a counter may return. */
 export interface ReadBounds {
-  /** Of any adds that began before the read ended: more, or less, was never added by then. */
+  /** Allows any subset of the adds that were invoked before the read completed. */
   readonly possible: Bounds;
-  /** With all adds that were acknowledged before the read began: where reads are recent. */
+  /** Also requires every add that was acknowledged before the read started. */
   readonly recent: Bounds;
 }
 
 /**
- * The bounds of every read, as of Jepsen's `counter`, for increments and decrements. An add that was acknowledged before
- * the read began counts in full; one that began before the read ended counts where it widens the bounds.
- *
- * Bounds are necessary, not sufficient: a value between them need not be the sum of any of the adds.
+ * The bounds of every read, as in Jepsen's `counter`, with support for decrements. An add acknowledged before the read
+ * started moves both bounds. Any other add invoked before the read completed only widens them.
+ * Bounds are necessary but not sufficient: a value between them need not be a sum of adds.
  */
 export function readBounds({ adds, reads }: CounterHistory): readonly ReadBounds[] {
   const called = prefixSums(adds, ({ callLine }) => callLine);
@@ -37,7 +36,7 @@ export function readBounds({ adds, reads }: CounterHistory): readonly ReadBounds
   });
 }
 
-/** What reads may show once nothing changes any more: all that was acknowledged, and any of what nobody answered. */
+/** The bounds of a final read: all acknowledged adds, plus any of the indeterminate ones. */
 export function finalBounds(adds: readonly CounterAdd[]): Bounds {
   let [low, high] = [0n, 0n];
   for (const { delta, endLine } of adds) {
@@ -48,7 +47,7 @@ export function finalBounds(adds: readonly CounterAdd[]): Bounds {
   return { low, high };
 }
 
-/** How far two settled reads may be apart: an add without an answer may take effect between them. */
+/** How far two settled reads may differ, because an indeterminate add can take effect between them. */
 export function openBounds(adds: readonly CounterAdd[]): Bounds {
   return finalBounds(adds.filter(({ endLine }) => endLine === Number.POSITIVE_INFINITY));
 }
@@ -76,7 +75,7 @@ export function isWithin({ value }: CounterRead, { low, high }: Bounds): boolean
 }
 
 interface Sums {
-  /** Sums of the positive and of the negative adds whose line stands before this one. */
+  /** The sums of the positive and of the negative adds before this history index. */
   before(line: number): { readonly up: bigint; readonly down: bigint };
 }
 

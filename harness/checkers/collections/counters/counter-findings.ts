@@ -3,7 +3,6 @@ import { joinText, opRef, type Text, text } from "../../../core/text.ts";
 import { type Bounds, finalBounds, isWithin, openBounds, reachableTotals } from "./bounds.ts";
 import type { CounterHistory, CounterRead } from "./counter-history.ts";
 
-/** What is wrong with the value of a counter. */
 export type CounterAnomaly =
   | "impossible-value"
   | "stale-read"
@@ -12,7 +11,7 @@ export type CounterAnomaly =
   | "wrong-total"
   | "divergence";
 
-/** A value that the adds begun by the end of the read cannot make. */
+/** A value outside the range that the adds invoked before the read completed can produce. */
 export function impossibleValue(
   counter: CounterHistory,
   read: CounterRead,
@@ -24,13 +23,13 @@ export function impossibleValue(
     "impossible-value",
     [read],
     [
-      text`${named(read)} shows ${read.value}`,
-      `all adds that had begun when it ended make ${span(possible)}`,
+      text`${named(read)} returned ${read.value}`,
+      `the adds invoked before it completed allow only ${span(possible)}`,
     ],
   );
 }
 
-/** A value that leaves out, or repeats, what was acknowledged before the read began. */
+/** A value that omits or repeats adds that were acknowledged before the read started. */
 export function staleValue(
   counter: CounterHistory,
   read: CounterRead,
@@ -42,13 +41,13 @@ export function staleValue(
     "stale-read",
     [read],
     [
-      text`${named(read)} shows ${read.value}`,
-      `with all adds that were acknowledged before it began, and any that were open while it ran, it would show ${span(recent)}`,
+      text`${named(read)} returned ${read.value}`,
+      `the adds acknowledged before it, and any concurrent adds, require ${span(recent)}`,
     ],
   );
 }
 
-/** What is wrong with reads after everything had settled. */
+/** Checks the reads after the settling period. */
 export function settledFindings(
   counter: CounterHistory,
   settled: readonly CounterRead[],
@@ -60,8 +59,8 @@ export function settledFindings(
     return [...unreachableTotals(counter, settled), ...disagreement(counter, settled)];
   const right = settled.find((read) => isWithin(read, total));
   const steps = [
-    text`after everything had settled, ${named(first)} shows ${first.value}`,
-    `all acknowledged adds, and any of those without an answer, make ${span(total)}`,
+    text`after the settling period, ${named(first)} returned ${first.value}`,
+    `the acknowledged adds, and any indeterminate adds, require ${span(total)}`,
   ];
   if (right !== undefined)
     return [
@@ -69,10 +68,12 @@ export function settledFindings(
         counter,
         "divergence",
         [first, right],
-        [...steps, text`${named(right)} shows ${right.value}`],
+        [...steps, text`${named(right)} returned ${right.value}`],
       ),
     ];
-  steps.push(`none of the ${settled.length} reads of that time is within these bounds`);
+  steps.push(
+    `none of the ${settled.length} reads after the settling period is within these bounds`,
+  );
   return [finding(counter, nameOfWrongTotal(counter, first, total), wrong, steps)];
 }
 
@@ -88,8 +89,8 @@ export function wrongFinalValue(
     nameOfWrongTotal(counter, read, recent),
     [read],
     [
-      text`${named(read)} is final and shows ${read.value}`,
-      `the adds that were acknowledged before it, and any concurrent adds, make ${span(recent)}`,
+      text`${named(read)} is final and returned ${read.value}`,
+      `the adds acknowledged before it, and any concurrent adds, require ${span(recent)}`,
     ],
   );
 }
@@ -110,7 +111,7 @@ function unreachableTotals(
         "impossible-value",
         [read],
         [
-          text`${named(read)} is final and shows ${read.value}`,
+          text`${named(read)} is final and returned ${read.value}`,
           "no subset of the indeterminate adds, together with the acknowledged adds, has this sum",
         ],
       ),
@@ -134,15 +135,15 @@ function disagreement(
       "divergence",
       [least, most],
       [
-        text`after everything had settled, ${named(least)} shows ${least.value}`,
-        text`and ${named(most)} shows ${most.value}`,
-        `adds without an answer explain a difference of ${allowed}`,
+        text`after the settling period, ${named(least)} returned ${least.value}`,
+        text`and ${named(most)} returned ${most.value}`,
+        `indeterminate adds explain a difference of at most ${allowed}`,
       ],
     ),
   ];
 }
 
-/** Where there are decrements, a total that is too low may have lost an increment or counted a decrement twice. */
+/** With decrements, a total that is too low may mean a lost increment or a repeated decrement. */
 function nameOfWrongTotal(
   { adds }: CounterHistory,
   { value }: CounterRead,
@@ -167,5 +168,5 @@ function named({ callLine, process, node }: CounterRead): Text {
 }
 
 function span({ low, high }: Bounds): string {
-  return low === high ? `${low}` : `between ${low} and ${high}`;
+  return low === high ? `${low}` : `a value between ${low} and ${high}`;
 }

@@ -6,15 +6,15 @@ import type { Op } from "../../../core/op.ts";
 import { unknownHere, wrongLine } from "../../../core/wrong-line.ts";
 import { isFinalRead, isRead } from "../../final-reads.ts";
 
-/** An add that did not certainly fail. */
+/** An add that succeeded or is indeterminate. */
 export interface CounterAdd {
   readonly delta: bigint;
   readonly callLine: number;
-  /** Infinity: nobody knows whether it happened, or when. */
+  /** Infinity if the add is indeterminate. */
   readonly endLine: number;
 }
 
-/** A read that ended well. */
+/** A successful read. */
 export interface CounterRead {
   readonly value: bigint;
   readonly callLine: number;
@@ -26,12 +26,12 @@ export interface CounterRead {
   readonly node: string | undefined;
 }
 
-/** What clients did to one counter, in the order of the calls. */
+/** The operations on one counter, in invocation order. */
 export interface CounterHistory {
   readonly key: Json | undefined;
   readonly adds: readonly CounterAdd[];
   readonly reads: readonly CounterRead[];
-  /** When the last add ended, well or not, as far as its client knows. */
+  /** When the last add completed, with any outcome. */
   readonly lastChangeNs: TimeNs;
 }
 
@@ -41,7 +41,7 @@ const STEPS: ReadonlyMap<string, bigint> = new Map([
   ...["dec", "decr", "decrement"].map((f) => [f, -1n] as const),
 ]);
 
-/** @throws UsageError for an operation that is no `add` and no `read`, and for values that are no whole numbers. */
+/** @throws UsageError for an unknown operation or a value that is not an integer. */
 export function counterHistories(history: History): readonly CounterHistory[] {
   return [...history.byKey()].map(([key, operations]) => counterHistory(key, operations));
 }
@@ -69,18 +69,18 @@ function counterHistory(key: Json | undefined, operations: readonly Operation[])
 
 function addOf(operation: Operation): CounterAdd {
   const { invoke, completion } = operation;
-  const isOver = outcomeOf(operation) === "ok" && completion !== null;
+  const isAcknowledged = outcomeOf(operation) === "ok" && completion !== null;
   return {
     delta: deltaOf(invoke),
     callLine: invoke.index,
-    endLine: isOver ? completion.index : Number.POSITIVE_INFINITY,
+    endLine: isAcknowledged ? completion.index : Number.POSITIVE_INFINITY,
   };
 }
 
 function deltaOf(invoke: Op): bigint {
   const sign = STEPS.get(invoke.f);
-  if (sign === undefined) return wholeNumber(invoke);
-  const amount = invoke.value === null ? 1n : wholeNumber(invoke);
+  if (sign === undefined) return integerValue(invoke);
+  const amount = invoke.value === null ? 1n : integerValue(invoke);
   if (sign > 0n || amount >= 0n) return sign * amount;
   const hint = "Give a decrement a positive amount, or record it as an add of a negative amount.";
   throw wrongLine(invoke, `the direction of '${invoke.f}' by ${amount} is ambiguous`, hint);
@@ -89,7 +89,7 @@ function deltaOf(invoke: Op): bigint {
 function readOf(invoke: Op, completion: Op, isFinal: boolean): CounterRead {
   return {
     // Many stores have no value for a counter until its first add.
-    value: completion.value === null ? 0n : wholeNumber(completion),
+    value: completion.value === null ? 0n : integerValue(completion),
     isFinal,
     callLine: invoke.index,
     endLine: completion.index,
@@ -99,10 +99,10 @@ function readOf(invoke: Op, completion: Op, isFinal: boolean): CounterRead {
   };
 }
 
-function wholeNumber(op: Op): bigint {
+function integerValue(op: Op): bigint {
   const number = wholeNumberOf(op.value);
   if (number !== null) return number;
-  const what = `'${op.type}' of ${op.f} carries ${canonicalJson(op.value)}`;
-  const hint = "What is added to a counter, and what is read from it, is a whole number.";
+  const what = `the '${op.type}' of ${op.f} has the value ${canonicalJson(op.value)}`;
+  const hint = "The value of an add or a read of a counter must be an integer.";
   throw wrongLine(op, what, hint);
 }

@@ -26,28 +26,28 @@ import { counterHistories } from "./counter-history.ts";
 
 export const COUNTER: NamedChecker = {
   name: "counter",
-  summary: "values of counters lie between what their adds allow",
+  summary: "every read of a counter is within the bounds that its adds allow",
   uses: ["claims"],
   create: ({ claimed }) => counterBounds({ claimed }),
 };
 
 export interface CounterOptions {
-  /** What the system promises; null: that what was acknowledged stays, and that replicas come to agree. */
+  /** The models that the system claims. Null means no-lost-writes and convergence. */
   readonly claimed: readonly ConsistencyModel[] | null;
   readonly settleMs?: number;
-  /** Only the end counts: a read on the way there may show anything, as where an add is counted twice for a moment. */
+  /** Whether to check only the final value, so that earlier reads may, for example, count an add twice. */
   readonly mayWander?: boolean;
 }
 
 /**
- * Whether the values of counters lie between what their adds allow (after Jepsen's `counter`).
+ * Checks that reads of counters are within the bounds that the adds allow (based on Jepsen's `counter`).
  *
- * - Under every claim: no read shows more, or less, than the adds that had begun when it ended could make.
- * - Where reads are promised to be recent (linearizable, regular): each read counts all adds acknowledged before it began.
- * - Where nothing may be lost: settled reads count all acknowledged adds once, and those without an answer at most once.
- * - Where convergence is promised: settled reads agree, but for adds without an answer.
+ * - Always: a read is within the range that the adds invoked before its completion can produce.
+ * - linearizable, regular: a read counts all adds that were acknowledged before it started.
+ * - no-lost-writes: settled reads count acknowledged adds once, and indeterminate adds at most once.
+ * - convergence: settled reads agree, except for indeterminate adds.
  *
- * Bounds are necessary, not sufficient: that a counter is linearizable is for the checker of that name to say.
+ * Bounds are necessary but not sufficient. Use the `linearizable` checker to decide linearizability.
  */
 export function counterBounds(options: CounterOptions): Checker {
   const { claimed, mayWander = false, settleMs = SETTLE_MS } = options;
@@ -55,29 +55,29 @@ export function counterBounds(options: CounterOptions): Checker {
     name: "counter",
     anomalies: {
       "impossible-value":
-        "A read showed a value that no combination of the operations before it makes.",
+        "A read returned a value that no combination of the preceding operations produces.",
     },
     async check(history) {
-      const demands = demandsOf(claimed ?? ["no-lost-writes", "convergence"], mayWander);
-      const surveys = surveysOf(history, settleMs);
-      const findings = surveys.flatMap(findingsOf);
-      const details = detailsOf(surveys, findings);
+      const requirements = requirementsOf(claimed ?? ["no-lost-writes", "convergence"], mayWander);
+      const analyses = analyze(history, settleMs);
+      const findings = analyses.flatMap(findingsOf);
+      const details = detailsOf(analyses, findings);
       const wrong = findings
-        .filter(({ anomaly }) => demands.forbidden.has(anomaly as CounterAnomaly))
+        .filter(({ anomaly }) => requirements.forbidden.has(anomaly as CounterAnomaly))
         .map((draft) => renderFinding(draft, history));
       const why = `${whyNotSettled(healedAtNs(history), settleMs)}.${finalReadHint(history)}`;
-      const doubt = doubtAbout(surveys, demands, why);
-      return verdictOn(wrong, doubt, { details }, namedReason(wrong));
+      const unknownReason = whyInconclusive(analyses, requirements, why);
+      return verdictOn(wrong, unknownReason, { details }, namedReason(wrong));
     },
   };
 }
 
-interface Demands {
+interface Requirements {
   readonly forbidden: ReadonlySet<CounterAnomaly>;
   readonly needsSettledReads: boolean;
 }
 
-function demandsOf(models: readonly ConsistencyModel[], mayWander: boolean): Demands {
+function requirementsOf(models: readonly ConsistencyModel[], mayWander: boolean): Requirements {
   const isRecent = models.includes("linearizable") || models.includes("regular");
   const isDurable = isRecent || models.includes("no-lost-writes");
   const isConvergent = models.includes("linearizable") || models.includes("convergence");
@@ -91,15 +91,15 @@ function demandsOf(models: readonly ConsistencyModel[], mayWander: boolean): Dem
   };
 }
 
-interface Survey {
+interface Analysis {
   readonly counter: CounterHistory;
   readonly bounds: readonly ReadBounds[];
   readonly settled: readonly CounterRead[];
-  /** Whether reads tell what became of all that was acknowledged. */
+  /** Whether the reads show the outcome of every acknowledged add. */
   readonly isAnswered: boolean;
 }
 
-function surveysOf(history: History, settleMs: number): readonly Survey[] {
+function analyze(history: History, settleMs: number): readonly Analysis[] {
   const healedNs = healedAtNs(history);
   return counterHistories(history).map((counter) => {
     const { settledNs } = restOf(healedNs, counter.lastChangeNs, settleMs);
@@ -111,19 +111,19 @@ function surveysOf(history: History, settleMs: number): readonly Survey[] {
     const settled = counter.reads.filter(
       ({ callLine, callNs, isFinal }) => callNs >= settledNs || (isFinal && callLine > lastAdd),
     );
-    const isAnswered = settled.length > 0 || isAllThere(counter);
-    return { counter, bounds: readBounds(counter), settled, isAnswered };
+    const isConclusive = settled.length > 0 || isAllThere(counter);
+    return { counter, bounds: readBounds(counter), settled, isAnswered: isConclusive };
   });
 }
 
-/** Whether reads after the last change show all that was acknowledged: what is there needs no more time to come. */
+/** Whether the reads after the last add already count all acknowledged adds, so that no settling is needed. */
 function isAllThere({ adds, lastChangeNs, reads }: CounterHistory): boolean {
   const total = finalBounds(adds);
   const last = reads.filter(({ callNs }) => callNs >= lastChangeNs);
   return last.length > 0 && last.every((read) => isWithin(read, total));
 }
 
-function findingsOf({ counter, bounds, settled }: Survey): readonly DraftFinding[] {
+function findingsOf({ counter, bounds, settled }: Analysis): readonly DraftFinding[] {
   const settledReads = new Set(settled);
   const perRead = counter.reads.flatMap((read, at) => {
     const { possible, recent } = bounds[at] as ReadBounds;
@@ -134,18 +134,18 @@ function findingsOf({ counter, bounds, settled }: Survey): readonly DraftFinding
   return [...settledFindings(counter, settled), ...perRead];
 }
 
-function doubtAbout(
-  surveys: readonly Survey[],
-  { needsSettledReads }: Demands,
+function whyInconclusive(
+  analyses: readonly Analysis[],
+  { needsSettledReads }: Requirements,
   why: string,
 ): string | null {
-  const acknowledged = surveys.filter(({ counter }) => acknowledgedCount(counter) > 0);
+  const acknowledged = analyses.filter(({ counter }) => acknowledgedCount(counter) > 0);
   if (acknowledged.length === 0) return "No add was acknowledged.";
   if (!acknowledged.some(({ counter }) => isReadAfterAnAdd(counter)))
     return "No read succeeded after an acknowledged add, so nothing was tested.";
   const open = acknowledged.filter(({ isAnswered }) => !isAnswered);
   if (!needsSettledReads || open.length === 0) return null;
-  return `Whether anything was lost is not known of ${open.length} of ${acknowledged.length} counters: ${why}`;
+  return `Cannot check ${open.length} of ${acknowledged.length} counters for lost writes: ${why}`;
 }
 
 function isReadAfterAnAdd({ adds, reads }: CounterHistory): boolean {
@@ -157,20 +157,20 @@ function acknowledgedCount({ adds }: CounterHistory): number {
   return adds.filter(({ endLine }) => endLine !== Number.POSITIVE_INFINITY).length;
 }
 
-function detailsOf(surveys: readonly Survey[], findings: readonly DraftFinding[]): JsonObject {
+function detailsOf(analyses: readonly Analysis[], findings: readonly DraftFinding[]): JsonObject {
   const count = (anomaly: CounterAnomaly) =>
     findings.filter((one) => one.anomaly === anomaly).length;
-  const shortfalls = surveys.flatMap(({ counter, bounds }) =>
+  const shortfalls = analyses.flatMap(({ counter, bounds }) =>
     counter.reads.map(({ value }, at) =>
       Math.max(0, Number((bounds[at] as ReadBounds).recent.low - value)),
     ),
   );
   return {
-    counters: surveys.length,
-    attempted: surveys.reduce((sum, { counter }) => sum + counter.adds.length, 0),
-    acknowledged: surveys.reduce((sum, { counter }) => sum + acknowledgedCount(counter), 0),
+    counters: analyses.length,
+    attempted: analyses.reduce((sum, { counter }) => sum + counter.adds.length, 0),
+    acknowledged: analyses.reduce((sum, { counter }) => sum + acknowledgedCount(counter), 0),
     reads: shortfalls.length,
-    settledReads: surveys.reduce((sum, { settled }) => sum + settled.length, 0),
+    settledReads: analyses.reduce((sum, { settled }) => sum + settled.length, 0),
     stale: count("stale-read"),
     impossible: count("impossible-value"),
     divergent: count("divergence"),

@@ -8,29 +8,29 @@ import type {
   QueueHistory,
 } from "./queue-history.ts";
 
-/** What was acknowledged and did not come out. */
+/** An acknowledged enqueue whose element was never dequeued. */
 export interface Missing {
   readonly element: QueuedElement;
   readonly enqueue: Enqueue;
 }
 
-/** What did not come out of one queue, and how much of it is lost for certain. */
+/** The missing elements of one queue, and how many of them are definitely lost. */
 export interface Shortage {
   readonly missing: readonly Missing[];
-  /** Dequeues without an end, each of which may have taken one of them. */
+  /** Indeterminate dequeues. Each may have removed one of the missing elements. */
   readonly takers: readonly Dequeue[];
   /**
-   * The last dequeue that found the queue empty, if it began when all had settled, or a drain that began after the last enqueue had
-   * ended; null: what is missing may still be in it.
+   * The last drain that started after all enqueues had completed, or the last empty dequeue after the settling period.
+   * Null: the missing elements may still be in the queue.
    */
   readonly drained: EndedDequeue | null;
-  /** How many of the missing ones are lost, whatever the takers took. */
+  /** The number of missing elements that indeterminate dequeues cannot explain. */
   readonly lostCount: number;
 }
 
 /**
- * A queue has settled `settleMs` after the last heal and the last end of an enqueue. A dequeue without an end that told what it
- * was about to take excuses that element; one that did not tell excuses any.
+ * A queue has settled `settleMs` after the last heal and the last enqueue. An indeterminate dequeue explains the
+ * element that it recorded as `observed`, or any one element if it recorded none.
  */
 export function shortageOf(queue: QueueHistory, healedNs: TimeNs, settleMs: number): Shortage {
   const { settledNs } = restOf(healedNs, queue.lastEnqueueNs, settleMs);
@@ -52,7 +52,7 @@ function lastEnqueueLine({ elements }: QueueHistory): number {
   return last;
 }
 
-/** An element that was acknowledged several times must come out as often. */
+/** An element must be dequeued as many times as its enqueue was acknowledged. */
 function missingOf(element: QueuedElement): readonly Missing[] {
   const { enqueues, dequeues, claimants } = element;
   const acknowledged = enqueues.filter((enqueue) => enqueue.acknowledged !== null);

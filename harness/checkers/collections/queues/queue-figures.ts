@@ -6,22 +6,20 @@ import type { QueuedElement } from "./queue-history.ts";
 import type { QueueSurvey } from "./queue-survey.ts";
 
 /**
- * The figures of Jepsen's `total-queue`, and how long elements waited: from the call of their enqueue to the end of the dequeue
- * that took them.
- *
- * @param strange what is wrong with single elements that came out.
- * @param order what is wrong with their order; null: nobody looked.
+ * The statistics of Jepsen's `total-queue`, and each element's time from enqueue to dequeue.
+ * @param unexpected findings about individual dequeued elements.
+ * @param order findings about the order of elements, or null if it was not checked.
  */
 export function queueFigures(
   surveys: readonly QueueSurvey[],
-  strange: readonly Finding[],
+  unexpected: readonly Finding[],
   order: readonly Finding[] | null,
 ): JsonObject {
   const elements = surveys.flatMap(({ queue }) => queue.elements);
   const sum = (countOf: (element: QueuedElement) => number): number =>
     elements.reduce((total, element) => total + countOf(element), 0);
   const count = (name: string) =>
-    [...strange, ...(order ?? [])].filter(({ anomaly }) => anomaly === name).length;
+    [...unexpected, ...(order ?? [])].filter(({ anomaly }) => anomaly === name).length;
   return {
     queues: surveys.length,
     attempted: sum(({ enqueues, failed }) => Math.max(enqueues.length, failed === null ? 0 : 1)),
@@ -43,7 +41,7 @@ function acknowledgedCount({ enqueues }: QueuedElement): number {
   return enqueues.filter(({ acknowledged }) => acknowledged !== null).length;
 }
 
-/** Those that came out although their enqueue was not acknowledged. */
+/** How often the element was dequeued although its enqueue was not acknowledged. */
 function recoveredCount(element: QueuedElement): number {
   const { dequeues, enqueues } = element;
   return Math.max(0, Math.min(dequeues.length, enqueues.length) - acknowledgedCount(element));

@@ -4,15 +4,15 @@ import { joinText, opRef, opRefs, type Text, text } from "../../../core/text.ts"
 import type { Missing, Shortage } from "./missing-elements.ts";
 import type { Dequeue, EndedDequeue, QueuedElement, QueueHistory } from "./queue-history.ts";
 
-/** What is wrong with elements of a queue, whatever their order. */
+/** Anomalies that do not depend on the order of elements. */
 export type ElementAnomaly = "thin-air-read" | "aborted-read" | "duplicated-element" | "lost-write";
 
 type QueueFinding = DraftFinding & { readonly anomaly: ElementAnomaly };
 
-/** At most so many elements are named in one finding. */
-const MOST_NAMED = 10;
+/** The maximum number of elements that one finding lists. */
+const MAX_LISTED = 10;
 
-/** An element that came out although nobody was putting it in by then, or more often than it was put in. */
+/** An element that was dequeued before any enqueue of it, or more often than it was enqueued. */
 export function unexpectedElement(
   queue: QueueHistory,
   element: QueuedElement,
@@ -25,22 +25,22 @@ export function unexpectedElement(
   const dequeue = dequeues[at];
   if (dequeue === undefined) return null;
   return at === 0
-    ? fromNowhere(queue, element, dequeue)
-    : cameAgain(queue, element, dequeues.slice(0, at + 1));
+    ? neverEnqueued(queue, element, dequeue)
+    : duplicated(queue, element, dequeues.slice(0, at + 1));
 }
 
-function fromNowhere(
+function neverEnqueued(
   queue: QueueHistory,
   { element, enqueues, failed }: QueuedElement,
   dequeue: EndedDequeue,
 ): QueueFinding {
-  const took = text`${named(dequeue)} took element ${canonicalJson(element)},`;
+  const took = text`${named(dequeue)} returned element ${canonicalJson(element)},`;
   if (failed !== null && failed[0] < dequeue.end.line)
     return finding(
       queue,
       "aborted-read",
       [...failed, ...linesOf(dequeue)],
-      [took, text`but its enqueue (${opRef(failed[0])}) failed: it certainly did not happen`],
+      [took, text`but its enqueue (${opRef(failed[0])}) definitely failed`],
     );
   const [later] = enqueues;
   return finding(
@@ -50,14 +50,14 @@ function fromNowhere(
     [
       took,
       later === undefined
-        ? "which nobody enqueued"
+        ? "which no client enqueued"
         : text`which was enqueued only later (${opRef(later.call.line)})`,
     ],
   );
 }
 
-/** @param dequeues in the order of their ends; by the last one, the element was put in less often than it came out. */
-function cameAgain(
+/** @param dequeues in completion order. The last one exceeds the number of enqueues. */
+function duplicated(
   queue: QueueHistory,
   { element, enqueues }: QueuedElement,
   dequeues: readonly EndedDequeue[],
@@ -72,12 +72,12 @@ function cameAgain(
     [...before.map(({ call }) => call.line), ...dequeues.flatMap(linesOf)],
     [
       text`element ${canonicalJson(element)} was enqueued ${often} (${puts})`,
-      ...dequeues.map((dequeue) => text`${named(dequeue)} took it`),
+      ...dequeues.map((dequeue) => text`${named(dequeue)} returned it`),
     ],
   );
 }
 
-/** Elements that were acknowledged, and that neither came out nor are in the queue. */
+/** Acknowledged elements that were never dequeued and are no longer in the queue. */
 export function lostElements(queue: QueueHistory, shortage: Shortage): readonly QueueFinding[] {
   const { missing, takers, drained, lostCount } = shortage;
   if (drained === null || lostCount === 0) return [];
@@ -87,7 +87,11 @@ export function lostElements(queue: QueueHistory, shortage: Shortage): readonly 
       queue,
       "lost-write",
       [...linesOfPut(one), ...linesOf(drained)],
-      [acknowledgedText(one), "no dequeue took it, or can have taken it", foundNothing(drained)],
+      [
+        acknowledgedText(one),
+        "no dequeue returned it, and no indeterminate dequeue can have removed it",
+        foundNothing(drained),
+      ],
     ),
   );
 }
@@ -97,7 +101,7 @@ function moreThanTaken(
   { missing, takers }: Shortage,
   drained: EndedDequeue,
 ): QueueFinding {
-  const shown = missing.slice(0, MOST_NAMED);
+  const shown = missing.slice(0, MAX_LISTED);
   const more = missing.length - shown.length;
   const lines = takers.map(({ call }) => call.line);
   return finding(
@@ -106,8 +110,8 @@ function moreThanTaken(
     [...shown.flatMap(linesOfPut), ...lines, ...linesOf(drained)],
     [
       ...shown.map(acknowledgedText),
-      ...(more > 0 ? [`so were ${more} more`] : []),
-      text`no dequeue returned any of these ${missing.length}, and at most ${takers.length} went to dequeues that never returned (${opRefs(lines.slice(0, MOST_NAMED))})`,
+      ...(more > 0 ? [`${more} more enqueues were acknowledged`] : []),
+      text`no dequeue returned any of these ${missing.length} elements, and indeterminate dequeues (${opRefs(lines.slice(0, MAX_LISTED))}) can have removed at most ${takers.length}`,
       foundNothing(drained),
     ],
   );
@@ -120,8 +124,8 @@ function acknowledgedText({ element, enqueue }: Missing): Text {
 
 function foundNothing(drained: EndedDequeue): Text {
   return drained.f === "drain"
-    ? text`after the last enqueue had ended, ${named(drained)} left nothing in the queue`
-    : text`after everything had settled, ${named(drained)} found the queue empty`;
+    ? text`after the last enqueue had completed, ${named(drained)} emptied the queue`
+    : text`after the settling period, ${named(drained)} found the queue empty`;
 }
 
 function finding(

@@ -6,54 +6,52 @@ import { errorName, type Op } from "../../../core/op.ts";
 import { unknownHere, wrongLine } from "../../../core/wrong-line.ts";
 import type { Moment } from "../sets/set-history.ts";
 
-/** An enqueue that did not certainly fail. */
+/** An enqueue that succeeded or is indeterminate. */
 export interface Enqueue {
   readonly call: Moment;
-  /** Null: it was not acknowledged. */
+  /** Null if the enqueue is indeterminate. */
   readonly acknowledged: Moment | null;
 }
 
-/** A dequeue that may have done something, or a drain, which takes out elements until there are none. */
+/** A dequeue that did not fail, or a drain, which removes elements until the queue is empty. */
 export interface Dequeue {
   readonly f: "dequeue" | "drain";
   readonly call: Moment;
-  /** Null: nobody knows whether it happened. */
+  /** Null if the operation is indeterminate. */
   readonly end: Moment | null;
   readonly process: Op["process"];
   readonly node: string | undefined;
 }
 
-/** One that came back. */
 export type EndedDequeue = Dequeue & { readonly end: Moment };
 
-/** What was done with one element; equal elements are one. Lists are in the order of the calls. */
+/** The operations on one element, in invocation order. Equal JSON values are the same element. */
 export interface QueuedElement {
   readonly element: Json;
   readonly enqueues: readonly Enqueue[];
-  /** The call and the end of an enqueue that certainly failed; null when none did. */
+  /** The invocation and completion indexes of a failed enqueue, if any. */
   readonly failed: readonly [number, number] | null;
   readonly dequeues: readonly EndedDequeue[];
-  /** How many dequeues without an end were about to take it. */
+  /** The number of indeterminate dequeues that were about to remove this element. */
   readonly claimants: number;
 }
 
-/** What clients did to one queue. Lists are in the order of the calls. */
+/** The operations on one queue, in invocation order. */
 export interface QueueHistory {
   readonly key: Json | undefined;
   readonly elements: readonly QueuedElement[];
-  /** Those that found nothing. */
+  /** Dequeues that found the queue empty. */
   readonly empties: readonly EndedDequeue[];
-  /** Dequeues without an end that may have taken anything. */
+  /** Indeterminate dequeues that may have removed any element. */
   readonly open: readonly Dequeue[];
-  /** Those that took out elements until there were none. */
   readonly drains: readonly EndedDequeue[];
-  /** Whether one of those has no end, and may have taken out any number. */
+  /** Whether a drain is indeterminate, and so may have removed any number of elements. */
   readonly hasOpenDrain: boolean;
-  /** When the last enqueue ended, well or not, as far as its client knows. */
+  /** When the last enqueue completed, with any outcome. */
   readonly lastEnqueueNs: TimeNs;
 }
 
-/** @throws UsageError for an operation that is no `enqueue`, `dequeue` or `drain`. */
+/** @throws UsageError for an operation other than `enqueue`, `dequeue` and `drain`. */
 export function queueHistories(history: History): readonly QueueHistory[] {
   return [...history.byKey()].map(([key, operations]) => queueHistory(key, operations));
 }
@@ -64,7 +62,7 @@ type OpenElement = Writable<QueuedElement> & {
   readonly dequeues: EndedDequeue[];
 };
 
-class Book {
+class QueueBuilder {
   readonly #elements = new Map<string, OpenElement>();
   readonly empties: EndedDequeue[] = [];
   readonly open: Dequeue[] = [];
@@ -87,59 +85,63 @@ class Book {
 }
 
 function queueHistory(key: Json | undefined, operations: readonly Operation[]): QueueHistory {
-  const book = new Book();
+  const builder = new QueueBuilder();
   for (const operation of operations) {
     const { invoke } = operation;
-    if (invoke.f === "enqueue") noteEnqueue(book, operation);
-    else if (invoke.f === "dequeue") noteDequeue(book, operation);
-    else if (invoke.f === "drain") noteDrain(book, operation);
-    else throw unknownHere(invoke, "It judges queues: operations enqueue, dequeue and drain.");
+    if (invoke.f === "enqueue") noteEnqueue(builder, operation);
+    else if (invoke.f === "dequeue") noteDequeue(builder, operation);
+    else if (invoke.f === "drain") noteDrain(builder, operation);
+    else throw unknownHere(invoke, "Queues have the operations enqueue, dequeue and drain.");
   }
-  const { drains, elements, empties, hasOpenDrain, lastEnqueueNs, open } = book;
+  const { drains, elements, empties, hasOpenDrain, lastEnqueueNs, open } = builder;
   return { key, elements, empties, open, drains, hasOpenDrain, lastEnqueueNs };
 }
 
-function noteEnqueue(book: Book, operation: Operation): void {
+function noteEnqueue(builder: QueueBuilder, operation: Operation): void {
   const { invoke, completion } = operation;
-  const own = book.element(invoke.value);
+  const own = builder.element(invoke.value);
   const end = completion ?? invoke;
-  book.lastEnqueueNs = Math.max(book.lastEnqueueNs, end.time);
+  builder.lastEnqueueNs = Math.max(builder.lastEnqueueNs, end.time);
   const outcome = outcomeOf(operation);
   if (outcome === "fail") own.failed ??= [invoke.index, end.index];
   else own.enqueues.push({ call: at(invoke), acknowledged: outcome === "ok" ? at(end) : null });
 }
 
-function noteDequeue(book: Book, operation: Operation): void {
+function noteDequeue(builder: QueueBuilder, operation: Operation): void {
   const { invoke, completion } = operation;
   const { process } = invoke;
   const outcome = outcomeOf(operation);
   const own = { f: "dequeue" as const, call: at(invoke), process, node: completion?.node };
   if (completion === null || outcome === "info") {
     const { observed = null } = completion ?? {};
-    if (observed === null) book.open.push({ ...own, end: null });
-    else book.element(observed).claimants++;
+    if (observed === null) builder.open.push({ ...own, end: null });
+    else builder.element(observed).claimants++;
     return;
   }
   const ended = { ...own, end: at(completion) };
   const foundNothing =
     outcome === "ok" ? completion.value === null : errorName(completion) === "empty";
-  if (foundNothing) book.empties.push(ended);
-  else if (outcome === "ok") book.element(completion.value).dequeues.push(ended);
+  if (foundNothing) builder.empties.push(ended);
+  else if (outcome === "ok") builder.element(completion.value).dequeues.push(ended);
 }
 
-/** As Jepsen records it: one operation that took out a list of elements, and ended when it found nothing more. */
-function noteDrain(book: Book, operation: Operation): void {
+/** Jepsen records a drain as one operation that returns all the elements that it removed. */
+function noteDrain(builder: QueueBuilder, operation: Operation): void {
   const { completion, invoke } = operation;
   const outcome = outcomeOf(operation);
   if (outcome === "fail") return;
   if (outcome === "info" || completion === null) {
-    book.hasOpenDrain = true;
+    builder.hasOpenDrain = true;
     return;
   }
   const elements = elementsOf(completion.value);
   if (elements === null) {
-    const what = `a drain of a queue gave ${canonicalJson(completion.value)}`;
-    throw wrongLine(completion, what, "It must be the list of all elements that it took out.");
+    const what = `a drain of a queue returned ${canonicalJson(completion.value)}`;
+    throw wrongLine(
+      completion,
+      what,
+      "A drain must return the list of all elements that it removed.",
+    );
   }
   const ended: EndedDequeue = {
     f: "drain",
@@ -148,8 +150,8 @@ function noteDrain(book: Book, operation: Operation): void {
     process: invoke.process,
     node: completion.node,
   };
-  for (const element of elements) book.element(element).dequeues.push(ended);
-  book.drains.push(ended);
+  for (const element of elements) builder.element(element).dequeues.push(ended);
+  builder.drains.push(ended);
 }
 
 function at({ index, time }: Op): Moment {

@@ -3,7 +3,7 @@ import { healedAtNs, SETTLE_MS } from "../../consistency/convergence/settling.ts
 import { type Shortage, shortageOf } from "./missing-elements.ts";
 import { type QueueHistory, queueHistories } from "./queue-history.ts";
 
-/** One queue, and what did not come out of it. */
+/** One queue and its missing elements. */
 export interface QueueSurvey {
   readonly queue: QueueHistory;
   readonly shortage: Shortage;

@@ -14,33 +14,32 @@ import { type QueueSurvey, surveysOf } from "./queue-survey.ts";
 
 export const QUEUE: NamedChecker = {
   name: "queue",
-  summary: "what became of each element put into queues: out once, lost, twice, out of order",
+  summary: "finds lost, duplicated, unexpected and reordered elements of queues",
   uses: ["claims"],
   create: ({ claimed }) => queue({ claimed }),
 };
 
 export interface QueueOptions {
-  /** What the system promises; null: that what was acknowledged comes out. */
+  /** The models that the system claims. Null means no-lost-writes. */
   readonly claimed: readonly ConsistencyModel[] | null;
   readonly settleMs?: number;
-  /** Whether an element may come out again, and so out of order, as it does where a broker does not know that it was taken. */
+  /** Whether redelivery, and so reordering, is allowed, as in a broker that missed an acknowledgment. */
   readonly mayComeAgain?: boolean;
 }
 
-/** At most so many findings of one kind are shown. */
-const MOST_OF_A_KIND = 5;
+/** The maximum number of findings shown per anomaly. */
+const MAX_PER_ANOMALY = 5;
 
 /**
- * What became of each element that was put into queues (after Jepsen's `total-queue`), and whether they came out in order.
+ * Checks the outcome of each enqueued element (based on Jepsen's `total-queue`), and the order of dequeues.
  *
- * - Under every claim wrong: an element out of thin air, of an enqueue that failed, or more often than it was put in.
- * - Where nothing may be lost: an acknowledged element that did not come out, although a dequeue found the queue empty that
- *   began when all had settled. Dequeues without an end excuse what they can have taken, and no more.
- * - Where queues are claimed to be linearizable: also whatever no order explains, as the model `fifo-queue` decides it. It
- *   is quick where elements are distinct; where they repeat, it may end unknown.
+ * - Always: no element is dequeued more often than it was enqueued, or although its enqueue failed.
+ * - no-lost-writes: if the queue is empty after the settling period, every acknowledged element was dequeued.
+ *   Each indeterminate dequeue explains at most one missing element.
+ * - linearizable: the history also fits the `fifo-queue` model. Repeated elements can make that inconclusive.
  *
- * Unknown where nothing may be lost, something did not come out, and no such dequeue found the queue empty. Of a linearizable
- * queue the order leaves nothing open: as long as nobody found it empty, or got what came later, what is missing is in it.
+ * With no-lost-writes alone, the result is unknown if elements are missing but the settled queue was never
+ * found empty. With linearizable, the model decides whether the missing elements can still be in the queue.
  */
 export function queue({
   claimed,
@@ -50,32 +49,33 @@ export function queue({
   return {
     name: "queue",
     async check(history, budget) {
-      const demands = demandsOf(claimed ?? ["no-lost-writes"], mayComeAgain);
+      const requirements = requirementsOf(claimed ?? ["no-lost-writes"], mayComeAgain);
       const surveys = surveysOf(history, settleMs);
       const render = (draft: DraftFinding) => renderFinding(draft, history);
-      const strange = surveys.flatMap(strangeFindings).map(render);
+      const unexpected = surveys.flatMap(unexpectedFindings).map(render);
       const lost = surveys
         .flatMap(({ queue: own, shortage }) => lostElements(own, shortage))
         .map(render);
-      const wrongUnderAll = strange.filter(
+      const wrongUnderAll = unexpected.filter(
         ({ anomaly }) => !(mayComeAgain && anomaly === "duplicated-element"),
       );
-      const certain = demands.isDurable ? [...wrongUnderAll, ...lost] : wrongUnderAll;
-      const order = demands.isOrdered ? await orderOf(history, budget, certain) : null;
-      const details = queueFigures(surveys, strange, order?.findings ?? null);
+      const certain = requirements.isDurable ? [...wrongUnderAll, ...lost] : wrongUnderAll;
+      const order = requirements.isOrdered ? await orderOf(history, budget, certain) : null;
+      const details = queueFigures(surveys, unexpected, order?.findings ?? null);
       const wrong = [...certain, ...(order?.findings ?? [])];
-      const doubt = doubtAbout(surveys, demands, history, settleMs) ?? order?.doubt ?? null;
+      const doubt =
+        whyInconclusive(surveys, requirements, history, settleMs) ?? order?.doubt ?? null;
       return verdictOn(fewOfEach(wrong), doubt, { details }, namedReason(wrong));
     },
   };
 }
 
-interface Demands {
+interface Requirements {
   readonly isDurable: boolean;
   readonly isOrdered: boolean;
 }
 
-function demandsOf(models: readonly ConsistencyModel[], mayComeAgain: boolean): Demands {
+function requirementsOf(models: readonly ConsistencyModel[], mayComeAgain: boolean): Requirements {
   const isLinearizable = models.includes("linearizable");
   return {
     isOrdered: isLinearizable && !mayComeAgain,
@@ -83,7 +83,7 @@ function demandsOf(models: readonly ConsistencyModel[], mayComeAgain: boolean): 
   };
 }
 
-function strangeFindings({ queue: own }: QueueSurvey): readonly DraftFinding[] {
+function unexpectedFindings({ queue: own }: QueueSurvey): readonly DraftFinding[] {
   return own.elements.flatMap((element) => unexpectedElement(own, element) ?? []);
 }
 
@@ -95,10 +95,10 @@ interface Order {
 const ORDER_OF_DRAINS: Order = {
   findings: [],
   doubt:
-    "In which order elements came out is not judged where a queue was drained in one operation.",
+    "The order of elements cannot be checked, because a queue was drained in a single operation.",
 };
 
-/** What is wrong with queues whose elements are right: of others, it would tell the same again. */
+/** Checks the order. Omits queues that already have findings, which the model would only repeat. */
 async function orderOf(
   history: History,
   budget: CheckBudget,
@@ -106,28 +106,28 @@ async function orderOf(
 ): Promise<Order> {
   if (history.operations.some(({ invoke }) => invoke.f === "drain")) return ORDER_OF_DRAINS;
   const keyOf = ({ key }: Finding) => (key === undefined ? undefined : canonicalJson(key));
-  const accused = new Set(known.map(keyOf));
-  const judge = linearizable({ model: "fifo-queue", initial: null });
-  const { valid, reason = "", findings = [] } = await judge.check(history, budget);
+  const reportedKeys = new Set(known.map(keyOf));
+  const fifoChecker = linearizable({ model: "fifo-queue", initial: null });
+  const { valid, reason = "", findings = [] } = await fifoChecker.check(history, budget);
   return {
-    findings: findings.filter((one) => !accused.has(keyOf(one))),
+    findings: findings.filter((one) => !reportedKeys.has(keyOf(one))),
     doubt: valid === "unknown" ? reason : null,
   };
 }
 
-/** What comes out again by the dozen must not hide what is lost. */
+/** Limits the findings per anomaly, so that many duplicates do not hide a lost element. */
 function fewOfEach(wrong: readonly Finding[]): readonly Finding[] {
   const counts = new Map<string, number>();
   return wrong.filter(({ anomaly }) => {
     const count = (counts.get(anomaly) ?? 0) + 1;
     counts.set(anomaly, count);
-    return count <= MOST_OF_A_KIND;
+    return count <= MAX_PER_ANOMALY;
   });
 }
 
-function doubtAbout(
+function whyInconclusive(
   surveys: readonly QueueSurvey[],
-  { isDurable, isOrdered }: Demands,
+  { isDurable, isOrdered }: Requirements,
   history: History,
   settleMs: number,
 ): string | null {
@@ -139,6 +139,6 @@ function doubtAbout(
     return shortage.drained === null && shortage.missing.length > 0;
   });
   if (!isDurable || isOrdered || open.length === 0) return null;
-  const why = whyNotSettled(healedAtNs(history), settleMs, "dequeue that found nothing");
-  return `Whether anything was lost is not known of ${open.length} of ${used} queues: ${why}.`;
+  const why = whyNotSettled(healedAtNs(history), settleMs, "empty dequeue");
+  return `Cannot check ${open.length} of ${used} queues for lost elements: ${why}.`;
 }

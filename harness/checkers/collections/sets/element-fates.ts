@@ -1,27 +1,27 @@
 import type { Rest } from "../../consistency/convergence/settling.ts";
 import type { Adding, Moment, SetHistory, SetRead } from "./set-history.ts";
 
-/** What reads tell of one element. */
+/** What the reads show about one element. */
 export interface ElementFate {
   readonly adding: Adding;
-  /** The end of the first read that had it. */
+  /** The completion of the first read that returned the element. */
   readonly firstSeen: Moment | null;
-  /** Of the reads that had it, and of those that missed it, the one that began last. */
+  /** The last-invoked read that returned the element, and the last-invoked read that did not. */
   readonly lastPresent: SetRead | null;
   readonly lastAbsent: SetRead | null;
-  /** Of elements known when all was quiet: a settled read that had it, and all that missed it. */
+  /** For an element known before the settling period: one settled read that returned it, and all that did not. */
   readonly foundBy: SetRead | null;
   readonly missedBy: readonly SetRead[];
 }
 
-type OpenFate = { -readonly [K in keyof ElementFate]: ElementFate[K] } & {
+type MutableOutcome = { -readonly [K in keyof ElementFate]: ElementFate[K] } & {
   readonly missedBy: SetRead[];
 };
 
-/** The fate of each element of a set, by its number. Takes time in proportion to what the reads returned. */
+/** The outcome of each element, indexed by element number. Linear in the total size of the reads. */
 export function elementFates(set: SetHistory, rest: Rest): readonly ElementFate[] {
-  const fates = set.addings.map(
-    (adding): OpenFate => ({
+  const outcomes = set.addings.map(
+    (adding): MutableOutcome => ({
       adding,
       firstSeen: null,
       lastPresent: null,
@@ -30,18 +30,18 @@ export function elementFates(set: SetHistory, rest: Rest): readonly ElementFate[
       missedBy: [],
     }),
   );
-  findPresence(set, fates);
-  findLastAbsent(set, fates);
+  findPresence(set, outcomes);
+  findLastAbsent(set, outcomes);
   for (const read of set.reads)
-    if (read.isFinal || read.call.ns >= rest.settledNs) noteSettled(read, fates, rest.quietNs);
-  return fates;
+    if (read.isFinal || read.call.ns >= rest.settledNs) noteSettled(read, outcomes, rest.quietNs);
+  return outcomes;
 }
 
-/** What a read has is noted in numbers first: there may be millions of them. */
-function findPresence(set: SetHistory, fates: readonly OpenFate[]): void {
-  const last = new Int32Array(fates.length).fill(-1);
-  const first = new Int32Array(fates.length).fill(-1);
-  const firstLine = new Float64Array(fates.length).fill(Number.POSITIVE_INFINITY);
+/** Uses typed arrays, because the reads may return millions of elements in total. */
+function findPresence(set: SetHistory, outcomes: readonly MutableOutcome[]): void {
+  const last = new Int32Array(outcomes.length).fill(-1);
+  const first = new Int32Array(outcomes.length).fill(-1);
+  const firstLine = new Float64Array(outcomes.length).fill(Number.POSITIVE_INFINITY);
   for (const [at, { elements, end }] of set.reads.entries()) {
     const { line } = end;
     for (let i = 0; i < elements.length; i++) {
@@ -52,16 +52,16 @@ function findPresence(set: SetHistory, fates: readonly OpenFate[]): void {
       first[element] = at;
     }
   }
-  for (const [element, fate] of fates.entries()) {
-    fate.lastPresent = set.reads[last[element] ?? -1] ?? null;
-    fate.firstSeen = set.reads[first[element] ?? -1]?.end ?? null;
+  for (const [element, outcome] of outcomes.entries()) {
+    outcome.lastPresent = set.reads[last[element] ?? -1] ?? null;
+    outcome.firstSeen = set.reads[first[element] ?? -1]?.end ?? null;
   }
 }
 
-/** Backwards: what no read has missed so far was in the read before, so there is little to look through. */
-function findLastAbsent(set: SetHistory, fates: readonly OpenFate[]): void {
-  const seenIn = new Int32Array(fates.length).fill(-1);
-  const neverMissed = Int32Array.from(fates.keys());
+/** Scans the reads backward and tracks only the elements that no read has missed yet, which is a small set. */
+function findLastAbsent(set: SetHistory, outcomes: readonly MutableOutcome[]): void {
+  const seenIn = new Int32Array(outcomes.length).fill(-1);
+  const neverMissed = Int32Array.from(outcomes.keys());
   let left = neverMissed.length;
   for (let at = set.reads.length - 1; at >= 0 && left > 0; at--) {
     const read = set.reads[at] as SetRead;
@@ -71,19 +71,19 @@ function findLastAbsent(set: SetHistory, fates: readonly OpenFate[]): void {
     for (let i = 0; i < left; i++) {
       const element = neverMissed[i] as number;
       if (seenIn[element] === at) neverMissed[kept++] = element;
-      else (fates[element] as OpenFate).lastAbsent = read;
+      else (outcomes[element] as MutableOutcome).lastAbsent = read;
     }
     left = kept;
   }
 }
 
-/** An add without an answer may take effect during the final reads: it counts from when it was seen, if that was before. */
-function noteSettled(read: SetRead, fates: readonly OpenFate[], quietNs: number): void {
+/** An indeterminate add may take effect during the final reads, so it counts only if it was seen before them. */
+function noteSettled(read: SetRead, outcomes: readonly MutableOutcome[], quietNs: number): void {
   const present = new Set(read.elements);
-  for (const [element, fate] of fates.entries()) {
-    const known = fate.adding.acknowledged ?? fate.firstSeen;
+  for (const [element, outcome] of outcomes.entries()) {
+    const known = outcome.adding.acknowledged ?? outcome.firstSeen;
     if (known === null || known.ns > quietNs || known.line > read.call.line) continue;
-    if (!present.has(element)) fate.missedBy.push(read);
-    else fate.foundBy ??= read;
+    if (!present.has(element)) outcome.missedBy.push(read);
+    else outcome.foundBy ??= read;
   }
 }

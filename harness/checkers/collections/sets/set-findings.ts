@@ -4,7 +4,6 @@ import { joinText, opRef, type Text, text } from "../../../core/text.ts";
 import type { ElementFate } from "./element-fates.ts";
 import type { Adding, Moment, SetHistory, SetRead } from "./set-history.ts";
 
-/** What is wrong with one element, or nothing. */
 export type SetAnomaly =
   | "thin-air-read"
   | "aborted-read"
@@ -16,32 +15,32 @@ export type SetAnomaly =
 type Acknowledged = NonNullable<Adding["acknowledged"]>;
 type SetFinding = DraftFinding & { readonly anomaly: SetAnomaly };
 
-/** A read that has an element which nobody was adding when it ended. */
-export function unexpectedElement(set: SetHistory, fate: ElementFate): SetFinding | null {
-  const { adding, firstSeen } = fate;
+/** A read that returned an element before any add of it was invoked. */
+export function unexpectedElement(set: SetHistory, outcome: ElementFate): SetFinding | null {
+  const { adding, firstSeen } = outcome;
   if (firstSeen === null) return null;
   if (adding.called !== null && adding.called.line < firstSeen.line) return null;
   const read = set.reads.find(({ end }) => end.line === firstSeen.line);
   if (!read) return null;
   const element = canonicalJson(adding.element);
-  const seen = text`${named(read)} has element ${element}`;
+  const seen = text`${named(read)} returned element ${element}`;
   const { failed } = adding;
   if (failed !== null && failed[0] < firstSeen.line)
     return finding(
       set,
       "aborted-read",
       [...failed, ...linesOf(read)],
-      [text`${seen},`, text`but its add (${opRef(failed[0])}) failed: it certainly did not happen`],
+      [text`${seen},`, text`but its add (${opRef(failed[0])}) definitely failed`],
     );
   return finding(set, "thin-air-read", linesOf(read), [
     text`${seen},`,
     adding.called === null
-      ? "which nobody added"
+      ? "which no client added"
       : text`which was added only later (${opRef(adding.called.line)})`,
   ]);
 }
 
-/** A read that has an element more than once. */
+/** Reads that returned an element more than once. */
 export function duplicatedElements(set: SetHistory): readonly SetFinding[] {
   const seenIn = new Int32Array(set.addings.length).fill(-1);
   return set.reads.flatMap((read, at) => {
@@ -55,17 +54,17 @@ export function duplicatedElements(set: SetHistory): readonly SetFinding[] {
       canonicalJson(set.addings[element]?.element ?? null),
     );
     return finding(set, "duplicated-element", linesOf(read), [
-      text`${named(read)} has more than once: ${texts.slice(0, 10).join(", ")}`,
+      text`${named(read)} returned these elements more than once: ${texts.slice(0, 10).join(", ")}`,
     ]);
   });
 }
 
-/** An element that was acknowledged, and that no settled read has. */
-export function lostElement(set: SetHistory, fate: ElementFate): SetFinding | null {
-  const { acknowledged, element } = fate.adding;
-  const [first] = fate.missedBy;
-  if (acknowledged === null || first === undefined || fate.foundBy !== null) return null;
-  const { lastPresent } = fate;
+/** An acknowledged element that no settled read returned. */
+export function lostElement(set: SetHistory, outcome: ElementFate): SetFinding | null {
+  const { acknowledged, element } = outcome.adding;
+  const [first] = outcome.missedBy;
+  if (acknowledged === null || first === undefined || outcome.foundBy !== null) return null;
+  const { lastPresent } = outcome;
   return finding(
     set,
     "lost-write",
@@ -78,17 +77,17 @@ export function lostElement(set: SetHistory, fate: ElementFate): SetFinding | nu
     [
       acknowledgement(element, acknowledged),
       lastPresent === null
-        ? "no read ever had it"
-        : text`the last read that had it is ${named(lastPresent)}`,
-      text`all ${fate.missedBy.length} reads after everything had settled miss it, first ${named(first)}`,
+        ? "no read ever returned it"
+        : text`it was last returned by ${named(lastPresent)}`,
+      text`it is missing from all ${outcome.missedBy.length} reads after the settling period, starting with ${named(first)}`,
     ],
   );
 }
 
 /** An element that some settled reads have and others miss. */
-export function divergentElement(set: SetHistory, fate: ElementFate): SetFinding | null {
-  const { acknowledged, element } = fate.adding;
-  const { foundBy, missedBy } = fate;
+export function divergentElement(set: SetHistory, outcome: ElementFate): SetFinding | null {
+  const { acknowledged, element } = outcome.adding;
+  const { foundBy, missedBy } = outcome;
   const [first] = missedBy;
   if (foundBy === null || first === undefined) return null;
   return finding(
@@ -101,19 +100,19 @@ export function divergentElement(set: SetHistory, fate: ElementFate): SetFinding
     ],
     [
       ...(acknowledged === null ? [] : [acknowledgement(element, acknowledged)]),
-      text`of reads after everything had settled, ${named(foundBy)} has element ${canonicalJson(element)},`,
-      text`and ${named(first)} misses it`,
+      text`after the settling period, ${named(foundBy)} returned element ${canonicalJson(element)},`,
+      text`but ${named(first)} did not`,
     ],
   );
 }
 
-/** A read that began after the element was `known` to be in the set, and misses it. */
+/** A read that started after the element was `known` to be in the set, but did not return it. */
 export function staleRead(
   set: SetHistory,
-  fate: ElementFate,
+  outcome: ElementFate,
   known: Moment | null,
 ): SetFinding | null {
-  const { lastAbsent, adding } = fate;
+  const { lastAbsent, adding } = outcome;
   if (known === null || lastAbsent === null || lastAbsent.call.line < known.line) return null;
   const isAcknowledged = known.line === adding.acknowledged?.line;
   return finding(
@@ -122,7 +121,7 @@ export function staleRead(
     [known.line, ...linesOf(lastAbsent)],
     [
       text`element ${canonicalJson(adding.element)} was ${isAcknowledged ? "acknowledged" : "read"} at ${opRef(known.line)}`,
-      text`${named(lastAbsent)} began later, and misses it`,
+      text`${named(lastAbsent)} started later, but did not return it`,
     ],
   );
 }

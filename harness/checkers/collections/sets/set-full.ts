@@ -27,57 +27,58 @@ import { type SetHistory, type SetRead, setHistories } from "./set-history.ts";
 
 export const SET_FULL: NamedChecker = {
   name: "set-full",
-  summary: "what became of each element added to sets: stable, lost, stale, divergent",
+  summary: "classifies each element added to a set as stable, lost, stale or divergent",
   uses: ["claims"],
   create: ({ claimed }) => setFull({ claimed }),
 };
 
 export interface SetFullOptions {
-  /** What the system promises; null: that what was acknowledged stays, and that replicas come to agree. */
+  /** The models that the system claims. Null means no-lost-writes and convergence. */
   readonly claimed: readonly ConsistencyModel[] | null;
   readonly settleMs?: number;
 }
 
 /**
- * What became of each element of sets that are only added to, and how long it took to be visible (after Jepsen's
- * `set-full`, with settled reads in place of its last read).
+ * Classifies each element of a grow-only set, and measures how long it took to become visible. Based on
+ * Jepsen's `set-full`, with settled reads in place of the last read. An element is known once its add is
+ * acknowledged or a read returns it.
  *
- * - `stable`: a read has it that began after all reads that miss it. Its latency runs from when it was known (its add was
- *   acknowledged, or a read had it) to the call of the last read that misses it; 0 if there is none so late.
- * - `lost`: acknowledged, and no settled read has it. Wrong unless nothing is promised of acknowledged writes.
- * - `divergent`: some settled reads have it, others miss it. Wrong where convergence is promised.
- * - `stale`: a read misses it that began after it was known. Wrong where reads are promised to be recent.
- * - `neverRead`: acknowledged, and no read began afterwards.
+ * - `stable`: returned by a read that started after all reads that miss it. Its latency is the time from
+ *   becoming known to the start of the last read that misses it, or 0.
+ * - `lost`: acknowledged, but in no settled read. Violates no-lost-writes.
+ * - `divergent`: in some settled reads but not in others. Violates convergence.
+ * - `stale`: missing from a read that started after it was known. Violates safe and stronger models.
+ * - `neverRead`: acknowledged, but no read started afterward.
  *
- * Elements out of thin air, of adds that failed, or more than once in a read are always wrong.
+ * Returning an element twice, without an add, or after a failed add is always a violation.
  */
 export function setFull({ claimed, settleMs = SETTLE_MS }: SetFullOptions): Checker {
   return {
     name: "set-full",
     async check(history) {
-      const demands = demandsOf(claimed ?? ["no-lost-writes", "convergence"]);
-      const surveys = surveysOf(history, settleMs);
-      const findings = surveys.flatMap((survey) => findingsOf(survey, demands));
-      const details = detailsOf(surveys, findings);
+      const requirements = requirementsOf(claimed ?? ["no-lost-writes", "convergence"]);
+      const analyses = analyze(history, settleMs);
+      const findings = analyses.flatMap((analysis) => findingsOf(analysis, requirements));
+      const details = detailsOf(analyses, findings);
       const wrong = findings
-        .filter(({ anomaly }) => demands.forbidden.has(anomaly as SetAnomaly))
+        .filter(({ anomaly }) => requirements.forbidden.has(anomaly as SetAnomaly))
         .map((draft) => renderFinding(draft, history));
       const why = `${whyNotSettled(healedAtNs(history), settleMs)}.${finalReadHint(history)}`;
-      const doubt = doubtAbout(surveys, demands, why);
-      return verdictOn(wrong, doubt, { details }, namedReason(wrong));
+      const unknownReason = whyInconclusive(analyses, requirements, why);
+      return verdictOn(wrong, unknownReason, { details }, namedReason(wrong));
     },
   };
 }
 
-interface Demands {
+interface Requirements {
   readonly forbidden: ReadonlySet<SetAnomaly>;
-  /** Whether a read that has an element makes it known to later ones, or its acknowledgement alone. */
+  /** Whether an element becomes mandatory for later reads once it is read, or only once it is acknowledged. */
   readonly knownBy: "reads" | "acknowledgement";
   readonly needsSettledReads: boolean;
 }
 
-/** A register of its own for each element, written once, is what register models say about a set. */
-function demandsOf(models: readonly ConsistencyModel[]): Demands {
+/** Applies register models to a set by treating each element as a register that is written once. */
+function requirementsOf(models: readonly ConsistencyModel[]): Requirements {
   const has = (...names: readonly ConsistencyModel[]) =>
     names.some((name) => models.includes(name));
   const isRecent = has("linearizable", "regular", "safe");
@@ -90,23 +91,23 @@ function demandsOf(models: readonly ConsistencyModel[]): Demands {
   return {
     forbidden: new Set(forbidden),
     knownBy: has("linearizable") ? "reads" : "acknowledgement",
-    // Where reads are promised to be recent, the first one that misses something breaks that.
+    // If reads must be up to date, the first read that misses an element is already a violation.
     needsSettledReads: !isRecent && (isDurable || isConvergent),
   };
 }
 
-interface Survey {
+interface Analysis {
   readonly set: SetHistory;
   readonly fates: readonly ElementFate[];
-  /** Whether reads tell what became of all that was acknowledged. */
+  /** Whether the reads show the outcome of every acknowledged add. */
   readonly isAnswered: boolean;
 }
 
-function surveysOf(history: History, settleMs: number): readonly Survey[] {
+function analyze(history: History, settleMs: number): readonly Analysis[] {
   const healedNs = healedAtNs(history);
   return setHistories(history).map((set) => {
     const rest = restOf(healedNs, set.lastChangeNs, settleMs);
-    const fates = elementFates(set, rest);
+    const outcomes = elementFates(set, rest);
     const lastAdd = set.addings.reduce(
       (last, each) => Math.max(last, each.acknowledged?.line ?? -1),
       -1,
@@ -114,47 +115,54 @@ function surveysOf(history: History, settleMs: number): readonly Survey[] {
     const hasSettledReads = set.reads.some(
       ({ call, isFinal }) => call.ns >= rest.settledNs || (isFinal && call.line > lastAdd),
     );
-    return { set, fates, isAnswered: hasSettledReads || isAllThere(set, fates) };
+    return { set, fates: outcomes, isAnswered: hasSettledReads || isAllThere(set, outcomes) };
   });
 }
 
-/** Whether reads after the last change have all that was acknowledged: what is there needs no more time to come. */
-function isAllThere({ lastChangeNs, reads }: SetHistory, fates: readonly ElementFate[]): boolean {
+/** Whether the reads after the last add already have all acknowledged elements, so that no settling is needed. */
+function isAllThere(
+  { lastChangeNs, reads }: SetHistory,
+  outcomes: readonly ElementFate[],
+): boolean {
   const isLast = ({ call }: SetRead) => call.ns >= lastChangeNs;
   return (
     reads.some(isLast) &&
-    fates.every((fate) => !isAcknowledged(fate) || !fate.lastAbsent || !isLast(fate.lastAbsent))
+    outcomes.every(
+      (outcome) => !isAcknowledged(outcome) || !outcome.lastAbsent || !isLast(outcome.lastAbsent),
+    )
   );
 }
 
-function findingsOf({ set, fates }: Survey, { knownBy }: Demands): readonly DraftFinding[] {
-  const perElement = fates.flatMap((fate) => {
+function findingsOf({ set, fates }: Analysis, { knownBy }: Requirements): readonly DraftFinding[] {
+  const perElement = fates.flatMap((outcome) => {
     const worst =
-      unexpectedElement(set, fate) ?? lostElement(set, fate) ?? divergentElement(set, fate);
-    const known = knownBy === "reads" ? knownAt(fate) : fate.adding.acknowledged;
-    return worst ?? staleRead(set, fate, known) ?? [];
+      unexpectedElement(set, outcome) ??
+      lostElement(set, outcome) ??
+      divergentElement(set, outcome);
+    const known = knownBy === "reads" ? knownAt(outcome) : outcome.adding.acknowledged;
+    return worst ?? staleRead(set, outcome, known) ?? [];
   });
   return [...duplicatedElements(set), ...perElement];
 }
 
-/** When it was first certain that the element is in the set. */
+/** When the element was first known to be in the set. */
 function knownAt({ adding: { acknowledged }, firstSeen }: ElementFate) {
   if (acknowledged === null || firstSeen === null) return acknowledged ?? firstSeen;
   return acknowledged.line < firstSeen.line ? acknowledged : firstSeen;
 }
 
-function doubtAbout(
-  surveys: readonly Survey[],
-  { needsSettledReads }: Demands,
+function whyInconclusive(
+  analyses: readonly Analysis[],
+  { needsSettledReads }: Requirements,
   why: string,
 ): string | null {
-  const acknowledged = surveys.filter(({ fates }) => fates.some(isAcknowledged));
+  const acknowledged = analyses.filter(({ fates }) => fates.some(isAcknowledged));
   if (acknowledged.length === 0) return "No add was acknowledged.";
   if (!acknowledged.some(({ set }) => isReadAfterAnAdd(set)))
     return "No read succeeded after an acknowledged add, so nothing was tested.";
   const open = acknowledged.filter(({ isAnswered }) => !isAnswered);
   if (!needsSettledReads || open.length === 0) return null;
-  return `Whether anything was lost is not known of ${open.length} of ${acknowledged.length} sets: ${why}`;
+  return `Cannot check ${open.length} of ${acknowledged.length} sets for lost elements: ${why}`;
 }
 
 function isReadAfterAnAdd({ addings, reads }: SetHistory): boolean {
@@ -168,28 +176,36 @@ function isAcknowledged({ adding }: ElementFate): boolean {
   return adding.acknowledged !== null;
 }
 
-function detailsOf(surveys: readonly Survey[], findings: readonly DraftFinding[]): JsonObject {
-  const fates = surveys.flatMap((survey) => survey.fates);
+function detailsOf(analyses: readonly Analysis[], findings: readonly DraftFinding[]): JsonObject {
+  const outcomes = analyses.flatMap((analysis) => analysis.fates);
   const count = (anomaly: SetAnomaly) => findings.filter((one) => one.anomaly === anomaly).length;
-  const stable = fates.filter(isStable);
-  const gone = fates.filter((fate) => !isStable(fate) && fate.lastAbsent && fate.lastPresent);
-  const later = (fate: ElementFate, line: number) => line > (knownAt(fate)?.line ?? 0);
+  const stable = outcomes.filter(isStable);
+  const gone = outcomes.filter(
+    (outcome) => !isStable(outcome) && outcome.lastAbsent && outcome.lastPresent,
+  );
+  const later = (outcome: ElementFate, line: number) => line > (knownAt(outcome)?.line ?? 0);
   return {
-    attempted: fates.filter(({ adding }) => adding.called ?? adding.failed).length,
-    acknowledged: fates.filter(isAcknowledged).length,
+    attempted: outcomes.filter(({ adding }) => adding.called ?? adding.failed).length,
+    acknowledged: outcomes.filter(isAcknowledged).length,
     stable: stable.length,
-    neverRead: fates.filter(
-      (fate) =>
-        isAcknowledged(fate) &&
-        ![fate.lastPresent, fate.lastAbsent].some((read) => read && later(fate, read.call.line)),
+    neverRead: outcomes.filter(
+      (outcome) =>
+        isAcknowledged(outcome) &&
+        ![outcome.lastPresent, outcome.lastAbsent].some(
+          (read) => read && later(outcome, read.call.line),
+        ),
     ).length,
     lost: count("lost-write"),
     divergent: count("divergence"),
     stale: count("stale-read"),
     duplicated: count("duplicated-element"),
     unexpected: count("thin-air-read") + count("aborted-read"),
-    stableLatencyMs: quantiles(stable.map((fate) => latencyMs(fate, fate.lastAbsent?.call.ns))),
-    lostLatencyMs: quantiles(gone.map((fate) => latencyMs(fate, fate.lastPresent?.call.ns))),
+    stableLatencyMs: quantiles(
+      stable.map((outcome) => latencyMs(outcome, outcome.lastAbsent?.call.ns)),
+    ),
+    lostLatencyMs: quantiles(
+      gone.map((outcome) => latencyMs(outcome, outcome.lastPresent?.call.ns)),
+    ),
   };
 }
 
@@ -197,9 +213,9 @@ function isStable({ lastPresent, lastAbsent }: ElementFate): boolean {
   return lastPresent !== null && lastPresent.call.line > (lastAbsent?.call.line ?? -1);
 }
 
-/** From when the element was known to this moment; 0 when that was before. */
-function latencyMs(fate: ElementFate, untilNs: TimeNs | undefined): number {
-  const known = knownAt(fate);
+/** The time from when the element became known until `untilNs`, or 0 if that is negative. */
+function latencyMs(outcome: ElementFate, untilNs: TimeNs | undefined): number {
+  const known = knownAt(outcome);
   if (known === null || untilNs === undefined) return 0;
   return Math.max(0, untilNs - known.ns) / NS_PER_MS;
 }

@@ -7,24 +7,24 @@ import { unknownHere, wrongLine } from "../../../core/wrong-line.ts";
 import { isFinalRead, isRead } from "../../final-reads.ts";
 import { JsonNumbers } from "../../json-numbers.ts";
 
-/** One line of the history, as far as order and time go. */
+/** The index and time of a history event. */
 export interface Moment {
   readonly line: number;
   readonly ns: TimeNs;
 }
 
-/** What was done to put one element in. Several adds of the same element count as one. */
+/** The adds of one element. Several adds of the same element count as one. */
 export interface Adding {
   readonly element: Json;
-  /** The first call of an add that did not certainly fail; null when all did. */
+  /** The first invocation of an add that did not fail. Null if all failed. */
   called: Moment | null;
-  /** The first add that was acknowledged, with the line of its call. */
+  /** The first acknowledgment, with the index of its invocation. */
   acknowledged: (Moment & { readonly callLine: number }) | null;
-  /** The call and the end of one that certainly failed. */
+  /** The invocation and completion indexes of a failed add. */
   failed: readonly [number, number] | null;
 }
 
-/** A read that ended well. */
+/** A successful read. */
 export interface SetRead {
   readonly call: Moment;
   readonly end: Moment;
@@ -32,24 +32,24 @@ export interface SetRead {
   readonly node: string | undefined;
   /** Whether the history marks it as final. */
   readonly isFinal: boolean;
-  /** Numbers of elements, as the read gave them. */
+  /** Element numbers, in the order in which the read returned them. */
   readonly elements: Int32Array;
 }
 
-/** What clients did to one set. Elements are numbered; one that nobody added has a number, and no call. */
+/** The operations on one set. Every element has a number, including elements that were read but never added. */
 export interface SetHistory {
   readonly key: Json | undefined;
   readonly addings: readonly Adding[];
-  /** In the order of their calls. */
+  /** In invocation order. */
   readonly reads: readonly SetRead[];
-  /** When the last add ended, well or not, as far as its client knows. */
+  /** When the last add completed, with any outcome. */
   readonly lastChangeNs: TimeNs;
 }
 
-/** What is broadcast is added to what all nodes have. */
+/** A broadcast is an add to a set that all nodes share. */
 const ADDS: readonly string[] = ["add", "broadcast"];
 
-/** @throws UsageError for an operation that is no `add` and no `read`, and for a read that gave no list. */
+/** @throws UsageError for an unknown operation, or a read that did not return a list. */
 export function setHistories(history: History): readonly SetHistory[] {
   return [...history.byKey()].map(([key, operations]) => setHistory(key, operations));
 }
@@ -77,7 +77,7 @@ function setHistory(key: Json | undefined, operations: readonly Operation[]): Se
   return { key, addings: elements.addings, reads, lastChangeNs };
 }
 
-/** How many elements a read gave. */
+/** The number of elements that a read returned. */
 function sizeOf(completion: Op | null): number {
   return completion !== null && isRead(completion.f)
     ? (elementsOf(completion.value)?.length ?? 0)
@@ -103,8 +103,8 @@ function readOf(invoke: Op, completion: Op, elements: Elements): Omit<SetRead, "
   // Many stores have no value for a set until its first add.
   const found = value === null ? [] : elementsOf(value);
   if (found === null) {
-    const what = `a read of a set gave ${canonicalJson(value)}`;
-    throw wrongLine(completion, what, "It must be the list of all elements.");
+    const what = `a read of a set returned ${canonicalJson(value)}`;
+    throw wrongLine(completion, what, "A read must return the list of all elements.");
   }
   return {
     call: { line: invoke.index, ns: invoke.time },
@@ -116,23 +116,23 @@ function readOf(invoke: Op, completion: Op, elements: Elements): Omit<SetRead, "
 }
 
 /**
- * Numbers for elements, equal ones for equal JSON. Reads of one set are much alike: what followed an element in the read before
- * likely follows it again, and to see that it does takes no look-up.
+ * Assigns each distinct JSON value a number. Reads of one set are similar, so predicting that an element has the same
+ * successor as in the previous read avoids most hash lookups.
  */
 class Elements {
   readonly addings: Adding[] = [];
   readonly #numbers = new JsonNumbers();
-  /** By number, one more than the number of what followed it last; 0: nothing did. */
+  /** By element number: the number of its last successor plus one, or 0 if it had none. */
   #followers = new Int32Array(64);
-  /** The same for what stood first. */
+  /** The number of the first element of the last read, plus one. */
   #first = 0;
-  /** For what all reads gave: one large array is much cheaper than many. */
-  readonly #room: Int32Array;
+  /** Backs the elements of all reads: one large array is much cheaper than many small ones. */
+  readonly #buffer: Int32Array;
   #used = 0;
 
-  /** @param room how many elements all reads together gave. */
-  constructor(room: number) {
-    this.#room = new Int32Array(room);
+  /** @param capacity the total number of elements in all reads. */
+  constructor(capacity: number) {
+    this.#buffer = new Int32Array(capacity);
   }
 
   adding(element: Json): Adding {
@@ -140,7 +140,7 @@ class Elements {
   }
 
   numbersOf(elements: readonly Json[]): Int32Array {
-    const numbers = this.#room.subarray(this.#used, this.#used + elements.length);
+    const numbers = this.#buffer.subarray(this.#used, this.#used + elements.length);
     this.#used += elements.length;
     let guess = this.#first - 1;
     let previous = -1;
