@@ -1,7 +1,7 @@
-import { spawnSync } from "node:child_process";
 import { closeSync, mkdtempSync, openSync, rmSync, writeSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { execaSync } from "execa";
 import { type Random, random } from "../harness/core/random.ts";
 import { forEachLine } from "../harness/history/file-lines.ts";
 
@@ -64,9 +64,7 @@ function main(): void {
 function usageOf(args: readonly string[]) {
   const atExit = `process.on("exit", () => { const u = process.resourceUsage(); process.stdout.write("\\n" + JSON.stringify([u.userCPUTime + u.systemCPUTime, u.maxRSS])); })`;
   const script = `data:text/javascript,${encodeURIComponent(atExit)}`;
-  const { stdout } = spawnSync(process.execPath, ["--import", script, ...args], {
-    encoding: "utf8",
-  });
+  const { stdout } = execaSync(process.execPath, ["--import", script, ...args], { reject: false });
   const lines = stdout.trim().split("\n");
   const [cpuUs, maxRssKb] = JSON.parse(lines.at(-1) ?? "[0,0]") as [number, number];
   return {

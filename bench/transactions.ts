@@ -1,7 +1,7 @@
-import { execFileSync } from "node:child_process";
 import { closeSync, mkdtempSync, openSync, readFileSync, rmSync, writeSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { execaNode } from "execa";
 import { isolation } from "../harness/checkers/transactions/levels/isolation.ts";
 import { listAppend } from "../harness/checkers/transactions/list-append.ts";
 import { rwRegister } from "../harness/checkers/transactions/rw-register.ts";
@@ -51,9 +51,7 @@ async function main(): Promise<void> {
   const name = Object.keys(CASES).find((each) => each === requested) as CaseName | undefined;
   if (name !== undefined && isChild !== undefined) return measure(name);
   for (const each of name === undefined ? Object.keys(CASES) : [name])
-    process.stdout.write(
-      execFileSync(process.execPath, [...process.execArgv, import.meta.filename, each, "child"]),
-    );
+    await execaNode(import.meta.filename, [each, "child"], { stdio: "inherit", ipc: false });
 }
 
 async function measure(name: CaseName): Promise<void> {

@@ -1,4 +1,3 @@
-import { execFileSync } from "node:child_process";
 import { existsSync, statSync } from "node:fs";
 import { assertNever } from "../../core/assert.ts";
 import { createRealClock } from "../../core/real-clock.ts";
@@ -92,7 +91,7 @@ async function runJobs(
     jobs,
     interrupt,
     remeasure: suite.remeasure,
-    commit: currentCommit(),
+    commit: await currentCommit(),
     runJob: runJob,
     clock: createRealClock(),
     timestamp: () => new Date().toISOString(),
@@ -121,14 +120,9 @@ async function openExecutor(
 }
 
 /** Returns the current Git commit, or null outside a repository. */
-function currentCommit(): string | null {
+async function currentCommit(): Promise<string | null> {
   if (process.env.GITHUB_SHA) return process.env.GITHUB_SHA;
-  try {
-    return execFileSync("git", ["rev-parse", "HEAD"], {
-      encoding: "utf8",
-      stdio: ["ignore", "pipe", "ignore"],
-    }).trim();
-  } catch {
-    return null;
-  }
+  const { execaSync } = await import("execa");
+  const { failed, stdout } = execaSync("git", ["rev-parse", "HEAD"], { reject: false });
+  return failed ? null : stdout;
 }

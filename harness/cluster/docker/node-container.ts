@@ -80,7 +80,7 @@ export class NodeContainer {
     if (files.length > 0) {
       await dockerRequest(
         `write files of ${name}`,
-        container.putArchive(tarOf(files), { path: "/" }),
+        container.putArchive(await tarOf(files), { path: "/" }),
       );
       await spec.onFiles?.();
     }

@@ -1,5 +1,3 @@
-import { spawn } from "node:child_process";
-import { once } from "node:events";
 import { HarnessError } from "../../core/errors.ts";
 import { isProgramHere } from "./program-in-path.ts";
 
@@ -25,10 +23,11 @@ const LOCK_TIMEOUT = ["-o", "DPkg::Lock::Timeout=300"];
 async function apt(...args: readonly string[]): Promise<void> {
   const command = ["env", ...VARIABLES, "apt-get", ...LOCK_TIMEOUT, ...args];
   const [file = "", ...rest] = process.getuid?.() === 0 ? command : ["sudo", ...command];
-  const child = spawn(file, rest, { stdio: ["inherit", 2, 2] });
-  const [code] = await once(child, "exit");
-  if (code === 0) return;
-  throw new HarnessError(`'${[file, ...rest].join(" ")}' exited with status ${code}`, {
+  const { execa } = await import("execa");
+  const end = await execa(file, rest, { stdio: ["inherit", 2, 2], reject: false, cleanup: false });
+  if (!end.failed) return;
+  const ending = `exited with status ${end.exitCode ?? end.signal ?? end.code}`;
+  throw new HarnessError(`'${[file, ...rest].join(" ")}' ${ending}`, {
     hint: "See the output above.",
   });
 }

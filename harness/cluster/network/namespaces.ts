@@ -1,6 +1,5 @@
-import { type ChildProcessWithoutNullStreams, execFile, spawn } from "node:child_process";
+import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
 import { once } from "node:events";
-import { promisify } from "node:util";
 import { HarnessError, messageOf } from "../../core/errors.ts";
 import type { NodeId } from "../../core/ids.ts";
 import { compiledEntry } from "../../node/compiled-entry.ts";
@@ -114,8 +113,8 @@ async function plug(bridge: number, node: number, index: number): Promise<void> 
 }
 
 async function inShell(pid: number, lines: readonly string[]): Promise<void> {
-  const [file = "", ...args] = [...enter(pid), "sh", "-ec", lines.join("\n")];
-  await promisify(execFile)(file, args);
+  const { execa } = await import("execa");
+  await execa({ cleanup: false })`${enter(pid)} sh -ec ${lines.join("\n")}`;
 }
 
 function enter(pid: number | undefined): readonly string[] {

@@ -1,6 +1,6 @@
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { lineOf } from "../../core/op.ts";
-import { OUTCOME_NAMES } from "../page/operation-table.ts";
+import { firstIndex, OUTCOME_NAMES } from "../page/operation-table.ts";
 import { durationText } from "../text/numbers.ts";
 import { select } from "./actions.ts";
 import { matches } from "./search.ts";
@@ -121,11 +121,6 @@ function shownRows({ table }: Store, query: string): Uint32Array {
 
 /** The index of `row` in the sorted `rows`, or -1 if it is missing. */
 function indexIn(rows: Uint32Array, row: number): number {
-  let [from, to] = [0, rows.length];
-  while (from < to) {
-    const middle = (from + to) >>> 1;
-    if ((rows[middle] ?? 0) < row) from = middle + 1;
-    else to = middle;
-  }
+  const from = firstIndex(0, rows.length, (at) => (rows[at] ?? 0) < row);
   return rows[from] === row ? from : -1;
 }

@@ -3,6 +3,7 @@ import { type History, type Operation, outcomeOf } from "../../core/history.ts";
 import { canonicalJson, type Json } from "../../core/json.ts";
 import { nameText } from "../text/operations.ts";
 import { microseconds } from "./encode-table.ts";
+import { firstIndex } from "./operation-table.ts";
 import type { BoundsChart, BoundsPoint } from "./page-facts.ts";
 import { MAX_BOUNDS, MAX_POINTS, queueChart } from "./queue-chart.ts";
 
@@ -68,13 +69,7 @@ function quantityOf(value: Json): number | null {
 
 function withinBounds(bounds: BoundsChart["bounds"]): (point: BoundsPoint) => boolean {
   return ([atUs, value]) => {
-    let [from, to] = [0, bounds.length];
-    while (from < to) {
-      const middle = (from + to) >>> 1;
-      if ((bounds[middle]?.[0] ?? 0) <= atUs) from = middle + 1;
-      else to = middle;
-    }
-    const bound = bounds[from - 1];
+    const bound = bounds[firstIndex(0, bounds.length, (at) => (bounds[at]?.[0] ?? 0) <= atUs) - 1];
     return bound !== undefined && value >= bound[1] && value <= bound[2];
   };
 }

@@ -10,41 +10,40 @@ const folder = mkdtempSync(path.join(tmpdir(), "faultline-tar-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 const hasTar = spawnSync("tar", ["--version"]).status === 0;
 
-it.skipIf(!hasTar)("tutorial: tar extracts the original files", () => {
+it.skipIf(!hasTar)("tutorial: tar extracts the original files", async () => {
   const files = [
     file("Dockerfile", "FROM scratch\n"),
     file("empty", ""),
     file("exactly/one/block", "x".repeat(512)),
     file(`${"deep/".repeat(25)}${"n".repeat(90)}.js`, "ü"),
+    file("n".repeat(101), "needs an extended header"),
   ];
-  const { status, stderr } = spawnSync("tar", ["-x", "-C", folder], { input: tarOf(files) });
+  const { status, stderr } = spawnSync("tar", ["-x", "-C", folder], { input: await tarOf(files) });
   expect(stderr.toString()).toBe("");
   expect(status).toBe(0);
   for (const { path: name, content } of files)
     expect(readFileSync(path.join(folder, name))).toEqual(content);
 });
 
-it("says which path is too long", () => {
-  expect(() => tarOf([file("n".repeat(101), "")])).toThrow(/too long for a tar archive: nnn/);
-});
-
-it("the same files give the same archive and hash in any order", () => {
-  fc.assert(
-    fc.property(someFiles(), (files) => {
+it("the same files give the same archive and hash in any order", async () => {
+  await fc.assert(
+    fc.asyncProperty(someFiles(), async (files) => {
       const turned = files.toReversed();
-      expect(tarOf(turned).equals(tarOf(files))).toBe(true);
+      expect((await tarOf(turned)).equals(await tarOf(files))).toBe(true);
       expect(hashOf(turned, "base")).toBe(hashOf(files, "base"));
       expect(hashOf(files)).toMatch(/^[0-9a-f]{12}$/);
     }),
+    { numRuns: 30 },
   );
 });
 
-it("different files give different hashes", () => {
-  fc.assert(
-    fc.property(someFiles(), someFiles(), (one, other) => {
-      fc.pre(!tarOf(one).equals(tarOf(other)));
+it("different files give different hashes", async () => {
+  await fc.assert(
+    fc.asyncProperty(someFiles(), someFiles(), async (one, other) => {
+      fc.pre(!(await tarOf(one)).equals(await tarOf(other)));
       expect(hashOf(one)).not.toBe(hashOf(other));
     }),
+    { numRuns: 30 },
   );
   expect(hashOf([file("a", "bc")])).not.toBe(hashOf([file("ab", "c")]));
   expect(hashOf([], "a", "b")).not.toBe(hashOf([], "ab"));

@@ -75,7 +75,7 @@ async function run(docker: Docker, build: Build, output: string[]): Promise<stri
     const command = step[3]?.replace(/\s+/g, " ").slice(0, MAX_COMMAND_CHARS);
     build.onProgress(`${build.tag}: step ${step[1]} of ${step[2]}, ${seconds} s: ${command}`);
   };
-  const stream = await docker.buildImage(Readable.from([tarOf(build.files)]), {
+  const stream = await docker.buildImage(Readable.from([await tarOf(build.files)]), {
     buildargs: { ...proxyArgs(), ...build.args },
     forcerm: true,
     ...(build.target !== undefined && { target: build.target }),

@@ -1,6 +1,5 @@
-import { execFile } from "node:child_process";
 import { dirname } from "node:path";
-import { promisify } from "node:util";
+import { buffer } from "node:stream/consumers";
 import { type ContextFile, hashOf } from "./build-context.ts";
 import { buildImage, type ImageOptions, imageId } from "./build-image.ts";
 
@@ -37,17 +36,17 @@ export async function ensureImageWithFolder(
   base: string,
   folder: string,
 ): Promise<string> {
-  const { stdout } = await promisify(execFile)("tar", ["-c", "-C", "/", folder.slice(1)], {
-    encoding: "buffer",
-    maxBuffer: Number.POSITIVE_INFINITY,
-  });
+  const { execa } = await import("execa");
+  // If execa buffered the archive, it would quote all of it in an error message.
+  const tar = execa({ buffer: { stdout: false }, cleanup: false })`tar -c -C / ${folder.slice(1)}`;
+  const [content] = await Promise.all([buffer(tar.stdout), tar]);
   const lines = [
     "ADD folder.tar /",
     // Otherwise only root could access a folder under root's home.
     `RUN ${JSON.stringify(["chmod", "a+x", ...foldersAbove(folder)])}`,
     `ENV PATH="${folder}/bin:$PATH"`,
   ];
-  return ensure(options, base, lines, [{ path: "folder.tar", content: stdout }]);
+  return ensure(options, base, lines, [{ path: "folder.tar", content }]);
 }
 
 function foldersAbove(folder: string): readonly string[] {

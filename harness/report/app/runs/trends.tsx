@@ -1,4 +1,5 @@
 import type { RunEntry } from "../../../core/run-entry.ts";
+import { median } from "../../../core/statistics.ts";
 import { NumberCell, Table } from "../../html/table.tsx";
 import { OUTCOME_SIGNS, outcomeOfRun } from "../../runs/run-outcome.ts";
 import { countText, shareText } from "../../text/numbers.ts";
@@ -45,7 +46,7 @@ function TrendRow({ name, runs }: { readonly name: string; readonly runs: readon
       </NumberCell>
       <NumberCell name="unknown">{count("unknown")}</NumberCell>
       <NumberCell name="median operations">
-        {countText(median(counts.map((ops) => ops.invoked)))}
+        {countText(median(counts.map((ops) => ops.invoked)) ?? 0)}
       </NumberCell>
       <NumberCell name="indeterminate">{shareText(unknown, invoked)}</NumberCell>
     </tr>
@@ -77,9 +78,4 @@ function groupsOf(runs: readonly RunEntry[]): readonly (readonly [string, readon
     groups.set(name, [...(groups.get(name) ?? []), run]);
   }
   return [...groups].sort(([left], [right]) => left.localeCompare(right));
-}
-
-function median(values: readonly number[]): number {
-  const ordered = [...values].sort((left, right) => left - right);
-  return ordered[Math.floor((ordered.length - 1) / 2)] ?? 0;
 }

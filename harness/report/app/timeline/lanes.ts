@@ -1,4 +1,4 @@
-import { type OperationTable, OUTCOME_NAMES } from "../../page/operation-table.ts";
+import { firstIndex, type OperationTable, OUTCOME_NAMES } from "../../page/operation-table.ts";
 
 export const LANE_MODES = ["process", "node", "key"] as const;
 export type LaneMode = (typeof LANE_MODES)[number];
@@ -109,14 +109,9 @@ export function firstFrom(
   timeUs: number,
   low = 0,
 ): number {
-  let [from, to] = [low, rows.length];
+  let from = low;
   // Sequential callers usually find the result near `low`, so scan a few rows before bisecting.
-  for (const near = Math.min(to, low + LINEAR_SCAN_ROWS); from < near; from++)
+  for (const near = Math.min(rows.length, low + LINEAR_SCAN_ROWS); from < near; from++)
     if ((startUs[rows[from] ?? 0] ?? 0) >= timeUs) return from;
-  while (from < to) {
-    const middle = (from + to) >>> 1;
-    if ((startUs[rows[middle] ?? 0] ?? 0) < timeUs) from = middle + 1;
-    else to = middle;
-  }
-  return from;
+  return firstIndex(from, rows.length, (at) => (startUs[rows[at] ?? 0] ?? 0) < timeUs);
 }
