@@ -7,8 +7,22 @@ import type { Administered } from "./admin-requests.ts";
 import type { NodeHolds } from "./node-holds.ts";
 import type { Nemesis } from "./package.ts";
 
+/** Properties that planning and scheduling look up with `hasTrait`, so that they need no lists of fault names. */
+export interface FaultTraits {
+  /** Crashes nodes, which may be restarted within milliseconds. */
+  readonly isCrash?: true;
+  /** Acts only on the links between nodes, so it is skipped with a single node. */
+  readonly needsLinks?: true;
+  /** Takes no node out of the cluster, so it can overlap with a fault that does. */
+  readonly onlyDegrades?: true;
+  /** Can remove a node from the cluster for a long time or permanently. */
+  readonly losesMembers?: true;
+  /** Does permanent damage, so a node that cannot restart does not count as a failure to heal. */
+  readonly isLasting?: true;
+}
+
 /** A type of fault: its targets, and how it is injected and healed. The built-in faults are in `faults/`. */
-export interface Fault<Name extends string = FaultName> {
+export interface Fault<Name extends string = FaultName> extends FaultTraits {
   readonly name: Name;
   /** A one-sentence description. */
   readonly summary: string;
@@ -26,8 +40,6 @@ export interface Fault<Name extends string = FaultName> {
   readonly isAdminOperation?: true;
   /** Whether the fault is sometimes injected and healed several times in one turn. */
   readonly flaps?: true;
-  /** Whether the fault crashes nodes, which may be restarted within milliseconds. */
-  readonly isCrash?: true;
   /** A variant without the limit that keeps the fault survivable. Omitted if the fault has no such limit. */
   readonly unbounded?: Fault;
   /** @throws UsageError if the system does not support this fault. */

@@ -10,7 +10,7 @@ import type { Generator } from "../generator/generator.ts";
 import type { Administered } from "./admin-requests.ts";
 import type { Fault } from "./fault.ts";
 import type { PartitionTarget } from "./faults/partition/partition-nemesis.ts";
-import { FAULTS, TURNS } from "./faults/registry.ts";
+import { FAULTS, hasTrait, TURNS } from "./faults/registry.ts";
 import { NodeHolds } from "./node-holds.ts";
 import type { NemesisPackage } from "./package.ts";
 import { faultsNamed } from "./parse-faults.ts";
@@ -26,7 +26,6 @@ export type { Administered } from "./admin-requests.ts";
 export { FAULTS } from "./faults/registry.ts";
 export { DEFAULT_FAULTS, parseFaults, withAdministration } from "./parse-faults.ts";
 
-const LOSING_MEMBERS: readonly FaultName[] = ["corruption", "membership"];
 /** These targets were added later. Rounds exclude them so that existing plans still produce the same runs. */
 const NEVER_IN_ROUNDS: readonly string[] = [
   "leader-minority",
@@ -121,7 +120,7 @@ export function createScenarioScheduler(options: NemesisOptions, endMs: number):
     targets: targets[fault.name] ?? boundedBy(fault, options).targets,
   }));
   const membersChange =
-    voters.length < cluster.nodes.length || LOSING_MEMBERS.some((name) => names.includes(name));
+    voters.length < cluster.nodes.length || names.some((name) => hasTrait(name, "losesMembers"));
   return scenarioScheduler({ ...options, endMs, faults, membersChange });
 }
 

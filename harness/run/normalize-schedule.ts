@@ -3,6 +3,7 @@ import type { NodeId } from "../core/ids.ts";
 import type { Plan } from "../core/plan.ts";
 import type { Schedule, ScheduledFault } from "../core/schedule.ts";
 import { effectParts, partsOn, valueOfParts } from "../nemesis/effect-values.ts";
+import { hasTrait } from "../nemesis/faults/registry.ts";
 
 /**
  * Removes the impossible parts of a plan's schedule: operations of nonexistent clients, faults on nonexistent nodes,
@@ -21,8 +22,6 @@ export function normalizePlan(plan: Plan): Plan {
   return { ...plan, faults: names, schedule: { operations, faults } };
 }
 
-const PERMANENT: readonly FaultName[] = ["corruption"];
-
 function possibleFaults(
   { nodes, unboundedDamage = false }: Plan,
   schedule: Schedule,
@@ -34,7 +33,7 @@ function possibleFaults(
     .flatMap((each): readonly ScheduledFault[] => {
       const startAtMs = Math.max(each.startAtMs, freeFrom.get(each.fault) ?? 0);
       if (each.stopAtMs <= startAtMs) return [];
-      const isBounded = PERMANENT.includes(each.fault) && !unboundedDamage;
+      const isBounded = hasTrait(each.fault, "isLasting") && !unboundedDamage;
       const kept = isBounded
         ? (node: NodeId) => nodes.includes(node) && mayHarm(node, nodes, harmed)
         : (node: NodeId) => nodes.includes(node);

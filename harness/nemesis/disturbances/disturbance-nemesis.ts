@@ -12,7 +12,7 @@ import {
   explicitDisturbancesSchema,
   ofNodes,
 } from "../explicit-values.ts";
-import type { NemesisContext } from "../fault.ts";
+import type { FaultTraits, NemesisContext } from "../fault.ts";
 import type { NodeHolds } from "../node-holds.ts";
 import type { Nemesis } from "../package.ts";
 import { chooseNodes, leadersFor, NODE_TARGETS, type NodeTarget, targetSize } from "../targets.ts";
@@ -22,7 +22,8 @@ export type DisturbanceName = Disturbance["kind"];
 type Of<Name extends DisturbanceName> = Extract<Disturbance, { readonly kind: Name }>;
 
 /** A disturbance is a temporary degradation of a running node, such as packet loss or a CPU limit. */
-export interface DisturbanceFault<Name extends DisturbanceName = DisturbanceName> {
+export interface DisturbanceFault<Name extends DisturbanceName = DisturbanceName>
+  extends FaultTraits {
   readonly name: Name;
   readonly summary: string;
   /** Default: all node targets. */

@@ -3,6 +3,7 @@ import { disturbanceFault } from "../disturbances/disturbance-fault.ts";
 export const bandwidth = disturbanceFault({
   name: "bandwidth",
   summary: "Limits the bandwidth between nodes.",
+  onlyDegrades: true,
   draw: (isMinority, random) => ({
     kind: "bandwidth",
     kbitPerSecond: random.between(isMinority ? 50 : 300, 1_000),

@@ -5,6 +5,7 @@ import { drawPpm, percentText } from "../disturbances/ppm.ts";
 export const clock = disturbanceFault({
   name: "clock",
   summary: "Shifts the wall clocks of nodes by up to an hour and makes them run fast or slow.",
+  onlyDegrades: true,
   variesByNode: true,
   draw: (_, random) => ({ kind: "clock", ...randomSkew(random) }),
   describe: ({ driftPpm, offsetMs }) => describeSkew(offsetMs, driftPpm),

@@ -24,6 +24,7 @@ const BOUNDED: ProcessFault = {
   name: "corruption",
   summary:
     "Kills nodes in a fixed minority, flips a bit or misplaces a record on their disks, and restarts them.",
+  losesMembers: true,
   stop: "start-corrupted",
   injectedLabel: "corrupted",
   targets: ["one", "minority"],

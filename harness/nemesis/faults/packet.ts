@@ -7,6 +7,8 @@ import { drawPpm, percentText } from "../disturbances/ppm.ts";
 export const packet = disturbanceFault({
   name: "packet",
   summary: "Delays, drops, duplicates and reorders packets between nodes.",
+  needsLinks: true,
+  onlyDegrades: true,
   draw: (isMinority, random) => ({
     kind: "packet",
     conditions: randomConditions(isMinority, random),

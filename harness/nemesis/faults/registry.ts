@@ -1,6 +1,6 @@
 import { assert } from "../../core/assert.ts";
 import { FAULT_NAMES, type FaultName } from "../../core/faults.ts";
-import type { Fault } from "../fault.ts";
+import type { Fault, FaultTraits } from "../fault.ts";
 import { bandwidth } from "./bandwidth.ts";
 import { byzantine } from "./byzantine.ts";
 import { clock } from "./clock.ts";
@@ -54,6 +54,10 @@ export const FAULTS: readonly Fault[] = FAULT_NAMES.map((name) => {
   assert(fault !== undefined, () => `there is no fault ${name}`);
   return fault;
 });
+
+export function hasTrait(name: string, trait: keyof FaultTraits | "unbounded"): boolean {
+  return FAULTS.some((fault) => fault.name === name && fault[trait]);
+}
 
 /** The faults that take turns in rounds: everything except admin operations. */
 export const TURNS: readonly FaultName[] = IN_TURN.flatMap(({ isAdminOperation, name }) =>

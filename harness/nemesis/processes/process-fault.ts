@@ -21,7 +21,6 @@ export const KILLING_FAULT = {
   healedLabel: "restarted",
   canHit: ["running", "paused"],
   over: ["pause"],
-  isLasting: false,
   keepsToMinority: false,
   awaitsWrites: false,
   /** If the node is up, an earlier attempt restarted it but it never became ready, so kill it first. */
@@ -36,7 +35,6 @@ export const PAUSING_FAULT = {
   targets: NODE_TARGETS,
   canHit: ["running"],
   over: [],
-  isLasting: false,
   keepsToMinority: false,
   awaitsWrites: false,
 } as const satisfies Partial<ProcessFault>;

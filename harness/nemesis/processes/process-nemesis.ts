@@ -8,7 +8,7 @@ import { deriveSeed, type Random, random, type Seed } from "../../core/random.ts
 import { attempt, parseTargetSpec, type TargetSpec, type TargetSpecFormat } from "../attempt.ts";
 import { type Effect, nodesWith, recordOfStart, recordOfStop } from "../effects.ts";
 import { EXPLICIT, type ExplicitNodes, explicitNodesSchema } from "../explicit-values.ts";
-import type { NemesisContext } from "../fault.ts";
+import type { FaultTraits, NemesisContext } from "../fault.ts";
 import type { NodeHolds } from "../node-holds.ts";
 import type { Nemesis } from "../package.ts";
 import { type Choice, chooseNodes, leadersFor, type NodeTarget } from "../targets.ts";
@@ -17,7 +17,7 @@ import { awaitLeaders, awaitPendingWrites } from "./timing.ts";
 import { pickVictims } from "./victims.ts";
 
 /** A fault that acts on a node's whole process, such as kill or pause. */
-export interface ProcessFault {
+export interface ProcessFault extends FaultTraits {
   /** The name of both the fault and its start operation. */
   readonly name: FaultName;
   readonly summary: string;
@@ -31,13 +31,10 @@ export interface ProcessFault {
   readonly canHit: readonly ProcessState[];
   /** Faults whose nodes this fault may take over. For example, kill may take a paused node. */
   readonly over: readonly FaultName[];
-  /** Whether the damage is permanent. If so, a node that cannot restart does not count as a failure to heal. */
-  readonly isLasting: boolean;
   /** Whether all injections stay within one fixed minority, because no system survives such damage to a majority. */
   readonly keepsToMinority: boolean;
   /** Whether to prefer moments when the nodes have unsynced writes. */
   readonly awaitsWrites: boolean;
-  readonly isCrash?: true;
   /** `seed` is specific to this injection and node. Returns null, changing nothing, if there is nothing to act on. */
   inject(processes: Processes, node: NodeId, seed: Seed): Promise<Verification | null>;
   heal(processes: Processes, node: NodeId): Promise<Verification>;

@@ -1,4 +1,4 @@
-import { type FaultScenario, RESTARTED, SLOW, type StepTemplate } from "./scenario.ts";
+import { type FaultScenario, PAUSE, RESTARTED, SLOW, type StepTemplate } from "./scenario.ts";
 
 const LOSES_LEADERS = [["leaders"], ["one", "minority"]] as const;
 const CRASH = ["power-loss", "kill"] as const;
@@ -8,7 +8,7 @@ const CRASH = ["power-loss", "kill"] as const;
  * followers, and may continue as if it were still the leader.
  */
 const RESUMES_PARTITIONED: FaultScenario = [
-  { faults: ["pause", "freeze"], targets: LOSES_LEADERS, after: [0, 0], lasts: [1_000, 1_100] },
+  { faults: PAUSE, targets: LOSES_LEADERS, after: [0, 0], lasts: [1_000, 1_100] },
   {
     faults: ["partition"],
     targets: [["followers"], ["one", "majority"]],
@@ -19,7 +19,7 @@ const RESUMES_PARTITIONED: FaultScenario = [
 
 /** The leader is paused while responses are in flight. When it resumes, the stale responses look fresh. */
 const RESUMES_TO_STALE_RESPONSES: FaultScenario = [
-  { faults: ["pause", "freeze"], targets: LOSES_LEADERS, after: [100, 150], lasts: [1_000, 1_100] },
+  { faults: PAUSE, targets: LOSES_LEADERS, after: [100, 150], lasts: [1_000, 1_100] },
   { ...SLOW, lasts: [100, 150] },
   {
     faults: ["partition"],

@@ -1,4 +1,4 @@
-import { type FaultScenario, RESTARTED, SLOW } from "./scenario.ts";
+import { type FaultScenario, PAUSE, RESTARTED, SLOW } from "./scenario.ts";
 
 const SIDES = [["halves", "majority"]] as const;
 
@@ -82,7 +82,7 @@ export const LEADERLESS_SCENARIOS: readonly FaultScenario[] = [
   PARTITION_WHILE_SLOW,
   [
     {
-      faults: ["pause", "freeze"],
+      faults: PAUSE,
       targets: [["one", "minority"]],
       after: [0, 0],
       lasts: [700, 900],

@@ -1,5 +1,8 @@
 import type { FaultName } from "../../core/faults.ts";
 
+/** The faults that suspend a node, in order of preference. */
+export const PAUSE: readonly FaultName[] = ["pause", "freeze"];
+
 export type Span = readonly [low: number, high: number];
 
 /** The template of a scenario step. Times are in milliseconds for a 5 s fault interval, and scale with the interval. */

@@ -1,5 +1,6 @@
 import type { FaultName } from "../../core/faults.ts";
 import { type Random, random, type Seed } from "../../core/random.ts";
+import { hasTrait } from "../faults/registry.ts";
 import { LEADER_SCENARIOS } from "./leader-scenarios.ts";
 import { LEADERLESS_SCENARIOS } from "./leaderless-scenarios.ts";
 import { REPLICA_SCENARIOS, SHARD_SCENARIOS } from "./power-loss-scenarios.ts";
@@ -96,12 +97,10 @@ const GENTLE_TARGETS: readonly string[] = ["followers", "link", "one", "minority
 const GENTLEST_TARGETS: readonly string[] = ["link", "one", "followers", "minority"];
 /** A container restart can take this long on a busy machine, so a fault on all nodes could be the run's last. */
 const LONG_RESTART_MS = 8_000;
-/** These faults take no node out of the cluster, so they can overlap with a fault that does. */
-const DEGRADING: readonly FaultName[] = ["packet", "clog", "bandwidth", "cpu", "clock"];
 
 /** The number of gentle scenarios needed to cover these faults. Each has one degrading fault and one other. */
 function gentleScenariosFor(unserved: ReadonlySet<FaultName>): number {
-  const degrading = [...unserved].filter((name) => DEGRADING.includes(name)).length;
+  const degrading = [...unserved].filter((name) => hasTrait(name, "onlyDegrades")).length;
   return Math.max(degrading, unserved.size - degrading);
 }
 
@@ -111,8 +110,8 @@ function gentleScenario(
   stream: Random,
 ): readonly ScenarioStep[] {
   const inOrder = leastSeenFirst(selection, unserved, stream);
-  const degrading = inOrder.find(({ name }) => DEGRADING.includes(name));
-  const others = inOrder.filter(({ name }) => !DEGRADING.includes(name));
+  const degrading = inOrder.find(({ name }) => hasTrait(name, "onlyDegrades"));
+  const others = inOrder.filter(({ name }) => !hasTrait(name, "onlyDegrades"));
   // A slow restart may take the rest of the run.
   const taking = others.find(({ name }) => !(selection.isSlow && name === "kill")) ?? others[0];
   return [taking, degrading].flatMap((fault) => {

@@ -1,5 +1,6 @@
 import type { FaultName } from "../../core/faults.ts";
 import { NS_PER_MS, type TimeNs } from "../../core/ids.ts";
+import { hasTrait } from "../faults/registry.ts";
 import type { ScenarioStep } from "./select-scenario.ts";
 
 /** The progress of a scenario step. */
@@ -22,9 +23,6 @@ export interface StepState {
   readonly status: Status;
 }
 
-/** Crashes are timed to lose a write that was just acknowledged, or a concurrent one. */
-const CRASHES: readonly FaultName[] = ["kill", "power-loss"];
-
 /** The initial state of the steps of a scenario that starts now. */
 export function initialStepStates(
   scenario: readonly ScenarioStep[],
@@ -36,7 +34,8 @@ export function initialStepStates(
       kind: "due",
       atNs: nowNs + step.afterMs * NS_PER_MS,
       tries: 0,
-      awaitsClient: CRASHES.includes(step.fault),
+      // Crashes are timed to lose a write that was just acknowledged, or a concurrent one.
+      awaitsClient: hasTrait(step.fault, "isCrash"),
     },
   }));
 }
@@ -68,6 +67,6 @@ export function isStepBlocked(steps: readonly StepState[], at: number): boolean 
 /** A packet fault must wait for crashed nodes to restart, and a crash must wait while a packet fault is healing. */
 function conflictsWith({ status, step }: StepState, { afterMs, fault }: ScenarioStep): boolean {
   if (fault === "packet")
-    return CRASHES.includes(step.fault) && step.afterMs < afterMs && status.kind !== "over";
-  return CRASHES.includes(fault) && step.fault === "packet" && status.kind === "stopping";
+    return hasTrait(step.fault, "isCrash") && step.afterMs < afterMs && status.kind !== "over";
+  return hasTrait(fault, "isCrash") && step.fault === "packet" && status.kind === "stopping";
 }

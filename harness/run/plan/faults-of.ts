@@ -5,6 +5,7 @@ import { UsageError } from "../../core/errors.ts";
 import type { FaultName } from "../../core/faults.ts";
 import type { NodeId } from "../../core/ids.ts";
 import type { Plan } from "../../core/plan.ts";
+import { hasTrait } from "../../nemesis/faults/registry.ts";
 import { DEFAULT_FAULTS, parseFaults, withAdministration } from "../../nemesis/packages.ts";
 import { administrationOf } from "../../system/administration.ts";
 import type { System } from "../../system/system.ts";
@@ -33,7 +34,7 @@ export function faultsOf(
   const parsed = parseFaults(named, { abilities: able, tolerated });
   const { faults, leftOut } = withoutLinks(parsed, nodes, system);
   const beyondClaim = faults.filter((fault) => !tolerated.includes(fault));
-  if (flags.unboundedDamage && !UNBOUNDED.some((fault) => faults.includes(fault)))
+  if (flags.unboundedDamage && !faults.some((fault) => hasTrait(fault, "unbounded")))
     throw nothingUnbounded();
   return {
     faults,
@@ -43,8 +44,6 @@ export function faultsOf(
   };
 }
 
-const BETWEEN_NODES: readonly FaultName[] = ["partition", "clog", "packet"];
-
 /** Skips network faults with one node, so that users can try a single node first with the same command. */
 function withoutLinks(
   parsed: ReturnType<typeof parseFaults>,
@@ -52,7 +51,7 @@ function withoutLinks(
   system: System,
 ): ReturnType<typeof parseFaults> {
   if (nodes.length > 1 || system.nodes.kind === "program") return parsed;
-  const none = parsed.faults.filter((fault) => BETWEEN_NODES.includes(fault));
+  const none = parsed.faults.filter((fault) => hasTrait(fault, "needsLinks"));
   const why = "a single node has no links to other nodes";
   return {
     faults: parsed.faults.filter((fault) => !none.includes(fault)),
@@ -90,9 +89,6 @@ function toleratedFaults(
   const isUnbounded = unboundedDamage || system.nodes.kind === "server";
   return isUnbounded ? claimed.filter((fault) => fault !== "corruption") : claimed;
 }
-
-/** The faults whose limits `--unbounded-damage` removes. */
-const UNBOUNDED: readonly FaultName[] = ["corruption", "byzantine"];
 
 function nothingUnbounded(): UsageError {
   return new UsageError("--unbounded-damage has no effect with the faults of this run", {

@@ -5,6 +5,8 @@ import { CLOG_TARGETS } from "./random-clogs.ts";
 export const clog: Fault = {
   name: "clog",
   summary: "Holds back messages on links between nodes for a while, then delivers them late.",
+  needsLinks: true,
+  onlyDegrades: true,
   targets: CLOG_TARGETS,
   firstTargets: ["link", "leader"],
   start: START_CLOG,

@@ -6,6 +6,7 @@ import { CHANGE_MEMBERS, MembershipNemesis, RESTORE_MEMBERS } from "./membership
 export const membership: Fault = {
   name: "membership",
   summary: "Adds and removes cluster members, including the leader.",
+  losesMembers: true,
   targets: MEMBERSHIP_TARGETS,
   firstTargets: [],
   start: CHANGE_MEMBERS,

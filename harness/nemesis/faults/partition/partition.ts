@@ -9,6 +9,7 @@ import {
 export const partition: Fault = {
   name: "partition",
   summary: "Partitions the network between nodes, in one or both directions. Some partitions flap.",
+  needsLinks: true,
   targets: PARTITION_TARGETS,
   firstTargets: ["followers", "leader"],
   start: START_PARTITION,
