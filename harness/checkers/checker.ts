@@ -6,14 +6,14 @@ export interface CheckBudget {
   readonly memoryMb: number;
 }
 
-/** What anomalies are, a sentence or two each, by name. */
+/** The meaning of each anomaly, in a sentence or two, by name. */
 export type Anomalies = Readonly<Record<string, string>>;
 
-/** Judges a history. One that throws, or spends its budget, counts as `unknown` with the reason. */
+/** Checks a history. If a checker throws or exhausts its budget, its result is `unknown`, with a reason. */
 export interface Checker {
-  /** Its name in verdict.json. */
+  /** The checker's key in verdict.json. */
   readonly name: string;
-  /** What it may find. Left out: nothing, or what `explained.ts` has for all. */
+  /** The anomalies that it can report. Default: only the common ones in `explained.ts`. */
   readonly anomalies?: Anomalies;
   check(history: History, budget: CheckBudget): Promise<CheckerResult>;
 }

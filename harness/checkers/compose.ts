@@ -6,7 +6,7 @@ import { type CheckerResult, type Validity, worst } from "../core/verdict.ts";
 import type { CheckBudget, Checker } from "./checker.ts";
 import { explained } from "./explained.ts";
 
-/** What each checker says, by its name. They run one after another: each has the processor, and its budget, to itself. */
+/** Returns the results by checker name. Checkers run one at a time, so each has the CPU and its full budget. */
 export async function composeCheckers(
   checkers: readonly Checker[],
   history: History,
@@ -14,7 +14,7 @@ export async function composeCheckers(
 ): Promise<Readonly<Record<string, CheckerResult>>> {
   const results = new Map<string, CheckerResult>();
   for (const checker of checkers) {
-    assert(!results.has(checker.name), `two checkers are called ${checker.name}`);
+    assert(!results.has(checker.name), `two checkers are named ${checker.name}`);
     results.set(checker.name, await checkSafely(checker, history, budget));
   }
   return Object.fromEntries(results);

@@ -5,25 +5,24 @@ import type { Anomalies, Checker } from "./checker.ts";
 import { verdictOn } from "./findings.ts";
 import { whyNothingIsProven } from "./nothing-succeeded.ts";
 
-/** Something that must not be, and the operations that show it. */
+/** A violation of a rule, with the operations that show it. */
 export interface Violation {
-  /** A short name for what kind of thing it is: `over-limit`. */
+  /** A short name for the type of violation, such as `over-limit`. */
   readonly anomaly: string;
   /** What happened, in a sentence. To name the line of an operation, use the `text` tag and `opRef`. */
   readonly message: Text;
   readonly operations: readonly Operation[];
 }
 
-/** A checker, told by what breaks its rule. */
+/** A checker that is defined by a function that lists violations. */
 export interface CheckerOfViolations {
   readonly name: string;
-  /** What its anomalies are, in a sentence or two each, by name. */
   readonly anomalies?: Anomalies;
-  /** All that is wrong with a history, the worst first. */
+  /** Returns all violations in a history, the most severe first. */
   violations(history: History): Iterable<Violation> | Promise<Iterable<Violation>>;
 }
 
-/** A checker, told by what it finds. One that judges otherwise is written as a {@link Checker}, and handed through. */
+/** Builds a checker from a `violations` function. A full {@link Checker} is returned unchanged. */
 export function defineChecker(definition: Checker | CheckerOfViolations): Checker {
   if ("check" in definition) return definition;
   const { name, anomalies = {} } = definition;

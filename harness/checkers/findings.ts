@@ -1,9 +1,9 @@
 import type { CheckerResult, Finding } from "../core/verdict.ts";
 
-/** At most so many findings are shown one by one. */
+/** The maximum number of findings that are reported individually. */
 export const MOST_FINDINGS = 10;
 
-/** The first few: a store without a guarantee breaks it thousands of times. */
+/** Takes the first few findings, because a store that lacks a guarantee violates it thousands of times. */
 export function takeMost(findings: Iterable<Finding>): readonly Finding[] {
   const taken: Finding[] = [];
   for (const finding of findings) {
@@ -14,30 +14,31 @@ export function takeMost(findings: Iterable<Finding>): readonly Finding[] {
 }
 
 /**
- * Invalid where anything is wrong, else unknown where there is a doubt.
- *
- * @param wrong the worst first.
- * @param reason why it is invalid; left out: what the first finding says.
+ * Returns invalid if there are findings, otherwise unknown if `unknownReason` is set, otherwise valid.
+ * @param violations the most severe first.
+ * @param reason why the result is invalid. Default: the message of the first finding.
  */
 export function verdictOn(
-  wrong: readonly Finding[],
-  doubt: string | null,
+  violations: readonly Finding[],
+  unknownReason: string | null,
   more: Pick<CheckerResult, "details">,
-  reason = `${wrong[0]?.message}${othersThan(wrong)}`,
+  reason = `${violations[0]?.message}${othersThan(violations)}`,
 ): CheckerResult {
-  if (wrong.length > 0)
-    return { valid: false, reason, findings: wrong.slice(0, MOST_FINDINGS), ...more };
-  return doubt === null ? { valid: true, ...more } : { valid: "unknown", reason: doubt, ...more };
+  if (violations.length > 0)
+    return { valid: false, reason, findings: violations.slice(0, MOST_FINDINGS), ...more };
+  return unknownReason === null
+    ? { valid: true, ...more }
+    : { valid: "unknown", reason: unknownReason, ...more };
 }
 
 /** A reason that begins with the name of the first anomaly. */
-export function namedReason(wrong: readonly Finding[]): string {
-  const { anomaly, message = "" } = wrong[0] ?? {};
-  // Steps that end with a comma go on.
+export function namedReason(violations: readonly Finding[]): string {
+  const { anomaly, message = "" } = violations[0] ?? {};
+  // A step that ends with a comma continues in the next step.
   const steps = message.replaceAll(",\n", ", ").replaceAll("\n", "; ");
-  return `${anomaly}: ${steps}${othersThan(wrong)}.`;
+  return `${anomaly}: ${steps}${othersThan(violations)}.`;
 }
 
-function othersThan(wrong: readonly Finding[]): string {
-  return wrong.length > 1 ? ` (and ${wrong.length - 1} more)` : "";
+function othersThan(violations: readonly Finding[]): string {
+  return violations.length > 1 ? ` (and ${violations.length - 1} more)` : "";
 }

@@ -1,10 +1,10 @@
 import { canonicalJson, type Json } from "../core/json.ts";
 
-/** Numbers JSON values from 0 in the order in which they come, equal ones alike. */
+/** Interns JSON values: assigns ids from 0 in order of first appearance. Equal values share an id. */
 export class JsonNumbers {
   readonly values: Json[] = [];
   readonly #plain = new Map<Json, number>();
-  /** Of lists and objects, by their text. */
+  /** The ids of arrays and objects, by canonical JSON. */
   readonly #compound = new Map<Json, number>();
 
   numberOf(value: Json): number {
@@ -17,7 +17,6 @@ export class JsonNumbers {
     return this.values.push(value) - 1;
   }
 
-  /** The value as JSON. */
   textOf(number: number): string {
     const value = this.values[number];
     return value === undefined ? "" : canonicalJson(value);

@@ -1,7 +1,7 @@
-/** What languages whose maps know no absence give for a key that is not there. */
+/** The zero values that maps in languages such as Go return for a missing key. */
 export const STANDING_FOR_NOTHING = [0, "", false] as const;
 
-/** The mistake in words, and its cure. `instead` is what the missing key must be read as. */
+/** Describes this mistake and its fix. `instead` is what a read of a missing key must return. */
 export function missingKeyText(shown: string, instead: string): string {
-  return `a key that was never written must be read as ${instead}, not as ${shown}: a map in Go gives ${shown} for a key that it does not have, so ask it whether it has the key`;
+  return `a key that was never written must be read as ${instead}, not as ${shown}: a Go map returns ${shown} for a missing key, so check whether the key is present`;
 }

@@ -1,15 +1,15 @@
 import type { History, Operation } from "../core/history.ts";
 import { usualError } from "./health/usual-error.ts";
 
-/** Why a history can break no promise, and so proves none; null: something in it succeeded. */
+/** Explains why a history without successful operations is inconclusive. Returns null if any succeeded. */
 export function whyNothingIsProven({ operations }: History): string | null {
-  if (operations.some(tellsSomething)) return null;
+  if (operations.some(isInformative)) return null;
   return operations.length === 0
-    ? "There is no operation in it: that proves nothing."
-    : `None of ${operations.length} operations is known to have succeeded: that proves nothing.${usualError(operations)}`;
+    ? "The history has no operations, so nothing was tested."
+    : `None of ${operations.length} operations is known to have succeeded, so nothing was tested.${usualError(operations)}`;
 }
 
-/** A compare-and-set that failed, and says what it found, was a read. */
-function tellsSomething({ completion }: Operation): boolean {
+/** A failed compare-and-set that reports the value it found counts as a read. */
+function isInformative({ completion }: Operation): boolean {
   return completion?.type === "ok" || completion?.observed !== undefined;
 }

@@ -2,9 +2,8 @@ import type { ConsistencyModel } from "../core/consistency.ts";
 import type { Finding } from "../core/verdict.ts";
 
 /**
- * What the details of a checker say of models that it decides one by one, whatever is claimed: tables of many seeds read it.
- *
- * @param findings by model: what shows that it does not hold.
+ * Builds the per-model results for a checker's details, claimed or not. Multi-seed tables read them.
+ * @param findings the violations of each model.
  */
 export function outcomesOf(
   findings: Readonly<Partial<Record<ConsistencyModel, readonly Finding[]>>>,

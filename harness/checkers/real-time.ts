@@ -1,7 +1,7 @@
 import type { History } from "../core/history.ts";
 
-/** Why no promise about real time can be proven by a history; null: it can. */
+/** Explains why a history cannot confirm a real-time guarantee. Returns null if it can. */
 export function whyRealTimeIsUnknown({ facts }: History): string | null {
   if (facts.hasRealTime) return null;
-  return "The history does not tell of all operations what had ended before they began: nothing was found, and something may be hidden.";
+  return "The history does not record the real-time order of all operations. No violation was found, but one may be hidden.";
 }

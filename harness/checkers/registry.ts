@@ -23,7 +23,7 @@ import { RW_REGISTER } from "./transactions/rw-register.ts";
 /** The checkers that only understand registers. */
 export const REGISTER_CHECKERS: readonly NamedChecker[] = [LADDER, ...MODEL_CHECKERS, STALENESS];
 
-/** The checkers that `faultline check --checker` can be asked for. */
+/** The checkers that `faultline check --checker` accepts. */
 export const CHECKERS: readonly NamedChecker[] = [
   LINEARIZABLE,
   ...REGISTER_CHECKERS,

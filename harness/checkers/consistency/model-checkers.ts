@@ -12,8 +12,8 @@ import { monotonicWrites } from "./sessions/monotonic-writes.ts";
 import { readYourWrites } from "./sessions/read-your-writes.ts";
 import { writesFollowReads } from "./sessions/writes-follow-reads.ts";
 
-/** Models of registers, each by its own checker alone; see docs/consistency-models.md. */
-const JUDGES: readonly (readonly [ConsistencyModel, WholeModelChecker])[] = [
+/** The register models that can be checked individually. See docs/consistency-models.md. */
+const CHECKS: readonly (readonly [ConsistencyModel, WholeModelChecker])[] = [
   ["sequential", (history) => sequential(history)],
   ["causal-memory", causalModel("causal-memory")],
   ["causal-convergence", causalModel("causal-convergence")],
@@ -29,9 +29,9 @@ const JUDGES: readonly (readonly [ConsistencyModel, WholeModelChecker])[] = [
   ["convergence", convergence],
 ];
 
-export const MODEL_CHECKERS: readonly NamedChecker[] = JUDGES.map(([name, judge]) => ({
+export const MODEL_CHECKERS: readonly NamedChecker[] = CHECKS.map(([name, check]) => ({
   name,
   summary: MODEL_PROMISES[name],
   uses: ["initial"],
-  create: ({ initial }) => modelChecker(name, judge, initial),
+  create: ({ initial }) => modelChecker(name, check, initial),
 }));

@@ -20,11 +20,10 @@ import { describeOp } from "./register-history/words.ts";
 import { writtenBy } from "./regular/key-writes.ts";
 
 /**
- * No acknowledged write is lost: of each key, some read after everything has settled returns a version that can be the last
- * in an order of all acknowledged writes which keeps real time. If none does, at least the last of the
- * acknowledged writes called after the newest version read had returned is gone, though nothing can have overwritten it.
- * Which of several concurrent writes wins is nobody's loss. Unknown where fewer than two sessions read a key so late, unless
- * what they read shows that nothing was lost.
+ * Checks that no acknowledged write is lost. For each key, some read after the system has settled must return a version
+ * that can be last in a real-time order of all acknowledged writes. Otherwise an acknowledged write that started after
+ * the newest version read had completed is lost. Any of several concurrent writes may win.
+ * The result is unknown if fewer than two sessions read a key that late, unless their reads show that nothing was lost.
  */
 export function noLostWrites(history: RegisterHistory, options: SettledOptions): ModelResult {
   const keys = settledKeys(history, options);
@@ -46,7 +45,7 @@ export function noLostWrites(history: RegisterHistory, options: SettledOptions):
   return undecided("no-lost-writes", whyUndecided(open, keys.length, options));
 }
 
-/** The read of the version that was certainly there the latest. */
+/** Returns the read of the version whose write completed last. */
 function newestRead(history: RegisterHistory, reads: readonly RegisterOp[]): RegisterOp | null {
   let newest: RegisterOp | null = null;
   for (const read of reads) {
@@ -87,10 +86,10 @@ function loss(
     [...(writer === undefined ? [] : [writer]), lost, newest],
     [
       writer === undefined
-        ? "at first nothing was written"
+        ? "the key was initially unwritten"
         : text`${describeOp(history, writer)}, which returned (${opRef(writer.returnLine)})`,
       text`then ${describeOp(history, lost)}, which was acknowledged (${opRef(lost.returnLine)})${others}`,
-      text`but of the ${reads.length} reads after everything had settled none returned that or anything that can have followed: the newest is that ${describeOp(history, newest)}`,
+      text`but none of the ${reads.length} reads after the system had settled returned that write or a later one; at best, ${describeOp(history, newest)}`,
     ],
   );
 }

@@ -1,7 +1,7 @@
 import type { History } from "../../core/history.ts";
 import { NEMESIS, NS_PER_S, type TimeNs } from "../../core/ids.ts";
 
-/** After so long without any client asking, nobody can say whether the system would have served. */
+/** After this long without a request, it is unknown whether the system was available. */
 const IDLE_NS = NS_PER_S;
 
 export interface Outage {
@@ -10,9 +10,9 @@ export interface Outage {
 }
 
 /**
- * The longest time after `fromNs` in which clients asked and nothing succeeded, or null when there was none. It begins with
- * the last success, or with the first question after it if nobody was waiting then; it ends with the next success,
- * when clients stop asking for a second or more, or with the record.
+ * Returns the longest period after `fromNs` in which clients sent requests and none succeeded, or null.
+ * An outage starts at the last success or, if no request was pending then, at the next request. It ends at the next
+ * success, when clients send no request for a second or more, or at the end of the history.
  */
 export function longestOutage(history: History, fromNs: TimeNs): Outage | null {
   let longest: Outage | null = null;

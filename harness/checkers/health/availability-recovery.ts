@@ -3,33 +3,30 @@ import type { History } from "../../core/history.ts";
 import { NEMESIS, type TimeNs } from "../../core/ids.ts";
 import type { Op } from "../../core/op.ts";
 
-/** Reads may be served by a part of the system that cannot decide anything; the others need it whole. */
+/** Nodes without a quorum may still serve reads, so only other operations show a full recovery. */
 const READ = "read";
 
-/** A cure after which no fault was in place. */
+/** A heal after which no fault was active. */
 export interface Heal {
-  /** The history line that tells of it. */
+  /** The history index of the heal. */
   readonly index: number;
   readonly timeNs: TimeNs;
   readonly description: string;
 }
 
 /**
- * What came after a heal: `served` is the next success of an operation that is not a read (of any operation where clients
- * asked for nothing but reads from then on); `reads-only`, `none`: nothing more ever succeeded; `unasked`: nobody asked.
+ * What followed a heal. `served`: an operation other than a read succeeded (or a read, if clients sent only reads).
+ * `reads-only`: only reads succeeded. `none`: nothing succeeded. `unasked`: clients sent no request.
  */
 export type Recovery =
   | { readonly heal: Heal; readonly state: "served"; readonly afterNs: number }
   | { readonly heal: Heal; readonly state: "reads-only" | "none" | "unasked" };
 
-/**
- * What came after each heal that left no fault in place: how long a system needs to recover from one fault says nothing
- * while another lasts.
- */
+/** Measures recovery after each heal that left no fault active. Other active faults would distort the time. */
 export function recoveries(history: History): readonly Recovery[] {
   const heals = completeHeals(history);
-  const after: Aftermath = { isAsked: false, isWriteAsked: false, anyNs: null, writeNs: null };
-  const answers: Recovery[] = [];
+  const after: Suffix = { isAsked: false, isWriteAsked: false, anyNs: null, writeNs: null };
+  const results: Recovery[] = [];
   let heal = heals.at(-1);
   for (let at = history.ops.length - 1; at >= 0 && heal !== undefined; at--) {
     const op = history.ops[at];
@@ -38,23 +35,23 @@ export function recoveries(history: History): readonly Recovery[] {
       takeEarlier(after, op);
       continue;
     }
-    answers.push(recoveryFrom(heal, after));
-    heal = heals.at(-1 - answers.length);
+    results.push(recoveryFrom(heal, after));
+    heal = heals.at(-1 - results.length);
   }
-  return answers.reverse();
+  return results.reverse();
 }
 
-/** What follows a place in the history. */
-interface Aftermath {
+/** A summary of the history after some position. */
+interface Suffix {
   isAsked: boolean;
   isWriteAsked: boolean;
-  /** The next success: of any operation, and of one that is no read. */
+  /** The time of the next success of any operation, and of an operation other than a read. */
   anyNs: TimeNs | null;
   writeNs: TimeNs | null;
 }
 
-/** `op` is the line before all that was taken so far. */
-function takeEarlier(after: Aftermath, { process, type, f, time }: Op): void {
+/** Extends the summary backward by one line, `op`. */
+function takeEarlier(after: Suffix, { process, type, f, time }: Op): void {
   if (process === NEMESIS) return;
   const isWriteLike = f !== READ;
   if (type === "invoke") {
@@ -66,7 +63,7 @@ function takeEarlier(after: Aftermath, { process, type, f, time }: Op): void {
   }
 }
 
-function recoveryFrom(heal: Heal, after: Readonly<Aftermath>): Recovery {
+function recoveryFrom(heal: Heal, after: Readonly<Suffix>): Recovery {
   if (!after.isAsked) return { heal, state: "unasked" };
   if (after.anyNs === null) return { heal, state: "none" };
   const servedNs = after.isWriteAsked ? after.writeNs : after.anyNs;
@@ -75,13 +72,13 @@ function recoveryFrom(heal: Heal, after: Readonly<Aftermath>): Recovery {
 }
 
 function completeHeals(history: History): readonly Heal[] {
-  const inPlace = new Set<string>();
+  const active = new Set<string>();
   const heals: Heal[] = [];
   for (const { op, record } of faultRecords(history)) {
-    if (record.outcome === "installed") inPlace.add(record.fault);
-    if (record.outcome !== "healed" || !inPlace.delete(record.fault)) continue;
+    if (record.outcome === "installed") active.add(record.fault);
+    if (record.outcome !== "healed" || !active.delete(record.fault)) continue;
     const { description } = record;
-    if (inPlace.size === 0) heals.push({ index: op.index, timeNs: op.time, description });
+    if (active.size === 0) heals.push({ index: op.index, timeNs: op.time, description });
   }
   return heals;
 }

@@ -2,42 +2,42 @@ import { faultRecords } from "../../core/faults.ts";
 import type { History } from "../../core/history.ts";
 import { NS_PER_MS, NS_PER_S, type TimeNs } from "../../core/ids.ts";
 import type { JsonObject } from "../../core/json.ts";
-import { harnessNotes } from "../../core/notes.ts";
+import { harnessNotes, notedLines } from "../../core/notes.ts";
 import type { Op } from "../../core/op.ts";
 import { type DraftResult, renderResult } from "../../core/render.ts";
 import { opRef, text } from "../../core/text.ts";
+import type { CheckerResult } from "../../core/verdict.ts";
 import type { Checker } from "../checker.ts";
 import type { NamedChecker } from "../named-checker.ts";
 import { longestOutage } from "./availability-outage.ts";
 import { type Heal, type Recovery, recoveries } from "./availability-recovery.ts";
-import { stallOf } from "./availability-stall.ts";
 
 export const AVAILABILITY: NamedChecker = {
   name: "availability",
-  summary: "share of operations served, longest outage, recovery after healing",
+  summary: "fraction of operations that succeeded, longest outage, recovery time after healing",
   create: () => availability(),
 };
 
-/** A history longer than this is told in intervals of several seconds. */
+/** A history of more seconds than this is reported in intervals of several seconds. */
 const MAX_INTERVALS = 3_600;
 
 export interface AvailabilityOptions {
-  /** True: that nothing succeeds after the last heal is a violation. Left out, it makes the run unknown. */
+  /** If true, it is a violation if nothing succeeds after the last heal. Default: the result is unknown. */
   readonly requireRecovery?: boolean;
 }
 
 /**
- * How much the system served, how long it served nothing at all while it was asked to, and how long after the end of the
- * faults it served again. A system that never comes back may break no other promise: a dead one returns no
- * wrong answer. A majority that was whole and did not serve (a `stall` in the history) is a violation. Where damaged disks keep
- * so many nodes down for good that nobody can serve, that is no reason for doubt.
+ * Measures the fraction of successful operations, the longest outage, and the recovery time after heals. This matters
+ * because a system that never recovers returns no wrong responses, so it passes the safety checkers.
+ * A `stall` note in the history (a healthy majority made no progress) is a violation. Recovery is not required if disk
+ * corruption keeps too many nodes down permanently.
  */
 export function availability(options: AvailabilityOptions = {}): Checker {
   return {
     name: "availability",
     anomalies: {
-      stall: "A majority that was whole, and could reach each other, did not serve its clients.",
-      "no-recovery": "Nothing succeeded any more after the faults were healed.",
+      stall: "A healthy, connected majority of nodes did not serve its clients.",
+      "no-recovery": "No operation succeeded after the faults were healed.",
     },
     async check(history) {
       const afterHeals = recoveries(history);
@@ -61,10 +61,21 @@ export function availability(options: AvailabilityOptions = {}): Checker {
   };
 }
 
-/** The nodes for want of which nobody owed progress; null: it was owed. */
+/** Returns the corrupted nodes whose loss excuses a lack of progress, or null if progress was required. */
 function excuseOf(history: History): readonly string[] | null {
   for (const note of harnessNotes(history))
     if (note.note === "liveness-not-owed") return note.damaged;
+  return null;
+}
+
+/** Returns an invalid result if the history notes that a healthy majority made no progress. */
+function stallOf(history: History): Omit<CheckerResult, "details"> | null {
+  for (const { op, note } of notedLines(history)) {
+    if (note.note !== "stall") continue;
+    const message = `A healthy majority made no progress: ${note.waitingFor}`;
+    const finding = { anomaly: "stall", message, ops: [op.index] };
+    return { valid: false, reason: `${message}.`, findings: [finding] };
+  }
   return null;
 }
 
@@ -74,7 +85,7 @@ function sharesOf(history: History): JsonObject {
   return { okShare: total === 0 ? null : Math.round((ok / total) * 10_000) / 10_000 };
 }
 
-/** From the first fault on; what the system needs to come up is no outage. */
+/** Measured from the first fault, so that startup time does not count as an outage. */
 function outageOf(history: History): JsonObject {
   const first = faultRecords(history).find(({ record }) => record.outcome === "installed");
   const outage = longestOutage(history, first?.op.time ?? 0);
@@ -102,7 +113,7 @@ function recoveryFigures(afterHeals: readonly Recovery[]): JsonObject {
   };
 }
 
-/** How many operations ended in each interval, and how many of them well. */
+/** Counts the completed and the successful operations in each interval. */
 function servedOverTime(history: History): JsonObject {
   const ends: Op[] = [];
   for (const { completion } of history.operations) if (completion !== null) ends.push(completion);

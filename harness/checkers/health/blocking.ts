@@ -5,11 +5,11 @@ import { NS_PER_MS, type TimeNs } from "../../core/ids.ts";
 import { harnessNotes } from "../../core/notes.ts";
 import type { Checker } from "../checker.ts";
 
-const MOST_TOLD = 50;
+const MAX_REPORTED = 50;
 
 /**
- * How long which keys could not be had, since transactions that held them waited for a node to say how they ended. Figures
- * only: it never judges. A protocol that blocks says so.
+ * Measures how long keys stayed locked by transactions that were waiting for a node to report their outcome.
+ * The result is always valid, because blocking is a documented property of some protocols.
  */
 export function blocking(): Checker {
   return {
@@ -38,7 +38,7 @@ function figuresOf(history: History): Blocking {
     transactions: new Set(spans.map(({ id }) => id)).size,
     longestMs: longest[0] ? inMs(lengthOf(longest[0])) : 0,
     byKey: byKey(spans),
-    longest: longest.slice(0, MOST_TOLD).map((span) => ({
+    longest: longest.slice(0, MAX_REPORTED).map((span) => ({
       keys: [...span.keys],
       node: span.node,
       waitingFor: span.waitingFor,
@@ -50,7 +50,7 @@ function figuresOf(history: History): Blocking {
   };
 }
 
-/** A key that two transactions wait with at once, on either side of a restart, is blocked once. */
+/** If two transactions block a key at the same time (before and after a restart), the overlap counts once. */
 function byKey(spans: readonly Span[]): Blocking["byKey"] {
   const totals = new Map<string, { untilNs: TimeNs; totalNs: number }>();
   for (const { fromNs, keys, toNs } of spans.toSorted((a, b) => a.fromNs - b.fromNs))

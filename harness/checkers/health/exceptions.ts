@@ -8,25 +8,25 @@ import type { NamedChecker } from "../named-checker.ts";
 
 export const EXCEPTIONS: NamedChecker = {
   name: "exceptions",
-  summary: "errors by kind, and crashes of clients",
+  summary: "errors grouped by type, and client crashes",
   create: () => exceptions(),
 };
 
-/** The error under which the runner records a client that threw what it should have handled. */
+/** The error that the runner records when a client throws an unhandled exception. */
 const CLIENT_CRASHED = "client-crashed";
 
 interface ErrorGroup extends JsonObject {
   readonly f: string;
   readonly error: string;
   readonly count: number;
-  /** The history line of the first one, and its whole error. */
+  /** The history index of the first occurrence. `example` is its full error. */
   readonly firstIndex: number;
   readonly example: Json;
 }
 
 /**
- * Groups errors by operation and name, most frequent first. Errors are what a run under faults is made of, so they prove
- * nothing; but a client that crashed is a fault of the test, and what it did is unknown.
+ * Groups errors by operation and name, most frequent first. Errors are expected during faults and are not violations. A
+ * client crash is a bug in the test, so it makes the result unknown.
  */
 export function exceptions(): Checker {
   return {
@@ -64,7 +64,7 @@ function groupErrors(history: History): readonly ErrorGroup[] {
   return [...groups.values()].sort((a, b) => b.count - a.count || a.firstIndex - b.firstIndex);
 }
 
-/** `timeout`, the head of `["crash", "why"]`, or of `client-crashed: why`. Other shapes are their own name. */
+/** Returns `timeout`, or the first part of `["crash", "why"]` or `client-crashed: why`, or else the error's JSON. */
 function groupNameOf(error: Json): string {
   const head = errorName({ error });
   if (typeof head !== "string") return canonicalJson(error);

@@ -2,8 +2,8 @@ import { notedLines } from "../../core/notes.ts";
 import type { Checker } from "../checker.ts";
 
 /**
- * What was seen of the nodes' own state while the run went on. Whether anybody looked is for the caller to know: a history
- * without a breach is valid here.
+ * Reports the first invariant violation that was observed in the nodes' internal state during the run.
+ * A history without one is valid, so the caller must know whether invariants were monitored at all.
  */
 export function invariants(): Checker {
   return {

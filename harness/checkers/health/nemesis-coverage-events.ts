@@ -2,22 +2,21 @@ import { type FaultOutcome, faultRecords } from "../../core/faults.ts";
 import type { History } from "../../core/history.ts";
 import { canonicalJson, type Json } from "../../core/json.ts";
 
-/** The end of one nemesis operation. */
+/** The completion of one nemesis operation. */
 export interface FaultEvent {
-  /** The history line. */
   readonly index: number;
   readonly fault: string;
   readonly phase: "start" | "stop";
   readonly outcome: FaultOutcome;
   readonly description: string;
-  /** Whether the record carries anything that was observed. */
+  /** Whether the record includes evidence that the fault took effect. */
   readonly isEvident: boolean;
 }
 
 /**
- * Every nemesis operation that ended, in order. One that ended in an error instead of a record has failed; which fault it
- * belongs to is learnt from the records of the same `f`, and where there is none, it stands as a start of a fault
- * called `f`: nobody can tell what it left behind.
+ * Returns all completed nemesis operations in order. An operation that completed with an error has failed, and its
+ * fault is taken from other records with the same `f`. If there are none, it counts as the start of a fault named `f`,
+ * because its effects are unknown.
  */
 export function faultEvents(history: History): readonly FaultEvent[] {
   return history.view(eventsIn);

@@ -10,28 +10,26 @@ import { type FaultEvent, faultEvents } from "./nemesis-coverage-events.ts";
 import { unsupportedKinds } from "./unsupported.ts";
 
 /**
- * How many operations of each kind must succeed while a fault is in place, over all its windows. One is enough to show that
- * the system was in use then; how much it served is for `availability` to say, and a majority that is down may serve
- * nothing at all.
+ * How many operations of each type must succeed while a fault is active, over all its windows. One shows that the
+ * system was in use. The `availability` checker measures how many succeeded.
  */
 const MIN_OK_OPS_PER_FAULT = 1;
 
 export interface CoverageOptions {
-  /** The faults that the run was to have. */
   readonly requested: readonly string[];
   readonly minOkOpsPerFault?: number;
   /**
-   * Kinds of operation that want all nodes, so that a fault may stop them altogether: it is enough that they were tried
-   * while it was in place, and succeeded when it had been healed. Left out: none.
+   * Selects the operation types that need all nodes, so that a fault may block them completely. They only have to be
+   * invoked during the fault and to succeed after it is healed. Default: none.
    */
   readonly mayStop?: (f: string) => boolean;
-  /** True: faults may be in place at the end. */
+  /** If true, faults may still be active at the end of the run. */
   readonly mayStay?: boolean;
 }
 
 /**
- * Whether the faults did bite, and whether enough happened while they did. A run of which that cannot be shown is unknown,
- * never valid: its clients may have seen nothing but a healthy cluster, or nothing at all.
+ * Checks that the faults took effect and that enough operations ran while they were active. Otherwise the result is
+ * unknown, never valid, because the clients may have seen only a healthy cluster, or nothing at all.
  */
 export function nemesisCoverage(options: CoverageOptions): Checker {
   return {
@@ -42,7 +40,7 @@ export function nemesisCoverage(options: CoverageOptions): Checker {
       const gaps = [
         ...options.requested.flatMap((fault) => missingFault(fault, events)),
         ...events.flatMap(failedStart).map((gap) => renderText(gap, history)),
-        ...(options.mayStay === true ? [] : windows.flatMap(leftInPlace)),
+        ...(options.mayStay === true ? [] : windows.flatMap(leftActive)),
         ...options.requested.flatMap((fault) => idleFault(fault, history, windows, options)),
       ];
       const details = detailsOf(history, events, windows);
@@ -53,10 +51,10 @@ export function nemesisCoverage(options: CoverageOptions): Checker {
   };
 }
 
-/** What became of each kind of fault that the history tells of. */
+/** Counts the outcomes of each fault type in the history. */
 export function countFaults(history: History): Readonly<Record<string, FaultCounts>> {
   const counts = new Map<string, { -readonly [K in keyof FaultCounts]: FaultCounts[K] }>();
-  const inPlace = new Set<string>();
+  const active = new Set<string>();
   for (const { fault, phase, outcome, isEvident } of faultEvents(history)) {
     const own = counts.get(fault) ?? {
       planned: 0,
@@ -73,10 +71,10 @@ export function countFaults(history: History): Readonly<Record<string, FaultCoun
     if (outcome === "installed") {
       own.installed++;
       if (isEvident) own.verified++;
-      inPlace.add(fault);
+      active.add(fault);
     }
-    // A cure is tried at the end of every run; only one that had something to cure counts.
-    if (outcome === "healed" && inPlace.delete(fault)) own.healed++;
+    // Every run ends by healing all faults. Count only the heals of faults that were active.
+    if (outcome === "healed" && active.delete(fault)) own.healed++;
   }
   return Object.fromEntries(counts);
 }
@@ -87,27 +85,27 @@ function missingFault(fault: string, events: readonly FaultEvent[]): readonly st
   const why = starts.map(({ outcome, description }) => `${outcome}: ${description}`);
   return [
     starts.length === 0
-      ? `The fault '${fault}' was asked for, but never started.`
-      : `The fault '${fault}' was never seen in place: ${[...new Set(why)].join("; ")}.`,
+      ? `The fault '${fault}' was requested, but never started.`
+      : `The fault '${fault}' was never verified to be active: ${[...new Set(why)].join("; ")}.`,
   ];
 }
 
 function failedStart({ fault, phase, outcome, description, index }: FaultEvent): readonly Text[] {
   if (phase !== "start" || outcome !== "failed") return [];
-  return [text`A start of '${fault}' failed (${opRef(index)}): ${description}.`];
+  return [text`Injecting '${fault}' failed (${opRef(index)}): ${description}.`];
 }
 
-function leftInPlace({ fault, toNs, description }: FaultWindow): readonly string[] {
+function leftActive({ fault, toNs, description }: FaultWindow): readonly string[] {
   if (toNs !== null) return [];
-  const isAct = ADMINISTRATIVE_FAULTS.some((act) => act === fault);
+  const isAdmin = ADMINISTRATIVE_FAULTS.some((name) => name === fault);
   return [
-    isAct
-      ? `The system was never seen to be done with '${fault}': ${description}.`
+    isAdmin
+      ? `The admin operation '${fault}' was never seen to complete: ${description}.`
       : `The fault '${fault}' was never healed: ${description}.`,
   ];
 }
 
-/** Kinds of operation that clients used before the fault was last in place, and too few of which succeeded during it. */
+/** Reports the operation types that were in use before the fault's last heal but succeeded too rarely during it. */
 function idleFault(
   fault: string,
   history: History,
@@ -128,11 +126,11 @@ function idleFault(
     .filter((f) => (ok.get(f) ?? 0) < minimum && !(mayStop(f) && wasStopped(f, history, own)))
     .map(
       (f) =>
-        `Only ${ok.get(f) ?? 0} '${f}' succeeded while '${fault}' was in place (${minimum} needed).`,
+        `The fault '${fault}' was not tested: ${ok.get(f) ?? 0} '${f}' operations succeeded while it was active (${minimum} needed).`,
     );
 }
 
-/** Whether it was tried in one of these windows, and succeeded after one. */
+/** Whether `f` was invoked during one of the windows and succeeded after one. */
 function wasStopped(f: string, history: History, windows: readonly FaultWindow[]): boolean {
   const own = history.operations.filter(({ invoke }) => invoke.f === f);
   const isCovered = faultCover(windows);
@@ -145,8 +143,8 @@ function wasStopped(f: string, history: History, windows: readonly FaultWindow[]
 }
 
 /**
- * Operations that succeeded in one of these windows, by `f`. The success must lie in the window: one that was invoked during
- * a fault and answered after it was healed shows only that the system recovers.
+ * Counts the operations that succeeded within the windows, by `f`. An operation that was invoked during a fault but
+ * completed after the heal does not count, because it only shows that the system recovers.
  */
 function okDuring(history: History, windows: readonly FaultWindow[]): ReadonlyMap<string, number> {
   const counts = new Map<string, number>();
@@ -171,8 +169,8 @@ function detailsOf(
     );
     return [fault, { ...own, okDuring: Object.fromEntries(ok) }];
   });
-  const troubles = events.filter(({ outcome }) => outcome === "skipped" || outcome === "failed");
-  const listed = troubles.map(({ index, fault, phase, outcome, description }) => ({
+  const notApplied = events.filter(({ outcome }) => outcome === "skipped" || outcome === "failed");
+  const listed = notApplied.map(({ index, fault, phase, outcome, description }) => ({
     index,
     fault,
     phase,

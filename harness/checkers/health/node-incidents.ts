@@ -3,24 +3,24 @@ import { type HarnessNote, notedLines } from "../../core/notes.ts";
 import type { Checker } from "../checker.ts";
 
 export interface NodeIncidentsOptions {
-  /** True: nothing but its own program or a known fault can end a node, so one that ends by itself is a violation. */
+  /** If true, only a known fault or the node's own code can stop a node, so an unexpected exit is a violation. */
   readonly isProof?: boolean;
-  /** True: the nodes are programs of ours, and one that ends by a failed assertion has proven a violation by itself. */
+  /** If true, the nodes are built-in programs, and an exit caused by a failed assertion is a violation. */
   readonly asserts?: boolean;
 }
 
-/** What `assert` throws, as a line among the last words of a node. */
+/** Matches the error that `assert` throws, at the end of a node's stderr. */
 const FAILED_ASSERTION = /^ *Error: (Invariant broken: .*)$/m;
 
 /**
- * A node that ends by itself may have proven nothing wrong to its clients, yet a run with such a node cannot count as
- * passed: unknown; nor can one whose answers nobody could read. One that ended because of a fault in place (its disk was full) did what was to be expected: it is listed as
- * explained. Garbage on its output is listed, but is no reason to doubt the operations.
+ * Reports unexpected node exits. An exit makes the result unknown even if clients saw nothing wrong, and so does a node
+ * whose responses could not be read. An exit caused by an active fault (such as a full disk) is listed as explained.
+ * Malformed output is counted but does not affect the result.
  */
 export function nodeIncidents(options: NodeIncidentsOptions = {}): Checker {
   return {
     name: "nodes",
-    anomalies: { crash: "A node ended although no fault ended it." },
+    anomalies: { crash: "A node exited although no fault stopped it." },
     async check(history) {
       const incidents = notedLines(history).flatMap(({ note, op }) =>
         note.note === "incident" ? [{ ...note, index: op.index }] : [],
@@ -42,7 +42,7 @@ export function nodeIncidents(options: NodeIncidentsOptions = {}): Checker {
         return { valid: "unknown", reason: firstLine(unheard.message), details };
       if (first === undefined) return { valid: true, details };
       const how = failed?.message.match(FAILED_ASSERTION)?.[1] ?? firstLine(first.message);
-      const reason = `Node ${first.node} ended by itself: ${how}`;
+      const reason = `Node ${first.node} exited unexpectedly: ${how}`;
       if (options.isProof !== true && failed === undefined)
         return { valid: "unknown", reason, details };
       const finding = { anomaly: "crash", message: reason, ops: [first.index] };

@@ -1,14 +1,17 @@
 import type { NodeId } from "../../core/ids.ts";
 
-/** For each node, those that it does not hear. */
+/** For each node, the nodes whose messages it does not receive. */
 export type CutLinks = Readonly<Record<NodeId, readonly NodeId[]>>;
 
 /**
- * The sides of a cut: nodes that reach each other both ways, directly or over others, in the order of `nodes`. One side
- * alone: the cut parted nobody, as in a ring of majorities, where each node still reaches all others over some.
+ * Returns the sides of a partition, in the order of `nodes`: groups that are connected in both directions, directly or
+ * through other nodes. A partition that leaves all nodes connected, such as a majorities ring, has one side.
  */
-export function sidesOf(nodes: readonly NodeId[], cut: CutLinks): readonly (readonly NodeId[])[] {
-  const hears = (to: NodeId, from: NodeId): boolean => !(cut[to]?.includes(from) ?? false);
+export function sidesOf(
+  nodes: readonly NodeId[],
+  grudge: CutLinks,
+): readonly (readonly NodeId[])[] {
+  const receives = (to: NodeId, from: NodeId): boolean => !(grudge[to]?.includes(from) ?? false);
   const sides: NodeId[][] = [];
   const placed = new Set<NodeId>();
   for (const node of nodes) {
@@ -17,7 +20,7 @@ export function sidesOf(nodes: readonly NodeId[], cut: CutLinks): readonly (read
     placed.add(node);
     for (const member of side) {
       for (const other of nodes) {
-        if (placed.has(other) || !hears(member, other) || !hears(other, member)) continue;
+        if (placed.has(other) || !receives(member, other) || !receives(other, member)) continue;
         placed.add(other);
         side.push(other);
       }

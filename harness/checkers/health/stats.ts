@@ -7,18 +7,19 @@ import { usualError } from "./usual-error.ts";
 
 export const STATS: NamedChecker = {
   name: "stats",
-  summary: "each kind of operation succeeded at least once",
+  summary: "each type of operation succeeded at least once",
   create: () => stats(),
 };
 
 export interface StatsOptions {
-  /** True: a kind of operation may have had no success; others of many runs will. */
+  /** If true, an operation type may have no successes. Used when other runs of a series will cover it. */
   readonly mayBeFruitless?: boolean;
 }
 
 /**
- * Counts how operations ended. A kind of operation of which none succeeded makes the run unknown: nothing was learnt
- * about it, unless the system says that it does not have this one, and others succeeded. (Jepsen's `stats` calls that invalid; but a run that shows nothing proves nothing against the system.)
+ * Counts operations by outcome. If no operation of some type succeeded, the result is unknown, unless the system
+ * reports that type as unsupported and other types succeeded. Jepsen's `stats` reports invalid in this case, but an
+ * untested operation is no evidence of a bug.
  */
 export function stats(options: StatsOptions = {}): Checker {
   return {
@@ -30,20 +31,19 @@ export function stats(options: StatsOptions = {}): Checker {
       if (total.invoked === 0)
         return { valid: "unknown", reason: "No operation was invoked.", details };
       const unsupported = unsupportedKinds(history);
-      const fruitless = Object.entries(byF).filter(
+      const neverOk = Object.entries(byF).filter(
         ([f, { ok }]) => ok === 0 && !(total.ok > 0 && unsupported.has(f)),
       );
-      if (fruitless.length === 0 || options.mayBeFruitless === true)
-        return { valid: true, details };
-      const kinds = fruitless.map(([f, { invoked }]) => `'${f}' (${invoked} invoked)`).join(", ");
+      if (neverOk.length === 0 || options.mayBeFruitless === true) return { valid: true, details };
+      const kinds = neverOk.map(([f, { invoked }]) => `'${f}' (${invoked} invoked)`).join(", ");
       const those = history.operations.filter(({ invoke }) => byF[invoke.f]?.ok === 0);
-      const reason = `No operation succeeded of ${kinds}.${usualError(those)}`;
+      const reason = `No operation of type ${kinds} succeeded.${usualError(those)}`;
       return { valid: "unknown", reason, details };
     },
   };
 }
 
-/** Client operations by how they ended, in all and by `f`. Those that never ended are in `invoked` alone. */
+/** Counts client operations by outcome, in total and by `f`. Incomplete operations count only as `invoked`. */
 export function countOutcomes(history: History): VerdictDocument["ops"] {
   return history.view(countIn);
 }

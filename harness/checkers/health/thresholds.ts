@@ -15,11 +15,13 @@ interface Measured {
   readonly words: string;
 }
 
-/** Whether the run stayed within what a user allows: outages, recovery and latencies. */
+/** Checks outages, recovery times and latencies against the user's limits. */
 export function thresholds(limits: Thresholds): Checker {
   return {
     name: "thresholds",
-    anomalies: { "past-threshold": "It took longer than the run allows." },
+    anomalies: {
+      "past-threshold": "An outage, a recovery or a latency exceeded its configured limit.",
+    },
     async check(history) {
       const findings: Finding[] = [];
       const unmeasured: string[] = [];
@@ -32,19 +34,19 @@ export function thresholds(limits: Thresholds): Checker {
         }
         details[name] = Math.round(1_000 * measured.ms) / 1_000;
         if (measured.ms <= limitMs) continue;
-        const message = `${measured.words} ${msText(measured.ms)}, and ${name} may be ${msText(limitMs)}`;
+        const message = `${measured.words} ${msText(measured.ms)}, but the limit for ${name} is ${msText(limitMs)}`;
         findings.push({ anomaly: "past-threshold", message, ops: measured.ops });
       }
       const [worst] = findings;
       if (worst) return { valid: false, reason: `${worst.message}.`, findings, details };
       if (unmeasured.length === 0) return { valid: true, details };
-      const reason = `Nothing was there to measure ${unmeasured.join(" and ")} by.`;
+      const reason = `The history has no data to measure ${unmeasured.join(" and ")}.`;
       return { valid: "unknown", reason, details };
     },
   };
 }
 
-/** Null: the history has nothing of the kind. */
+/** Returns null if the history has no data for this measurement. */
 function measure(name: ThresholdName, history: History): Measured | null {
   switch (name) {
     case "longest-outage":
@@ -64,14 +66,14 @@ function measure(name: ThresholdName, history: History): Measured | null {
   }
 }
 
-/** What the system needs to come up is no outage: it counts from the first success, or the first fault. */
+/** Measured from the first success or the first fault, so that startup time does not count as an outage. */
 function outageIn(history: History): Measured | null {
   const served = history.operations.find(({ completion }) => completion?.type === "ok");
   const fault = faultRecords(history).find(({ record }) => record.outcome === "installed");
   const fromNs = Math.min(served?.completion?.time ?? Infinity, fault?.op.time ?? Infinity);
   if (history.operations.length === 0) return null;
   const outage = longestOutage(history, fromNs === Infinity ? 0 : fromNs);
-  if (outage === null) return { ms: 0, ops: [], words: "nobody was left without an answer for" };
+  if (outage === null) return { ms: 0, ops: [], words: "the longest outage lasted" };
   const { fromNs: beganNs, toNs } = outage;
   const during = history.operations.filter(
     ({ invoke }) => invoke.time >= beganNs && invoke.time <= toNs,
@@ -91,7 +93,7 @@ function slowestRecovery(history: History): Measured | null {
   };
 }
 
-/** Of operations that succeeded. */
+/** Only successful operations are measured. */
 function latency(history: History, share: number, words: string): Measured | null {
   const served = history.operations
     .filter(({ completion }) => completion?.type === "ok")

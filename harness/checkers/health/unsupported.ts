@@ -1,10 +1,7 @@
 import type { History } from "../../core/history.ts";
 import { errorName } from "../../core/op.ts";
 
-/**
- * Kinds of operation that the system says it does not have: every one that ended was refused as `not-supported`. Nothing is to
- * be learnt about them, and nothing was promised.
- */
+/** Returns the operation types whose completions all failed with `not-supported`. They need no coverage. */
 export function unsupportedKinds(history: History): ReadonlySet<string> {
   return history.view(kindsIn);
 }

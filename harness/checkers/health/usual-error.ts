@@ -1,7 +1,7 @@
 import type { Operation } from "../../core/history.ts";
 import { canonicalJson, type Json } from "../../core/json.ts";
 
-/** What most of these operations ended with, as a sentence to follow another one; empty where none had an error. */
+/** Returns a sentence to append that names the most common error, or "" if there were no errors. */
 export function usualError(operations: readonly Operation[]): string {
   const counts = new Map<string, number>();
   for (const { completion } of operations) {
@@ -10,10 +10,10 @@ export function usualError(operations: readonly Operation[]): string {
     counts.set(text, (counts.get(text) ?? 0) + 1);
   }
   const [most] = [...counts].sort(([, a], [, b]) => b - a);
-  return most === undefined ? "" : ` Most often it was: ${most[0]}`;
+  return most === undefined ? "" : ` The most common error was: ${most[0]}`;
 }
 
-/** Of a name with an explanation, the explanation. */
+/** For an error of the form `[name, explanation]`, returns the explanation. */
 function textOf(error: Json): string {
   const words = Array.isArray(error) ? error.at(-1) : error;
   return typeof words === "string" ? words : canonicalJson(error);

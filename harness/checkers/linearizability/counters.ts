@@ -21,7 +21,7 @@ export function counterSubject(
 ): Subject<CounterState, Keyed<CounterInput>, CounterOutput> {
   const start = initial ?? 0;
   if (typeof start !== "number" || !Number.isSafeInteger(start))
-    throw wrongInitial("counter", initial, "a whole number");
+    throw wrongInitial("counter", initial, "an integer");
   refuseLongSums(history, start);
   const model = start === 0 && history.ops.some(isNilRead) ? counterFromNil() : counter(start);
   return perKey<CounterState, CounterInput, CounterOutput>(
@@ -56,7 +56,7 @@ function counterFromNil(): CounterModel {
   };
 }
 
-/** @throws UsageError where a counter may count beyond what numbers keep exactly. */
+/** @throws UsageError if the counter could exceed the range of exact integers. */
 function refuseLongSums({ operations }: History, start: number): void {
   let most = Math.abs(start);
   for (const { invoke, completion } of operations) {
@@ -65,8 +65,8 @@ function refuseLongSums({ operations }: History, start: number): void {
     if (most <= Number.MAX_SAFE_INTEGER && !long) continue;
     throw wrongLine(
       long ?? invoke,
-      "model counter counts to 2^53, and this goes further",
-      "`--checker counter --claims linearizable` judges numbers of any size by their bounds.",
+      "model counter only supports values up to 2^53, and this operation can exceed that",
+      "Use `--checker counter --claims linearizable`, which checks bounds on numbers of any size.",
     );
   }
 }
@@ -79,13 +79,13 @@ function translate(operation: HistoryOperation): Exchange<CounterInput, CounterO
     throw unknownOperation(invoke, "counter", ["add", "add-and-get", "read"]);
   if (outcome === "fail") return null;
   const input: CounterInput =
-    f === "read" ? { f } : { f, delta: wholeNumber(invoke, "a whole number to add") };
+    f === "read" ? { f } : { f, delta: wholeNumber(invoke, "an integer to add") };
   if (outcome !== "ok" || completion === null) return f === "read" ? null : { input };
   return {
     input,
     output:
       f === "add" || isNilRead(completion)
         ? null
-        : wholeNumber(completion, "the value of the counter, a whole number"),
+        : wholeNumber(completion, "the value of the counter, an integer"),
   };
 }

@@ -1,7 +1,7 @@
 import type { Stats } from "porcupine-ts";
 import type { JsonObject } from "../../core/json.ts";
 
-/** What the checker tells of its work. */
+/** The search statistics that appear in the checker's details. */
 export function detailsOf(partitionCount: number, stats: Stats): JsonObject {
   return {
     partitions: partitionCount,

@@ -6,7 +6,7 @@ import { wrongLine } from "../../core/wrong-line.ts";
 import { type Subject, translateAll } from "./subject.ts";
 import { keyText, span, unknownOperation } from "./translate.ts";
 
-/** A map of strings. A get that answers null found nothing, and nothing is "". */
+/** A map of strings. A get that returns null found no key, which is equivalent to "". */
 export function kvSubject(history: History): Subject<string, StringKvInput, StringKvOutput> {
   return {
     model: stringKv,

@@ -46,17 +46,16 @@ export const LINEARIZABLE: NamedChecker = {
 
 export interface LinearizableOptions {
   readonly model: LinearizableModelName;
-  /** What every key holds at first: null for an empty one, or nothing yet. Model kv always begins with "". */
+  /** The initial value of every key, or null for empty. Model kv always starts with "". */
   readonly initial: Json;
 }
 
-/** A counterexample has a handful of operations. */
+/** The search budget for ordering a counterexample, which has only a few operations. */
 const STEPS_TO_PLACE = 10_000;
 
 /**
- * Each key of the history must behave like one copy of the model (Herlihy and Wing 1990). Unknown when nothing succeeded.
- *
- * The checker throws a UsageError for an operation that the model does not know.
+ * Checks that each key behaves like a single copy of the model (Herlihy and Wing 1990). The result is unknown if no
+ * operation succeeded. The checker throws a UsageError for an operation that the model does not support.
  */
 export function linearizable({ model, initial }: LinearizableOptions): Checker {
   return {
@@ -66,27 +65,27 @@ export function linearizable({ model, initial }: LinearizableOptions): Checker {
       switch (model) {
         case "register":
         case "cas-register":
-          return judge(history, registerSubject(history, model, initial), budget);
+          return checkSubject(history, registerSubject(history, model, initial), budget);
         case "kv":
-          return judge(history, kvSubject(history), budget);
+          return checkSubject(history, kvSubject(history), budget);
         case "versioned-register":
-          return judge(history, versionedRegisterSubject(history, initial), budget);
+          return checkSubject(history, versionedRegisterSubject(history, initial), budget);
         case "multi-register":
-          return judge(history, multiRegisterSubject(history, initial), budget);
+          return checkSubject(history, multiRegisterSubject(history, initial), budget);
         case "counter":
-          return judge(history, counterSubject(history, initial), budget);
+          return checkSubject(history, counterSubject(history, initial), budget);
         case "mutex":
-          return judge(history, mutexSubject(history, initial), budget);
+          return checkSubject(history, mutexSubject(history, initial), budget);
         case "set":
-          return judge(history, setSubject(history, initial), budget);
+          return checkSubject(history, setSubject(history, initial), budget);
         case "fifo-queue":
-          return judge(history, fifoQueueSubject(history, initial), budget);
+          return checkSubject(history, fifoQueueSubject(history, initial), budget);
         case "unordered-queue":
-          return judge(history, unorderedQueueSubject(history, initial), budget);
+          return checkSubject(history, unorderedQueueSubject(history, initial), budget);
         case "stack":
-          return judge(history, stackSubject(history, initial), budget);
+          return checkSubject(history, stackSubject(history, initial), budget);
         case "log":
-          return judge(history, logSubject(history, initial), budget);
+          return checkSubject(history, logSubject(history, initial), budget);
         default:
           return assertNever(model);
       }
@@ -94,7 +93,7 @@ export function linearizable({ model, initial }: LinearizableOptions): Checker {
   };
 }
 
-function judge<State, Input, Output>(
+function checkSubject<State, Input, Output>(
   history: History,
   subject: Subject<State, Input, Output>,
   { timeoutMs, memoryMb }: CheckBudget,
@@ -112,10 +111,10 @@ function judge<State, Input, Output>(
       return reason === null ? { valid: true, details } : { valid: "unknown", reason, details };
     }
     case "unknown":
-      return { valid: "unknown", reason: doubt(result, nameOf), details };
+      return { valid: "unknown", reason: unknownReason(result, nameOf), details };
     case "illegal": {
       const findings = findingsOf(history, subject, result);
-      const reason = accusation(result, findings.length, nameOf);
+      const reason = invalidReason(result, findings.length, nameOf);
       return renderResult({ valid: false, reason, findings, details }, history);
     }
   }
@@ -149,7 +148,7 @@ function findingsOf<State, Input, Output>(
   });
 }
 
-/** Minimal counterexamples have a legal order of all but the operation that is stuck. */
+/** In a minimal counterexample, all operations except the stuck one have a legal order. */
 function placementOf<State, Input, Output>(
   { model }: Subject<State, Input, Output>,
   { operations, stuck }: Counterexample<State, Input, Output>,
@@ -166,7 +165,7 @@ function placementOf<State, Input, Output>(
 
 type AnyPartition = Pick<PartitionResult<unknown, unknown, unknown>, "key" | "result" | "doubt">;
 
-function accusation(
+function invalidReason(
   {
     counterexample,
     partitions,
@@ -185,7 +184,7 @@ function accusation(
   return text`${bad.length} keys are not linearizable${more}. ${nameOf(bad[0]?.key)}: ${first}`;
 }
 
-function doubt(
+function unknownReason(
   { partitions }: { readonly partitions: readonly AnyPartition[] },
   nameOf: (partition: unknown) => string,
 ): string {

@@ -66,7 +66,7 @@ function translate(
   }
 }
 
-/** Null when the append does not tell. */
+/** Returns null if the append does not report its offset. */
 function offsetOf(invoke: Op, end: Op): number | null {
   if (jsonEqual(end.value, invoke.value)) return null;
   const [offset, entry] = list(end, APPENDED);

@@ -2,10 +2,10 @@
 export const MODELS = [
   { name: "register", summary: "one value per key: read, write, delete" },
   { name: "cas-register", summary: "one value per key: read, write, cas [from, to], delete" },
-  { name: "kv", summary: 'one string per key, "" at first: get, put, append, delete' },
+  { name: "kv", summary: 'one string per key, initially "": get, put, append, delete' },
   { name: "versioned-register", summary: "one [version, value] per key: read, write, cas" },
-  { name: "multi-register", summary: "one value per key: txn of [r, k, v] and [w, k, v] at once" },
-  { name: "counter", summary: "one number per key, 0 at first: add, add-and-get, read" },
+  { name: "multi-register", summary: "one value per key: atomic txn of [r, k, v] and [w, k, v]" },
+  { name: "counter", summary: "one number per key, initially 0: add, add-and-get, read" },
   { name: "mutex", summary: "one lock per key: acquire, release" },
   { name: "set", summary: "one set per key: add, remove, contains, read of all elements" },
   { name: "fifo-queue", summary: "one queue per key, first in, first out: enqueue, dequeue" },
@@ -13,7 +13,7 @@ export const MODELS = [
   { name: "stack", summary: "one stack per key, last in, first out: push, pop" },
   {
     name: "log",
-    summary: "one list per key that only grows: append, read an offset, poll from it",
+    summary: "one append-only list per key: append, read an offset, poll from it",
   },
 ] as const;
 

@@ -15,9 +15,9 @@ import { span, unknownOperation } from "./translate.ts";
 
 type Transaction = Operation<MultiRegisterInput, MultiRegisterInput>;
 
-const MICROS = '[["r", key, value], ["w", key, value], ...], as invoked but for what was read';
+const MICROS = '[["r", key, value], ["w", key, value], ...], as invoked except for the values read';
 
-/** A map of registers, each `initial` at first; `txn` reads and writes several of them at one moment. */
+/** A map of registers that all start as `initial`. A `txn` reads and writes several of them atomically. */
 export function multiRegisterSubject(
   history: History,
   initial: Json,

@@ -5,7 +5,7 @@ import { type Keyed, perKey, wrongInitial } from "./per-key.ts";
 import type { Subject } from "./subject.ts";
 import { unknownOperation } from "./translate.ts";
 
-/** One lock for each key, free at first: acquire and release, whatever their values. */
+/** One lock per key, initially free. The values of acquire and release are ignored. */
 export function mutexSubject(
   history: History,
   initial: Json,

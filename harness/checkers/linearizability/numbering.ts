@@ -1,10 +1,10 @@
 import { canonicalJson, type Json } from "../../core/json.ts";
 
 const UNSEEN = -1;
-/** Up to here, whole numbers are looked up in a table, which is faster than a Map, and smaller. */
+/** Integers below this limit are looked up in an array, which is faster and smaller than a Map. */
 const LARGEST_SMALL = 2 ** 26;
 
-/** Numbers values from 0 in the order in which they come, equal ones alike, and keeps nothing else of them. */
+/** Assigns ids from 0 in order of first appearance. Equal values share an id. Ids cannot be mapped back. */
 export class Numbering {
   count = 0;
   readonly #others = new Map<string | number | boolean | null | undefined, number>();

@@ -10,13 +10,13 @@ import { keyText, span } from "./translate.ts";
 
 export type Keyed<Input> = Input & { readonly key: string | undefined };
 
-/** What an operation asked for and, if it ended, was answered. */
+/** An operation's input and, if it completed, its output. */
 export interface Exchange<Input, Output> {
   readonly input: Input;
   readonly output?: Output;
 }
 
-/** One object for each key of the history. `translate` answers null for operations that say nothing. */
+/** Models one object per key. `translate` returns null for operations that put no constraint on the history. */
 export function perKey<State, Input extends object, Output>(
   history: History,
   model: Model<State, Input, Output>,
@@ -35,11 +35,11 @@ export function perKey<State, Input extends object, Output>(
 }
 
 export function wrongValue(op: Op, value: Json, expected: string): UsageError {
-  const what = `'${op.type}' of ${op.f} carries ${canonicalJson(value)}`;
+  const what = `'${op.type}' of ${op.f} has the value ${canonicalJson(value)}`;
   return wrongLine(op, what, `It must be ${expected}.`);
 }
 
-/** @throws UsageError unless the value of the line is a whole number. */
+/** @throws UsageError unless the operation's value is an integer. */
 export function wholeNumber(op: Op, expected: string): number {
   const { value } = op;
   if (typeof value === "number" && Number.isSafeInteger(value)) return value;
@@ -53,7 +53,7 @@ export function list(op: Op, expected: string): readonly Json[] {
   throw wrongValue(op, op.value, expected);
 }
 
-/** What a collection holds at first. @throws UsageError unless it is null, for nothing, or a list. */
+/** The initial elements of a collection. @throws UsageError unless `initial` is a list or null (empty). */
 export function initialElements(model: string, initial: Json): readonly Json[] {
   if (initial === null) return [];
   if (Array.isArray(initial)) return initial as readonly Json[];
@@ -61,7 +61,7 @@ export function initialElements(model: string, initial: Json): readonly Json[] {
 }
 
 export function wrongInitial(model: string, initial: Json, expected: string): UsageError {
-  return new UsageError(`Model ${model} cannot begin with ${canonicalJson(initial)}`, {
-    hint: `Its initial value is ${expected}.`,
+  return new UsageError(`Model ${model} cannot start with ${canonicalJson(initial)}`, {
+    hint: `Its initial value must be ${expected}.`,
   });
 }

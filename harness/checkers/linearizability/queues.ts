@@ -19,7 +19,7 @@ import { type Exchange, initialElements, type Keyed, perKey, wrongValue } from "
 import type { Subject } from "./subject.ts";
 import { unknownOperation } from "./translate.ts";
 
-/** The names of what queues of distinct elements do wrong, the same as of sets where they mean the same. */
+/** Anomaly names for queues of distinct elements. They match the set anomalies where the meaning is the same. */
 export const QUEUE_ANOMALIES: Readonly<
   Record<NonNullable<AnyCounterexample["violation"]>, string>
 > = {
@@ -34,9 +34,9 @@ export const QUEUE_ANOMALIES: Readonly<
 type AnyCounterexample = Counterexample<unknown, unknown, unknown>;
 
 /**
- * One queue for each key: enqueue carries the element, dequeue completes with it. A dequeue that failed with the error
- * "empty", or completed with null, found nothing; any other failure says nothing. One whose end nobody knows may say in
- * `observed` which element it was about to take: it took that one, or nothing.
+ * One queue per key. An enqueue is invoked with the element, and a dequeue completes with it. A dequeue that returns
+ * null or fails with "empty" found the queue empty. Other failures are ignored. An indeterminate dequeue may name an
+ * element in `observed`, which means that it took either that element or none.
  */
 export function fifoQueueSubject(
   history: History,
@@ -45,7 +45,7 @@ export function fifoQueueSubject(
   return queueSubject(history, "fifo-queue", initial, fifoQueue);
 }
 
-/** The same with elements in any order. */
+/** Like {@link fifoQueueSubject}, but elements may be dequeued in any order. */
 export function unorderedQueueSubject(
   history: History,
   initial: Json,
@@ -53,7 +53,7 @@ export function unorderedQueueSubject(
   return queueSubject(history, "unordered-queue", initial, unorderedQueue);
 }
 
-/** One stack for each key, the top last in its initial value: push and pop, as enqueue and dequeue of queues. */
+/** One stack per key. Push and pop are recorded like enqueue and dequeue. The initial value lists the top last. */
 export function stackSubject(
   history: History,
   initial: Json,
@@ -93,7 +93,7 @@ function optionsOf(name: string, initial: Json, values: JsonNumbers): QueueOptio
 
 function elementOf({ invoke }: HistoryOperation, values: JsonNumbers): number {
   if (invoke.value !== null) return values.numberOf(invoke.value);
-  throw wrongValue(invoke, invoke.value, "an element; null stands for nothing");
+  throw wrongValue(invoke, invoke.value, "an element other than null, which means empty");
 }
 
 function put<Input>(

@@ -20,11 +20,9 @@ type RegisterInput = Parameters<ReturnType<typeof casRegister>["step"]>[1];
 const KNOWN = ["read", "write", "cas"];
 
 /**
- * Judges the lines of a register history one by one, as they come, and holds little of it: what a stream needs of each
- * key. `null` while all is well; then the first violation, or why a stream cannot decide (a value was written twice): the
- * whole history is needed then.
- *
- * @throws UsageError for an operation that registers do not know.
+ * Checks a register history line by line, keeping little state per key. `take` returns null until it finds a violation
+ * or cannot decide. It cannot decide if a value is written twice, which requires the full history.
+ * @throws UsageError for an operation that registers do not support.
  */
 export class RegisterHistoriesStream {
   readonly #initial: Json;
@@ -96,7 +94,7 @@ function complete(stream: Stream, invoke: Op, completion: Op): void {
   } else stream.withdraw(index);
 }
 
-/** JSON as text: one text for each value, and already as people read it. */
+/** Canonical JSON serves both as a value's identity and as its display text. */
 function textOf(value: Json): string {
   return canonicalJson(value);
 }

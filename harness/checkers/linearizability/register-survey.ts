@@ -6,7 +6,7 @@ import { Numbering } from "./numbering.ts";
 import { searchRows, type Work } from "./search-rows.ts";
 import { hasOtherValue } from "./translate.ts";
 
-/** What a survey looks at of a line. */
+/** The fields of a history line that the survey reads. */
 export interface SurveyedLine {
   readonly process: Process;
   readonly type: OpType;
@@ -19,41 +19,40 @@ export interface SurveyedLine {
 
 export interface RegisterHabits {
   readonly mayCas: boolean;
-  /** Otherwise it takes the whole history to know what a read of null means. */
+  /** If false, interpreting a read of null requires the full history. */
   readonly mayHoldNil: boolean;
 }
 
 export interface Survey {
   readonly operationCount: number;
-  /** Those that say something. */
+  /** The number of operations that constrain the history. */
   readonly judgedCount: number;
-  /** Keys that these are about. */
+  /** The number of keys that those operations use. */
   readonly keyCount: number;
-  /** How many of them are not linearizable beyond doubt: `linearizable` tells whether they are. Null: nothing is known of any. */
+  /** The number of keys that `linearizable` must still check in full. Null if the survey gave up. */
   readonly suspectCount: number | null;
-  /** What it took to know that. */
   readonly work: Work;
 }
 
 const { cas, differs, nothing, read, write } = REGISTER_KINDS;
 const NO_WORK = { configurations: 0, search: 0, tableBytes: 0, zones: 0 };
-/** Stands where a read has no answer yet. */
+/** The value of a read that has not completed. */
 const UNANSWERED = -1;
 
 /**
- * Goes through the lines of a register history once, keeps 21 bytes of each operation, and tells whether it is linearizable
- * beyond doubt: most histories are. So files of ten million operations are judged in little memory, and only what is wrong,
- * ambiguous or strange needs the history itself.
+ * A fast first pass over a register history that keeps 21 bytes per operation and proves most histories linearizable.
+ * It checks ten million operations in little memory. Only invalid, ambiguous or unusual histories must be loaded in
+ * full.
  */
 export class RegisterSurvey {
-  /** From the first line on that does not fit: the survey says nothing then. */
+  /** Set at the first line that the survey cannot handle. The survey then gives no result. */
   isEnough = false;
-  readonly #may: RegisterHabits;
+  readonly #features: RegisterHabits;
   readonly #keys = new Numbering();
   readonly #values = new Numbering();
-  /** The rows of what has not ended, by process. */
+  /** The row of each process's pending operation. */
   readonly #open = new Map<Process, number>();
-  #suspects: ReadonlySet<number> = new Set();
+  #unproven: ReadonlySet<number> = new Set();
   #found: Survey | null = null;
   #lineCount = 0;
   #count = 0;
@@ -67,7 +66,7 @@ export class RegisterSurvey {
 
   constructor(initial: Json, may: RegisterHabits) {
     this.#values.numberOf(initial);
-    this.#may = may;
+    this.#features = may;
   }
 
   visit(line: SurveyedLine): void {
@@ -79,12 +78,12 @@ export class RegisterSurvey {
 
   /** To be called after the last line. */
   finish(): Survey {
-    this.#found ??= this.#judge();
+    this.#found ??= this.#check();
     return this.#found;
   }
 
-  #judge(): Survey {
-    const counts = { operationCount: this.#count, ...this.#countJudged() };
+  #check(): Survey {
+    const counts = { operationCount: this.#count, ...this.#countChecked() };
     if (this.isEnough || this.#okCount === 0)
       return { ...counts, suspectCount: null, work: NO_WORK };
     const rows = {
@@ -98,10 +97,10 @@ export class RegisterSurvey {
       callAt: this.#callAt,
       returnAt: this.#returnAt,
     };
-    const suspects = suspectRegisters(rows);
-    const zones = counts.keyCount - suspects.length;
-    const { unproven, work } = searchRows(rows, suspects);
-    this.#suspects = new Set(unproven);
+    const candidates = suspectRegisters(rows);
+    const zones = counts.keyCount - candidates.length;
+    const { unproven, work } = searchRows(rows, candidates);
+    this.#unproven = new Set(unproven);
     return {
       ...counts,
       suspectCount: unproven.length,
@@ -109,14 +108,14 @@ export class RegisterSurvey {
     };
   }
 
-  /** Whether this is one of those keys. */
+  /** Whether the survey could not prove this key linearizable. */
   isSuspect(key: Json | undefined): boolean {
-    return this.#suspects.has(this.#keys.numberOf(key));
+    return this.#unproven.has(this.#keys.numberOf(key));
   }
 
-  /** Reads without an answer say nothing, as what failed. */
-  #countJudged() {
-    const isJudged = new Uint8Array(this.#keys.count);
+  /** Incomplete reads are ignored, like failed operations. */
+  #countChecked() {
+    const isChecked = new Uint8Array(this.#keys.count);
     let judgedCount = 0;
     let keyCount = 0;
     for (let row = 0; row < this.#count; row++) {
@@ -124,8 +123,8 @@ export class RegisterSurvey {
       if (this.#kind[row] === nothing) continue;
       judgedCount++;
       const key = this.#register[row] as number;
-      if (isJudged[key] === 0) keyCount++;
-      isJudged[key] = 1;
+      if (isChecked[key] === 0) keyCount++;
+      isChecked[key] = 1;
     }
     return { judgedCount, keyCount };
   }
@@ -163,22 +162,22 @@ export class RegisterSurvey {
     this.#returnAt[row] = this.#lineCount;
     if (line.type === "fail") this.#fail(row, line);
     else if (this.#kind[row] === read) {
-      if (line.value === null && !this.#may.mayHoldNil) this.isEnough = true;
+      if (line.value === null && !this.#features.mayHoldNil) this.isEnough = true;
       this.#value[row] = this.#values.numberOf(line.value);
     }
   }
 
-  /** Only a cas that found another value says something. */
+  /** The only failure that constrains the history is a cas that found a different value. */
   #fail(row: number, line: SurveyedLine): void {
-    const isAnswer = this.#kind[row] === cas && hasOtherValue(line);
-    if (!isAnswer) this.#kind[row] = nothing;
+    const isMismatch = this.#kind[row] === cas && hasOtherValue(line);
+    if (!isMismatch) this.#kind[row] = nothing;
     else if (line.observed === undefined) {
       this.#kind[row] = differs;
       this.#value[row] = this.#from[row] as number;
     } else {
       this.#kind[row] = read;
       this.#value[row] = this.#values.numberOf(line.observed);
-      // It found what it asked for, and failed nevertheless.
+      // The cas found the expected value but still failed.
       if (this.#value[row] === this.#from[row]) this.isEnough = true;
     }
   }
@@ -186,7 +185,7 @@ export class RegisterSurvey {
   #kindOf(f: string): number {
     if (f === "read") return read;
     if (f === "write") return write;
-    return f === "cas" && this.#may.mayCas ? cas : nothing;
+    return f === "cas" && this.#features.mayCas ? cas : nothing;
   }
 
   #grow(): void {

@@ -95,7 +95,7 @@ function translate(
   );
 }
 
-/** Spelt out: spreading is slow, and there are as many of these as operations. */
+/** Avoids object spread, which is too slow to run once per operation. */
 function registerOperation(
   operation: HistoryOperation,
   input: RegisterInput,
@@ -124,11 +124,11 @@ function failedWrites(
     .filter(({ invoke }) => written(invoke, values) === read)
     .map(
       ({ invoke }) =>
-        text`${invoke.f} (${opRef(invoke.index)}) would have, but it failed: it certainly did not happen`,
+        text`${invoke.f} (${opRef(invoke.index)}) would have written it, but definitely failed`,
     );
 }
 
-/** A value that nobody wrote may stand for none. */
+/** Adds a hint if the read returned a zero value, which may mean that the key was missing. */
 function missingKey(values: JsonNumbers, { input, output }: RegisterOperation): readonly string[] {
   const isMissing = STANDING_FOR_NOTHING.some((value) => values.numberOf(value) === output);
   if (input.f !== "read" || !isMissing) return [];

@@ -12,30 +12,30 @@ import {
   type WriteInput,
 } from "porcupine-ts";
 
-/** So many times the search may ask what time it is: that gives the same answer on a busy machine as on an idle one. */
-const MOST_LOOKS = 100_000;
+/** The search budget, counted in clock reads instead of time so that the result does not depend on machine load. */
+const MAX_CLOCK_READS = 100_000;
 
 type Input = ReadInput | WriteInput | CasInput;
 
 export interface RowSearch {
-  /** Those that are not proven linearizable: they are not, or the search gave up. */
+  /** The registers that are not linearizable, or on which the search gave up. */
   readonly unproven: readonly number[];
-  /** What it took to prove the others. */
+  /** The cost of proving the other registers linearizable. */
   readonly work: Work;
 }
 
 export type Work = Pick<Stats, "configurations" | "search" | "tableBytes" | "zones">;
 
-/** Searches for orders of the operations of these registers, one after the other: all at once would fill the memory. */
+/** Searches for a linearization of each register, one at a time to limit memory use. */
 export function searchRows(rows: RegisterRows, registers: readonly number[]): RowSearch {
   const members = membersOf(rows, registers);
-  let looks = 0;
+  let clockReads = 0;
   const work = { configurations: 0, search: 0, tableBytes: 0, zones: 0 };
   const unproven = registers.filter((register, at) => {
     const operations = (members.get(register) ?? []).map((row) => operationOf(rows, row));
     const { result, stats } = check(casRegister(0), operations, {
-      timeoutMs: (MOST_LOOKS - looks) / (registers.length - at),
-      now: () => looks++,
+      timeoutMs: (MAX_CLOCK_READS - clockReads) / (registers.length - at),
+      now: () => clockReads++,
       maxCounterexamples: 0,
     });
     if (result !== "ok") return true;
@@ -48,7 +48,7 @@ export function searchRows(rows: RegisterRows, registers: readonly number[]): Ro
   return { unproven, work };
 }
 
-/** The rows of each of these registers that say something. */
+/** Returns each register's rows, without those that put no constraint on the history. */
 function membersOf({ count, kind, register }: RegisterRows, registers: readonly number[]) {
   const members = new Map(registers.map((each): [number, number[]] => [each, []]));
   for (let row = 0; row < count; row++)

@@ -18,8 +18,8 @@ import { unknownOperation } from "./translate.ts";
 const KNOWN = ["add", "remove", "contains", "read"] as const;
 
 /**
- * One set for each key: add, remove and contains carry the element, contains completes with true or false, read with the
- * list of all elements. Without reads, elements are judged one by one.
+ * One set per key. Add, remove and contains are invoked with the element. Contains returns a boolean, and read returns
+ * all elements. If the history has no reads, each element is checked separately.
  */
 export function setSubject(
   history: History,
@@ -32,7 +32,7 @@ export function setSubject(
   };
   const isRead = has(history, "read");
   const whole = has(history, "remove") ? set(options) : growOnlySet(options);
-  // What a model does not know does not occur in this history.
+  // The cast is safe: the history has no operations that the chosen model lacks.
   const model = (isRead ? whole : setOfElements(options)) as Model<SetState, SetInput, SetOutput>;
   const subject = perKey(history, model, (operation) => translate(operation, values));
   if (isRead) return subject;

@@ -2,17 +2,17 @@ import type { Model, Operation } from "porcupine-ts";
 import type { History, Operation as HistoryOperation } from "../../core/history.ts";
 import type { Text } from "../../core/text.ts";
 
-/** A history in the terms of a model. */
+/** A history, translated into the operations of a model. */
 export interface Subject<State, Input, Output> {
   readonly model: Model<State, Input, Output>;
   readonly operations: readonly Operation<Input, Output>[];
-  /** What there is to add to an explanation that ends with this operation alone. */
+  /** Extra explanation for a counterexample that consists of this operation alone. */
   readonly remarks: (operation: Operation<Input, Output>) => readonly Text[];
-  /** What a partition is called where a sentence begins. Default: the history, or a key given as JSON. */
+  /** Names a partition at the start of a sentence. Default: "The history", or the key. */
   readonly nameOfPartition?: (partition: unknown) => string;
 }
 
-/** Translates what can be; leaves out operations that certainly did nothing and say nothing. */
+/** Translates all operations, and omits those for which `translate` returns null. */
 export function translateAll<Input, Output>(
   history: History,
   translate: (operation: HistoryOperation) => Operation<Input, Output> | null,

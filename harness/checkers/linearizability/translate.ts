@@ -11,7 +11,7 @@ export function keyText(invoke: Op): string | undefined {
   return invoke.key === undefined ? undefined : canonicalJson(invoke.key);
 }
 
-/** What verdicts call the register or map entry of a `keyText`. */
+/** The name that results use for the register or map entry with this `keyText`. */
 export function nameOfKey(key: unknown): string {
   if (typeof key !== "string") return "The history";
   return `Key ${key.startsWith('"') ? JSON.parse(key) : key}`;
@@ -26,12 +26,10 @@ export function textOfStep(step: Step): Text {
 }
 
 /**
- * When an operation was open, in history indexes.
- *
- * Indexes, not times: the recorder writes an operation's completion before it lets anything begin that was caused by
- * it, so the order of lines is an order in which things happened, without ties. Times are nanoseconds of a clock that
- * ticks in steps, and in imported logs may be missing or from several machines. An operation that is not known to have
- * ended may take effect at any later time.
+ * Returns an operation's interval as history indexes.
+ * The recorder writes a completion before anything that it causes can start, so line order is a real-time order without
+ * ties. Timestamps are coarse, and in imported logs they may be missing or come from several machines. An operation
+ * that is not known to have completed may take effect at any later time.
  */
 export function span({ invoke, completion }: HistoryOperation): {
   readonly id: number;
@@ -44,12 +42,12 @@ export function span({ invoke, completion }: HistoryOperation): {
   return { id: index, process, call: index, return: open ? null : completion.index };
 }
 
-/** True when a failed cas says that it found another value, and not only that it did not happen. */
+/** Whether a failed cas reports that it found a different value, and not just that it had no effect. */
 export function foundOtherValue({ completion }: HistoryOperation): boolean {
   return completion !== null && hasOtherValue(completion);
 }
 
-/** The same of its completion alone. */
+/** Like {@link foundOtherValue}, given only the completion. */
 export function hasOtherValue(completion: {
   readonly type: Op["type"];
   readonly error?: Json | undefined;
@@ -63,7 +61,7 @@ export function casValues(invoke: Op): readonly [Json, Json] {
   if (Array.isArray(value) && value.length === 2) return value as unknown as readonly [Json, Json];
   throw wrongLine(
     invoke,
-    `a cas carries ${canonicalJson(value)}`,
+    `a cas has the value ${canonicalJson(value)}`,
     "The value of a cas is [from, to].",
   );
 }
@@ -80,18 +78,18 @@ export function deletedValue({ ops }: History, initial: Json): Json {
   return initial === null || ops.some(foundNull) ? null : initial;
 }
 
-/** What judges histories of this operation. */
-const JUDGES: Readonly<Record<string, string>> = {
-  txn: "--checker list-append judges transactions on lists, --checker rw-register those on registers",
-  add: "--checker set-full judges sets, --checker counter counters",
-  enqueue: "--checker queue judges queues",
-  transfer: "--checker bank judges banks",
-  acquire: "--model mutex is a lock",
-  get: "--model kv holds strings",
+/** The checker or model to suggest for an unsupported operation. */
+const HINTS: Readonly<Record<string, string>> = {
+  txn: "Use --checker list-append for transactions on lists, or --checker rw-register for registers",
+  add: "Use --checker set-full for sets, or --checker counter for counters",
+  enqueue: "Use --checker queue for queues",
+  transfer: "Use --checker bank for transfers",
+  acquire: "Use --model mutex for locks",
+  get: "Use --model kv for strings",
 };
 
 export function unknownOperation(invoke: Op, model: string, known: readonly string[]): UsageError {
-  const cure = JUDGES[invoke.f] ?? "Check with another model, or another checker";
-  const hint = `Model ${model} knows ${known.join(", ")}. ${cure}.`;
-  return wrongLine(invoke, `model ${model} does not know '${invoke.f}'`, hint);
+  const advice = HINTS[invoke.f] ?? "Check with another model, or another checker";
+  const hint = `Model ${model} supports ${known.join(", ")}. ${advice}.`;
+  return wrongLine(invoke, `model ${model} does not support '${invoke.f}'`, hint);
 }

@@ -57,7 +57,7 @@ function inputOf(f: "write" | "cas", invoke: Op, values: JsonNumbers): Versioned
   return { f, from: values.numberOf(from), to: values.numberOf(to) };
 }
 
-/** What a failed cas found, false when it does not tell. */
+/** Returns the value that a failed cas found, or false if it did not report one. */
 function refusal(completion: Op | null, values: JsonNumbers): Versioned | false {
   const observed = completion?.observed;
   return !completion || observed === undefined ? false : observation(completion, observed, values);

@@ -6,24 +6,24 @@ import type { Op } from "../../core/op.ts";
 
 export const BUDGET = { timeoutMs: 1_000, memoryMb: 64 };
 
-/** A client operation of a process of its own, or the end of a nemesis operation. */
+/** A client operation in its own process, or the completion of a nemesis operation. */
 export type Happening =
   | {
       readonly atMs: number;
       readonly f: string;
-      /** Null: it never ended. */
+      /** Null if the operation never completed. */
       readonly endMs: number | null;
-      /** Left out: ok. */
+      /** Default: ok. */
       readonly type?: "ok" | "fail" | "info";
       readonly error?: Json;
-      /** Who answered, or was asked last. */
+      /** The node that responded, or that received the last request. */
       readonly node?: string;
     }
   | { readonly atMs: number; readonly nemesis: Partial<FaultRecord> & { readonly fault: string } }
   /** A nemesis operation that ended without a record. */
   | { readonly atMs: number; readonly nemesisError: string; readonly f: string };
 
-/** The history of what happened, its lines ordered by time; of lines of one moment, in the order of writing. */
+/** Builds a history sorted by time. Events with the same time keep their given order. */
 export function historyOf(happenings: readonly Happening[]): History {
   const lines = happenings.flatMap(linesOf);
   const ordered = lines.sort((a, b) => a.time - b.time);

@@ -4,18 +4,18 @@ import { NS_PER_MS } from "../../core/ids.ts";
 import type { Json } from "../../core/json.ts";
 import type { Op } from "../../core/op.ts";
 
-/** How many random histories a checker is compared to its twin on. */
+/** The number of random histories on which a checker is compared with its brute-force reference. */
 export const LADDER_CASES = Number(process.env.LADDER_CASES ?? 300);
 
-/** What a process does when its turn comes. */
+/** The operation that a process invokes on its turn. */
 export interface Deed {
   readonly f: string;
   readonly key?: Json;
   readonly value: Json;
   readonly type: "ok" | "fail" | "info";
-  /** What an ok gives back; left out: the value. */
+  /** The value of an ok completion. Default: `value`. */
   readonly result?: Json;
-  /** What it says of an operation that did not end well. */
+  /** The `observed` field of a failed or indeterminate completion. */
   readonly observed?: Json;
 }
 
@@ -25,8 +25,8 @@ export interface Turn {
 }
 
 /**
- * The history of processes that take turns, a millisecond each: one that is idle begins its deed, one that is not ends
- * what it began. What is open at the end stays open. A process whose deed ended as info goes on under another number.
+ * Builds a history in which processes take turns of one millisecond. An idle process invokes its operation, and a busy
+ * one completes it. Operations pending at the end stay incomplete. After an info, a process gets a new number.
  */
 export function interleaved(turns: readonly Turn[]): History {
   const ops: Op[] = [];
@@ -38,12 +38,12 @@ export function interleaved(turns: readonly Turn[]): History {
     const place = { index, time: index * NS_PER_MS, process: name };
     if (begun === undefined) {
       open.set(process, deed);
-      ops.push({ ...place, type: "invoke", ...asked(deed) });
+      ops.push({ ...place, type: "invoke", ...requestOf(deed) });
       continue;
     }
     const value = begun.type === "ok" ? (begun.result ?? begun.value) : begun.value;
-    const told = begun.observed === undefined ? {} : { observed: begun.observed };
-    ops.push({ ...place, type: begun.type, ...asked(begun), value, ...told });
+    const observed = begun.observed === undefined ? {} : { observed: begun.observed };
+    ops.push({ ...place, type: begun.type, ...requestOf(begun), value, ...observed });
     open.delete(process);
     if (begun.type === "info") renamed.set(process, name + 10);
   }
@@ -59,6 +59,6 @@ export function turnsOf(
   return fc.array(turn, { maxLength: maxTurns, size: "max" });
 }
 
-function asked({ f, key, value }: Deed): Pick<Op, "f" | "key" | "value"> {
+function requestOf({ f, key, value }: Deed): Pick<Op, "f" | "key" | "value"> {
   return key === undefined ? { f, value } : { f, key, value };
 }

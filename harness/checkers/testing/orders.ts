@@ -1,6 +1,6 @@
 import type { RegisterOp } from "../consistency/register-history/register-history.ts";
 
-/** All orders of these operations in which one that returned before another was called stands before it. */
+/** Yields every order of these operations that respects real time. */
 export function* realTimeOrders(ops: readonly RegisterOp[]): Iterable<readonly RegisterOp[]> {
   if (ops.length === 0) yield [];
   for (const first of ops) {

@@ -16,29 +16,29 @@ export interface RandomRegisters {
 }
 
 /**
- * Histories of a few registers in which each value is written once, and reads mostly return something that had been
- * written by then: the first writes as often as the last.
+ * Generates histories of a few registers in which each value is written once. Most reads return a value that was
+ * already written, and old values are as likely as recent ones.
  */
 export function randomRegisters(options: RandomRegisters): fc.Arbitrary<History> {
   const { keys, cas } = options;
   const deed = fc.record({
     f: fc.constantFrom("read", "read", "write", ...(cas ? ["cas"] : [])),
     key: fc.nat({ max: keys - 1 }),
-    /** Which value it sees; replaced by that value. */
+    /** The index of the value to read. `withValues` replaces it with that value. */
     value: fc.nat({ max: 5 }),
     type: fc.constantFrom<Deed["type"]>("ok", "ok", "ok", "ok", "fail", "info"),
   });
   return turnsOf(deed, options).map((turns) => interleaved(withValues(turns)));
 }
 
-/** The history in the terms of the checkers; its values are unique. */
+/** Converts a history with unique values to a {@link RegisterHistory}. */
 export function registersOf(history: History): RegisterHistory {
   const registers = registerHistoryOf(history);
   if (isAmbiguous(registers)) throw new Error(registers.ambiguous);
   return registers;
 }
 
-/** Each write writes its place; what reads see is chosen among what had been begun when they end. */
+/** Each write writes its position. Each read returns one of the writes invoked before the read completes. */
 function withValues(turns: readonly Turn[]): readonly Turn[] {
   const result = [...turns];
   const begunAt = new Map<number, number>();

@@ -5,25 +5,25 @@ import { type BaseOrder, writesIn } from "../pram/base-order.ts";
 import type { Columns } from "../register-history/columns.ts";
 import type { RegisterHistory } from "../register-history/register-history.ts";
 
-/** Causal order: program order, and from each write to the reads of its value, transitively. */
+/** Causal order: the transitive closure of program order and reads-from. */
 export interface CausalOrder {
   readonly history: RegisterHistory;
   readonly columns: Columns;
   /**
-   * A vector clock for each operation, one after the other: how many operations of each session are in its past, itself
-   * included.
+   * One vector clock per operation, concatenated. A clock counts each session's operations in the causal past,
+   * including the operation itself.
    */
   readonly clocks: Int32Array;
-  /** Each operation to those that come directly after it. */
+  /** Edges from each operation to its direct successors. */
   readonly graph: Graph;
 }
 
-/** Operations that come before themselves. */
+/** Operations that form a cycle in causal order. */
 export interface CausalCycle {
   readonly cycle: readonly number[];
 }
 
-/** @returns a shortest cycle when there is one: somebody read what was written only later. */
+/** Builds the causal order. Returns a short cycle instead if a read saw a value that was written causally after it. */
 export function causalOrderOf(
   history: RegisterHistory,
   columns: Columns,
@@ -44,14 +44,14 @@ export function isBefore(
   return before !== after && clock > (place[before] as number);
 }
 
-/** The operations on a shortest way from one operation to a later one, both included. */
+/** Returns a shortest causal path between two operations, including both ends. */
 export function pathBetween(order: CausalOrder, before: number, after: number): readonly number[] {
   if (before === after) return [before];
   const isOnTheWay = (id: number): boolean => id === after || isBefore(order, id, after);
   return shortestPath(order.graph, before, after, isOnTheWay) ?? [before, after];
 }
 
-/** Program order and reads-from, without what follows from them. */
+/** The direct edges of program order and reads-from. */
 export function graphOf({ ops, sessions }: RegisterHistory, { reads }: Columns): Graph {
   const graph = new Graph(ops.length);
   for (const ids of sessions)
@@ -87,7 +87,7 @@ function clocksOf(
   return clocks;
 }
 
-/** The causal order as what sessions must agree on. */
+/** Uses the causal order as the base order that all sessions must agree on. */
 export function causalBase({ clocks, columns, history }: CausalOrder): BaseOrder {
   const parts = writesIn(history, columns);
   const width = history.sessions.length;
@@ -103,7 +103,7 @@ export function causalBase({ clocks, columns, history }: CausalOrder): BaseOrder
   };
 }
 
-/** By number of operations of a session: how many of them are writes. */
+/** Element n is the number of writes among the first n operations of a session. */
 function countsUpTo(ids: readonly number[], writes: Uint8Array): Int32Array {
   const counts = new Int32Array(ids.length + 1);
   for (let at = 0; at < ids.length; at++)

@@ -14,16 +14,16 @@ import { brokenMemory } from "./memory.ts";
 import { PastWrites } from "./past-writes.ts";
 import { proveConflict, proveCycle, proveHidden, proveMemory } from "./proofs.ts";
 
-/** The most entries of vector clocks that are held: 400 MB. */
+/** Limits the vector clocks to 400 MB. */
 const MOST_CLOCK_ENTRIES = 100_000_000;
 
 const CAUSAL_MODELS = ["causal", "causal-convergence", "causal-memory"] as const;
 
 /**
- * The three causal models of Bouajjani, Enea, Guerraoui and Hamza ("On verifying causal consistency", POPL 2017), each by
- * its bad patterns: causal consistency (CC), causal convergence (CCv), causal memory (CM; Ahamad et al. 1995). Exact where
- * every value is written once. A compare-and-set is a read and a write in one; models as weak as these let others come
- * between what it read and what it wrote.
+ * Checks the three causal models of Bouajjani, Enea, Guerraoui and Hamza ("On verifying causal consistency", POPL 2017)
+ * by their bad patterns: causal consistency (CC), causal convergence (CCv) and causal memory (CM; Ahamad et al. 1995).
+ * The check is exact if every value is written once. A compare-and-set counts as a read and a write, and these models
+ * allow other writes between the two.
  */
 export function causalModels(history: RegisterHistory): readonly ModelResult[] {
   const { ops, sessions } = history;
@@ -48,13 +48,13 @@ export function causalModels(history: RegisterHistory): readonly ModelResult[] {
   ];
 }
 
-/** One of them alone. */
+/** Returns a checker for one of the three models. */
 export function causalModel(
   model: (typeof CAUSAL_MODELS)[number],
 ): (history: RegisterHistory) => ModelResult {
   return (history) => {
     const result = causalModels(history).find((each) => each.model === model);
-    assert(result !== undefined, `${model} was judged`);
+    assert(result !== undefined, `${model} was checked`);
     return result;
   };
 }

@@ -5,10 +5,9 @@ import { type CausalOrder, graphOf, isBefore, pathBetween } from "./causal-order
 import { PastWrites } from "./past-writes.ts";
 
 /**
- * CyclicCF: w1 conflicts before w2 when somebody who has w1 in its past read w2 from that key, so everybody must see w2 as
- * the later one. No order of the writes is the same for all when that, with causal order, goes round in a circle.
- *
- * @returns all operations that show such a circle, or null.
+ * Finds CyclicCF. If a read has w1 in its causal past but returns w2 from the same key, every session must order w1
+ * before w2. If these conflict edges and causal order form a cycle, the sessions cannot agree on an order of writes.
+ * @returns the operations that show the cycle, or null.
  */
 export function conflictCycle(
   order: CausalOrder,
@@ -38,7 +37,7 @@ function addConflicts(order: CausalOrder, past: PastWrites, graph: Graph): void 
   }
 }
 
-/** Who showed that one write comes before another, although causal order does not say so; null: causal order does. */
+/** Returns the read that orders `earlier` before `later`, or null if causal order already does. */
 function readerOf(
   order: CausalOrder,
   past: PastWrites,

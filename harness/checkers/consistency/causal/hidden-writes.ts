@@ -3,17 +3,17 @@ import { INITIAL, THIN_AIR } from "../register-history/register-history.ts";
 import { type CausalOrder, isBefore, pathBetween } from "./causal-order.ts";
 import { PastWrites } from "./past-writes.ts";
 
-/** A read of something that is older than a write in its past. */
+/** A read that returned a version older than a write in its causal past. */
 export interface HiddenWrite {
   readonly anomaly: "WriteCOInitRead" | "WriteCORead";
   readonly reader: number;
-  /** All operations that show it. */
+  /** The operations that show the anomaly. */
   readonly ids: readonly number[];
 }
 
 /**
- * WriteCOInitRead: somebody found a key empty although a write to it is in its past. WriteCORead: somebody read a value that
- * was replaced in its past. The first of either, or null.
+ * Finds the first read that returned the initial value despite a write in its causal past (WriteCOInitRead), or a value
+ * that was overwritten in its causal past (WriteCORead). Returns null if there is none.
  */
 export function hiddenWrite(order: CausalOrder, past = new PastWrites(order)): HiddenWrite | null {
   const { columns, history } = order;

@@ -1,7 +1,7 @@
 import { SessionWrites } from "../register-history/session-writes.ts";
 import type { CausalOrder } from "./causal-order.ts";
 
-/** Looks up the latest writes to a key in somebody's causal past. */
+/** Looks up the latest writes to a key in an operation's causal past. */
 export class PastWrites {
   readonly #order: CausalOrder;
   readonly #writes: SessionWrites;
@@ -11,7 +11,7 @@ export class PastWrites {
     this.#writes = new SessionWrites(order.history, order.columns);
   }
 
-  /** A session's latest write to the key of `reader` in its past, itself left out; -1: there is none. */
+  /** The session's latest write to `reader`'s key in `reader`'s causal past, excluding `reader`; -1 if none. */
   latest(reader: number, session: number): number {
     const { clocks, columns, history } = this.#order;
     const seen = clocks[reader * history.sessions.length + session] as number;

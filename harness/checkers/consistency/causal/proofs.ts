@@ -9,11 +9,11 @@ import { conflictCycle } from "./conflict-order.ts";
 import { type HiddenWrite, hiddenWrite } from "./hidden-writes.ts";
 import { type BrokenMemory, isMemoryBroken } from "./memory.ts";
 
-/** Each read sees what the next write wrote, round a circle. */
+/** Builds the counterexample for a cycle in causal order. */
 export function proveCycle(history: RegisterHistory, cycle: readonly number[]): Finding {
   const small = restrict(history, withSources(history, cycle));
-  const claim = "what is read here was written only later";
-  return tell(small, "CyclicCO", claim, [], false);
+  const summary = "a read returned a value that was written causally after it";
+  return explain(small, "CyclicCO", summary, [], false);
 }
 
 export function proveHidden(
@@ -23,15 +23,15 @@ export function proveHidden(
   const small = smallest(history, ids, (order) => hiddenWrite(order)?.anomaly === anomaly);
   const { callLine } = history.ops[reader] ?? { callLine: -1 };
   const last = small.ops.find((op) => op.callLine === callLine) ?? small.ops.at(-1);
-  const claim = "a read does not see a write that is in its past";
-  return tell(small, anomaly, claim, last === undefined ? [] : [last.id], false);
+  const summary = "a read missed a write in its causal past";
+  return explain(small, anomaly, summary, last === undefined ? [] : [last.id], false);
 }
 
 export function proveConflict(history: RegisterHistory, ids: readonly number[]): Finding {
   const small = smallest(history, ids, (order) => conflictCycle(order) !== null);
-  const claim = "no order of the writes is the same for all";
-  const everybody = small.ops.map(({ id }) => id);
-  return tell(small, "CyclicCF", claim, everybody, false);
+  const summary = "the sessions do not agree on any order of the writes";
+  const readers = small.ops.map(({ id }) => id);
+  return explain(small, "CyclicCF", summary, readers, false);
 }
 
 export function proveMemory(
@@ -39,8 +39,8 @@ export function proveMemory(
   { anomaly, ids, session }: BrokenMemory,
 ): Finding {
   const small = smallest(history, ids, (order) => isMemoryBroken(order, session));
-  const claim = `no order of the writes in its past explains what session ${session} read`;
-  return tell(small, anomaly, claim, small.sessions[session] ?? [], true);
+  const summary = `no order of the writes in its causal past explains what session ${session} read`;
+  return explain(small, anomaly, summary, small.sessions[session] ?? [], true);
 }
 
 function smallest(
@@ -54,13 +54,13 @@ function smallest(
   });
 }
 
-function tell(
+function explain(
   small: RegisterHistory,
   anomaly: string,
-  claim: string,
+  summary: string,
   readers: readonly number[],
   readsBuildUp: boolean,
 ): Finding {
   const telling: Telling = { order: "causal", readers, readsBuildUp };
-  return findingOf(small, anomaly, small.ops, [claim, ...storyOf(small, telling)]);
+  return findingOf(small, anomaly, small.ops, [summary, ...storyOf(small, telling)]);
 }

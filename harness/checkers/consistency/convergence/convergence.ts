@@ -19,9 +19,9 @@ import { type SettledKey, type SettledOptions, settledKeys } from "./settled-rea
 import { whyNotSettled } from "./settling.ts";
 
 /**
- * Replicas come to agree: of each key, all reads that begin `settleMs` or more after its last write and the last heal
- * return one version. A write without an answer that nobody had read by then may take effect between them, once.
- * Unknown where fewer than two sessions read a key so late.
+ * Checks that replicas converge: all reads of a key that start at least `settleMs` after its last write and the last
+ * heal return the same version. An indeterminate write that had not been read by then may still take effect once. The
+ * result is unknown if fewer than two sessions read a key that late.
  */
 export function convergence(history: RegisterHistory, options: SettledOptions): ModelResult {
   const keys = settledKeys(history, options);
@@ -35,7 +35,7 @@ export function convergence(history: RegisterHistory, options: SettledOptions): 
   return undecided("convergence", whyUndecided(open, keys.length, options));
 }
 
-/** The sentence for keys that too few clients read in the end. */
+/** The reason to report when too few clients read some keys at the end. */
 export function whyUndecided(
   open: number,
   keyCount: number,
@@ -45,7 +45,7 @@ export function whyUndecided(
     healedNs === Number.POSITIVE_INFINITY
       ? whyNotSettled(healedNs, settleMs)
       : `fewer than two clients read it ${settleMs} ms or more after its last write and the last heal`;
-  return `What stays of ${open} of ${keyCount} keys is not known: ${why}.`;
+  return `The final value of ${open} of ${keyCount} keys is unknown: ${why}.`;
 }
 
 function divergence(history: RegisterHistory, key: SettledKey): Finding | null {
@@ -57,7 +57,7 @@ function divergence(history: RegisterHistory, key: SettledKey): Finding | null {
       "divergence",
       [...certain.values()],
       [
-        "after everything had settled, clients read different versions",
+        "after the system had settled, clients read different versions",
         ...[...certain.values()].map((read) => sighting(history, read)),
       ],
     );
@@ -72,7 +72,7 @@ function divergence(history: RegisterHistory, key: SettledKey): Finding | null {
     "divergence",
     [newer, returned],
     [
-      text`after everything had settled, ${sighting(history, newer)},`,
+      text`after the system had settled, ${sighting(history, newer)},`,
       "whose write took effect only then;",
       text`but later ${sighting(history, returned)}, which is older`,
     ],
@@ -80,9 +80,9 @@ function divergence(history: RegisterHistory, key: SettledKey): Finding | null {
 }
 
 interface SettledVersions {
-  /** A read of each version that was in place, if ever, when all was quiet. */
+  /** One read of each version that cannot have taken effect after the quiet period began. */
   readonly certain: ReadonlyMap<number, RegisterOp>;
-  /** Reads of versions that may have come later. */
+  /** Reads of versions that may have taken effect later. */
   readonly open: readonly RegisterOp[];
 }
 
@@ -101,7 +101,7 @@ function versionsOf(history: RegisterHistory, key: SettledKey): SettledVersions 
   return { certain, open };
 }
 
-/** Versions that somebody had read when all was quiet. */
+/** The versions that had been read before the quiet period began. */
 function earlySightings({ ops, quietNs }: SettledKey): ReadonlySet<number> {
   const seen = new Set<number>();
   for (const { reads, returnNs } of ops) if (reads !== null && returnNs <= quietNs) seen.add(reads);

@@ -8,19 +8,18 @@ export interface SettledOptions {
   readonly settleMs: number;
 }
 
-/** One key, with the reads that began when everything had settled. */
+/** One key, with the reads that started after the system had settled. */
 export interface SettledKey {
-  /** All operations on it. */
   readonly ops: readonly RegisterOp[];
   readonly writes: readonly RegisterOp[];
   readonly reads: readonly RegisterOp[];
   /** The end of the last change or fault. */
   readonly quietNs: TimeNs;
-  /** Whether several sessions read the key then, or there is but one session at all. */
+  /** Whether at least two sessions made such a read (one, if the history has only one session). */
   readonly isSeenByAll: boolean;
 }
 
-/** Each key that was written to. */
+/** Returns one entry for each key that was written. */
 export function settledKeys(
   { keys, ops, sessions }: RegisterHistory,
   { healedNs, settleMs }: SettledOptions,
@@ -42,7 +41,7 @@ export function settledKeys(
   });
 }
 
-/** The last return, where there was one, or call. */
+/** The latest completion among the writes. An indeterminate write counts with its invocation. */
 function latest(
   writes: readonly RegisterOp[],
   momentsOf: (write: RegisterOp) => readonly [number, number],

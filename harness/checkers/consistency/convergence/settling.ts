@@ -4,33 +4,29 @@ import { NS_PER_MS, type TimeNs } from "../../../core/ids.ts";
 import { harnessNote } from "../../../core/notes.ts";
 
 /**
- * How long a system may take to bring its replicas together once nothing changes any more. "Eventually" alone can be
- * refuted by no record that ends. Workloads wait so long before their final reads.
+ * The time that replicas get to converge after the last change. A bound is needed because no finite history can refute
+ * "eventually". Workloads wait this long before their final reads.
  */
 export const SETTLE_MS = 5_000;
 
-/** When the last change and the last fault were over, and from when on a read must show what stays. */
+/** `quietNs` is the end of the last change or fault. From `settledNs` on, reads must return the final state. */
 export interface Rest {
   readonly quietNs: TimeNs;
   readonly settledNs: TimeNs;
 }
 
-/**
- * From when on reads must show what stays.
- *
- * @param lastChangeNs when the last operation that changes something ended, as far as its client knows.
- */
+/** @param lastChangeNs when the last mutating operation completed, as seen by its client. */
 export function restOf(healedNs: TimeNs, lastChangeNs: TimeNs, settleMs: number): Rest {
   const quietNs = Math.max(healedNs, lastChangeNs);
   return { quietNs, settledNs: quietNs + settleMs * NS_PER_MS };
 }
 
-/** Instead of when a fault was healed: the record has no times, and nothing in it is known to have settled. */
+/** Replaces the heal time in a history without timestamps, so that no read counts as settled. */
 const NO_TIMES: TimeNs = Number.MAX_VALUE;
 
 /**
- * When the last fault was healed, or a node did last what nobody ordered: 0 when neither happened, Infinity when a fault
- * stayed to the end. In a record without times that is later than anything in it.
+ * Returns the time of the last heal or node incident: 0 if there was none, Infinity if a fault was never healed, and
+ * `NO_TIMES` if the history has no timestamps.
  */
 export function healedAtNs(history: History): TimeNs {
   if (!history.facts.hasTimes) return NO_TIMES;
@@ -41,10 +37,10 @@ export function healedAtNs(history: History): TimeNs {
   );
 }
 
-/** Why a promise about what stays is left undecided. @param read what there was none of in the end. */
+/** Explains why the final state cannot be checked. @param read the name of the missing operation. */
 export function whyNotSettled(healedNs: TimeNs, settleMs: number, read = "read"): string {
-  if (healedNs === Number.POSITIVE_INFINITY) return "a fault stayed in place to the end";
+  if (healedNs === Number.POSITIVE_INFINITY) return "a fault was still active at the end";
   if (healedNs === NO_TIMES)
-    return "the record has no times, so nobody knows how long clients waited in the end";
+    return "the history has no timestamps, so it is unknown how long clients waited before their final reads";
   return `no ${read} began ${settleMs} ms or more after the last change and the last heal`;
 }

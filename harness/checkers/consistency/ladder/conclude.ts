@@ -3,7 +3,7 @@ import type { Ladder, Rung } from "../../../core/ladder.ts";
 import type { ModelResult } from "../register-history/model-result.ts";
 import { IMPLICATIONS, weakerThan } from "./lattice.ts";
 
-/** What each model is known to be, by its checker or by another's. */
+/** The result for each model, either checked directly or inferred from another model. */
 export type Results = ReadonlyMap<ConsistencyModel, ModelResult>;
 
 /** Two checkers that cannot both be right. */
@@ -12,7 +12,7 @@ export interface Contradiction {
   readonly weaker: ConsistencyModel;
 }
 
-/** Pairs where something that holds implies something that does not. A mistake of ours, never of a system. */
+/** Finds satisfied models that imply a violated model. Such a pair is a bug in Faultline, not in the system. */
 export function contradictionsIn(results: Results): readonly Contradiction[] {
   return CONSISTENCY_MODELS.flatMap((stronger) =>
     [...weakerThan(stronger)].flatMap((weaker) =>
@@ -24,61 +24,64 @@ export function contradictionsIn(results: Results): readonly Contradiction[] {
 }
 
 /**
- * What follows from the results: what holds implies weaker models, what does not hold refutes stronger ones. Checkers that
- * contradict each other are believed in nothing.
+ * Propagates results: a satisfied model implies the weaker models, and a violated model refutes the stronger ones.
+ * Results that contradict each other become unknown.
  */
 export function concluded(results: Results): Results {
   const known = new Map(results);
   for (const { stronger, weaker } of contradictionsIn(results)) {
-    const reason = `The checkers contradict each other: ${stronger} was found to hold and implies ${weaker}, which was found broken. This is a defect of the checkers.`;
+    const reason = `The checkers contradict each other: ${stronger} is satisfied and implies ${weaker}, which is violated. This is a bug in Faultline.`;
     for (const model of [stronger, weaker])
       known.set(model, { model, holds: "unknown", reason, anomalies: [] });
   }
-  const doubted = new Set(
-    [...known].flatMap(([model]) => (isDoubted(known, results, model) ? [model] : [])),
+  const contradicted = new Set(
+    [...known].flatMap(([model]) => (isContradicted(known, results, model) ? [model] : [])),
   );
   for (let changed = true; changed; ) {
     changed = false;
     for (const { isEvidence, stronger, weaker } of IMPLICATIONS) {
-      changed = (isEvidence && pass(known, stronger, weaker, true, doubted)) || changed;
-      changed = pass(known, weaker, stronger, false, doubted) || changed;
+      changed = (isEvidence && propagate(known, stronger, weaker, true, contradicted)) || changed;
+      changed = propagate(known, weaker, stronger, false, contradicted) || changed;
     }
   }
   return known;
 }
 
-function isDoubted(known: Results, results: Results, model: ConsistencyModel): boolean {
+function isContradicted(known: Results, results: Results, model: ConsistencyModel): boolean {
   return results.get(model)?.holds !== known.get(model)?.holds;
 }
 
-/** Hands on what one model says to another of which nothing is known. */
-function pass(
+/** Copies the result of `from` to `to` if `to` is still unknown. Returns whether it did. */
+function propagate(
   known: Map<ConsistencyModel, ModelResult>,
   from: ConsistencyModel,
   to: ConsistencyModel,
   holds: boolean,
-  doubted: ReadonlySet<ConsistencyModel>,
+  contradicted: ReadonlySet<ConsistencyModel>,
 ): boolean {
   const source = known.get(from);
   const isOpen = (known.get(to)?.holds ?? "unknown") === "unknown";
-  if (source === undefined || source.holds !== holds || !isOpen || doubted.has(to)) return false;
-  const why = holds ? `${from} holds and implies it` : `it would imply ${from}: ${source.reason}`;
+  if (source === undefined || source.holds !== holds || !isOpen || contradicted.has(to))
+    return false;
+  const why = holds
+    ? `${from} is satisfied and implies it`
+    : `it implies ${from}, which is violated: ${source.reason}`;
   known.set(to, { model: to, holds, reason: why, anomalies: source.anomalies });
   return true;
 }
 
-/** The rungs from the strongest model to the weakest. */
+/** Lists the results from the strongest model to the weakest. */
 export function ladderOf(results: Results, claimed: readonly ConsistencyModel[]): Ladder {
   const rungs = CONSISTENCY_MODELS.map((model): Rung => {
     const { anomalies = [], holds = "unknown", reason } = results.get(model) ?? {};
-    const [proof] = holds === false ? anomalies : [];
+    const [counterexample] = holds === false ? anomalies : [];
     return {
       model,
       holds,
       isClaimed: claimed.includes(model),
       reason: reason ?? (holds === true ? "No violation was found." : "It was not checked."),
-      proof: proof?.message ?? null,
-      ops: proof?.ops ?? [],
+      proof: counterexample?.message ?? null,
+      ops: counterexample?.ops ?? [],
     };
   });
   return { rungs, strongest: strongestIn(results) };

@@ -18,28 +18,25 @@ import { readYourWrites } from "../sessions/read-your-writes.ts";
 import { writesFollowReads } from "../sessions/writes-follow-reads.ts";
 import { concluded, type Results } from "./conclude.ts";
 
-/** Some checkers judge several models at once; the dearer ones stand last, and may find that all is known. */
-const JUDGES: readonly {
+/** Some checkers decide several models. Expensive ones come last, so that earlier results may let them be skipped. */
+const CHECKS: readonly {
   readonly models: readonly ConsistencyModel[];
-  judge(history: RegisterHistory, settled: SettledOptions): readonly ModelResult[];
+  check(history: RegisterHistory, settled: SettledOptions): readonly ModelResult[];
 }[] = [
-  { models: ["convergence"], judge: (history, settled) => [convergence(history, settled)] },
-  { models: ["no-lost-writes"], judge: (history, settled) => [noLostWrites(history, settled)] },
-  { models: ["regular"], judge: (history) => [regular(history)] },
-  { models: ["safe"], judge: (history) => [safe(history)] },
-  { models: ["read-your-writes"], judge: (history) => [readYourWrites(history)] },
-  { models: ["monotonic-reads"], judge: (history) => [monotonicReads(history)] },
-  { models: ["monotonic-writes"], judge: (history) => [monotonicWrites(history)] },
-  { models: ["writes-follow-reads"], judge: (history) => [writesFollowReads(history)] },
-  {
-    models: ["causal", "causal-convergence", "causal-memory"],
-    judge: (history) => causalModels(history),
-  },
-  { models: ["pram"], judge: (history) => [pram(history)] },
-  { models: ["sequential"], judge: (history) => [sequential(history)] },
+  { models: ["convergence"], check: (history, settled) => [convergence(history, settled)] },
+  { models: ["no-lost-writes"], check: (history, settled) => [noLostWrites(history, settled)] },
+  { models: ["regular"], check: (history) => [regular(history)] },
+  { models: ["safe"], check: (history) => [safe(history)] },
+  { models: ["read-your-writes"], check: (history) => [readYourWrites(history)] },
+  { models: ["monotonic-reads"], check: (history) => [monotonicReads(history)] },
+  { models: ["monotonic-writes"], check: (history) => [monotonicWrites(history)] },
+  { models: ["writes-follow-reads"], check: (history) => [writesFollowReads(history)] },
+  { models: ["causal", "causal-convergence", "causal-memory"], check: causalModels },
+  { models: ["pram"], check: (history) => [pram(history)] },
+  { models: ["sequential"], check: (history) => [sequential(history)] },
 ];
 
-/** Each model's own checker, where it was asked: those of which the answer follows from others are not. */
+/** Runs each model's checker. With `skipsKnown`, skips the models whose result follows from earlier results. */
 export function judgeAll(
   history: RegisterHistory,
   settled: SettledOptions,
@@ -47,10 +44,10 @@ export function judgeAll(
   options: { readonly skipsKnown: boolean },
 ): Results {
   const own = new Map(begin);
-  for (const { judge, models } of JUDGES) {
+  for (const { check, models } of CHECKS) {
     const known = options.skipsKnown ? concluded(own) : null;
     if (known !== null && models.every((model) => isKnown(known, model))) continue;
-    for (const result of judge(history, settled)) own.set(result.model, result);
+    for (const result of check(history, settled)) own.set(result.model, result);
   }
   return own;
 }
@@ -59,7 +56,7 @@ function isKnown(known: Results, model: ConsistencyModel): boolean {
   return (known.get(model)?.holds ?? "unknown") !== "unknown";
 }
 
-/** What the checker of linearizability says, in the terms of the others. */
+/** Runs the linearizability checker and converts its result to a {@link ModelResult}. */
 export async function judgeLinearizable(
   history: History,
   initial: Json,
@@ -75,7 +72,6 @@ export async function judgeLinearizable(
   };
 }
 
-/** For a history of which nothing can be said. */
 export function allUnknown(reason: string): Results {
   return new Map(
     CONSISTENCY_MODELS.map((model) => [

@@ -16,26 +16,26 @@ import { allUnknown, judgeAll, judgeLinearizable } from "./judge.ts";
 
 export const LADDER: NamedChecker = {
   name: "ladder",
-  summary: "every consistency model of registers: holds, violated or unknown, and the strongest",
+  summary:
+    "all register consistency models: satisfied, violated or unknown, and the strongest satisfied",
   uses: ["claims", "initial"],
   onlyMeasures: ({ claimed }) => claimed === null || claimed.length === 0,
   create: ({ claimed, initial }) => ladder({ claimed: claimed ?? [], initial }),
 };
 
 export interface LadderOptions {
-  /** What must hold. Nothing: the ladder is told, and no model makes the history invalid. */
+  /** The models that must hold. If empty, all results are reported but none makes the history invalid. */
   readonly claimed: readonly ConsistencyModel[];
-  /** What every key holds at first. Default: null. */
+  /** The initial value of every key. Default: null. */
   readonly initial?: Json;
   /** How long after the last change and the last heal replicas may differ. Default: {@link SETTLE_MS}. */
   readonly settleMs?: number;
 }
 
 /**
- * Which consistency models a history of registers still satisfies: each holds, is violated (with the operations that prove
- * it) or unknown (with the reason). Valid when every claimed model holds; what these imply needs no claim.
- *
- * The checker throws a UsageError for an operation that registers do not know.
+ * Checks a register history against the consistency hierarchy. Each model is satisfied, violated (with a
+ * counterexample) or unknown (with a reason). The history is valid if every claimed model is satisfied.
+ * The checker throws a UsageError for an operation that registers do not support.
  */
 export function ladder(options: LadderOptions): Checker {
   return {
@@ -45,10 +45,14 @@ export function ladder(options: LadderOptions): Checker {
       const own = await ownResults(history, options, budget);
       const results = concluded(own);
       const { claimed } = options;
-      const doubt = contradictionsIn(own)[0];
+      const inconclusive = contradictionsIn(own)[0];
       const verdict = verdictOf(results, ladderOf(results, claimed));
-      if (doubt === undefined || verdict.valid === false) return verdict;
-      return { ...verdict, valid: "unknown", reason: results.get(doubt.weaker)?.reason ?? "" };
+      if (inconclusive === undefined || verdict.valid === false) return verdict;
+      return {
+        ...verdict,
+        valid: "unknown",
+        reason: results.get(inconclusive.weaker)?.reason ?? "",
+      };
     },
   };
 }
@@ -70,8 +74,8 @@ async function ownResults(
     const refuted = [...partial].filter(([, result]) => refutesWhole(result));
     return new Map([...allUnknown(ambiguous), ...refuted, ...begin]);
   }
-  const doubt = whyNothingIsProven(history);
-  if (doubt !== null) return new Map([...allUnknown(doubt), ...begin]);
+  const inconclusive = whyNothingIsProven(history);
+  if (inconclusive !== null) return new Map([...allUnknown(inconclusive), ...begin]);
   return judgeAll(registers, settled, begin, { skipsKnown: true });
 }
 
@@ -98,11 +102,11 @@ function sentenceOf({ holds, model, reason }: Rung): string {
 
 function strongestSentence({ strongest }: Ladder): string {
   return strongest.length === 0
-    ? "No model is known to hold."
-    : `The strongest that holds: ${strongest.join(", ")}.`;
+    ? "No model is known to be satisfied."
+    : `Strongest satisfied: ${strongest.join(", ")}.`;
 }
 
-/** The proofs against all that was claimed, each told once. */
+/** The counterexamples to all claimed models, without duplicates. */
 function findingsOf(results: Results, rungs: readonly Rung[]): readonly Finding[] {
   const findings = new Map<string, Finding>();
   for (const { model } of rungs)

@@ -1,12 +1,12 @@
 import type { ConsistencyModel } from "../../../core/consistency.ts";
 
-/** Every history that satisfies one model satisfies the other. */
+/** Every history that satisfies `stronger` also satisfies `weaker`. */
 export interface Implication {
   readonly stronger: ConsistencyModel;
   readonly weaker: ConsistencyModel;
   /**
-   * Whether the stronger one, when it holds, speaks for the weaker one. What stays in the end is shown by reads at the end:
-   * without them it is unknown, whatever else holds.
+   * Whether a satisfied `stronger` confirms `weaker`. False for models about the final state, which only final reads
+   * can confirm.
    */
   readonly isEvidence: boolean;
 }
@@ -18,8 +18,9 @@ const refutation = (stronger: ConsistencyModel, ...weaker: readonly ConsistencyM
   weaker.map((each): Implication => ({ stronger, weaker: each, isEvidence: false }));
 
 /**
- * The direct implications between models as docs/consistency-models.md defines them. What is not here does not hold: there is a
- * history for each of those. Note that causal consistency does not imply monotonic reads, and causal convergence not PRAM.
+ * The direct implications between the models of docs/consistency-models.md. Every implication that does not follow from
+ * these has a counterexample. For example, causal consistency does not imply monotonic reads, and causal convergence
+ * does not imply PRAM.
  */
 export const IMPLICATIONS: readonly Implication[] = [
   ...evidence("linearizable", "sequential", "regular"),
@@ -33,7 +34,7 @@ export const IMPLICATIONS: readonly Implication[] = [
   ...evidence("regular", "safe"),
 ];
 
-/** Everything that a model implies, itself left out. */
+/** All models that `model` implies, excluding itself. */
 export function weakerThan(model: ConsistencyModel): ReadonlySet<ConsistencyModel> {
   const weaker = new Set<ConsistencyModel>();
   const pending = [model];

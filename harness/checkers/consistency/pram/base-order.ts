@@ -2,8 +2,8 @@ import type { Columns } from "../register-history/columns.ts";
 import type { RegisterHistory } from "../register-history/register-history.ts";
 
 /**
- * What every session must agree on: a partial order of the writes in which each session's own are in program order. The past of
- * a write is so a prefix of each session.
+ * The partial order of writes that all sessions must agree on. It includes program order, so the past of a write
+ * contains a prefix of each session's writes.
  */
 export interface BaseOrder {
   readonly history: RegisterHistory;
@@ -12,20 +12,20 @@ export interface BaseOrder {
   readonly writes: readonly Int32Array[];
   /** The writes of each session to each key, in order: `writesTo[session].get(key)`. */
   readonly writesTo: readonly ReadonlyMap<number, Int32Array>[];
-  /** By write: its place among the writes of its session. */
+  /** By write: its position among its session's writes. */
   readonly writePlace: Int32Array;
   /** How many writes of a session are in the past of a write, itself included. */
   countBefore(write: number, session: number): number;
-  /** Whether the past of a write may have writes of other sessions in it. */
+  /** Whether the past of a write can include writes of other sessions. */
   readonly reachesOthers: boolean;
   /**
-   * By write, from `start[write]` up to `start[write + 1]`: writes of other sessions that are in its past because its session
-   * read them after its write before. Null: there are none.
+   * For each write, at `start[write]` up to `start[write + 1]`: the writes that its session read since its previous
+   * write. Null if the order does not include reads-from.
    */
   readonly causes: { readonly start: Int32Array; readonly writes: Int32Array } | null;
 }
 
-/** Nothing but program order. */
+/** The base order that consists of program order only. */
 export function programOrder(history: RegisterHistory, columns: Columns): BaseOrder {
   const parts = writesIn(history, columns);
   return {
@@ -39,7 +39,7 @@ export function programOrder(history: RegisterHistory, columns: Columns): BaseOr
   };
 }
 
-/** The writes of a history, by session, key and place. */
+/** Indexes the writes of a history by session, key and position. */
 export function writesIn(
   { ops, sessions }: RegisterHistory,
   { key, writes }: Columns,

@@ -8,17 +8,17 @@ import { lastSeen, NEVER_SEEN, type View } from "./view.ts";
 export interface Step {
   readonly before: number;
   readonly after: number;
-  /** The operation of the session that read `after` although it had seen `before`; null: it follows from the base order. */
+  /** The operation that read `after` when the session had seen `before`. Null for a step of the base order. */
   readonly reader: number | null;
 }
 
 /**
- * Writes that must come before each other, as one session sees them, or null when there are none. All of them entered the
- * session's past at one place: what came later cannot come first.
+ * Finds a cycle of writes in one session's view, or returns null. All writes of a cycle enter the session's past at the
+ * same position, because a write that enters later cannot precede one that entered earlier.
  */
 export function circleIn(base: BaseOrder, view: View): readonly Step[] | null {
   const overwritten = overwrittenIn(base, view);
-  // The base order alone goes round in no circle.
+  // The base order alone is acyclic.
   if (overwritten.length === 0) return null;
   const part = seenTogether(base, view, overwritten);
   const graph = new Graph(part.ids.length);
@@ -47,14 +47,14 @@ function readerBetween(
   return isBase ? null : (lastReads.get(columns.key[after] as number)?.get(after) ?? null);
 }
 
-/** Some of the writes, numbered from 0. */
+/** A subset of the writes, renumbered from 0. */
 interface Part {
   readonly ids: readonly number[];
-  /** By write; -1 for all others. */
+  /** By write: its new number, or -1 if it is not in the subset. */
   readonly numberOf: Int32Array;
 }
 
-/** All writes that the session sees at a place where its reads say anything of their order. */
+/** Selects the writes that enter the session's past at positions where its reads constrain their order. */
 function seenTogether(
   { writes }: BaseOrder,
   { seenAt }: View,
@@ -71,7 +71,7 @@ function seenTogether(
   return { ids, numberOf };
 }
 
-/** What the session sees at the place of a write of its own comes before that write. */
+/** Adds the base order's edges. Writes that are seen at the position of a session's own write precede that write. */
 function addBase(
   { causes, columns, history, writePlace, writes }: BaseOrder,
   { seenAt, session }: View,
@@ -83,8 +83,8 @@ function addBase(
     const place = seenAt[write] as number;
     const add = (before: number, after: number): void =>
       graph.add(numberOf[before] as number, numberOf[after] as number);
-    const doer = own[place] as number;
-    if (columns.writes[doer] === 1 && doer !== write) add(write, doer);
+    const ownOp = own[place] as number;
+    if (columns.writes[ownOp] === 1 && ownOp !== write) add(write, ownOp);
     const at = writePlace[write] as number;
     const before = writes[columns.session[write] as number]?.[at - 1];
     if (before !== undefined && seenAt[before] === place) add(before, write);
@@ -95,7 +95,7 @@ function addBase(
   }
 }
 
-/** What the session's reads say beyond the base order: of two writes that it sees at one place, the first is the older. */
+/** Returns the edges that the session's reads add to the base order, between writes seen at the same position. */
 function overwrittenIn(
   { columns, countBefore, writePlace, writesTo }: BaseOrder,
   { lastReads, seenAt }: View,

@@ -3,15 +3,15 @@ import { circleIn, type Step } from "./circle.ts";
 import { RealTimeViews } from "./real-time-views.ts";
 import { type View, viewOf } from "./view.ts";
 
-/** A session that cannot have seen the writes in any order. */
+/** A session whose reads no order of the writes explains. */
 export interface BrokenView {
   readonly base: BaseOrder;
   readonly view: View;
-  /** Empty where the view tells by itself what is wrong. */
+  /** Empty if `view.broken` already describes the violation. */
   readonly circle: readonly Step[];
 }
 
-/** The first session whose reads no order of the writes explains, if it keeps the base order; or null. */
+/** Finds the first session whose reads cannot be explained by an order of writes that extends the base order. */
 export function findBrokenView(base: BaseOrder): BrokenView | null {
   const { ops, sessions } = base.history;
   const byTime = new RealTimeViews(base.history, base.columns);
@@ -21,8 +21,8 @@ export function findBrokenView(base: BaseOrder): BrokenView | null {
     if (byTime.explains(session)) continue;
     const view = viewOf(base, session, seenAt, causeOf);
     if (view.broken !== null) return { base, view, circle: [] };
-    const circle = circleIn(base, view);
-    if (circle !== null) return { base, view, circle };
+    const cycle = circleIn(base, view);
+    if (cycle !== null) return { base, view, circle: cycle };
   }
   return null;
 }

@@ -14,29 +14,30 @@ import { type BrokenView, findBrokenView, isBrokenView } from "./find-broken-vie
 import { groundsOf } from "./witness.ts";
 
 /**
- * PRAM (Lipton and Sandberg 1988), also called FIFO consistency: for each session there is an order of its own operations and
- * all writes that keeps the program order of every session and in which each of its reads sees the latest write.
+ * Checks PRAM (Lipton and Sandberg 1988), also called FIFO consistency. For each session, there must be an order of its
+ * own operations and all writes that preserves every session's program order, and in which each of its reads returns
+ * the latest write.
  */
 export function pram(history: RegisterHistory): ModelResult {
   const broken = findBrokenView(baseOf(history));
-  const proof = broken === null ? [] : [findingFor(history, broken)];
-  return judgedBy("pram", [...thinAirFindings(history), ...proof]);
+  const findings = broken === null ? [] : [findingFor(history, broken)];
+  return judgedBy("pram", [...thinAirFindings(history), ...findings]);
 }
 
 function baseOf(history: RegisterHistory): BaseOrder {
   return programOrder(history, columnsOf(history));
 }
 
-function findingFor(history: RegisterHistory, { base, circle, view }: BrokenView): Finding {
+function findingFor(history: RegisterHistory, { base, circle: cycle, view }: BrokenView): Finding {
   const { session } = view;
-  const grounds = groundsOf(base, view, circle, () => []);
+  const grounds = groundsOf(base, view, cycle, () => []);
   const small = smallestBroken(history, grounds, (part) => isBrokenView(baseOf(part), session));
-  const story = storyOf(small, {
+  const steps = storyOf(small, {
     order: { writesAndSession: session },
     readers: small.sessions[session] ?? [],
     readsBuildUp: true,
   });
-  const claim = `no order of all writes explains what session ${session} read`;
+  const summary = `no order of all writes explains what session ${session} read`;
   const anomaly = view.broken?.kind === "initial" ? "initial-read-after-write" : "view-cycle";
-  return findingOf(small, anomaly, small.ops, [claim, ...story]);
+  return findingOf(small, anomaly, small.ops, [summary, ...steps]);
 }

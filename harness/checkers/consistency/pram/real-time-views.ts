@@ -4,23 +4,22 @@ import { INITIAL, type RegisterHistory } from "../register-history/register-hist
 const NEVER = 0x7fff_ffff;
 
 /**
- * A quick witness that a session can have seen all writes in some order: the order of real time, where that explains its reads.
+ * A fast path that shows a session's view to be valid when real-time order explains its reads.
  *
- * For one session, take all writes, and its own reads. A write has taken effect when it returns, and when any session's read of
- * it returns, whichever comes first: call that its deadline. If what is left is linearizable with these deadlines, its
- * linearization keeps the program order of every session, and each cause before its effect (a write was read before the reader's
- * next write was called). So the session's view is sound by any base order that is made of these. One stale read in a long
- * history concerns one session; this clears all others in one pass, and the fixpoint of `view.ts` is left for that one.
+ * It considers all writes and one session's reads. A write's deadline is its completion or the first completed read of
+ * its value, whichever is earlier. If this subhistory is linearizable with those deadlines, the linearization preserves
+ * program order and causality, so the view is valid for any base order built from them. One stale read affects one
+ * session, so this pass clears all other sessions and leaves only that one to the fixpoint in `view.ts`.
  *
- * Linearizable is decided for each key by its zones (Gibbons and Korach 1997), the writes sorted by deadline once for all
- * sessions. A compare-and-set is no plain write: histories with one have no quick witness.
+ * Linearizability is decided per key with zones (Gibbons and Korach 1997), and the writes are sorted by deadline once
+ * for all sessions. The fast path does not apply to histories that contain a compare-and-set.
  */
 export class RealTimeViews {
   readonly #history: RegisterHistory;
   readonly #columns: Columns;
-  /** Null: the history has no quick witnesses. */
+  /** Null if the fast path does not apply. */
   readonly #writes: readonly KeyWrites[] | null;
-  /** By write, for the session that is looked at: when its last read of it was called; -1: never. */
+  /** By write: when the current session last invoked a read of it, or -1. */
   readonly #lastReadCall: Int32Array;
 
   constructor(history: RegisterHistory, columns: Columns) {
@@ -30,7 +29,7 @@ export class RealTimeViews {
     this.#lastReadCall = new Int32Array(history.ops.length).fill(-1);
   }
 
-  /** Whether real time explains what this session read. `false` says nothing. */
+  /** Whether real-time order explains this session's reads. `false` is inconclusive. */
   explains(session: number): boolean {
     if (this.#writes === null) return false;
     const emptyUntil = this.#noteReads(session);
@@ -41,7 +40,7 @@ export class RealTimeViews {
     return isExplained;
   }
 
-  /** @returns by key, when the session's last read that found nothing written was called. */
+  /** @returns by key, when the session last invoked a read that returned the initial value. */
   #noteReads(session: number): ReadonlyMap<number, number> {
     const { key, reads } = this.#columns;
     const emptyUntil = new Map<number, number>();
@@ -97,9 +96,9 @@ function writesByDeadline(
 }
 
 /**
- * Whether no two writes of a key had to be the current one at the same time. From its deadline until the call of its last
- * read a write is current ("forward zone"); one that nobody read after its deadline must fit in somewhere between its call
- * and its deadline ("backward zone").
+ * Whether no two writes to a key must be current at the same time. A write is current from its deadline until its last
+ * read is invoked (a forward zone). A write that is not read after its deadline must take effect between its invocation
+ * and its deadline (a backward zone).
  */
 function areZonesApart(
   { calls, deadlines, ids }: KeyWrites,

@@ -1,7 +1,8 @@
+import { firstIndexWhere } from "../../binary-search.ts";
 import { INITIAL } from "../register-history/register-history.ts";
 import type { BaseOrder } from "./base-order.ts";
 
-/** Not in the past of anything that the session read. */
+/** Marks a write that is not in the past of anything that the session read. */
 export const NEVER_SEEN = 0x7fff_ffff;
 
 /** Why the session must have a write in its past at some place. */
@@ -10,18 +11,18 @@ export interface Cause {
   readonly reader: number;
   /** The write that was read there. */
   readonly read: number;
-  /** Another write to that key, which the session had seen by then: it must come before `read`. Null: `read` itself is meant. */
+  /** Another write to the key that the session had already seen, which must precede `read`. Null for a direct read. */
   readonly overwritten: number | null;
   /** Why `overwritten` had been seen when `reader` ran. */
   readonly whySeen: number | null;
-  /** Why `read` was there so early. */
+  /** The cause that placed `read` at its position. */
   readonly whyRead: number | null;
 }
 
-/** The order of all writes as one session sees them, as far as it is forced. */
+/** The constraints on the order of all writes, as seen by one session. */
 export interface View {
   readonly session: number;
-  /** By write: the place in the session of the first operation that has it in its past. */
+  /** By write: the position in the session of the first operation that has the write in its past. */
   readonly seenAt: Int32Array;
   /** By write: the number of the cause in `causes`; -1 for the session's own. */
   readonly causeOf: Int32Array;
@@ -32,18 +33,17 @@ export interface View {
 }
 
 export type Broken =
-  /** `reader` found the initial value although `seen` was there. */
+  /** `reader` read the initial value although the write `seen` was in its past. */
   | { readonly kind: "initial"; readonly reader: number; readonly seen: number }
-  /** `own` must come before operations of its session that came before it. */
+  /** The session's write `own` would have to precede earlier operations of the same session. */
   | { readonly kind: "too-early"; readonly own: number };
 
 /**
- * Finds what must be in the past of each operation of one session, if it is to see all writes in some order that keeps
- * the base order and explains its reads: least fixpoint of "a write that was seen before a read of another write to that key
- * comes before that one". (The happened-before of Bouajjani et al., POPL 2017, kept as the place at which each write
- * enters the session's past: the reads of one session are in line, so nothing more is needed.)
- *
- * @param seenAt scratch space, an element for each operation.
+ * Computes which writes must be in the past of each operation of one session, given the base order and its reads. The
+ * result is the least fixpoint of this rule: a write that was seen before a read of another write to the same key
+ * precedes that other write. This is the happened-before relation of Bouajjani et al. (POPL 2017). A session's reads
+ * are totally ordered, so it suffices to store the position at which each write enters the session's past.
+ * @param seenAt scratch space with one element per operation.
  */
 export function viewOf(
   base: BaseOrder,
@@ -53,21 +53,21 @@ export function viewOf(
 ): View {
   seenAt.fill(NEVER_SEEN);
   causeOf.fill(-1);
-  const building = new Building(base, session, seenAt, causeOf);
-  building.readAll();
-  const broken = building.saturate() ?? building.initialReadBroken();
-  const { causes, lastReads } = building;
+  const builder = new ViewBuilder(base, session, seenAt, causeOf);
+  builder.readAll();
+  const broken = builder.saturate() ?? builder.initialReadBroken();
+  const { causes, lastReads } = builder;
   return { session, seenAt, causeOf, causes, lastReads, broken };
 }
 
-class Building {
+class ViewBuilder {
   readonly causes: Cause[] = [];
   readonly lastReads = new Map<number, Map<number, number>>();
   readonly #base: BaseOrder;
   readonly #session: number;
   readonly #seenAt: Int32Array;
   readonly #causeOf: Int32Array;
-  /** By key: the first place at which more of its writes are seen than when it was last looked at. */
+  /** By key: the first position at which new writes became visible since the key was last processed. */
   readonly #dirtyFrom = new Map<number, number>();
 
   constructor(base: BaseOrder, session: number, seenAt: Int32Array, causeOf: Int32Array) {
@@ -81,7 +81,7 @@ class Building {
     return this.#base.history.sessions[this.#session] as readonly number[];
   }
 
-  /** What each operation sees by itself. */
+  /** Records the writes that each operation reads or performs directly. */
   readAll(): void {
     const { key, reads, writes } = this.#base.columns;
     for (const [place, id] of this.#ids.entries()) {
@@ -178,8 +178,7 @@ class Building {
 }
 
 /**
- * The last of these writes that the session had seen at a place, other than `except`. What it saw of another session is a
- * prefix.
+ * Returns the last of `writes`, other than `except`, that the session had seen at `place`. Seen writes form a prefix.
  */
 export function lastSeen(
   writes: Int32Array,
@@ -187,13 +186,11 @@ export function lastSeen(
   place: number,
   except: number,
 ): number | null {
-  let low = 0;
-  let high = writes.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((seenAt[writes[middle] as number] as number) <= place) low = middle + 1;
-    else high = middle;
-  }
+  let low = firstIndexWhere(
+    0,
+    writes.length,
+    (at) => (seenAt[writes[at] as number] as number) > place,
+  );
   if (low > 0 && writes[low - 1] === except) low--;
   return low === 0 ? null : (writes[low - 1] as number);
 }

@@ -2,14 +2,14 @@ import type { BaseOrder } from "./base-order.ts";
 import type { Step } from "./circle.ts";
 import type { View } from "./view.ts";
 
-/** Operations by which one write is in the past of another. */
+/** Returns the operations through which one write is in the past of another. */
 export type PathBetween = (from: number, to: number) => readonly number[];
 
-/** Operations that a contradiction in a session's view rests on, more than are needed. */
+/** Returns a superset of the operations that cause a contradiction in a session's view. */
 export function groundsOf(
   base: BaseOrder,
   view: View,
-  circle: readonly Step[],
+  cycle: readonly Step[],
   pathBetween: PathBetween,
 ): readonly number[] {
   const grounds = new Grounds(base, view, pathBetween);
@@ -18,7 +18,7 @@ export function groundsOf(
     grounds.add(broken.reader);
     grounds.addSeen(broken.seen);
   } else if (broken !== null) grounds.addSeen(broken.own);
-  for (const { before, after, reader } of circle) {
+  for (const { before, after, reader } of cycle) {
     grounds.addSeen(before);
     grounds.addSeen(after);
     if (reader === null) grounds.addPath(before, after);
@@ -32,7 +32,7 @@ class Grounds {
   readonly #base: BaseOrder;
   readonly #view: View;
   readonly #pathBetween: PathBetween;
-  readonly #told = new Set<number>();
+  readonly #visited = new Set<number>();
 
   constructor(base: BaseOrder, view: View, pathBetween: PathBetween) {
     this.#base = base;
@@ -53,7 +53,7 @@ class Grounds {
     for (const id of this.#pathBetween(from, to)) this.add(id);
   }
 
-  /** A write, and why it entered the session's past where it did. */
+  /** Adds a write and the operations that put it into the session's past. */
   addSeen(write: number): void {
     this.add(write);
     const number = this.#view.causeOf[write] as number;
@@ -68,8 +68,8 @@ class Grounds {
     const pending = [number];
     for (const next of pending) {
       const cause = this.#view.causes[next];
-      if (cause === undefined || this.#told.has(next)) continue;
-      this.#told.add(next);
+      if (cause === undefined || this.#visited.has(next)) continue;
+      this.#visited.add(next);
       const { overwritten, read, reader, whyRead, whySeen } = cause;
       this.add(reader);
       if (overwritten !== null) this.add(overwritten);

@@ -10,38 +10,38 @@ import {
   unknownOperation,
 } from "../../linearizability/translate.ts";
 
-/** An operation that happened or may have, before anybody knows who wrote what it read. */
+/** An operation that took effect or may have, before reads are matched to writes. */
 export interface Collected {
   readonly operation: Operation;
   readonly f: "read" | "write" | "cas" | "delete";
   readonly key: number;
   readonly session: number;
-  /** The key and the value that it read, as one text; null when it does not read. */
+  /** The {@link keyedText} of the value read, or null if the operation does not read. */
   readonly readText: string | null;
   readonly valueRead: Json;
-  /** The key and the value that it wrote, as one text; null when it does not write. */
+  /** The {@link keyedText} of the value written, or null if the operation does not write. */
   readonly writtenText: string | null;
   readonly valueWritten: Json;
-  /** Whether it may not have happened. */
+  /** Whether the outcome is indeterminate. */
   readonly isUncertain: boolean;
 }
 
 export interface Collection {
   readonly keys: readonly Json[];
-  /** In the order of their calls. */
+  /** In invocation order. */
   readonly operations: readonly Collected[];
   readonly sessionCount: number;
-  /** Lines of writes that certainly did not happen, by the text of key and value. */
+  /** The history indexes of writes that definitely failed, by {@link keyedText}. */
   readonly failedWrites: ReadonlyMap<string, number>;
   readonly positions: Positions;
 }
 
-/** The text under which a value of a key is found. */
+/** A lookup string for a key and a value. */
 export function keyedText(key: number, value: Json): string {
   return `${key} ${canonicalJson(value)}`;
 }
 
-/** @throws UsageError for an operation that registers do not know. */
+/** @throws UsageError for an operation that registers do not support. */
 export function collectOperations(history: History, initial: Json): Collection {
   const deleted = deletedValue(history, initial);
   const keys = new JsonNumbers();
@@ -70,7 +70,7 @@ type Draft = Omit<Collected, "operation" | "key" | "session">;
 const NO_READ = { readText: null, valueRead: null } as const;
 const NO_WRITE = { writtenText: null, valueWritten: null } as const;
 
-/** Null for what did not happen, or tells nothing. */
+/** Returns null for an operation that had no effect and observed nothing. */
 function draftOf(operation: Operation, key: number, deleted: Json): Draft | null {
   const { invoke, completion } = operation;
   const outcome = outcomeOf(operation);
@@ -107,7 +107,7 @@ function writing(key: number, value: Json): Pick<Draft, "writtenText" | "valueWr
   return { writtenText: keyedText(key, value), valueWritten: value };
 }
 
-/** A value that was never to be seen: reading it is worse than reading what nobody tried to write. */
+/** Records a failed write, so that a read of its value is reported as an aborted read. */
 function noteFailure(failedWrites: Map<string, number>, operation: Operation, key: number): void {
   const { invoke } = operation;
   if (invoke.f === "read" || invoke.f === "delete" || outcomeOf(operation) !== "fail") return;
@@ -119,7 +119,7 @@ class Sessions {
   count = 0;
   readonly #open = new Map<Process, number>();
 
-  /** The session of the next operation of a process; one that never returns is its last. */
+  /** Returns the session of a process's next operation. An indeterminate operation ends its session. */
   of(process: Process, isLast: boolean): number {
     const session = this.#open.get(process) ?? this.count++;
     if (isLast) this.#open.delete(process);

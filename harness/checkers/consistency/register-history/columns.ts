@@ -1,12 +1,12 @@
 import { INITIAL, type RegisterHistory } from "./register-history.ts";
 
-/** What stands in {@link Columns.reads} of an operation that does not read. */
+/** The value in {@link Columns.reads} for an operation that does not read. */
 export const NO_READ = -3;
 
-/** The numbers of a register history by operation id, for loops that run often. */
+/** The fields of a register history as typed arrays, indexed by operation id, for hot loops. */
 export interface Columns {
   readonly session: Int32Array;
-  /** The place in its session, from 0. */
+  /** The position in the session, from 0. */
   readonly place: Int32Array;
   readonly key: Int32Array;
   /** The writer of what was read, `INITIAL`, `THIN_AIR` or {@link NO_READ}. */
@@ -28,7 +28,7 @@ export function columnsOf({ ops, sessions }: RegisterHistory): Columns {
   return { session, place, key, reads, writes };
 }
 
-/** Whether this is a read of the value at first, or of one that somebody wrote. */
+/** Whether a read returned the initial value or a value that some operation wrote. */
 export function isGroundedRead(writer: number): boolean {
   return writer >= INITIAL;
 }

@@ -12,13 +12,13 @@ import { type ModelResult, refutesWhole } from "./model-result.ts";
 import { isAmbiguous, type RegisterHistory } from "./register-history.ts";
 import { registerHistoryOf } from "./register-history-of.ts";
 
-/** A model's checker, which may look at when the last fault was healed. */
+/** A model's check function. It also receives the time of the last heal. */
 export type WholeModelChecker = (history: RegisterHistory, settled: SettledOptions) => ModelResult;
 
-/** One model's checker for whole histories: valid when the model holds. */
+/** Wraps a model's check function as a {@link Checker} whose result is valid if the model holds. */
 export function modelChecker(
   model: ConsistencyModel,
-  judge: WholeModelChecker,
+  checkModel: WholeModelChecker,
   initial: Json,
 ): Checker {
   return {
@@ -30,15 +30,15 @@ export function modelChecker(
       if (isAmbiguous(registers)) {
         const unknown = { valid: "unknown", reason: registers.ambiguous } as const;
         if (registers.withoutDeletedReads === undefined) return unknown;
-        const partial = judge(registers.withoutDeletedReads, settled);
+        const partial = checkModel(registers.withoutDeletedReads, settled);
         if (refutesWhole(partial)) return resultOf(partial);
         const strongest = await judgeLinearizable(history, initial, budget);
         const implied = concluded(new Map([[strongest.model, strongest]])).get(model);
         return implied?.holds === true ? resultOf({ ...implied, anomalies: [] }) : unknown;
       }
-      const found = judge(registers, settled);
-      const doubt = found.holds === true ? whyNothingIsProven(history) : null;
-      return doubt === null ? resultOf(found) : { valid: "unknown", reason: doubt };
+      const found = checkModel(registers, settled);
+      const inconclusive = found.holds === true ? whyNothingIsProven(history) : null;
+      return inconclusive === null ? resultOf(found) : { valid: "unknown", reason: inconclusive };
     },
   };
 }

@@ -6,19 +6,19 @@ import { MOST_FINDINGS } from "../../findings.ts";
 import type { RegisterHistory, RegisterOp } from "./register-history.ts";
 import { describeOp } from "./words.ts";
 
-/** What one checker says of one model. */
+/** The result of checking one consistency model. */
 export interface ModelResult {
   readonly model: ConsistencyModel;
   readonly holds: Validity;
   /** One sentence; present whenever `holds` is not true. */
   readonly reason?: string;
-  /** The proofs, the clearest first; present when it does not hold. */
+  /** The counterexamples, clearest first. Empty unless the model is violated. */
   readonly anomalies: readonly Finding[];
-  /** How many reads could not be judged because the order of two versions is not known. */
+  /** The number of reads that could not be checked because the order of two versions is unknown. */
   readonly undetermined?: number;
 }
 
-/** Judges one model. Pure; may say unknown, never guesses. */
+/** Checks one model. A pure function that returns unknown instead of guessing. */
 export type ModelChecker = (history: RegisterHistory) => ModelResult;
 
 export function holding(model: ConsistencyModel): ModelResult {
@@ -37,7 +37,7 @@ export function refutesWhole({ holds, model }: ModelResult): boolean {
   return holds === false && model !== "no-lost-writes" && model !== "safe";
 }
 
-/** Holds where nothing was found. The reason is the first step of the first finding. */
+/** The model holds if there are no findings. Otherwise the first finding supplies the reason. */
 export function judgedBy(model: ConsistencyModel, anomalies: readonly Finding[]): ModelResult {
   const [first] = anomalies;
   if (first === undefined) return holding(model);
@@ -45,7 +45,7 @@ export function judgedBy(model: ConsistencyModel, anomalies: readonly Finding[])
   return { model, holds: false, reason, anomalies };
 }
 
-/** A finding about these operations, told in these steps. */
+/** Builds a finding about `ops`, with one line of explanation per step. */
 export function findingOf(
   { keys, positions }: RegisterHistory,
   anomaly: string,
@@ -69,16 +69,16 @@ export function findingOf(
 }
 
 /**
- * Reads of what nobody can have written. No model allows them, but for safe registers while a write is going on, so every
- * checker begins with these.
+ * Reports reads of values that were never written. Every checker starts with these, because no model allows them
+ * (except safe registers, during a concurrent write).
  */
 export function thinAirFindings(history: RegisterHistory): readonly Finding[] {
   return history.thinAir.slice(0, MOST_FINDINGS).map(({ id, failedWriteLine }) => {
     const op = history.ops[id] as RegisterOp;
     const what = describeOp(history, op);
     if (failedWriteLine === null)
-      return findingOf(history, "thin-air-read", [op], [text`${what}, which nobody wrote`]);
-    const step = text`${what}, but ${opRef(failedWriteLine)}, which would have written it, certainly failed`;
+      return findingOf(history, "thin-air-read", [op], [text`${what}, which no client wrote`]);
+    const step = text`${what}, but the write of that value (${opRef(failedWriteLine)}) definitely failed`;
     const { ops, ...finding } = findingOf(history, "aborted-read", [op], [step]);
     return { ...finding, ops: [...ops, failedWriteLine].sort((a, b) => a - b) };
   });

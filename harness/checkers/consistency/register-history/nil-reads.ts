@@ -6,16 +6,14 @@ import { casValues } from "../../linearizability/translate.ts";
 
 const NIL_READ = {
   what: "read of nil",
-  why: "registers never hold nil here, so it is taken for 'not known', as Knossos does; --nil-reads value judges it",
+  why: "these registers never hold nil, so it is treated as 'unknown', as in Knossos; use --nil-reads value to check it",
   mayHide: false,
 };
 
 /**
- * The history without the answers of reads that ended with null, where null is no value of its registers: they do not begin
- * with it, and nobody writes it. Recorded histories have null there for "not known" (Knossos allows such a read in every
- * state), so to take it for a value would accuse correct systems. They are counted among what is set aside.
- *
- * Where registers may hold null, a read of it is judged like any other.
+ * Skips reads that returned null if the registers can never hold null (it is not the initial value and is never
+ * written). Recorded histories use null there to mean "unknown", and Knossos allows such a read in every state, so
+ * treating it as a value would cause false alarms. These reads are counted as skipped operations.
  */
 export function withoutNilReads(history: History, initial: Json): History {
   const { operations } = history;

@@ -5,11 +5,10 @@ import { type Ambiguous, isAmbiguous, type RegisterHistory } from "./register-hi
 import { resolveReads } from "./resolve.ts";
 
 /**
- * Reads, writes, deletes and compare-and-sets as checkers of consistency models see them.
- *
- * @param initial what every key holds at first.
- * @returns ambiguous when a value that was read has two possible writers.
- * @throws UsageError for an operation that registers do not know.
+ * Converts reads, writes, deletes and compare-and-sets to the form that the consistency checkers use.
+ * @param initial the initial value of every key.
+ * @returns {@link Ambiguous} if a value that was read has two possible writers.
+ * @throws UsageError for an operation that registers do not support.
  */
 export function registerHistoryOf(
   history: History,

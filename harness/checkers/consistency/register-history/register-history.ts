@@ -2,57 +2,56 @@ import type { NodeId, TimeNs } from "../../../core/ids.ts";
 import type { Json } from "../../../core/json.ts";
 import type { Positions } from "../../../core/render.ts";
 
-/** The id of the operation that wrote what was read, or one of the two below. */
+/** The id of the write that a read observed, or `INITIAL` or `THIN_AIR`. */
 export type WriterId = number;
 
-/** Nobody: the key had not been written. */
+/** The read returned the initial value. */
 export const INITIAL = -1;
 
-/** Nobody, and yet it was read. */
+/** The read returned a value that no operation wrote. */
 export const THIN_AIR = -2;
 
-/** A read, a write (a delete is one), or both at once (a compare-and-set that succeeded). */
+/** A read, a write (including a delete), or both (a successful compare-and-set). */
 export interface RegisterOp {
-  /** Its place in {@link RegisterHistory.ops}. */
+  /** The index in {@link RegisterHistory.ops}. */
   readonly id: number;
-  /** The number of its session. */
   readonly session: number;
-  /** The number of its key. */
+  /** The index in {@link RegisterHistory.keys}. */
   readonly key: number;
   readonly f: "read" | "write" | "cas" | "delete";
-  /** Who wrote what it read; null when it does not read. */
+  /** The write that this operation observed, or null if it does not read. */
   readonly reads: WriterId | null;
   readonly writes: boolean;
   /** Null when it does not read. */
   readonly valueRead: Json;
   /** Null when it does not write. */
   readonly valueWritten: Json;
-  /** Indexes of its history lines. */
+  /** The history index of the invocation. */
   readonly callLine: number;
-  /** Infinity: it is not known to have returned. */
+  /** The history index of the completion, or Infinity if the outcome is indeterminate. */
   readonly returnLine: number;
   readonly callNs: TimeNs;
-  /** Infinity: it is not known to have returned. */
+  /** Infinity if the outcome is indeterminate. */
   readonly returnNs: TimeNs;
-  /** Who answered, where that was recorded. */
+  /** The node that responded, if recorded. */
   readonly node?: NodeId;
 }
 
 /**
- * A history of registers in the terms of models. What certainly did not happen is left out, and so are reads without an
- * answer. A write or cas of unknown outcome is there if and only if somebody read what it wrote.
+ * A register history in the form that the consistency checkers use. It omits failed operations and incomplete reads. It
+ * includes an indeterminate write or cas if and only if some operation read its value.
  */
 export interface RegisterHistory {
   /** Keys by number. A history without keys has one: null. */
   readonly keys: readonly Json[];
   /**
-   * Ids in program order. A session is a process; it ends with an operation that never returned, and what the same client
-   * does later is another session.
+   * Operation ids in program order. A session is a process. It ends at an indeterminate operation, and later operations
+   * of the same client form a new session.
    */
   readonly sessions: readonly (readonly number[])[];
-  /** In the order of their calls. */
+  /** In invocation order. */
   readonly ops: readonly RegisterOp[];
-  /** Reads of values that nobody can have written. */
+  /** Reads of values that no operation can have written. */
   readonly thinAir: readonly ThinAirRead[];
   /** Where the operations are in their file. */
   readonly positions: Positions;
@@ -61,13 +60,13 @@ export interface RegisterHistory {
 export interface ThinAirRead {
   /** The id of the read. */
   readonly id: number;
-  /** The history line of a write of that value that certainly did not happen, or null when nobody ever tried. */
+  /** The history index of a failed write of that value, or null if no client tried to write it. */
   readonly failedWriteLine: number | null;
 }
 
-/** Which write some reads saw cannot be told, so no model can be shown to hold. */
+/** Some reads have more than one possible writer, so no model can be confirmed. */
 export interface Ambiguous {
-  /** One sentence. */
+  /** The reason, in one sentence. */
   readonly ambiguous: string;
   /** Present when only reads of deleted keys are ambiguous: the history without those reads. It can still refute a model. */
   readonly withoutDeletedReads?: RegisterHistory;

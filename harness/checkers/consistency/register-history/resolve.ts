@@ -11,7 +11,7 @@ import {
   type ThinAirRead,
 } from "./register-history.ts";
 
-/** Finds out who wrote what was read, and leaves out what may never have happened. */
+/** Matches each read to its write, and drops indeterminate writes that were never read. */
 export function resolveReads(collection: Collection, initial: Json): RegisterHistory | Ambiguous {
   const initialTexts = collection.keys.map((_, key) => keyedText(key, initial));
   const writers = writersOf(collection.operations);
@@ -44,7 +44,7 @@ export function resolveReads(collection: Collection, initial: Json): RegisterHis
   return { keys, sessions: inUse.sessions, ops: inUse.ops, thinAir, positions };
 }
 
-/** Places of the operations that wrote one value of one key. */
+/** The positions of the first two operations that wrote a value to a key. */
 interface Writers {
   readonly first: number;
   second: number | null;
@@ -61,10 +61,7 @@ function writersOf(operations: readonly Collected[]): ReadonlyMap<string, Writer
   return writers;
 }
 
-/**
- * By place, 1 for what counts: all that returned, and of the rest what something that counts has read. A cas that counts has
- * itself read something.
- */
+/** Marks the operations to keep with 1: completed ones, and indeterminate ones whose value a kept operation read. */
 function keepWhatIsSeen(
   operations: readonly Collected[],
   writers: ReadonlyMap<string, Writers>,
@@ -116,7 +113,7 @@ function registerOp(collected: Collected, id: number, reads: number | null): Reg
   const { invoke, completion } = operation;
   const isOpen = isUncertain || completion === null;
   const node = completion?.node ?? invoke.node;
-  // Spelt out: spreading is slow, and there are as many of these as operations.
+  // Avoids object spread, which is too slow to run once per operation.
   const op: RegisterOp = {
     id,
     session,
@@ -134,7 +131,7 @@ function registerOp(collected: Collected, id: number, reads: number | null): Reg
   return node === undefined ? op : Object.assign(op, { node });
 }
 
-/** Sessions of which nothing is left have no number. */
+/** Drops empty sessions and renumbers the rest. */
 function renumber(
   sessions: readonly (readonly number[])[],
   ops: readonly RegisterOp[],

@@ -1,8 +1,8 @@
 import type { RegisterHistory, RegisterOp } from "./register-history.ts";
 
 /**
- * The same history with nothing but some of its operations. Those that read what is left out are left out too. Sessions and
- * keys keep their numbers, operations get new ones.
+ * Restricts a history to some operations, and drops those that read from a dropped write. Sessions and keys keep their
+ * numbers, but operations are renumbered.
  */
 export function restrict(history: RegisterHistory, ids: Iterable<number>): RegisterHistory {
   const kept = withWriters(history, ids);
@@ -17,10 +17,10 @@ export function restrict(history: RegisterHistory, ids: Iterable<number>): Regis
   return { ...history, sessions, ops, thinAir: [] };
 }
 
-/** Some operations, and all those without which they would read what nobody wrote. */
+/** Returns the given operations and, transitively, the writes that they read. */
 export function withSources({ ops }: RegisterHistory, ids: Iterable<number>): ReadonlySet<number> {
   const all = new Set(ids);
-  // A set that grows while it is walked: what is added is looked at too.
+  // Iterating over a Set also visits the elements that are added during the loop.
   for (const id of all) {
     const reads = ops[id]?.reads ?? null;
     if (reads !== null && reads >= 0) all.add(reads);
@@ -41,10 +41,9 @@ function withWriters({ ops }: RegisterHistory, ids: Iterable<number>): readonly 
 }
 
 /**
- * A smallest part of a broken history that is broken too: without any one of its operations it is not. (Zeller and
- * Hildebrandt 2002, with ever smaller pieces.)
- *
- * @param ids operations that, with what they read, are broken by themselves.
+ * Shrinks a violating history until removing any one operation removes the violation (delta debugging; Zeller and
+ * Hildebrandt 2002).
+ * @param ids operations that show the violation, together with the writes that they read.
  */
 export function smallestBroken(
   history: RegisterHistory,

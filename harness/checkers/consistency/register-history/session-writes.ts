@@ -1,10 +1,11 @@
+import { firstIndexWhere } from "../../binary-search.ts";
 import type { Columns } from "./columns.ts";
 import type { RegisterHistory } from "./register-history.ts";
 
-/** The writes of each key in each session, in program order: list after list, in one array. */
+/** The writes of each session to each key, in program order. All lists are stored in one flat array. */
 export class SessionWrites {
   readonly #sessionCount: number;
-  /** Where each list begins; the one that begins behind it ends it. */
+  /** The offset of each list. A list ends where the next one starts. */
   readonly #start: Int32Array;
   readonly #ids: Int32Array;
   readonly #places: Int32Array;
@@ -42,31 +43,20 @@ export class SessionWrites {
   /** The last write of a list among the first `count` operations of its session, or -1. */
   lastAmong(list: number, count: number): number {
     const start = this.#start[list] as number;
-    let low = start;
-    let high = this.#start[list + 1] as number;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((this.#places[middle] as number) < count) low = middle + 1;
-      else high = middle;
-    }
-    return low === start ? -1 : (this.#ids[low - 1] as number);
+    const end = this.#start[list + 1] as number;
+    const next = firstIndexWhere(start, end, (at) => (this.#places[at] as number) >= count);
+    return next === start ? -1 : (this.#ids[next - 1] as number);
   }
 
-  /** The first write of a list that is `after` something, other than `except`; or -1. What follows one that is, is too. */
+  /** The first write of a list, other than `except`, that satisfies the monotonic predicate `after`, or -1. */
   firstThat(list: number, after: (write: number) => boolean, except: number): number {
     const end = this.#start[list + 1] as number;
-    let low = this.#start[list] as number;
-    let high = end;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (after(this.#ids[middle] as number)) high = middle;
-      else low = middle + 1;
-    }
+    const start = this.#start[list] as number;
+    let low = firstIndexWhere(start, end, (at) => after(this.#ids[at] as number));
     if (low < end && this.#ids[low] === except) low++;
     return low < end ? (this.#ids[low] as number) : -1;
   }
 
-  /** Whether that holds for a write of the list. */
   some(list: number, holds: (write: number) => boolean): boolean {
     const end = this.#start[list + 1] as number;
     for (let at = this.#start[list] as number; at < end; at++)

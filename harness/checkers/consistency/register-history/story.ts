@@ -2,13 +2,13 @@ import { opRef, type Text, text } from "../../../core/text.ts";
 import { INITIAL, type RegisterHistory, type RegisterOp } from "./register-history.ts";
 import { describeOp } from "./words.ts";
 
-/** How the steps of a proof are found again in a small history. */
+/** Options for reconstructing the steps of a counterexample from a small history. */
 export interface Telling {
-  /** What comes before what to begin with. */
+  /** The base order. */
   readonly order: "causal" | { readonly writesAndSession: number };
-  /** The operations whose reads must be explained; what was seen before one of them has been overwritten. */
+  /** The reads to explain. Any other write to the key that precedes such a read must have been overwritten. */
   readonly readers: readonly number[];
-  /** Whether what follows from one read counts when the next is looked at. */
+  /** Whether edges inferred from one read also apply to later reads. */
   readonly readsBuildUp: boolean;
 }
 
@@ -16,27 +16,28 @@ interface Edge {
   readonly from: number;
   readonly to: number;
   readonly why: Text;
-  /** The steps without which it would not follow. */
+  /** The edges that this edge was inferred from. */
   readonly needs: readonly Edge[];
 }
 
 /**
- * The contradiction in a history of a few operations, one step a line: who did what, what must come before what and why,
- * and where that goes round in a circle. Without a contradiction, only who did what.
+ * Explains the contradiction in a small history, one step per line: the operations, the ordering constraints with their
+ * reasons, and the resulting cycle. If there is no contradiction, lists only the operations.
  */
-export function storyOf(history: RegisterHistory, telling: Telling): readonly Text[] {
-  const base = baseEdges(history, telling.order);
-  const plain = circleOf(history, base);
-  if (plain !== null) return tell(history, plain, "so each comes before itself");
+export function storyOf(history: RegisterHistory, options: Telling): readonly Text[] {
+  const base = baseEdges(history, options.order);
+  const plain = cycleOf(history, base);
+  if (plain !== null) return explain(history, plain, "so these operations form a cycle");
   let edges = base;
   for (;;) {
-    const known = telling.readsBuildUp ? edges : base;
-    const step = nextStep(history, telling.readers, known, edges);
+    const known = options.readsBuildUp ? edges : base;
+    const step = nextStep(history, options.readers, known, edges);
     if (step === null) return history.ops.map((op) => describeOp(history, op));
-    if ("contradiction" in step) return tell(history, step.path, step.contradiction);
+    if ("contradiction" in step) return explain(history, step.path, step.contradiction);
     edges = [...edges, step.edge];
     const back = pathBetween(edges, step.edge.to, step.edge.from);
-    if (back !== null) return tell(history, [...back, step.edge], "so each comes before itself");
+    if (back !== null)
+      return explain(history, [...back, step.edge], "so these operations form a cycle");
   }
 }
 
@@ -47,7 +48,7 @@ function baseEdges({ ops, sessions }: RegisterHistory, order: Telling["order"]):
     const inOrder = isWhole ? ids : ids.filter((id) => ops[id]?.writes === true);
     for (let at = 1; at < inOrder.length; at++) {
       const [from, to] = [inOrder[at - 1] as number, inOrder[at] as number];
-      const why = text`${refTo(ops, from)} before ${refTo(ops, to)}: session ${session} did them in this order`;
+      const why = text`${refTo(ops, from)} before ${refTo(ops, to)}: session ${session} ran them in this order`;
       edges.push({ from, to, why, needs: [] });
     }
     if (!isWhole) continue;
@@ -81,7 +82,7 @@ function nextStep(
       if (path === null) continue;
       const read = refTo(ops, reader);
       if (reads === INITIAL)
-        return { path, contradiction: text`yet ${read} found nothing written` };
+        return { path, contradiction: text`but ${read} returned the initial value` };
       const why = text`${refTo(ops, id)} before ${refTo(ops, reads)}: ${read} comes after the first and read the second`;
       return { edge: { from: id, to: reads, why, needs: path } };
     }
@@ -89,10 +90,10 @@ function nextStep(
   return null;
 }
 
-function circleOf({ ops }: RegisterHistory, edges: readonly Edge[]): readonly Edge[] | null {
+function cycleOf({ ops }: RegisterHistory, edges: readonly Edge[]): readonly Edge[] | null {
   for (const { id } of ops) {
-    const circle = pathBetween(edges, id, id);
-    if (circle !== null) return circle;
+    const cycle = pathBetween(edges, id, id);
+    if (cycle !== null) return cycle;
   }
   return null;
 }
@@ -122,7 +123,7 @@ function pathTo(to: number, from: number, cameBy: ReadonlyMap<number, Edge>): re
   }
 }
 
-function tell(history: RegisterHistory, path: readonly Edge[], end: Text): readonly Text[] {
+function explain(history: RegisterHistory, path: readonly Edge[], end: Text): readonly Text[] {
   const reasons = new Set<Text>();
   const addWithNeeds = ({ needs, why }: Edge): void => {
     needs.forEach(addWithNeeds);

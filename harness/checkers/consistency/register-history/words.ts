@@ -2,12 +2,15 @@ import { canonicalJson, type Json } from "../../../core/json.ts";
 import { opRef, type Text, text } from "../../../core/text.ts";
 import type { RegisterHistory, RegisterOp } from "./register-history.ts";
 
-/** `session 3 wrote 5 to x (line 12)`: an operation as proofs name it. Lines are those of its call. */
+/** Describes an operation in a counterexample, with its invocation line: `session 3 wrote 5 to x (line 12)`. */
 export function describeOp(history: RegisterHistory, op: RegisterOp): Text {
-  return text`session ${op.session} ${deedOf(history, op)} (${opRef(op.callLine)})`;
+  return text`session ${op.session} ${actionOf(history, op)} (${opRef(op.callLine)})`;
 }
 
-function deedOf(history: RegisterHistory, { f, key, valueRead, valueWritten }: RegisterOp): string {
+function actionOf(
+  history: RegisterHistory,
+  { f, key, valueRead, valueWritten }: RegisterOp,
+): string {
   const name = keyText(history, key);
   switch (f) {
     case "read":
@@ -21,7 +24,6 @@ function deedOf(history: RegisterHistory, { f, key, valueRead, valueWritten }: R
   }
 }
 
-/** A key as people write it. */
 export function keyText({ keys }: RegisterHistory, key: number): string {
   const value = keys[key] ?? null;
   if (value === null) return "the register";

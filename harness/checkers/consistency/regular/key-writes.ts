@@ -1,19 +1,19 @@
+import { countBelow } from "../../binary-search.ts";
 import {
   INITIAL,
   type RegisterHistory,
   type RegisterOp,
   type WriterId,
 } from "../register-history/register-history.ts";
-import { countBelow } from "../staleness/ascending.ts";
 
-/** The writes of one key, ordered so that questions about real time are quick. */
+/** The writes to one key, sorted for fast real-time queries. */
 export interface KeyWrites {
-  /** Those that returned, in the order of their returns. */
+  /** The completed writes, in completion order. */
   readonly returned: readonly RegisterOp[];
-  /** Lines of all calls, and of all returns, ascending. */
+  /** The history indexes of all invocations, and of all completions, in ascending order. */
   readonly calls: Float64Array;
   readonly returns: Float64Array;
-  /** Of the first n + 1 of `returned`, the one that was called last. */
+  /** Element n is the write that was invoked last among `returned[0..n]`. */
   readonly lastCalled: readonly RegisterOp[];
 }
 
@@ -39,17 +39,17 @@ export function writesByKey({ keys, ops }: RegisterHistory): readonly KeyWrites[
   });
 }
 
-/** Of the writes that returned before this line the one that was called last, or null. */
+/** Returns the last-invoked write among those that completed before `line`, or null. */
 export function lastCalledBefore(writes: KeyWrites, line: number): RegisterOp | null {
   return writes.lastCalled[countBelow(writes.returns, line) - 1] ?? null;
 }
 
-/** When a version was certainly written: the line of its write's return, -1 for what was there at first. */
+/** The history index at which a version's write completed, or -1 for the initial value. */
 export function writtenBy({ ops }: RegisterHistory, version: WriterId): number {
   return version === INITIAL ? -1 : (ops[version]?.returnLine ?? Number.POSITIVE_INFINITY);
 }
 
-/** Whether some write of the key, other than itself, was going on while this operation was. */
+/** Whether another write to the key was concurrent with this operation. */
 export function isDuringAWrite(writes: KeyWrites, op: RegisterOp): boolean {
   const begun = countBelow(writes.calls, op.returnLine);
   const over = countBelow(writes.returns, op.callLine);

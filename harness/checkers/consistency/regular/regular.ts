@@ -23,11 +23,10 @@ import {
 } from "./key-writes.ts";
 
 /**
- * Regular registers (Lamport 1986, "On interprocess communication"), in the weakest of the forms for several writers
- * (Shao, Welch, Pierce, Lee 2011, "Multiwriter consistency conditions for shared memory registers"): for each read alone,
- * all writes and that read can be put into an order that keeps real time, and in which the read returns what was
- * written last before it. So a read returns a write that goes on at the same time, or one that no other write has certainly
- * overwritten; two reads need not agree on the order of concurrent writes. A compare-and-set is a read and a write.
+ * Checks for regular registers (Lamport 1986, "On interprocess communication"), in the weakest multi-writer form (Shao,
+ * Welch, Pierce, Lee 2011, "Multiwriter consistency conditions for shared memory registers"). Each read must return a
+ * concurrent write, or a write that was not definitely overwritten before the read. Two reads need not agree on the
+ * order of concurrent writes. A compare-and-set counts as a read and a write.
  */
 export function regular(history: RegisterHistory): ModelResult {
   const writes = writesByKey(history);
@@ -38,9 +37,9 @@ export function regular(history: RegisterHistory): ModelResult {
 }
 
 /**
- * Safe registers (Lamport 1986), for several writers: a read during which no write of its key goes on is regular. Of other
- * reads nothing is demanded, not even that somebody wrote what they return. A write without an answer goes on for ever, if
- * anybody read its value; otherwise it counts as one that never began.
+ * Checks for multi-writer safe registers (Lamport 1986): a read with no concurrent write to its key must be regular.
+ * Other reads may return anything. An indeterminate write stays concurrent forever if its value was read, and is
+ * otherwise treated as never invoked.
  */
 export function safe(history: RegisterHistory): ModelResult {
   const writes = writesByKey(history);
@@ -61,12 +60,12 @@ export function safe(history: RegisterHistory): ModelResult {
 function wrongReads(
   history: RegisterHistory,
   writes: readonly KeyWrites[],
-  isJudged: (op: RegisterOp) => boolean,
+  isChecked: (op: RegisterOp) => boolean,
 ): readonly Finding[] {
   const findings: Finding[] = [];
   for (const op of history.ops) {
     if (findings.length === MOST_FINDINGS) break;
-    if (op.reads === null || op.reads === THIN_AIR || !isJudged(op)) continue;
+    if (op.reads === null || op.reads === THIN_AIR || !isChecked(op)) continue;
     const own = writes[op.key] as KeyWrites;
     const finding = readOfTheFuture(history, op) ?? staleRead(history, own, op);
     if (finding !== null) findings.push(finding);
@@ -88,7 +87,7 @@ function readOfTheFuture(history: RegisterHistory, read: RegisterOp): Finding | 
   );
 }
 
-/** What it read had been overwritten for certain before it began. */
+/** Reports a read whose value was definitely overwritten before the read was invoked. */
 function staleRead(history: RegisterHistory, writes: KeyWrites, read: RegisterOp): Finding | null {
   const version = read.reads ?? INITIAL;
   const newer = lastCalledBefore(writes, read.callLine);
@@ -101,7 +100,7 @@ function staleRead(history: RegisterHistory, writes: KeyWrites, read: RegisterOp
     writer === undefined ? [newer, read] : [writer, newer, read],
     [
       writer === undefined
-        ? "at first nothing was written"
+        ? "the key was initially unwritten"
         : text`${describeOp(history, writer)}, which returned (${opRef(writtenLine)})`,
       text`then ${describeOp(history, newer)}, which returned (${opRef(newer.returnLine)})`,
       text`then ${describeOp(history, read)}`,

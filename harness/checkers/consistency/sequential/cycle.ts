@@ -6,10 +6,10 @@ import type { Edge, Order } from "./order.ts";
 /** One step of a walk: an edge, or from an operation to the next one of its session. */
 export type Step = Edge | { readonly from: number; readonly to: number; readonly kind: "session" };
 
-/** So many operations are tried as the beginning of a cycle. */
+/** The number of operations to try as the start of a cycle. */
 const MOST_STARTS = 3;
 
-/** A cycle as short as can be found quickly, among operations that stand on cycles or after one. */
+/** Finds a short cycle, not necessarily the shortest. `cyclic` lists the operations on or after a cycle. */
 export function cycleIn(order: Order, cyclic: readonly number[]): readonly Step[] {
   const marked = new Uint8Array(order.size);
   for (const op of cyclic) marked[op] = 1;
@@ -17,7 +17,7 @@ export function cycleIn(order: Order, cyclic: readonly number[]): readonly Step[
   return stepsIn(order, [...cycle, ...cycle.slice(0, 1)], anyStep);
 }
 
-/** The shortest walk of at least one step, or null. Steps within one session count each, and are told as one. */
+/** The shortest nonempty walk, or null. Consecutive session steps count separately but are merged in the result. */
 export function shortestWalk(
   order: Order,
   start: number,

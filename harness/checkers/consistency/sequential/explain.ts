@@ -7,26 +7,26 @@ import { describeOp } from "../register-history/words.ts";
 import { type Step, shortestWalk } from "./cycle.ts";
 import type { Edge, Order } from "./order.ts";
 
-/** A proof longer than this is cut: nobody reads it to the end. */
+/** Longer explanations are truncated. */
 const MOST_STEPS = 40;
 
-/** The cycle in words: each step with its reason, what it follows from before it. */
+/** Explains a cycle. Each step has its reason and comes after the steps that it depends on. */
 export function explainCycle(
   history: RegisterHistory,
   order: Order,
   cycle: readonly Step[],
 ): Finding {
-  const proof = new Proof(history, order);
-  for (const step of cycle) proof.show(step);
+  const explanation = new Explanation(history, order);
+  for (const step of cycle) explanation.show(step);
   const first = history.ops[cycle[0]?.from ?? 0] as RegisterOp;
-  const lines = proof.lines.slice(0, MOST_STEPS);
-  const cut = proof.lines.length - lines.length;
-  if (cut > 0 || proof.isCut) lines.push("(steps left out)");
+  const lines = explanation.lines.slice(0, MOST_STEPS);
+  const omitted = explanation.lines.length - lines.length;
+  if (omitted > 0 || explanation.isCut) lines.push("(further steps omitted)");
   const isCausal = cycle.every(({ kind }) => kind === "session" || kind === "read-from");
   return findingOf(
     history,
     isCausal ? "CyclicCO" : "nonsequential",
-    [...proof.involved],
+    [...explanation.involved],
     [
       ...lines,
       text`so ${describeOp(history, first)} would come before itself, in ${cycle.length} steps through ${opRefs(cycle.map(({ from }) => (history.ops[from] as RegisterOp).callLine))}`,
@@ -34,7 +34,7 @@ export function explainCycle(
   );
 }
 
-class Proof {
+class Explanation {
   readonly lines: Text[] = [];
   readonly involved = new Set<RegisterOp>();
   isCut = false;
@@ -67,7 +67,7 @@ class Proof {
     return this.#history.ops[read]?.reads ?? -1;
   }
 
-  /** What was known in the rounds before is enough to get there. */
+  /** Explains a path using only edges from earlier rounds, which always suffice. */
   #showPath({ round, read }: Edge, from: number, to: number): void {
     this.involved.add(this.#history.ops[read] as RegisterOp);
     if (from === -1) return;
@@ -78,15 +78,15 @@ class Proof {
   #reason(step: Step): Text {
     switch (step.kind) {
       case "session":
-        return "the same session did one after the other";
+        return "the same session ran them in this order";
       case "read-from":
         return "the second read what the first wrote";
       case "before-the-read":
-        return text`the first comes before that ${this.#name(step.read)}, which returned what the second wrote, so it cannot stand between these two`;
+        return text`the first precedes a read of the second's value (${this.#name(step.read)}), so it cannot come between that write and its read`;
       case "before-the-overwrite":
         return this.#versionOf(step) === -1
           ? "the first found the key unwritten"
-          : text`what the first returned, ${this.#name(this.#versionOf(step))}, comes before the second, which cannot stand between these two`;
+          : text`the write that the first read (${this.#name(this.#versionOf(step))}) precedes the second, which cannot come between that write and its read`;
       default:
         return assertNever(step);
     }

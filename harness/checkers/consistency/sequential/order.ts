@@ -5,26 +5,26 @@ import type { RegisterHistory } from "../register-history/register-history.ts";
 export type EdgeKind =
   /** `to` read what `from` wrote. */
   | "read-from"
-  /** `from` comes before `read`, which returned what `to` wrote: so `from` cannot stand between the two. */
+  /** `from` precedes `read`, which returned the value of `to`, so `from` cannot come between `to` and `read`. */
   | "before-the-read"
-  /** `read` is `from`, and returned a version that comes before the one that `to` wrote. */
+  /** `from` is a read that returned a version older than the one that `to` wrote. */
   | "before-the-overwrite";
 
 export interface Edge {
   readonly from: number;
   readonly to: number;
   readonly kind: EdgeKind;
-  /** The read that it was inferred from. */
+  /** The read from which the edge was inferred. */
   readonly read: number;
-  /** It was inferred from edges of earlier rounds. */
+  /** The inference round. The edge depends only on edges of earlier rounds. */
   readonly round: number;
 }
 
 const NONE = -1;
 
 /**
- * A growing order of operations: sessions, and edges between them. After {@link Order.close} it answers quickly what comes
- * before what, by a clock for each operation: how many operations of each session come before it, itself included.
+ * A partial order of operations: program order plus added edges. {@link Order.close} computes a vector clock for each
+ * operation, which makes {@link Order.isBefore} fast.
  */
 export class Order {
   readonly edges: Edge[] = [];
@@ -63,7 +63,7 @@ export class Order {
     return this.clocks[op * this.sessionCount + session] ?? 0;
   }
 
-  /** Whether the last {@link Order.close} changed that. */
+  /** Whether the last {@link Order.close} changed this clock entry. */
   hasChanged(op: number, session: number): boolean {
     const at = op * this.sessionCount + session;
     return this.clocks[at] !== this.#earlierClocks[at];
@@ -80,11 +80,7 @@ export class Order {
       yield this.edges[at] as Edge;
   }
 
-  /**
-   * Brings all clocks up to date.
-   *
-   * @returns the operations that stand on a cycle or come after one; none: it is an order.
-   */
+  /** Recomputes all clocks. Returns the operations on or after a cycle, or none if the order is acyclic. */
   close(): readonly number[] {
     const missing = new Int32Array(this.size);
     for (let op = 0; op < this.size; op++) if ((this.columns.place[op] ?? 0) > 0) missing[op] = 1;

@@ -3,24 +3,23 @@ import { INITIAL, type RegisterHistory } from "../register-history/register-hist
 import { SessionWrites } from "../register-history/session-writes.ts";
 import { type Edge, Order } from "./order.ts";
 
-/** More edges than this are not worth their memory: what is known so far is sound all the same. */
+/** Inference stops at this many edges to limit memory. The edges found until then are still sound. */
 const MOST_EDGES = 4_000_000;
 
 export interface Saturation {
   readonly order: Order;
-  /** Operations on cycles, or after one; none: no contradiction was found. */
+  /** The operations on or after a cycle. Empty if no contradiction was found. */
   readonly cyclic: readonly number[];
 }
 
 /**
- * What must come before what in every sequential order of a history, as far as single steps can tell (Zennou, Bouajjani,
- * Enea, Erradi 2019, "Gradual consistency checking"): sessions, writes before their reads, and, until nothing new
- * follows, for each read r of what w1 wrote and each other write w2 to the same key:
+ * Infers constraints on every sequential order of a history (Zennou, Bouajjani, Enea, Erradi 2019, "Gradual consistency
+ * checking"). It starts from program order and reads-from, and applies two rules until a fixpoint. For a read r of
+ * write w1, another write w2 to the same key cannot come between w1 and r, so:
+ * - if w2 precedes r, then w2 precedes w1;
+ * - if w1 precedes w2, then r precedes w2.
  *
- * - w2 before r: then w2 before w1, for it cannot stand between them;
- * - w1 before w2: then r before w2, for the same reason.
- *
- * Sound: what it says holds in every sequential order. Not complete: without a cycle, there may still be none.
+ * The inference is sound but incomplete: a history without a cycle may still have no sequential order.
  */
 export function saturate(history: RegisterHistory): Saturation {
   const order = new Order(history);
@@ -38,7 +37,7 @@ export function saturate(history: RegisterHistory): Saturation {
   }
 }
 
-/** Only what the last round changed can lead to anything new. */
+/** Only clocks that changed in the last round can produce new edges. */
 function inferredEdges(order: Order, writes: SessionWrites, round: number): readonly Edge[] {
   const { columns, sessionCount, size } = order;
   const found: Edge[] = [];
@@ -67,7 +66,7 @@ function inferredEdges(order: Order, writes: SessionWrites, round: number): read
   return found;
 }
 
-/** By list, 1 where something now comes before one of the writes that did not before. */
+/** By list: 1 if one of its writes gained a predecessor in the last round. */
 function movedLists(order: Order, writes: SessionWrites): Uint8Array {
   const isMoved = (write: number): boolean => hasMoved(order, write);
   return new Uint8Array(writes.listCount).map((_, list) => (writes.some(list, isMoved) ? 1 : 0));

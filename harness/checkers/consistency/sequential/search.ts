@@ -8,55 +8,54 @@ import type { Order } from "./order.ts";
 export type SearchOutcome =
   /** All operations in a sequential order. */
   | { readonly result: "found"; readonly order: readonly number[] }
-  /** All orders were tried: the longest that can be begun, and what each session would do next. */
+  /** No order exists. Gives the length of the longest legal prefix, and each session's next operation after it. */
   | { readonly result: "none"; readonly longest: number; readonly stuck: readonly number[] }
   | { readonly result: "budget"; readonly steps: number };
 
-/** More beginnings that led nowhere than this take too much memory. */
+/** The maximum number of dead ends to remember, which limits memory. */
 const MOST_DEAD = 300_000;
 
 /**
- * Looks for a sequential order, depth first over how far each session has come (the frontier graph of Gibbons and Korach
- * 1997). A read that can be next is next: that takes nothing from the others. A write is not, while somebody has yet to read
- * the version that it overwrites; so the frontier alone tells what can still be done, and one that led nowhere is
- * not tried again.
- *
- * @param order what must come before what in any case; null: nothing is known.
- * @param maxSteps so many operations are placed, over all attempts.
+ * Searches depth-first for a sequential order. A search state is each session's progress (the frontier graph of Gibbons
+ * and Korach 1997). A legal read is placed at once, because it cannot block other operations. A write waits until all
+ * reads of the version that it overwrites are placed. The frontier thus determines the rest of the search, so a
+ * frontier that was a dead end is not tried again.
+ * @param order known constraints on every order, or null.
+ * @param maxSteps the maximum number of operations to place, over all attempts.
  */
 export function searchOrder(
   history: RegisterHistory,
   order: Order | null,
   maxSteps: number,
 ): SearchOutcome {
-  const course = new Course(history, order);
+  const prefix = new Prefix(history, order);
   const dead = new Set<string>();
   const choices: { readonly options: readonly RegisterOp[]; next: number; from: number }[] = [];
   for (;;) {
-    course.placeReads();
-    if (course.isDone) return { result: "found", order: course.placed };
-    if (course.steps > maxSteps || dead.size > MOST_DEAD)
-      return { result: "budget", steps: course.steps };
-    const isDead = dead.size > 0 && dead.has(course.frontierText());
-    const options = isDead ? [] : course.options();
-    choices.push({ options, next: 0, from: course.placed.length });
+    prefix.placeReads();
+    if (prefix.isDone) return { result: "found", order: prefix.placed };
+    if (prefix.steps > maxSteps || dead.size > MOST_DEAD)
+      return { result: "budget", steps: prefix.steps };
+    const isDead = dead.size > 0 && dead.has(prefix.frontierText());
+    const options = isDead ? [] : prefix.options();
+    choices.push({ options, next: 0, from: prefix.placed.length });
     for (;;) {
       const choice = choices.at(-1);
-      if (choice === undefined) return { result: "none", ...course.deepest };
-      course.goBackTo(choice.from);
+      if (choice === undefined) return { result: "none", ...prefix.deepest };
+      prefix.goBackTo(choice.from);
       const option = choice.options[choice.next++];
       if (option !== undefined) {
-        course.place(option);
+        prefix.place(option);
         break;
       }
-      dead.add(course.frontierText());
+      dead.add(prefix.frontierText());
       choices.pop();
     }
   }
 }
 
-/** A beginning of an order, that can be gone on with and gone back on. */
-class Course {
+/** A prefix of an order, which the search extends and backtracks. */
+class Prefix {
   readonly placed: number[] = [];
   steps = 0;
   deepest: { longest: number; stuck: readonly number[] } = { longest: -1, stuck: [] };
@@ -64,10 +63,10 @@ class Course {
   readonly #order: Order | null;
   /** How many operations of each session are placed. */
   readonly #frontier: Int32Array;
-  /** By key: who wrote what it holds, and how many have yet to read that. */
+  /** By key: the current version, and the number of its reads that are not placed yet. */
   readonly #current: Int32Array;
   readonly #waiting: Int32Array;
-  /** By version: how many read it. */
+  /** By version: the number of its reads. */
   readonly #readers: Int32Array;
   /** What each placed write overwrote. */
   readonly #overwritten: Int32Array;
@@ -108,7 +107,7 @@ class Course {
     }
   }
 
-  /** Writes that can be next, those that returned first before others. */
+  /** The writes that can be placed next, in completion order. */
   options(): readonly RegisterOp[] {
     const options: RegisterOp[] = [];
     for (let session = 0; session < this.#frontier.length; session++) {

@@ -15,7 +15,7 @@ import { explainCycle } from "./explain.ts";
 import { saturate } from "./saturate.ts";
 import { type SearchOutcome, searchOrder } from "./search.ts";
 
-/** Operations times sessions: beyond this, clocks take more than 200 MB. */
+/** The limit on operations times sessions, which keeps the vector clocks below 200 MB. */
 const MOST_CLOCKS = 25_000_000;
 
 export interface SequentialOptions {
@@ -24,22 +24,22 @@ export interface SequentialOptions {
 }
 
 /**
- * Sequential consistency (Lamport 1979): all operations can be put into one order in which each session's stand as it did
- * them, and each read returns what was written last to its key. To decide it is NP-complete (Gibbons and Korach 1997). Most
- * histories that have such an order show one at the first attempt. Of others it is inferred what must hold of every
- * order: a cycle is the proof that there is none. What is left is searched. Unknown when that takes too long.
+ * Checks sequential consistency (Lamport 1979): some total order preserves each session's program order, and each read
+ * returns the latest write to its key. The problem is NP-complete (Gibbons and Korach 1997). A short search finds an
+ * order for most valid histories. Otherwise the checker infers constraints on every order, where a cycle is a
+ * counterexample, and then runs a full search. The result is unknown if that search exceeds its budget.
  */
 export function sequential(history: RegisterHistory, options: SequentialOptions = {}): ModelResult {
   const thinAir = thinAirFindings(history);
   if (thinAir.length > 0) return judgedBy("sequential", thinAir);
   const { ops, sessions } = history;
   const maxSteps = options.maxSteps ?? Math.max(200_000, 20 * ops.length);
-  const lucky = searchOrder(
+  const quick = searchOrder(
     history,
     null,
     Math.min(maxSteps, Math.ceil(1.05 * ops.length) + 1_000),
   );
-  if (lucky.result === "found") return holding("sequential");
+  if (quick.result === "found") return holding("sequential");
   if (ops.length * sessions.length > MOST_CLOCKS)
     return undecided(
       "sequential",
@@ -75,8 +75,8 @@ function deadEnd(
 ): Finding {
   const next = stuck.map((id) => history.ops[id] as RegisterOp);
   return findingOf(history, "nonsequential", next, [
-    `all orders were tried; the longest that can be begun has ${longest} of ${history.ops.length} operations`,
-    "after it none of these can be next:",
+    `all orders were tried; the longest legal prefix has ${longest} of ${history.ops.length} operations`,
+    "none of these operations can follow that prefix:",
     ...next.map((op) => describeOp(history, op)),
   ]);
 }

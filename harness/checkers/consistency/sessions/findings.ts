@@ -3,7 +3,7 @@ import type { Finding } from "../../../core/verdict.ts";
 import { findingOf } from "../register-history/model-result.ts";
 import type { RegisterHistory, RegisterOp } from "../register-history/register-history.ts";
 
-/** A finding about one key, that of the last operation. */
+/** Builds a finding whose key is the key of the last operation. */
 export function sessionFinding(
   history: RegisterHistory,
   anomaly: string,

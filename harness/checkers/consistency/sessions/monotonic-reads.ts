@@ -11,9 +11,9 @@ import { describeOp } from "../register-history/words.ts";
 import { sessionFinding } from "./findings.ts";
 
 /**
- * Monotonic reads (Terry et al. 1994): for each session and key there is an order of versions, the initial one first, in which
- * the session's reads never go back. That is so if and only if it never returns to a version that it has seen
- * replaced: no `a, b, a`, and nothing initial after something written.
+ * Checks monotonic reads (Terry et al. 1994): for each session and key, there is an order of versions, starting with
+ * the initial value, in which the session's reads never go backward. This holds if and only if the session never reads
+ * `a, b, a`, and never reads the initial value after a written one.
  */
 export function monotonicReads(history: RegisterHistory): ModelResult {
   return judgedBy(
@@ -41,14 +41,14 @@ function* returnsToOldVersions(history: RegisterHistory): Iterable<Finding> {
       }
       const isReturn = op.reads !== seen.latest.reads && seen.versions.has(op.reads);
       const isReset = op.reads === INITIAL && seen.latest.reads !== INITIAL;
-      if (isReturn || isReset) yield tell(history, seen, op);
+      if (isReturn || isReset) yield explain(history, seen, op);
       seen.latest = op;
       seen.versions.set(op.reads, op);
     }
   }
 }
 
-function tell(history: RegisterHistory, { latest, versions }: Seen, op: RegisterOp): Finding {
+function explain(history: RegisterHistory, { latest, versions }: Seen, op: RegisterOp): Finding {
   const before = op.reads === INITIAL ? undefined : versions.get(op.reads as number);
   const first = before === undefined ? [] : [before];
   return sessionFinding(

@@ -1,5 +1,6 @@
 import { text } from "../../../core/text.ts";
 import type { Finding } from "../../../core/verdict.ts";
+import { firstIndexWhere } from "../../binary-search.ts";
 import { takeMost } from "../../findings.ts";
 import { judgedBy, type ModelResult, thinAirFindings } from "../register-history/model-result.ts";
 import {
@@ -11,10 +12,10 @@ import { describeOp } from "../register-history/words.ts";
 import { sessionFinding } from "./findings.ts";
 
 /**
- * Monotonic writes, as sessions observe them: who has read a write does not afterwards read, in any key, what was there before
- * an earlier write of the same writer. Certainly before are the initial value and still earlier writes of that writer.
- * (Terry et al. 1994 speak of servers, which clients do not see; this is Jepsen's wording: if a process does w1, then w2,
- * all processes observe w1 before w2.) A reader that goes back by itself breaks it too.
+ * Checks monotonic writes in Jepsen's sense: if a process writes w1 and then w2, all processes observe w1 before w2.
+ * (Terry et al. 1994 define it on servers, which clients cannot see.) After a session reads w2, it must not read a
+ * version older than w1. The initial value and the same writer's earlier writes are known to be older. A session that
+ * goes back to an older write of the same writer also violates the model.
  */
 export function monotonicWrites(history: RegisterHistory): ModelResult {
   return judgedBy(
@@ -39,7 +40,7 @@ function* writesOutOfOrder(history: RegisterHistory): Iterable<Finding> {
         const skipped = writes.firstAfter(session, op.key, written?.id ?? INITIAL);
         if (skipped === null || skipped.id > latest.write.id) continue;
         if (written === null && skipped === latest.write) continue;
-        yield tell(history, written, skipped, latest, op);
+        yield explain(history, written, skipped, latest, op);
         break;
       }
       if (written === null) continue;
@@ -50,7 +51,7 @@ function* writesOutOfOrder(history: RegisterHistory): Iterable<Finding> {
   }
 }
 
-function tell(
+function explain(
   history: RegisterHistory,
   older: RegisterOp | null,
   skipped: RegisterOp,
@@ -74,7 +75,7 @@ function tell(
 /** The writes of each session to each key, in order. Ids grow along a session. */
 class WritesBySession {
   readonly #keyCount: number;
-  /** At session times the number of keys plus key. */
+  /** Indexed by `session * keyCount + key`. */
   readonly #writes: RegisterOp[][];
 
   constructor({ keys, ops, sessions }: RegisterHistory) {
@@ -86,14 +87,7 @@ class WritesBySession {
   /** The first write of a session to a key that came after operation `id`. */
   firstAfter(session: number, key: number, id: number): RegisterOp | null {
     const list = this.#listOf(session, key);
-    let low = 0;
-    let high = list.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if ((list[middle] as RegisterOp).id <= id) low = middle + 1;
-      else high = middle;
-    }
-    return list[low] ?? null;
+    return list[firstIndexWhere(0, list.length, (at) => (list[at] as RegisterOp).id > id)] ?? null;
   }
 
   #listOf(session: number, key: number): RegisterOp[] {

@@ -11,9 +11,9 @@ import { describeOp } from "../register-history/words.ts";
 import { sessionFinding } from "./findings.ts";
 
 /**
- * Read your writes (Terry et al. 1994): a session never reads what was in a key before its own latest write to it. Certainly
- * before are the initial value and the session's own older writes; of a value that another session wrote, the order is not
- * known, and it counts as undetermined.
+ * Checks read your writes (Terry et al. 1994): a session never reads a version older than its own latest write to the
+ * key. The initial value and the session's earlier writes are known to be older. A value from another session has no
+ * known order, so such a read counts as undetermined.
  */
 export function readYourWrites(history: RegisterHistory): ModelResult {
   const found = thinAirFindings(history).concat(takeMost(staleReads(history)));
@@ -32,7 +32,7 @@ function* staleReads(history: RegisterHistory): Iterable<Finding> {
       [
         ...seen.map((older) => describeOp(history, older)),
         describeOp(history, lastOwn),
-        text`after that, ${describeOp(history, op)}: its own write is not there`,
+        text`after that, ${describeOp(history, op)}: it missed its own write`,
       ],
     );
   }

@@ -12,14 +12,13 @@ import { describeOp } from "../register-history/words.ts";
 import { sessionFinding } from "./findings.ts";
 import { type FirstReaders, firstReadersOf } from "./first-readers.ts";
 
-/** No operation. */
 const NONE = -1;
 
 /**
- * Writes follow reads, as sessions observe them: a write w2 depends on each w1 that its session had read before. Who has read
- * w2 does not afterwards read, in the key of w1, what was there before w1; and if both are in one key, not w1 itself.
- * Certainly before w1 are the initial value and what w1 depends on in that key. Dependencies are direct ones: what
- * follows over several sessions is for causal consistency.
+ * Checks writes follow reads, as observed by sessions. A write w2 depends on each write w1 that its session read
+ * earlier. After a session reads w2, it must not read a version older than w1, nor w1 itself if both have the same key.
+ * The initial value and w1's dependencies in that key are known to be older than w1. Only direct dependencies count:
+ * causal consistency covers transitive ones.
  */
 export function writesFollowReads(history: RegisterHistory): ModelResult {
   const found = takeMost(brokenDependencies(history, columnsOf(history)));
@@ -35,24 +34,24 @@ function* brokenDependencies(history: RegisterHistory, columns: Columns): Iterab
       const writer = columns.reads[id] as number;
       if (writer < INITIAL) continue;
       const newer = writer === INITIAL ? known.someVersionOf(id) : known.newerThan(id);
-      if (newer !== NONE) yield tell(history, readers, newer, id);
+      if (newer !== NONE) yield explain(history, readers, newer, id);
       if (writer >= 0) known.observe(writer);
     }
   }
 }
 
-/** What one session knows to be there. */
+/** The versions that one session has observed, directly or as dependencies. */
 class Known {
   readonly #history: RegisterHistory;
   readonly #columns: Columns;
   readonly #readers: FirstReaders;
   /** The latest version by each session in each key, or NONE. */
   readonly #latest: Int32Array;
-  /** The one before, for sessions that read what they wrote only later. */
+  /** The version before the latest, needed when a session reads a value that it writes only later. */
   readonly #secondLatest: Int32Array;
-  /** Some version of each key that something seen depends on, or NONE. */
+  /** For each key, a version that an observed write depends on, or NONE. */
   readonly #dependedOn: Int32Array;
-  /** How much of each session stands before the latest write of it that was seen. */
+  /** For each session, the number of its operations up to its latest observed write. */
   readonly #upTo: Int32Array;
 
   constructor(history: RegisterHistory, columns: Columns, readers: FirstReaders) {
@@ -77,7 +76,7 @@ class Known {
     return this.#dependedOn[this.#columns.key[read] as number] as number;
   }
 
-  /** A version that is there and depends on the one that was read, or NONE. */
+  /** Returns an observed version that depends on the version that was read, or NONE. */
   newerThan(read: number): number {
     const { key, reads, session } = this.#columns;
     const { readers, start } = this.#readers;
@@ -124,8 +123,8 @@ class Known {
   }
 }
 
-/** @param version what the session of the read `id` must have known by then. */
-function tell(
+/** @param version the version that the session must have observed before the read `id`. */
+function explain(
   history: RegisterHistory,
   readers: FirstReaders,
   version: number,
@@ -142,12 +141,12 @@ function tell(
     [...steps, op],
     [
       ...steps.map((each) => describeOp(history, each)),
-      text`then ${describeOp(history, op)}: what it saw first depends on a newer version`,
+      text`then ${describeOp(history, op)}: the write that it saw earlier depends on a newer version`,
     ],
   );
 }
 
-/** The value read, and the read from which it follows that the version came later. */
+/** Returns the write that was read, and the read that shows `version` to be newer. */
 function readOfReplaced(
   history: RegisterHistory,
   readers: FirstReaders,
@@ -159,7 +158,7 @@ function readOfReplaced(
   return reader === null ? [reads] : [reads, reader];
 }
 
-/** By which read the session knows of a version: of itself, or of a write that depends on it. */
+/** Returns the operations through which the session observed `version`, directly or through a dependent write. */
 function howSeen(
   history: RegisterHistory,
   readers: FirstReaders,

@@ -7,20 +7,20 @@ import { measureStaleness, msText, type Staleness } from "./staleness.ts";
 
 export const STALENESS: NamedChecker = {
   name: "staleness",
-  summary: "by how many versions and milliseconds reads of registers were behind, at the least",
+  summary: "lower bounds on how stale register reads were, in versions and milliseconds",
   uses: ["initial"],
   onlyMeasures: () => true,
   create: ({ initial }) => staleness({ initial }),
 };
 
 export interface StalenessOptions {
-  /** What every key holds at first. */
+  /** The initial value of every key. */
   readonly initial: Json;
-  /** Beside the judges of a run: that nothing can be measured is no doubt about the run. Default: false. */
+  /** If true, a history that cannot be measured is valid instead of unknown. Default: false. */
   readonly isRemark?: boolean;
 }
 
-/** Figures on how stale reads were ({@link measureStaleness}). They accuse nobody: what is too stale is for models to say. */
+/** Reports how stale reads were ({@link measureStaleness}). Only the consistency models report violations. */
 export function staleness({ initial, isRemark = false }: StalenessOptions): Checker {
   return {
     name: "staleness",
@@ -29,8 +29,8 @@ export function staleness({ initial, isRemark = false }: StalenessOptions): Chec
       if (isAmbiguous(registers))
         return { valid: isRemark || "unknown", reason: `Not measured: ${registers.ambiguous}` };
       const { worst, ...figures } = measureStaleness(registers);
-      const proofs = worst.map(({ message, ops }) => ({ message, ops }));
-      return { valid: true, reason: sentence(figures), details: { ...figures, worst: proofs } };
+      const examples = worst.map(({ message, ops }) => ({ message, ops }));
+      return { valid: true, reason: sentence(figures), details: { ...figures, worst: examples } };
     },
   };
 }
@@ -38,6 +38,6 @@ export function staleness({ initial, isRemark = false }: StalenessOptions): Chec
 function sentence({ ms, reads, stale, versions }: Omit<Staleness, "worst">): string {
   if (reads === 0) return "No read to measure.";
   if (stale === 0) return `None of ${reads} reads is known to be stale.`;
-  const late = `at most ${versions?.max} versions (95 %: ${versions?.p95}) and ${msText(ms?.max)} ms (95 %: ${msText(ms?.p95)}) late`;
-  return `${stale} of ${reads} reads were certainly stale, ${late}.`;
+  const late = `by up to ${versions?.max} versions (p95: ${versions?.p95}) and ${msText(ms?.max)} ms (p95: ${msText(ms?.p95)})`;
+  return `${stale} of ${reads} reads were definitely stale, ${late}.`;
 }

@@ -8,7 +8,7 @@ const SHARES = [
   ["max", 1],
 ] as const;
 
-/** Smallest, median, 95th and 99th percentile and largest (nearest rank), or null of no values. */
+/** Returns the minimum, median, p95, p99 and maximum (nearest rank), or null if there are no values. */
 export function quantiles(values: readonly number[]): JsonObject | null {
   if (values.length === 0) return null;
   const sorted = Float64Array.from(values).sort();

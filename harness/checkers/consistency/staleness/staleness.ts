@@ -2,6 +2,7 @@ import { NS_PER_MS } from "../../../core/ids.ts";
 import type { Json, JsonObject } from "../../../core/json.ts";
 import { text } from "../../../core/text.ts";
 import type { Finding } from "../../../core/verdict.ts";
+import { countBelow } from "../../binary-search.ts";
 import { findingOf } from "../register-history/model-result.ts";
 import {
   INITIAL,
@@ -11,36 +12,35 @@ import {
 } from "../register-history/register-history.ts";
 import { describeOp } from "../register-history/words.ts";
 import { type KeyWrites, writesByKey, writtenBy } from "../regular/key-writes.ts";
-import { countBelow } from "./ascending.ts";
 import { quantiles } from "./quantiles.ts";
 
-/** How old what one read returned was, at the least. */
+/** Lower bounds on the staleness of one read. */
 export interface ReadStaleness {
   readonly read: RegisterOp;
-  /** Versions that lie between it and the newest one in every order that keeps real time. */
+  /** The number of newer versions that precede the read in every real-time order. */
   readonly versions: number;
-  /** From the return of the first write that certainly overwrote it to the call of the read. 0: not known to be stale. */
+  /** The time from the completion of the first overwrite to the read's invocation. 0 if not known to be stale. */
   readonly ms: number;
-  /** That first write. */
+  /** That first overwrite. */
   readonly overwrittenBy: RegisterOp | null;
 }
 
 export interface Staleness {
-  /** Reads that were measured: all but those out of thin air. */
+  /** The number of reads measured, which excludes thin-air reads. */
   readonly reads: number;
   readonly stale: number;
-  /** Of all reads: {@link ReadStaleness.versions} and {@link ReadStaleness.ms}. Null without reads. */
+  /** Quantiles of {@link ReadStaleness.versions} and {@link ReadStaleness.ms}. Null if there are no reads. */
   readonly versions: JsonObject | null;
   readonly ms: JsonObject | null;
-  /** The stalest read by versions and the stalest by time, with their proofs. */
+  /** The stalest read by versions and the stalest by time, with explanations. */
   readonly worst: readonly Finding[];
 }
 
 /**
- * How stale reads were, as lower bounds from real time alone: a write certainly overwrote the version v if it was called
- * after the write of v had returned, and certainly did so before a read if it returned before the read was called.
- * Versions: how many such writes there are, the k - 1 of k-atomicity (Aiyer, Alvisi, Bazzi 2005; Golab, Li, Shah 2011).
- * Milliseconds: how long before the read the first of them had returned, the delta of delta-atomicity (the same 2011 paper).
+ * Computes lower bounds on staleness from real time alone. A write definitely overwrote version v before a read if it
+ * was invoked after v's write completed, and completed before the read was invoked.
+ * `versions` counts such writes: the k - 1 of k-atomicity (Aiyer, Alvisi, Bazzi 2005; Golab, Li, Shah 2011).
+ * `ms` is the time from the first such completion to the read: the delta of delta-atomicity (Golab et al. 2011).
  */
 export function measureStaleness(history: RegisterHistory): Staleness {
   const measured = stalenessOfReads(history);
@@ -53,7 +53,7 @@ export function measureStaleness(history: RegisterHistory): Staleness {
     stale: measured.filter(({ versions }) => versions > 0).length,
     versions: quantiles(measured.map(({ versions }) => versions)),
     ms: quantiles(measured.map(({ ms }) => ms)),
-    worst: [...new Set(worst)].map((one) => proofOf(history, one)),
+    worst: [...new Set(worst)].map((one) => explain(history, one)),
   };
 }
 
@@ -67,7 +67,7 @@ export function stalenessOfReads(history: RegisterHistory): readonly ReadStalene
   );
 }
 
-/** In the order of the calls of the reads, over a growing tree of the calls of writes that have returned. */
+/** Processes reads in invocation order, and keeps the invocations of completed writes in a Fenwick tree. */
 function measureKey(
   history: RegisterHistory,
   writes: KeyWrites,
@@ -90,7 +90,7 @@ function measureKey(
   });
 }
 
-/** At each place, of the writes from there on the one that returned first. */
+/** Element n is the write that completed first among `writes[n..]`. */
 function suffixFirst(writes: readonly RegisterOp[]): readonly RegisterOp[] {
   const first = [...writes];
   for (let at = writes.length - 2; at >= 0; at--) {
@@ -100,7 +100,7 @@ function suffixFirst(writes: readonly RegisterOp[]): readonly RegisterOp[] {
   return first;
 }
 
-/** Counts of places, with sums over all places below one (Fenwick 1994). */
+/** A Fenwick tree (Fenwick 1994): counts by position, with prefix sums. */
 class CountTree {
   readonly #sums: Int32Array;
 
@@ -129,7 +129,7 @@ function stalest(
   return worst;
 }
 
-function proofOf(
+function explain(
   history: RegisterHistory,
   { read, versions, ms, overwrittenBy }: ReadStaleness,
 ): Finding {
@@ -138,12 +138,12 @@ function proofOf(
   const steps = [
     ...(writer === undefined ? [] : [describeOp(history, writer)]),
     ...(overwrittenBy === null ? [] : [text`then ${describeOp(history, overwrittenBy)}`]),
-    text`then ${describeOp(history, read)}: at least ${versions} versions and ${msText(ms)} ms too late`,
+    text`then ${describeOp(history, read)}: stale by at least ${versions} versions and ${msText(ms)} ms`,
   ];
   return findingOf(history, "stale-read", involved, steps);
 }
 
-/** Whole milliseconds, and below ten two digits: what is said to people. The figures themselves are not rounded. */
+/** Formats milliseconds for display: as an integer, or with two significant digits below 10. */
 export function msText(ms: Json | undefined): string {
   const value = Number(ms);
   return String(value < 10 ? Number(value.toPrecision(2)) : Math.round(value));

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import type { Op } from "../../../core/op.ts";
 
-/** One thing that happens: process `process` begins what `f` says, or ends what it began. */
+/** One event: `process` invokes `f`, or completes its pending operation. */
 interface Step {
   readonly process: number;
   readonly f: "read" | "write" | "cas";
@@ -10,7 +10,7 @@ interface Step {
   readonly end: "ok" | "ok" | "fail" | "info" | "found" | "found-silently";
 }
 
-/** What may happen to two registers. */
+/** Random events on two registers. */
 export const steps = fc.array(
   fc.record<Step>({
     process: fc.integer({ min: 0, max: 2 }),
@@ -22,7 +22,7 @@ export const steps = fc.array(
   { maxLength: 24, size: "max" },
 );
 
-/** A history of two registers, each value written once, whose answers are mostly made up. */
+/** Builds a history of two registers in which each value is written once and the results are mostly arbitrary. */
 export function carryOut(all: readonly Step[]): readonly Op[] {
   const ops: Op[] = [];
   const open = new Map<number, Op>();

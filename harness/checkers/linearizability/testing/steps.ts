@@ -7,10 +7,10 @@ import type { LinearizableModelName } from "../models.ts";
 
 type Ending = Pick<Op, "type"> & Partial<Op>;
 
-/** The name of the operation, its invoked value, and how it ended. */
+/** An operation's name, its invoked value and its completion. */
 export type Step = readonly [f: string, value: Json, ending: Ending];
 
-/** What is said about a history, whether it is legal, and its steps. */
+/** A test case: its description, whether the history is valid, and its steps. */
 export type Case = readonly [about: string, valid: boolean, steps: readonly Step[]];
 
 export const ok = (value: Json): Ending => ({ type: "ok", value });
@@ -19,7 +19,7 @@ export const fail = (error: Json, more: Partial<Op> = {}): Ending => {
 };
 export const info: Ending = { type: "info", error: "timeout" };
 
-/** Judges operations that were done one after the other, each by a process of its own. */
+/** Checks operations that ran one after another, each in its own process. */
 export function judgeSteps(
   model: LinearizableModelName,
   steps: readonly Step[],

@@ -1,8 +1,7 @@
 import { INITIAL, type RegisterHistory } from "../register-history.ts";
 
 /**
- * Whether some order of these operations keeps what must come before what, and explains the reads of `readers`: each sees
- * the latest write to its key. Tries all.
+ * Brute force: whether some order respects `mustPrecede` and lets each of `readers` see the latest write to its key.
  */
 export function hasLegalOrder(
   history: RegisterHistory,
