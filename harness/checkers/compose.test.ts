@@ -11,7 +11,7 @@ const saying = (name: string, result: CheckerResult): Checker => ({
   check: async () => result,
 });
 
-test("results stand under the names of their checkers, and the worst of them is the verdict", async () => {
+test("results are keyed by checker name, and the worst result is the verdict", async () => {
   const fine = saying("stats", { valid: true });
   const doubtful = saying("nemesis", { valid: "unknown", reason: "no fault" });
   const bad = saying("linearizable", { valid: false, reason: "stale read" });
@@ -26,7 +26,7 @@ test("results stand under the names of their checkers, and the worst of them is 
   expect(overall(await composeCheckers([fine], HISTORY, BUDGET))).toBe(true);
 });
 
-test("a checker that crashes is unknown with its error inside, and costs the others nothing", async () => {
+test("a checker that crashes is unknown, with its error, and does not affect the others", async () => {
   const crashing: Checker = {
     name: "cycles",
     check: () => {
@@ -54,7 +54,7 @@ test("a checker that crashes is unknown with its error inside, and costs the oth
   });
 });
 
-test("they get the history and the budget, one after another", async () => {
+test("checkers run one at a time and receive the history and the budget", async () => {
   const seen: unknown[] = [];
   const slow = (name: string): Checker => ({
     name,
@@ -69,9 +69,9 @@ test("they get the history and the budget, one after another", async () => {
   expect(seen).toEqual([["a", HISTORY, BUDGET], "a", ["b", HISTORY, BUDGET], "b"]);
 });
 
-test("two checkers of one name would hide each other", async () => {
+test("rejects two checkers with the same name", async () => {
   const same = saying("stats", { valid: true });
   await expect(composeCheckers([same, same], HISTORY, BUDGET)).rejects.toThrow(
-    "two checkers are called stats",
+    "two checkers are named stats",
   );
 });

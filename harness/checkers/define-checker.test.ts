@@ -20,7 +20,7 @@ const alternating = defineChecker({
   },
 });
 
-test("tutorial: a checker says what must not be, and which operations show it", async () => {
+test("tutorial: a checker lists violations and the operations that show them", async () => {
   const good = new History([...hit(0, 0, 0), ...hit(1, 10, 2)]);
   expect(await alternating.check(good)).toEqual({ valid: true });
   const bad = new History([...hit(0, 0, 0), ...hit(1, 10, 2), ...hit(1, 20, 4), ...hit(1, 30, 6)]);

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { explained } from "./explained.ts";
 
-test("findings say what they mean, in the words of their checker first", () => {
+test("adds meanings to findings, preferring the checker's own", () => {
   const checker = { anomalies: { burnt: "It is black." } };
   const given = [
     { anomaly: "burnt" },
@@ -13,7 +13,7 @@ test("findings say what they mean, in the words of their checker first", () => {
   expect(findings.map(({ meaning }) => meaning)).toEqual([
     "It is black.",
     "It is quite black.",
-    expect.stringContaining("replaced before the read began"),
+    expect.stringContaining("overwritten before the read was invoked"),
     undefined,
   ]);
 });

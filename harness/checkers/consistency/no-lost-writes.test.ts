@@ -38,7 +38,7 @@ test("tutorial: a write that was acknowledged may be overwritten by a later one,
   expect(anomalies[0]?.message.split("\n")).toEqual([
     "session 0 wrote 1 to x (line 1), which returned (line 2)",
     "then session 1 wrote 2 to x (line 3), which was acknowledged (line 4)",
-    expect.stringContaining("of the 2 reads after everything had settled none returned that"),
+    expect.stringContaining("none of the 2 reads after the system had settled returned that"),
   ]);
 });
 
@@ -48,7 +48,7 @@ test("the first write may not vanish either", () => {
   );
 });
 
-test("which of two concurrent writes wins is nobody's loss; one that is not acknowledged may win, or be lost", () => {
+test("either of two concurrent writes may win, and an unacknowledged write may win or be lost", () => {
   const [a, b] = [write(1), write(2)];
   const both = [turn(0, a), turn(1, b), turn(0, a), turn(1, b)];
   for (const winner of [1, 2])
@@ -58,7 +58,7 @@ test("which of two concurrent writes wins is nobody's loss; one that is not ackn
     expect(check(...open, ...whole(0, read(winner)), ...whole(1, read(winner))).holds).toBe(true);
 });
 
-test("a replica that lags behind has lost nothing; where one client saw it alone, nobody knows", () => {
+test("a lagging replica is not a lost write, and one client's reads are inconclusive", () => {
   const writes = [...whole(0, write(1)), ...whole(1, write(2))];
   expect(check(...writes, ...whole(0, read(1)), ...whole(1, read(2))).holds).toBe(true);
   expect(check(...writes, ...whole(0, read(1))).holds).toBe("unknown");
@@ -66,7 +66,7 @@ test("a replica that lags behind has lost nothing; where one client saw it alone
   expect(check(...writes).holds).toBe("unknown");
 });
 
-/** By trying all orders: whether no settled read can see the last of all writes that happened. */
+/** Brute force: whether no settled read can return the last write in any order. */
 function isLost({ ops, keys, sessions }: RegisterHistory): boolean {
   return keys.some((_, key) => {
     const writes = ops.filter((op) => op.writes && op.key === key);

@@ -21,7 +21,7 @@ const op = (f: string, atMs: number, endMs: number, type: "ok" | "fail" | "info"
 const check = (happenings: readonly Happening[], options?: { requireRecovery: boolean }) =>
   availability(options).check(historyOf(happenings), BUDGET);
 
-test("tells what was served, the longest outage, and how soon after the heal it was over", async () => {
+test("reports the success rate, the longest outage and the recovery time", async () => {
   const result = await check([
     op("write", 0, 10),
     installed("partition", 500),
@@ -63,17 +63,17 @@ describe("the longest outage", () => {
     return [longestOutageFromMs, longestOutageMs];
   };
 
-  test("begins with the last success when somebody was waiting then", async () => {
+  test("starts at the last success if a request was pending then", async () => {
     expect(await outage([op("read", 0, 900), op("read", 50, 100), op("read", 950, 960)])).toEqual([
       100, 800,
     ]);
   });
 
-  test("begins with the first question when nobody was waiting", async () => {
+  test("starts at the next request if none was pending", async () => {
     expect(await outage([op("read", 0, 10), op("read", 500, 700)])).toEqual([500, 200]);
   });
 
-  test("goes on over failures, and to the end of the record", async () => {
+  test("continues through failures, and to the end of the history", async () => {
     const failures = [100, 300, 500, 700].map((atMs) => op("read", atMs, atMs + 50, "fail"));
     expect(await outage([op("read", 0, 10), ...failures])).toEqual([100, 650]);
     expect(await outage([op("read", 0, 10), ...failures, op("read", 800, 820)])).toEqual([
@@ -81,7 +81,7 @@ describe("the longest outage", () => {
     ]);
   });
 
-  test("ends when nobody asks for more than a second", async () => {
+  test("ends when clients send no request for more than a second", async () => {
     expect(
       await outage([op("read", 0, 10), op("read", 100, 200, "fail"), op("read", 9_000, 9_010)]),
     ).toEqual([100, 100]);
@@ -91,7 +91,7 @@ describe("the longest outage", () => {
     expect(await outage([op("read", 0, 10), op("read", 100, 8_000, "info")])).toEqual([100, 7_900]);
   });
 
-  test("before the first fault is none: the system was coming up", async () => {
+  test("excludes startup time before the first fault", async () => {
     const happenings = [
       op("read", 0, 3_000),
       installed("kill", 4_000),
@@ -126,7 +126,7 @@ describe("recovery", () => {
     expect(await figures([...three, ...round(3_000, 60)])).toMatchObject({ recoveryMedianMs: 50 });
   });
 
-  test("a heal that leaves another fault in place is not measured", async () => {
+  test("a heal that leaves another fault active is not measured", async () => {
     const overlapping = [
       installed("kill", 0),
       installed("partition", 10),
@@ -137,7 +137,7 @@ describe("recovery", () => {
     expect(await figures(overlapping)).toMatchObject({ recoveryMaxMs: 30, healsMeasured: 1 });
   });
 
-  test("a cure that had nothing to cure is no heal", async () => {
+  test("ignores a heal when no fault was active", async () => {
     expect(
       await figures([...round(0, 20), healed("kill", 900), op("write", 901, 950)]),
     ).toMatchObject({ recoveryMaxMs: 20, healsMeasured: 1 });
@@ -156,7 +156,7 @@ describe("recovery", () => {
   });
 });
 
-describe("a system that never came back", () => {
+describe("a system that never recovered", () => {
   const dead = [
     op("write", 0, 10),
     installed("kill", 100),
@@ -181,7 +181,7 @@ describe("a system that never came back", () => {
     });
   });
 
-  test("is no reason for doubt where too many nodes are damaged for good", async () => {
+  test("is valid if too many nodes are permanently corrupted", async () => {
     const { ops } = historyOf(dead);
     const note = noteOp({ note: "liveness-not-owed", damaged: ["n1", "n2"] });
     const history = new History([...ops, { index: ops.length, time: 1e9, ...note }]);
@@ -191,7 +191,7 @@ describe("a system that never came back", () => {
     });
   });
 
-  test("is not one that came back late, or was not asked, or was healed again", async () => {
+  test("excludes a system that recovered late, got no requests, or was healed again", async () => {
     const required = { requireRecovery: true };
     expect(await check([...dead, op("read", 700, 710)], required)).toMatchObject({ valid: true });
     expect(await check(dead.slice(0, 3), required)).toMatchObject({ valid: true });
@@ -200,7 +200,7 @@ describe("a system that never came back", () => {
   });
 });
 
-test("a history of years is told in a bounded number of intervals", async () => {
+test("a history of years is reported in a bounded number of intervals", async () => {
   const { details } = await check([op("read", 0, 1), op("read", 9e10, 9e10 + 1)]);
   const served = details?.served as {
     readonly ok: readonly number[];

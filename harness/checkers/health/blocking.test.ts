@@ -9,7 +9,7 @@ import { blocking } from "./blocking.ts";
 const KILLED = fault("kill", "installed", ["n2"], 900);
 const BACK = fault("kill", "healed", ["n2"], 3_000);
 
-test("tutorial: two keys could not be had for 2.1 s, since n2 was killed before it told its decision", async () => {
+test("tutorial: two keys are blocked for 2.1 s because n2 was killed before it sent its decision", async () => {
   const notes = [
     ...wait("n1", "n2.1.7", { atMs: 1_080, forMs: 80, keys: ["3", "7"] }),
     ended("n1", "n2.1.7", 3_100),
@@ -32,7 +32,7 @@ test("tutorial: two keys could not be had for 2.1 s, since n2 was killed before 
   });
 });
 
-test("a restart of the node that waits does not end the wait, nor begin it anew", async () => {
+test("a restart of the waiting node neither ends nor restarts the wait", async () => {
   const notes = [
     ...wait("n1", "n2.1.7", { atMs: 1_080, forMs: 80, keys: ["3"] }),
     ...wait("n1", "n2.1.7", { atMs: 2_000, forMs: 0, keys: ["3"], isRecovered: true }),
@@ -41,7 +41,7 @@ test("a restart of the node that waits does not end the wait, nor begin it anew"
   expect(await figures(notes, [])).toMatchObject({ transactions: 1, longestMs: 2_000 });
 });
 
-test("one that nobody had noted before its node went down counts from there", async () => {
+test("a wait that was not recorded before its node went down counts from that time", async () => {
   const notes = [
     ...wait("n1", "n2.1.7", { atMs: 2_000, forMs: 0, keys: ["3"], isRecovered: true }),
     ended("n1", "n2.1.7", 3_000),
@@ -53,7 +53,7 @@ test("one that nobody had noted before its node went down counts from there", as
   expect(await figures(notes, downs)).toMatchObject({ longest: [{ fromMs: 1_200, forMs: 1_800 }] });
 });
 
-test("what waits at the end is told so, and waits of one key at the same time count once", async () => {
+test("marks waits that are open at the end, and counts overlapping waits on a key once", async () => {
   const notes = [
     ...wait("n1", "n2.1.7", { atMs: 1_000, forMs: 0, keys: ["3"] }),
     ...wait("n1", "n3.1.1", { atMs: 2_000, forMs: 0, keys: ["3"] }),
@@ -67,7 +67,7 @@ test("what waits at the end is told so, and waits of one key at the same time co
   });
 });
 
-test("where nothing waited there is nothing to tell", async () => {
+test("reports nothing if no transaction waited", async () => {
   const { details } = await blocking().check(new History([]), { timeoutMs: 1, memoryMb: 1 });
   expect(blockingIn(details)).toBeNull();
 });

@@ -20,12 +20,12 @@ test("tutorial: a property that did not hold makes the run invalid, under its na
   });
 });
 
-test("nothing noted, nothing wrong", async () => {
+test("is valid if no violation was recorded", async () => {
   const result = await invariants().check(historyOf({ note: "interrupted" }), BUDGET);
   expect(result).toEqual({ valid: true });
 });
 
-test("a majority that was whole and did not serve is a violation of availability", async () => {
+test("a healthy majority that made no progress violates availability", async () => {
   const waitingFor = "no node of the core n1 n2 leads: n1 follower, n2 follower";
   const history = historyOf(
     { note: "liveness", core: ["n1", "n2"] },

@@ -29,7 +29,7 @@ const check = (happenings: readonly Happening[], requested = ["partition"], mini
     ...(minimum === undefined ? {} : { minOkOpsPerFault: minimum }),
   }).check(historyOf(happenings), BUDGET);
 
-test("a fault that was proven, healed, and during which every kind of operation succeeded, is covered", async () => {
+test("a fault is covered if it was verified and healed, and every operation type succeeded during it", async () => {
   expect(await check(GOOD)).toEqual({
     valid: true,
     details: {
@@ -46,7 +46,7 @@ test("a fault that was proven, healed, and during which every kind of operation 
   });
 });
 
-test("kinds of operation that want all nodes may fail while a fault is in place, if they were tried and came back", async () => {
+test("operations that need all nodes may fail during a fault, if they were tried and succeeded later", async () => {
   const others = GOOD.filter((each) => !("f" in each && each.f === "read" && each.atMs > 100));
   const covered = async (reads: readonly Happening[], mayStop: readonly string[]) => {
     const options = { requested: ["partition"], mayStop: (f: string) => mayStop.includes(f) };
@@ -60,11 +60,11 @@ test("kinds of operation that want all nodes may fail while a fault is in place,
   expect(await covered([ok("read", 400)], ["read"])).toBe("unknown");
 });
 
-test("with no fault asked for, there is nothing to cover", async () => {
+test("is valid if no fault was requested", async () => {
   expect(await check([ok("read", 0)], [])).toEqual({ valid: true, details: {} });
 });
 
-test("so is every kind of fault, also one whose harm stays when its nodes are back", async () => {
+test("covers every fault type, including those whose effects outlast a restart", async () => {
   for (const fault of FAULT_NAMES) {
     const renamed = GOOD.map((each) =>
       "nemesis" in each ? { ...each, nemesis: { ...each.nemesis, fault } } : each,
@@ -83,7 +83,7 @@ test("so is every kind of fault, also one whose harm stays when its nodes are ba
   expect((await check(corruption, ["corruption"])).valid).toBe(true);
 });
 
-describe("unknown is a run", () => {
+describe("the result is unknown for a run", () => {
   const reasonOf = async (...args: Parameters<typeof check>) => {
     const { valid, reason } = await check(...args);
     expect(valid).toBe("unknown");
@@ -92,14 +92,14 @@ describe("unknown is a run", () => {
 
   test("whose fault never started", async () => {
     expect(await reasonOf(GOOD, ["partition", "kill"])).toBe(
-      "The fault 'kill' was asked for, but never started.",
+      "The fault 'kill' was requested, but never started.",
     );
   });
 
   test("whose fault was only ever skipped", async () => {
     const skipped = { fault: "kill", outcome: "skipped", description: "no leader" } as const;
     expect(await reasonOf([...GOOD, { atMs: 400, nemesis: skipped }], ["kill"])).toBe(
-      "The fault 'kill' was never seen in place: skipped: no leader.",
+      "The fault 'kill' was never verified to be active: skipped: no leader.",
     );
   });
 
@@ -109,7 +109,7 @@ describe("unknown is a run", () => {
         "nemesis" in each ? { ...each, nemesis: { ...each.nemesis, evidence } } : each,
       );
       expect(await reasonOf(bare)).toBe(
-        "The fault 'partition' was never seen in place: installed: {n1} | {n2 n3}.",
+        "The fault 'partition' was never verified to be active: installed: {n1} | {n2 n3}.",
       );
     }
   });
@@ -117,18 +117,18 @@ describe("unknown is a run", () => {
   test("with a start that failed, though others worked", async () => {
     const failed = { fault: "partition", outcome: "failed", description: "not proven" } as const;
     expect(await reasonOf([...GOOD, { atMs: 400, nemesis: failed }])).toBe(
-      "A start of 'partition' failed (line 15): not proven.",
+      "Injecting 'partition' failed (line 15): not proven.",
     );
   });
 
   test("with a start that ended in an error instead of a record", async () => {
     const late = { atMs: 400, f: "start-partition", nemesisError: "no answer" };
     expect(await reasonOf([...GOOD, late])).toBe(
-      "A start of 'partition' failed (line 15): no answer.",
+      "Injecting 'partition' failed (line 15): no answer.",
     );
     const unheardOf = { atMs: 400, f: "skew", nemesisError: "no answer" };
     expect(await reasonOf([...GOOD, unheardOf])).toBe(
-      "A start of 'skew' failed (line 15): no answer.",
+      "Injecting 'skew' failed (line 15): no answer.",
     );
   });
 
@@ -138,32 +138,32 @@ describe("unknown is a run", () => {
     );
   });
 
-  test("in which nobody saw that the system was done with what it was asked for", async () => {
+  test("in which an admin operation was never seen to complete", async () => {
     const asked = GOOD.filter((each) => each.atMs !== 200).map((each) =>
       "nemesis" in each ? { ...each, nemesis: { ...each.nemesis, fault: "hand-over" } } : each,
     );
     expect(await reasonOf(asked, ["hand-over"])).toMatch(
-      /^The system was never seen to be done with 'hand-over': /,
+      /^The admin operation 'hand-over' was never seen to complete: /,
     );
   });
 
   test("in which one kind of operation never succeeded during the fault", async () => {
     expect(await reasonOf(GOOD.filter((each) => each.atMs !== 130))).toBe(
-      "Only 0 'write' succeeded while 'partition' was in place (1 needed).",
+      "The fault 'partition' was not tested: 0 'write' operations succeeded while it was active (1 needed).",
     );
     expect(await reasonOf(GOOD, ["partition"], 2)).toBe(
-      "Only 1 'write' succeeded while 'partition' was in place (2 needed).",
+      "The fault 'partition' was not tested: 1 'write' operations succeeded while it was active (2 needed).",
     );
   });
 
   test("in which success came only after the heal", async () => {
     const hanging = { atMs: 150, f: "write", endMs: 201 };
     expect(await reasonOf([...GOOD.filter((each) => each.atMs !== 130), hanging])).toMatch(
-      /^Only 0 'write'/,
+      /not tested: 0 'write'/,
     );
   });
 
-  test("in which nobody asked anything until the fault was over", async () => {
+  test("in which no operation was invoked until the fault was healed", async () => {
     expect(await reasonOf(GOOD.filter((each) => "nemesis" in each || each.atMs === 300))).toBe(
       "No operation was invoked before 'partition' was healed.",
     );
@@ -172,15 +172,15 @@ describe("unknown is a run", () => {
   test("all of its gaps are listed", async () => {
     const { details } = await check(GOOD, ["partition", "kill", "pause"], 2);
     expect(details?.gaps).toEqual([
-      "The fault 'kill' was asked for, but never started.",
-      "The fault 'pause' was asked for, but never started.",
-      "Only 1 'write' succeeded while 'partition' was in place (2 needed).",
+      "The fault 'kill' was requested, but never started.",
+      "The fault 'pause' was requested, but never started.",
+      "The fault 'partition' was not tested: 1 'write' operations succeeded while it was active (2 needed).",
     ]);
   });
 });
 
-describe("valid all the same", () => {
-  test("a skipped start beside a proven one: it stands in the details", async () => {
+describe("the result is still valid with", () => {
+  test("a skipped start alongside a verified one, which is listed in the details", async () => {
     const skipped = { fault: "partition", outcome: "skipped", description: "no leader" } as const;
     expect(await check([...GOOD, { atMs: 50, nemesis: skipped }])).toMatchObject({
       valid: true,
@@ -209,7 +209,7 @@ describe("valid all the same", () => {
   });
 });
 
-test("counts: a cure counts once for what it cured, and faults side by side are kept apart", () => {
+test("counts each heal once, and counts concurrent faults separately", () => {
   const history = historyOf([
     installed("kill", 0),
     installed("partition", 10),

@@ -9,23 +9,23 @@ const check = (...notes: readonly HarnessNote[]) => {
   return nodeIncidents().check(new History(ops), { timeoutMs: 1_000, memoryMb: 10 });
 };
 
-test("a run in which a node ended by itself is not passed", async () => {
+test("a run in which a node exited unexpectedly does not pass", async () => {
   const message = "exit code 1\nInvariant broken: log index continuity";
   const result = await check({ note: "incident", node: "n3", kind: "exited", message });
   expect(result).toMatchObject({
     valid: "unknown",
-    reason: "Node n3 ended by itself: exit code 1",
+    reason: "Node n3 exited unexpectedly: exit code 1",
     details: { exited: 1, badOutput: 0 },
   });
 });
 
-test("nor is one in which nobody could read what a node answered", async () => {
+test("a run in which a node's responses could not be read does not pass", async () => {
   const message = "n3 prints no newline after its message\nPrint one.";
   const result = await check({ note: "incident", node: "n3", kind: "unheard", message });
   expect(result).toMatchObject({ valid: "unknown", reason: message.split("\n")[0] });
 });
 
-test("an end that a fault in place brought about is listed as explained, and any other still counts", async () => {
+test("an exit caused by an active fault is listed as explained, and other exits still count", async () => {
   const message = "exit code 137\nlast words";
   const explained: HarnessNote = {
     note: "incident" as const,
@@ -45,12 +45,12 @@ test("an end that a fault in place brought about is listed as explained, and any
   const mystery = { note: "incident", node: "n1", kind: "exited", message: "exit code 1" } as const;
   expect(await check(explained, mystery)).toMatchObject({
     valid: "unknown",
-    reason: "Node n1 ended by itself: exit code 1",
+    reason: "Node n1 exited unexpectedly: exit code 1",
     details: { exited: 1, explained: [{ node: "n2" }] },
   });
 });
 
-test("garbage on an output is counted, and no reason to doubt the operations", async () => {
+test("malformed output is counted but does not affect the result", async () => {
   const result = await check({
     note: "incident",
     node: "n3",
@@ -60,7 +60,7 @@ test("garbage on an output is counted, and no reason to doubt the operations", a
   expect(result).toEqual({ valid: true, details: { exited: 0, badOutput: 1 } });
 });
 
-test("where nothing else can end a node, one that ends by itself is a violation", async () => {
+test("an unexpected exit is a violation if nothing external can stop a node", async () => {
   const exited = {
     note: "incident",
     node: "n2",
@@ -77,7 +77,7 @@ test("where nothing else can end a node, one that ends by itself is a violation"
   expect(await judge(1)).toMatchObject({ valid: true });
 });
 
-test("a failed assertion of a program of ours is a violation, and no other end is", async () => {
+test("a failed assertion in a built-in program is a violation, but other exits are not", async () => {
   const ended = (asserts, lastWords) => {
     const message = `n3 exited with status 1 by itself.\nIts last lines of stderr:\n    ${lastWords}`;
     const op = noteOp({ note: "incident", node: "n3", kind: "exited", message });
@@ -88,7 +88,7 @@ test("a failed assertion of a program of ours is a violation, and no other end i
     .catch(({ stack }) => stack);
   expect(await ended(true, failed)).toMatchObject({
     valid: false,
-    reason: "Node n3 ended by itself: Invariant broken: a gap in the log",
+    reason: "Node n3 exited unexpectedly: Invariant broken: a gap in the log",
   });
   expect((await ended(false, failed)).valid).toBe("unknown");
   expect((await ended(true, "Error: EMFILE: too many open files")).valid).toBe("unknown");

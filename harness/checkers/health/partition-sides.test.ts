@@ -34,7 +34,7 @@ test("n1 is alone and serves nothing, the others go on: consistent, not availabl
   expect(partitionSidesIn(details)).toEqual(details);
 });
 
-test("a node that answers all it is asked while it is alone is available; half of it is neither", async () => {
+test("an isolated node is available if all its requests succeed, and partly available if half do", async () => {
   const cut = [cutAt(1_000), healAt(2_000)];
   const alone = operations(20, "read", "n1", "ok");
   expect(await figures([...cut, ...alone])).toMatchObject({ underPartition: "available" });
@@ -44,7 +44,7 @@ test("a node that answers all it is asked while it is alone is available; half o
   });
 });
 
-test("a few operations prove nothing, and what the cut did not outlast is not counted", async () => {
+test("needs enough operations, and ignores those that outlast the partition", async () => {
   const few = operations(5, "read", "n1", "ok");
   const late: Happening = { atMs: 1_990, f: "write", endMs: 2_500, node: "n1" };
   expect(await figures([cutAt(1_000), ...few, late, healAt(2_000)])).toMatchObject({
@@ -53,7 +53,7 @@ test("a few operations prove nothing, and what the cut did not outlast is not co
   });
 });
 
-test("a cut that parts nobody has no sides", async () => {
+test("a partition that leaves all nodes connected has no sides", async () => {
   const oneLink: Happening = {
     atMs: 1_000,
     nemesis: { fault: "partition", effect: { grudge: { n1: ["n2"], n2: ["n1"] } } },
@@ -80,7 +80,7 @@ function operations(count: number, f: string, node: string, type: "ok" | "fail")
   }));
 }
 
-test("where the delay between nodes is known, so is whether clients waited for it", async () => {
+test("a known network latency shows whether operations waited for other nodes", async () => {
   const took = (readMs: number, writeMs: number): readonly Happening[] => [
     { atMs: 1, f: "read", endMs: 1 + readMs, node: "n1" },
     { atMs: 2, f: "write", endMs: 2 + writeMs, node: "n1" },

@@ -13,7 +13,7 @@ test("tutorial: half of the operations succeeded", async () => {
   expect(await servedShare(0.5).check(history, BUDGET)).toMatchObject({ valid: true });
   expect(await servedShare(1).check(history, BUDGET)).toMatchObject({
     valid: false,
-    reason: "2 of 4 operations succeeded, and all of them were to.",
+    reason: "2 of 4 operations succeeded, but all of them must succeed.",
     findings: [{ ops: [4, 5] }],
   });
   expect(await servedShare(0.6).check(history, BUDGET)).toMatchObject({ valid: false });

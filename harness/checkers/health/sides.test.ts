@@ -3,7 +3,7 @@ import { sidesOf } from "./sides.ts";
 
 const NODES = ["n1", "n2", "n3", "n4", "n5"];
 
-test("two groups that do not hear each other are two sides", () => {
+test("two disconnected groups are two sides", () => {
   const cut = {
     n1: ["n3", "n4", "n5"],
     n2: ["n3", "n4", "n5"],
@@ -17,14 +17,14 @@ test("two groups that do not hear each other are two sides", () => {
   ]);
 });
 
-test("a link that carries one way only joins nobody", () => {
+test("a one-way link does not connect nodes", () => {
   const deaf = { n1: ["n2", "n3", "n4", "n5"] };
   expect(sidesOf(NODES, deaf)).toEqual([["n1"], ["n2", "n3", "n4", "n5"]]);
   const mute = { n2: ["n1"], n3: ["n1"], n4: ["n1"], n5: ["n1"] };
   expect(sidesOf(NODES, mute)).toEqual([["n1"], ["n2", "n3", "n4", "n5"]]);
 });
 
-test("a bridge keeps both halves on one side, and so does no cut at all", () => {
+test("a bridge, or no partition, gives one side", () => {
   const bridge = { n1: ["n4", "n5"], n2: ["n4", "n5"], n4: ["n1", "n2"], n5: ["n1", "n2"] };
   expect(sidesOf(NODES, bridge)).toEqual([NODES]);
   expect(sidesOf(NODES, {})).toEqual([NODES]);

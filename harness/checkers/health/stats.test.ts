@@ -30,11 +30,11 @@ test("a kind of operation that never succeeded makes the run unknown, however we
   ]);
   expect(await stats().check(history, BUDGET)).toMatchObject({
     valid: "unknown",
-    reason: "No operation succeeded of 'cas' (2 invoked).",
+    reason: "No operation of type 'cas' (2 invoked) succeeded.",
   });
 });
 
-test("a kind that the system does not have is no doubt about the others", async () => {
+test("an unsupported operation type does not make the result unknown", async () => {
   const refused = { atMs: 0, f: "cas", endMs: 1, type: "fail", error: ["not-supported", "no cas"] };
   const read = { atMs: 2, f: "read", endMs: 3 };
   const verdictOn = async (happenings) =>
@@ -46,16 +46,17 @@ test("a kind that the system does not have is no doubt about the others", async 
   );
 });
 
-test("it says what those operations ended with, as their client put it", async () => {
+test("reports the most common error of those operations", async () => {
   const failed = (atMs, error) => ({ atMs, f: "cas", endMs: atMs + 1, type: "fail", error });
   const why = ["crash", "no such table: kv"];
   const history = historyOf([failed(0, "timeout"), failed(2, why), failed(4, why)]);
   expect(await stats().check(history, BUDGET)).toMatchObject({
-    reason: "No operation succeeded of 'cas' (3 invoked). Most often it was: no such table: kv",
+    reason:
+      "No operation of type 'cas' (3 invoked) succeeded. The most common error was: no such table: kv",
   });
 });
 
-test("so does a run without operations; nemesis lines are none", async () => {
+test("a run without client operations is unknown", async () => {
   const history = new History([
     { index: 0, time: 0, process: "nemesis", type: "info", f: "kill", value: null },
   ]);

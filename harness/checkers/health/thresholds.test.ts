@@ -16,7 +16,7 @@ function historyOf(...times) {
 
 const verdictOn = (limits, history) => thresholds(limits).check(history);
 
-test("tutorial: a run is invalid when it took longer than it may", async () => {
+test("tutorial: a run is invalid if it exceeds a limit", async () => {
   const history = historyOf([0, 10], [20, 40], [50, 350]);
   expect(await verdictOn({ "latency-p50": 20, "latency-max": 300 }, history)).toMatchObject({
     valid: true,
@@ -24,7 +24,7 @@ test("tutorial: a run is invalid when it took longer than it may", async () => {
   });
   expect(await verdictOn({ "latency-max": 299 }, history)).toMatchObject({
     valid: false,
-    reason: "the slowest operation took 300 ms, and latency-max may be 299 ms.",
+    reason: "the slowest operation took 300 ms, but the limit for latency-max is 299 ms.",
     findings: [{ anomaly: "past-threshold", ops: [4, 5] }],
   });
 });
@@ -34,7 +34,7 @@ test("an outage lasts from one success to the next", async () => {
   expect(await verdictOn({ "longest-outage": 1_511 }, history)).toMatchObject({ valid: true });
   expect(await verdictOn({ "longest-outage": 1_500 }, history)).toMatchObject({
     valid: false,
-    reason: "nothing succeeded for 1.51 s, and longest-outage may be 1.5 s.",
+    reason: "nothing succeeded for 1.51 s, but the limit for longest-outage is 1.5 s.",
   });
 });
 

@@ -41,23 +41,23 @@ describe("counter", () => {
         ["add", most, ok(null)],
         ["add", 2, ok(null)],
       ]),
-    ).rejects.toThrow("line 3: model counter counts to 2^53");
+    ).rejects.toThrow("line 3: model counter only supports values up to 2^53");
     await expect(judgeSteps("counter", [read({ "#exact": "9007199254740993" })])).rejects.toThrow(
-      "line 2: model counter counts to 2^53",
+      "line 2: model counter only supports values up to 2^53",
     );
   });
 
-  it("begins with what is given", async () => {
+  it("starts with the given initial value", async () => {
     expect((await judgeSteps("counter", [read(7)], 7)).valid).toBe(true);
     await expect(judgeSteps("counter", [read(0)], "x")).rejects.toThrow(
-      'Model counter cannot begin with "x"',
+      'Model counter cannot start with "x"',
     );
   });
 
   it.each<readonly [Step, string]>([
-    [["add", "1", ok(null)], "line 1: 'invoke' of add carries \"1\""],
-    [read(0.5), "line 2: 'ok' of read carries 0.5"],
-    [["reset", null, info], "line 1: model counter does not know 'reset'"],
+    [["add", "1", ok(null)], "line 1: 'invoke' of add has the value \"1\""],
+    [read(0.5), "line 2: 'ok' of read has the value 0.5"],
+    [["reset", null, info], "line 1: model counter does not support 'reset'"],
   ])("refuses %j", async (step, message) => {
     await expect(judgeSteps("counter", [step])).rejects.toThrow(message);
   });

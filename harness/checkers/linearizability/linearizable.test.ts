@@ -52,8 +52,8 @@ describe("linearizable", () => {
         anomaly: "nonlinearizable",
         messageParts: expect.any(Array),
         message:
-          'read (line 5) returned "old", but write (line 3) of {"new":true} had finished before read (line 5) began, and nothing wrote "old" after it\n' +
-          'write (line 1) of "old" had finished before write (line 3) of {"new":true} began',
+          'read (line 5) returned "old", but write (line 3), which wrote {"new":true}, completed before read (line 5) was invoked, and no operation wrote "old" after write (line 3)\n' +
+          'write (line 1), which wrote "old", completed before write (line 3), which wrote {"new":true}, was invoked',
         ops: [0, 1, 2, 3, 4, 5],
         placement: { order: [0, 2], stuck: 4 },
       },
@@ -90,15 +90,15 @@ describe("linearizable", () => {
       read(2, "ok", 1),
     ]);
     expect(result.findings?.[0]?.message).toBe(
-      "read (line 3) returned 1, but nobody wrote 1\n" +
-        "write (line 1) would have, but it failed: it certainly did not happen",
+      "read (line 3) returned 1, but no operation wrote 1\n" +
+        "write (line 1) would have written it, but definitely failed",
     );
   });
 
   it("says that a missing key is not 0", async () => {
     const result = await judge([read(1, "invoke"), read(1, "ok", 0)]);
     expect(result.findings?.[0]?.message).toMatch(
-      /nobody wrote 0\na key that was never written must be read as missing .*, not as 0/,
+      /no operation wrote 0\na key that was never written must be read as missing .*, not as 0/,
     );
   });
 
@@ -119,14 +119,14 @@ describe("linearizable", () => {
     expect((await judge(lines)).valid).toBe(valid);
   });
 
-  it("believes a cas that found what was there", async () => {
+  it("uses the value that a failed cas found", async () => {
     const end = { error: "precondition-failed", observed: 1 };
     const lines = [cas(1, "invoke", [5, 6]), cas(1, "fail", [5, 6], end)];
     expect((await judge(lines, 1)).valid).toBe(true);
     expect((await judge(lines, 2)).valid).toBe(false);
   });
 
-  it("judges keys one by one, and shows ten of them", async () => {
+  it("checks each key separately, and shows at most ten", async () => {
     const lines = Array.from({ length: 12 }, (_, key) => [
       read(1, "invoke", null, { key: { n: key } }),
       read(1, "ok", key === 3 ? null : 1, { key: { n: key } }),
@@ -136,7 +136,7 @@ describe("linearizable", () => {
       [0, 1, 2, 4, 5, 6, 7, 8, 9, 10].map((n) => ({ n })),
     );
     expect(result.reason).toBe(
-      '11 keys are not linearizable (1 of them not shown). Key {"n":0}: read (line 1) returned 1, but nobody wrote 1',
+      '11 keys are not linearizable (1 of them not shown). Key {"n":0}: read (line 1) returned 1, but no operation wrote 1',
     );
     expect(result.details).toMatchObject({ partitions: 12, operations: 12, byZones: 12 });
   });
@@ -153,15 +153,15 @@ describe("linearizable", () => {
     };
     expect((await check("x")).valid).toBe(true);
     expect((await check("")).reason).toBe(
-      'Key k is not linearizable: operation (line 3) was get "k" -> "", but in every order of these 2 operations only "x" is possible until it finished',
+      'Key k is not linearizable: operation (line 3) (get "k" -> "") cannot be linearized: in every order of these 2 operations, the state before it can only be "x"',
     );
   });
 
-  it("refuses operations that the model does not know", async () => {
+  it("rejects operations that the model does not support", async () => {
     const lines = historyOf(cas(1, "invoke", [1, 2]));
     const check = linearizable({ model: "register", initial: null }).check(lines, BUDGET);
     await expect(check).rejects.toThrow(UsageError);
-    await expect(check).rejects.toThrow("History line 1: model register does not know 'cas'");
-    await expect(judge([cas(1, "invoke", 3)])).rejects.toThrow("line 1: a cas carries 3");
+    await expect(check).rejects.toThrow("History line 1: model register does not support 'cas'");
+    await expect(judge([cas(1, "invoke", 3)])).rejects.toThrow("line 1: a cas has the value 3");
   });
 });

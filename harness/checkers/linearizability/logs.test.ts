@@ -42,12 +42,12 @@ describe("log", () => {
   });
 
   it.each<readonly [Step, Json, string]>([
-    [["append", "a", ok([0, "b"])], null, "line 2: 'ok' of append carries [0,\"b\"]"],
-    [["append", "a", ok(0)], null, "line 2: 'ok' of append carries 0"],
-    [["read", null, ok("a")], null, "line 1: 'invoke' of read carries null"],
-    [["poll", 0, ok("a")], null, "line 2: 'ok' of poll carries \"a\""],
-    [["trim", 0, info], null, "line 1: model log does not know 'trim'"],
-    [poll(0), [], "Model log cannot begin with []"],
+    [["append", "a", ok([0, "b"])], null, "line 2: 'ok' of append has the value [0,\"b\"]"],
+    [["append", "a", ok(0)], null, "line 2: 'ok' of append has the value 0"],
+    [["read", null, ok("a")], null, "line 1: 'invoke' of read has the value null"],
+    [["poll", 0, ok("a")], null, "line 2: 'ok' of poll has the value \"a\""],
+    [["trim", 0, info], null, "line 1: model log does not support 'trim'"],
+    [poll(0), [], "Model log cannot start with []"],
   ])("refuses %j", async (step, initial, message) => {
     await expect(judgeSteps("log", [step], initial)).rejects.toThrow(message);
   });

@@ -18,13 +18,13 @@ describe("multi-register", () => {
     expect((await judgeSteps("multi-register", steps)).valid).toBe(valid);
   });
 
-  it("takes what the invocation does not know from the completion", async () => {
+  it("takes the values read from the completion", async () => {
     const read: Step = ["txn", [["r", "x", null]], ok([["r", "x", 0]])];
     expect((await judgeSteps("multi-register", [read], 0)).valid).toBe(true);
     expect((await judgeSteps("multi-register", [read], 1)).valid).toBe(false);
   });
 
-  it("judges keys apart that no transaction connects, and names them", async () => {
+  it("checks keys separately if no transaction connects them, and names them", async () => {
     const { reason, details } = await judgeSteps("multi-register", [
       both,
       txn(["w", "z", 1]),
@@ -35,11 +35,11 @@ describe("multi-register", () => {
   });
 
   it.each<readonly [Step, string]>([
-    [txn(["append", "x", 1]), 'line 1: \'invoke\' of txn carries [["append","x",1]]'],
+    [txn(["append", "x", 1]), 'line 1: \'invoke\' of txn has the value [["append","x",1]]'],
     [["txn", [["w", "x", 1]], ok([["w", "x", 2]])], "line 2: 'ok' of txn"],
-    [["txn", [["w", "x", 1]], ok([])], "line 2: 'ok' of txn carries []"],
-    [["txn", 5, info], "line 1: 'invoke' of txn carries 5"],
-    [["read", null, info], "line 1: model multi-register does not know 'read'"],
+    [["txn", [["w", "x", 1]], ok([])], "line 2: 'ok' of txn has the value []"],
+    [["txn", 5, info], "line 1: 'invoke' of txn has the value 5"],
+    [["read", null, info], "line 1: model multi-register does not support 'read'"],
   ])("refuses %j", async (step, message) => {
     await expect(judgeSteps("multi-register", [step])).rejects.toThrow(message);
   });

@@ -28,12 +28,12 @@ describe("mutex", () => {
     expect(result).toMatchObject({ valid: true, details: { partitions: 2 } });
   });
 
-  it("begins free, and knows two operations", async () => {
+  it("starts free, and supports two operations", async () => {
     await expect(judgeSteps("mutex", [acquire], "held")).rejects.toThrow(
-      'Model mutex cannot begin with "held"',
+      'Model mutex cannot start with "held"',
     );
     await expect(judgeSteps("mutex", [["lock", null, info]])).rejects.toThrow(
-      "line 1: model mutex does not know 'lock'",
+      "line 1: model mutex does not support 'lock'",
     );
   });
 });

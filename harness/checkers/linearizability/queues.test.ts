@@ -31,15 +31,15 @@ describe("fifo-queue", () => {
     expect((await judgeSteps("fifo-queue", steps)).valid).toBe(valid);
   });
 
-  it("begins with what is given", async () => {
+  it("starts with the given initial value", async () => {
     expect((await judgeSteps("fifo-queue", [dequeue("a")], ["a", "b"])).valid).toBe(true);
     expect((await judgeSteps("fifo-queue", [dequeue("b")], ["a", "b"])).valid).toBe(false);
   });
 
-  it("holds no null, which stands for nothing", async () => {
+  it("rejects null as an element, because it means empty", async () => {
     const verdict = judgeSteps("fifo-queue", [["enqueue", null, ok(null)]]);
     await expect(verdict).rejects.toThrow(UsageError);
-    await expect(verdict).rejects.toThrow("line 1: 'invoke' of enqueue carries null");
+    await expect(verdict).rejects.toThrow("line 1: 'invoke' of enqueue has the value null");
   });
 
   it.each<readonly [string, readonly Step[]]>([
@@ -80,10 +80,10 @@ describe("stack", () => {
     expect((await judgeSteps("stack", steps)).valid).toBe(valid);
   });
 
-  it("begins with what is given, the top last", async () => {
+  it("starts with the given initial value, the top last", async () => {
     expect((await judgeSteps("stack", [pop("b")], ["a", "b"])).valid).toBe(true);
     await expect(judgeSteps("stack", [["peek", null, info]])).rejects.toThrow(
-      "line 1: model stack does not know 'peek'",
+      "line 1: model stack does not support 'peek'",
     );
   });
 });

@@ -15,20 +15,21 @@ test("tutorial: null until something is wrong", () => {
   expect(stream.take({ ...line, index: 1, type: "ok", value: 7 })).toEqual({
     valid: false,
     reason:
-      "Key x is not linearizable: read -> 7 (line 1), but nobody had written 7 when it returned",
+      "Key x is not linearizable: read -> 7 (line 1) cannot be linearized: no operation had written 7 by the time it completed",
     findings: [
       {
         anomaly: "nonlinearizable",
         key: "x",
         ops: [0],
         messageParts: expect.any(Array),
-        message: "read -> 7 (line 1), but nobody had written 7 when it returned",
+        message:
+          "read -> 7 (line 1) cannot be linearized: no operation had written 7 by the time it completed",
       },
     ],
   });
 });
 
-test("says what the checker of whole histories says", async () => {
+test("agrees with the full checker", async () => {
   const seen = { true: 0, false: 0, unknown: 0 };
   await fc.assert(
     fc.asyncProperty(steps, async (all) => {
@@ -49,8 +50,8 @@ test("says what the checker of whole histories says", async () => {
   expect(Math.min(seen.true, seen.false, seen.unknown)).toBeGreaterThan(100);
 });
 
-test("an operation that registers do not know is refused", () => {
+test("rejects an operation that registers do not support", () => {
   const stream = new RegisterHistoriesStream(0, { positionOf: (index) => ({ index }) });
   const op: Op = { index: 3, time: 0, process: 0, type: "invoke", f: "append", value: 1 };
-  expect(() => stream.take(op)).toThrow(/line 4: model cas-register does not know 'append'/);
+  expect(() => stream.take(op)).toThrow(/line 4: model cas-register does not support 'append'/);
 });

@@ -13,7 +13,7 @@ function surveyOf(lines: readonly SurveyedLine[]) {
   return survey.finish();
 }
 
-test("tutorial: proven is what needs no second look", () => {
+test("tutorial: keys that the survey proves need no full check", () => {
   const line = { process: 0, f: "read", key: "x" } as const;
   const begin = { ...line, type: "invoke", value: null } as const;
   const read = (value: number) => surveyOf([begin, { ...line, type: "ok", value }]);
@@ -26,7 +26,7 @@ test("tutorial: proven is what needs no second look", () => {
   expect(read(1)).toMatchObject({ suspectCount: 1 });
 });
 
-test("proves what the checker of whole histories calls valid, and nothing else", async () => {
+test("proves exactly the histories that the full checker finds valid", async () => {
   const seen = { proven: 0, valid: 0 };
   await fc.assert(
     fc.asyncProperty(steps, async (all) => {

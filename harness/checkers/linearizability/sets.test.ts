@@ -39,19 +39,19 @@ describe("set", () => {
     expect(reason).toMatch(/^Element "a" is not linearizable: /);
   });
 
-  it("begins with what is given", async () => {
+  it("starts with the given initial value", async () => {
     expect((await judgeSteps("set", [read("a")], ["a"])).valid).toBe(true);
     expect((await judgeSteps("set", [read("a")])).valid).toBe(false);
     expect((await judgeSteps("set", [contains("a", true)], ["a"])).valid).toBe(true);
-    await expect(judgeSteps("set", [read()], 5)).rejects.toThrow("Model set cannot begin with 5");
+    await expect(judgeSteps("set", [read()], 5)).rejects.toThrow("Model set cannot start with 5");
   });
 
   it("refuses values of the wrong kind", async () => {
     await expect(judgeSteps("set", [contains(1, 1)])).rejects.toThrow(
-      "History line 2: 'ok' of contains carries 1",
+      "History line 2: 'ok' of contains has the value 1",
     );
     await expect(judgeSteps("set", [["read", null, ok(null)]])).rejects.toThrow(
-      "line 2: 'ok' of read carries null",
+      "line 2: 'ok' of read has the value null",
     );
   });
 });

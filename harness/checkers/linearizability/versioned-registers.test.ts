@@ -25,16 +25,16 @@ describe("versioned-register", () => {
     expect((await judgeSteps("versioned-register", steps)).valid).toBe(valid);
   });
 
-  it("begins with what is given, in version 0", async () => {
+  it("starts with the given initial value, in version 0", async () => {
     expect((await judgeSteps("versioned-register", [read([0, "a"])], "a")).valid).toBe(true);
     expect((await judgeSteps("versioned-register", [read([0, "a"])])).valid).toBe(false);
   });
 
   it.each<readonly [Step, string]>([
-    [["write", 5, info], "line 1: 'invoke' of write carries 5"],
-    [["write", ["1", 5], info], "line 1: 'invoke' of write carries [\"1\",5]"],
-    [["cas", [null, 5], info], "line 1: a cas carries 5"],
-    [["delete", null, info], "line 1: model versioned-register does not know 'delete'"],
+    [["write", 5, info], "line 1: 'invoke' of write has the value 5"],
+    [["write", ["1", 5], info], "line 1: 'invoke' of write has the value [\"1\",5]"],
+    [["cas", [null, 5], info], "line 1: a cas has the value 5"],
+    [["delete", null, info], "line 1: model versioned-register does not support 'delete'"],
   ])("refuses %j", async (step, message) => {
     await expect(judgeSteps("versioned-register", [step])).rejects.toThrow(message);
   });

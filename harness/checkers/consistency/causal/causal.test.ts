@@ -18,22 +18,22 @@ test("tutorial: an effect is not seen without its cause", () => {
   expect(causal).toMatchObject({ holds: false, anomalies: [{ anomaly: "WriteCOInitRead" }] });
   expect(causal?.anomalies[0]?.message).toBe(
     [
-      "a read does not see a write that is in its past",
+      "a read missed a write in its causal past",
       "session 0 wrote 1 to x (line 1)",
       "session 1 read 1 from x (line 3)",
       "session 1 wrote 2 to y (line 5)",
       "session 2 read 2 from y (line 7)",
       "session 2 read nothing from x (line 9)",
       "line 1 before line 3, which read its value",
-      "line 3 before line 5: session 1 did them in this order",
+      "line 3 before line 5: session 1 ran them in this order",
       "line 5 before line 7, which read its value",
-      "line 7 before line 9: session 2 did them in this order",
-      "yet line 9 found nothing written",
+      "line 7 before line 9: session 2 ran them in this order",
+      "but line 9 returned the initial value",
     ].join("\n"),
   );
 });
 
-test("each bad pattern by its name", () => {
+test("names each bad pattern", () => {
   expect(anomalies("r y 2, w x 1", "r x 1, w y 2")[0]).toBe("CyclicCO");
   expect(anomalies("w x 1, w x 2, r x 1")).toEqual(["WriteCORead", "WriteCORead", "WriteCORead"]);
   expect(anomalies("w x 1", "w x 2", "-, r x 1, r x 2", "-, r x 2, r x 1")).toEqual([
@@ -53,29 +53,29 @@ test("each bad pattern by its name", () => {
   ]);
 });
 
-test("thin air is in no past", () => {
+test("a thin-air read violates all three models", () => {
   const result = causalModels(registersOf("r x 7"));
   expect(result.map(({ reason }) => reason)).toEqual(
-    Array(3).fill("thin-air-read: session 0 read 7 from x (line 1), which nobody wrote"),
+    Array(3).fill("thin-air-read: session 0 read 7 from x (line 1), which no client wrote"),
   );
 });
 
-test("agrees with a search through all orders, and tells each contradiction to its end", () => {
+test("agrees with a brute-force search, and explains each contradiction completely", () => {
   const shape = { sessions: 3, keys: 2, maxOps: 7 };
   fc.assert(
     fc.property(randomSessions(shape), (history) => {
       expect(verdicts(history)).toEqual(byDefinition(history));
       for (const { anomalies } of causalModels(history))
         for (const { message } of anomalies)
-          expect(message).toMatch(/comes before itself|nothing written/);
+          expect(message).toMatch(/form a cycle|returned the initial value/);
     }),
     { numRuns: LADDER_CASES },
   );
 });
 
 /**
- * The definitions of Bouajjani et al. with the least causal order that there is, which is enough when values are unique: CC
- * explains each operation's read alone from its past, CM those of its whole session, and CCv all reads by one order.
+ * The definitions of Bouajjani et al., using the smallest causal order, which suffices for unique values. CC explains
+ * each read separately from its past, CM all reads of a session, and CCv all reads with one order.
  */
 function byDefinition(history: RegisterHistory): readonly boolean[] {
   const { ops, sessions } = history;

@@ -50,24 +50,24 @@ test("tutorial: in the end all clients read the same", () => {
   });
 });
 
-test("reads before everything has settled do not count; without others, nothing is known", () => {
+test("ignores reads before the system has settled, and is unknown without later reads", () => {
   const early = oneByOne([0, write(1)], [1, write(2)], [0, read(1)], [1, read(2)]);
   expect(convergence(early, { healedNs: 0, settleMs: SETTLE_MS })).toMatchObject({
     holds: "unknown",
-    reason: expect.stringContaining("What stays of 1 of 1 keys is not known"),
+    reason: expect.stringContaining("The final value of 1 of 1 keys is unknown"),
   });
   expect(convergence(early, { healedNs: 4e6, settleMs: 2 }).holds).toBe("unknown");
   expect(convergence(early, { ...AT_ONCE, healedNs: Number.POSITIVE_INFINITY }).reason).toContain(
-    "a fault stayed in place to the end",
+    "a fault was still active at the end",
   );
 });
 
-test("one client alone cannot agree with another", () => {
+test("one client cannot show convergence", () => {
   const alone = oneByOne([0, write(1)], [1, write(2)], [0, read(1)]);
   expect(convergence(alone, AT_ONCE).holds).toBe("unknown");
 });
 
-test("a write without an answer may take effect between the reads, once", () => {
+test("an indeterminate write may take effect once between the reads", () => {
   const late = oneByOne([0, write(1)], [1, write(2, "info")], [0, read(1)], [2, read(2)]);
   expect(convergence(late, AT_ONCE).holds).toBe(true);
   const undone = oneByOne(
@@ -100,7 +100,7 @@ test("faults are over when the last of them is healed", () => {
   expect(healedAtNs(historyOf([start]))).toBe(Number.POSITIVE_INFINITY);
 });
 
-/** Whether some two settled reads return versions that were both there, or gone, when all was quiet. */
+/** Whether two settled reads return different versions that both predate the quiet period. */
 function isSplit({ ops, keys }: RegisterHistory): boolean {
   return keys.some((_, key) => {
     const own = ops.filter((op) => op.key === key);

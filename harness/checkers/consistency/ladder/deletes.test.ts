@@ -28,7 +28,9 @@ test.each([
 
 test("an explanation calls a delete by its name", async () => {
   const { reason } = await judgeSteps("register", [write(1), remove(), read(1), read(null)], 0);
-  expect(reason).toContain("but delete (line 3) had finished before read (line 5) began");
+  expect(reason).toContain(
+    "but delete (line 3), which deleted the value, completed before read (line 5)",
+  );
 });
 
 test.each([

@@ -20,7 +20,7 @@ async function check(history: History, ...claimed: readonly ConsistencyModel[]) 
   return { ...result, rungs, strongest: told?.strongest ?? [] };
 }
 
-test("tutorial: which models a history satisfies, and what proves that it does not satisfy the others", async () => {
+test("tutorial: reports the satisfied models, and counterexamples for the others", async () => {
   const history = historyOf("w x 1", "w x 2", "-, r x 1, r x 2", "-, r x 2, r x 1");
   const { rungs, strongest, valid } = await check(history, "pram");
   expect(valid).toBe(true);
@@ -33,7 +33,7 @@ test("tutorial: which models a history satisfies, and what proves that it does n
     reason: expect.stringContaining("CyclicCF"),
   });
   expect(rungs.get("sequential")).toMatchObject({
-    reason: expect.stringContaining("it would imply causal-convergence"),
+    reason: expect.stringContaining("it implies causal-convergence"),
   });
   expect(rungs.get("pram")).toMatchObject({
     isClaimed: true,
@@ -42,18 +42,18 @@ test("tutorial: which models a history satisfies, and what proves that it does n
   });
 });
 
-test("what is claimed must hold, and the verdict says what holds instead", async () => {
+test("claimed models must hold, and the verdict names the strongest satisfied model", async () => {
   const history = historyOf("w x 1, w x 2", "-, -, r x 2, r x 1");
   const { findings, reason, valid } = await check(history, "monotonic-writes", "monotonic-reads");
   expect(valid).toBe(false);
   expect(reason).toContain("monotonic-writes was claimed and does not hold");
-  expect(reason).toContain("The strongest that holds: writes-follow-reads, monotonic-reads");
+  expect(reason).toContain("Strongest satisfied: writes-follow-reads, monotonic-reads");
   expect(findings).toMatchObject([
     { anomaly: "writes-out-of-order", ops: [0, 1, 2, 3, 4, 5, 6, 7] },
   ]);
 });
 
-test("with two writers of a value only linearizability can tell; where it holds, so does all below", async () => {
+test("with two writers of a value, only linearizability is checked, and it implies the weaker models", async () => {
   const fine = await check(historyOf("w x 1", "w x 1", "-, r x 1"), "causal");
   expect(fine.valid).toBe(true);
   expect(fine.rungs.get("pram")?.holds).toBe(true);
@@ -66,13 +66,13 @@ test("with two writers of a value only linearizability can tell; where it holds,
   expect((await check(stale)).valid).toBe(true);
 });
 
-test("what stays in the end is not known without reads at the end, though the history is linearizable", async () => {
+test("convergence is unknown without final reads, even in a linearizable history", async () => {
   const { rungs, strongest } = await check(historyOf("w x 1, r x 1", "-, -, r x 1"));
   expect(strongest).toEqual(["linearizable"]);
   expect(rungs.get("convergence")?.holds).toBe("unknown");
 });
 
-test("two checkers that contradict each other are both believed in nothing", () => {
+test("two results that contradict each other both become unknown", () => {
   const result = (model: ConsistencyModel, holds: Validity) =>
     [model, { model, holds, anomalies: [] }] as const;
   const own = new Map([result("sequential", true), result("pram", false)]);
@@ -81,7 +81,7 @@ test("two checkers that contradict each other are both believed in nothing", () 
   for (const model of ["sequential", "pram"] as const) {
     const rung = rungs.find((each) => each.model === model);
     expect(rung?.holds).toBe("unknown");
-    expect(rung?.reason).toContain("sequential was found to hold and implies pram");
+    expect(rung?.reason).toContain("sequential is satisfied and implies pram");
   }
 });
 

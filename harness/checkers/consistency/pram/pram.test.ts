@@ -18,11 +18,11 @@ test("tutorial: sessions may disagree about concurrent writes, but not about one
       "session 0 wrote 2 to x (line 3)",
       "session 1 read 2 from x (line 5)",
       "session 1 read 1 from x (line 7)",
-      "line 1 before line 3: session 0 did them in this order",
+      "line 1 before line 3: session 0 ran them in this order",
       "line 3 before line 5, which read its value",
-      "line 5 before line 7: session 1 did them in this order",
+      "line 5 before line 7: session 1 ran them in this order",
       "line 3 before line 1: line 7 comes after the first and read the second",
-      "so each comes before itself",
+      "so these operations form a cycle",
     ].join("\n"),
   );
 });
@@ -30,10 +30,10 @@ test("tutorial: sessions may disagree about concurrent writes, but not about one
 test("a key that is empty after one of its writes was seen", () => {
   const result = pram(registersOf("w x 1, w y 2", "-, -, r y 2, r x 0"));
   expect(result.anomalies).toMatchObject([{ anomaly: "initial-read-after-write" }]);
-  expect(result.anomalies[0]?.message).toContain("yet line 7 found nothing written");
+  expect(result.anomalies[0]?.message).toContain("but line 7 returned the initial value");
 });
 
-test("what is seen through another session does not count", () => {
+test("ignores dependencies through another session", () => {
   expect(pram(registersOf("w x 1", "-, r x 1, w y 2", "-, -, -, r y 2, r x 0")).holds).toBe(true);
 });
 
@@ -44,7 +44,7 @@ test("agrees with a search through all orders", () => {
       const result = pram(history);
       expect(result.holds).toBe(isPram(history));
       if (result.holds === false)
-        expect(result.anomalies[0]?.message).toMatch(/comes before itself|nothing written/);
+        expect(result.anomalies[0]?.message).toMatch(/form a cycle|returned the initial value/);
     }),
     { numRuns: LADDER_CASES },
   );

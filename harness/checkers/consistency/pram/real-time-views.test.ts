@@ -19,25 +19,25 @@ test("tutorial: a stale read concerns the session that did it, and no other", ()
   expect(explained(stale)).toEqual([true, true, false, true]);
 });
 
-test("nothing there, although it had been written", () => {
+test("does not explain a read of the initial value after a completed write", () => {
   expect(explained(registersOf("w x 1", "-, r x 0", "-, r x 1"))).toEqual([true, false, true]);
 });
 
-test("what another session has read is written, even before the write returned", () => {
+test("a write takes effect once another session has read it, even before it completes", () => {
   const history = registersOf("w x 1", "r x 1, w y 2", "-, -, r y 2, r x 0");
   expect(explained(history)).toEqual([true, true, false]);
 });
 
-test("a write that had to be current while another was", () => {
+test("does not explain two writes that must be current at the same time", () => {
   const history = registersOf("w x 1, -, w x 2, -", "-, r x 1, -, r x 2", "-, -, -, -, r x 1");
   expect(explained(history)).toEqual([true, true, false]);
 });
 
-test("a compare-and-set has no quick witness", () => {
+test("does not apply to a history with a compare-and-set", () => {
   expect(explained(registersOf("w x 1, cas x 1 2"))).toEqual([false]);
 });
 
-test("is never wrong when it explains: the full view finds an order too, by causality and by sessions alone", () => {
+test("is sound: the full check also finds an order, for causal order and for program order", () => {
   let count = 0;
   fc.assert(
     fc.property(randomSessions({ sessions: 3, keys: 2, maxOps: 9 }), (history) => {

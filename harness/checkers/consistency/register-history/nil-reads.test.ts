@@ -21,7 +21,7 @@ const NIL_READ = [
   [0, "ok", "read", null],
 ];
 
-test("a read of nil says nothing where registers never hold it: it is set aside, and told", () => {
+test("skips and reports a read of nil if the registers never hold nil", () => {
   const { ops, facts } = withoutNilReads(historyOf(...NIL_READ), 0);
   expect(ops).toMatchObject([
     { type: "invoke" },
@@ -36,7 +36,7 @@ test.each([
   ["somebody writes it", 0, [[1, "invoke", "write", null]]],
   ["somebody swaps it in", 0, [[1, "invoke", "cas", [0, null]]]],
   ["they may be no registers", 0, [[1, "invoke", "txn", []]]],
-])("is judged like any other where %s", (_, initial, more) => {
+])("a read of nil is checked normally if %s", (_, initial, more) => {
   const history = historyOf(...NIL_READ, ...more);
   expect(withoutNilReads(history, initial)).toBe(history);
 });

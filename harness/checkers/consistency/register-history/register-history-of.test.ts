@@ -27,7 +27,7 @@ function resolved(history: History) {
   return outcome;
 }
 
-test("tutorial: who wrote what was read, in sessions and keys by number", () => {
+test("tutorial: matches reads to writes, and numbers sessions and keys", () => {
   const { keys, sessions, ops } = resolved(
     historyOf(
       ...whole(7, "read", "x", null),
@@ -51,7 +51,7 @@ test("tutorial: who wrote what was read, in sessions and keys by number", () => 
   expect(ops[1]?.node).toBe("n2");
 });
 
-test("what certainly did not happen is left out, and reading it is told apart from thin air", () => {
+test("omits failed writes, and distinguishes reads of their values from thin-air reads", () => {
   const { ops, thinAir } = resolved(
     historyOf(
       ...whole(1, "write", "x", 1, "fail"),
@@ -67,7 +67,7 @@ test("what certainly did not happen is left out, and reading it is told apart fr
   ]);
 });
 
-test("what may have happened counts if somebody saw it, and then also what it had seen itself", () => {
+test("keeps an indeterminate operation if its value was read, and also the write that it read", () => {
   const { ops } = resolved(
     historyOf(
       ...whole(1, "write", "x", 1, "info"),
@@ -84,7 +84,7 @@ test("what may have happened counts if somebody saw it, and then also what it ha
   expect(ops[0]?.returnLine).toBe(Number.POSITIVE_INFINITY);
 });
 
-test("a failed cas that tells what it found is a read; one that does not says nothing", () => {
+test("a failed cas counts as a read only if it reports the value that it found", () => {
   const error = "precondition-failed";
   const { ops } = resolved(
     historyOf(
@@ -126,8 +126,8 @@ test("a value with two possible writers is ambiguous once it is read", () => {
   });
 });
 
-test("an operation that is no register's is a mistake in the choice of checker", () => {
+test("rejects an operation that registers do not support", () => {
   expect(() => registerHistoryOf(historyOf(...whole(1, "enqueue", "x", 1)))).toThrow(
-    "model register does not know 'enqueue'",
+    "model register does not support 'enqueue'",
   );
 });

@@ -30,7 +30,7 @@ const check = (...turns: readonly Turn[]) => {
   return { regular: regular(history), safe: safe(history) };
 };
 
-test("tutorial: a read beside a write may return the old value or the new one, and then the old one again", () => {
+test("tutorial: reads concurrent with a write may return the old value, the new one, and the old one again", () => {
   const w = write(2);
   const results = check(
     ...whole(0, write(1)),
@@ -43,7 +43,7 @@ test("tutorial: a read beside a write may return the old value or the new one, a
   expect(results.safe.holds).toBe(true);
 });
 
-test("what was overwritten for certain is stale", () => {
+test("a read of a definitely overwritten value is stale", () => {
   const { regular, safe } = check(
     ...whole(0, write(1)),
     ...whole(0, write(2)),
@@ -63,7 +63,7 @@ test("what was overwritten for certain is stale", () => {
   expect(safe.holds).toBe(false);
 });
 
-test("so is nothing, where something had been written; and a value may not be read before it is written", () => {
+test("reports a read of the initial value after a write, and a read of a future write", () => {
   expect(check(...whole(0, write(1)), ...whole(1, read(null))).regular.anomalies).toMatchObject([
     { anomaly: "stale-read", ops: [0, 1, 2, 3] },
   ]);
@@ -72,7 +72,7 @@ test("so is nothing, where something had been written; and a value may not be re
   ]);
 });
 
-test("while a write goes on, a safe register may return anything", () => {
+test("during a write, a safe register may return anything", () => {
   const w = write(2);
   const turns = [...whole(0, write(1)), turn(0, w), ...whole(1, read(7)), turn(0, w)];
   const { regular, safe } = check(...turns);

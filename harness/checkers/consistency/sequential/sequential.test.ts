@@ -33,7 +33,7 @@ test("tutorial: sessions keep their order, real time does not count", () => {
   expect(sequential(late)).toEqual({ model: "sequential", holds: true, anomalies: [] });
 });
 
-test("two sessions that both miss the other's write: no order explains that, and here is why", () => {
+test("explains why no order exists when two sessions each miss the other's write", () => {
   const dekker = sessions([write("x", 1), read("y", null)], [write("y", 1), read("x", null)]);
   const { holds, anomalies } = sequential(dekker);
   expect(holds).toBe(false);
@@ -46,12 +46,12 @@ test("two sessions that both miss the other's write: no order explains that, and
   );
 });
 
-test("a session that reads an effect before its cause is told as such", () => {
+test("reports a session that reads an effect before its cause", () => {
   const cyclic = sessions([read("x", 2), write("y", 1)], [read("y", 1), write("x", 2)]);
   expect(sequential(cyclic).anomalies).toMatchObject([{ anomaly: "CyclicCO" }]);
 });
 
-test("inferred steps are proven too", () => {
+test("explains inferred steps too", () => {
   const iriw = sessions(
     [write("x", 1)],
     [write("x", 2)],
@@ -59,17 +59,17 @@ test("inferred steps are proven too", () => {
     [read("x", 2), read("x", 1)],
   );
   const [finding] = sequential(iriw).anomalies;
-  expect(finding?.message).toContain("so it cannot stand between these two");
+  expect(finding?.message).toContain("cannot come between that write and its read");
   expect(finding?.message).toContain("would come before itself");
 });
 
-test("a value that nobody wrote is in no order", () => {
+test("a thin-air read violates sequential consistency", () => {
   expect(sequential(sessions([read("x", 9)])).anomalies).toMatchObject([
     { anomaly: "thin-air-read" },
   ]);
 });
 
-test("undecided within its budget, it says so", () => {
+test("is unknown when the search budget runs out", () => {
   const long = sessions(Array.from({ length: 20 }, (_, n) => write("x", n)));
   expect(sequential(long, { maxSteps: 5 })).toMatchObject({
     holds: "unknown",
@@ -104,7 +104,7 @@ test("agrees with the definition on random histories", () => {
   );
 });
 
-test("what is inferred holds in an order that is found, and the search alone says the same", () => {
+test("inferred edges hold in the order that is found, and the search alone agrees", () => {
   const random = randomRegisters({ processes: 4, keys: 2, maxTurns: 20, cas: true });
   fc.assert(
     fc.property(random, (recorded) => {

@@ -19,7 +19,7 @@ test("tutorial: read your writes", () => {
     messageParts: expect.any(Array),
     message: [
       "session 0 wrote 1 to x (line 1)",
-      "after that, session 0 read nothing from x (line 3): its own write is not there",
+      "after that, session 0 read nothing from x (line 3): it missed its own write",
     ].join("\n"),
     ops: [0, 1, 2, 3],
     key: "x",
@@ -27,12 +27,12 @@ test("tutorial: read your writes", () => {
   expect(proofOf(readYourWrites, "w x 1, w x 2, r x 1")?.ops).toEqual([0, 1, 2, 3, 4, 5]);
 });
 
-test("somebody else's value may be newer or older than one's own: undetermined", () => {
+test("a read of another session's value is undetermined", () => {
   const result = readYourWrites(registersOf("w x 1, r x 2", "w x 2"));
   expect(result).toMatchObject({ holds: true, undetermined: 1 });
 });
 
-test("monotonic reads: no way back to what was replaced", () => {
+test("monotonic reads: a session never returns to an older version", () => {
   expect(monotonicReads(registersOf("w x 1", "w x 2", "-, r x 2, r x 1")).holds).toBe(true);
   expect(proofOf(monotonicReads, "w x 1", "w x 2", "-, r x 1, r x 2, r x 1")?.message).toBe(
     [
@@ -44,7 +44,7 @@ test("monotonic reads: no way back to what was replaced", () => {
   expect(proofOf(monotonicReads, "w x 1", "-, r x 1, r x 0")?.anomaly).toBe("non-monotonic-read");
 });
 
-test("monotonic writes: who sees the later write sees the earlier one, also in another key", () => {
+test("monotonic writes: a session that sees the later write sees the earlier one, even in another key", () => {
   expect(proofOf(monotonicWrites, "w x 1, w y 2", "-, -, r y 2, r x 0")?.message).toBe(
     [
       "session 0 wrote 1 to x (line 1)",
@@ -57,7 +57,7 @@ test("monotonic writes: who sees the later write sees the earlier one, also in a
   expect(monotonicWrites(registersOf("w x 1", "-, r x 1, r x 0")).holds).toBe(true);
 });
 
-test("writes follow reads: who sees an answer sees the question", () => {
+test("writes follow reads: a session that sees a write sees what its writer had read", () => {
   const asked = ["w x 1", "-, r x 1, w y 2", "-, -, -, r y 2, r x 0"];
   expect(proofOf(writesFollowReads, ...asked)?.message).toBe(
     [
@@ -65,13 +65,13 @@ test("writes follow reads: who sees an answer sees the question", () => {
       "session 1 read 1 from x (line 3)",
       "session 1 wrote 2 to y (line 5)",
       "session 2 read 2 from y (line 7)",
-      "then session 2 read nothing from x (line 9): what it saw first depends on a newer version",
+      "then session 2 read nothing from x (line 9): the write that it saw earlier depends on a newer version",
     ].join("\n"),
   );
   expect(writesFollowReads(registersOf("w x 1, w y 2", "-, -, r y 2, r x 0")).holds).toBe(true);
 });
 
-test("each agrees with its definition, spelt out", () => {
+test("each checker agrees with its definition", () => {
   const shape = { sessions: 3, keys: 2, maxOps: 8 };
   fc.assert(
     fc.property(randomSessions(shape), (history) => {

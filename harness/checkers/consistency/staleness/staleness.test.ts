@@ -37,7 +37,7 @@ test("tutorial: how many versions, and how many milliseconds, reads were behind"
   expect(worst[0]?.message).toContain("at least 2 versions and 3 ms too late");
 });
 
-test("says no more digits than mean something", () => {
+test("rounds milliseconds for display", () => {
   expect([1033.018995, 125.458699, 9.8765, 0.04321, 0].map(msText)).toEqual([
     "1033",
     "125",
@@ -47,7 +47,7 @@ test("says no more digits than mean something", () => {
   ]);
 });
 
-test("nothing to measure, nothing to tell", () => {
+test("handles a history with nothing to measure", () => {
   expect(measureStaleness(oneByOne(write(1)))).toEqual({
     reads: 0,
     stale: 0,
@@ -99,7 +99,7 @@ test("versions are the fewest in any order that keeps real time, on random histo
   );
 });
 
-test("as a checker it tells figures, or that reads cannot be told apart", async () => {
+test("the checker reports measurements, or that reads are ambiguous", async () => {
   const budget = { timeoutMs: 1_000, memoryMb: 64 };
   const turns = [write(1), write(2), read(1)].flatMap((deed) => [
     { process: 0, deed },
