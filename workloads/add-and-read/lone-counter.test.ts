@@ -3,7 +3,7 @@ import { gCounter } from "../g-counter/g-counter.ts";
 import { pnCounter } from "../pn-counter/pn-counter.ts";
 import { playWorkload, verdictOn } from "../testing/play-workload.ts";
 
-/** Three nodes that count together; `bug` is what they do wrong. */
+/** Three fake nodes that share a counter, with an optional bug. */
 function nodes(bug = "none") {
   const sums = [0, 0, 0];
   let adds = 0;
@@ -46,13 +46,13 @@ test.each([
   ["tells not all", pnCounter, "divergence"],
   ["invents", gCounter, "repeated-write"],
   ["invents", pnCounter, "wrong-total"],
-])("a counter that %s is found out", async (bug, workload, anomaly) => {
+])("detects a counter that %s", async (bug, workload, anomaly) => {
   const { anomalies, valid } = await verdictOn(workload, nodes(bug));
   expect(valid).toBe(false);
   expect(anomalies).toContain(anomaly);
 });
 
-test("only the end counts, as under Maelstrom", async () => {
+test("only final reads are checked, as in Maelstrom", async () => {
   const { valid } = await verdictOn(gCounter, nodes("counts twice for a while"));
   expect(valid).toBe(true);
 });

@@ -13,10 +13,10 @@ const MAX_DELTA = 4;
 /** One counter for the whole cluster, as in Maelstrom. `least` is the smallest delta. */
 export function loneCounter({
   least,
-  ...words
+  ...description
 }: Pick<Workload, "name" | "summary"> & { readonly least: number }): Workload {
   return {
-    ...words,
+    ...description,
     aliases: [],
     requests: ["read", "add"],
     generator: ({ seed }) =>

@@ -40,12 +40,12 @@ test("tutorial: a read that sees half of a transfer", async () => {
   const { details, findings, valid } = await bankChecker(null).check(history, BUDGET);
   expect(valid).toBe(false);
   expect(findings?.[0]).toMatchObject({ anomaly: "wrong-total", ops: [0, 1, 2] });
-  expect(findings?.[0]?.message).toContain("found 17 in all, 3 less than the 20");
-  expect(findings?.[0]?.message).toContain("taken from 0 and not given to 1");
+  expect(findings?.[0]?.message).toContain("found a total of 17, 3 less than the 20");
+  expect(findings?.[0]?.message).toContain("debited from 0 but not credited to 1");
   expect(details).toMatchObject({ reads: 1, transfers: 1, lowestTotal: 17, highestTotal: 17 });
 });
 
-test("before and after a transfer all is well, and a transfer that failed explains nothing", async () => {
+test("reads before and after a transfer are valid, and a failed transfer explains nothing", async () => {
   const reads = [
     { 0: 10, 1: 10 },
     { 0: 7, 1: 13 },
@@ -67,7 +67,7 @@ test("before and after a transfer all is well, and a transfer that failed explai
   expect(findings?.[0]?.message).toContain("any of the 0 transfers");
 });
 
-test("sums are exact, of long numbers and of cents; accounts may be places in a list", async () => {
+test("sums of large integers and decimals are exact, and balances may be an array", async () => {
   const judge = (...balances: readonly (readonly [Json, Json])[]) =>
     bankChecker(null, { opening: openingOf(null), allowNegativeBalances: false }).check(
       historyOf(
@@ -87,10 +87,10 @@ test("sums are exact, of long numbers and of cents; accounts may be places in a 
   expect((await judge([most, 2], [long("9007199254740993"), 0])).valid).toBe(true);
   const { findings, valid } = await judge([most, 2], [most, 2], [most, 1]);
   expect(valid).toBe(false);
-  expect(findings?.[0]?.message).toContain("found 9007199254740992 in all, 1 less than");
+  expect(findings?.[0]?.message).toContain("found a total of 9007199254740992, 1 less than");
 });
 
-test("balances below zero, and reads that are none", async () => {
+test("negative balances and malformed reads", async () => {
   const history = historyOf(
     [1, "invoke", "read", null],
     [1, "ok", "read", { 0: -1, 1: 21 }],
@@ -103,7 +103,7 @@ test("balances below zero, and reads that are none", async () => {
   expect((await bankChecker(null).check(historyOf(), BUDGET)).valid).toBe("unknown");
 });
 
-test("the client asks for transactions, and knows what untouched accounts hold", async () => {
+test("the client sends transactions, and fills in the initial balance of untouched accounts", async () => {
   const asked: Json[] = [];
   const session: Session = {
     id: "c1",
@@ -186,7 +186,7 @@ async function anomaliesAt(
   return names;
 }
 
-/** The transactions are those of the client, and the history is told as the client tells it. */
+/** Converts the client's transactions into the history that the client would record. */
 async function bankRun(
   seed: number,
   settings: Readonly<Record<string, string>>,

@@ -81,7 +81,7 @@ export function bankChecker(
     },
     async check(history: History) {
       const banks = [...history.byKey().values()].map((each) => bankOf(each, rules.opening));
-      const setAside = othersIn(history);
+      const skipped = othersIn(history);
       const wrong = banks.flatMap((bank) =>
         bank.reads.flatMap((read) => violationsIn(read, bank, rules)),
       );
@@ -92,7 +92,7 @@ export function bankChecker(
         .map(({ anomaly, explain }) => renderFinding({ anomaly, ...explain() }, history));
       const rest = {
         ...(findings.length > 0 && { findings }),
-        ...(setAside.length > 0 && { setAside }),
+        ...(skipped.length > 0 && { setAside: skipped }),
         details: { anomalies, ...statisticsOf(banks) },
       };
       if (wrong.length > 0 && totalPreserving.length > 0) {

@@ -32,8 +32,12 @@ test("without a total, a read before the first transfer outweighs the majority",
   const wrong = read("{0 55 1 40}");
   const { findings } = await check([read("{0 60 1 40}"), transfer(), wrong, wrong]);
   expect(findings).toHaveLength(2);
-  expect(findings[0].message).toMatch(/^The read at line 5 found 95 in all, 5 less than the 100/);
-  expect(findings[0].message).toContain("5 from 0 to 1. Seen by half, it explains");
+  expect(findings[0].message).toMatch(
+    /^The read at line 5 found a total of 95, 5 less than the 100/,
+  );
+  expect(findings[0].message).toContain(
+    "5 from 0 to 1. Observing half of this transfer would explain",
+  );
 });
 
 test("without a total, a first read that overlaps a transfer needs confirmation", async () => {

@@ -3,7 +3,7 @@ import { playWorkload, verdictOn } from "../testing/play-workload.ts";
 import { broadcast } from "./broadcast.ts";
 import { topologyOf } from "./topologies.ts";
 
-/** Three nodes that tell each other at once; `bug` is what node 2 does wrong. */
+/** Three fake nodes that replicate instantly. `bug` affects node 2. */
 function nodes(bug = "none") {
   const known = [new Set(), new Set(), new Set()];
   return (node, { type, message }) => {
@@ -24,7 +24,7 @@ function nodes(bug = "none") {
   };
 }
 
-test("tutorial: what one node is told, all have in the end", async () => {
+test("tutorial: a message eventually reaches every node", async () => {
   const asked = new Set();
   const answer = nodes();
   const { history, results } = await playWorkload(broadcast, (node, body) => {
@@ -42,16 +42,16 @@ test.each([
   ["refuses and keeps", "aborted-read"],
   ["repeats", "duplicated-element"],
   ["invents", "thin-air-read"],
-])("nodes of which one %s are found out", async (bug, anomaly) => {
+])("detects a node that %s", async (bug, anomaly) => {
   expect(await verdictOn(broadcast, nodes(bug))).toEqual({ valid: false, anomalies: [anomaly] });
 });
 
-test("what comes late is stale, and what nobody looked for was never read", async () => {
+test("counts stale and never-read messages", async () => {
   const answer = nodes();
   let reads = 0;
   const late = (node, body) => {
     const reply = answer(node, body);
-    // The last ones, when all is quiet, have all.
+    // The final reads contain every message.
     const isLate = body.type === "read" && ++reads < 100;
     return isLate ? { ...reply, messages: reply.messages.slice(0, -1) } : reply;
   };
@@ -67,7 +67,7 @@ test("what comes late is stale, and what nobody looked for was never read", asyn
   expect(unread.details.neverRead).toBe(unread.details.acknowledged);
 });
 
-test("nodes are told who is next to whom, as Maelstrom tells them", () => {
+test("topologies match Maelstrom's", () => {
   const names = ["a", "b", "c", "d", "e"];
   expect(broadcast.introduction({ nodes: names })).toEqual({
     type: "topology",

@@ -33,7 +33,7 @@ test("tutorial: adds carry a delta, reads give a number, and a key that does not
   expect(asked[0]).toEqual({ type: "add", key: 1, delta: 4 });
 });
 
-test("only where keys can be decremented is anything negative added", () => {
+test("only pn-counter gets negative deltas", () => {
   const deltas = (settings: Readonly<Record<string, string>>) =>
     quick(limit(400, counter.generator({ ...OPTIONS, settings })), { threads: [0, 1] }).flatMap(
       ({ f, value }) => (f === "add" ? [value as number] : []),

@@ -19,7 +19,7 @@ async function anomalyIn(
   return findings?.[0]?.anomaly ?? null;
 }
 
-test("tutorial: at the end a counter has all that was acknowledged, once", async () => {
+test("tutorial: a final read counts every acknowledged add once", async () => {
   const adds = () => new Story().op(0, "add", 3).op(1, "add", 4);
   expect(await anomalyIn("g-counter", adds().finalReads(7, 7))).toBeNull();
   expect(await anomalyIn("g-counter", adds().finalReads(4, 4))).toBe("wrong-total");
@@ -29,7 +29,7 @@ test("tutorial: at the end a counter has all that was acknowledged, once", async
   );
   expect(result).toMatchObject({
     valid: false,
-    reason: expect.stringContaining("2 acknowledged adds give 7, and nothing else can have been"),
+    reason: expect.stringContaining("2 acknowledged adds sum to 7, and no add is indeterminate"),
     findings: [{ ops: [4, 5], key: 0 }],
   });
 });
@@ -38,7 +38,7 @@ test("a run without reads at the end is unknown", async () => {
   const history = new Story().op(0, "add", 3).history();
   expect(await crdtChecker("g-counter", null).check(history, BUDGET)).toMatchObject({
     valid: "unknown",
-    reason: "No client read at the end, so nothing is known of it.",
+    reason: "No final read succeeded, so the final state is unknown.",
   });
 });
 
@@ -56,14 +56,14 @@ describe("counters", () => {
     expect(await anomalyIn("g-counter", open().finalReads(total, total))).toBe(anomaly);
   });
 
-  test("a read on the way may lag behind, not run ahead", async () => {
+  test("an intermediate read may lag, but not run ahead", async () => {
     const lagging = new Story().op(0, "add", 10).read(1, 0).finalReads(10, 10);
     expect(await anomalyIn("g-counter", lagging)).toBeNull();
     const ahead = new Story().op(0, "add", 10).read(1, 15).op(0, "add", 5).finalReads(15, 15);
     expect(await anomalyIn("g-counter", ahead)).toBe("impossible-total");
   });
 
-  test("a counter that goes both ways", async () => {
+  test("a counter with decrements", async () => {
     const both = (total: number) =>
       new Story().op(0, "add", 10).op(1, "add", -4).op(2, "add", -1, INFO).finalReads(total, total);
     for (const [total, anomaly] of [
@@ -77,7 +77,7 @@ describe("counters", () => {
 });
 
 describe("sets", () => {
-  /** A remove of x by process 1, which has read x, and sends what it has read. */
+  /** A remove of x by process 1, with the context of a read that returned x. */
   const removed = (...seen: readonly string[]) =>
     new Story()
       .op(0, "add", "x")
@@ -106,14 +106,14 @@ describe("sets", () => {
     expect(await anomalyIn("g-set", early)).toBe("thin-air-read");
   });
 
-  test("what was read before it was removed must be gone", async () => {
+  test("an element that was read and then removed must be absent", async () => {
     expect(await anomalyIn("or-set", removed("x").finalReads([], []))).toBeNull();
     expect(await anomalyIn("or-set", removed("x").finalReads(["x"], ["x"]))).toBe(
       "resurrected-element",
     );
   });
 
-  test("what was added again must be there: the remove had not seen it", async () => {
+  test("an add that the remove did not observe must survive", async () => {
     const again = () => removed("x").op(2, "add", "x");
     expect(await anomalyIn("or-set", again().finalReads(["x"], ["x"]))).toBeNull();
     expect(await anomalyIn("or-set", again().finalReads([], []))).toBe("lost-element");
@@ -123,7 +123,7 @@ describe("sets", () => {
     expect(await anomalyIn("or-set", removed().finalReads(["x"], ["x"]))).toBeNull();
   });
 
-  test("without a context nobody knows what a remove has seen", async () => {
+  test("without a context, the adds that a remove observed are unknown", async () => {
     const blind = (type: "ok" | "info") =>
       new Story().op(0, "add", "x").op(1, "remove", "x", { type, value: ["x", false] });
     for (const type of ["ok", "info"] as const)
@@ -131,7 +131,7 @@ describe("sets", () => {
         expect(await anomalyIn("or-set", blind(type).finalReads(end, end))).toBeNull();
   });
 
-  test("of two adds of one element, a read does not tell which it showed", async () => {
+  test("a read does not identify which of two adds of an element it observed", async () => {
     const two = (end: readonly string[]) =>
       new Story()
         .op(0, "add", "x")
@@ -162,7 +162,7 @@ describe("registers", () => {
     expect(await anomalyIn("lww-register", story)).toBe(anomaly);
   });
 
-  test("whoever claims that a client's writes stay in order is held to it", async () => {
+  test("a claimed per-client write order is enforced", async () => {
     const story = () => new Story().op(0, "write", 1).op(0, "write", 2);
     expect(await anomalyIn("lww-register", story().finalReads(1, 1), ["pram", "convergence"])).toBe(
       "lost-write",
@@ -173,12 +173,12 @@ describe("registers", () => {
   });
 });
 
-test("replicas that end differently", async () => {
+test("replicas that diverge", async () => {
   const story = new Story().op(0, "add", 3).op(1, "add", 4, INFO).finalReads(3, 7);
   expect(await anomalyIn("g-counter", story)).toBe("divergence");
 });
 
-test("of a system that claims no convergence, the end is not judged", async () => {
+test("the final state is not checked unless convergence is claimed", async () => {
   const story = new Story().op(0, "add", 3).finalReads(3, 0);
   expect(await anomalyIn("g-counter", story, [])).toBeNull();
   expect(await anomalyIn("g-counter", story, ["convergence"])).toBe("divergence");

@@ -7,7 +7,7 @@ import { type CrdtType, crdtTypeOf } from "./value-type.ts";
 
 type Call = readonly [f: string, value: Json, answer: Body | Error];
 
-/** What one client asks, and what becomes of it. */
+/** The requests and completions of one client. */
 async function invoke(type: CrdtType, ...calls: readonly Call[]) {
   const asked: Body[] = [];
   const session: Session = {
@@ -28,7 +28,7 @@ async function invoke(type: CrdtType, ...calls: readonly Call[]) {
 
 const ERROR_20: Body = { type: "error", code: 20 };
 
-test("tutorial: a remove hands back the context of the last read", async () => {
+test("tutorial: a remove sends the context of the last read", async () => {
   const { asked, completions } = await invoke(
     "or-set",
     ["read", null, { type: "read_ok", value: ["y", "x"], context: { x: [1] } }],
@@ -87,9 +87,9 @@ test.each([
   });
 });
 
-test("what the keys hold must be said", () => {
+test("the value type is required", () => {
   expect(crdtTypeOf({ value: "or-set" })).toBe("or-set");
-  expect(() => crdtTypeOf({})).toThrow("must know what the keys of the system hold");
+  expect(() => crdtTypeOf({})).toThrow("needs the data type");
   expect(() => crdtTypeOf({ value: "register" })).toThrow("must know");
   expect(() => crdtTypeOf({ value: "g-cuonter" })).toThrow("Unknown value 'g-cuonter'");
 });

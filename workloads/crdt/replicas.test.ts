@@ -15,7 +15,7 @@ const action = fc.record({
   kind: fc.constantFrom("read", "change", "change", "merge", "open"),
   at: node,
   from: node,
-  /** What is drawn for a change; an open one is carried out if it is even. */
+  /** The random choices for an update. An indeterminate update is applied if its number is even. */
   draw: fc.nat({ max: 1_000 }),
 });
 type Action = typeof action extends fc.Arbitrary<infer T> ? T : never;
@@ -49,7 +49,7 @@ function changeOf(
   return { f: "add", value: element, body: { f: "add", element } };
 }
 
-/** One client at each of three replicas that merge now and then, and all of them at the end. */
+/** Three replicas with one client each. They merge occasionally, and fully at the end. */
 function runOf(
   type: CrdtType,
   actions: readonly Action[],
@@ -89,7 +89,7 @@ function runOf(
 const validity = async (type: CrdtType, story: Story) =>
   (await crdtChecker(type, null).check(story.history(), BUDGET)).valid;
 
-test.each(CRDT_TYPES)("replicas of a %s that are right are never blamed", async (type) => {
+test.each(CRDT_TYPES)("correct replicas of a %s are valid", async (type) => {
   await fc.assert(
     fc.asyncProperty(fc.array(action, { maxLength: 40 }), async (actions) => {
       const story = runOf(type, actions, VALUE_TYPES[type].merge);
@@ -118,7 +118,7 @@ test.each(CRDT_TYPES.filter((type) => type !== "lww-register"))(
   },
 );
 
-test("a merge that adds counters up is found", async () => {
+test("detects a merge that sums counters", async () => {
   const actions = fc.sample(fc.array(action, { minLength: 20, maxLength: 40 }), {
     numRuns: 50,
     seed: 1,

@@ -13,7 +13,7 @@ const reads = (a: number | null, b: number | null) => [
   ["r", 1, b],
 ];
 
-test("tutorial: what a failed writer wrote, what nobody wrote, and two writers at a time", () => {
+test("tutorial: reads of a failed write, of an unwritten value, and of two writers", () => {
   const history = txnHistory([
     [1, "invoke", writes(1)],
     [1, "fail", writes(1)],
@@ -40,7 +40,7 @@ test("a writer of unknown outcome may have written", () => {
   expect(findDirtyReads(transactionsOf(history))).toEqual([]);
 });
 
-test("dirty only where reads see what is not committed; fractured below read atomic", async () => {
+test("finds dirty reads only at read uncommitted, and fractured reads below read atomic", async () => {
   const found = await anomaliesAtLevels(dirtyRead, (seed, n) => dirtyReadOp(seed, n, 3));
   expect(levelsWith(found, "G1a")).toEqual(["read-uncommitted"]);
   expect(levelsWith(found, "fractured-read")).toEqual(["read-uncommitted", "read-committed"]);

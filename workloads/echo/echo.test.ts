@@ -16,7 +16,7 @@ const OPTIONS = {
 };
 const BUDGET = { timeoutMs: 1_000, memoryMb: 10 };
 
-/** The history of one echo of "hi" that a node answers like this. */
+/** The history of one echo of "hi" with the given reply. */
 async function historyOf(answer: () => Body): Promise<History> {
   const session: Session = { id: "c1", close() {}, call: async () => answer() };
   const invocation = { process: 0, f: "echo", value: "hi" };
@@ -42,7 +42,7 @@ test("a wrong echo is found, with the lines that show it", async () => {
   });
 });
 
-test("no answer is no echo, and no finding either", async () => {
+test("a missing reply is not a violation", async () => {
   const history = await historyOf(() => {
     throw new CallTimeout("n1", "echo", 1_000);
   });

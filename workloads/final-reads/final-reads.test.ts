@@ -32,7 +32,7 @@ test("clients that read differently show a divergence, with both reads", () => {
   );
 });
 
-test("what is read too soon after a change, by one client alone, or never, decides nothing", () => {
+test("early, single-client or missing final reads are inconclusive", () => {
   const late = (value: number) => ({ type: "ok", value }) as const;
   const soon = new Story()
     .op(0, "add", 1)
@@ -41,15 +41,15 @@ test("what is read too soon after a change, by one client alone, or never, decid
     .op(2, FINAL_READ, 0, late(0));
   expect(finalStateOf(soon.history())).toMatchObject({
     findings: [],
-    undecided: expect.stringContaining("was last read 2001 ms after the last change"),
+    undecided: expect.stringContaining("was last read 2001 ms after the last update"),
   });
   const alone = finalStateOf(new Story().finalReads(1).history());
   expect(alone.undecided).toContain("only one client");
   const never = finalStateOf(new Story().op(0, "add", 1).history());
-  expect(never.undecided).toContain("no client read at the end");
+  expect(never.undecided).toContain("no final read succeeded");
 });
 
-test("only the last round counts, and the first one that agreed is told", () => {
+test("only the last round is checked, and the first round that agreed is reported", () => {
   const story = new Story().op(0, "add", 1);
   for (const [round, values] of [
     [0, 1],

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { playWorkload, verdictOn } from "../testing/play-workload.ts";
 import { gSet } from "./g-set.ts";
 
-/** Three nodes that share one set; `bug` is what they do wrong. */
+/** Three fake nodes that share a set, with an optional bug. */
 function nodes(bug = "none") {
   const own = [[], [], []];
   return (node, { type, element }) => {
@@ -19,7 +19,7 @@ function nodes(bug = "none") {
   };
 }
 
-test("tutorial: what was added is on every node", async () => {
+test("tutorial: every added element reaches every node", async () => {
   const asked = new Set();
   const answer = nodes();
   const { results } = await playWorkload(gSet, (node, body) => {
@@ -36,6 +36,6 @@ test.each([
   ["refuses and keeps", "aborted-read"],
   ["repeats", "duplicated-element"],
   ["invents", "thin-air-read"],
-])("a set that %s is found out", async (bug, anomaly) => {
+])("detects a set that %s", async (bug, anomaly) => {
   expect(await verdictOn(gSet, nodes(bug))).toEqual({ valid: false, anomalies: [anomaly] });
 });

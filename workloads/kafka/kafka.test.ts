@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { playWorkload, verdictOn } from "../testing/play-workload.ts";
 import { kafka } from "./kafka.ts";
 
-/** Nodes that share their logs; `bug` is what they do wrong, with message 42 and those like it. */
+/** Fake nodes that share their logs. `bug` affects message 42 and similar ones. */
 function nodes(bug = "none") {
   const logs = {};
   const committed = {};
@@ -70,7 +70,7 @@ test.each([
   ["invents", "thin-air-read"],
   ["refuses and keeps", "aborted-read"],
   ["counts down", "nonmonotonic-send"],
-])("a log that %s is found out", async (bug, anomaly) => {
+])("detects a log that %s", async (bug, anomaly) => {
   const { anomalies, valid } = await verdictOn(kafka, nodes(bug));
   expect(valid).toBe(false);
   expect(anomalies).toContain(anomaly);

@@ -6,7 +6,7 @@ import { leaderChecker } from "./checker.ts";
 import { leader } from "./leader.ts";
 
 const says = (who, office, term) => ({ type: "leader_ok", leader: who, office, term });
-const NOBODY = { type: "error", code: 11, text: "nobody is known to lead" };
+const NO_LEADER = { type: "error", code: 11, text: "nobody is known to lead" };
 
 test("tutorial: nodes name their leader, which may change", async () => {
   let asked = 0;
@@ -33,17 +33,17 @@ test.each([
     (node) => says(`n${node}`, node, node + 1),
     ["two-leaders", "no-agreement"],
   ],
-  ["nobody leads in the end", () => NOBODY, ["no-agreement"]],
-])("%s: that is found out", async (_, answer, anomalies) => {
+  ["no leader at the end", () => NO_LEADER, ["no-agreement"]],
+])("detects: %s", async (_, answer, anomalies) => {
   expect(await verdictOn(leader, answer)).toEqual({ valid: false, anomalies });
 });
 
-test("who never answers has proven nothing", async () => {
+test("the result is unknown if no node replies", async () => {
   const refuse = () => ({ type: "error", code: 10 });
   expect(await verdictOn(leader, refuse)).toEqual({ valid: "unknown", anomalies: [] });
 });
 
-/** One client of each node asks, and `[node, who leads, term]` is what it hears; two lines each. */
+/** Builds a history from responses of the form `[node, leader, term]`, with two events each. */
 function told(...answers) {
   return new History(
     answers.flatMap(([node, who, term], at) => {
@@ -60,7 +60,7 @@ function told(...answers) {
 
 const check = (claimed, ...answers) => leaderChecker({ claimed }).check(told(...answers), BUDGET);
 
-test("a term must go up only for who took office later, and that must be known", async () => {
+test("a term must increase only if the leader is known to be later", async () => {
   const lingers = [
     [1, 1, 5],
     [2, 2, 4],
@@ -70,15 +70,15 @@ test("a term must go up only for who took office later, and that must be known",
   const { findings, reason, valid } = await check(["sequential"], ...came);
   expect(valid).toBe(false);
   expect(findings[0].anomaly).toBe("term-went-back");
-  expect(reason).toContain("n1 led in term 5 at line 2, and n2 took office after it in term 4");
+  expect(reason).toContain("term 5 at line 2, and n2 later became the leader in term 4");
 });
 
-test("one term is one leader's", async () => {
+test("a term has at most one leader", async () => {
   const { valid } = await check(["sequential"], [1, 1, 5], [2, 2, 5]);
   expect(valid).toBe(false);
 });
 
-test("what nobody promised is told, and is no fault", async () => {
+test("violations of unclaimed models are reported but valid", async () => {
   const both = [
     [1, 1, 1],
     [2, 2, 2],
@@ -88,10 +88,12 @@ test("what nobody promised is told, and is no fault", async () => {
   const { details, valid } = await check([], ...both);
   expect(valid).toBe(true);
   expect(details).toMatchObject({ models: { linearizable: false }, twoLeadersMs: 100 });
-  expect((await check(["linearizable"], ...both)).reason).toMatch(/n1 led from line 2 to line 5/);
+  expect((await check(["linearizable"], ...both)).reason).toMatch(
+    /n1 was the leader from line 2 to line 5/,
+  );
 });
 
-test("time in which nobody asked counts for nobody", async () => {
+test("time without requests does not count as time without a leader", async () => {
   const asked = await check([], [1, 1, 1], [1, null, null], [2, 2, 2]);
   expect(asked.details).toMatchObject({ longestWithoutLeaderMs: 200 });
   const answers = [...told([1, 1, 1]).ops, ...told([2, 2, 2]).ops.map(later)];

@@ -8,7 +8,7 @@ import { holdingsOf } from "./holdings.ts";
 import { lock } from "./lock.ts";
 import { overlapsIn, tokensGoingBack } from "./overlaps.ts";
 
-/** Locks that one node keeps for all; `mistake` is what it does wrong. */
+/** A fake lock service, with an optional bug. */
 function locks(mistake = "none") {
   const holders = new Map();
   let token = 0;
@@ -30,7 +30,7 @@ function locks(mistake = "none") {
   };
 }
 
-test("tutorial: a lock is taken, what it guards is written to, and it is given back", async () => {
+test("tutorial: a client acquires a lock, writes, and releases it", async () => {
   const { history, results } = await playWorkload(lock, locks());
   const [{ details, valid }] = results;
   expect({ valid, ...details }).toMatchObject({ valid: true, twoHolders: 0, lateWrites: 0 });
@@ -44,11 +44,11 @@ test.each([
   ["forgets holders", ["two-holders"]],
   ["does not ask the others", ["two-holders"]],
   ["counts anew after a restart", ["token-went-back"]],
-])("a service that %s is found out", async (mistake, anomalies) => {
+])("detects a service that %s", async (mistake, anomalies) => {
   expect(await verdictOn(lock, locks(mistake))).toEqual({ valid: false, anomalies });
 });
 
-/** Clients `a` and `b`, a line each 100 ms: `a` asks and gets the lock, and so on. */
+/** Builds a history of clients `a` and `b`, with one event every 100 ms. */
 function told(...lines) {
   return new History(
     lines.map(([process, type, f, value = null], index) => ({
@@ -79,7 +79,7 @@ test.each([
   ["linearizable", false],
   ["regular", true],
   ["sequential", true],
-])("who outlives its lease breaks %s: %s", async (model, valid) => {
+])("a client that outlives its lease violates %s: %s", async (model, valid) => {
   const claimed = model && [model];
   const verdict = await lockChecker({ claimed }).check(TOO_LATE, BUDGET);
   expect(verdict.valid).toBe(valid);
@@ -87,7 +87,7 @@ test.each([
   if (!valid) expect(verdict.reason).toMatch(/process 0 got lock 0 at line 2.*line 7.*line 4/);
 });
 
-test("a lease that is given away before its end is wrong for all who keep to leases", async () => {
+test("granting a lock before the lease expires violates every model that respects leases", async () => {
   const lines = TOO_LATE.ops.map((op) => ({ ...op, time: op.time / 10 }));
   const { findings } = await lockChecker({ claimed: ["regular"] }).check(
     new History(lines),
@@ -96,14 +96,14 @@ test("a lease that is given away before its end is wrong for all who keep to lea
   expect(findings[0].anomaly).toBe("overlapping-leases");
 });
 
-test("tokens that are promised must be there", async () => {
+test("a claim about tokens needs tokens in the history", async () => {
   const history = told([0, "invoke", "acquire"], [0, "ok", "acquire", { token: null }]);
   const check = (claimed) => lockChecker({ claimed }).check(history, BUDGET);
   expect((await check(["sequential"])).valid).toBe("unknown");
   expect((await check(null)).valid).toBe(true);
 });
 
-/** Any clients that take a lock, write and give it back, in any order, with any tokens. */
+/** Random clients that acquire, write and release in any order, with any tokens. */
 const anyHistory = fc
   .array(fc.record({ process: fc.nat(3), token: fc.nat(12) }), { maxLength: 40 })
   .map((steps) => {
@@ -118,7 +118,7 @@ const anyHistory = fc
     return told(...lines);
   });
 
-test("both searches find what their definitions say", () => {
+test("both searches match their definitions", () => {
   fc.assert(
     fc.property(anyHistory, (history) => {
       const [holdings = []] = holdingsOf(history);

@@ -2,8 +2,7 @@ import { objectModelsIn } from "../../harness/core/consistency.ts";
 import { clients } from "../../harness/generator/index.ts";
 import type { Workload, WorkloadOptions } from "../workload.ts";
 import { lockChecker } from "./checker.ts";
-import { openLockClient } from "./client.ts";
-import { Resource } from "./resource.ts";
+import { openLockClient, Resource } from "./client.ts";
 import { sections } from "./sections.ts";
 
 export const lock: Workload = {

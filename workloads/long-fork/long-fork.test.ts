@@ -11,7 +11,7 @@ const reads = (a: number | null, b: number | null) => [
   ["r", 1, b],
 ];
 
-test("tutorial: two readers who saw two writes come in two orders", async () => {
+test("tutorial: two readers see two writes in opposite orders", async () => {
   const history = txnHistory([
     [1, "invoke", reads(null, null)],
     [2, "invoke", reads(null, null)],
@@ -20,13 +20,15 @@ test("tutorial: two readers who saw two writes come in two orders", async () => 
   ]);
   const [fork] = findLongForks(transactionsOf(history));
   expect(fork).toMatchObject({ anomaly: "G-nonadjacent", ops: [0, 2, 1, 3], key: ["0", "1"] });
-  expect(renderText(fork.message, history)).toContain("line 1 saw key 0 written and key 1 not");
+  expect(renderText(fork.message, history)).toContain(
+    "line 1 saw the write of key 0 but not of key 1",
+  );
   const check = (model) => longFork.checkers([model], {})[0].check(history, BUDGET);
   expect((await check("prefix")).valid).toBe(false);
   expect((await check("parallel-snapshot-isolation")).valid).toBe(true);
 });
 
-test("readers who agree on which came first show nothing", () => {
+test("readers that agree on the order are valid", () => {
   const history = txnHistory([
     [1, "invoke", reads(null, null)],
     [1, "ok", reads(1, null)],
@@ -45,7 +47,7 @@ test("each pair is written and then read: (0, 1), (2, 3) ...", () => {
   expect(new Set(ops.slice(2, 8).map((op) => JSON.stringify(op))).size).toBe(2);
 });
 
-test("found wherever commits are not seen in one order, and nowhere else", async () => {
+test("found only at levels without a single commit order", async () => {
   const found = await anomaliesAtLevels(longFork, longForkOp);
   expect(levelsWith(found, "G-nonadjacent")).toEqual([
     "read-uncommitted",

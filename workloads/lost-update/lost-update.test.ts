@@ -24,7 +24,7 @@ test("tutorial: a value that was replaced twice", () => {
   expect(renderText(found.message, history)).toContain("1 in key 0 was replaced 2 times");
 });
 
-test("updates that follow each other are well", () => {
+test("sequential updates are valid", () => {
   const history = txnHistory([
     [1, "invoke", update(null, 1)],
     [1, "ok", update(null, 1)],
@@ -44,7 +44,7 @@ test("found below repeatable read and snapshot isolation, and nowhere else", asy
   ]);
 });
 
-test("keys that take turns come again", () => {
+test("rotating keys are reused", () => {
   const keys = (turns) => [0, 7, 8, 16].map((n) => lostUpdateOp(1, n, 2, turns).value[0][1]);
   expect(keys(true)).toEqual([0, 0, 1, 0]);
   expect(keys(false)).toEqual([0, 0, 1, 2]);

@@ -19,7 +19,7 @@ async function invoke(op, answer) {
   return { completion: await client.invoke({ process: 0, key: 1, value: null, ...op }), asked };
 }
 
-test("tutorial: an element goes in and comes out at the node beside the client", async () => {
+test("tutorial: enqueues and dequeues go to the client's home node", async () => {
   const put = await invoke({ f: "enqueue", value: 7 }, { type: "enqueue_ok" });
   expect(put.asked).toEqual([["n2", { type: "enqueue", key: 1, value: 7 }]]);
   expect(put.completion).toEqual({ type: "ok", node: "n2" });

@@ -12,5 +12,5 @@ export const messages: Workload = {
   requests: ["enqueue", "dequeue"],
   openClient: (session, home, { callTimeoutMs }) =>
     openMessagesClient({ session, home, callTimeoutMs }),
-  checkers: (promised) => [queueChecker({ claimed: objectModelsIn(promised), mayComeAgain: true })],
+  checkers: (claimed) => [queueChecker({ claimed: objectModelsIn(claimed), mayComeAgain: true })],
 };

@@ -7,7 +7,7 @@ import { Creations } from "./creations.ts";
 
 type Answer = Body | Error;
 
-/** A client of n1 in a cluster of n1 and n2 that answers in this order. */
+/** A client of n1 in a two-node cluster that sends these replies in order. */
 async function invoke(op: Partial<Invocation>, ...answers: readonly Answer[]) {
   const asked: string[] = [];
   const session: Session = {
@@ -33,7 +33,7 @@ const swapped: Body = { type: "cas_ok" };
 const error = (code: number, more: Partial<Body> = {}): Body =>
   ({ type: "error", code, ...more }) as Body;
 
-test("tutorial: lists that are read and swapped, and what becomes of it", async () => {
+test("tutorial: operations read a list and update it with cas", async () => {
   const put = await invoke(enqueue, list(5, 6), swapped);
   expect(put.asked).toEqual([
     'n1 {"type":"read","key":1}',
@@ -57,7 +57,7 @@ test("a key that does not exist is an empty queue, and is created", async () => 
   expect((await invoke({}, error(20))).completion).toMatchObject({ type: "ok", value: null });
 });
 
-test("where a cas makes no key, the empty list is written, once", async () => {
+test("if cas cannot create keys, the empty list is written once", async () => {
   const put = await invoke(enqueue, error(20), error(20), { type: "write_ok" }, list(), swapped);
   expect(put.asked.slice(2)).toEqual([
     'n1 {"type":"write","key":1,"value":[]}',
@@ -68,7 +68,7 @@ test("where a cas makes no key, the empty list is written, once", async () => {
 
   const refused = await invoke(enqueue, error(20), error(20), error(11));
   expect(refused.completion.type).toBe("fail");
-  // It may still come, and wipe out what others put in: a second one would do that for certain.
+  // The first write may still take effect, and a second one could erase elements.
   const open = new CallTimeout("n1", "write", 1);
   const notYet = [error(20), error(20)];
   const unknown = await invoke(enqueue, ...notYet, open, ...Array(4).fill(notYet).flat());
@@ -76,7 +76,7 @@ test("where a cas makes no key, the empty list is written, once", async () => {
   expect(unknown.completion.type).toBe("fail");
 });
 
-test("who comes too late reads again, and gives up after five times", async () => {
+test("a conflict is retried, up to five attempts", async () => {
   const again = await invoke({}, list(5), error(22), list(6), swapped);
   expect(again.completion).toMatchObject({ type: "ok", value: 6 });
   const never = Array.from({ length: 6 }, () => [list(5), error(22)]).flat();
@@ -88,7 +88,7 @@ test("who comes too late reads again, and gives up after five times", async () =
   });
 });
 
-test("a leader that is named is asked, and asked first from then on", async () => {
+test("the client follows a redirect to the leader, and remembers it", async () => {
   const { asked, completion } = await invoke(enqueue, error(11, { leader: "n2" }), list(), swapped);
   expect(asked.map((text) => text.slice(0, 2))).toEqual(["n1", "n2", "n2"]);
   expect(completion).toEqual({ type: "ok", node: "n2" });
@@ -106,7 +106,7 @@ test.each([
   expect((await invoke(op, ...(answers as readonly Answer[]))).completion.type).toBe(type);
 });
 
-test("a dequeue of which nobody knows tells what it was about to take; an enqueue tells nothing", async () => {
+test("an indeterminate dequeue records its element, and an enqueue does not", async () => {
   const timeout = new CallTimeout("n1", "cas", 1);
   expect((await invoke({}, list(5, 6), timeout)).completion).toMatchObject({
     type: "info",

@@ -25,7 +25,7 @@ test("each element is enqueued once, a seed always gives the same operations", (
   expect(quick(limit(400, queue.generator(OPTIONS)), { threads: [0, 1] })).toEqual(ops);
 });
 
-test("a queue is drained until a dequeue finds nothing, whatever fails in between", () => {
+test("a drain continues through failures until the queue is empty", () => {
   const answers = [
     { type: "ok", value: 5 },
     { type: "fail", value: null },
@@ -38,7 +38,7 @@ test("a queue is drained until a dequeue finds nothing, whatever fails in betwee
   expect(quick(dequeues, { threads: [0], outcome })).toHaveLength(answers.length);
 });
 
-test("in the end every client drains every queue, when replicas had their time", () => {
+test("every client drains every queue after the settling period", () => {
   const drain = queue.finalGenerator(OPTIONS);
   if (!drain) throw new Error("queues are drained");
   const takes = perfect(drain, { threads: [0, 1], outcome: () => ({ type: "ok", value: null }) });

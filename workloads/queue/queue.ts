@@ -28,7 +28,7 @@ export const queue: Workload = {
     const { callTimeoutMs, nodes } = options;
     return openQueueClient({ session, home, nodes, callTimeoutMs }, creationsOf(options));
   },
-  checkers: (promised) => [queueChecker({ claimed: objectModelsIn(promised) })],
+  checkers: (claimed) => [queueChecker({ claimed: objectModelsIn(claimed) })],
 };
 
 /** One instance per run, keyed by the options object that all its clients share. */

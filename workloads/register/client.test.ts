@@ -6,7 +6,7 @@ import { openRegisterClient } from "./client.ts";
 
 type Answer = Body | Error;
 
-/** A client of n1 in a cluster of n1, n2, n3 that answers in this order. */
+/** A client of n1 in a three-node cluster that sends these replies in order. */
 async function invoke(op: Partial<Invocation>, ...answers: readonly Answer[]) {
   const asked: string[] = [];
   const session: Session = {
@@ -41,7 +41,7 @@ const cas = { f: "cas", value: [5, 6] };
 const error = (code: number, more: Partial<Body> = {}): Body =>
   ({ type: "error", code, ...more }) as Body;
 
-test("tutorial: lin-kv calls and what becomes of them", async () => {
+test("tutorial: lin-kv requests and their completions", async () => {
   const read = await invoke({}, { type: "read_ok", value: 5 });
   expect(read.asked).toEqual(['n1 {"type":"read","key":1}']);
   expect(read.completion).toEqual({ type: "ok", value: 5, node: "n1" });
@@ -59,7 +59,7 @@ test("a key that does not exist reads as null", async () => {
   expect((await invoke({}, error(20))).completion).toEqual({ type: "ok", value: null, node: "n1" });
 });
 
-test("a failed cas is a read of what it found, where the system tells", async () => {
+test("a failed cas counts as a read if the error includes the value", async () => {
   const told = await invoke(cas, error(22, { observed: 9 }));
   expect(told.completion).toMatchObject({
     type: "fail",
@@ -72,7 +72,7 @@ test("a failed cas is a read of what it found, where the system tells", async ()
   expect(missing.completion).toMatchObject({ type: "fail", observed: null });
 });
 
-test("a leader that is named is asked, twice at the most", async () => {
+test("the client follows at most two redirects", async () => {
   const followed = await invoke(write, error(11, { leader: "n3" }), { type: "write_ok" });
   expect(followed.completion).toEqual({ type: "ok", node: "n3" });
   const chased = await invoke(
@@ -85,7 +85,7 @@ test("a leader that is named is asked, twice at the most", async () => {
   expect(chased.completion).toMatchObject({ type: "fail", node: "n3" });
 });
 
-test("a hint is not followed to a stranger, to the same node, or after an indefinite error", async () => {
+test("a redirect is ignored for an unknown node, the same node, or an indefinite error", async () => {
   for (const reply of [
     error(11, { leader: "evil" }),
     error(11, { leader: "n1" }),

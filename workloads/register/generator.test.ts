@@ -47,7 +47,7 @@ test("tutorial: reads, writes and cas on a few keys, each value written once", (
   expect(new Set(written).size).toBe(written.length);
 });
 
-test("a cas expects what was last seen in its key; without any knowledge it is a write", () => {
+test("a cas expects the last value seen in its key, and becomes a write if there is none", () => {
   expect(take(registerOps(MIX), 50).some((op) => op.f === "cas")).toBe(false);
   const expected = take(registerOps(MIX), 50, () => 42).flatMap(({ f, value }) =>
     f === "cas" ? [(value as number[])[0]] : [],
@@ -62,7 +62,7 @@ test("with a value count, values repeat", () => {
   );
 });
 
-test("when keys take turns, a few are written at a time, and all are read", () => {
+test("with rotating keys, a few are written at a time, and all are read", () => {
   const ops = take(registerOps({ ...MIX, turns: true }), 1_200);
   const keysOf = (some: typeof ops) => new Set(some.map(({ key }) => key));
   const written = ops.map((op) => ({ ...op, isWrite: op.f !== "read" }));
@@ -80,7 +80,7 @@ test("a seed always gives the same operations, another seed others", () => {
   expect(take(registerOps(MIX), 30)).not.toEqual(take(registerOps({ ...MIX, seed: 8 }), 30));
 });
 
-test("with readers, clients of odd number only read, and the others do everything", () => {
+test("with readers, odd-numbered clients only read", () => {
   const fsOf = (thread: number) => {
     const context = new ThreadTable([thread]).context(0);
     const fs = new Set<string>();
@@ -97,7 +97,7 @@ test("with readers, clients of odd number only read, and the others do everythin
   expect(fsOf(2)).toEqual(["read", "write"]);
 });
 
-test("where keys take turns, half of the reads ask for one of the last three that changed", () => {
+test("with rotating keys, half of the reads target the last three changed keys", () => {
   const mix = { ...MIX, keyCount: 100, turns: true };
   const ops = take(registerOps(mix), 1_000, (f, value) => (f === "read" ? undefined : value));
   const changed = [];

@@ -3,7 +3,7 @@ import { sessions } from "../sessions/sessions.ts";
 import { verdictOn } from "../testing/play-workload.ts";
 import { register } from "./register.ts";
 
-/** Maelstrom's `lin-kv` on three nodes that share their registers; `bug` is what they do wrong to every tenth request. */
+/** Three fake `lin-kv` nodes that share their registers. `bug` affects every tenth request. */
 function nodes(bug = "none") {
   let count = 0;
   const values = new Map();

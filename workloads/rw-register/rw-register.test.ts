@@ -59,7 +59,7 @@ test.each(LEVEL_NAMES)("no false alarm at %s", async (isolation) => {
   }
 });
 
-test("fractured reads and missing causes break what is promised, and are told otherwise", async () => {
+test("fractured reads and causality violations are invalid if claimed, and otherwise only reported", async () => {
   const isBroken = async (isolation: string, claim: PromisedModel, bugs: ReferenceBug[] = []) => {
     const [, checker] = rwRegister.checkers([claim], {});
     for (let seed = 0; seed < 100; seed++) {

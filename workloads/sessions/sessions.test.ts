@@ -26,7 +26,7 @@ function take(count: number, seed = 7) {
   return ops;
 }
 
-/** A client of n1, and which nodes it asked. */
+/** A client of n1, and the nodes that it contacted. */
 function open(id: string, answer: Body | Error) {
   const asked: string[] = [];
   const session: Session = {
@@ -59,7 +59,7 @@ test("tutorial: reads and writes on a few keys, each value written once", () => 
   expect(take(50, 8)).not.toEqual(take(50));
 });
 
-test("an episode is one client's: it goes up or down the keys", () => {
+test("each client's pattern ascends or descends the keys", () => {
   const own = take(600).filter(({ thread }) => thread === 1);
   const steps = own.slice(0, 200).flatMap(({ f, key }, at) => {
     const before = own[at - 1];
@@ -79,7 +79,7 @@ test("an episode is one client's: it goes up or down the keys", () => {
 });
 
 describe("the client", () => {
-  test("asks and records", async () => {
+  test("sends requests and records completions", async () => {
     const read = open("c1", { type: "read_ok", value: 5 });
     expect(await read.client.invoke({ process: 0, f: "read", key: 1, value: null })).toEqual({
       type: "ok",
@@ -94,7 +94,7 @@ describe("the client", () => {
     });
   });
 
-  test("reads nothing where there is no such key, and never follows a hint", async () => {
+  test("reads a missing key as null, and never follows a redirect", async () => {
     const read = { process: 0, f: "read", key: 1, value: null };
     const missing = open("c1", { type: "error", code: 20 } as Body);
     expect(await missing.client.invoke(read)).toEqual({ type: "ok", value: null, node: "n1" });
@@ -103,7 +103,7 @@ describe("the client", () => {
     expect(hint.asked).toHaveLength(1);
   });
 
-  test("does not know what became of a write without an answer", async () => {
+  test("records a write without a reply as indeterminate", async () => {
     const write = { process: 0, f: "write", key: 1, value: 5 };
     const outcome = async (answer: Body | Error) =>
       (await open("c1", answer).client.invoke(write)).type;
@@ -113,7 +113,7 @@ describe("the client", () => {
     expect(await outcome({ type: "error", code: 11 } as Body)).toBe("fail");
   });
 
-  test("where nodes stay away, it never waits for them twice in a row", async () => {
+  test("never waits for a down node twice in a row", async () => {
     const asked = [];
     const call = async (node) => {
       asked.push(node === "n1" ? "home" : "away");
@@ -129,7 +129,7 @@ describe("the client", () => {
     expect(asked.join()).not.toContain("away,away");
   });
 
-  test("stays at home, or wanders: the seed decides which, about half and half", async () => {
+  test("about half of the clients roam, as chosen by the seed", async () => {
     let homely = 0;
     for (let number = 0; number < 40; number++) {
       const { asked, client } = open(`c${number}`, { type: "write_ok" });
@@ -144,7 +144,7 @@ describe("the client", () => {
   });
 });
 
-test("what is claimed is what the ladder must show; a program that claims nothing must be linearizable", async () => {
+test("checks the claimed models, and linearizability by default", async () => {
   const op = (index: number, process: number, type: "invoke" | "ok", f: string, value: number) => ({
     index,
     process,
@@ -170,7 +170,7 @@ test("what is claimed is what the ladder must show; a program that claims nothin
   expect(await judge([])).toBe(true);
 });
 
-test("the final reads wait until replicas have had the time to agree", () => {
+test("the final reads wait for the settling period", () => {
   const options = { seed: 1, nodes: NODES, concurrency: 3, keyCount: 2, valueCount: null };
   const generator = sessions.finalGenerator({ ...options, callTimeoutMs: 1, settings: {} });
   const first = generator?.next(new ThreadTable([0, 1, 2]).context(0));

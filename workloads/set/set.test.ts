@@ -34,7 +34,7 @@ async function invoke(op: Partial<Invocation>, answer: Body | Error) {
   return { completion, asked };
 }
 
-test("tutorial: calls and what becomes of them", async () => {
+test("tutorial: requests and their completions", async () => {
   const added = await invoke({ f: "add", value: 7 }, { type: "add_ok" });
   expect(added.asked).toEqual(['n1 {"type":"add","key":1,"element":7}']);
   expect(added.completion).toEqual({ type: "ok", node: "n1" });
@@ -66,7 +66,7 @@ test("each element is added once, a seed always gives the same operations", () =
   expect(quick(limit(400, set.generator(OPTIONS)), { threads: [0, 1] })).toEqual(ops);
 });
 
-test("in the end every client reads every key, when replicas had their time", () => {
+test("every client reads every key after the settling period", () => {
   const reads = perfect(settledReads(3), { threads: [0, 1] }).filter(
     ({ type }) => type === "invoke",
   );

@@ -17,11 +17,11 @@ async function anomalyIn(story: Story, ...claimed: readonly ConsistencyModel[]) 
   return findings?.[0]?.anomaly ?? null;
 }
 
-/** 1 and 2 side by side; process 2 reads both and writes 3 in their place. */
+/** 1 and 2 are siblings. Process 2 reads both and overwrites them with 3. */
 const resolved = () =>
   new Story().op(0, "blind-write", 1).op(1, "blind-write", 2).read(2, [1, 2]).op(2, "write", 3);
 
-test("tutorial: concurrent writes survive until one that has seen them takes their place", async () => {
+test("tutorial: concurrent writes survive until a write that observed them overwrites them", async () => {
   const both = () => new Story().op(0, "blind-write", 1).op(1, "blind-write", 2);
   expect(await anomalyIn(both().finalReads([1, 2], [1, 2]))).toBeNull();
   expect(await anomalyIn(both().finalReads([2], [2]))).toBe("lost-write");
@@ -29,7 +29,7 @@ test("tutorial: concurrent writes survive until one that has seen them takes the
   const result = await siblingsChecker(null).check(both().finalReads([2], [2]).history(), BUDGET);
   expect(result).toMatchObject({
     valid: false,
-    reason: expect.stringContaining("reads [2], without 1, and nothing there has seen it"),
+    reason: expect.stringContaining("returned [2], which has neither 1 nor"),
     findings: [{ anomaly: "lost-write", ops: [0, 4, 5], key: 0 }],
   });
 });
@@ -51,7 +51,7 @@ describe("at the end", () => {
   });
 });
 
-test("a write takes the place of what its client had read, and of nothing that came later", async () => {
+test("a write overwrites only what its client had read", async () => {
   const stale = () =>
     new Story().op(0, "blind-write", 1).read(2, [1]).op(1, "blind-write", 2).op(2, "write", 3);
   expect(await anomalyIn(stale().finalReads([2, 3], [2, 3]))).toBeNull();
@@ -67,7 +67,7 @@ test("a chain of writes of one client leaves the last; a blind one leaves all", 
   expect(await anomalyIn(blind().finalReads([2], [2]))).toBe("lost-write");
 });
 
-test("a write that nobody knows the end of may be there, and may have taken places", async () => {
+test("an indeterminate write may be present, and may have overwritten others", async () => {
   const open = () => new Story().op(0, "blind-write", 1).read(1, [1]).op(1, "write", 2, INFO);
   expect(await anomalyIn(open().finalReads([1], [1]))).toBeNull();
   expect(await anomalyIn(open().finalReads([2], [2]))).toBeNull();
@@ -76,7 +76,7 @@ test("a write that nobody knows the end of may be there, and may have taken plac
   expect(await anomalyIn(failed)).toBe("aborted-read");
 });
 
-describe("reads on the way", () => {
+describe("intermediate reads", () => {
   const lagging = () =>
     new Story().op(0, "blind-write", 1).read(1, []).read(0, []).finalReads([1], [1]);
 
@@ -88,7 +88,7 @@ describe("reads on the way", () => {
     expect(await anomalyIn(lagging(), ...claimed)).toBe(anomaly);
   });
 
-  test("of others may lag behind where only a client's own are claimed", async () => {
+  test("may miss other clients' writes under read-your-writes", async () => {
     const others = new Story().op(0, "blind-write", 1).read(1, []).finalReads([1], [1]);
     expect(await anomalyIn(others, "read-your-writes")).toBeNull();
   });
@@ -99,11 +99,11 @@ test("a key with more writes than memory is unknown", async () => {
   const result = await siblingsChecker(null).check(history, { timeoutMs: 1_000, memoryMb: 0 });
   expect(result).toMatchObject({
     valid: "unknown",
-    reason: "Key 0 has 3 writes, too many for 0 MB.",
+    reason: "Key 0 has 3 writes, too many to check in 0 MB.",
   });
 });
 
-test("of a system that claims no convergence, the end is not judged", async () => {
+test("the final state is not checked unless convergence is claimed", async () => {
   const history = new Story().op(0, "blind-write", 1).finalReads([1], []).history();
   expect(await siblingsChecker([]).check(history, BUDGET)).toMatchObject({ valid: true });
 });

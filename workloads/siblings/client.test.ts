@@ -6,7 +6,7 @@ import { openSiblingsClient } from "./client.ts";
 
 type Call = readonly [f: string, value: Json, answer: Body | Error];
 
-/** What one client asks, and what becomes of it. */
+/** The requests and completions of one client. */
 async function invoke(...calls: readonly Call[]) {
   const asked: Body[] = [];
   const session: Session = {
@@ -31,7 +31,7 @@ const readOk = (values: readonly Json[], context: Json): Body => ({
   context,
 });
 
-test("tutorial: a write hands back the context of the last read or write, a blind one none", async () => {
+test("tutorial: a write sends the last context, and a blind write sends none", async () => {
   const { asked, completions } = await invoke(
     ["read", null, readOk([2, 1], "a")],
     ["write", 3, { type: "write_ok", context: "b" }],

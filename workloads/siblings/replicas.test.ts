@@ -23,14 +23,14 @@ const action = fc.oneof(
   fc.record({ kind: fc.constant("read" as const), at: node }),
   fc.record({ kind: fc.constant("write" as const), at: node, isBlind: fc.boolean() }),
   fc.record({ kind: fc.constant("merge" as const), at: node, from: node }),
-  /** The write is carried out or not, and its client never learns. */
+  /** An indeterminate write, which may or may not be applied. */
   fc.record({ kind: fc.constant("open" as const), at: node, isDone: fc.boolean() }),
 );
 type Action = typeof action extends fc.Arbitrary<infer T> ? T : never;
 
 type Merge = (left: Siblings, right: Siblings) => Siblings;
 
-/** One client at each of three replicas that merge now and then, and all of them at the end. */
+/** Three replicas with one client each. They merge occasionally, and fully at the end. */
 function runOf(actions: readonly Action[], merge: Merge): Story {
   const story = new Story();
   const states = NODES.map(() => NO_SIBLINGS);
@@ -63,7 +63,7 @@ function runOf(actions: readonly Action[], merge: Merge): Story {
 const validity = async (story: Story) =>
   (await siblingsChecker(["read-your-writes", "convergence"]).check(story.history(), BUDGET)).valid;
 
-test("replicas that are right are never blamed", async () => {
+test("correct replicas are valid", async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(action, { maxLength: 40 }), async (actions) => {
       expect(await validity(runOf(actions, mergeSiblings))).toBe(true);

@@ -25,7 +25,7 @@ async function invoke(value: Json, answer: Body | Error) {
   return { completion: await client.invoke({ process: 0, f: "txn", value }), asked };
 }
 
-test("tutorial: a transaction goes out and comes back with what it read", async () => {
+test("tutorial: a transaction completes with the values that it read", async () => {
   const txn = [
     ["r", 1, [7]],
     ["append", 1, 2],

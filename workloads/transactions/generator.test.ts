@@ -28,7 +28,7 @@ test("tutorial: transactions of one to four reads and appends, each value once a
   expect(all.every(([f, , value]) => (f === "r" ? value === null : f === "append"))).toBe(true);
 });
 
-test("a key that was written often enough makes way for a new one", () => {
+test("a key is retired after its maximum number of writes", () => {
   const txns = take(300, { maxWritesPerKey: 3, keyCount: 2 });
   const writes = new Map<number, number>();
   const keysAt: number[][] = [];
@@ -54,7 +54,7 @@ test("exponential: each key twice as often as the one before; uniform: all alike
   for (const share of shares("uniform")) expect(share).toBeCloseTo(0.25, 1);
 });
 
-test("with readers, clients of odd number only read; a seed decides the rest", () => {
+test("with readers, odd-numbered clients only read, and the seed determines the rest", () => {
   const byReaders = take(200, { readers: true }).filter(({ thread }) => thread === 1);
   expect(byReaders.length).toBeGreaterThan(20);
   expect(byReaders.every(({ txn }) => txn.every(([f]) => f === "r"))).toBe(true);
@@ -62,7 +62,7 @@ test("with readers, clients of odd number only read; a seed decides the rest", (
   expect(take(50)).not.toEqual(take(50, { seed: 8 }));
 });
 
-test("with turns, readers come back to keys that are used up", () => {
+test("with turns, readers revisit retired keys", () => {
   const lateReads = (turns) => {
     const all = take(500, { readers: true, turns }).flatMap(({ txn }) => txn);
     const isFull = (key, before) =>

@@ -40,6 +40,6 @@ export function transactionWorkload({
     ...(looks ? { lookInstead: readsInstead } : {}),
     openClient: (session, home, { callTimeoutMs }) =>
       openTransactionClient({ session, home, callTimeoutMs }),
-    checkers: (promised: readonly PromisedModel[] | null) => [anomalyChecker(name, promised, find)],
+    checkers: (claimed: readonly PromisedModel[] | null) => [anomalyChecker(name, claimed, find)],
   };
 }

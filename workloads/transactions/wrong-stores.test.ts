@@ -5,12 +5,12 @@ import { verdictOn } from "../testing/play-workload.ts";
 
 const NEVER_WRITTEN = -7;
 
-/** One store behind three nodes that carries out one transaction after the other; `bug` is what it does wrong to every tenth. */
+/** Three fake nodes that share a serial store. `bug` affects every tenth transaction. */
 function store(bug = "none") {
   let count = 0;
   let before = {};
   let newest = {};
-  /** What there was when the last transaction had written once. */
+  /** The state after the first write of the last transaction. */
   let halfDone = {};
   return (_node, { txn }) => {
     const has = (wrong) => bug === wrong && count % 10 === 3;
@@ -48,7 +48,7 @@ test.each(Object.entries(WORKLOADS))(
   },
 );
 
-/** All that comes of not seeing what is there. */
+/** The anomalies that stale reads can cause. */
 const SKEWS = ["lost-update", "G-single", "G-single-realtime", "G2-item"];
 
 test.each([
@@ -63,7 +63,7 @@ test.each([
   ["txn-rw-register", "misses the last transaction", SKEWS.filter((name) => name !== "G-single")],
   ["txn-rw-register", "forgets its own writes", ["internal"]],
   ["txn-rw-register", "invents", ["garbage-read"]],
-])("%s finds out a store that %s", async (name, bug, expected) => {
+])("%s detects a store that %s", async (name, bug, expected) => {
   const { anomalies, valid } = await verdictOn(WORKLOADS[name], store(bug), 1_000);
   expect(valid).toBe(false);
   expect(anomalies).toEqual(expect.arrayContaining(expected));

@@ -15,7 +15,7 @@ test("tutorial: ids may be anything, but no two are equal", async () => {
   ]);
 });
 
-test("nodes that count each for itself are found out, with both lines", async () => {
+test("detects per-node counters, and cites both operations", async () => {
   const counts = [0, 0, 0];
   const { history, results } = await playWorkload(uniqueIds, (node) => ({
     type: "generate_ok",
@@ -30,7 +30,7 @@ test("nodes that count each for itself are found out, with both lines", async ()
   expect(first.node).not.toBe(second.node);
 });
 
-test("who never answers has proven nothing", async () => {
+test("the result is unknown if no node replies", async () => {
   const refuse = () => ({ type: "error", code: 10 });
   expect(await verdictOn(uniqueIds, refuse)).toEqual({ valid: "unknown", anomalies: [] });
 });

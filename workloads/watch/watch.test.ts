@@ -6,7 +6,7 @@ import { playWorkload, verdictOn } from "../testing/play-workload.ts";
 import { watchChecker } from "./checker.ts";
 import { watch } from "./watch.ts";
 
-/** Three nodes with one log of changes; `mistake` is what they do wrong. */
+/** Three fake nodes that share a change log, with an optional bug. */
 function nodes(mistake = "none") {
   const log = new Map();
   let revision = 0;
@@ -31,7 +31,7 @@ function nodes(mistake = "none") {
   };
 }
 
-test("tutorial: watchers are told of every change, and go on where they stopped", async () => {
+test("tutorial: watchers receive every change, and resume where they stopped", async () => {
   const { history, results } = await playWorkload(watch, nodes());
   const [{ details, valid }] = results;
   expect(valid).toBe(true);
@@ -42,7 +42,7 @@ test("tutorial: watchers are told of every change, and go on where they stopped"
   expect(second.value.after).toBe(first.value.changes.at(-1)[0]);
 });
 
-test("nodes may forget old changes: watchers begin anew", async () => {
+test("watchers restart after compaction", async () => {
   expect(await verdictOn(watch, nodes("has forgotten"))).toEqual({ valid: true, anomalies: [] });
 });
 
@@ -55,12 +55,12 @@ test.each([
   ["turns around", "reordered-change"],
   ["invents", "thin-air-read"],
   ["refuses and keeps", "aborted-read"],
-])("nodes that do wrong are found out: %s", async (mistake, anomaly) => {
+])("detects faulty nodes: %s", async (mistake, anomaly) => {
   const { anomalies, valid } = await verdictOn(watch, nodes(mistake));
   expect({ valid, anomaly: anomalies.includes(anomaly) }).toEqual({ valid: false, anomaly: true });
 });
 
-/** Writes of any overlap, some of which no watcher is told of, and one watcher who is told of the others, in any order. */
+/** Random concurrent writes, and one watcher that receives a subset of them in any order. */
 const anyHistory = fc
   .array(
     fc.record({ from: fc.nat(30), lasts: fc.integer({ min: 1, max: 8 }), told: fc.boolean() }),
@@ -89,7 +89,7 @@ const anyHistory = fc
     return { changes, history: new History(ops) };
   });
 
-test("what was missed or turned around is what its definition says", async () => {
+test("missed and reordered changes match their definitions", async () => {
   await fc.assert(
     fc.asyncProperty(anyHistory, async ({ changes, history }) => {
       const spans = new Map(
@@ -105,7 +105,7 @@ test("what was missed or turned around is what its definition says", async () =>
         (it) =>
           it !== null &&
           !told.includes(it) &&
-          // One that came before it, and one that came after it.
+          // Needs one earlier and one later delivered change.
           told.some((a, at) => isBefore(a, it) && told.slice(at).some((b) => isBefore(it, b))),
       );
       const { findings = [] } = await watchChecker({ claimed: null }).check(history, BUDGET);

@@ -41,7 +41,7 @@ export const watch: Workload = {
   lookInstead: ({ key = null }) => ({ f: "watch", key, value: null }),
   openClient: (session, home, { callTimeoutMs, nodes }) =>
     openWatchClient({ session, home, nodes, callTimeoutMs }),
-  checkers: (promised) => [watchChecker({ claimed: objectModelsIn(promised) })],
+  checkers: (claimed) => [watchChecker({ claimed: objectModelsIn(claimed) })],
 };
 
 /** An infinite stream of `f` operations on random keys. */

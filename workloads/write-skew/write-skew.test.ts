@@ -11,7 +11,7 @@ const skew = (a: number | null, b: number | null, key: number) => [
   ["w", key, 1],
 ];
 
-test("tutorial: two transactions, each blind to what the other wrote", () => {
+test("tutorial: two transactions each miss the other's write", () => {
   const history = txnHistory([
     [1, "invoke", skew(null, null, 0)],
     [2, "invoke", skew(null, null, 1)],
@@ -37,7 +37,7 @@ test.each([
   expect(findWriteSkews(transactionsOf(history))).toEqual([]);
 });
 
-test("found at all levels that let reads pass unchecked, snapshot isolation among them", async () => {
+test("found at all levels that do not validate reads, including snapshot isolation", async () => {
   const found = await anomaliesAtLevels(writeSkew, writeSkewOp);
   expect(levelsWith(found, "G2-item")).toEqual([
     "read-uncommitted",

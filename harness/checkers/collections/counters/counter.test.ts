@@ -42,7 +42,7 @@ const check = (
   settleMs = 0,
 ) => counterBounds({ claimed, settleMs }).check(interleaved(turns), BUDGET);
 
-test("tutorial: in the end a counter shows all that was acknowledged, once", async () => {
+test("tutorial: a final read counts every acknowledged add once", async () => {
   expect(await check(oneByOne(add(2), add(3), read(5)))).toMatchObject({
     valid: true,
     details: { acknowledged: 2, reads: 1, settledReads: 1, stale: 0 },
@@ -54,9 +54,9 @@ test("tutorial: in the end a counter shows all that was acknowledged, once", asy
         anomaly: "lost-write",
         key: "k",
         message: [
-          "after everything had settled, the read at line 5 (process 0) shows 3",
-          "all acknowledged adds, and any of those without an answer, make 5",
-          "none of the 2 reads of that time is within these bounds",
+          "after the settling period, the read at line 5 (process 0) returned 3",
+          "the acknowledged adds, and any indeterminate adds, require 5",
+          "none of the 2 reads after the settling period is within these bounds",
         ].join("\n"),
         ops: [4, 5, 6, 7],
       },
@@ -64,7 +64,7 @@ test("tutorial: in the end a counter shows all that was acknowledged, once", asy
   });
 });
 
-test("an add without an answer may count or not", async () => {
+test("an indeterminate add may or may not count", async () => {
   for (const value of [5, 8])
     expect((await check(oneByOne(add(5), add(3, "info"), read(value)))).valid).toBe(true);
   const both = oneByOne(add(5), add(3, "info"), read(5), read(8));
@@ -79,14 +79,14 @@ test.each([
   expect((await check(turns)).findings?.[0]).toMatchObject({ anomaly });
 });
 
-test("a value that no adds can make is wrong under every claim", async () => {
+test("an impossible value is a violation under every model", async () => {
   expect(await check(oneByOne(read(7), add(7), read(7)), [])).toMatchObject({
     valid: false,
     findings: [{ anomaly: "impossible-value", ops: [0, 1] }],
   });
 });
 
-test("a read that leaves out what was acknowledged is stale where reads are recent", async () => {
+test("a read that omits an acknowledged add is stale under strong models", async () => {
   const turns = oneByOne(add(2), read(0), add(3), read(5));
   expect(await check(turns)).toMatchObject({
     valid: true,
@@ -107,13 +107,13 @@ test("sums beyond 2^53 are exact", async () => {
   expect((await judge.check(sum("18014398509481983"), BUDGET)).valid).toBe(false);
 });
 
-test("without an acknowledged add, or settled reads, nothing is known", async () => {
+test("the result is unknown without an acknowledged add or settled reads", async () => {
   expect((await check(oneByOne(read(0)))).valid).toBe("unknown");
   expect((await check(oneByOne(add(1), read(0)), null, 500)).valid).toBe("unknown");
   expect((await check(oneByOne(add(1), read(1)), null, 500)).valid).toBe(true);
 });
 
-/** All totals of any of these adds. */
+/** The sums of all subsets of these adds. */
 function totals(adds: readonly Operation[]): readonly number[] {
   let sums = [0];
   for (const { invoke } of adds)
@@ -121,7 +121,7 @@ function totals(adds: readonly Operation[]): readonly number[] {
   return sums;
 }
 
-/** The bounds of each read, by trying out all adds that may or may not count for it. */
+/** The bounds of each read, by brute force. */
 function twin(history: History) {
   const possible = history.operations.filter(
     (one) => one.invoke.f === "add" && outcomeOf(one) !== "fail",
@@ -152,7 +152,7 @@ function twin(history: History) {
   return { perRead, final };
 }
 
-test("bounds are those of the definition, and no linearizable counter is accused", async () => {
+test("bounds match the definition, and linearizable counters are valid", async () => {
   const deeds = fc.oneof(
     fc
       .record({

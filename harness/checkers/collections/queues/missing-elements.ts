@@ -1,11 +1,13 @@
+import type { History } from "../../../core/history.ts";
 import type { TimeNs } from "../../../core/ids.ts";
-import { restOf } from "../../consistency/convergence/settling.ts";
-import type {
-  Dequeue,
-  EndedDequeue,
-  Enqueue,
-  QueuedElement,
-  QueueHistory,
+import { healedAtNs, restOf, SETTLE_MS } from "../../consistency/convergence/settling.ts";
+import {
+  type Dequeue,
+  type EndedDequeue,
+  type Enqueue,
+  type QueuedElement,
+  type QueueHistory,
+  queueHistories,
 } from "./queue-history.ts";
 
 /** An acknowledged enqueue whose element was never dequeued. */
@@ -32,7 +34,7 @@ export interface Shortage {
  * A queue has settled `settleMs` after the last heal and the last enqueue. An indeterminate dequeue explains the
  * element that it recorded as `observed`, or any one element if it recorded none.
  */
-export function shortageOf(queue: QueueHistory, healedNs: TimeNs, settleMs: number): Shortage {
+function shortageOf(queue: QueueHistory, healedNs: TimeNs, settleMs: number): Shortage {
   const { settledNs } = restOf(healedNs, queue.lastEnqueueNs, settleMs);
   const missing = queue.elements.flatMap(missingOf);
   const drained =
@@ -57,4 +59,19 @@ function missingOf(element: QueuedElement): readonly Missing[] {
   const { enqueues, dequeues, claimants } = element;
   const acknowledged = enqueues.filter((enqueue) => enqueue.acknowledged !== null);
   return acknowledged.slice(dequeues.length + claimants).map((enqueue) => ({ element, enqueue }));
+}
+
+/** One queue and its missing elements. */
+export interface QueueSurvey {
+  readonly queue: QueueHistory;
+  readonly shortage: Shortage;
+}
+
+/** @throws UsageError as {@link queueHistories} does. */
+export function surveysOf(history: History, settleMs = SETTLE_MS): readonly QueueSurvey[] {
+  const healedNs = healedAtNs(history);
+  return queueHistories(history).map((queue) => ({
+    queue,
+    shortage: shortageOf(queue, healedNs, settleMs),
+  }));
 }

@@ -2,8 +2,8 @@ import { NS_PER_MS } from "../../../core/ids.ts";
 import type { JsonObject } from "../../../core/json.ts";
 import type { Finding } from "../../../core/verdict.ts";
 import { quantiles } from "../../consistency/staleness/quantiles.ts";
+import type { QueueSurvey } from "./missing-elements.ts";
 import type { QueuedElement } from "./queue-history.ts";
-import type { QueueSurvey } from "./queue-survey.ts";
 
 /**
  * The statistics of Jepsen's `total-queue`, and each element's time from enqueue to dequeue.

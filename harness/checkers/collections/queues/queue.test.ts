@@ -29,7 +29,7 @@ const take = (element: number | null): Deed => ({
   type: "ok",
   result: element,
 });
-/** A dequeue without an end; null: it does not tell what it was about to take. */
+/** An indeterminate dequeue. Null: it does not record which element it was removing. */
 const taking = (observed: number | null): Deed => ({
   f: "dequeue",
   key: "k",
@@ -38,7 +38,7 @@ const taking = (observed: number | null): Deed => ({
   ...(observed !== null && { observed }),
 });
 
-/** Each deed from its beginning to its end before the next. */
+/** Builds a history of sequential operations. */
 const oneByOne = (...deeds: readonly Deed[]): readonly Turn[] =>
   deeds.flatMap((deed) => [
     { process: 0, deed },
@@ -51,7 +51,7 @@ const check = (
   settleMs = 0,
 ) => queue({ claimed, settleMs }).check(interleaved(turns), BUDGET);
 
-test("tutorial: what was acknowledged comes out, or is still in the queue", async () => {
+test("tutorial: an acknowledged element is dequeued or is still in the queue", async () => {
   expect(await check(oneByOne(put(1), put(2), take(2), take(1), take(null)))).toMatchObject({
     valid: true,
     details: { attempted: 2, acknowledged: 2, dequeued: 2, lost: 0, missing: 0, drained: 1 },
@@ -65,15 +65,15 @@ test("tutorial: what was acknowledged comes out, or is still in the queue", asyn
       messageParts: expect.any(Array),
       message: [
         "the enqueue of element 1 (line 1) was acknowledged (line 2)",
-        "no dequeue took it, or can have taken it",
-        "after everything had settled, the dequeue at line 7 (process 0) found the queue empty",
+        "no dequeue returned it, and no indeterminate dequeue can have removed it",
+        "after the settling period, the dequeue at line 7 (process 0) found the queue empty",
       ].join("\n"),
       ops: [0, 1, 6, 7],
     },
   ]);
 });
 
-test("the order counts where queues are to be linearizable, and only there", async () => {
+test("order is checked only for linearizable queues", async () => {
   const turns = oneByOne(put(1), put(2), take(2), take(1), take(null));
   expect(await check(turns, ["linearizable"])).toMatchObject({
     valid: false,
@@ -89,7 +89,7 @@ test("the order counts where queues are to be linearizable, and only there", asy
 });
 
 test.each([
-  ["an element that nobody enqueued", oneByOne(put(1), take(9)), "thin-air-read"],
+  ["an element that was never enqueued", oneByOne(put(1), take(9)), "thin-air-read"],
   ["one that was enqueued only later", oneByOne(take(1), put(1)), "thin-air-read"],
   ["one whose enqueue failed", oneByOne(put(1), put(2, "fail"), take(2)), "aborted-read"],
   ["one that comes twice", oneByOne(put(1), take(1), take(1)), "duplicated-element"],
@@ -103,7 +103,7 @@ test.each([
     oneByOne(put(1), take(1), take(1), put(1)),
     "duplicated-element",
   ],
-])("%s is wrong under every claim, and told once", async (_, turns, anomaly) => {
+])("%s is a violation under every model, and is reported once", async (_, turns, anomaly) => {
   for (const claim of [[], ["linearizable"]] as const)
     expect((await check(turns, claim)).findings).toMatchObject([{ anomaly }]);
 });
@@ -120,13 +120,13 @@ test("many findings of one kind do not hide others", async () => {
   expect(reason).toContain("(and 7 more)");
 });
 
-test("an enqueue without an end may come out, once, or not at all", async () => {
+test("an indeterminate enqueue is dequeued at most once", async () => {
   const came = oneByOne(put(1), put(2, "info"), take(1), take(2), take(null));
   expect(await check(came)).toMatchObject({ valid: true, details: { recovered: 1 } });
   expect((await check(oneByOne(put(1), put(2, "info"), take(1), take(null)))).valid).toBe(true);
 });
 
-test("a dequeue without an end excuses what it was about to take, or any one element", async () => {
+test("an indeterminate dequeue explains its observed element, or any one element", async () => {
   const with_ = (...takes: readonly Deed[]) =>
     check(oneByOne(put(1), put(2), ...takes, take(null)));
   expect((await with_(taking(1), take(2))).valid).toBe(true);
@@ -136,11 +136,11 @@ test("a dequeue without an end excuses what it was about to take, or any one ele
   const both = await with_(taking(null));
   expect(both).toMatchObject({ valid: false, details: { lost: 1, missing: 2 } });
   expect(both.findings?.[0]?.message).toContain(
-    "no dequeue returned any of these 2, and at most 1 went to dequeues that never returned (line 5)",
+    "no dequeue returned any of these 2 elements, and indeterminate dequeues (line 5) can have removed at most 1",
   );
 });
 
-test("without an acknowledged enqueue, or a dequeue that found nothing when all had settled, nothing is known", async () => {
+test("the result is unknown without an acknowledged enqueue or a settled empty dequeue", async () => {
   expect(await check(oneByOne(put(1, "fail"), take(null)))).toMatchObject({
     valid: "unknown",
     reason: "No enqueue was acknowledged.",
@@ -148,15 +148,17 @@ test("without an acknowledged enqueue, or a dequeue that found nothing when all 
   const left = oneByOne(put(1), put(2), take(1));
   expect(await check(left, null, 500)).toMatchObject({
     valid: "unknown",
-    reason: expect.stringContaining("of 1 of 1 queues: no dequeue that found nothing began 500 ms"),
+    reason: expect.stringContaining(
+      "1 of 1 queues for lost elements: no empty dequeue began 500 ms",
+    ),
   });
   expect((await check(left, ["linearizable"], 500)).valid).toBe(true);
   expect((await check(left, ["read-your-writes"], 500)).valid).toBe(true);
-  // Nothing is missing, so nobody has to look.
+  // Nothing is missing, so no empty dequeue is needed.
   expect((await check(oneByOne(put(1), take(1)), null, 500)).valid).toBe(true);
 });
 
-test("nothing settles while a fault is in place", async () => {
+test("nothing settles while a fault is active", async () => {
   const cut = historyOf([{ atMs: 0, nemesis: { fault: "partition", phase: "start" } }]).ops;
   const rest = interleaved(oneByOne(put(1), take(null))).ops;
   const lines = [...cut, ...rest].map((op, index) => ({ ...op, index }));
@@ -182,7 +184,7 @@ const deeds = fc.oneof(
   fc.option(element).map(taking),
 );
 
-/** The definitions, word by word: every way to hand what is missing to dequeues without an end is tried. */
+/** The definitions by brute force: tries every assignment of missing elements to indeterminate dequeues. */
 function twin({ operations }: History) {
   const puts = operations.filter(({ invoke }) => invoke.f === "enqueue");
   const takes = operations.filter(({ invoke }) => invoke.f === "dequeue");
@@ -200,7 +202,7 @@ function twin({ operations }: History) {
     return acknowledged.slice(came.length).map(() => own);
   });
   const open = takes.filter((one) => outcomeOf(one) === "info");
-  // One that was about to take an element that came out may be left over, and takes nothing else.
+  // A dequeue whose observed element was returned elsewhere removes nothing.
   const lost = isDrained
     ? leastLost(
         missing,
@@ -219,7 +221,7 @@ function leastLost(missing: readonly number[], takers: readonly Json[]): number 
   return Math.min(leastLost(missing, others), ...taken);
 }
 
-/** Some dequeue ended when the element had been put in less often than it had come out. */
+/** Whether the element had at some point been dequeued more often than enqueued. */
 function isStrange(own: number, puts: readonly Operation[], takes: readonly Operation[]): boolean {
   const ends = takes.flatMap(({ completion }) =>
     completion?.value === own ? [completion.index] : [],
@@ -251,7 +253,7 @@ test("agrees with the definitions on random histories", async () => {
   );
 });
 
-test("accuses a queue that is to be linearizable exactly when the model does", async () => {
+test("reports a linearizability violation exactly when the model does", async () => {
   const seen = { accused: 0, legal: 0 };
   await fc.assert(
     fc.asyncProperty(random, async (turns) => {
@@ -272,7 +274,7 @@ test("accuses a queue that is to be linearizable exactly when the model does", a
   expect(Math.min(seen.accused, seen.legal)).toBeGreaterThan(LADDER_CASES / 20);
 });
 
-test("a drain takes out a list, and leaves nothing", async () => {
+test("a drain returns a list and empties the queue", async () => {
   const drain = (elements: readonly number[] | null): Deed => ({
     f: "drain",
     key: "k",
@@ -288,16 +290,16 @@ test("a drain takes out a list, and leaves nothing", async () => {
   expect(lost.findings?.[0]?.message).toContain("the enqueue of element 1");
   const [strange] = (await check(oneByOne(...puts, drain([1, 3, 9])), null, late)).findings ?? [];
   expect(strange?.anomaly).toBe("thin-air-read");
-  // One without an end may have taken all.
+  // An indeterminate drain may have removed everything.
   const excused = await check(oneByOne(...puts, drain(null), drain([])), null, late);
   expect(excused).toMatchObject({ valid: true });
   expect(await check(oneByOne(...puts, drain([1, 3])), ["linearizable"], late)).toMatchObject({
     valid: "unknown",
-    reason: expect.stringContaining("is not judged where a queue was drained"),
+    reason: expect.stringContaining("cannot be checked, because a queue was drained"),
   });
 });
 
-test("where a broker may give elements again, that is counted and no error, and nor is their order", async () => {
+test("with redelivery, duplicates are counted but allowed, and order is not checked", async () => {
   const history = interleaved(oneByOne(put(1), put(2), take(2), take(1), take(1), take(null)));
   const judge = (mayComeAgain: boolean) =>
     queue({ claimed: ["linearizable"], mayComeAgain, settleMs: 0 }).check(history, BUDGET);

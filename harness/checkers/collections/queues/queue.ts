@@ -8,9 +8,9 @@ import { healedAtNs, SETTLE_MS, whyNotSettled } from "../../consistency/converge
 import { namedReason, verdictOn } from "../../findings.ts";
 import { linearizable } from "../../linearizability/linearizable.ts";
 import type { NamedChecker } from "../../named-checker.ts";
+import { type QueueSurvey, surveysOf } from "./missing-elements.ts";
 import { queueFigures } from "./queue-figures.ts";
 import { lostElements, unexpectedElement } from "./queue-findings.ts";
-import { type QueueSurvey, surveysOf } from "./queue-survey.ts";
 
 export const QUEUE: NamedChecker = {
   name: "queue",

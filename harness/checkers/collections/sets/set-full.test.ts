@@ -29,7 +29,7 @@ const read = (...elements: readonly number[]): Deed => ({
   result: elements,
 });
 
-/** Each deed from its beginning to its end before the next, process 0 unless said otherwise. */
+/** Builds a history of sequential operations. Default process: 0. */
 const oneByOne = (...deeds: readonly (Deed | readonly [number, Deed])[]): readonly Turn[] =>
   deeds.flatMap((entry) => {
     const [process, deed] = "f" in entry ? [0, entry] : entry;
@@ -45,7 +45,7 @@ const check = (
   settleMs = 0,
 ) => setFull({ claimed, settleMs }).check(interleaved(turns), BUDGET);
 
-test("tutorial: elements that were acknowledged must be there when all has settled", async () => {
+test("tutorial: settled reads must contain every acknowledged element", async () => {
   expect(await check(oneByOne(add(1), add(2), read(1, 2)))).toMatchObject({
     valid: true,
     details: { attempted: 2, acknowledged: 2, stable: 2, lost: 0, stableLatencyMs: { max: 0 } },
@@ -58,15 +58,15 @@ test("tutorial: elements that were acknowledged must be there when all has settl
       key: "k",
       message: [
         "the add of element 1 (line 1) was acknowledged (line 2)",
-        "no read ever had it",
-        "all 2 reads after everything had settled miss it, first the read at line 5 (process 0)",
+        "no read ever returned it",
+        "it is missing from all 2 reads after the settling period, starting with the read at line 5 (process 0)",
       ].join("\n"),
       ops: [0, 1, 4, 5],
     },
   ]);
 });
 
-test("a read that comes too late is stale: wrong only where reads are to be recent, measured everywhere", async () => {
+test("stale reads are always measured, but violate only strong models", async () => {
   const turns = oneByOne(add(1), add(2), read(2), read(1, 2));
   expect(await check(turns)).toMatchObject({
     valid: false,
@@ -84,7 +84,7 @@ test("a read that comes too late is stale: wrong only where reads are to be rece
     });
 });
 
-test("an add without an answer may be there or not; once read, a linearizable set keeps it", async () => {
+test("an indeterminate add is optional, but a linearizable set keeps it once it is read", async () => {
   const turns = oneByOne(add(1), add(2, "info"), [1, read(1, 2)], [2, read(1)]);
   expect((await check(turns)).valid).toBe(true);
   expect((await check(turns, ["regular"])).valid).toBe(true);
@@ -95,7 +95,7 @@ test("an add without an answer may be there or not; once read, a linearizable se
 });
 
 test.each([
-  ["an element that nobody added", oneByOne(add(1), read(1, 9)), "thin-air-read"],
+  ["an element that was never added", oneByOne(add(1), read(1, 9)), "thin-air-read"],
   [
     "one that was added only later",
     oneByOne(add(1), read(1, 2), add(2), read(1, 2)),
@@ -103,11 +103,11 @@ test.each([
   ],
   ["one whose add failed", oneByOne(add(1), add(2, "fail"), read(1, 2)), "aborted-read"],
   ["one that is there twice", oneByOne(add(1), read(1, 1)), "duplicated-element"],
-])("%s is wrong under every claim", async (_, turns, anomaly) => {
+])("%s is a violation under every model", async (_, turns, anomaly) => {
   expect(await check(turns, [])).toMatchObject({ valid: false, findings: [{ anomaly }] });
 });
 
-test("without an acknowledged add, or a read after all has settled, nothing is known", async () => {
+test("the result is unknown without an acknowledged add or a settled read", async () => {
   expect(await check(oneByOne(add(1, "fail"), read()))).toMatchObject({
     valid: "unknown",
     reason: "No add was acknowledged.",
@@ -120,7 +120,7 @@ test("without an acknowledged add, or a read after all has settled, nothing is k
   expect((await check(oneByOne(add(1), read(1)), ["read-your-writes"], 500)).valid).toBe(true);
 });
 
-test("nothing settles while a fault is in place", async () => {
+test("nothing settles while a fault is active", async () => {
   const cut = historyOf([{ atMs: 0, nemesis: { fault: "partition", phase: "start" } }]).ops;
   const rest = interleaved(oneByOne(add(1), read())).ops;
   const lines = [...cut, ...rest].map((op, index) => ({ ...op, index }));
@@ -138,7 +138,7 @@ const deeds = fc.oneof(
   fc.subarray([0, 1, 2]).map((elements) => read(...elements)),
 );
 
-/** The definitions, word by word. */
+/** A direct implementation of the definitions. */
 function twin(history: History) {
   const operations = history.operations;
   const adds = operations.filter(({ invoke }) => invoke.f === "add");
@@ -173,7 +173,7 @@ function twin(history: History) {
   return counts;
 }
 
-test("agrees with the definitions on random histories, and accuses no linearizable set", async () => {
+test("agrees with the definitions on random histories, and accepts linearizable sets", async () => {
   const random = turnsOf(deeds, { processes: 3, maxTurns: 16 });
   await fc.assert(
     fc.asyncProperty(random, async (turns) => {
