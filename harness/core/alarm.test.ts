@@ -23,7 +23,7 @@ test("tutorial: one timer rings for each deadline in turn, and then no more", ()
   expect(rings).toEqual([10, 20, 30]);
 });
 
-test("a later deadline leaves it as it is, and an earlier one comes first", () => {
+test("a later deadline does not reset the timer, and an earlier one does", () => {
   const { alarm, clock, rings } = watched();
   alarm.setFor(20 * NS_PER_MS);
   alarm.setFor(40 * NS_PER_MS);
@@ -34,7 +34,7 @@ test("a later deadline leaves it as it is, and an earlier one comes first", () =
   expect(rings).toEqual([10]);
 });
 
-test("once cleared it rings no more, until it is set again", () => {
+test("a cleared alarm does not fire until it is set again", () => {
   const { alarm, clock, rings } = watched();
   alarm.setFor(10 * NS_PER_MS);
   alarm.clear();

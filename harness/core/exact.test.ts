@@ -35,7 +35,7 @@ test.each([
   expect(exactNumber(digits)).toEqual(value);
 });
 
-test("sets and maps have one form, whatever the order of what is in them", () => {
+test("sets and maps have one canonical form, whatever their order", () => {
   expect(setOf([2, 1, 2])).toEqual(setOf([1, 2]));
   expect(jsonEqual(setOf([1, 2]), [1, 2])).toBe(false);
   expect(canonicalJson(setOf([2, 1]))).toBe("#{1,2}");
@@ -53,7 +53,7 @@ test("sets and maps have one form, whatever the order of what is in them", () =>
   expect(elementsOf({ a: 1 })).toBeNull();
 });
 
-test("a keyword is not the text that looks like it", () => {
+test("a keyword differs from the string with the same text", () => {
   expect(textBesideKeywords(":a")).not.toEqual(":a");
   expect(canonicalJson(textBesideKeywords(":a"))).toBe('":a"');
   expect(canonicalJson(":a")).toBe(":a");

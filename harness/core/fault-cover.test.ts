@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, it } from "vitest";
 import { faultCover } from "./fault-cover.ts";
 
-it("tutorial: whether a fault was in place between two times", () => {
+it("tutorial: whether a fault was active between two times", () => {
   const isCovered = faultCover([
     { fromNs: 10, toNs: 20 },
     { fromNs: 40, toNs: null },
@@ -13,7 +13,7 @@ it("tutorial: whether a fault was in place between two times", () => {
   expect(isCovered(1e9, 1e9)).toBe(true);
 });
 
-it("says the same as a look at each window", () => {
+it("agrees with a linear scan of the windows", () => {
   const time = fc.nat({ max: 40 });
   const window = fc
     .tuple(time, fc.option(time))

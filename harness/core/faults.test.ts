@@ -6,7 +6,7 @@ import type { Json } from "./json.ts";
 
 type Told = Pick<FaultRecord, "fault" | "outcome"> & Partial<FaultRecord>;
 
-/** A history of what nemeses said, one a nanosecond. */
+/** A history of nemesis records, one per nanosecond. */
 const historyOf = (...told: readonly (Told | Json)[]): History =>
   new History(
     told.map((each, index) => {
@@ -24,7 +24,7 @@ const RECORD = {
   evidence: null,
 } as const;
 
-test("a fault is in place from its proof to the proof of its cure", () => {
+test("a fault is active from its verified injection to its verified healing", () => {
   const history = historyOf(
     { fault: "kill", outcome: "installed" },
     { fault: "packet", outcome: "installed", nodes: ["n2"] },
@@ -49,7 +49,7 @@ test("a fault that was started again before it was healed is two windows", () =>
   ]);
 });
 
-test("what was skipped or failed opens and closes nothing", () => {
+test("skipped and failed faults do not open or close windows", () => {
   const history = historyOf(
     { fault: "cpu", outcome: "skipped" },
     { fault: "cpu", outcome: "installed" },
@@ -60,7 +60,7 @@ test("what was skipped or failed opens and closes nothing", () => {
   expect(faultRecords(history)).toHaveLength(4);
 });
 
-test("lines of another shape are no records", () => {
+test("other nemesis lines are not fault records", () => {
   const { phase: _, ...noPhase } = RECORD;
   const history = historyOf(
     null,

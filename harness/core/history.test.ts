@@ -89,7 +89,7 @@ const record = (fault: string, phase: "start" | "stop", outcome: string): Line =
   },
 });
 
-test("a fault lasts from its proven installation to its proven cure; faults may overlap", () => {
+test("a fault lasts from verified injection to verified healing, and faults can overlap", () => {
   const history = historyOf(
     record("partition", "start", "installed"),
     record("kill", "start", "skipped"),
@@ -104,7 +104,7 @@ test("a fault lasts from its proven installation to its proven cure; faults may 
   ]);
 });
 
-test("notes of the harness are told from faults and read back", () => {
+test("harness notes are distinguished from faults and read back", () => {
   const history = historyOf(
     noteOp({ note: "problem", message: "disk full" }),
     record("kill", "start", "installed"),

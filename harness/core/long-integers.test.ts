@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { exactBody, hideLongIntegers, showLongIntegers } from "./long-integers.ts";
 
-test("tutorial: ids of 64 bits stay apart, and what is stored comes back as it was", () => {
+test("tutorial: 64-bit IDs stay distinct, and stored values round-trip", () => {
   const line = '{"src":"n0","body":{"id":7541540844759843001,"in_reply_to":3}}';
   const body = exactBody(JSON.parse(line).body, line);
   expect(body).toEqual({ id: "7541540844759843001", in_reply_to: 3 });

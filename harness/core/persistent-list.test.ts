@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { PersistentList } from "./persistent-list.ts";
 
-test("says the same as an array that is copied for each change, and earlier lists stay as they were", () => {
+test("behaves like an array that is copied on each change", () => {
   const lengths = fc.constantFrom(1, 2, 31, 32, 33, 1_023, 1_024, 1_025, 40_000);
   const changes = fc.array(fc.tuple(fc.nat(), fc.oneof(fc.nat(), fc.constant(null))));
   fc.assert(

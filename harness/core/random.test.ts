@@ -33,7 +33,7 @@ test("a number and the same digits as text are different purposes", () => {
   expect(deriveSeed(7, "a", "b")).not.toBe(deriveSeed(7, "ab"));
 });
 
-test("seeds stay safe integers, and large seeds are told apart", () => {
+test("seeds stay safe integers, and large seeds stay distinct", () => {
   fc.assert(
     fc.property(fc.maxSafeNat(), fc.string(), (seed, purpose) => {
       const derived = deriveSeed(seed, purpose);
@@ -51,7 +51,7 @@ test("10,000 purposes give 10,000 seeds, and their low bits are even", () => {
   expect(odd).toBeLessThan(5_200);
 });
 
-test("first draws of neighbouring streams are spread evenly", () => {
+test("the first samples of neighboring streams are uniform", () => {
   const counts = new Array<number>(4).fill(0);
   for (let n = 0; n < 8_000; n++) {
     const draw = random(3, "op", n).below(4);
@@ -60,7 +60,7 @@ test("first draws of neighbouring streams are spread evenly", () => {
   for (const count of counts) expect(Math.abs(count - 2_000)).toBeLessThan(200);
 });
 
-test("draws stay in their range; a shuffle keeps the elements", () => {
+test("samples stay in range, and a shuffle keeps the elements", () => {
   fc.assert(
     fc.property(fc.maxSafeNat(), fc.integer({ min: 1, max: 1000 }), (seed, limit) => {
       const stream = random(seed, "range");
@@ -75,7 +75,7 @@ test("draws stay in their range; a shuffle keeps the elements", () => {
   expect(random(1, "always").chance(10, 10)).toBe(true);
 });
 
-test("a numbered draw needs no stream: the same on every machine, in any order", () => {
+test("drawBelow gives the same values on every machine, in any order", () => {
   const draws = Array.from({ length: 8 }, (_, n) => drawBelow(7, n, 100));
   expect(draws).toMatchInlineSnapshot(`
     [
@@ -93,7 +93,7 @@ test("a numbered draw needs no stream: the same on every machine, in any order",
   expect(drawBelow(0, 0, 1)).toBe(0);
 });
 
-test("numbered draws stay in their range, also where it is larger than 2^32", () => {
+test("drawBelow stays in range, also above 2^32", () => {
   fc.assert(
     fc.property(fc.maxSafeNat(), fc.maxSafeNat(), fc.maxSafeNat(), (seed, n, largest) => {
       const draw = drawBelow(seed, n, largest + 1);
@@ -105,7 +105,7 @@ test("numbered draws stay in their range, also where it is larger than 2^32", ()
   expect(large.filter((draw) => draw >= 2 ** 39).length).toBeLessThan(600);
 });
 
-test("numbered draws are even, one by one and in pairs of neighbours, and neighbouring seeds are strangers", () => {
+test("drawBelow is uniform, also in consecutive pairs, and neighboring seeds are uncorrelated", () => {
   const total = 64_000;
   const single = new Array<number>(16).fill(0);
   const pairs = new Array<number>(16).fill(0);

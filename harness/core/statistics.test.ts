@@ -16,7 +16,7 @@ test("Wilson's interval, against published values", () => {
   expect(wilson(3, 3).high).toBe(1);
 });
 
-test("runs that it takes to believe that something is gone", () => {
+test("the number of clean runs needed to rule out a bug", () => {
   expect([0.3, 0.1, 0.02, 1].map((rate) => runsToBelieve(rate))).toEqual([9, 29, 149, 1]);
   expect(runsToBelieve(0)).toBe(Number.POSITIVE_INFINITY);
 });

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { manualClock } from "./testing/manual-clock.ts";
 import { sleep, withDeadline } from "./waiting.ts";
 
-test("a sleep ends with its time, or with its signal", async () => {
+test("sleep ends after its duration or when its signal aborts", async () => {
   const clock = manualClock();
   const abort = new AbortController();
   const order: string[] = [];
@@ -15,7 +15,7 @@ test("a sleep ends with its time, or with its signal", async () => {
   expect(order).toEqual(["short", "aborted"]);
 });
 
-test("work in time wins; late work is replaced, and its rejection does no harm", async () => {
+test("withDeadline returns timely results, and ignores late results and rejections", async () => {
   const clock = manualClock();
   expect(await withDeadline(clock, 10, Promise.resolve("done"), () => "late")).toBe("done");
   let reject: (thrown: unknown) => void = () => {};

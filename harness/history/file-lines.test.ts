@@ -13,7 +13,7 @@ function linesOf(content: string | Buffer): { lines: readonly string[]; rest: Bu
   return { lines, rest };
 }
 
-test("tutorial: lines one by one, and what stands after the last", () => {
+test("tutorial: visits each line and returns the bytes after the last newline", () => {
   const { lines, rest } = linesOf("one\n\nthree\nhalf a li");
   expect(lines).toEqual(["one", "", "three"]);
   expect(rest.toString()).toBe("half a li");

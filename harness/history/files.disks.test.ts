@@ -7,7 +7,7 @@ import { smallDisk } from "./testing/small-disk.ts";
 const disk = smallDisk(64 * 1024);
 afterAll(() => disk.remove());
 
-test("a file that does not fit leaves the one that was there", () => {
+test("a write to a full disk keeps the old file", () => {
   const file = join(disk.path, "verdict.json");
   writeWhole(file, "old");
   expect(() => writeWhole(file, "x".repeat(100_000))).toThrow(/Cannot write .*ENOSPC/);
@@ -15,7 +15,7 @@ test("a file that does not fit leaves the one that was there", () => {
   expect(readFileSync(file, "utf8")).toBe("old");
 });
 
-test("a disk that is read-only is called by that name, and nothing is made on it", () => {
+test("a read-only disk is reported as such, and nothing is created", () => {
   disk.makeReadOnly();
   expect(() => makeFolder(join(disk.path, "a", "b", "c"))).toThrow(/EROFS: read-only/);
   expect(() => assertWritable(join(disk.path, "a", "b"))).toThrow(/Cannot write to .*EROFS/);

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { makeFolder, writeWhole } from "./files.ts";
 
-test("a file is there whole, with nothing beside it", () => {
+test("writeWhole leaves the complete file and no temporary file", () => {
   const folder = join(mkdtempSync(join(tmpdir(), "faultline-files-")), "a", "b");
   makeFolder(folder);
   makeFolder(folder);
@@ -13,11 +13,11 @@ test("a file is there whole, with nothing beside it", () => {
   expect(readFileSync(join(folder, "report.html"), "utf8")).toBe("new");
 });
 
-test("where a file stands in the way, the error says so", () => {
+test("the error names a file that blocks a folder's path", () => {
   const file = join(mkdtempSync(join(tmpdir(), "faultline-files-")), "file");
   writeFileSync(file, "");
   expect(() => makeFolder(join(file, "a", "b"))).toThrow(
-    /Cannot make the folder .*file.*(ENOTDIR|EEXIST)/,
+    /Cannot create the folder .*file.*(ENOTDIR|EEXIST)/,
   );
   expect(() => writeWhole(join(file, "a"), "")).toThrow(/Cannot write .*ENOTDIR/);
 });

@@ -60,7 +60,7 @@ test("lines reach the file while the writer is still open", async () => {
   writer.close();
 });
 
-test("a file cut at any byte gives all whole lines and says what was torn", () => {
+test("a file truncated at any byte yields all complete lines and the truncated size", () => {
   const whole = OPS.map((op) => JSON.stringify(op))
     .join("\n")
     .concat("\n");
@@ -78,20 +78,20 @@ test("a file cut at any byte gives all whole lines and says what was torn", () =
   );
 });
 
-test("a file of a killed process is appended to nowhere: truncation keeps earlier lines readable", () => {
+test("truncation keeps earlier lines readable", () => {
   const path = newFile();
   writeFileSync(path, `${OPS.map((op) => JSON.stringify(op)).join("\n")}\n`);
   truncateSync(path, 150);
   expect(readHistoryFile(path).history.ops).toEqual(OPS.slice(0, 1));
 });
 
-test("a refusal names file, line and value", () => {
+test("an error names the file, line and value", () => {
   expect(() => historyIn(`${JSON.stringify(OPS[0])}\n{nope}\n`)).toThrow(
     /history\.jsonl:2: not a history line.*\n {2}\{nope\}/,
   );
 });
 
-test("a last line that is whole counts, and of one that is not, its bytes", () => {
+test("a complete last line is read, and an incomplete one is counted in bytes", () => {
   const [first, second] = OPS.map((op) => JSON.stringify(op)) as [string, string];
   expect(historyIn(`${first}\n${second}`)).toMatchObject({ tornBytes: 0 });
   expect(historyIn(`${first}\n${second}`).history.ops).toEqual(OPS.slice(0, 2));

@@ -31,7 +31,7 @@ test.each([
   expect(() => parseHistoryLine(line, "h.jsonl", 2, FIRST)).toThrow(message);
 });
 
-test("lines that are told at a glance are what the schema says they are", () => {
+test("the fast path agrees with the schema", () => {
   const natural = fc.oneof(fc.nat(5), fc.constantFrom(-1, 1.5, 2 ** 53, "1", null));
   const name = fc.constantFrom("invoke", "ok", "fail", "info", "okay", "", "__proto__", 1, null);
   const line = fc.record(
@@ -69,13 +69,13 @@ test("lines that are told at a glance are what the schema says they are", () => 
   );
 });
 
-test("the version stands in the first line, and is no part of the operation", () => {
+test("the schema version is in the first line, and not in the operation", () => {
   const line = formatFirstOp(FIRST);
   expect(JSON.parse(line).schema).toBe(1);
   expect(parseHistoryLine(line, "h.jsonl", 1, undefined)).toEqual(FIRST);
 });
 
-test("a history of a newer version is called so", () => {
+test("a history from a newer version is reported as such", () => {
   const line = JSON.stringify({ ...FIRST, schema: 2 });
   expect(() => parseHistoryLine(line, "h.jsonl", 1, undefined)).toThrow(
     "h.jsonl has schema 2; this version reads 1",

@@ -175,7 +175,7 @@ describe("options that the checker cannot use", () => {
     expect([exitCode, stderr, JSON.parse(stdout).warnings]).toEqual([0, warning, [warning]]);
   });
 
-  test("a run that is checked by its plan takes none", async () => {
+  test("a run that is checked by its plan rejects single-checker options", async () => {
     const run = join(fileOf(textOf(REGISTER)), "..");
     writeFileSync(join(run, "plan.json"), JSON.stringify(PLAN));
     for (const flags of [

@@ -16,14 +16,14 @@ async function checkBy(checker: string, text: string, ...args: readonly string[]
   return execa(process.execPath, [MAIN, "check", path, "--checker", checker, ...args], options);
 }
 
-test("a file of AWDIT's is told by its look, and judged with a proof", async () => {
+test("an AWDIT file is detected and checked, with a counterexample", async () => {
   const { exitCode, stdout } = await check("w 0 1\nw 1 1\n=====\nr 1 0\nr 0 1\n");
   expect(stdout).toMatch(/^INVALID {2}2 operations\nisolation: read-atomic does not hold/);
   expect(stdout).toContain("so the initial state would come before itself");
   expect(exitCode).toBe(1);
 });
 
-test("--format awdit and --json: the strongest level stands in the details", async () => {
+test("--format awdit and --json: the details contain the strongest level", async () => {
   const { exitCode, stdout } = await check("w 0 1\n=====\nr 0 1\n", "--format", "awdit", "--json");
   expect(JSON.parse(stdout)).toMatchObject({
     valid: true,
@@ -32,7 +32,7 @@ test("--format awdit and --json: the strongest level stands in the details", asy
   expect(exitCode).toBe(0);
 });
 
-test("the same file for rw-register: what to take for granted are flags of Elle's names", async () => {
+test("rw-register takes assumptions as flags with Elle's names", async () => {
   const stale = "w 0 1\n=====\nr 0 1\nw 0 2\n=====\nr 0 2\n-----\nr 0 1\n";
   const plain = await checkBy("rw-register", stale, "--consistency-models", "serializable");
   expect(plain.exitCode).toBe(0);
@@ -42,7 +42,7 @@ test("the same file for rw-register: what to take for granted are flags of Elle'
   expect(assuming.exitCode).toBe(1);
 });
 
-test("a checker that takes nothing for granted refuses to be told what to", async () => {
+test("a checker without assumptions rejects assumption flags", async () => {
   const { exitCode, stderr } = await check("w 0 1\n", "--wfr-keys");
   expect(stderr).toContain("--wfr-keys: the checker isolation cannot use this option");
   expect(exitCode).toBe(254);

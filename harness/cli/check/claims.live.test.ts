@@ -11,7 +11,7 @@ import { claimsOn } from "../../run/claims.ts";
 
 const MAIN = compiledEntry("harness/cli/main.js");
 
-/** A history of register 1 beside the plan of its run, if there was one. */
+/** Writes a history of register 1, and optionally the plan of its run. */
 function historyOf(
   deeds: readonly (readonly [process: number, f: string, value: number])[],
   plan?: object,
@@ -30,7 +30,7 @@ function historyOf(
   return path;
 }
 
-/** Sequential, and not linearizable: another session reads what was replaced. */
+/** Sequential but not linearizable: another session reads an overwritten value. */
 const STALE = [
   [0, "write", 1],
   [0, "write", 2],
@@ -43,17 +43,17 @@ async function check(...args: readonly string[]) {
 }
 
 describe("check --checker ladder", () => {
-  test("calls nothing valid about which nothing is claimed: it tells what holds", async () => {
+  test("without claims, reports the satisfied models instead of VALID", async () => {
     const path = historyOf(STALE);
     const { exitCode, stdout } = await check(path, "--checker", "ladder");
-    expect(stdout).toMatch(/^MEASURED {2}3 operations, strongest that holds: sequential\n/);
-    expect(stdout).toContain("claimed: nobody said what must hold");
+    expect(stdout).toMatch(/^MEASURED {2}3 operations, strongest satisfied: sequential\n/);
+    expect(stdout).toContain("claimed: nothing (use --claims");
     expect(exitCode).toBe(0);
     const json = await check(path, "--checker", "ladder", "--json");
     expect(JSON.parse(json.stdout)).toMatchObject({ valid: true, claims: null });
   });
 
-  test("judges by the models of --claims, which alone ask for this checker", async () => {
+  test("--claims selects this checker and the required models", async () => {
     const path = historyOf(STALE);
     const kept = await check(path, "--claims", "sequential,causal");
     expect(kept.stdout).toMatch(/^VALID {2}3 operations\n/);
@@ -64,7 +64,7 @@ describe("check --checker ladder", () => {
     expect(broken.exitCode).toBe(1);
   });
 
-  test("judges the history of a run by what its system claims", async () => {
+  test("checks a run's history against its system's claims", async () => {
     const path = historyOf(STALE, PLAN);
     const { exitCode, stdout } = await check(path, "--checker", "ladder");
     expect(stdout).toMatch(/^INVALID/);
@@ -73,7 +73,7 @@ describe("check --checker ladder", () => {
     expect((await check(path, "--claims", "sequential")).exitCode).toBe(0);
   });
 
-  test("refuses a model that it does not know, and a claim that changes nothing", async () => {
+  test("rejects an unknown model, and a claim that has no effect", async () => {
     const path = historyOf(STALE);
     const unknown = await check(path, "--claims", "sequential,causl");
     expect(unknown.stderr).toMatch(/Unknown consistency model 'causl'[\s\S]*Did you mean 'causal'/);
@@ -87,7 +87,7 @@ describe("check --checker ladder", () => {
   });
 });
 
-test("check --checker staleness: figures, and no verdict", async () => {
+test("check --checker staleness reports measurements without a verdict", async () => {
   const { exitCode, stdout } = await check(historyOf(STALE), "--checker", "staleness");
   expect(stdout).toMatch(/^MEASURED {2}3 operations\nstaleness: 1 of 1 reads were certainly stale/);
   expect(exitCode).toBe(0);
@@ -98,6 +98,6 @@ test("every consistency model is a checker of that name", () => {
   for (const model of CONSISTENCY_MODELS) expect(names).toContain(model);
 });
 
-test("what comes in on stdin is nobody's claim", () => {
+test("a history from stdin has no claims", () => {
   expect(claimsOn(null, undefined)).toEqual({ models: null, source: "nobody" });
 });

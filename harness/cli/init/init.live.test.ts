@@ -20,15 +20,15 @@ const faultline = (...args) =>
 const run = (name) =>
   faultline("run", name, "--node-count", "2", "--time-limit", "4", "--nemesis", "none");
 
-test("what it writes in an empty folder runs, and shows what a mistake looks like", async () => {
+test("in an empty folder, writes a runnable example that shows a bug", async () => {
   expect((await faultline("init")).all).toContain("npx faultline run my-service");
   const { all, exitCode } = await run("my-service");
   expect(exitCode, all).toBe(1);
   const again = await faultline("init");
-  expect([again.exitCode, again.all]).toEqual([254, expect.stringContaining("is there already")]);
+  expect([again.exitCode, again.all]).toEqual([254, expect.stringContaining("already exists")]);
 });
 
-test("a program that is there is started as it stands", async () => {
+test("starts an existing program unchanged", async () => {
   const server = `
     const values = new Map();
     require("node:http").createServer(async (request, response) => {

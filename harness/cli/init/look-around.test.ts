@@ -22,7 +22,7 @@ const lookAround = (folder, env = {}, warnings = []) =>
     warn: (text) => warnings.push(text),
   });
 
-test("services that are alike are the nodes of a Compose project", () => {
+test("services with the same image are the nodes of a Compose project", () => {
   const compose = `
 name: shop
 x-kv: &kv
@@ -72,7 +72,7 @@ test.each([
   expect(lookAround(folderWith(files))).toMatchObject({ kind: "program", command });
 });
 
-test("a program for Maelstrom needs nothing, and an empty folder has nothing", () => {
+test("detects a Maelstrom program and an empty folder", () => {
   const node = 'reply({ type: "init_ok" })';
   expect(lookAround(folderWith({ "node.js": node }))).toEqual({
     kind: "maelstrom",

@@ -58,7 +58,7 @@ function readTable(text: string, sink: EntrySink, names: Names): void {
       },
     );
   text.split("\n", header.line - 1).forEach((title, at) => {
-    if (/[^\s,;|"]/.test(title) && !/^\uFEFF?"?sep=/i.test(title)) sink.setAside(TITLE, at + 1);
+    if (/[^\s,;|"]/.test(title) && !/^\uFEFF?"?sep=/i.test(title)) sink.skip(TITLE, at + 1);
   });
   const [first, ...rows] = rowsOf(text, header, file);
   const heads = first?.cells ?? [];

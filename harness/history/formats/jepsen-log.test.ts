@@ -3,7 +3,7 @@ import { historyIn } from "../reading/read-history.ts";
 
 const read = (text) => historyIn(text, "some.file");
 
-/** As `log4j` and `logback` put it in front of what Jepsen says. */
+/** The prefixes that `log4j` and `logback` add to Jepsen's output. */
 const today = (seconds, thread, says) =>
   `2025-03-01 10:00:0${seconds},000{GMT}\tINFO\t[jepsen ${thread}] jepsen.util: ${says}\n`;
 
@@ -74,10 +74,10 @@ test.each([
     "Not linearizable. Linearizable prefix was:\n1\t:invoke\t:read\t1\nwith pending operations:\n0\t:ok\t:write\t1\n",
     2,
   ],
-])("what is printed again after the analysis is left out and counted: %s", (_, again, count) => {
+])("operations repeated after the analysis are skipped and counted: %s", (_, again, count) => {
   const { facts, ops } = read(`${logged}${again}`);
   expect(ops).toHaveLength(3);
-  expect(facts.setAside).toMatchObject([{ what: "operation that is printed again", count }]);
+  expect(facts.setAside).toMatchObject([{ what: "repeated operation", count }]);
 });
 
 test("a log may begin with any number of other lines", () => {
@@ -88,11 +88,11 @@ test("a log may begin with any number of other lines", () => {
 test("another run in the same file is refused", () => {
   const other = logged.replaceAll("write\t1", "write\t2");
   expect(() => read(`${logged}INFO  jepsen.core - Analyzing\n${other}`)).toThrow(
-    "some.file:5: another run begins here",
+    "some.file:5: a second run starts here",
   );
 });
 
-test("who repeats itself without an analysis in between did the same twice", () => {
+test("identical operations without an analysis in between are both kept", () => {
   const twice = "0\t:invoke\t:write\t1\n0\t:ok\t:write\t1\n".repeat(2);
   expect(read(twice).operations).toHaveLength(2);
 });
@@ -103,7 +103,7 @@ test.each(["1\t:ok\t:re", "1\t:ok", "1\t:o", "1", "1\t:ok\t:read\t[1 2"])(
     const log = `${logged}INFO  jepsen.util - ${half}`;
     const { facts, ops } = read(log);
     expect(ops).toHaveLength(3);
-    expect(facts.setAside).toMatchObject([{ what: "line that was cut short", firstLine: 4 }]);
+    expect(facts.setAside).toMatchObject([{ what: "truncated line", firstLine: 4 }]);
     if (!half.includes(":ok")) return;
     const followed = `${log}\nINFO  jepsen.util - 0\t:invoke\t:read\tnil\n`;
     expect(() => read(followed).operations).toThrow("some.file:4: ");
@@ -117,7 +117,7 @@ test.each(["1\t:ok\t:read\t", "\t:ok\t:read\t1", "１\t:ok\t:read\t1"])(
   },
 );
 
-test("a number at the end of a file without a line end may be the beginning of a longer one", () => {
+test("a number at the end of a file without a newline may be truncated", () => {
   const log =
     "0\t:invoke\t:write\t31\n0\t:ok\t:write\t31\n0\t:invoke\t:read\tnil\n0\t:ok\t:read\t3";
   expect(read(log).facts.setAside).toMatchObject([{ firstLine: 4, mayHide: true }]);
@@ -135,7 +135,7 @@ test("a keyword in place of the value is the error, unless it was the value", ()
   expect(ends[1]).not.toHaveProperty("error");
 });
 
-test("a failed cas compared in logs of old, and says nothing elsewhere, as in EDN", () => {
+test("a failed cas is a failed comparison only in old logs", () => {
   const failed = "0\t:invoke\t:cas\t[1 2]\n0\t:fail\t:cas\t[1 2]\n";
   expect(read(failed).ops[1]).not.toHaveProperty("error");
   expect(read(failed.replaceAll(/^/gm, "INFO  jepsen.util - ").trimEnd()).ops[1]).toMatchObject({

@@ -84,14 +84,14 @@ class JepsenLogReader implements TextReader {
     if (operation === null) this.#printings.prose(text);
     else if (operation === "broken" || (this.#isUnterminated && operation.rest === ""))
       this.#broken(text, line);
-    else if (this.#printings.isRepeated(operation, line)) this.#sink.setAside(PRINTED_AGAIN, line);
+    else if (this.#printings.isRepeated(operation, line)) this.#sink.skip(PRINTED_AGAIN, line);
     else this.#enter(operation, text, line);
   }
 
   #enter(operation: OperationLine, text: string, line: number): void {
     const { f, header, process, type } = operation;
     if (this.#mayBeTruncated(operation)) {
-      this.#sink.setAside(TRUNCATED_VALUE, line);
+      this.#sink.skip(TRUNCATED_VALUE, line);
       return;
     }
     const found = this.#valueAndError(operation);
@@ -158,7 +158,7 @@ class JepsenLogReader implements TextReader {
 
   #broken(text: string, line: number): void {
     if (!this.#isUnterminated) throw brokenLine(this.#sink.file, line, text);
-    this.#sink.setAside(TORN_LINE, line);
+    this.#sink.skip(TORN_LINE, line);
   }
 }
 

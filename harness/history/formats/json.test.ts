@@ -30,11 +30,11 @@ test.each([
   ['[{"process":0,"type":"invoke","f":"read"},\n{"proc', "some.file:2: the text ends before"],
   ['[\n{"process":0,"type":"invoke","f":"read",}]', "some.file:2: "],
   ['[\n{"process":0,"type":"okay","f":"read"}]', "some.file:2: type: "],
-])("what is wrong is told by its line: %j", (text, message) => {
+])("errors name the line: %j", (text, message) => {
   expect(() => historyIn(text, "some.file")).toThrow(message);
 });
 
-test("a last line of JSON lines that is wrong before its end was not cut short", () => {
+test("a malformed last line does not count as truncated", () => {
   const line = '{"process":0,"type":"invoke","f":"read"}\n';
   for (const torn of ['{"process":0,"value":"}', '{"a":{"b":[1]}', "\0\0"])
     expect(historyIn(line + torn, "some.file").facts.setAside).toMatchObject([{ firstLine: 2 }]);
@@ -50,8 +50,8 @@ test("values of any depth are read or refused", () => {
     expect(() => historyIn(text, "some.file")).toThrow("some.file:1: values nested more than 1000");
 });
 
-test("a map of something else is no history", () => {
+test("an unrelated map is not a history", () => {
   expect(() => historyIn("{:valid? true}", "results.edn")).toThrow(
-    "results.edn:1: no format of histories begins like this: {:valid? true}",
+    "results.edn:1: cannot detect the history format from: {:valid? true}",
   );
 });

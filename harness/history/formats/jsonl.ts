@@ -57,7 +57,7 @@ class LineReader implements TextReader {
     this.#read(last, 0, last.length);
     if (this.#torn !== null) {
       if (!endsWithinJson(this.#torn.text)) throw this.#lineError(this.#torn);
-      this.#sink.setAside(TORN_LINE, this.#torn.line);
+      this.#sink.skip(TORN_LINE, this.#torn.line);
     }
     this.#records.end();
   }

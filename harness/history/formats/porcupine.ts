@@ -25,7 +25,7 @@ export const porcupine: Format = {
           if (!isKnown && entry.process !== NEMESIS) throw unsupportedOperation(entry, sink.file);
           sink.entry(entry);
         },
-        setAside: (kind, line) => sink.setAside(kind, line),
+        skip: (kind, line) => sink.skip(kind, line),
         withoutRealTime: () => sink.withoutRealTime(),
       },
       names,

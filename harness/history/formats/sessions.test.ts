@@ -47,7 +47,7 @@ test("tutorial: one history in the formats of PolySI, AWDIT and dbcop", () => {
     expect(ends(text).map((end) => end.slice(0, 3))).toEqual(numbered);
 });
 
-test("what was rolled back failed, and each transaction is where it begins in the file", () => {
+test("aborted transactions fail, and each transaction has its first line", () => {
   const aborted = [["w", 1, 5]];
   const committed = [["r", 1, 5]];
   expect(ends("w(1,5,0,-1)\n\nr(1,5,2,0)\n")).toEqual([
@@ -60,7 +60,7 @@ test("what was rolled back failed, and each transaction is where it begins in th
   ]);
 });
 
-test("a read of 0 found nothing, unless somebody wrote 0", () => {
+test("a read of 0 becomes null, unless 0 was written", () => {
   expect(ends("r(1,0,0,0)\nw(2,0,1,1)\nr(2,0,2,2)")).toEqual([
     [0, "ok", [["r", 1, null]], 1],
     [1, "ok", [["w", 2, 0]], 2],
@@ -75,6 +75,6 @@ test.each([
   ['[[{"events":[],"committed":true},\n{"events":[["x",1,1]],"committed":true}]]', "some.file:2: "],
   ['[[\n{"events":[]}]]', "some.file:2: not a transaction"],
   ['[[\n{"events":[],"committed":true}', "some.file:2: the text ends before"],
-])("what is wrong is told by its line: %j", (text, message) => {
+])("errors name the line: %j", (text, message) => {
   expect(() => read(text)).toThrow(message);
 });

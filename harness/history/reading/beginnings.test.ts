@@ -8,20 +8,20 @@ const BUDGET = { timeoutMs: 10_000, memoryMb: 100 };
 const judge = (checker, text) => checker.check(historyIn(text, "some.file"), BUDGET);
 const registers = linearizable({ model: "cas-register", initial: null });
 
-test("tutorial: ends alone are judged by what certainly came first", async () => {
+test("tutorial: completions without invocations are ordered conservatively", async () => {
   const written =
     "{:process 0 :type :ok :f :write :value 1}\n{:process 0 :type :ok :f :write :value 2}\n";
   const read = (process, value) => `{:process ${process} :type :ok :f :read :value ${value}}\n`;
   const history = historyIn(`${written}${read(1, 1)}${read(1, 2)}`, "some.file");
   expect(history.operations).toHaveLength(4);
   expect(history.facts.setAside).toMatchObject([
-    { what: "operation without a beginning", count: 4 },
+    { what: "completion without an invocation", count: 4 },
   ]);
   expect((await judge(registers, `${written}${read(1, 1)}`)).valid).toBe("unknown");
   expect((await judge(registers, `${written}${read(0, 1)}`)).valid).toBe(false);
 });
 
-test("transactions without beginnings are judged without real time", async () => {
+test("transactions without invocations are checked without real time", async () => {
   const appended =
     "{:type :ok :process 0 :value [[:append 1 1]]}\n{:type :ok :process 0 :value [[:append 1 2]]}\n";
   const stale = "{:type :ok :process 1 :value [[:r 1 [1]]]}\n";
@@ -41,7 +41,7 @@ test("sessions have no order between them", async () => {
   expect((await judge(rwRegister(), late)).valid).toBe(true);
 });
 
-test("an end that nobody knows may lack its beginning; any other is refused", () => {
+test("only an info completion may lack its invocation", () => {
   const begun = "{:process 0 :type :invoke :f :read :value nil}\n";
   const end = (type) => `{:process 3 :type ${type} :f :write :value 7}\n`;
   expect(historyIn(`${begun}${end(":info")}`, "some.file").operations).toMatchObject([

@@ -5,7 +5,7 @@ import { UsageError } from "../../core/errors.ts";
 import { FORMATS } from "../formats/index.ts";
 import { historyIn } from "./read-history.ts";
 
-/** Something of each format, with what is hard about it. */
+/** A sample of each format, with its difficult cases. */
 const SAMPLES = {
   csv: ['Run 1\nclient,op,key,value,start,end\n0,cas,a,"[1,2]",1,2.5\n1,read,a,,3,4\n'],
   tsv: ["process\ttype\tf\tvalue\n0\t:invoke\t:read\tnil\n0\t:ok\t:read\t2\n"],
@@ -37,7 +37,7 @@ const SAMPLES = {
   ],
 };
 
-test("every format has a sample, and is recognised by it", () => {
+test("every format has a sample and recognizes it", () => {
   expect(Object.keys(SAMPLES).sort()).toEqual(FORMATS.map(({ name }) => name).sort());
   for (const [name, samples] of Object.entries(SAMPLES))
     for (const sample of samples) {
@@ -69,5 +69,5 @@ test.each(Object.entries(SAMPLES))(
   },
 );
 
-/** A line, but where the whole text is to blame. */
-const NAMES_A_PLACE = /^some\.file(?::[1-9]\d*: |: no operation in it$)/;
+/** Errors must name a line, unless they concern the whole file. */
+const NAMES_A_PLACE = /^some\.file(?::[1-9]\d*: |: no operations found$)/;

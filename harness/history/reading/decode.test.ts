@@ -30,16 +30,16 @@ test.each([
   expect(ops[3]).toMatchObject({ f: "read", value: 2 });
 });
 
-test("bytes that are no text are told by their line", async () => {
+test("invalid bytes are reported with their line", async () => {
   const latin1 = Buffer.from(`${LOG}0\t:invoke\t:write\t"é"\n`, "latin1");
   await expect(readHistoryFrom(pieces(latin1, 1 << 16), "some.file")).rejects.toThrow(
-    /^some\.file: after line \d+ there are bytes that are no UTF-8 text$/,
+    /^some\.file: invalid UTF-8 after line \d+$/,
   );
 });
 
-test("an archive that was cut short is told as one", async () => {
+test("a truncated gzip file is reported as corrupt", async () => {
   const half = gzipSync(LOG).subarray(0, 40);
   await expect(readHistoryFrom(pieces(half, 16), "some.file")).rejects.toThrow(
-    "some.file is packed by gzip, and damaged",
+    "some.file is a corrupt gzip file",
   );
 });

@@ -46,7 +46,7 @@ export interface EntrySink {
   readonly file: string;
   entry(entry: Entry): void;
   /** Reports something that looks like part of the history but is skipped. Ordinary log lines do not count. */
-  setAside(kind: LeftOut, line: number): void;
+  skip(kind: LeftOut, line: number): void;
   /** Declares that the file has no real-time order: entries are ordered only within each process. */
   withoutRealTime(): void;
 }

@@ -31,7 +31,7 @@ export class HistoryBuilder implements EntrySink {
     this.#entries.push(entry);
   }
 
-  setAside(kind: LeftOut, line: number): void {
+  skip(kind: LeftOut, line: number): void {
     this.#tally.add(kind, line);
   }
 

@@ -23,8 +23,8 @@ export class RenamingSink implements EntrySink {
     else this.#sink.entry({ ...entry, f: this.#renamed(f), value: value && this.#within(value) });
   }
 
-  setAside(kind: LeftOut, line: number): void {
-    this.#sink.setAside(kind, line);
+  skip(kind: LeftOut, line: number): void {
+    this.#sink.skip(kind, line);
   }
 
   withoutRealTime(): void {

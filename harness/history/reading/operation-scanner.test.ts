@@ -10,7 +10,7 @@ const numbers = fc.oneof(
   fc.constantFrom("-3", "007", "1.5", "1e3", "123456789012345678"),
 );
 
-/** Texts of values, of members and of whole operations, in the order that programs like. */
+/** Generated values, members and operations, in typical member orders. */
 function operationTexts({ atoms, blanks, list, member, names }) {
   const values = fc.letrec((tie) => ({
     value: fc.oneof(
@@ -92,7 +92,7 @@ const EDN_TEXTS = operationTexts({
 
 const readWhole = (format, text) => {
   const entries = [];
-  const sink = { file: "some.file", entry: (entry) => entries.push(entry), setAside() {} };
+  const sink = { file: "some.file", entry: (entry) => entries.push(entry), skip() {} };
   format.read(sink, {}).take(`${text}\n`);
   return entries[0];
 };
@@ -100,7 +100,7 @@ const readWhole = (format, text) => {
 test.each([
   ["JSON", new JsonScanner(), JSON_TEXTS, jsonl],
   ["EDN", new EdnScanner(), EDN_TEXTS, edn],
-])("%s: what is read quickly is what the whole reader reads", (_, scanner, texts, format) => {
+])("%s: the scanner agrees with the full parser", (_, scanner, texts, format) => {
   let scannedCount = 0;
   fc.assert(
     fc.property(texts, (text) => {

@@ -9,10 +9,10 @@ function read(...lines: readonly (readonly [process: number, type: string, time:
   return { lines: ops.map((op) => op.line ?? op.index + 1), told: facts.setAside };
 }
 
-test("lines that were written at the end of operations are judged by their times", () => {
+test("lines written at completion are ordered by time", () => {
   const { lines, told } = read([0, "invoke", 30], [0, "ok", 60], [1, "invoke", 40], [1, "ok", 50]);
   expect(lines).toEqual([1, 3, 4, 2]);
-  expect(told).toMatchObject([{ what: "place of a line", count: 2, firstLine: 3 }]);
+  expect(told).toMatchObject([{ what: "position of a line", count: 2, firstLine: 3 }]);
 });
 
 test("clocks that jitter by microseconds change nothing", () => {
@@ -28,13 +28,13 @@ test("clocks that jitter by microseconds change nothing", () => {
   expect(told).toEqual([]);
 });
 
-test("times that go back within one process are not believed, and that is told", () => {
+test("times that go backward within a process are ignored and reported", () => {
   const { lines, told } = read([0, "invoke", 9_000_000], [0, "ok", 2_000_000]);
   expect(lines).toEqual([1, 2]);
   expect(told).toMatchObject([{ what: "time of a line", count: 1 }]);
 });
 
-test("at one moment, what begins comes before what ends", () => {
+test("at equal times, invocations come before completions", () => {
   const { lines } = read(
     [0, "invoke", 0],
     [0, "ok", 20],

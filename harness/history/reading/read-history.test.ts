@@ -6,7 +6,7 @@ function read(text: string, format: string, keyIn?: "value" | "field") {
   return historyIn(text, "some.file", { format, keyIn }).ops;
 }
 
-describe("foreign histories", () => {
+describe("third-party histories", () => {
   it("reads EDN as one vector, as a list and as one map a line", () => {
     const maps = [
       '{:process 0, :type :invoke, :f :write, :value [1 "a;b"], :time 5} ; a comment )',
@@ -65,12 +65,12 @@ describe("foreign histories", () => {
     expect(read(edn(one), "edn")).toEqual(read(json(one), "jsonl"));
   });
 
-  it("leaves out a last line of EDN that was cut short, as one of JSON, and tells it", () => {
+  it("skips and reports a truncated last line of EDN, as for JSON", () => {
     const whole = "{:process 0, :type :invoke, :f :read}\n";
     const torn = "{:process 0, :type :ok, :f :re";
     const { facts, ops } = historyIn(whole + torn, "some.file");
     expect(ops).toHaveLength(1);
-    expect(facts.setAside).toMatchObject([{ what: "line that was cut short", firstLine: 2 }]);
+    expect(facts.setAside).toMatchObject([{ what: "truncated line", firstLine: 2 }]);
     expect(() => historyIn(`${whole}${torn}\n${whole}`, "some.file")).toThrow("some.file:2: ");
   });
 
@@ -95,7 +95,7 @@ describe("foreign histories", () => {
     expect(read(text, "edn", "value")[2]).toMatchObject({ key: 1, value: [5, 6] });
   });
 
-  it("tells long numbers of processes apart in logs", () => {
+  it("keeps long process numbers distinct in logs", () => {
     const line = (digit: number) => `900719925474099${digit}\t:invoke\t:read\tnil\n`;
     expect(read(line(2) + line(3), "jepsen-log")).toMatchObject([{ process: 0 }, { process: 1 }]);
   });
@@ -171,14 +171,14 @@ INFO  jepsen.util - 3\t:info\t:write\t:timed-out\n`;
   });
 
   it.each([
-    ["[{:process 0\n :type :invoke", "edn", "some.file:1: a '[' that is never closed"],
-    ["{:type :ok}\n{:type :ok}}", "edn", "some.file:2: a '}' that closes nothing"],
+    ["[{:process 0\n :type :invoke", "edn", "some.file:1: unclosed '['"],
+    ["{:type :ok}\n{:type :ok}}", "edn", "some.file:2: unmatched '}'"],
     ["\n\n{:process 0 :type :okay :f :read}", "edn", "some.file:3: type: "],
-    ["\n17", "edn", "some.file:2: operation: "],
-    ['{:process 0 :value "abc}', "edn", "some.file:1: a string that never ends"],
-    ["[{:type :ok}\n#_", "edn", "some.file:1: a '[' that is never closed"],
+    ["\n17", "edn", "some.file:2: an operation must be a map"],
+    ['{:process 0 :value "abc}', "edn", "some.file:1: unterminated string"],
+    ["[{:type :ok}\n#_", "edn", "some.file:1: unclosed '['"],
     ["#_".repeat(2_000), "edn", "some.file:1: values nested more than 1000 deep"],
-    ["hello", "jepsen-log", "some.file: no operation in it"],
+    ["hello", "jepsen-log", "some.file: no operations found"],
     ["a - 1\t:invoke\t:cas\t[1 2\n", "jepsen-log", "some.file:1: not an operation: a - 1"],
     [
       "{:process 0 :type :invoke :f :read}",

@@ -62,7 +62,7 @@ export async function passThrough(
   const pass = new StraightPass(name, options, visitor);
   await readEntries(bytes, pass, options, () => pass.isEnough);
   pass.end();
-  return pass.isStraight ? pass.setAsides.all : null;
+  return pass.isStraight ? pass.skipped.all : null;
 }
 
 async function readEntries(

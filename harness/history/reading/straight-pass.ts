@@ -40,7 +40,7 @@ const MAX_BUFFERED = 1_000;
 export class StraightPass implements EntrySink {
   readonly file: string;
   isStraight = true;
-  readonly setAsides = new SetAsideTally();
+  readonly skipped = new SetAsideTally();
   readonly #visitor: StraightVisitor;
   readonly #watch = new TimeWatch();
   readonly #keySearch = new KeySearch();
@@ -62,8 +62,8 @@ export class StraightPass implements EntrySink {
     else this.#pass(entry);
   }
 
-  setAside(kind: LeftOut, line: number): void {
-    this.setAsides.add(kind, line);
+  skip(kind: LeftOut, line: number): void {
+    this.skipped.add(kind, line);
   }
 
   withoutRealTime(): void {

@@ -73,13 +73,13 @@ async function follow(
   const timer = setInterval(() => say(checker.progress), PROGRESS_INTERVAL_MS);
   try {
     const bytes = prepended(beginning, chunks);
-    const setAside = await passThrough(bytes, NAME, { ...reading, format: jsonl.name }, checker);
+    const skipped = await passThrough(bytes, NAME, { ...reading, format: jsonl.name }, checker);
     const { operationCount, violation } = checker;
-    const isSure = setAside !== null && survey.shape.disguised === null;
+    const isSure = skipped !== null && survey.shape.disguised === null;
     // Before the first write, a read of 0 may be the start of a counter's history.
     if (isSure && violation !== null && survey.shape.hasWrites)
-      return { result: withSetAside(violation, setAside), operationCount };
-    const whole = isSure && violation === null ? surveyed(survey, setAside) : null;
+      return { result: withSetAside(violation, skipped), operationCount };
+    const whole = isSure && violation === null ? surveyed(survey, skipped) : null;
     if (whole === null)
       say(
         `The streaming check is inconclusive: ${checker.inconclusiveReason}. The history will be checked when the input ends.`,

@@ -14,7 +14,7 @@ import { surveyFile } from "./survey-file.ts";
 const BUDGET = { timeoutMs: 10_000, memoryMb: 100 };
 const NAME = "some.file";
 
-/** What happens to files beside their operations. */
+/** Variations in how a file is written. */
 const habits = fc.record({
   hasKeysInValues: fc.boolean(),
   hasNilReads: fc.boolean(),
@@ -30,7 +30,7 @@ const habits = fc.record({
   ),
 });
 
-/** The same operations with the answers of a register that does each when it ends. */
+/** The same operations, with results from a register that applies each at its completion. */
 function answered(ops, initial) {
   const values = new Map();
   return ops.map((op) => {
@@ -61,7 +61,7 @@ function textOf(ops, { hasKeysInValues, hasNilReads, isTorn, nemesisAt, speakerA
 const folder = mkdtempSync(join(tmpdir(), "faultline-survey-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-test("what passes over a file say is what the checker of whole histories says, or nothing", async () => {
+test("the streaming passes agree with the in-memory checker or return null", async () => {
   const path = join(folder, NAME);
   const verdicts = { true: 0, false: 0 };
   await fc.assert(
@@ -69,19 +69,19 @@ test("what passes over a file say is what the checker of whole histories says, o
       const text = textOf(how.isMadeUp ? carryOut(all) : answered(carryOut(all), how.initial), how);
       writeFileSync(path, text);
       const checker = linearizable({ model: "cas-register", initial: how.initial });
-      const judge = (history) => checker.check(history, BUDGET);
+      const check = (history) => checker.check(history, BUDGET);
       const found = await surveyFile({
         path,
         name: NAME,
         flags: {},
         initial: how.initial,
-        judge,
+        check,
       });
       if (found === null) return;
       verdicts[found.result.valid]++;
       const history = withoutNilReads(historyIn(text, NAME), how.initial);
-      const judged = withSetAside(await judge(history), history.facts.setAside);
-      const whole = found.result.valid ? judged : withLines(judged, history);
+      const checked = withSetAside(await check(history), history.facts.setAside);
+      const whole = found.result.valid ? checked : withLines(checked, history);
       const anyTime = { elapsedMs: expect.any(Number) };
       expect(found).toEqual({
         result: { ...whole, details: { ...whole.details, ...anyTime } },

@@ -58,9 +58,9 @@ export async function surveyFile(file: FileSurvey): Promise<CheckedHistory | nul
   const { flags, initial, name, path } = file;
   const survey = surveyFor(flags, initial);
   if (survey === null) return null;
-  const setAside = await passThrough(fileBytes(path), name, flags, survey);
-  if (setAside === null || survey.shape.disguised !== null) return null;
-  return surveyed(survey, setAside) ?? checkUndecidedKeys(survey, setAside, file);
+  const skipped = await passThrough(fileBytes(path), name, flags, survey);
+  if (skipped === null || survey.shape.disguised !== null) return null;
+  return surveyed(survey, skipped) ?? checkUndecidedKeys(survey, skipped, file);
 }
 
 /** Null if the model is not a register. */
@@ -73,7 +73,7 @@ export function surveyFor({ model, nilReads }: HowToRead, initial: Json): Shaped
 /** The valid result, if the survey proved all keys linearizable. Otherwise null. */
 export function surveyed(
   survey: RegisterSurvey,
-  setAside: readonly SetAside[],
+  skipped: readonly SetAside[],
 ): CheckedHistory | null {
   const begin = performance.now();
   const { judgedCount, keyCount, operationCount, suspectCount, work } = survey.finish();
@@ -83,12 +83,12 @@ export function surveyed(
     operations: judgedCount,
     elapsedMs: performance.now() - begin,
   });
-  return { result: withSetAside({ valid: true, details }, setAside), operationCount };
+  return { result: withSetAside({ valid: true, details }, skipped), operationCount };
 }
 
 async function checkUndecidedKeys(
   survey: RegisterSurvey,
-  setAside: readonly SetAside[],
+  skipped: readonly SetAside[],
   { check, flags, name, path }: FileSurvey,
 ): Promise<CheckedHistory | null> {
   const { judgedCount, keyCount, operationCount, suspectCount, work } = survey.finish();
@@ -107,6 +107,6 @@ async function checkUndecidedKeys(
     bySearch: work.search + Number(found.details?.bySearch),
     configurations: work.configurations + Number(found.details?.configurations),
   };
-  const result = withLines(withSetAside({ ...found, details }, setAside), history);
+  const result = withLines(withSetAside({ ...found, details }, skipped), history);
   return { result, operationCount };
 }

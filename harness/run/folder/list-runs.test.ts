@@ -43,7 +43,7 @@ function addRun(name: string, files: Readonly<Record<string, unknown>>): void {
     );
 }
 
-test("runs are listed with what a reader looks for, the newest first", () => {
+test("runs are listed with their summaries, newest first", () => {
   addRun("a", { "plan.json": PLAN, "verdict.json": VERDICT, "report.html": "<!doctype html>" });
   addRun("b", { "plan.json": { ...PLAN, startedAt: "2026-11-21T00:00:00.000Z" } });
   const [running, judged] = listRuns(results, Date.now());
@@ -60,19 +60,19 @@ test("runs are listed with what a reader looks for, the newest first", () => {
   });
 });
 
-test("a run that nobody writes to any more has stopped", () => {
+test("a run without recent writes counts as stopped", () => {
   addRun("a", { "plan.json": PLAN, "history.jsonl": "" });
   expect(listRuns(results, Date.now() + 60_000)).toMatchObject([
-    { state: "stopped", reason: "It ended without a verdict." },
+    { state: "stopped", reason: "The run ended without a verdict." },
   ]);
 });
 
-test("a run whose files are broken is listed with what is wrong, and other folders are left out", () => {
+test("an unreadable run is listed with its error, and other folders are ignored", () => {
   addRun("a", { "plan.json": PLAN, "verdict.json": "{" });
   addRun("no-run", { "notes.txt": "" });
   expect(listRuns(results, 0)).toMatchObject([{ state: "unreadable", path: "raft-kv-register/a" }]);
 });
 
-test("a folder that is not there is named", () => {
+test("the error names a missing folder", () => {
   expect(() => listRuns(join(results, "nowhere"), 0)).toThrow(/Cannot list the runs in .*nowhere/);
 });

@@ -69,7 +69,7 @@ test("tutorial: a run folder, its plan, and the link to the newest", () => {
 test("a plan of another shape is refused, naming the file and the field", () => {
   const folder = openRunFolder(newResults());
   writeFileSync(folder.file("plan.json"), JSON.stringify({ ...plan, seed: -1 }));
-  expect(() => readPlan(folder)).toThrow(/plan\.json is not the plan of a run:[\s\S]*seed/);
+  expect(() => readPlan(folder)).toThrow(/plan\.json is not a valid plan:[\s\S]*seed/);
 });
 
 test("log tails keep the end and say how much is missing", () => {
@@ -84,15 +84,15 @@ test("log tails keep the end and say how much is missing", () => {
   ]);
 });
 
-test("a results folder that cannot be made is an error with a hint", () => {
+test("a results folder that cannot be created is an error with a hint", () => {
   const results = newResults();
   const file = join(results, "file");
   writeFileSync(file, "");
-  expect(() => createRunFolder(file, plan)).toThrow(/Cannot make the folder/);
+  expect(() => createRunFolder(file, plan)).toThrow(/Cannot create the folder/);
   expect(readFileSync(file, "utf8")).toBe("");
 });
 
-test("a run in which nothing happened can be taken back: the one before it is the latest again", () => {
+test("discarding an empty run restores the previous latest", () => {
   const results = newResults();
   const first = createRunFolder(results, plan);
   createRunFolder(results, { ...plan, system: "no-such-program" }).discard();

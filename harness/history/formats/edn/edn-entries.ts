@@ -80,7 +80,7 @@ export function ednEntries(sink: EntrySink, names: Names): TextReader {
       if (around !== null) throw parser.unclosed(String.fromCharCode(around), aroundLine);
       if (isInValue) {
         if (!hasRecords || /\n\s*\S/.test(parser.text.slice(parser.at))) throw parser.unfinished();
-        sink.setAside(TORN_LINE, parser.line);
+        sink.skip(TORN_LINE, parser.line);
       }
       records.end();
     },

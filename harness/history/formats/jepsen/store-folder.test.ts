@@ -15,7 +15,7 @@ function folderWith(files) {
   return folder;
 }
 
-test("tutorial: the whole history is taken, and the log of a test that broke off", () => {
+test("tutorial: prefers the history, and uses the log of an aborted test", () => {
   const others = { "test.jepsen": "JEPSEN", "results.edn": "{:valid? true}", "jepsen.log": "0" };
   const whole = folderWith({ ...others, "history.edn": "{}", "history.txt": "0" });
   expect(historyFileIn(whole)).toBe(join(whole, "history.edn"));
@@ -29,8 +29,8 @@ test.each([
   [{ "T1.log": "S" }, /awdit convert/],
   [{ "history.bincode": "" }, /awdit convert/],
   [{}, /store\/<test>\/<time>/],
-])("what to do about a folder without one: %j", (files, hint) => {
+])("the hint for a folder without a history: %j", (files, hint) => {
   const refused = () => historyFileIn(folderWith(files));
-  expect(refused).toThrow("is a folder without a history in it");
+  expect(refused).toThrow("contains no history");
   expect(refused).toThrow(expect.objectContaining({ hint: expect.stringMatching(hint) }));
 });

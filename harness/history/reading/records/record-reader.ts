@@ -219,12 +219,12 @@ export class RecordReader {
     const f = this.#meant(base.f);
     let type = stated === RETURNED ? record.impliedType(f) : stated;
     if (stated === RETURNED && type === "info" && errorMeaning(record.get("error")) === "unclear")
-      this.#sink.setAside(ERROR_WITHOUT_STATUS, base.line);
+      this.#sink.skip(ERROR_WITHOUT_STATUS, base.line);
     // In a Go struct, false is also the value of a field that the program never set.
     const isNotOk = type === "fail" && isNested && record.get("status") === false;
     if (isNotOk && f !== "cas") {
       type = "info";
-      this.#sink.setAside(NOT_OK, base.line);
+      this.#sink.skip(NOT_OK, base.line);
     }
     if (isRead(f)) {
       const result = type === "ok" ? this.#resultOf(record, base, isNested) : undefined;
@@ -253,7 +253,7 @@ export class RecordReader {
           `Use true or false, or give the outcome in a status field and add --field ignore=${record.nameOf("output")}.`,
         );
       else if (!PLAIN_WRITES.includes(f)) return this.#entry(record, base, type, output, time);
-      else this.#sink.setAside(RESULT_OF_WRITE, base.line);
+      else this.#sink.skip(RESULT_OF_WRITE, base.line);
     }
     const absent = this.#syntax === "edn" ? null : undefined;
     const value = this.#syntax === "csv" ? (argument ?? undefined) : argument;
@@ -337,7 +337,7 @@ export class RecordReader {
         `f: it must be a name; operation number ${number} ${f === undefined ? "is not known" : "has an argument, so it is not a get"}`,
         "The default numbers are 0 for get, 1 for put and 2 for append. Name yours with --op, as in --op 0=put --op 1=get.",
       );
-    this.#sink.setAside(NUMBERED, line);
+    this.#sink.skip(NUMBERED, line);
     return f;
   }
 

@@ -38,7 +38,7 @@ export function enterSpans(spans: readonly Span[], sink: EntrySink): void {
     const found = open.indexOf(isInvoke ? null : span);
     const lane = found === -1 ? open.length : found;
     open[lane] = isInvoke ? span : null;
-    if (lane > 0 && isInvoke) sink.setAside(OVERLAP, entry.line);
+    if (lane > 0 && isInvoke) sink.skip(OVERLAP, entry.line);
     const process = lane === 0 ? entry.process : `${entry.process} (${lane + 1})`;
     sink.entry({ ...entry, process, time });
   }

@@ -130,7 +130,7 @@ export class UnrecognizedFields {
     for (const name of names) {
       const survey = this.#surveys.get(name) ?? new Survey(name);
       this.#surveys.set(name, survey);
-      this.#sink.setAside(survey.note, line);
+      this.#sink.skip(survey.note, line);
       const value = record[name] ?? null;
       if (entry !== null && !survey.isMetadata && !isEmpty(value))
         survey.take(value, entry, entry.type === "invoke" || !this.#hasInvocations);
