@@ -14,7 +14,7 @@ function graphOf(nodeCount: number, edges: Edges): Graph {
 
 const ALL = (count: number) => new Uint8Array(count).fill(1);
 
-test("tutorial: the shortest of two cycles, and nothing where there is none", () => {
+test("tutorial: finds the shorter of two cycles, and null in an acyclic graph", () => {
   const edges: Edges = [
     [0, 1],
     [1, 2],
@@ -37,7 +37,7 @@ test("tutorial: the shortest of two cycles, and nothing where there is none", ()
   ).toBeNull();
 });
 
-test("a path keeps to the nodes that it may visit", () => {
+test("a path uses only the allowed nodes", () => {
   const graph = graphOf(4, [
     [0, 1],
     [1, 3],
@@ -49,7 +49,7 @@ test("a path keeps to the nodes that it may visit", () => {
   expect(shortestPath(graph, 0, 3, (node) => node === 3)).toBeNull();
 });
 
-test("every graph without an order has a cycle among what is left, from however few starts", () => {
+test("finds a cycle in every graph without a topological order, even from few start nodes", () => {
   const node = fc.nat({ max: 11 });
   fc.assert(
     fc.property(

@@ -1,14 +1,13 @@
 import { Graph } from "./graph.ts";
 import type { Successors } from "./topological.ts";
 
-/** From so many nodes cycles are looked for; the shortest one wins. */
+/** Default number of nodes from which to search for a cycle. The shortest cycle found is kept. */
 const MOST_STARTS = 50;
 
 /**
- * A short cycle among the marked nodes, each node before its successor, or null when there is none. Which edges it goes along is
- * all the same here; where it matters, and a shortest one is owed, `transactions/cycles/search.ts` looks.
- *
- * @param mostStarts from so many nodes it is looked for. More find shorter ones, and take longer.
+ * A short cycle among the marked nodes, in path order, or null. It ignores edge kinds and may not be the shortest:
+ * `transactions/cycles/search.ts` handles both.
+ * @param mostStarts the number of nodes to search from. More starts find shorter cycles but take longer.
  */
 export function shortCycle(
   graph: Successors,
@@ -59,7 +58,7 @@ function pathTo(
   return [...path, from].reverse();
 }
 
-/** Of the marked nodes, those from which a walk can go on for ever: what only comes after cycles is left out. */
+/** The marked nodes that can reach a cycle. Nodes that are only downstream of cycles are removed. */
 function coreOf(graph: Successors, marked: Uint8Array): Uint8Array {
   const core = Uint8Array.from(marked);
   const exits = new Int32Array(graph.nodeCount);
@@ -84,7 +83,7 @@ function coreOf(graph: Successors, marked: Uint8Array): Uint8Array {
   return core;
 }
 
-/** The nodes of one cycle, and after them others that may stand on cycles. */
+/** Start nodes for the search: the nodes of one cycle first, then other nodes that may be on a cycle. */
 function startsIn(graph: Successors, core: Uint8Array, most: number): readonly number[] {
   const starts = new Set(anyCycle(graph, core));
   for (let node = 0; node < core.length && starts.size < most; node++)
@@ -92,7 +91,7 @@ function startsIn(graph: Successors, core: Uint8Array, most: number): readonly n
   return [...starts].slice(0, most);
 }
 
-/** Whoever walks on for ever comes by twice. */
+/** Follows edges until a node repeats. Every core node has a successor in the core. */
 function anyCycle(graph: Successors, core: Uint8Array): readonly number[] {
   const walked = new Map<number, number>();
   const path: number[] = [];

@@ -1,4 +1,4 @@
-/** A directed graph that grows; nodes are numbers from 0. */
+/** A growable directed graph. Nodes are numbered from 0. */
 export class Graph {
   readonly #head: Int32Array;
   #next: Int32Array;
@@ -25,14 +25,14 @@ export class Graph {
     this.#head[from] = this.#edgeCount++;
   }
 
-  /** Calls `visit` for each successor of a node. */
   forEach(from: number, visit: (to: number) => void): void {
     for (let edge = this.#head[from] as number; edge >= 0; edge = this.#next[edge] as number)
       visit(this.#target[edge] as number);
   }
 }
 
-function grown(array: Int32Array): Int32Array<ArrayBuffer> {
+/** A copy with twice the capacity. */
+export function grown(array: Int32Array): Int32Array<ArrayBuffer> {
   const larger = new Int32Array(Math.max(16, array.length * 2));
   larger.set(array);
   return larger;

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { stepsAlong } from "./steps-along.ts";
 
-test("tutorial: a session that goes on and on is one step, and what leads from it to others is not", () => {
+test("tutorial: merges consecutive steps within a session, but not steps between sessions", () => {
   const kinds = ["session", "session", "read", "session", "read", "read"];
   const step = (from: number, to: number) => ({ from, to, kind: kinds[from] });
   const steps = stepsAlong([0, 1, 2, 3, 4, 5, 6], step, ({ kind }) => kind === "session");

@@ -1,8 +1,4 @@
-/**
- * The steps from each node of a path to the next. Those that follow each other within one session are told as one.
- *
- * @param stepFrom the step from a node to another one that comes right after it.
- */
+/** The steps between consecutive nodes of a path. Consecutive steps within one session are merged. */
 export function stepsAlong<S extends { readonly to: number }>(
   path: readonly number[],
   stepFrom: (from: number, to: number) => S,

@@ -1,14 +1,14 @@
-/** A directed graph, as far as walks through it need; nodes are numbers from 0. */
+/** The view of a directed graph that traversals need. Nodes are numbered from 0. */
 export interface Successors {
   readonly nodeCount: number;
   forEach(from: number, visit: (to: number) => void): void;
 }
 
-/** The nodes in an order that follows all edges, or those that stand on or behind a cycle (Kahn 1962). */
+/** A topological order, or else the nodes that are on or downstream of a cycle (Kahn 1962). */
 export function topological(graph: Successors):
   | { readonly order: Int32Array }
   | {
-      /** By node, 1 for what is left. */
+      /** By node: 1 if it could not be sorted. */
       readonly cyclic: Uint8Array;
     } {
   const { nodeCount } = graph;

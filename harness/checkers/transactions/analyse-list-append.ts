@@ -1,5 +1,9 @@
 import type { Analysis } from "./analysis.ts";
-import { listAppendAnomalies } from "./anomalies/list-append-anomalies.ts";
+import { findDirtyUpdates } from "./anomalies/dirty-updates.ts";
+import { findInternal } from "./anomalies/internal.ts";
+import { findListReads } from "./anomalies/list-reads.ts";
+import { findLostUpdates } from "./anomalies/lost-updates.ts";
+import { findWrongShapes } from "./anomalies/wrong-shapes.ts";
 import { findCycles } from "./cycles/find-cycles.ts";
 import { crowdDoubt } from "./graph/crowds.ts";
 import { graphOf } from "./graph/graph.ts";
@@ -9,13 +13,13 @@ import { unreadAppends } from "./graph/unread-appends.ts";
 import { showJson } from "./input/show.ts";
 import type { TransactionHistory } from "./input/transaction-history.ts";
 import { listAppendReason } from "./proof/list-append-reasons.ts";
-import { type ListOrders, listOrders } from "./versions/list-orders.ts";
+import { type ListOrders, listOrders, listReadsOf } from "./versions/list-orders.ts";
 
 export interface ListAnalysis extends Analysis {
   readonly orders: ListOrders;
 }
 
-/** Finds the anomalies of a history of lists. Its appends must be unique: see `duplicateWrites`. */
+/** Finds the anomalies of a list-append history. Appended values must be unique: see `duplicateWrites`. */
 export function analyseListAppend(history: TransactionHistory): ListAnalysis {
   const orders = listOrders(history);
   const unread = unreadAppends(history, orders);
@@ -28,7 +32,13 @@ export function analyseListAppend(history: TransactionHistory): ListAnalysis {
   return {
     orders,
     reasons: { ...evidence, reasonOf: (edge, names) => listAppendReason(evidence, edge, names) },
-    plain: listAppendAnomalies(history, orders),
+    plain: [
+      ...findWrongShapes(history),
+      ...findListReads(history, orders),
+      ...findInternal(history),
+      ...findDirtyUpdates(history, orders),
+      ...findLostUpdates(history, listReadsOf(history)),
+    ],
     cycles: findCycles(graph),
     doubt: crowdDoubt([...unread.crowdedKeys].map((key) => showJson(history.keys[key] ?? null))),
   };

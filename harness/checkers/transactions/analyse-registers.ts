@@ -1,6 +1,9 @@
 import type { Json } from "../../core/json.ts";
 import type { Analysis } from "./analysis.ts";
-import { registerAnomalies } from "./anomalies/register-anomalies.ts";
+import { findCyclicVersions } from "./anomalies/cyclic-versions.ts";
+import { findLostUpdates } from "./anomalies/lost-updates.ts";
+import { findRegisterReads } from "./anomalies/register-reads.ts";
+import { findWrongShapes } from "./anomalies/wrong-shapes.ts";
 import { findCycles } from "./cycles/find-cycles.ts";
 import { crowdDoubt } from "./graph/crowds.ts";
 import { graphOf } from "./graph/graph.ts";
@@ -18,16 +21,15 @@ import {
   registerOrder,
 } from "./versions/register-order.ts";
 
-/** With what the edges of the graph rest on. */
+/** Adds the reads and the version order from which the graph's edges were derived. */
 export interface RegisterAnalysis extends Analysis {
   readonly reads: Reads;
   readonly order: RegisterOrder;
 }
 
 /**
- * Finds the anomalies of a history of registers. Reads of what two transactions wrote are left out.
- *
- * @param initial what keys hold in the beginning, besides null.
+ * Finds the anomalies of a register history. Reads of a value that two transactions wrote are skipped.
+ * @param initial the initial value of every key, in addition to null.
  */
 export function analyseRegisters(
   history: TransactionHistory,
@@ -47,16 +49,24 @@ export function analyseRegisters(
     reads,
     order,
     reasons: { ...evidence, reasonOf: (edge, names) => registerReason(evidence, edge, names) },
-    plain: registerAnomalies(history, reads, order),
+    plain: [
+      ...findWrongShapes(history),
+      ...findRegisterReads(history, reads),
+      ...findLostUpdates(history, reads.ops),
+      ...findCyclicVersions(history, order),
+    ],
     cycles: findCycles(graph),
-    doubt: doubtOf(history, overwrites),
+    doubt: whyInconclusive(history, overwrites),
   };
 }
 
-function doubtOf(history: TransactionHistory, { crowdedVersions }: Overwrites): string | null {
+function whyInconclusive(
+  history: TransactionHistory,
+  { crowdedVersions }: Overwrites,
+): string | null {
   const { duplicateWrites, keys } = history;
   if (duplicateWrites.length > 0)
-    return `${duplicateWrites.length} values were written twice: whom their readers read from cannot be told.`;
+    return `${duplicateWrites.length} values were written twice, so a read does not show which write it saw.`;
   const crowded = new Set([...crowdedVersions].map((vertex) => keyOfVertex(history, vertex)));
   return crowdDoubt([...crowded].map((key) => showJson(keys[key] ?? null)));
 }

@@ -17,7 +17,7 @@ import { type Proven, proveCycle, provePlain } from "./proof/prove.ts";
 import { needsRealTime } from "./without-real-time.ts";
 
 /** At most this many anomalies of one name are reported; all are counted. */
-const MAX_TOLD = 8;
+const MAX_REPORTED = 8;
 
 const ANOMALY_NAMES: readonly AnomalyName[] = [...PLAIN_ANOMALIES, ...CYCLE_NAMES];
 
@@ -36,8 +36,12 @@ export function resultOf(
   const open = requested.filter((model) => decisions.of(model) === "unknown");
   if (doubt === null) decisions.complete(history, decider, open);
   const violated = requested.filter((model) => decisions.of(model) === false);
-  const told = forbiddenFirst([...tellSome(plain), ...cycles], requested, ({ name }) => name);
-  const searched = told.map((each) =>
+  const reported = forbiddenFirst(
+    [...limitPerName(plain), ...cycles],
+    requested,
+    ({ name }) => name,
+  );
+  const searched = reported.map((each) =>
     "edges" in each ? proveCycle(reasons, each) : provePlain(history, each),
   );
   const decided = [...new Set(open.flatMap((model) => counterexampleTo(model, decisions) ?? []))];
@@ -82,11 +86,13 @@ export function resultOf(
   };
 }
 
-function tellSome<T extends { readonly name: AnomalyName }>(anomalies: readonly T[]): readonly T[] {
-  const told = new Map<AnomalyName, number>();
+function limitPerName<T extends { readonly name: AnomalyName }>(
+  anomalies: readonly T[],
+): readonly T[] {
+  const reported = new Map<AnomalyName, number>();
   return anomalies.filter(({ name }) => {
-    told.set(name, (told.get(name) ?? 0) + 1);
-    return (told.get(name) ?? 0) <= MAX_TOLD;
+    reported.set(name, (reported.get(name) ?? 0) + 1);
+    return (reported.get(name) ?? 0) <= MAX_REPORTED;
   });
 }
 

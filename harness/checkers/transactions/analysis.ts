@@ -2,11 +2,11 @@ import type { PlainAnomaly } from "./anomalies/anomaly.ts";
 import type { Cycle } from "./cycles/find-cycles.ts";
 import type { Reasons } from "./proof/prove.ts";
 
-/** All that was found in a history of transactions, and what proves it. */
+/** The anomalies found in a transaction history, with the evidence for them. */
 export interface Analysis {
   readonly reasons: Reasons;
   readonly plain: readonly PlainAnomaly[];
   readonly cycles: readonly Cycle[];
-  /** Why more may be wrong than was found, in one sentence; null: nothing was left out. */
+  /** One sentence on why the search may have missed anomalies. Null if it skipped nothing. */
   readonly doubt: string | null;
 }

@@ -13,7 +13,7 @@ const check = (...transactions: readonly (readonly [asked: string, answered: str
 };
 const append = ["[1 [[:append :x 1]]]", "[1 [[:append :x 1]]]"] as const;
 
-test("tutorial: what one database holds says nothing of another", async () => {
+test("tutorial: checks each independent key as a separate database", async () => {
   const other = ["[2 [[:r :x nil]]]", "[2 [[:r :x []]]]"] as const;
   expect(await check(append, other)).toMatchObject({ valid: true });
   const own = ["[1 [[:r :x nil]]]", "[1 [[:r :x []]]]"] as const;

@@ -6,8 +6,8 @@ import type { Checker } from "../checker.ts";
 import { verdictOn } from "./models.ts";
 
 /**
- * The same checker where a history is of several databases that know nothing of each other, as Jepsen's independent keys make it:
- * operations have a key, and the keys in their transactions are those of that database. Each is judged by itself.
+ * Wraps a checker for histories with Jepsen's independent keys. Each operation's `key` names a separate database, which
+ * is checked on its own. The keys inside a transaction belong to that database.
  */
 export function independently(checker: Checker): Checker {
   return {
@@ -55,7 +55,7 @@ function withAllModels(details: JsonObject, results: readonly CheckerResult[]): 
   return { ...details, ...("not" in details && verdictOn(broken)), models };
 }
 
-/** The history of each key in which something succeeded, or of one if nothing did; null: operations have no keys. */
+/** One history per key with a successful operation, or just the first key's if none succeeded. Null without keys. */
 function partsOf(history: History): readonly History[] | null {
   const groups = [...history.byKey()];
   if (groups.every(([key]) => key === undefined)) return null;

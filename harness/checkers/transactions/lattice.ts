@@ -4,7 +4,7 @@ import type { AnomalyName } from "./anomalies/anomaly.ts";
 /** Classes of anomalies that models forbid as a whole. */
 export type AnomalyClass = "G1" | "G1-process" | "G1-realtime";
 
-/** Each anomaly with those that are there whenever it is (Adya 1999; Elle's table). */
+/** Each anomaly with the anomalies that it implies (Adya 1999; Elle's table). */
 export const IMPLIED: Readonly<
   Record<AnomalyName | AnomalyClass, readonly (AnomalyName | AnomalyClass)[]>
 > = {
@@ -42,11 +42,11 @@ export const IMPLIED: Readonly<
 };
 
 interface Model {
-  /** Other names that Jepsen and Elle know it by. */
+  /** The model's other names in Jepsen and Elle. */
   readonly alsoCalled?: readonly string[];
-  /** Models that hold whenever it does, the nearest ones. */
+  /** The weaker models that this model directly implies. */
   readonly implies: readonly TransactionModel[];
-  /** What it forbids besides what these forbid. */
+  /** The anomalies that it forbids in addition to those that the implied models forbid. */
   readonly forbids: readonly (AnomalyName | AnomalyClass)[];
 }
 
@@ -67,7 +67,7 @@ export const LATTICE: Readonly<Record<TransactionModel, Model>> = {
     forbids: ["G-nonadjacent-realtime"],
   },
   serializable: {
-    // Versions are known by their values here, so that views and conflicts say the same.
+    // Values identify versions here, so view serializability and conflict serializability coincide.
     alsoCalled: ["PL-3", "conflict-serializable", "view-serializable", "1SR"],
     implies: ["repeatable-read", "snapshot-isolation", "update-serializable"],
     forbids: ["internal"],
@@ -101,11 +101,11 @@ export const LATTICE: Readonly<Record<TransactionModel, Model>> = {
     forbids: ["G-single"],
   },
   /**
-   * By its definition (transactions see a prefix of the order of commits: Cerone, Bernardi and Gotsman, CONCUR 2015) it forbids a
-   * long fork, as it does all cycles in which each rw comes right after a wr. But no name here is that of such cycles alone.
-   * A long fork (wr rw wr rw) is a G-nonadjacent. So is ww rw ww rw, which prefix permits: all four may have seen nothing but
-   * the initial state. And each lost update (ww rw), which it permits too, implies a G-nonadjacent. To forbid that would be a
-   * false alarm, so the complete check (complete/rules.ts) decides prefix instead.
+   * Under prefix, transactions see a prefix of the commit order (Cerone, Bernardi and Gotsman, CONCUR 2015). It forbids
+   * cycles in which every rw edge directly follows a wr edge, but no anomaly name covers only those. A long fork (wr rw
+   * wr rw) is a G-nonadjacent, but so is ww rw ww rw, which prefix permits: all four transactions may have seen only
+   * the initial state. Forbidding G-nonadjacent would also reject lost updates (ww rw), which prefix permits. So the
+   * complete check (complete/rules.ts) decides prefix instead.
    */
   prefix: { implies: ["causal-cerone"], forbids: [] },
   "forward-consistent-view": { alsoCalled: ["PL-FCV"], implies: ["consistent-view"], forbids: [] },

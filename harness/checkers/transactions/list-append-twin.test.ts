@@ -12,7 +12,7 @@ import { txnHistory } from "./testing/txn-lines.ts";
 
 const numRuns = Number(process.env.TXN_CASES ?? 3_000);
 
-it("finds a cycle of each kind exactly when all paths, tried one by one, close one", () => {
+it("finds a cycle of each kind exactly when brute force does", () => {
   fc.assert(
     fc.property(fc.nat(), (seed) => {
       const history = txnHistory(randomLists(seed));
@@ -37,7 +37,7 @@ it("finds each other anomaly exactly when its definition says so", () => {
   );
 });
 
-it("meets every kind of anomaly among its random histories", () => {
+it("the random histories cover every kind of anomaly", () => {
   const met = new Set<string>();
   for (let seed = 0; seed < 2_000; seed++) {
     const history = txnHistory(randomLists(seed));

@@ -8,7 +8,7 @@ import { type TxnLine, txnHistory } from "./testing/txn-lines.ts";
 import { WRITE_SKEW } from "./testing/write-skew.ts";
 
 describe("listAppend", () => {
-  it("tells what came before what, and where that contradicts itself", async () => {
+  it("explains each step of a cycle and the contradiction", async () => {
     // Two transactions read the same list, and both append to it: one of them did not see the other.
     const result = await check(
       [
@@ -67,7 +67,7 @@ describe("listAppend", () => {
     expect(result.findings?.[0]).toMatchObject({ key: "x", ops: [0, 1, 2, 3] });
   });
 
-  it("gives each proof as data too: transactions, edges with reasons, and a graph to draw", async () => {
+  it("returns each counterexample as data: transactions, edges with reasons, and a DOT graph", async () => {
     const { details } = await check(...append("x", 1), ...read("x", []));
     const [proof] = transactionProofsIn(details);
     expect(proof).toMatchObject({
@@ -94,7 +94,7 @@ describe("listAppend", () => {
     expect(proof?.dot).toContain("T2 (process 8)\\nappend x 1");
   });
 
-  it("finds nothing against a history that one transaction after the other explains", async () => {
+  it("finds no anomaly in a serial history", async () => {
     const result = await check(
       [0, "invoke", [["append", "x", 1]]],
       [0, "ok", [["append", "x", 1]]],
@@ -130,7 +130,7 @@ describe("listAppend", () => {
     });
   });
 
-  it("judges by the models that were asked for: write skew breaks serializability, not snapshots", async () => {
+  it("checks the requested models: write skew violates serializability but not snapshot isolation", async () => {
     expect((await checkFor(["serializable"], ...WRITE_SKEW)).valid).toBe(false);
     expect(await checkFor(["snapshot-isolation"], ...WRITE_SKEW)).toMatchObject({
       valid: true,
@@ -141,7 +141,7 @@ describe("listAppend", () => {
     });
   });
 
-  it("sees a read that is behind in real time only", async () => {
+  it("finds a read that is stale only in real time", async () => {
     const stale: readonly TxnLine[] = [
       [0, "invoke", [["append", "x", 1]]],
       [0, "ok", [["append", "x", 1]]],
@@ -242,7 +242,7 @@ describe("listAppend", () => {
     expect(messages(result).find((message) => message.startsWith(name))).toContain("T1");
   });
 
-  it("tells those first that the claim forbids: a run is known by its first finding", async () => {
+  it("reports forbidden anomalies first, because the first finding labels the run", async () => {
     const update = (value: number): Json => [
       ["r", "z", null],
       ["append", "z", value],
@@ -291,7 +291,7 @@ describe("listAppend", () => {
     expect(details).toMatchObject({ proofs: findings.map(({ anomaly }) => ({ anomaly })) });
   });
 
-  it("cannot tell who was read when a value was appended twice, or when nothing committed", async () => {
+  it("is unknown when a value was appended twice, or when nothing committed", async () => {
     expect(await check(...append("x", 1), ...append("x", 1))).toMatchObject({
       valid: "unknown",
       reason: expect.stringContaining("1 was appended to x twice (lines 1, 3)"),
@@ -299,7 +299,7 @@ describe("listAppend", () => {
     expect(await check([0, "invoke", [["append", "x", 1]]])).toMatchObject({ valid: "unknown" });
   });
 
-  it("knows of an append that has no end and that no read shows, when another one of its transaction was read", async () => {
+  it("counts an unread append of an indeterminate transaction if another of its appends was read", async () => {
     const both = [
       ["append", "x", 1],
       ["append", "y", 1],
@@ -312,7 +312,7 @@ describe("listAppend", () => {
     expect(anomalies(result)).toEqual(["G-single"]);
   });
 
-  it("does not hold it against read uncommitted that somebody read what was rolled back in the end", async () => {
+  it("allows reading a rolled-back write under read uncommitted", async () => {
     const lines = [
       [
         8,
@@ -353,16 +353,16 @@ describe("listAppend", () => {
     expect(anomalies(await check(...lines))).toContain("G-single");
   });
 
-  it("tries each read of a last value with each append that no read shows", async () => {
+  it("pairs each read of a last value with each unread append", async () => {
     const result = await check(...blindReads(150));
     expect(anomalies(result)).toContain("G-single");
   });
 
-  it("says so where that would be too many", async () => {
+  it("reports when there are too many pairs to check", async () => {
     const result = await check(...blindReads(2_300));
     expect(result).toMatchObject({
       valid: "unknown",
-      reason: expect.stringContaining("Too many reads of x missed too many writes to try each"),
+      reason: expect.stringContaining("Too many reads of x missed too many writes"),
     });
   });
 
@@ -392,7 +392,7 @@ function read(key: string, list: readonly number[]): readonly TxnLine[] {
   ];
 }
 
-/** Ends as it begins. */
+/** The completion has the same value as the invocation. */
 function transaction(process: number, operations: Json): readonly TxnLine[] {
   return [
     [process, "invoke", operations],
@@ -401,8 +401,8 @@ function transaction(process: number, operations: Json): readonly TxnLine[] {
 }
 
 /**
- * So many appends to x, and as many reads that do not show them, all at the same time. One of the readers has seen what the
- * transaction of one append, not of the first to end, did to y.
+ * Concurrent appends to x, and the same number of reads that miss them. One reader saw a write to y by one of the
+ * appending transactions, which is not the first to complete.
  */
 function blindReads(count: number): readonly TxnLine[] {
   const transactions: Json[] = [

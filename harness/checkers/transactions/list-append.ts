@@ -15,13 +15,16 @@ import { strongestJudged, withoutRealTime } from "./without-real-time.ts";
 
 export const LIST_APPEND: NamedChecker = {
   name: "list-append",
-  summary: "transactions on lists: anomalies with proofs, and which isolation levels they rule out",
+  summary:
+    "list-append transactions: finds anomalies, with counterexamples, and the isolation levels that they rule out",
   uses: ["consistencyModels"],
   create: ({ consistencyModels }) => listAppend({ consistencyModels }),
 };
 
 export interface ListAppendOptions {
-  /** What must hold. Default: strict-serializable, or as much of it as the record tells. */
+  /**
+   * The models that must hold. Default: strict-serializable, or strong-session-serializable without real-time order.
+   */
   readonly consistencyModels?: readonly TransactionModel[] | null;
 }
 
@@ -38,8 +41,8 @@ export function listAppend({ consistencyModels }: ListAppendOptions = {}): Check
     anomalies: TRANSACTION_ANOMALIES,
     async check(history) {
       const transactions = transactionHistoryOf(history, "list-append");
-      const doubt = doubtOf(transactions);
-      if (doubt !== null) return { valid: "unknown", reason: doubt };
+      const reason = whyUncheckable(transactions);
+      if (reason !== null) return { valid: "unknown", reason: reason };
       const models = consistencyModels ?? strongestJudged(history);
       const analysis = analyseListAppend(transactions);
       return withoutRealTime(resultOf(analysis, models, listDecider(analysis)), history, models);
@@ -47,11 +50,11 @@ export function listAppend({ consistencyModels }: ListAppendOptions = {}): Check
   });
 }
 
-function doubtOf(history: TransactionHistory): string | null {
+function whyUncheckable(history: TransactionHistory): string | null {
   const { duplicateWrites, invokedAt, keys, opKeys, opTransactions, opVersions, outcomes } =
     history;
   if (!outcomes.includes(OK))
-    return "No transaction is known to have committed: that proves nothing.";
+    return "No transaction is known to have committed, so there is nothing to check.";
   const [twice] = duplicateWrites;
   if (twice === undefined) return null;
   const places = opRefs(twice.map((op) => invokedAt[opTransactions[op] as number] as number));

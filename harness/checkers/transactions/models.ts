@@ -2,7 +2,7 @@ import { TRANSACTION_MODELS, type TransactionModel } from "../../core/consistenc
 import type { AnomalyName } from "./anomalies/anomaly.ts";
 import { type AnomalyClass, IMPLIED, LATTICE } from "./lattice.ts";
 
-/** What a set of anomalies says of all models. */
+/** Which models a set of anomalies rules out, and which may still hold. */
 export interface ModelVerdict {
   /** The weakest models that cannot hold. */
   readonly not: readonly TransactionModel[];
@@ -12,7 +12,7 @@ export interface ModelVerdict {
   readonly strongest: readonly TransactionModel[];
 }
 
-/** The model of a name of Jepsen's, `PL-3` for `serializable` too; undefined when there is none. */
+/** Looks up a model by any of its Jepsen names, such as `serializable` or `PL-3`. */
 export function modelNamed(name: string): TransactionModel | undefined {
   return TRANSACTION_MODELS.find((model) => {
     const { alsoCalled = [] } = LATTICE[model];
@@ -20,7 +20,6 @@ export function modelNamed(name: string): TransactionModel | undefined {
   });
 }
 
-/** Which models these anomalies rule out, and which are left. */
 export function judgeModels(found: Iterable<AnomalyName>): ModelVerdict {
   return verdictOn(modelsBrokenBy(found));
 }
@@ -51,10 +50,7 @@ export function modelsBrokenBy(found: Iterable<AnomalyName>): ReadonlySet<Transa
   return broken;
 }
 
-/**
- * In their order, but those first that one of these models forbids: a history may well show others, and a run is known by
- * the first that is told.
- */
+/** Moves the anomalies that these models forbid to the front, in stable order. The first finding labels the run. */
 export function forbiddenFirst<T>(
   found: readonly T[],
   models: readonly TransactionModel[],
@@ -69,7 +65,7 @@ export function forbiddenFirst<T>(
   return [...forbidden, ...permitted];
 }
 
-/** Everything that a model implies, itself left out. */
+/** All models that a model implies, excluding itself. */
 export function modelsImpliedBy(model: TransactionModel): ReadonlySet<TransactionModel> {
   const implied = new Set(weaker(model));
   for (const each of implied) for (const other of weaker(each)) implied.add(other);

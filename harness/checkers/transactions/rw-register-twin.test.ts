@@ -25,7 +25,7 @@ it("finds a cycle of each kind, and cyclic versions, exactly when their definiti
       const made = transactionHistoryOf(history, "rw-register");
       const { cycles, plain } = analyseRegisters(made, assumptions, null);
       const shown = familiesShownBy(cycles.map(({ name }) => name));
-      // Whoever overwrote the version that it read comes before later writers anyway.
+      // A transaction that overwrote the version that it read already precedes later writers.
       const least = registersByBruteForce(history, assumptions, false);
       const most = registersByBruteForce(history, assumptions, true);
       expect([...least.families].filter((name) => !shown.has(name))).toEqual([]);
@@ -52,7 +52,7 @@ it("finds each other anomaly exactly when its definition says so", () => {
   );
 });
 
-it("meets every kind of anomaly among its random histories", () => {
+it("the random histories cover every kind of anomaly", () => {
   const met = new Set<string>();
   const everything = { wfrKeys: true, sequentialKeys: true, linearizableKeys: true };
   for (let seed = 0; seed < 2_000; seed++) {

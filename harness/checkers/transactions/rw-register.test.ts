@@ -5,7 +5,7 @@ import { type RwRegisterOptions, rwRegister } from "./rw-register.ts";
 import { type TxnLine, txnHistory } from "./testing/txn-lines.ts";
 
 describe("rwRegister", () => {
-  it("tells what came before what, and where that contradicts itself", async () => {
+  it("explains each step of a cycle and the contradiction", async () => {
     // Each of the two sees that the other has not written yet.
     const result = await check({}, together(txn(0, "r y nil, w x 1"), txn(1, "r x nil, w y 2")));
     expect(result.valid).toBe(false);
@@ -15,8 +15,8 @@ describe("rwRegister", () => {
         "  T1 = [r y nil] [w x 1] (process 0, lines 1 to 3)",
         "  T2 = [r x nil] [w y 2] (process 1, lines 2 to 4)",
         "Then:",
-        "  T1 comes before T2: T1 read y as nothing, and T2 wrote 2 after that, as y holds nothing before T2 or anybody writes.",
-        "  However, T2 comes before T1: T2 read x as nothing, and T1 wrote 1 after that, as x holds nothing before T1 or anybody writes: a contradiction.",
+        "  T1 comes before T2: T1 read y as nothing, and T2 wrote 2 after that, as y holds nothing before T2 or any other transaction writes it.",
+        "  However, T2 comes before T1: T2 read x as nothing, and T1 wrote 1 after that, as x holds nothing before T1 or any other transaction writes it: a contradiction.",
       ].join("\n"),
     ]);
     expect(result.details).toMatchObject({
@@ -30,13 +30,13 @@ describe("rwRegister", () => {
     ]);
   });
 
-  it("finds nothing against a history that one transaction after the other explains", async () => {
+  it("finds no anomaly in a serial history", async () => {
     const result = await check({}, txn(0, "w x 1, w y 1"), txn(1, "r x 1, w x 2"), txn(0, "r x 2"));
     expect(result).toMatchObject({ valid: true, details: { strongest: ["strict-serializable"] } });
   });
 
-  it("knows an order of versions only as far as it may be taken for granted", async () => {
-    // T0 writes 1, T1 makes 2 of it, T2 has seen 2 and then sees 1 again: stale only if 2 came after 1.
+  it("infers a version order only from the given assumptions", async () => {
+    // T0 writes 1, T1 changes it to 2, and T2 reads 2 and then 1. That is stale only if 2 came after 1.
     const stale = [txn(0, "w x 1"), txn(1, "r x 1, w x 2"), txn(2, "r x 2"), txn(2, "r x 1")];
     expect(await check({ consistencyModels: ["serializable"] }, ...stale)).toMatchObject({
       valid: true,
@@ -49,8 +49,8 @@ describe("rwRegister", () => {
     );
   });
 
-  it("tries each read of nothing with each write, and says so where that would be too many", async () => {
-    // One of the readers has seen what the transaction of one write, not of the first to end, did to y.
+  it("pairs each initial read with each write, and reports when there are too many pairs", async () => {
+    // One reader saw a write to y by one of the writing transactions, which is not the first to complete.
     const blind = (count: number) =>
       Array.from({ length: count }, (_, n) => [txn(n, `w x ${3 + n}`), txn(count + n, "r x nil")]);
     const among = (count: number) => {
@@ -64,7 +64,7 @@ describe("rwRegister", () => {
     });
   });
 
-  it("does not believe what contradicts itself, and says so", async () => {
+  it("reports and ignores an assumption that leads to cyclic versions", async () => {
     const result = await check(
       { sequentialKeys: true },
       txn(0, "w x 1"),
@@ -118,7 +118,7 @@ describe("rwRegister", () => {
     expect(messages(result).find((message) => message.startsWith(name))).toContain("T1");
   });
 
-  it("cannot tell who was read when a value was written twice, or when nothing committed", async () => {
+  it("is unknown when a value was written twice, or when nothing committed", async () => {
     const twice = [txn(0, "w x 1"), txn(1, "w x 1"), txn(2, "r x 1")];
     expect(await check({}, ...twice)).toMatchObject({
       valid: "unknown",
@@ -127,7 +127,7 @@ describe("rwRegister", () => {
     expect(await check({}, txn(0, "w x 1").slice(0, 1))).toMatchObject({ valid: "unknown" });
   });
 
-  it("registers may begin with a value", async () => {
+  it("registers can have an initial value", async () => {
     expect(await check({ initial: 0 }, txn(0, "r x 0"))).toMatchObject({ valid: true });
   });
 });
@@ -145,7 +145,7 @@ function txn(process: number, text: string): readonly TxnLine[] {
   ];
 }
 
-/** All begin before any ends. */
+/** All transactions start before any completes. */
 function together(...transactions: readonly (readonly TxnLine[])[]): readonly TxnLine[] {
   return [0, 1].flatMap((at) => transactions.flatMap((lines) => lines.slice(at, at + 1)));
 }

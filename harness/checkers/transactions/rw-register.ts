@@ -17,16 +17,18 @@ import { strongestJudged, withoutRealTime } from "./without-real-time.ts";
 export const RW_REGISTER: NamedChecker = {
   name: "rw-register",
   summary:
-    "transactions on registers: anomalies with proofs, and which isolation levels they rule out",
+    "register transactions: finds anomalies, with counterexamples, and the isolation levels that they rule out",
   uses: ["consistencyModels", "initial", "assumptions"],
   create: ({ assumptions, consistencyModels, initial }) =>
     rwRegister({ ...assumptions, consistencyModels, initial }),
 };
 
 export interface RwRegisterOptions extends RegisterAssumptions {
-  /** What must hold. Default: strict-serializable, or as much of it as the record tells. */
+  /**
+   * The models that must hold. Default: strict-serializable, or strong-session-serializable without real-time order.
+   */
   readonly consistencyModels?: readonly TransactionModel[] | null;
-  /** What registers hold in the beginning, besides null. Default: null. */
+  /** The initial value of every register, in addition to null. Default: null. */
   readonly initial?: Json;
 }
 
@@ -50,7 +52,7 @@ export function rwRegister({
       if (!transactions.outcomes.includes(OK))
         return {
           valid: "unknown",
-          reason: "No transaction is known to have committed: that proves nothing.",
+          reason: "No transaction is known to have committed, so there is nothing to check.",
         };
       const models = consistencyModels ?? strongestJudged(history);
       const analysis =

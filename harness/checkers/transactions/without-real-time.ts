@@ -4,7 +4,7 @@ import type { CheckerResult } from "../../core/verdict.ts";
 import { whyRealTimeIsUnknown } from "../real-time.ts";
 import { LATTICE } from "./lattice.ts";
 
-/** What must hold when nobody says: the strongest model that the record can tell anything about. */
+/** The default model: the strongest that the history has enough information to check. */
 export function strongestJudged({ facts }: History): readonly TransactionModel[] {
   return [facts.hasRealTime ? "strict-serializable" : "strong-session-serializable"];
 }
@@ -14,7 +14,7 @@ export function needsRealTime(model: TransactionModel): boolean {
   return LATTICE[model].forbids.some((anomaly) => anomaly.endsWith("-realtime"));
 }
 
-/** The same result, but unknown instead of valid where a model looks at real time, and the record does not know it. */
+/** Turns a valid result into unknown if a model needs real-time order and the history does not record it. */
 export function withoutRealTime(
   result: CheckerResult,
   history: History,
@@ -24,5 +24,5 @@ export function withoutRealTime(
   if (doubt === null || result.valid !== true) return result;
   const model = models.find(needsRealTime);
   if (model === undefined) return result;
-  return { ...result, valid: "unknown", reason: `${model} looks at real time. ${doubt}` };
+  return { ...result, valid: "unknown", reason: `${model} depends on real-time order. ${doubt}` };
 }

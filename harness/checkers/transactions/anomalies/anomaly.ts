@@ -2,7 +2,10 @@ import type { Json } from "../../../core/json.ts";
 import type { Text } from "../../../core/text.ts";
 import type { CycleName } from "../cycles/classify.ts";
 
-/** Anomalies that are no cycles, as Elle names them; `garbage-read`, `missing-null`, `fractured-read` and `wrong-shape` are our own. */
+/**
+ * Non-cycle anomalies, with Elle's names. Faultline adds `garbage-read`, `missing-null`, `fractured-read` and
+ * `wrong-shape`.
+ */
 export const PLAIN_ANOMALIES = [
   "wrong-shape",
   "garbage-read",
@@ -21,12 +24,12 @@ export const PLAIN_ANOMALIES = [
 export type PlainAnomalyName = (typeof PLAIN_ANOMALIES)[number];
 export type AnomalyName = PlainAnomalyName | CycleName;
 
-/** Something that no transaction, or no two of them, should have seen. */
+/** An anomaly that can be detected without a dependency cycle. */
 export interface PlainAnomaly {
   readonly name: PlainAnomalyName;
-  /** Whom it concerns, the one that saw it first. */
+  /** The transactions involved, starting with the one that observed the anomaly. */
   readonly transactions: readonly number[];
   readonly key?: Json;
-  /** What is wrong, in words; `name(t)` is what a transaction is called in them. */
+  /** Describes the anomaly. `name(t)` returns the label of a transaction, such as `T1`. */
   explain(name: (transaction: number) => string): Text;
 }

@@ -9,7 +9,7 @@ import { versionReason } from "../proof/register-reasons.ts";
 import type { CyclicVersions, RegisterOrder } from "../versions/register-order.ts";
 import type { PlainAnomaly } from "./anomaly.ts";
 
-/** Keys whose versions would have to come before themselves, by what is taken for granted of each key. */
+/** Keys whose version order has a cycle under the per-key assumptions. */
 export function findCyclicVersions(
   history: TransactionHistory,
   order: RegisterOrder,
@@ -29,7 +29,7 @@ export function findCyclicVersions(
   });
 }
 
-/** The shortest cycle through the version that stands for the others, as places of edges. */
+/** The shortest cycle through the `start` version, as edge indexes. */
 function edgesOfCycle({ components, graph, start }: CyclicVersions): readonly number[] {
   const path =
     shortestPath(successorsOf(graph), start, start, (to) => components[to] === components[start]) ??
@@ -37,11 +37,11 @@ function edgesOfCycle({ components, graph, start }: CyclicVersions): readonly nu
   return path
     .slice(1)
     .map((to, i) =>
-      placesFrom(graph, path[i] as number).find((at) => graph.targets[at] === to),
+      edgeIndexesFrom(graph, path[i] as number).find((at) => graph.targets[at] === to),
     ) as number[];
 }
 
-function placesFrom({ starts }: Graph, vertex: number): readonly number[] {
+function edgeIndexesFrom({ starts }: Graph, vertex: number): readonly number[] {
   const first = starts[vertex] as number;
   return Array.from({ length: (starts[vertex + 1] as number) - first }, (_, i) => first + i);
 }

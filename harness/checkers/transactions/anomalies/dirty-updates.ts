@@ -4,7 +4,7 @@ import { FAIL, NOBODY, OK, type TransactionHistory } from "../input/transaction-
 import { type ListOrders, listOf } from "../versions/list-orders.ts";
 import type { PlainAnomaly } from "./anomaly.ts";
 
-/** Committed appends that follow the append of a failed transaction in the list. One for each failed append. */
+/** Committed appends that follow a failed transaction's append in a list. Reports one per failed append. */
 export function findDirtyUpdates(
   history: TransactionHistory,
   { agreedLengths, longestReads }: ListOrders,
@@ -44,6 +44,6 @@ function dirtyUpdate(
     transactions: [updater, failed, reader],
     key,
     explain: (name) =>
-      `${name(updater)} appended ${kept} to ${showJson(key)} behind ${lost} of ${name(failed)}, which failed, as ${name(reader)}'s read of ${showRead(history, read)} shows.`,
+      `${name(updater)} appended ${kept} to ${showJson(key)} after ${name(failed)} appended ${lost}, but ${name(failed)} failed. ${name(reader)}'s read of ${showRead(history, read)} shows both.`,
   };
 }

@@ -5,15 +5,14 @@ import { forEachListRead, listOf } from "../versions/list-orders.ts";
 import type { PlainAnomaly } from "./anomaly.ts";
 
 /**
- * Reads that contradict their own transaction: they miss what it read or appended before (internal), or show what it
- * appends later (future-read).
+ * Reads that contradict their own transaction's earlier operations (internal) or show its later appends (future-read).
  */
 export function findInternal(history: TransactionHistory): readonly PlainAnomaly[] {
   const found: PlainAnomaly[] = [];
   forEachListRead(history, (read, keyId) => {
     const transaction = history.opTransactions[read] as number;
     const key = history.keys[keyId] as Json;
-    const told = `read ${showJson(key)} as`;
+    const readAs = `read ${showJson(key)} as`;
     const { isKnown, list: expected } = expectedAt(history, read);
     if (!fits(listOf(history, read), expected, isKnown)) {
       const values = expected.map((version) => showVersion(history, version)).join(" ");
@@ -22,7 +21,7 @@ export function findInternal(history: TransactionHistory): readonly PlainAnomaly
         transactions: [transaction],
         key,
         explain: (name) =>
-          `${name(transaction)} ${told} ${showRead(history, read)}, but by its own operations before it is [${isKnown ? "" : "... "}${values}].`,
+          `${name(transaction)} ${readAs} ${showRead(history, read)}, but its own earlier operations imply [${isKnown ? "" : "... "}${values}].`,
       });
     }
     const future = laterAppends(history, read).find((version) =>
@@ -34,13 +33,13 @@ export function findInternal(history: TransactionHistory): readonly PlainAnomaly
         transactions: [transaction],
         key,
         explain: (name) =>
-          `${name(transaction)} ${told} ${showRead(history, read)} before it appended ${showVersion(history, future)}.`,
+          `${name(transaction)} ${readAs} ${showRead(history, read)} before it appended ${showVersion(history, future)}.`,
       });
   });
   return found;
 }
 
-/** What the transaction knows of the key before this read: all of the list, or its end only. */
+/** The list that the transaction's earlier operations imply: all of it (`isKnown`), or only its suffix. */
 function expectedAt(
   history: TransactionHistory,
   read: number,

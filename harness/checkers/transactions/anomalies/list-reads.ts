@@ -5,8 +5,8 @@ import { forEachListRead, type ListOrders, listOf } from "../versions/list-order
 import type { PlainAnomaly, PlainAnomalyName } from "./anomaly.ts";
 
 /**
- * What single reads show: elements that nobody appended, or a failed transaction (G1a), or that were not the last ones of
- * their transaction (G1b), elements that stand twice, and lists that contradict each other. Each list is told once.
+ * Anomalies in individual list reads: elements that were never appended, aborted reads (G1a), intermediate reads (G1b),
+ * duplicate elements and incompatible orders. Each list is reported once.
  */
 export function findListReads(
   history: TransactionHistory,
@@ -22,7 +22,7 @@ export function findListReads(
 
 function duplicate(history: TransactionHistory, read: number): PlainAnomaly {
   return anomaly(history, "duplicate-elements", read, [], (name, key) => {
-    return `${name} read ${key} as ${showRead(history, read)}, in which an element stands twice.`;
+    return `${name} read ${key} as ${showRead(history, read)}, which contains a duplicate element.`;
   });
 }
 
@@ -62,7 +62,7 @@ function badElement(history: TransactionHistory, read: number, version: number):
   const value = showVersion(history, version);
   if (op === NOBODY)
     return anomaly(history, "garbage-read", read, [], (name, key) => {
-      return `${name} read ${key} as ${showRead(history, read)}, but nobody appended ${value}.`;
+      return `${name} read ${key} as ${showRead(history, read)}, but no transaction appended ${value}.`;
     });
   const writer = history.opTransactions[op] as number;
   return anomaly(history, "G1a", read, [writer], (name, key, nameOf) => {
@@ -86,22 +86,22 @@ function findIntermediate(history: TransactionHistory): readonly PlainAnomaly[] 
         const [seen, missed] = [version, opVersions[later] as number].map((v) =>
           showVersion(history, v),
         );
-        return `${name} read ${key} as ${showRead(history, read)}, in the middle of ${nameOf(writer)}: it appended ${missed} after ${seen}.`;
+        return `${name} read ${key} as ${showRead(history, read)}, an intermediate state of ${nameOf(writer)}, which appended ${missed} after ${seen}.`;
       }),
     );
   });
   return found;
 }
 
-/** The last element that the reader did not append itself: the state of the list that it was given. */
+/** The last element that another transaction appended. It identifies the state that the reader observed. */
 function lastOfOthers(history: TransactionHistory, read: number): number {
   const { opTransactions, versionWriters } = history;
   const reader = opTransactions[read];
-  const isForeign = (version: number) => {
+  const isFromOther = (version: number) => {
     const op = versionWriters[version] as number;
     return op === NOBODY || opTransactions[op] !== reader;
   };
-  return listOf(history, read).findLast(isForeign) ?? NIL;
+  return listOf(history, read).findLast(isFromOther) ?? NIL;
 }
 
 /** The next append of the same transaction to the same key. */

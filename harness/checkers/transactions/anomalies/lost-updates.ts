@@ -5,20 +5,19 @@ import { listOf } from "../versions/list-orders.ts";
 import type { PlainAnomaly } from "./anomaly.ts";
 
 /**
- * Committed transactions that read the same version of a key and then all wrote to it: one did not see another.
- *
- * @param reads of committed transactions, with what they returned known.
+ * Groups of committed transactions that read the same version of a key and then all wrote to that key.
+ * @param reads reads by committed transactions whose results are known.
  */
 export function findLostUpdates(
   history: TransactionHistory,
   reads: readonly number[],
 ): readonly PlainAnomaly[] {
   const firstOf = new Int32Array(history.versionCount + history.keys.length).fill(NOBODY);
-  /** Those who read what another one had read. */
+  /** By version, the reads that returned it. Holds only versions that were read more than once. */
   const groups = new Map<number, number[]>();
   for (const read of reads) {
     if (!isFirstOfKey(history, read) || !writesLater(history, read)) continue;
-    const place = placeOf(history, read);
+    const place = versionIndexOf(history, read);
     const first = firstOf[place] as number;
     const group = groups.get(place);
     if (first === NOBODY) firstOf[place] = read;
@@ -26,18 +25,21 @@ export function findLostUpdates(
     else group.push(read);
   }
   return [...groups.values()].flatMap((group) =>
-    alike(history, group).map((same) => lostUpdate(history, same)),
+    identicalReads(history, group).map((same) => lostUpdate(history, same)),
   );
 }
 
-/** The version that it returned, or what its key held in the beginning. */
-function placeOf({ opKeys, opVersions, versionCount }: TransactionHistory, read: number): number {
+/** The index of the version that a read returned. Initial states are numbered after all versions. */
+function versionIndexOf(
+  { opKeys, opVersions, versionCount }: TransactionHistory,
+  read: number,
+): number {
   const version = opVersions[read] as number;
   return version < 0 ? versionCount + (opKeys[read] as number) : version;
 }
 
-/** Of lists that end alike, those that are the same in all places, where there are several. */
-function alike(
+/** Groups reads with the same last element by their whole list, and keeps the groups of two or more. */
+function identicalReads(
   history: TransactionHistory,
   reads: readonly number[],
 ): readonly (readonly number[])[] {
@@ -53,7 +55,7 @@ function lostUpdate(history: TransactionHistory, reads: readonly number[]): Plai
   const [first = 0] = reads;
   const transactions = reads.map((read) => history.opTransactions[read] as number);
   const key = history.keys[history.opKeys[first] as number] as Json;
-  const deed =
+  const action =
     history.kind === "list-append"
       ? "appended to it: none of them saw another's append"
       : "wrote to it: none of them saw another's write";
@@ -62,7 +64,7 @@ function lostUpdate(history: TransactionHistory, reads: readonly number[]): Plai
     transactions,
     key,
     explain: (name) =>
-      `${transactions.map(name).join(" and ")} all read ${showJson(key)} as ${showReturned(history, first)} and then ${deed}.`,
+      `${transactions.map(name).join(" and ")} all read ${showJson(key)} as ${showReturned(history, first)} and then ${action}.`,
   };
 }
 

@@ -8,5 +8,7 @@ test("every anomaly of transactions has a meaning", () => {
     (name) => !Object.hasOwn(TRANSACTION_ANOMALIES, name) && name !== "future-read",
   );
   expect(unexplained).toEqual([]);
-  expect(TRANSACTION_ANOMALIES["G-single-realtime"]).toMatch(/ had ended before another began\.$/);
+  expect(TRANSACTION_ANOMALIES["G-single-realtime"]).toMatch(
+    / completed before another started\.$/,
+  );
 });

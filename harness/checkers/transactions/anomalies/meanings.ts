@@ -1,48 +1,53 @@
 import type { Anomalies } from "../../checker.ts";
 
 const PLAIN: Anomalies = {
-  "garbage-read": "A transaction read a value that nobody wrote.",
+  "garbage-read": "A transaction read a value that was never written.",
   "missing-null": "A register that was never written must be read as null.",
-  "wrong-shape": "An answer is not of the shape that was asked for.",
-  "duplicate-elements": "A list holds an element twice that was appended once.",
+  "wrong-shape": "A response does not match the micro-operations of its request.",
+  "duplicate-elements": "A list contains an element twice, although it was appended only once.",
   "incompatible-order":
-    "Two reads of a list order its elements differently: neither continues the other.",
-  internal: "A transaction did not see what it had written or read itself.",
-  "fractured-read": "A transaction saw a part of what another one wrote, and missed the rest.",
-  "dirty-update": "A transaction that committed built on a write of one that aborted.",
-  "lost-update": "Transactions replaced the same version of a key without seeing each other.",
-  "cyclic-versions": "What was seen orders the versions of one key in a circle.",
+    "Two reads of a list disagree on its order: neither is a prefix of the other.",
+  internal: "A read contradicts an earlier read or write of the same transaction.",
+  "fractured-read": "A transaction saw some writes of another transaction and missed the rest.",
+  "dirty-update": "A committed transaction built on a write of an aborted transaction.",
+  "lost-update":
+    "Transactions updated the same version of a key without seeing each other's writes.",
+  "cyclic-versions": "The observed order of one key's versions contains a cycle.",
   "nonmonotonic-read":
-    "Reads of one transaction, or of one session, saw other transactions in orders that contradict each other.",
-  "causality-violation": "A transaction was seen without one that it depends on.",
+    "Reads in one transaction or session saw other transactions in contradictory orders.",
+  "causality-violation":
+    "A transaction was visible while a transaction that it depends on was not.",
   "no-order-of-writes": "No order of the writes explains what all transactions read.",
-  G1a: "A transaction read what another one wrote that never committed.",
-  G1b: "A transaction read a value that its writer replaced before it committed.",
+  G1a: "Aborted read: a transaction read a write of a transaction that never committed.",
+  G1b: "Intermediate read: a transaction read a value that its writer overwrote before committing.",
 };
 
-/** Circles are those of Adya, "Weak consistency", 1999, chapter 3. */
-const CIRCLES: Anomalies = {
-  G0: "Transactions overwrote each other in a circle: each would have to come before the others.",
-  G1c: "Transactions read from, or overwrote, each other in a circle: each would have to come before the others.",
+/** The cycles of Adya, "Weak consistency", 1999, chapter 3. */
+const CYCLES: Anomalies = {
+  G0: "Write cycle: transactions overwrote each other's writes, so each would have to precede the others.",
+  G1c: "Circular information flow: transactions read or overwrote each other's writes in a cycle.",
   "G-single":
-    "A transaction saw a part of what others wrote, and missed a write that comes before that part.",
+    "A transaction saw some writes of other transactions but missed a write that precedes them.",
   "G-nonadjacent": "Transactions saw writes in orders that contradict each other.",
   "G2-item":
-    "Transactions acted on what they had read while others replaced it: each missed a write of the next.",
+    "Transactions acted on values that others were overwriting: each missed a write of the next.",
 };
 
-/** What Elle puts behind their names where time takes part. */
+/** Elle's suffixes for cycles that include process order or real-time order. */
 const SUFFIXES = [
   ["", ""],
-  ["-process", " One client did one of them before another."],
-  ["-realtime", " One of them had ended before another began."],
+  ["-process", " The cycle includes the order in which one client ran its transactions."],
+  [
+    "-realtime",
+    " The cycle includes real-time order: one transaction completed before another started.",
+  ],
 ] as const;
 
-/** What judges of transactions find. */
+/** The anomalies that the transaction checkers report. */
 export const TRANSACTION_ANOMALIES: Anomalies = {
   ...PLAIN,
   ...Object.fromEntries(
-    Object.entries(CIRCLES).flatMap(([name, meaning]) =>
+    Object.entries(CYCLES).flatMap(([name, meaning]) =>
       SUFFIXES.map(([suffix, remark]) => [`${name}${suffix}`, `${meaning}${remark}`]),
     ),
   ),

@@ -13,8 +13,8 @@ import type { BadRead, Reads } from "../levels/resolve-reads.ts";
 import type { PlainAnomaly } from "./anomaly.ts";
 
 /**
- * What single reads of registers show: values that nobody wrote, or a failed transaction (G1a), or that were overwritten by their
- * own transaction (G1b), and reads that contradict their own transaction (internal, future-read).
+ * Anomalies in individual register reads: values that were never written, aborted reads (G1a), intermediate reads
+ * (G1b), and reads that contradict their own transaction (internal, future-read).
  */
 export function findRegisterReads(
   history: TransactionHistory,
@@ -36,13 +36,13 @@ function badRead(history: TransactionHistory, { anomaly, read, write }: BadRead)
         case "internal":
           return `${found}, though it had just written ${showReturned(history, write)} itself.`;
         case "future-read":
-          return `${found}, which it wrote only later itself.`;
+          return `${found}, a value that it did not write until later.`;
         case "G1a":
-          return `${found}, but ${name(writer)}, which would have written it, failed.`;
+          return `${found}, but the writer of that value, ${name(writer)}, failed.`;
         case "G1b":
-          return `${found}, in the middle of ${name(writer)}, which wrote to it again after that.`;
+          return `${found}, an intermediate value that its writer, ${name(writer)}, later overwrote.`;
         case "garbage-read":
-          return `${found}, which nobody wrote.`;
+          return `${found}, which no transaction wrote.`;
         case "missing-null":
           return `${found}, but ${missingKeyText(showReturned(history, read), "null")}.`;
         default:
@@ -52,7 +52,7 @@ function badRead(history: TransactionHistory, { anomaly, read, write }: BadRead)
   };
 }
 
-/** Reads of one transaction that differ, though it wrote nothing between them. */
+/** Non-repeatable reads: a transaction read two different values of a key without writing it in between. */
 function findUnrepeated(history: TransactionHistory): readonly PlainAnomaly[] {
   const { firstOps, opKeys, opKinds, opVersions, outcomes, transactionCount } = history;
   const found: PlainAnomaly[] = [];

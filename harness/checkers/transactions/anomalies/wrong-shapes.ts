@@ -1,7 +1,7 @@
 import type { TransactionHistory } from "../input/transaction-history.ts";
 import type { PlainAnomaly } from "./anomaly.ts";
 
-/** Replies that do not answer what was asked. */
+/** Responses that do not match their requests. */
 export function findWrongShapes({ wrongShapes }: TransactionHistory): readonly PlainAnomaly[] {
   return wrongShapes.map(({ problem, transaction }): PlainAnomaly => {
     return {

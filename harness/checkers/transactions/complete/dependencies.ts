@@ -1,3 +1,4 @@
+import { partitionPoint } from "../../../core/binary-search.ts";
 import { RW, WR, WW } from "../graph/graph.ts";
 import { NOBODY, OK, READ, type TransactionHistory } from "../input/transaction-history.ts";
 import { BEGINNING, type Reads } from "../levels/resolve-reads.ts";
@@ -138,13 +139,11 @@ export class WriteOrder {
     if (writer === BEGINNING) return -1;
     const writers = this.writers[key] as readonly number[];
     const position = this.positions[writer] as number;
-    let [low, high] = [0, writers.length - 1];
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if ((this.positions[writers[middle] as number] as number) < position) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return partitionPoint(
+      0,
+      writers.length - 1,
+      (at) => (this.positions[writers[at] as number] as number) < position,
+    );
   }
 
   /** The first writer that a read missed, if there is one. */

@@ -11,13 +11,13 @@ export const CYCLE_NAMES: readonly CycleName[] = FAMILIES.flatMap((family) =>
   SUFFIXES.map((suffix) => `${family}${suffix}` as const),
 );
 
-/** What a cycle of edges of these kinds is called. */
+/** The anomaly name of a cycle with these edge kinds. */
 export function classify(kinds: readonly number[]): CycleName {
   const suffix = kinds.includes(REALTIME) ? "-realtime" : kinds.includes(PROCESS) ? "-process" : "";
   return `${familyOf(kinds)}${suffix}`;
 }
 
-/** One text for all rotations of a cycle. */
+/** A canonical string that is the same for all rotations of a cycle. */
 export function shapeOf(kinds: readonly number[]): string {
   const text = kinds.join("");
   let least = text;

@@ -10,7 +10,7 @@ export interface Cycle {
   readonly edges: readonly Edge[];
 }
 
-/** With so many distinct shapes a search has enough, but for shorter ones. */
+/** After finding this many distinct shapes, a search looks only for shorter cycles. */
 const MAX_SHAPES = 8;
 
 const WRITES = bitOf(WW);
@@ -18,9 +18,9 @@ const DEPENDENCIES = WRITES | bitOf(WR);
 const LEVELS = [0, bitOf(PROCESS), bitOf(REALTIME)] as const;
 
 /**
- * Cycles of distinct shapes. Each family is searched without time, with the order of processes and with real time; of each
- * search a shortest cycle is kept, and some longer ones. Which models the cycles rule out is exact: no cycle is left out
- * that would rule out more.
+ * Finds cycles of distinct shapes. Each family is searched three times: with data dependencies only, with process
+ * order, and with real-time order. Each search keeps a shortest cycle and some longer ones. No omitted cycle would rule
+ * out more models.
  */
 export function findCycles(graph: Graph): readonly Cycle[] {
   const everything = DEPENDENCIES | bitOf(RW) | bitOf(PROCESS) | bitOf(REALTIME);

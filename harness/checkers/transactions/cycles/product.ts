@@ -2,9 +2,9 @@ import { bitOf, type Edge, type EdgeSource, type Graph, graphOf, RW } from "../g
 import { componentsOf } from "./components.ts";
 
 /**
- * The graph in which no path has two rw edges in a row. It has two vertices for each of `graph`: `2 v` is reached by any other
- * edge, and `2 v + 1` by an rw edge. So its cycles are the closed walks that snapshot isolation forbids. The details
- * of its edges are their places in `graph`.
+ * A product graph with no two consecutive rw edges, so its cycles are the closed walks that snapshot isolation forbids.
+ * Vertex `v` becomes `2v + 1`, reached by rw edges, and `2v`, reached by all others. Edge details are edge indexes in
+ * `graph`.
  */
 export function withoutAdjacentReads(graph: Graph, kinds: number): Graph {
   const components = componentsOf(graph, kinds);
@@ -23,7 +23,7 @@ export function withoutAdjacentReads(graph: Graph, kinds: number): Graph {
   return graphOf(2 * graph.vertexCount, [product]);
 }
 
-/** The edges of the graph that a product was made of. */
+/** Maps edges of a product graph back to the original graph. */
 export function originalEdges(product: Graph, edges: readonly Edge[]): readonly Edge[] {
   return edges.map(({ at, from }) => {
     return { from: Math.floor(from / 2), at: product.details[at] as number };

@@ -1,16 +1,16 @@
 import { bitOf, type Edge, type Graph, isTime } from "../graph/graph.ts";
 import { componentsOf } from "./components.ts";
 
-/** After a first cycle, longer ones are looked for along so many edges. */
+/** After the first cycle is found, the search for longer cycles visits at most this many edges. */
 const MORE_EDGES = 2_000_000;
 
 /**
- * Cycles of one edge whose kind is in `closing`, and a shortest path back along edges whose kinds are in `path`. `visit` gets
- * each cycle as edges in order, and says whether it has enough: only shorter ones follow then. When there is such a
- * cycle, a shortest one is always among those that it gets.
+ * Finds cycles made of one edge of a kind in `closing` and a shortest path back over the kinds in `path`. `visit`
+ * receives each cycle's edges in order; once it returns true, only shorter cycles follow. A shortest cycle is always
+ * among those visited.
  *
- * Edges of time in a row are one step, as they are for whoever reads them: the graph has no edge for what follows from two
- * others, and who ended before all of them began ended before the last one did.
+ * Consecutive time edges (process or real-time order) count as one step. The order is transitive, and the graph omits
+ * implied edges.
  */
 export function searchCycles(
   graph: Graph,
@@ -39,7 +39,7 @@ export function searchCycles(
   }
 }
 
-/** The last edge of a row of time leads where all of it does, from where the first began. */
+/** Merges each run of time edges into one edge, from the source of the first to the target of the last. */
 function withTimeInOneStep(graph: Graph, cycle: readonly Edge[]): readonly Edge[] {
   const isOfTime = (edge: Edge | undefined) =>
     edge !== undefined && isTime(graph.kinds[edge.at] as number);
@@ -53,15 +53,15 @@ function withTimeInOneStep(graph: Graph, cycle: readonly Edge[]): readonly Edge[
   return edges;
 }
 
-/** Components of a graph: of the edges that paths go along, and of all that may be in a cycle. */
+/** Strongly connected components over the path edges (`order`) and over all edges of a cycle (`cyclic`). */
 interface Components {
   readonly order: Int32Array;
   readonly cyclic: Int32Array;
 }
 
 /**
- * Breadth-first search, which leaves out what is in no cycle with the target, and what comes after it on all paths. Each vertex has
- * two states: `2 v + 1` was reached by an edge of time, and goes on along others at no cost.
+ * Breadth-first search that skips vertices outside the target's component or topologically after the target. Each
+ * vertex has two states: `2v + 1` means that a time edge reached it, so further time edges cost nothing.
  */
 class PathSearch {
   edgesLeft = 0;
@@ -86,7 +86,7 @@ class PathSearch {
     this.#depths = new Int32Array(2 * graph.vertexCount);
   }
 
-  /** A shortest path back from where an edge leads, of at most `limit` steps; null when there is none. */
+  /** A shortest path from an edge's target back to its source, of at most `limit` steps, or null. */
   shortest({ at: closing, from: target }: Edge, limit: number): readonly Edge[] | null {
     const { kinds, starts, targets } = this.#graph;
     const source = targets[closing] as number;
@@ -100,7 +100,7 @@ class PathSearch {
     let level = [start];
     for (let depth = 0; level.length > 0 && depth <= limit; depth++) {
       const next: number[] = [];
-      // It grows while it is gone through: what costs nothing is reached in the same step.
+      // `level` grows during the loop, because zero-cost edges stay at the same depth.
       for (const state of level) {
         if ((this.#depths[state] as number) < depth) continue;
         const vertex = state >> 1;

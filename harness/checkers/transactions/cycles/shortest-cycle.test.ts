@@ -7,7 +7,7 @@ import { transactionHistoryOf } from "../input/transaction-history-of.ts";
 import { randomLists } from "../testing/random-lists.ts";
 import { txnHistory } from "../testing/txn-lines.ts";
 
-it("tells a cycle with as few steps as there can be, all of time taken as one", () => {
+it("reports a shortest cycle, counting consecutive time edges as one step", () => {
   let seen = 0;
   fc.assert(
     fc.property(fc.nat(), (seed) => {
@@ -23,7 +23,7 @@ it("tells a cycle with as few steps as there can be, all of time taken as one", 
   expect(seen).toBeGreaterThan(200);
 });
 
-/** Steps of a shortest cycle of dependencies and real time, each pair of transactions looked at. */
+/** The length of a shortest cycle of dependencies and real-time order, by checking every pair of transactions. */
 function girth(history: TransactionHistory, graph: Graph): number {
   const size = graph.vertexCount;
   const { completedAt, invokedAt, outcomes } = history;

@@ -1,14 +1,12 @@
-/** Fewer pairs than this need no thought. */
+/** A key or version with at most this many reader-writer pairs is never crowded. */
 const FEW = 10_000;
-/** So many edges a graph has room for from readers to all that they missed. */
+/** Maximum total number of rw edges for the keys or versions that exceed `FEW`. */
 const MOST_PAIRS = 5_000_000;
 
 /**
- * Each reader of a value comes before all transactions whose writes it missed: as many edges as there are pairs. Where that
- * is too many, each reader gets an edge only to the transaction that ended first, and cycles may go unseen.
- *
- * @param pairs how many there are, by key, or by version.
- * @returns those for which there is no room: the largest ones.
+ * Finds the crowded keys or versions: those with too many reader-writer pairs for one rw edge per pair. Their readers
+ * get an edge only to the writer that completed first, so cycles may be missed. The largest are marked first.
+ * @param pairs the number of pairs, by key or by version.
  */
 export function crowdedAmong(
   pairs: Iterable<readonly [id: number, count: number]>,
@@ -21,10 +19,10 @@ export function crowdedAmong(
   });
 }
 
-/** Why cycles may be missing, in one sentence; null: none is. `keys` by name. */
+/** One sentence on why cycles may have been missed for these key names. Null if there are no keys. */
 export function crowdDoubt(keys: readonly string[]): string | null {
   const [first] = keys;
   if (first === undefined) return null;
   const others = keys.length > 1 ? ` and ${keys.length - 1} other keys` : "";
-  return `Too many reads of ${first}${others} missed too many writes to try each with each: more may be wrong.`;
+  return `Too many reads of ${first}${others} missed too many writes to check every pair, so anomalies may have been missed.`;
 }

@@ -1,11 +1,11 @@
-/** Kinds of edges: each says that its first transaction comes before its second one. */
+/** Edge kinds. Every edge means that its source transaction precedes its target. */
 export const WW = 0;
 export const WR = 1;
 export const RW = 2;
 export const PROCESS = 3;
 export const REALTIME = 4;
 
-/** Whether edges of this kind say only when transactions ran. */
+/** Whether this is a time edge: process order or real-time order. */
 export function isTime(kind: number): boolean {
   return kind >= PROCESS;
 }
@@ -15,23 +15,23 @@ export function bitOf(kind: number): number {
   return 1 << kind;
 }
 
-/** Instead of what an edge rests on: its kind says it all. */
+/** The detail of an edge that its kind fully explains. */
 export const NO_DETAIL = -1;
 
 /**
- * A directed graph in rows: the edges of vertex `v` stand from `starts[v]` up to, not including, `starts[v + 1]`, in the
- * order in which they were added.
+ * A directed graph in compressed sparse rows. Vertex `v` has the edges `starts[v]` to `starts[v + 1] - 1`, in insertion
+ * order.
  */
 export interface Graph {
   readonly vertexCount: number;
   readonly starts: Int32Array;
   readonly targets: Int32Array;
   readonly kinds: Uint8Array;
-  /** What an edge rests on: the version written later (ww), or the reading operation (wr, rw). */
+  /** The evidence for an edge: the later version (ww), or the read operation (wr, rw). */
   readonly details: Int32Array;
 }
 
-/** One edge: where it begins, and its place in the rows of a graph. */
+/** An edge: its source vertex and its index in the graph's arrays. */
 export interface Edge {
   readonly from: number;
   readonly at: number;
@@ -39,15 +39,14 @@ export interface Edge {
 
 export type AddEdge = (from: number, to: number, kind: number, detail: number) => void;
 
-/** Gives its edges to `add`: the same ones, in the same order, each time it is called. */
+/** Passes its edges to `add`. Every call must produce the same edges in the same order. */
 export type EdgeSource = (add: AddEdge) => void;
 
 /**
- * The graph of the edges of these sources, one source after the other. An edge from a vertex to itself says nothing, and is
- * left out.
+ * Builds a graph from the edges of these sources, in order, without self-loops.
  *
- * Edges are asked for twice, to count them and to put them in their places: a list of them in between would be four times as
- * large as the graph of a long history, and each of its growths has the whole heap looked through for garbage.
+ * Each source runs twice: to count the edges, then to store them. An intermediate list would be four times the size of
+ * a long history's graph, and would trigger a full garbage collection each time it grew.
  */
 export function graphOf(vertexCount: number, sources: readonly EdgeSource[]): Graph {
   const starts = new Int32Array(vertexCount + 1);

@@ -4,16 +4,15 @@ import { type AddEdge, type EdgeSource, RW, WR, WW } from "./graph.ts";
 import { isLastValue, type UnreadAppends } from "./unread-appends.ts";
 
 /**
- * Edges between transactions that touched the same list: who appended after whom (ww), who saw whose append (wr), and who
- * did not see whose append (rw). Failed transactions and elements that nobody appended have no place in the graph; their
- * neighbours in the list are neighbours then.
+ * The ww, wr and rw edges between transactions that accessed the same list. Elements that were never appended, or whose
+ * transaction failed, are skipped, so their neighbors in the list become adjacent.
  *
- * Readers of the last value have missed all appends that no read shows. Of a crowded key, each of these readers gets an edge
- * only to the one that completed first.
+ * A reader of the last value missed every append that no read shows. On a crowded key, it gets an edge only to the
+ * append that completed first.
  *
- * The last writer gets edges only to those of committed transactions. One without an end may have been rolled back after
- * somebody had read from it. Read uncommitted permits that, and a cycle of writes alone would speak against it; a cycle
- * through a reader speaks only against models in which nobody reads what is rolled back.
+ * The last writer gets ww edges only to unread appends that committed. An indeterminate transaction may have been
+ * rolled back after it was read. Read uncommitted permits that, but a write-only cycle would wrongly rule it out. A
+ * cycle through a reader rules out only models that forbid aborted reads.
  */
 export function listAppendEdges(
   history: TransactionHistory,
@@ -41,11 +40,11 @@ export function listAppendEdges(
   };
 }
 
-/** The appends of a list whose order is known, without those that are no part of the graph. */
+/** The appends to a list whose order is known, without the skipped elements. */
 interface Chain {
   readonly versions: readonly number[];
   readonly writers: readonly number[];
-  /** By place in the longest list, and one more: how many of the chain stand before it. */
+  /** By prefix length of the longest list: the number of chain elements in that prefix. */
   readonly before: Int32Array;
 }
 
@@ -98,7 +97,7 @@ function addReads(
   });
 }
 
-/** Where the order of a list is in dispute, its last element was still seen by its reader. */
+/** Even if reads disagree on the order of a list, the reader saw its last element. */
 function addWriterOfLast(add: AddEdge, history: TransactionHistory, read: number): void {
   const writer = writerOf(history, history.opVersions[read] as number);
   if (writer !== NOBODY && history.outcomes[writer] !== FAIL)

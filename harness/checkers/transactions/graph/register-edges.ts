@@ -10,9 +10,9 @@ interface Evidence {
   readonly reads: Reads;
 }
 
-/** Who read which version, and which of them have too many readers for those who overwrote them. */
+/** The readers of each version, and the versions with too many reader-writer pairs. */
 export interface Overwrites {
-  /** By version, as vertices of the order. */
+  /** By vertex of the version order. */
   readonly readers: ReadonlyMap<number, readonly number[]>;
   /** See `crowdedAmong`. */
   readonly crowdedVersions: ReadonlySet<number>;
@@ -21,18 +21,18 @@ export interface Overwrites {
 export function overwritesOf(history: TransactionHistory, { order, reads }: Evidence): Overwrites {
   const readers = readersByVertex(history, reads);
   const pairs: (readonly [number, number])[] = [];
-  forEachOverwritten(history, order.graph, (from, places) => {
-    if (places.length > 1) pairs.push([from, places.length * (readers.get(from)?.length ?? 0)]);
+  forEachOverwritten(history, order.graph, (from, edgeIndexes) => {
+    if (edgeIndexes.length > 1)
+      pairs.push([from, edgeIndexes.length * (readers.get(from)?.length ?? 0)]);
   });
   return { readers, crowdedVersions: new Set(crowdedAmong(pairs)) };
 }
 
 /**
- * Edges between transactions that touched the same register: who overwrote whose version (ww), who read it (wr), and who read a
- * version that another one overwrote (rw). The detail of ww and rw is the edge of the versions that they follow from, that of
- * wr the reading operation.
+ * The ww, wr and rw edges between transactions that accessed the same register. The detail of a ww or rw edge is the
+ * version-order edge that implies it. The detail of a wr edge is the read operation.
  *
- * Of a crowded version, each reader gets an edge only to the transaction that overwrote it and completed first.
+ * Each reader of a crowded version gets an edge only to the overwriting transaction that completed first.
  */
 export function registerEdges(
   history: TransactionHistory,
@@ -41,14 +41,14 @@ export function registerEdges(
 ): EdgeSource {
   const { opTransactions, versionCount } = history;
   return (add) => {
-    forEachOverwritten(history, order.graph, (from, places) => {
-      const writers = places.map((at) => writerOf(history, order.graph.targets[at] as number));
-      places.forEach((at, i) => {
+    forEachOverwritten(history, order.graph, (from, edgeIndexes) => {
+      const writers = edgeIndexes.map((at) => writerOf(history, order.graph.targets[at] as number));
+      edgeIndexes.forEach((at, i) => {
         if (from < versionCount) add(writerOf(history, from), writers[i] as number, WW, at);
       });
       const isCrowded = crowdedVersions.has(from);
       for (const reader of readers.get(from) ?? [])
-        for (const [i, at] of places.entries()) {
+        for (const [i, at] of edgeIndexes.entries()) {
           add(reader, writers[i] as number, RW, at);
           if (isCrowded && writers[i] !== reader) break;
         }
@@ -76,13 +76,13 @@ function readersByVertex(
 }
 
 /**
- * Calls `visit` for each version with the edges to those that come right after it, by the end of their transactions. From the
- * beginning of a key they lead only to versions that nothing else precedes: the rest follows.
+ * Calls `visit` for each version with the edges to its direct successors, sorted by their writers' completion. An
+ * initial state keeps only its edges to versions with no other predecessor, because the others are implied.
  */
 function forEachOverwritten(
   history: TransactionHistory,
   { starts, targets, vertexCount }: Graph,
-  visit: (from: number, places: readonly number[]) => void,
+  visit: (from: number, edgeIndexes: readonly number[]) => void,
 ): void {
   const { completedAt, versionCount } = history;
   const end = (at: number) => completedAt[writerOf(history, targets[at] as number)] as number;
@@ -91,14 +91,15 @@ function forEachOverwritten(
     hasEarlier[targets[at] as number] = 1;
   const seenFrom = new Int32Array(vertexCount).fill(-1);
   for (let from = 0; from < vertexCount; from++) {
-    const places: number[] = [];
+    const edgeIndexes: number[] = [];
     for (let at = starts[from] as number; at < (starts[from + 1] as number); at++) {
       const to = targets[at] as number;
       if (seenFrom[to] === from || (from >= versionCount && hasEarlier[to] === 1)) continue;
       seenFrom[to] = from;
-      places.push(at);
+      edgeIndexes.push(at);
     }
-    if (places.length > 0) visit(from, places.length > 1 ? places.sort(by(end)) : places);
+    if (edgeIndexes.length > 0)
+      visit(from, edgeIndexes.length > 1 ? edgeIndexes.sort(by(end)) : edgeIndexes);
   }
 }
 

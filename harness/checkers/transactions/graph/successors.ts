@@ -1,7 +1,7 @@
 import type { Successors } from "../../graph/topological.ts";
 import type { Graph } from "./graph.ts";
 
-/** A graph in rows for walks that need not know kinds of edges. */
+/** Adapts a graph for traversals that ignore edge kinds. */
 export function successorsOf({ starts, targets }: Pick<Graph, "starts" | "targets">): Successors {
   return {
     nodeCount: starts.length - 1,

@@ -16,7 +16,7 @@ export function processEdges(history: TransactionHistory): EdgeSource {
   };
 }
 
-/** From committed transactions to those that began after their end, without what follows from two other edges. */
+/** From each committed transaction to those that started after it completed, without transitively implied edges. */
 export function realtimeEdges(history: TransactionHistory): EdgeSource {
   const alive: number[] = [];
   for (let transaction = 0; transaction < history.transactionCount; transaction++)
@@ -29,11 +29,10 @@ export function realtimeEdges(history: TransactionHistory): EdgeSource {
 }
 
 /**
- * Calls its visitor, as often as it is asked to, with the places of two transactions of which the second began after the
- * first, a committed one, had ended. What follows from two other pairs is left out, so each transaction has no more pairs
- * than there are clients (Elle's transitive reduction).
- *
- * @param transactions ascending; none of them failed.
+ * Returns a reusable function that visits pairs of indexes into `transactions`, where the first committed before the
+ * second started. Implied pairs are omitted (Elle's transitive reduction), so a transaction has at most one pair per
+ * client.
+ * @param transactions in ascending order, without failed ones.
  */
 export function realtimePairs(
   { completedAt, invokedAt, outcomes, source }: TransactionHistory,

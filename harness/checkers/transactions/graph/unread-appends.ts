@@ -3,13 +3,14 @@ import { forEachListRead, type ListOrders, listOf } from "../versions/list-order
 import { crowdedAmong } from "./crowds.ts";
 
 /**
- * Appends that no read shows, of transactions that did not fail. Those that happened come after all that was read. Whether a
- * transaction without an end happened is not known, but no cycle goes through it unless something of it was read.
+ * Appends that no read shows, by transactions that did not fail. If they took effect, they follow every element that
+ * was read. An indeterminate transaction may not have taken effect, but no cycle passes through it unless one of its
+ * writes was read.
  */
 export interface UnreadAppends {
-  /** By key: their versions, the first to complete first; none where the order of the list is in dispute. */
+  /** By key: the versions in order of completion. Empty if reads disagree on the order of the list. */
   readonly versions: readonly (readonly number[])[];
-  /** Keys with too many readers of the last value for an edge from each of them to each of these appends: see `crowdedAmong`. */
+  /** Keys with too many pairs of a last-value reader and an unread append: see `crowdedAmong`. */
   readonly crowdedKeys: ReadonlySet<number>;
 }
 
@@ -25,7 +26,7 @@ export function unreadAppends(history: TransactionHistory, orders: ListOrders): 
   return { versions, crowdedKeys: new Set(crowdedAmong(pairs)) };
 }
 
-/** Whether a read of so many elements saw the longest list of its key, of which all is agreed. */
+/** Whether a read of this length saw the key's longest list, and all reads agree with that list. */
 export function isLastValue(
   { listLengths }: TransactionHistory,
   { agreedLengths, longestReads }: ListOrders,
@@ -57,7 +58,7 @@ function unreadVersions(
   };
   return unread.map((versions, key) => {
     const longest = longestReads[key] as number;
-    const isWhole = longest < 0 || agreedLengths[key] === listLengths[longest];
-    return isWhole ? versions.sort((left, right) => end(left) - end(right)) : [];
+    const isAgreed = longest < 0 || agreedLengths[key] === listLengths[longest];
+    return isAgreed ? versions.sort((left, right) => end(left) - end(right)) : [];
   });
 }

@@ -56,12 +56,12 @@ export class Collector {
   add(operation: Operation): void {
     const { completion, invoke } = operation;
     const outcome = OUTCOMES[outcomeOf(operation)];
-    const asked = invokedOperations(invoke, this.#kind);
-    const replies = outcome === OK ? this.#repliesIn(completion?.value ?? null, asked) : null;
+    const requests = invokedOperations(invoke, this.#kind);
+    const replies = outcome === OK ? this.#repliesIn(completion?.value ?? null, requests) : null;
     this.#firstOps.push(this.#opKinds.length);
-    asked.forEach((question, at) => {
-      if (question[0] === "r") this.#addRead(question, replies?.[at]);
-      else this.#addWrite(question, replies?.[at]);
+    requests.forEach((request, at) => {
+      if (request[0] === "r") this.#addRead(request, replies?.[at]);
+      else this.#addWrite(request, replies?.[at]);
     });
     this.#outcomes.push(outcome);
     this.#processOf.push(this.#processes.numberOf(invoke.process));
@@ -100,41 +100,43 @@ export class Collector {
     };
   }
 
-  /** Null: it does not tell. */
-  #repliesIn(value: Json, asked: readonly MicroOperation[]): readonly Json[] | null {
+  /** The result of each micro-operation, or null if the completion has no usable value. */
+  #repliesIn(value: Json, requests: readonly MicroOperation[]): readonly Json[] | null {
     if (value === null) return null;
-    if (isArray(value) && value.length === asked.length) return value;
-    this.#complain(`${shown(value)} is no answer to ${asked.length} micro-operations`);
+    if (isArray(value) && value.length === requests.length) return value;
+    this.#reportWrongShape(
+      `the response ${shown(value)} does not match the ${requests.length} micro-operations of the request`,
+    );
     return null;
   }
 
-  #addRead(question: MicroOperation, reply: Json | undefined): void {
-    const key = this.#keys.numberOf(question[1]);
-    const value = reply === undefined ? undefined : answerTo(question, reply)?.[2];
+  #addRead(request: MicroOperation, reply: Json | undefined): void {
+    const key = this.#keys.numberOf(request[1]);
+    const value = reply === undefined ? undefined : answerTo(request, reply)?.[2];
     const isList = this.#kind === "list-append";
     const isMisshapen = value === undefined || (isList && value !== null && !isArray(value));
-    if (reply !== undefined && isMisshapen) this.#complainOf(question, reply);
-    if (isMisshapen) this.#addOp(question, key, UNKNOWN);
-    else if (isList) this.#addListRead(question, key, (value ?? []) as readonly Json[]);
-    else this.#addOp(question, key, value === null ? NIL : this.#versions.idOf(key, value));
+    if (reply !== undefined && isMisshapen) this.#reportMismatch(request, reply);
+    if (isMisshapen) this.#addOp(request, key, UNKNOWN);
+    else if (isList) this.#addListRead(request, key, (value ?? []) as readonly Json[]);
+    else this.#addOp(request, key, value === null ? NIL : this.#versions.idOf(key, value));
   }
 
-  #addListRead(question: MicroOperation, key: number, list: readonly Json[]): void {
+  #addListRead(request: MicroOperation, key: number, list: readonly Json[]): void {
     const start = this.#lists.add(key, list);
     const last = list.length === 0 ? NIL : this.#lists.elements.at(start + list.length - 1);
-    this.#addOp(question, key, last, start, list.length);
+    this.#addOp(request, key, last, start, list.length);
   }
 
-  #addWrite(question: MicroOperation, reply: Json | undefined): void {
-    const key = this.#keys.numberOf(question[1]);
-    if (reply !== undefined && answerTo(question, reply) === null)
-      this.#complainOf(question, reply);
+  #addWrite(request: MicroOperation, reply: Json | undefined): void {
+    const key = this.#keys.numberOf(request[1]);
+    if (reply !== undefined && answerTo(request, reply) === null)
+      this.#reportMismatch(request, reply);
     const op = this.#opKinds.length;
-    const version = this.#versions.idOf(key, question[2]);
+    const version = this.#versions.idOf(key, request[2]);
     const earlier = this.#versions.writers.at(version);
     if (earlier === NOBODY) this.#versions.writers.set(version, op);
     else this.#duplicateWrites.push([earlier, op]);
-    this.#addOp(question, key, version);
+    this.#addOp(request, key, version);
   }
 
   #addOp(operation: MicroOperation, key: number, version: number, start = 0, length = -1): void {
@@ -146,11 +148,13 @@ export class Collector {
     this.#listLengths.push(length);
   }
 
-  #complainOf(question: MicroOperation, reply: Json): void {
-    this.#complain(`${shown(reply)} is no answer to ${shown(question)}`);
+  #reportMismatch(request: MicroOperation, reply: Json): void {
+    this.#reportWrongShape(
+      `the response ${shown(reply)} does not match the request ${shown(request)}`,
+    );
   }
 
-  #complain(problem: string): void {
+  #reportWrongShape(problem: string): void {
     this.#wrongShapes.push({ transaction: this.#outcomes.length, problem });
   }
 }

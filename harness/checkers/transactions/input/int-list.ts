@@ -1,4 +1,4 @@
-/** A list of 32-bit integers that grows. */
+/** A growable list of 32-bit integers. */
 export class IntList {
   #items: Int32Array;
   #length = 0;
@@ -11,12 +11,12 @@ export class IntList {
     return this.#length;
   }
 
-  at(place: number): number {
-    return this.#items[place] as number;
+  at(index: number): number {
+    return this.#items[index] as number;
   }
 
-  set(place: number, item: number): void {
-    this.#items[place] = item;
+  set(index: number, item: number): void {
+    this.#items[index] = item;
   }
 
   push(item: number): void {
@@ -24,14 +24,14 @@ export class IntList {
     this.#items[this.#length++] = item;
   }
 
-  /** Appends `count` of its own items, those from `start` on. */
+  /** Appends a copy of `count` of its own items, starting at `start`. */
   pushOwn(start: number, count: number): void {
     if (this.#length + count > this.#items.length) this.#grow(this.#length + count);
     this.#items.copyWithin(this.#length, start, start + count);
     this.#length += count;
   }
 
-  /** The items, as a view that later pushes may leave behind. */
+  /** A view of the items. Later pushes may make the view stale. */
   toArray(): Int32Array {
     return this.#items.subarray(0, this.#length);
   }

@@ -2,7 +2,7 @@ import type { Json } from "../../../core/json.ts";
 import { IntList } from "./int-list.ts";
 import type { Versions } from "./versions.ts";
 
-/** The lists that were read. Most are prefixes of the longest of their key: these take no place of their own. */
+/** Stores the lists that reads returned. Most are prefixes of their key's longest list and share its storage. */
 export class ListReads {
   readonly elements = new IntList();
   readonly #versions: Versions;
@@ -12,7 +12,7 @@ export class ListReads {
     this.#versions = versions;
   }
 
-  /** Where in `elements` the list begins. */
+  /** Returns the index in `elements` at which the list starts. */
   add(key: number, list: readonly Json[]): number {
     while (this.#longest.length <= key) this.#longest.push({ list: [], start: 0 });
     const longest = this.#longest[key] as { list: readonly Json[]; start: number };

@@ -9,8 +9,7 @@ export type MicroOperation = readonly [string, Json, Json];
 
 /**
  * The micro-operations that a transaction was invoked with.
- *
- * @throws UsageError that names the line and the micro-operation which cannot be one.
+ * @throws UsageError with the line and the invalid micro-operation.
  */
 export function invokedOperations(invoke: Op, kind: TransactionKind): readonly MicroOperation[] {
   const { value } = invoke;
@@ -20,7 +19,7 @@ export function invokedOperations(invoke: Op, kind: TransactionKind): readonly M
   return value as readonly MicroOperation[];
 }
 
-/** Whether a value can only be a transaction, of lists or of registers: its operation may have any name. */
+/** Whether a value is a list-append or register transaction, regardless of its operation's `f`. */
 export function looksLikeTransaction(value: Json): boolean {
   return (
     isArray(value) &&
@@ -37,11 +36,11 @@ export function kindCodeOf(operation: MicroOperation): number {
   return operation[0] === "append" ? APPEND : WRITE;
 }
 
-/** The micro-operation that answers `asked`, null when the reply is none. */
-export function answerTo(asked: MicroOperation, reply: Json | undefined): MicroOperation | null {
-  if (!isArray(reply) || reply.length !== 3 || reply[0] !== asked[0]) return null;
-  if (!isSame(reply[1], asked[1])) return null;
-  return asked[0] === "r" || isSame(reply[2], asked[2]) ? (reply as MicroOperation) : null;
+/** The reply as a micro-operation, or null if it does not match the request. */
+export function answerTo(request: MicroOperation, reply: Json | undefined): MicroOperation | null {
+  if (!isArray(reply) || reply.length !== 3 || reply[0] !== request[0]) return null;
+  if (!isSame(reply[1], request[1])) return null;
+  return request[0] === "r" || isSame(reply[2], request[2]) ? (reply as MicroOperation) : null;
 }
 
 export function isArray(value: Json | undefined): value is readonly Json[] {
@@ -65,7 +64,7 @@ const WRITERS: Readonly<Record<TransactionKind, string>> = {
 };
 
 function notATransaction(op: Op, value: Json, kind: TransactionKind): UsageError {
-  const what = `${canonicalJson(value).slice(0, 120)} is no micro-operation of ${kind}`;
-  const hint = `A transaction is a list of ["r", key, null] and ["${WRITERS[kind]}", key, value]; a value is not null.`;
+  const what = `${canonicalJson(value).slice(0, 120)} is not a valid ${kind} micro-operation`;
+  const hint = `A transaction is a list of ["r", key, null] and ["${WRITERS[kind]}", key, value]. A written value must not be null.`;
   return wrongLine(op, what, hint);
 }

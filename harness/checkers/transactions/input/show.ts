@@ -1,16 +1,16 @@
 import { canonicalJson, type Json } from "../../../core/json.ts";
 import { APPEND, NIL, READ, type TransactionHistory, UNKNOWN } from "./transaction-history.ts";
 
-/** Of a long list only the end is shown: the beginning is the same for all. */
+/** Only the end of a long list is shown, because all reads share its beginning. */
 const SHOWN_ELEMENTS = 8;
 
-/** A transaction in words: `[append x 1] [r y [1 2]]`. */
+/** Formats a transaction: `[append x 1] [r y [1 2]]`. */
 export function showTransaction(history: TransactionHistory, transaction: number): string {
-  const words: string[] = [];
+  const parts: string[] = [];
   const end = history.firstOps[transaction + 1] as number;
   for (let op = history.firstOps[transaction] as number; op < end; op++)
-    words.push(showOperation(history, op));
-  return words.join(" ");
+    parts.push(showOperation(history, op));
+  return parts.join(" ");
 }
 
 /** The list that a read returned. */
@@ -27,7 +27,7 @@ export function showRead(
   return `[${[...(first > start ? ["..."] : []), ...shown].join(" ")}]`;
 }
 
-/** What an operation read or wrote, of whatever kind: a list, a value, `nothing`. */
+/** Formats what an operation read or wrote: a list, a value, or `nothing`. */
 export function showReturned(history: TransactionHistory, op: number): string {
   if ((history.listLengths[op] as number) >= 0) return showRead(history, op);
   const version = history.opVersions[op] as number;
@@ -40,7 +40,6 @@ export function showJson(value: Json): string {
   return typeof value === "string" ? value : canonicalJson(value);
 }
 
-/** The value of a version. */
 export function showVersion({ versionValues }: TransactionHistory, version: number): string {
   return showJson(versionValues[version] ?? null);
 }

@@ -5,7 +5,7 @@ import { FAIL, INFO, NIL, NOBODY, OK, UNKNOWN } from "./transaction-history.ts";
 import { transactionHistoryOf } from "./transaction-history-of.ts";
 
 describe("transactionHistoryOf", () => {
-  it("makes columns of transactions: operations, keys and versions are numbers", () => {
+  it("stores transactions as columns, with numbered operations, keys and versions", () => {
     const history = txnHistory([
       [
         0,
@@ -65,7 +65,7 @@ describe("transactionHistoryOf", () => {
     expect([...versionWriters]).toEqual([NOBODY, NOBODY, NOBODY]);
   });
 
-  it("reads registers, whose values may be anything", () => {
+  it("accepts any JSON value in a register", () => {
     const history = txnHistory([
       [
         0,
@@ -89,7 +89,7 @@ describe("transactionHistoryOf", () => {
     expect([...transactionHistoryOf(history, "rw-register").opVersions]).toEqual([0, NIL, 0]);
   });
 
-  it("tells what succeeded without saying what it read", () => {
+  it("reports successful transactions that have no read results", () => {
     const made = transactionHistoryOf(
       txnHistory([
         [0, "invoke", [["append", "x", 1]]],
@@ -104,7 +104,7 @@ describe("transactionHistoryOf", () => {
     expect(made.setAside).toMatchObject([{ count: 1, firstLine: 3, mayHide: true }]);
   });
 
-  it("names replies that answer something else", () => {
+  it("reports responses that do not match their requests", () => {
     const asked = [
       ["r", "x", null],
       ["append", "x", 1],
@@ -130,10 +130,10 @@ describe("transactionHistoryOf", () => {
     expect(
       made.wrongShapes.map(({ problem, transaction }) => `${transaction}: ${problem}`),
     ).toEqual([
-      "0: [] is no answer to 2 micro-operations",
-      '1: ["r","y",[]] is no answer to ["r","x",null]',
-      '2: ["r","x",7] is no answer to ["r","x",null]',
-      '2: ["append","x",2] is no answer to ["append","x",1]',
+      "0: the response [] does not match the 2 micro-operations of the request",
+      '1: the response ["r","y",[]] does not match the request ["r","x",null]',
+      '2: the response ["r","x",7] does not match the request ["r","x",null]',
+      '2: the response ["append","x",2] does not match the request ["append","x",1]',
     ]);
     expect(made.duplicateWrites).toEqual([
       [1, 3],
@@ -141,10 +141,10 @@ describe("transactionHistoryOf", () => {
     ]);
   });
 
-  it("refuses what is no transaction of this kind", () => {
+  it("rejects a value that is not a transaction of this kind", () => {
     const history = txnHistory([[0, "invoke", [["w", "x", 1]]]]);
     expect(() => transactionHistoryOf(history, "list-append")).toThrow(
-      /line 1: \["w","x",1\] is no micro-operation of list-append/,
+      /line 1: \["w","x",1\] is not a valid list-append micro-operation/,
     );
   });
 });

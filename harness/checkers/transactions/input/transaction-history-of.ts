@@ -7,10 +7,9 @@ import { looksLikeTransaction } from "./micro-operation.ts";
 import type { TransactionHistory, TransactionKind } from "./transaction-history.ts";
 
 /**
- * The transactions of a history: client operations whose value is a list of micro-operations, whatever their `f`. Others are set
- * aside. What failed or never returned counts with the writes that it was invoked with.
- *
- * @throws UsageError for an invocation that is called `txn` and is no list of micro-operations of this kind, naming its line.
+ * The transactions of a history: client operations whose value is a list of micro-operations, whatever their `f`. Other
+ * operations are skipped. Failed and indeterminate transactions keep the writes of their invocation.
+ * @throws UsageError with the line of a `txn` invocation that is not a list of micro-operations of this kind.
  */
 export function transactionHistoryOf(history: History, kind: TransactionKind): TransactionHistory {
   return history.view(kind === "list-append" ? listAppends : registers);
@@ -37,30 +36,30 @@ function collect(history: History, kind: TransactionKind): TransactionHistory {
   const collector = new Collector(kind, opCount);
   for (const operation of transactions) {
     collector.add(operation);
-    if (isSilent(operation)) others.add(WITHOUT_ANSWER, lineOf(operation.invoke));
+    if (lacksReadResults(operation)) others.add(WITHOUT_RESULT, lineOf(operation.invoke));
   }
   return collector.finish(history, others.all);
 }
 
-const WITHOUT_ANSWER = {
-  what: "transaction without an answer",
-  why: "its end has no value, so nobody knows what it read",
+const WITHOUT_RESULT = {
+  what: "transaction without a result",
+  why: "its completion has no value, so the results of its reads are unknown",
   mayHide: true,
 };
 
-/** Whether it succeeded, and does not tell what it read. */
-function isSilent({ completion, invoke }: Operation): boolean {
-  const asked = Array.isArray(invoke.value) ? (invoke.value as readonly Json[]) : [];
+/** Whether a transaction succeeded without reporting the results of its reads. */
+function lacksReadResults({ completion, invoke }: Operation): boolean {
+  const requests = Array.isArray(invoke.value) ? (invoke.value as readonly Json[]) : [];
   return (
     completion?.type === "ok" &&
     completion.value === null &&
-    asked.some((each) => Array.isArray(each) && each[0] === "r")
+    requests.some((each) => Array.isArray(each) && each[0] === "r")
   );
 }
 
 function noteOther(others: SetAsideTally, operation: Operation): void {
   const { invoke } = operation;
-  const why = "its value is no list of reads and writes, so it is no transaction";
+  const why = "its value is not a list of reads and writes, so it is not a transaction";
   const mayHide = outcomeOf(operation) !== "fail";
   others.add({ what: `operation '${invoke.f}'`, why, mayHide }, lineOf(invoke));
 }

@@ -16,14 +16,14 @@ export const READ = 0;
 export const APPEND = 1;
 export const WRITE = 2;
 
-/** Instead of a version: the value before all writes. */
+/** A special version: the initial value, before any write. */
 export const NIL = -1;
-/** Instead of a version: nobody knows what was read, as the transaction never returned. */
+/** A special version: the result of the read is unknown, because the transaction never completed. */
 export const UNKNOWN = -2;
-/** Instead of a writing operation: there is none. */
+/** A special write operation: no operation wrote the version. */
 export const NOBODY = -1;
 
-/** A reply that does not answer what was asked. */
+/** A response that does not match its request. */
 export interface WrongShape {
   readonly transaction: number;
   /** What is wrong with it, with the value. */
@@ -31,11 +31,10 @@ export interface WrongShape {
 }
 
 /**
- * The transactions of a history as columns of numbers.
+ * The transactions of a history, stored as columns of numbers. A version is one value of one key.
  *
- * A transaction is numbered by its place among all invocations; failed ones have numbers too, as somebody may have read
- * what they wrote. Their operations stand one after the other, those of transaction `t` from `firstOps[t]` up to, not
- * including, `firstOps[t + 1]`. A version is one value of one key.
+ * Transactions are numbered in invocation order, including failed ones, because their writes may have been read.
+ * Transaction `t` has the operations `firstOps[t]` to `firstOps[t + 1] - 1`.
  */
 export interface TransactionHistory {
   readonly kind: TransactionKind;
@@ -44,43 +43,43 @@ export interface TransactionHistory {
   readonly transactionCount: number;
   /** By transaction: {@link OK}, {@link INFO} (may have happened) or {@link FAIL} (certainly did not). */
   readonly outcomes: Uint8Array;
-  /** By transaction: the place of its process in `processNames`. */
+  /** By transaction: the index of its process in `processNames`. */
   readonly processes: Int32Array;
   readonly processNames: readonly Process[];
-  /** By transaction: the index of its invocation's line. */
+  /** By transaction: the history index of its invocation. */
   readonly invokedAt: Float64Array;
-  /** By transaction: the index of its completion's line; infinity when it is INFO. */
+  /** By transaction: the history index of its completion, or infinity if its outcome is INFO. */
   readonly completedAt: Float64Array;
-  /** By transaction, and one more. */
+  /** By transaction: its first operation. One extra entry marks the end of the last transaction. */
   readonly firstOps: Int32Array;
 
   /** By operation: {@link READ}, {@link APPEND} or {@link WRITE}. */
   readonly opKinds: Uint8Array;
   readonly opTransactions: Int32Array;
-  /** By operation: the place of its key in `keys`. */
+  /** By operation: the index of its key in `keys`. */
   readonly opKeys: Int32Array;
   /**
-   * By operation: the version written; the version that a register's read returned, or {@link NIL} or {@link UNKNOWN};
-   * of a list's read its last element, NIL when it is empty.
+   * By operation: the version written or read, {@link NIL} or {@link UNKNOWN}. For a list read: its last element, or
+   * NIL.
    */
   readonly opVersions: Int32Array;
-  /** By operation: where in `elements` a read list begins. Prefixes of one list share its place. */
+  /** By operation: where the list that it read starts in `elements`. Prefixes of one list share a start. */
   readonly listStarts: Int32Array;
-  /** By operation: elements of the list that was read, -1 for all that is no known list. */
+  /** By operation: the length of the list that it read, or -1 if it is not a list read with a known result. */
   readonly listLengths: Int32Array;
-  /** Versions. */
+  /** The elements of all lists that were read, as versions. */
   readonly elements: Int32Array;
 
   readonly keys: readonly Json[];
   readonly versionCount: number;
   readonly versionKeys: Int32Array;
   readonly versionValues: readonly Json[];
-  /** By version: the operation that wrote it, the first of them, or {@link NOBODY}. */
+  /** By version: the first operation that wrote it, or {@link NOBODY}. */
   readonly versionWriters: Int32Array;
 
-  /** Pairs of operations that wrote the same version: which of them a read saw cannot be told. */
+  /** Pairs of operations that wrote the same version. A read does not show which of the two it saw. */
   readonly duplicateWrites: readonly (readonly [number, number])[];
   readonly wrongShapes: readonly WrongShape[];
-  /** Operations that are no transactions. */
+  /** Skipped operations, such as those that are not transactions. */
   readonly setAside: readonly SetAside[];
 }

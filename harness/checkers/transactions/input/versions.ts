@@ -2,7 +2,7 @@ import { canonicalJson, type Json } from "../../../core/json.ts";
 import { IntList } from "./int-list.ts";
 import { NOBODY } from "./transaction-history.ts";
 
-/** Numbers the values of each key, all keys together from 0. */
+/** Assigns a version number to each pair of a key and a value, counting from 0 across all keys. */
 export class Versions {
   readonly keys = new IntList();
   readonly values: Json[] = [];
@@ -24,7 +24,7 @@ export class Versions {
   }
 }
 
-/** A primitive that stands for the value in a Map; a text never looks like a structure. */
+/** A primitive Map key for a value. Strings get a prefix, so they cannot collide with serialized objects. */
 function nameOf(value: Json): Json {
   if (typeof value === "string") return `"${value}`;
   return typeof value === "object" && value !== null ? canonicalJson(value) : value;

@@ -8,62 +8,60 @@ import { STRONG_MODELS } from "../serial/strong-models.ts";
 import { type IsolationLevel, LEVEL_OF } from "./isolation-level.ts";
 import { type IsolationJudgement, levelDetails } from "./levels.ts";
 
-/** What is known of one model. */
-interface ModelJudgement {
+interface ModelResult {
   readonly holds: Validity;
-  /** Why nobody can say; null where it is known. */
+  /** Why the result is unknown, or null if it is known. */
   readonly doubt: string | null;
   readonly findings: readonly Finding[];
   readonly proofs: readonly TransactionProof[];
 }
 
-interface Asked {
+interface RequestedModels {
   readonly consistencyModels: readonly TransactionModel[];
   readonly initial: Json;
-  /** For all of them together. */
+  /** The timeout for all models together. */
   readonly timeoutMs: number;
 }
 
 /**
- * Decides each of the models by itself.
- *
- * @param levels what is known of read committed, read atomic and causal consistency.
+ * Checks each requested model separately.
+ * @param levels the results for read committed, read atomic and causal consistency.
  */
 export function judgeAsked(
   history: TransactionHistory,
   levels: IsolationJudgement,
-  { consistencyModels, initial, timeoutMs }: Asked,
+  { consistencyModels, initial, timeoutMs }: RequestedModels,
 ): CheckerResult {
   const deadline = performance.now() + timeoutMs;
-  const judged = consistencyModels.map((model, at) => {
+  const results = consistencyModels.map((model, at) => {
     const level = LEVEL_OF.get(model);
     if (level !== undefined) return ofLevel(levels, level);
     const now = performance.now();
     const end = now + (deadline - now) / (consistencyModels.length - at);
-    return judgeStrongly(history, model, { initial, isLate: () => performance.now() > end });
+    return strongModelResult(history, model, { initial, isLate: () => performance.now() > end });
   });
   const models = Object.fromEntries(
-    consistencyModels.map((model, at) => [model, judged[at]?.holds ?? "unknown"]),
+    consistencyModels.map((model, at) => [model, results[at]?.holds ?? "unknown"]),
   );
-  const findings = judged.flatMap((each) => each.findings);
+  const findings = results.flatMap((each) => each.findings);
   return {
-    valid: worst(judged.map(({ holds }) => holds)),
+    valid: worst(results.map(({ holds }) => holds)),
     reason: consistencyModels
-      .map((model, at) => sentenceOf(model, judged[at] as ModelJudgement))
+      .map((model, at) => sentenceOf(model, results[at] as ModelResult))
       .join("; "),
     ...(findings.length > 0 && { findings }),
     details: {
       ...levelDetails(levels),
       models,
-      ...proofDetails(judged.flatMap(({ proofs }) => proofs)),
+      ...proofDetails(results.flatMap(({ proofs }) => proofs)),
     },
   };
 }
 
-const proven: ModelJudgement = { holds: true, doubt: null, findings: [], proofs: [] };
+const proven: ModelResult = { holds: true, doubt: null, findings: [], proofs: [] };
 
-function ofLevel(judgement: IsolationJudgement, level: IsolationLevel): ModelJudgement {
-  const { anomalies, doubt, proofs, tooLong, unbroken } = judgement;
+function ofLevel(levels: IsolationJudgement, level: IsolationLevel): ModelResult {
+  const { anomalies, doubt, proofs, tooLong, unbroken } = levels;
   const isUnbroken = unbroken.includes(level);
   if (isUnbroken && doubt === null) return proven;
   const isBroken = anomalies.length > 0 && !isUnbroken;
@@ -72,13 +70,14 @@ function ofLevel(judgement: IsolationJudgement, level: IsolationLevel): ModelJud
     : { holds: "unknown", doubt: doubt ?? tooLong, findings: [], proofs: [] };
 }
 
-function judgeStrongly(
+function strongModelResult(
   history: TransactionHistory,
   model: TransactionModel,
   options: Parameters<typeof judgeStrong>[2],
-): ModelJudgement {
+): ModelResult {
   const strong = STRONG_MODELS.find((each) => each.model === model);
-  if (strong === undefined) return { ...proven, holds: "unknown", doubt: "nobody decides it" };
+  if (strong === undefined)
+    return { ...proven, holds: "unknown", doubt: "this checker has no algorithm for it" };
   const verdict = judgeStrong(history, strong, options);
   if (verdict.holds === true) return proven;
   if (verdict.holds === "unknown") return { ...proven, holds: "unknown", doubt: verdict.reason };
@@ -90,7 +89,7 @@ function judgeStrongly(
   };
 }
 
-function sentenceOf(model: TransactionModel, { doubt, findings, holds }: ModelJudgement): string {
+function sentenceOf(model: TransactionModel, { doubt, findings, holds }: ModelResult): string {
   if (holds === true) return `${model} holds`;
   if (holds === "unknown") return `${model} is not decided: ${doubt}`;
   const names = [...new Set(findings.map(({ anomaly }) => anomaly))];

@@ -9,7 +9,7 @@ import { linesOf } from "./proof.ts";
 import type { BadRead } from "./resolve-reads.ts";
 import { keyText, transactionText, valueText } from "./words.ts";
 
-/** Reads that no level allows, in words. */
+/** Findings for the reads that every isolation level forbids. */
 export function tellBadReads(
   source: TransactionHistory,
   reads: readonly BadRead[],
@@ -36,13 +36,13 @@ function contradictionIn(source: TransactionHistory, { anomaly, read, write }: B
     case "internal":
       return `${found}, though it had just written ${valueText(source, write)} itself`;
     case "future-read":
-      return `${found}, which it wrote only later itself`;
+      return `${found}, a value that it did not write until later`;
     case "G1a":
-      return `${found}, but ${name(write)}, which would have written it, certainly failed`;
+      return `${found}, but the writer of that value, ${name(write)}, failed`;
     case "G1b":
-      return `${found}, but ${name(write)} wrote that only for the time being`;
+      return `${found}, an intermediate value that its writer, ${name(write)}, later overwrote`;
     case "garbage-read":
-      return `${found}, which nobody wrote`;
+      return `${found}, which no transaction wrote`;
     case "missing-null":
       return `${found}, but ${missingKeyText(valueText(source, read), "null")}`;
     default:

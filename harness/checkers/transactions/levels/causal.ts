@@ -1,13 +1,14 @@
 import { assert } from "../../../core/assert.ts";
+import { partitionPoint } from "../../../core/binary-search.ts";
 import { topological } from "../../graph/topological.ts";
 import { CommitOrder } from "./commit-order.ts";
 import { type Committed, INITIAL } from "./committed.ts";
 
 /**
- * Adds what causal consistency demands: who comes after a transaction, through sessions and reads, sees what it wrote or
- * something newer (Biswas and Enea, OOPSLA 2019). Algorithm of AWDIT (Møldrup and Pavlogiannis, PLDI 2025): vector clocks,
- * and of each session only the last write of the key in the reader's past; n k log n for n operations in k sessions.
- * Sessions and reads must have no cycle.
+ * Adds the constraints of causal consistency: a transaction sees the writes of its causal past, or newer ones (Biswas
+ * and Enea, OOPSLA 2019). Uses AWDIT's algorithm (Møldrup and Pavlogiannis, PLDI 2025): vector clocks, and only each
+ * session's last write of the key in the reader's past. O(n k log n) for n operations in k sessions. Session order and
+ * reads-from must be acyclic.
  */
 export function demandCausal(history: Committed, order: CommitOrder): void {
   const known = new CommitOrder(history);
@@ -23,7 +24,7 @@ export function demandCausal(history: Committed, order: CommitOrder): void {
       for (const group of writers[readKey[r] as number] ?? []) {
         const last = lastWithin(history, group, past[group.session] as number);
         if (last !== INITIAL && last !== readFrom[r])
-          demandOnce(order, group, last, readFrom[r] as number, r);
+          constrainOnce(order, group, last, readFrom[r] as number, r);
       }
     clocks.leave(reader);
   }
@@ -33,9 +34,9 @@ export function demandCausal(history: Committed, order: CommitOrder): void {
 interface KeyWriters {
   readonly session: number;
   readonly writers: number[];
-  /** How many of them were in the past the last time. */
+  /** How many of the writers were in the causal past at the last lookup. */
   seen: number;
-  /** What was demanded the last time: many read the same version after the same writes. */
+  /** The last constraint added. Many readers see the same version after the same writes, so it often repeats. */
   writer: number;
   overwriter: number;
 }
@@ -54,26 +55,17 @@ function writersByKey(history: Committed): readonly (readonly KeyWriters[])[] {
   return groups;
 }
 
-/** The last of the writers up to a place in their session, or the initial transaction. */
+/** The last writer at or before this position in the session, or the initial transaction. */
 function lastWithin({ placeOf }: Committed, group: KeyWriters, place: number): number {
   const { writers } = group;
   const isWithin = (i: number): boolean => (placeOf[writers[i] as number] as number) <= place;
-  let low = group.seen;
-  const isSame = (low === 0 || isWithin(low - 1)) && (low === writers.length || !isWithin(low));
-  if (!isSame) {
-    let high = writers.length;
-    low = 0;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if (isWithin(middle)) low = middle + 1;
-      else high = middle;
-    }
-    group.seen = low;
-  }
-  return low === 0 ? INITIAL : (writers[low - 1] as number);
+  const { seen } = group;
+  const isSame = (seen === 0 || isWithin(seen - 1)) && (seen === writers.length || !isWithin(seen));
+  if (!isSame) group.seen = partitionPoint(0, writers.length, isWithin);
+  return group.seen === 0 ? INITIAL : (writers[group.seen - 1] as number);
 }
 
-function demandOnce(
+function constrainOnce(
   order: CommitOrder,
   group: KeyWriters,
   writer: number,
@@ -87,8 +79,8 @@ function demandOnce(
 }
 
 /**
- * Vector clocks: by session, the place of its last transaction in the past. Each is kept until all that come right after it
- * have been asked for, and its memory is used again.
+ * Vector clocks: by session, the position of its last transaction in the causal past. A clock's memory is reused once
+ * all direct successors of its transaction have been processed.
  */
 class Clocks {
   readonly #history: Committed;
@@ -107,7 +99,7 @@ class Clocks {
       });
   }
 
-  /** What comes before a transaction, itself left out. Those before it must have been left. */
+  /** The causal past of a transaction, excluding itself. `leave` must have been called for its predecessors. */
   pastOf(transaction: number): Int32Array {
     const { placeOf, readFrom, readStart, sessionOf, sessions } = this.#history;
     const clock = this.#free.pop()?.fill(0) ?? new Int32Array(sessions.length);
@@ -121,7 +113,7 @@ class Clocks {
     return clock;
   }
 
-  /** From now on the transaction is in the past of others. */
+  /** Adds the transaction to its own clock, so that it is in the past of its successors. */
   leave(transaction: number): void {
     const { placeOf, sessionOf } = this.#history;
     const clock = this.#clocks[transaction];
@@ -132,7 +124,7 @@ class Clocks {
 
   #join(clock: Int32Array, before: number): void {
     const other = this.#clocks[before];
-    assert(other !== undefined, "a clock is kept while somebody needs it");
+    assert(other !== undefined, "a clock is kept until all its successors are processed");
     for (let s = 0; s < clock.length; s++)
       if ((other[s] as number) > (clock[s] as number)) clock[s] = other[s] as number;
     this.#waiting[before] = (this.#waiting[before] as number) - 1;

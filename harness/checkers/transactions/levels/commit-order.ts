@@ -1,14 +1,15 @@
+import { grown } from "../../graph/graph.ts";
 import { type Committed, INITIAL } from "./committed.ts";
 
 /** Why one transaction comes before another. */
 export type Reason =
-  /** The first is the initial state. */
+  /** `from` is the initial state. */
   | { readonly kind: "initial" }
-  /** The second is the next of the same session. */
+  /** `to` follows `from` in the same session. */
   | { readonly kind: "session" }
-  /** The second returned in this read what the first wrote. */
+  /** This read by `to` returned a write of `from`. */
   | { readonly kind: "read-from"; readonly read: number }
-  /** The second wrote what this read returned, the first wrote the same key, and the reader had seen the first. */
+  /** This read returned a write of `to`, although the reader had seen `from`, which wrote the same key. */
   | { readonly kind: "overwritten"; readonly read: number };
 
 export interface Step {
@@ -18,19 +19,19 @@ export interface Step {
 }
 
 const SESSION = -1;
-/** Instead of an edge: there is no further one. */
+/** Marks the end of an edge list. */
 const NO_EDGE = -1;
 
-/** What is known of the order in which transactions took effect: a graph whose edges have reasons. */
+/** The known constraints on the commit order, as a graph with a reason for each edge. */
 export class CommitOrder {
   readonly #head: Int32Array;
   #next: Int32Array;
   #target: Int32Array;
-  /** SESSION (or the initial state's), 2r: read r returned it, 2r + 1: read r demands it. */
+  /** By edge: SESSION (also used for the initial state), 2r if read r read from it, or 2r + 1 if read r forces it. */
   #label: Int32Array;
   #edgeCount = 0;
 
-  /** Session order and who read from whom; the initial state comes before all. */
+  /** Starts with session order and reads-from. The initial state precedes every transaction. */
   constructor(history: Committed) {
     const { readFrom, readStart, sessions, transactionCount } = history;
     this.#head = new Int32Array(transactionCount).fill(NO_EDGE);
@@ -51,7 +52,7 @@ export class CommitOrder {
     return this.#head.length;
   }
 
-  /** A writer of the same key that must come before the one whose write `read` returned. */
+  /** Requires `writer` to precede `overwriter`, whose write of the same key `read` returned. */
   demand(writer: number, overwriter: number, read: number): void {
     this.#add(writer, overwriter, 2 * read + 1);
   }
@@ -62,13 +63,13 @@ export class CommitOrder {
       visit(this.#target[edge] as number);
   }
 
-  /** A step that the graph has, with the plainest of its reasons. */
+  /** The step for an existing edge, with the simplest of its reasons. */
   step(from: number, to: number): Step {
-    let plainest = NO_EDGE;
-    // What was known first stands last.
+    let simplest = NO_EDGE;
+    // Edges are listed newest first, and the oldest has the simplest reason.
     for (let edge = this.#head[from] as number; edge !== NO_EDGE; edge = this.#next[edge] as number)
-      if (this.#target[edge] === to) plainest = edge;
-    return { from, to, reason: this.#reason(from, this.#label[plainest] as number) };
+      if (this.#target[edge] === to) simplest = edge;
+    return { from, to, reason: this.#reason(from, this.#label[simplest] as number) };
   }
 
   #reason(from: number, label: number): Reason {
@@ -87,10 +88,4 @@ export class CommitOrder {
     this.#label[this.#edgeCount] = label;
     this.#head[from] = this.#edgeCount++;
   }
-}
-
-function grown(array: Int32Array): Int32Array {
-  const larger = new Int32Array(Math.max(16, array.length * 2));
-  larger.set(array);
-  return larger;
 }

@@ -3,11 +3,11 @@ import { INFO, OK, READ, type TransactionHistory } from "../input/transaction-hi
 import { type Committed, INITIAL } from "./committed.ts";
 import { type BadRead, BEGINNING, type Reads, resolveReads } from "./resolve-reads.ts";
 
-/** The transactions that took effect, and how they stand in the history they come from. */
+/** The committed transactions, with their mapping to the source history. */
 export interface CommittedHistory {
   readonly committed: Committed;
   readonly badReads: readonly BadRead[];
-  /** Reads that were set aside, as two transactions wrote what they returned. */
+  /** Reads that were skipped because two transactions wrote the value that they returned. */
   readonly ambiguousReads: readonly number[];
   /** By transaction of `committed`, its number in the source; -1 for the initial one. */
   readonly numbers: Int32Array;
@@ -16,12 +16,11 @@ export interface CommittedHistory {
 }
 
 /**
- * Who read from whom. All that returned took effect, and of what never returned that which somebody read from: the rest
- * may have failed, and to leave it out accuses nobody. Such a transaction may take effect after what its process did next,
- * so it stands in the session only as the last one.
- *
- * @param initial what keys hold in the beginning, besides null.
- * @param hasSessions false: each transaction is a session of its own.
+ * Builds the reads-from relation. A transaction counts as committed if it succeeded, or if it is indeterminate and one
+ * of its writes was read. Omitting the rest cannot cause a false alarm. An indeterminate transaction may take effect
+ * after its process's later transactions, so it belongs to the session only if it is the last.
+ * @param initial the initial value of every key, in addition to null.
+ * @param hasSessions if false, each transaction is its own session.
  */
 export function committedOf(
   source: TransactionHistory,

@@ -1,10 +1,12 @@
+import { partitionPoint } from "../../../core/binary-search.ts";
+
 /** The transaction that wrote the initial state of every key. */
 export const INITIAL = 0;
 
 /**
- * Transactions that took effect, with who read from whom. Transaction 0 is the {@link INITIAL} state: it stands before
- * all others and in no session. Reads are external ones (before the transaction's own write of that key), by transaction
- * in program order; the writes of a transaction are its keys, ascending.
+ * Committed transactions and their reads-from relation. Transaction 0 is the {@link INITIAL} state: it precedes all
+ * others and has no session. Only external reads are stored (those before the transaction's own write of the key), in
+ * program order. A transaction's writes are stored as its keys, in ascending order.
  */
 export interface Committed {
   readonly transactionCount: number;
@@ -13,7 +15,7 @@ export interface Committed {
   readonly sessions: readonly Int32Array[];
   /** By transaction, -1 for the initial one. */
   readonly sessionOf: Int32Array;
-  /** By transaction, its place in the session from 1; 0 for the initial one. */
+  /** By transaction: its position in its session, from 1. The initial transaction has 0. */
   readonly placeOf: Int32Array;
   /** The reads of transaction t are those from `readStart[t]` to before `readStart[t + 1]`. */
   readonly readStart: Int32Array;
@@ -25,30 +27,20 @@ export interface Committed {
   readonly writeKey: Int32Array;
 }
 
-/** Whether a transaction wrote a key. The initial one wrote all. */
+/** Whether a transaction wrote a key. The initial transaction wrote every key. */
 export function writes(history: Committed, transaction: number, key: number): boolean {
   if (transaction === INITIAL) return true;
   const { writeKey, writeStart } = history;
-  let low = writeStart[transaction] as number;
-  let high = (writeStart[transaction + 1] as number) - 1;
-  while (low <= high) {
-    const middle = (low + high) >> 1;
-    const found = writeKey[middle] as number;
-    if (found === key) return true;
-    if (found < key) low = middle + 1;
-    else high = middle - 1;
-  }
-  return false;
+  const end = writeStart[transaction + 1] as number;
+  const at = partitionPoint(
+    writeStart[transaction] as number,
+    end,
+    (w) => (writeKey[w] as number) < key,
+  );
+  return at < end && writeKey[at] === key;
 }
 
 /** The transaction that a read belongs to. */
 export function readerOf({ readStart, transactionCount }: Committed, read: number): number {
-  let low = 0;
-  let high = transactionCount - 1;
-  while (low < high) {
-    const middle = (low + high + 1) >> 1;
-    if ((readStart[middle] as number) <= read) low = middle;
-    else high = middle - 1;
-  }
-  return low;
+  return partitionPoint(1, transactionCount, (t) => (readStart[t] as number) <= read) - 1;
 }

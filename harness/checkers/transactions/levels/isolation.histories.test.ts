@@ -17,7 +17,7 @@ describe("recorded histories", () => {
   const manifest = JSON.parse(readFileSync(join(folder, "manifest.json"), "utf8")) as unknown;
   const entries = manifestSchema.parse(manifest).filter((entry) => entry.checker === "isolation");
 
-  it("are there", () => expect(entries.length).toBeGreaterThan(0));
+  it("exist", () => expect(entries.length).toBeGreaterThan(0));
 
   it.each(entries)("$file: $strongest", async ({ file, holds, strongest, violated }) => {
     const text = readFileSync(join(folder, file), "utf8");

@@ -6,11 +6,11 @@ import { historyOf, parseSession } from "./testing/sessions.ts";
 
 const BUDGET = { timeoutMs: 20_000, memoryMb: 512 };
 const checker = isolation({ initial: null });
-const judge = (...sessions: readonly string[]) =>
+const runOn = (...sessions: readonly string[]) =>
   checker.check(historyOf(sessions.map(parseSession)), BUDGET);
 
-test("tutorial: the strongest level that holds, and what breaks the next one", async () => {
-  expect(await judge("w x 1", "r x 1 | r x 1, w x 2")).toEqual({
+test("tutorial: reports the strongest level that holds and a counterexample to the next", async () => {
+  expect(await runOn("w x 1", "r x 1 | r x 1, w x 2")).toEqual({
     valid: true,
     reason: "the strongest level that holds is causal",
     details: {
@@ -19,7 +19,7 @@ test("tutorial: the strongest level that holds, and what breaks the next one", a
       violated: [],
     },
   });
-  expect(await judge("w x 1, w y 1", "r y 0, r x 1")).toMatchObject({
+  expect(await runOn("w x 1, w y 1", "r y 0, r x 1")).toMatchObject({
     valid: false,
     reason:
       "read-atomic does not hold (fractured-read); the strongest level that holds is read-committed",
@@ -32,8 +32,8 @@ test("tutorial: the strongest level that holds, and what breaks the next one", a
   });
 });
 
-test("proofs stand in the details too, for programs", async () => {
-  const { details } = await judge("w x 1, w y 1", "r y 0, r x 1");
+test("the details include counterexamples as structured data", async () => {
+  const { details } = await runOn("w x 1, w y 1", "r y 0, r x 1");
   expect(transactionProofsIn(details)).toMatchObject([
     {
       anomaly: "fractured-read",
@@ -55,18 +55,18 @@ test("proofs stand in the details too, for programs", async () => {
   ]);
 });
 
-test("reads that nobody can resolve leave a doubt, but what is broken stays broken", async () => {
-  expect(await judge("w x 1", "w x 1", "r x 1")).toMatchObject({
+test("ambiguous reads make the result unknown, but do not hide a violation", async () => {
+  expect(await runOn("w x 1", "w x 1", "r x 1")).toMatchObject({
     valid: "unknown",
     details: { strongest: null, holds: [], violated: [] },
   });
-  expect(await judge("w x 1", "w x 1", "r x 1 | w y 1 | r y 0")).toMatchObject({
+  expect(await runOn("w x 1", "w x 1", "r x 1 | w y 1 | r y 0")).toMatchObject({
     valid: false,
     details: { strongest: null, holds: [], violated: ["read-atomic", "causal"] },
   });
 });
 
-test("models that were asked for are decided one by one, with proofs", async () => {
+test("decides each requested model separately, with counterexamples", async () => {
   const asking = isolation({
     initial: null,
     consistencyModels: ["serializable", "snapshot-isolation", "causal-cerone"],
@@ -87,7 +87,7 @@ test("models that were asked for are decided one by one, with proofs", async () 
   ]);
 });
 
-test("an order of blind writes is searched for, and why there is none is told step by step", async () => {
+test("searches for an order of blind writes, and explains step by step why none exists", async () => {
   // The third sees one write of each of the other two.
   const asking = isolation({ initial: null, consistencyModels: ["serializable"] });
   const sessions = ["w x 1, w y 1", "w x 2, w y 2", "r x 1, r y 2"].map(parseSession);
@@ -106,7 +106,7 @@ Then:
   T1 comes before T2: T2 cannot have written x before T1, as T3, which comes after T1, read it from T2.
   T2 would have to come before itself.`;
 
-test("a level has one answer, asked for by its name or not; whether sessions count is said once", async () => {
+test("a level has the same result whether or not it is requested by name, with and without sessions", async () => {
   const stale = historyOf(["w x 1 | r x 0"].map(parseSession));
   for (const hasSessions of [true, false]) {
     const plain = isolation({ initial: null, hasSessions });
@@ -116,13 +116,13 @@ test("a level has one answer, asked for by its name or not; whether sessions cou
   }
 });
 
-test("what it cannot decide it refuses", () => {
+test("rejects a model that it cannot decide", () => {
   expect(() => isolation({ initial: null, consistencyModels: ["cursor-stability"] })).toThrow(
     "The checker isolation cannot decide cursor-stability",
   );
 });
 
-test("registers may begin with a value", async () => {
+test("registers can have an initial value", async () => {
   const value = [["r", "x", 0]];
   const history = new History([
     { index: 0, time: 0, process: 0, type: "invoke", f: "txn", value: [["r", "x", null]] },
@@ -134,6 +134,6 @@ test("registers may begin with a value", async () => {
   });
 });
 
-test("a history without transactions proves nothing", async () => {
+test("a history without transactions is unknown", async () => {
   expect(await checker.check(new History([]), BUDGET)).toMatchObject({ valid: "unknown" });
 });

@@ -17,31 +17,31 @@ import { type IsolationJudgement, judgeIsolation, levelDetails } from "./levels.
 export const ISOLATION: NamedChecker = {
   name: "isolation",
   summary:
-    "transactions on registers: none, read-committed, read-atomic or causal, the strongest; decides serializable and snapshot-isolation too",
+    "register transactions: finds the strongest of read-committed, read-atomic and causal that holds; can also decide serializable and snapshot-isolation",
   uses: ["consistencyModels", "initial"],
   create: ({ consistencyModels, initial }) => isolation({ consistencyModels, initial }),
 };
 
 export interface IsolationOptions {
-  /** What registers hold in the beginning, besides null. */
+  /** The initial value of every register, in addition to null. */
   readonly initial: Json;
-  /** What must hold. Left out: causal, the strongest level. */
+  /** The models that must hold. Default: causal, the strongest level. */
   readonly consistencyModels?: readonly TransactionModel[] | null;
   /**
-   * Whether read committed, read atomic and causal consistency include the order in which a process did its transactions, as
-   * their authors define them. Without it they are implied by every stronger model. Default: true.
+   * Whether read committed, read atomic and causal consistency include session order, as their authors define them.
+   * Without session order, every stronger model implies them. Default: true.
    */
   readonly hasSessions?: boolean;
 }
 
 /**
- * How far the transactions of a history on registers were isolated: the strongest of none, read-committed, read-atomic and
- * causal, and what breaks the next one. Its details are the `strongest` level, the levels that hold
- * (`holds`) and those that do not (`violated`); levels that are in neither could not be decided.
+ * Finds the strongest isolation level of a register history (none, read-committed, read-atomic or causal) and a
+ * counterexample to the next. The details list `strongest`, `holds` and `violated`. A level in neither list is
+ * undecided.
  *
- * Without models it is valid when causal holds. Otherwise when each of the models does, which stand in the details too
- * (`models`): they are decided one by one, also serializability and snapshot isolation, by themselves, with sessions or in
- * real time. So valid means proven, not only that nothing was found.
+ * By default, the result is valid if causal holds. With `consistencyModels`, each model is decided separately and
+ * listed in `models`. This includes serializability and snapshot isolation, with their session and real-time variants.
+ * A valid result is a proof, not just an absence of findings.
  *
  * @throws UsageError for a model that it cannot decide.
  */
@@ -53,7 +53,7 @@ export function isolation({
   for (const model of consistencyModels ?? [])
     if (!ISOLATION_MODELS.includes(model))
       throw new UsageError(`The checker isolation cannot decide ${model}`, {
-        hint: `It decides ${ISOLATION_MODELS.join(", ")}; the checkers list-append and rw-register look for anomalies against all models.`,
+        hint: `It decides ${ISOLATION_MODELS.join(", ")}. For other models, use the rw-register or list-append checker.`,
       });
   return independently({
     name: "isolation",
@@ -63,21 +63,21 @@ export function isolation({
       if (!transactions.outcomes.includes(OK))
         return {
           valid: "unknown",
-          reason: "No transaction is known to have committed: that proves nothing.",
+          reason: "No transaction is known to have committed, so there is nothing to check.",
         };
       const levels = judgeIsolation(transactions, initial, { hasSessions });
       const { setAside } = transactions;
       const others = setAside.length > 0 ? { setAside } : {};
       if (!consistencyModels) return { ...resultOf(levels), ...others };
-      const asked = judgeAsked(transactions, levels, { consistencyModels, initial, timeoutMs });
-      return { ...withoutRealTime(asked, history, consistencyModels), ...others };
+      const requested = judgeAsked(transactions, levels, { consistencyModels, initial, timeoutMs });
+      return { ...withoutRealTime(requested, history, consistencyModels), ...others };
     },
   });
 }
 
-function resultOf(judgement: IsolationJudgement): CheckerResult {
-  const { anomalies, doubt, proofs, tooLong } = judgement;
-  const details = levelDetails(judgement);
+function resultOf(levels: IsolationJudgement): CheckerResult {
+  const { anomalies, doubt, proofs, tooLong } = levels;
+  const details = levelDetails(levels);
   const [first] = anomalies;
   const broken =
     first === undefined ? "" : `${details.violated[0]} does not hold (${first.anomaly})`;

@@ -9,18 +9,18 @@ import { historyOf, parseSession, type Session } from "./testing/sessions.ts";
 
 const judgeSessions = (sessions: readonly Session[]) =>
   judgeIsolation(transactionHistoryOf(historyOf(sessions), "rw-register"), null);
-const judge = (...sessions: readonly string[]) => judgeSessions(sessions.map(parseSession));
+const runOn = (...sessions: readonly string[]) => judgeSessions(sessions.map(parseSession));
 
-/** The strongest level that holds, and what breaks the next one. */
+/** The strongest level that holds, and the violations of the next. */
 const found = (...sessions: readonly string[]) => {
-  const { anomalies, unbroken } = judge(...sessions);
+  const { anomalies, unbroken } = runOn(...sessions);
   return [unbroken.at(-1) ?? "none", ...anomalies.map(({ anomaly }) => anomaly)];
 };
 const proof = (...sessions: readonly string[]) =>
-  judge(...sessions).anomalies[0]?.message.split("\n");
+  runOn(...sessions).anomalies[0]?.message.split("\n");
 
-test("tutorial: half of a transaction is seen, so reads are not atomic", () => {
-  const { anomalies, unbroken } = judge("w x 1, w y 1", "w x 2 | r y 1, r x 2 | r x 1");
+test("tutorial: seeing half of a transaction violates read atomic", () => {
+  const { anomalies, unbroken } = runOn("w x 1, w y 1", "w x 2 | r y 1, r x 2 | r x 1");
   expect(unbroken).toEqual(["read-committed"]);
   expect(anomalies).toMatchObject([{ anomaly: "fractured-read", ops: [0, 1, 2, 3, 4, 5, 6, 7] }]);
   expect(anomalies[0]?.message).toBe(
@@ -46,16 +46,16 @@ describe("what each level forbids", () => {
     expect(proof("fail w x 1", "r x 1")).toEqual([
       "T0: process 0, line 1: w x 1",
       "T1: process 1, line 2: r x 1",
-      "T1 read 1 from x, but T0, which would have written it, certainly failed",
+      "T1 read 1 from x, but the writer of that value, T0, failed",
     ]);
   });
 
-  it("circles of reads", () => {
+  it("cycles of reads", () => {
     expect(found("r x 1, w y 1", "r y 1, w x 1")).toEqual(["none", "G1c"]);
     expect(found("r x 1 | w y 1", "r y 1 | w x 1")).toEqual(["none", "G1c-process"]);
   });
 
-  it("a read that goes back within its transaction", () => {
+  it("a nonmonotonic read within a transaction", () => {
     expect(found("w x 1, w y 1", "r x 1, r y 0")).toEqual(["none", "nonmonotonic-read"]);
     expect(found("w x 1, w y 1", "r y 0, r x 1")).toEqual(["read-committed", "fractured-read"]);
   });
@@ -68,8 +68,8 @@ describe("what each level forbids", () => {
   it("a transaction that does not see its session's earlier ones", () => {
     expect(found("w x 1 | r x 0")).toEqual(["read-committed", "fractured-read"]);
     expect(proof("w x 1 | r x 0")?.slice(2)).toEqual([
-      "the initial state comes before T0: it comes before all",
-      "T0 comes before the initial state: T1 follows T0 in its process; T1 read nothing from x, as it was in the beginning, so T0's write of x came before that [FracturedSo]",
+      "the initial state comes before T0: the initial state precedes every transaction",
+      "T0 comes before the initial state: T1 follows T0 in its process; T1 read nothing from x, its initial value, so T0's write of x came before that [FracturedSo]",
       "so the initial state would come before itself",
     ]);
   });
@@ -78,11 +78,11 @@ describe("what each level forbids", () => {
     const sessions = ["w x 1 | w z 1 | w y 1", "r y 1, w a 2", "r a 2, r x 0"];
     expect(found(...sessions)).toEqual(["read-atomic", "causality-violation"]);
     expect(proof(...sessions)?.slice(-6)).toEqual([
-      "the initial state comes before T0: it comes before all",
-      "T0 comes before T4: their process did one after the other",
+      "the initial state comes before T0: the initial state precedes every transaction",
+      "T0 comes before T4: the same process ran them in this order",
       "T4 comes before T1: T1 read 1 from y, which T4 wrote",
       "T1 comes before T2: T2 read 2 from a, which T1 wrote",
-      "T0 comes before the initial state: T2 comes after T0; T2 read nothing from x, as it was in the beginning, so T0's write of x came before that [Causal]",
+      "T0 comes before the initial state: T2 comes after T0; T2 read nothing from x, its initial value, so T0's write of x came before that [Causal]",
       "so the initial state would come before itself",
     ]);
   });
@@ -93,8 +93,8 @@ describe("what each level forbids", () => {
   });
 });
 
-describe("what nobody knows", () => {
-  it("what never returned counts when somebody saw it, and then whole", () => {
+describe("uncertain histories", () => {
+  it("an indeterminate transaction counts in full once one of its writes is read", () => {
     expect(found("info w x 1", "r x 0 | r x 0")).toEqual(["causal"]);
     expect(found("info w x 1, w y 1", "r x 1 | r y 0")).toEqual([
       "read-atomic",
@@ -103,11 +103,11 @@ describe("what nobody knows", () => {
     expect(found("info w x 1 | r x 0 | r x 0", "r x 1")).toEqual(["causal"]);
   });
 
-  it("a value that two transactions wrote proves nothing, unless one of them failed", () => {
-    const { doubt, unbroken } = judge("w x 1", "w x 1", "r x 1 | r x 0");
+  it("a value that two transactions wrote is ambiguous, unless one of them failed", () => {
+    const { doubt, unbroken } = runOn("w x 1", "w x 1", "r x 1 | r x 0");
     expect(unbroken).toEqual(ISOLATION_LEVELS);
     expect(doubt).toBe(
-      "1 reads returned what several transactions wrote: whom they read from cannot be told",
+      "1 reads returned a value that several transactions wrote, so their writers are unknown",
     );
     expect(found("w x 1", "fail w x 1", "r x 1 | r x 0")[0]).toBe("read-atomic");
   });

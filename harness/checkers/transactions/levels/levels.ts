@@ -15,40 +15,41 @@ import { demandReadCommitted } from "./read-committed.ts";
 import { cycleIn } from "./short-cycle.ts";
 
 export interface IsolationJudgement {
-  /** The levels below the one that is broken; all where nothing was found. */
+  /** The levels below the violated one, or all levels if no violation was found. */
   readonly unbroken: readonly IsolationLevel[];
-  /** Why the next level does not hold; empty where nothing was found. */
+  /** The violations of the next level, if any. */
   readonly anomalies: readonly Finding[];
-  /** The same as data, as far as they are cycles. */
+  /** The cycles among those violations, as structured data. */
   readonly proofs: readonly TransactionProof[];
-  /** Why more may be wrong than was found, in one sentence; null: the judgement is exact. */
+  /** One sentence on why violations may have been missed. Null if the result is exact. */
   readonly doubt: string | null;
-  /** Why the next level was not looked at, in one sentence; null: it was. */
+  /** One sentence on why the next level was not checked. Null if it was checked. */
   readonly tooLong: string | null;
 }
 
-/** So many entries of vector clocks are gone through: some seconds. */
+/** Maximum number of vector clock entries to process. This many take a few seconds. */
 const MOST_CLOCK_ENTRIES = 3_000_000_000;
 
-/** What each level demands beyond sessions and reads. */
-const DEMANDS: Readonly<Record<IsolationLevel, (history: Committed, order: CommitOrder) => void>> =
-  {
-    "read-committed": demandReadCommitted,
-    "read-atomic": demandReadAtomic,
-    causal: demandCausal,
-  };
+/** The constraints that each level adds to session order and reads-from. */
+const CONSTRAINTS: Readonly<
+  Record<IsolationLevel, (history: Committed, order: CommitOrder) => void>
+> = {
+  "read-committed": demandReadCommitted,
+  "read-atomic": demandReadAtomic,
+  causal: demandCausal,
+};
 
 /**
- * The strongest isolation level of a history of registers whose every value is written once: read committed, read atomic
- * or (transactional) causal consistency as Biswas and Enea define them ("On the complexity of checking transactional
- * consistency", OOPSLA 2019), by the algorithms of AWDIT (Møldrup and Pavlogiannis, PLDI 2025). A level holds if nobody
- * read what no level allows, and what sessions, reads and the level demand of the order of transactions has no cycle.
+ * Finds the strongest isolation level of a register history with unique writes: read committed, read atomic or
+ * transactional causal consistency, as defined by Biswas and Enea ("On the complexity of checking transactional
+ * consistency", OOPSLA 2019). Uses the algorithms of AWDIT (Møldrup and Pavlogiannis, PLDI 2025). A level holds if
+ * there is no `BadRead`, and session order, reads-from and the level's constraints form no cycle.
  *
- * All three include the order of each session, and read committed includes monotonic reads within a transaction: it is
- * stronger than Adya's PL-2, which Jepsen calls by the same name.
+ * All three include session order. Read committed also includes monotonic reads within a transaction, so it is stronger
+ * than Adya's PL-2, which Jepsen calls by the same name.
  *
- * @param initial what keys hold in the beginning, besides null.
- * @param hasSessions false: the order in which a process did its transactions counts for nothing. Default: true.
+ * @param initial the initial value of every key, in addition to null.
+ * @param hasSessions if false, session order is ignored. Default: true.
  */
 export function judgeIsolation(
   source: TransactionHistory,
@@ -56,7 +57,7 @@ export function judgeIsolation(
   { hasSessions = true }: { readonly hasSessions?: boolean } = {},
 ): IsolationJudgement {
   const history = committedOf(source, initial, hasSessions);
-  const doubt = doubtOf(source, history.ambiguousReads.length);
+  const doubt = whyInconclusive(source, history.ambiguousReads.length);
   if (history.badReads.length > 0)
     return {
       unbroken: [],
@@ -90,12 +91,12 @@ export function cycleAgainst(
   level: IsolationLevel,
 ): Proven | null {
   const order = new CommitOrder(history.committed);
-  DEMANDS[level](history.committed, order);
+  CONSTRAINTS[level](history.committed, order);
   const cycle = cycleIn(order);
   return cycle === null ? null : proveCycle(source, history, level, cycle);
 }
 
-/** The same for the details of a checker. */
+/** Converts the result to checker details. */
 export function levelDetails({ anomalies, doubt, tooLong, unbroken }: IsolationJudgement): {
   readonly strongest: IsolationLevel | "none" | null;
   readonly holds: readonly IsolationLevel[];
@@ -111,13 +112,13 @@ export function levelDetails({ anomalies, doubt, tooLong, unbroken }: IsolationJ
 
 function tooLongFor({ readFrom, sessions, transactionCount }: Committed): string | null {
   if ((transactionCount + readFrom.length) * sessions.length <= MOST_CLOCK_ENTRIES) return null;
-  return `causal consistency of ${transactionCount - 1} transactions in ${sessions.length} sessions takes too long`;
+  return `checking causal consistency of ${transactionCount - 1} transactions in ${sessions.length} sessions takes too long`;
 }
 
-function doubtOf({ wrongShapes }: TransactionHistory, ambiguous: number): string | null {
+function whyInconclusive({ wrongShapes }: TransactionHistory, ambiguous: number): string | null {
   const [wrong] = wrongShapes;
   if (wrong !== undefined)
     return `${wrongShapes.length} replies have the wrong shape: ${wrong.problem}`;
   if (ambiguous === 0) return null;
-  return `${ambiguous} reads returned what several transactions wrote: whom they read from cannot be told`;
+  return `${ambiguous} reads returned a value that several transactions wrote, so their writers are unknown`;
 }

@@ -13,7 +13,7 @@ import type { IsolationLevel } from "./isolation-level.ts";
 import { wayBetween } from "./short-cycle.ts";
 import { keyText, transactionText, valueText } from "./words.ts";
 
-/** Why a level demands an order of two writers; the names are AWDIT's. */
+/** Why a level forces an order of two writers. The names are AWDIT's. */
 type Justification = "NonMonotonic" | "FracturedSo" | "FracturedWr" | "Causal";
 
 const ANOMALIES: Readonly<Record<IsolationLevel, string>> = {
@@ -32,17 +32,17 @@ const INITIAL_NODE: ProofNode = {
   ops: [],
 };
 
-/** A proof longer than this is cut: nobody reads it to the end. */
+/** A counterexample with more steps than this is truncated, to keep it readable. */
 const MOST_STEPS = 40;
 
-/** A cycle in words: who is in it, each step with its reason, and the contradiction. */
+/** Explains a cycle: its transactions, the reason for each step, and the contradiction. */
 export function proveCycle(
   source: TransactionHistory,
   history: CommittedHistory,
   level: IsolationLevel,
   cycle: readonly Step[],
 ): Proven {
-  return new CycleProof(source, history, level).tell(cycle);
+  return new CycleProof(source, history, level).explain(cycle);
 }
 
 class CycleProof {
@@ -59,11 +59,11 @@ class CycleProof {
     this.#level = level;
   }
 
-  tell(cycle: readonly Step[]): Proven {
+  explain(cycle: readonly Step[]): Proven {
     for (const step of cycle) this.#show(step);
     const edges = this.#steps.slice(0, MOST_STEPS);
     const steps = edges.map(({ from, reason, to }) => `${from} comes before ${to}: ${reason}`);
-    if (edges.length < this.#steps.length) steps.push("(steps left out)");
+    if (edges.length < this.#steps.length) steps.push("(further steps omitted)");
     const start = cycle[0]?.from ?? INITIAL;
     const transactions = [...this.#involved].sort((a, b) => a - b);
     const anomaly = this.#anomaly(cycle);
@@ -93,7 +93,7 @@ class CycleProof {
     return isInitialIn ? [INITIAL_NODE, ...nodes] : nodes;
   }
 
-  /** Without anything that the level demands it is one of Adya's, as Elle calls them. */
+  /** A cycle that uses none of the level's constraints is one of Adya's anomalies, and gets Elle's name. */
   #anomaly(cycle: readonly Step[]): string {
     if (cycle.some(({ reason }) => reason.kind === "overwritten")) return ANOMALIES[this.#level];
     return cycle.some(({ reason }) => reason.kind === "session") ? "G1c-process" : "G1c";
@@ -102,10 +102,10 @@ class CycleProof {
   #show(step: Step): void {
     const [from, to] = [this.#name(step.from), this.#name(step.to)];
     const edge = { from, to, ...this.#subject(step), reason: this.#reason(step) };
-    const isTold = this.#steps.some(
-      (told) => told.from === from && told.to === to && told.reason === edge.reason,
+    const isShown = this.#steps.some(
+      (shown) => shown.from === from && shown.to === to && shown.reason === edge.reason,
     );
-    if (!isTold) this.#steps.push(edge);
+    if (!isShown) this.#steps.push(edge);
   }
 
   #subject({ reason }: Step): Pick<ProofEdge, "key" | "kind" | "value"> {
@@ -123,19 +123,19 @@ class CycleProof {
   #reason({ from, reason }: Step): string {
     switch (reason.kind) {
       case "initial":
-        return "it comes before all";
+        return "the initial state precedes every transaction";
       case "session":
-        return "their process did one after the other";
+        return "the same process ran them in this order";
       case "read-from":
         return this.#hasRead(reason.read);
       case "overwritten":
-        return this.#demand(from, reason.read);
+        return this.#constraintReason(from, reason.read);
       default:
         return assertNever(reason);
     }
   }
 
-  #demand(from: number, read: number): string {
+  #constraintReason(from: number, read: number): string {
     const reader = readerOf(this.#history.committed, read);
     const justification = this.#justification(from, reader);
     const key = keyText(this.#source, this.#opOf(read));
@@ -163,7 +163,7 @@ class CycleProof {
     return sessionOf[writer] === sessionOf[reader] && isEarlier ? "FracturedSo" : "Causal";
   }
 
-  /** How sessions and reads lead from one transaction to another that comes after it. */
+  /** Adds the session and reads-from steps that lead from one transaction to a causally later one. */
   #showPast(from: number, to: number): void {
     const known = new CommitOrder(this.#history.committed);
     for (const step of wayBetween(known, from, to)) this.#show(step);
@@ -185,7 +185,7 @@ class CycleProof {
     const writer = committed.readFrom[read] as number;
     const found = `${this.#name(readerOf(committed, read))} read ${valueText(this.#source, op)} from ${keyText(this.#source, op)}`;
     return writer === INITIAL
-      ? `${found}, as it was in the beginning`
+      ? `${found}, its initial value`
       : `${found}, which ${this.#name(writer)} wrote`;
   }
 
@@ -201,7 +201,7 @@ class CycleProof {
   }
 }
 
-/** The lines of these transactions in the history. */
+/** The history indexes of these transactions' invocations and completions. */
 export function linesOf(
   { completedAt, invokedAt }: TransactionHistory,
   transactions: readonly number[],

@@ -2,9 +2,9 @@ import type { CommitOrder } from "./commit-order.ts";
 import { type Committed, INITIAL, writes } from "./committed.ts";
 
 /**
- * Adds what read committed demands: who has read from a transaction does not read an older version of anything it wrote
- * later on (monotonic reads within a transaction; Biswas and Enea, OOPSLA 2019). Algorithm of AWDIT (Møldrup and
- * Pavlogiannis, PLDI 2025): one scan of each transaction's reads from the last to the first, n^1.5 for n operations.
+ * Adds the constraints of read committed: after reading from T, a transaction never reads a version older than T's
+ * writes (Biswas and Enea, OOPSLA 2019). Uses AWDIT's algorithm (Møldrup and Pavlogiannis, PLDI 2025): one backward
+ * scan of each transaction's reads, O(n^1.5) for n operations.
  */
 export function demandReadCommitted(history: Committed, order: CommitOrder): void {
   const later = new LaterReads(history);
@@ -26,7 +26,7 @@ export function demandReadCommitted(history: Committed, order: CommitOrder): voi
   }
 }
 
-/** By key, the two nearest later reads of different writers: one of them is not by whoever is asked about. */
+/** By key, the two nearest later reads from different writers. At least one of them is not from any given writer. */
 class LaterReads {
   readonly #history: Committed;
   readonly #nearest: Int32Array;
@@ -66,7 +66,7 @@ class LaterReads {
       const read = isOwn ? (this.#second[key] as number) : nearest;
       if (read !== -1) visit(read);
     };
-    // The smaller of the two sets is gone through: that is what makes it n^1.5.
+    // Iterating over the smaller of the two sets gives the O(n^1.5) bound.
     if (end - start <= this.#keys.length)
       for (let w = start; w < end; w++) consider(writeKey[w] as number);
     else for (const key of this.#keys) if (writes(this.#history, writer, key)) consider(key);

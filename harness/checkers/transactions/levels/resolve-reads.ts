@@ -10,7 +10,7 @@ import {
   UNKNOWN,
 } from "../input/transaction-history.ts";
 
-/** A read that no level allows. */
+/** A read that every isolation level forbids. */
 export interface BadRead {
   readonly anomaly: "internal" | "future-read" | "G1a" | "G1b" | "garbage-read" | "missing-null";
   /** The operation that read. */
@@ -19,26 +19,25 @@ export interface BadRead {
   readonly write: number;
 }
 
-/** Instead of a transaction: nobody wrote it, it is what the key held in the beginning. */
+/** A special writer: the read returned the key's initial value. */
 export const BEGINNING = -1;
-/** Instead of a transaction: several may have written it. */
+/** A special writer: several transactions may have written the value. */
 const SEVERAL = -2;
 
-/** The reads of all that returned ok, in the order of the source. */
+/** The reads of all successful transactions, in history order. */
 export interface Reads {
-  /** Operations that read what others wrote, before their transaction's own write of the key. */
+  /** External reads: those that precede their transaction's own write of the key. */
   readonly ops: readonly number[];
-  /** By place in `ops`, the transaction of the source that it read from, or {@link BEGINNING}. */
+  /** By index in `ops`: the transaction that it read from, or {@link BEGINNING}. */
   readonly writers: readonly number[];
   readonly bad: readonly BadRead[];
-  /** Operations that were set aside, as several transactions wrote what they returned. */
+  /** Reads that were skipped because several transactions wrote the value that they returned. */
   readonly ambiguous: readonly number[];
 }
 
 /**
- * Whom each read read from. Reads that no level allows, and those of which it cannot be told, are left out of `ops`.
- *
- * @param initial what keys hold in the beginning, besides null.
+ * Finds the writer of each read. Forbidden and ambiguous reads are omitted from `ops`.
+ * @param initial the initial value of every key, in addition to null.
  */
 export function resolveReads(source: TransactionHistory, initial: Json): Reads {
   const { firstOps, opKeys, opKinds, opVersions, outcomes, transactionCount } = source;
@@ -73,15 +72,15 @@ export function resolveReads(source: TransactionHistory, initial: Json): Reads {
   return { ops, writers, bad, ambiguous };
 }
 
-/** Which transaction a version comes from. */
+/** Finds the transaction that wrote a version. */
 class Producers {
   readonly #source: TransactionHistory;
   readonly #initial: Json;
   /** By version, the writing operations after the first. */
   readonly #others = new Map<number, number[]>();
-  /** By key, the line by which a write of it had certainly happened. */
+  /** By key: the history index of the earliest completion of a write to it. */
   readonly #writtenAt = new Map<number, number>();
-  /** By operation that wrote, whether its transaction did not write that key again. */
+  /** By write operation: 1 if it is its transaction's last write of the key. */
   readonly #isFinal: Uint8Array;
 
   constructor(source: TransactionHistory, initial: Json) {
@@ -101,7 +100,7 @@ class Producers {
     }
   }
 
-  /** A transaction of the source, BEGINNING, SEVERAL, or what is wrong with reading it. */
+  /** The writing transaction, BEGINNING, SEVERAL, or the anomaly that the read shows. */
   of(version: number, read: number): number | Omit<BadRead, "read"> {
     if (version === NIL) return BEGINNING;
     const { opTransactions, outcomes, versionWriters } = this.#source;
@@ -128,7 +127,7 @@ class Producers {
     return { anomaly: "G1b", write: possible[0] ?? first };
   }
 
-  /** Whether this value can stand for a key that nobody has written yet. */
+  /** Whether the value may be a placeholder, returned instead of null for a key that has not been written yet. */
   #isMissing(version: number, read: number): boolean {
     const { invokedAt, opKeys, opTransactions, versionValues } = this.#source;
     const writtenAt = this.#writtenAt.get(opKeys[read] as number) ?? Number.POSITIVE_INFINITY;

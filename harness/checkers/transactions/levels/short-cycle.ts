@@ -3,7 +3,7 @@ import { stepsAlong } from "../../graph/steps-along.ts";
 import { topological } from "../../graph/topological.ts";
 import type { CommitOrder, Step } from "./commit-order.ts";
 
-/** A short cycle, or null where there is none. */
+/** A short cycle, or null if the order is acyclic. */
 export function cycleIn(order: CommitOrder): readonly Step[] | null {
   const sorted = topological(order);
   if ("order" in sorted) return null;
@@ -11,7 +11,7 @@ export function cycleIn(order: CommitOrder): readonly Step[] | null {
   return stepsIn(order, [...cycle, ...cycle.slice(0, 1)]);
 }
 
-/** A shortest way of at least one step; empty: there is none. */
+/** A shortest path of at least one step, or an empty array if there is no path. */
 export function wayBetween(order: CommitOrder, from: number, to: number): readonly Step[] {
   return stepsIn(order, shortestPath(order, from, to, () => true) ?? []);
 }

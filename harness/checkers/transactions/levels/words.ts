@@ -3,10 +3,10 @@ import { opRef, type Text, text } from "../../../core/text.ts";
 import { READ, type TransactionHistory, UNKNOWN } from "../input/transaction-history.ts";
 
 const LONGEST_VALUE = 60;
-/** So many operations of a transaction are told. */
+/** Maximum number of operations shown per transaction. */
 const MOST_OPERATIONS = 12;
 
-/** `T3: process 1, line 7: r x 2, w y 5`. Lines are those of the invocation. */
+/** Formats a transaction as `T3: process 1, line 7: r x 2, w y 5`, with the line of its invocation. */
 export function transactionText(source: TransactionHistory, transaction: number): Text {
   const { firstOps, invokedAt, processes, processNames } = source;
   const process = String(processNames[processes[transaction] as number]);
@@ -25,7 +25,6 @@ function operationText(source: TransactionHistory, op: number): string {
   return `${f} ${keyText(source, op)} ${valueText(source, op)}`;
 }
 
-/** The key of an operation. */
 export function keyText({ keys, opKeys }: TransactionHistory, op: number): string {
   const key = keys[opKeys[op] as number] ?? null;
   return typeof key === "string" ? key : canonicalJson(key);

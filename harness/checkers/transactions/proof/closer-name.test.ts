@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { closerName } from "./closer-name.ts";
 
-/** A circle of as many transactions as there are edges: `rw x`, `realtime`. */
+/** A cycle with one transaction per edge. Edges are written like `rw x` or `realtime`. */
 function circle(...edges) {
   return edges.map((edge, at) => {
     const [kind, key = null] = edge.split(" ");

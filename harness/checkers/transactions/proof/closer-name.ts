@@ -5,18 +5,18 @@ type CloserName = Required<Pick<Finding, "called" | "meaning">>;
 
 const LOST_UPDATE: CloserName = {
   called: "lost update",
-  meaning: "A transaction replaced what another one had written to the key, and had not seen it.",
+  meaning: "A transaction overwrote another transaction's write without having seen it.",
 };
 const STALE_READ: CloserName = {
   called: "stale read",
-  meaning: "A transaction missed what one had written that had ended before it began.",
+  meaning: "A transaction missed a write of a transaction that completed before it started.",
 };
 const MISSED_OWN_WRITE: CloserName = {
   called: "stale read of one client",
-  meaning: "A client missed what it had written, or seen, in a transaction before.",
+  meaning: "A client missed a value that it had written or read in an earlier transaction.",
 };
 
-/** What people call this circle, where the literature has one name for several things. Null: the same. */
+/** A more specific, common name for a cycle, where Adya's name covers several cases. Null if there is none. */
 export function closerName(edges: readonly ProofEdge[]): CloserName | null {
   const misses = edges.filter(({ kind }) => kind === "rw");
   const others = edges.filter(({ kind }) => kind !== "rw");

@@ -6,10 +6,10 @@ import type {
   TransactionProof,
 } from "../../../core/transaction-proof.ts";
 
-/** Of a long list only the end is drawn: the beginning is the same for all. */
+/** Only the end of a long list is drawn, because all reads share its beginning. */
 const DRAWN_ELEMENTS = 8;
 
-const COLOURS: Readonly<Record<TransactionEdgeKind, string>> = {
+const COLORS: Readonly<Record<TransactionEdgeKind, string>> = {
   ww: "#c02600",
   wr: "#c000a5",
   rw: "#5b00c0",
@@ -17,7 +17,7 @@ const COLOURS: Readonly<Record<TransactionEdgeKind, string>> = {
   realtime: "#0050b3",
 };
 
-/** The graph of a proof in Graphviz' language: `dot -Tsvg` draws it. */
+/** A counterexample in Graphviz's DOT language. Render it with `dot -Tsvg`. */
 export function dotOf({
   anomaly,
   edges,
@@ -34,28 +34,28 @@ export function dotOf({
 }
 
 function labelOf({ name, ops, outcome, process }: ProofNode): string {
-  const who = process === null ? "the beginning" : `process ${process}`;
+  const owner = process === null ? "initial" : `process ${process}`;
   const ending = outcome === "ok" ? "" : `, ${outcome}`;
-  return [`${name} (${who}${ending})`, ...ops.map(wordsOf)].join("\n");
+  return [`${name} (${owner}${ending})`, ...ops.map(formatOperation)].join("\n");
 }
 
-function wordsOf(op: Json): string {
+function formatOperation(op: Json): string {
   const parts = Array.isArray(op) ? (op as readonly Json[]) : [op];
-  return parts.map(wordOf).join(" ");
+  return parts.map(formatValue).join(" ");
 }
 
-function wordOf(value: Json): string {
+function formatValue(value: Json): string {
   if (typeof value === "string") return value;
   if (!Array.isArray(value)) return canonicalJson(value);
   const list = value as readonly Json[];
-  const end = list.slice(-DRAWN_ELEMENTS).map(wordOf);
+  const end = list.slice(-DRAWN_ELEMENTS).map(formatValue);
   return `[${[...(list.length > end.length ? ["..."] : []), ...end].join(" ")}]`;
 }
 
 function lineOf({ from, key, kind, reason, to }: ProofEdge): string {
-  const label = key === null ? kind : `${kind} ${wordOf(key)}`;
-  const colour = COLOURS[kind];
-  return `${quoted(from)} -> ${quoted(to)} [label=${quoted(label)}, tooltip=${quoted(reason)}, color="${colour}", fontcolor="${colour}"];`;
+  const label = key === null ? kind : `${kind} ${formatValue(key)}`;
+  const color = COLORS[kind];
+  return `${quoted(from)} -> ${quoted(to)} [label=${quoted(label)}, tooltip=${quoted(reason)}, color="${color}", fontcolor="${color}"];`;
 }
 
 function quoted(text: string): string {

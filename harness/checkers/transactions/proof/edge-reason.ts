@@ -4,9 +4,9 @@ import { PROCESS, type REALTIME } from "../graph/graph.ts";
 import type { TransactionHistory } from "../input/transaction-history.ts";
 import type { Names } from "./names.ts";
 
-/** Why one transaction comes before another; key and value are null where only time says so. */
+/** Why one transaction precedes another. The key and value are null for process and real-time edges. */
 export interface EdgeReason {
-  /** One clause, without a full stop. */
+  /** One clause, without a final period. */
   readonly reason: Text;
   readonly key: Json;
   readonly value: Json;
@@ -23,7 +23,7 @@ export function subjectOf(
   };
 }
 
-/** Why an edge of time is there. */
+/** Explains a process or real-time edge. */
 export function timeReason(
   { completedAt, invokedAt, processes, processNames }: TransactionHistory,
   names: Names,

@@ -5,14 +5,14 @@ import { type ListOrders, listOf } from "../versions/list-orders.ts";
 import { type EdgeReason, subjectOf, timeReason } from "./edge-reason.ts";
 import type { Names } from "./names.ts";
 
-/** What the reasons of edges rest on. */
+/** The data needed to explain an edge. */
 export interface Evidence {
   readonly history: TransactionHistory;
   readonly orders: ListOrders;
   readonly graph: Graph;
 }
 
-/** Why the first transaction of an edge comes before the second, in words. */
+/** Explains why an edge's source transaction precedes its target. */
 export function listAppendReason(evidence: Evidence, { at, from }: Edge, names: Names): EdgeReason {
   const { graph, history } = evidence;
   const to = graph.targets[at] as number;
@@ -39,13 +39,13 @@ function appendedAfter(
   const list = [...listOf(history, longest)];
   const place = list.indexOf(version);
   const earlier = lastOf(history, list.slice(0, place < 0 ? list.length : place), from);
-  const told = `${second} appended ${showVersion(history, version)} to ${keyName(history, key)} after ${first}'s ${showVersion(history, earlier)}`;
+  const claim = `${second} appended ${showVersion(history, version)} to ${keyName(history, key)} after ${first}'s ${showVersion(history, earlier)}`;
   const reader = names.nameOf(history.opTransactions[longest] as number);
   const shown = `${reader}'s read of ${showRead(history, longest)}`;
   const reason =
     place < 0
-      ? `${told}, as ${shown}, the longest there is, does not show it`
-      : `${told}, as ${shown} shows`;
+      ? `${claim}, because the longest read, ${shown}, does not show it`
+      : `${claim}, as ${shown} shows`;
   return { reason, ...subjectOf(history, version) };
 }
 
@@ -72,14 +72,14 @@ function missedAppend(
   const missed = later
     .slice(history.listLengths[read])
     .find((one) => writerOf(history, one) === to);
-  const told = `${first} read ${keyName(history, key)} as ${showRead(history, read)}, which does not show ${second}'s append of`;
+  const claim = `${first} read ${keyName(history, key)} as ${showRead(history, read)}, which does not show ${second}'s append of`;
   if (missed === undefined) {
     const version = appendOf(history, to, key);
-    const reason = `${told} ${showVersion(history, version)}: no read does, so it came after all that were read`;
+    const reason = `${claim} ${showVersion(history, version)}: no read shows that append, so it follows all elements that were read`;
     return { reason, ...subjectOf(history, version) };
   }
   const reader = names.nameOf(history.opTransactions[longest] as number);
-  const reason = `${told} ${showVersion(history, missed)}, which comes later in ${reader}'s read of ${showRead(history, longest)}`;
+  const reason = `${claim} ${showVersion(history, missed)}, which comes later in ${reader}'s read of ${showRead(history, longest)}`;
   return { reason, ...subjectOf(history, missed) };
 }
 

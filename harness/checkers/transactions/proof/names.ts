@@ -5,7 +5,7 @@ import { microOperationsOf } from "../input/micro-operations-of.ts";
 import { showTransaction } from "../input/show.ts";
 import { FAIL, OK, type TransactionHistory } from "../input/transaction-history.ts";
 
-/** Calls the transactions of one proof T1, T2, ... in the order in which they are first spoken of. */
+/** Labels the transactions of one counterexample T1, T2, ... in order of first mention. */
 export class Names {
   readonly #history: TransactionHistory;
   readonly #transactions: number[] = [];
@@ -31,14 +31,14 @@ export class Names {
     });
   }
 
-  /** All that were spoken of, with what they did. */
+  /** Every named transaction, with its operations. */
   nodes(): readonly ProofNode[] {
     return this.#transactions.map((transaction) =>
       nodeOf(this.#history, transaction, this.nameOf(transaction)),
     );
   }
 
-  /** Indexes of the history lines of all that were spoken of, ascending. */
+  /** The history indexes of all named transactions, in ascending order. */
   ops(): readonly number[] {
     const { completedAt, invokedAt } = this.#history;
     return this.#transactions
@@ -51,7 +51,7 @@ export class Names {
   }
 }
 
-/** A transaction as proofs show it. */
+/** A transaction as a node of a counterexample. */
 export function nodeOf(history: TransactionHistory, transaction: number, name: string): ProofNode {
   const { completedAt, invokedAt, outcomes, processes, processNames } = history;
   const end = completedAt[transaction] as number;

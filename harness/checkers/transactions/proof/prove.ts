@@ -15,7 +15,7 @@ import { dotOf } from "./dot.ts";
 import type { EdgeReason } from "./edge-reason.ts";
 import { Names } from "./names.ts";
 
-/** The same proof for people and for programs. */
+/** A counterexample, as a readable finding and as structured data. */
 export interface Proven {
   readonly finding: Finding;
   readonly proof: TransactionProof;
@@ -24,14 +24,14 @@ export interface Proven {
 /** An edge whose reason still refers to operations by identity. */
 export type DraftEdge = Omit<ProofEdge, "reason"> & EdgeReason;
 
-/** What the edges of a graph rest on. */
+/** A dependency graph that can explain its edges. */
 export interface Reasons {
   readonly history: TransactionHistory;
   readonly graph: Graph;
   reasonOf(edge: Edge, names: Names): EdgeReason;
 }
 
-/** A cycle, told so that a person can follow: what ran, why each came before the next, and where that contradicts itself. */
+/** Explains a cycle: its transactions, why each precedes the next, and the contradiction. */
 export function proveCycle(reasons: Reasons, { edges, name }: Cycle): Proven {
   const names = new Names(reasons.history);
   const path = edges.map(({ from }) => names.nameOf(from));
@@ -40,11 +40,11 @@ export function proveCycle(reasons: Reasons, { edges, name }: Cycle): Proven {
     const [from = "", to = ""] = [path[at], path[(at + 1) % path.length]];
     return { from, to, kind, ...reasons.reasonOf(edge, names) };
   });
-  const told = steps.map(({ from, reason, to }, at) => {
+  const draft = steps.map(({ from, reason, to }, at) => {
     const isLast = at === steps.length - 1;
     return text`${isLast ? "However, " : ""}${from} comes before ${to}: ${reason}${isLast ? ": a contradiction" : ""}.`;
   });
-  const lines = ["Then:", ...indented(told)];
+  const lines = ["Then:", ...indented(draft)];
   const contradiction = `${path[0]} would have to come before itself.`;
   return provenBy(reasons.history, names, {
     anomaly: name,
@@ -54,16 +54,16 @@ export function proveCycle(reasons: Reasons, { edges, name }: Cycle): Proven {
   });
 }
 
-/** Any other anomaly, with the transactions that it concerns. */
+/** Explains a non-cycle anomaly and lists its transactions. */
 export function provePlain(history: TransactionHistory, anomaly: PlainAnomaly): Proven {
   const names = new Names(history);
   anomaly.transactions.forEach(names.nameOf);
-  const told = anomaly.explain(names.nameOf);
+  const draft = anomaly.explain(names.nameOf);
   const { finding, proof } = provenBy(history, names, {
     anomaly: anomaly.name,
     edges: [],
-    contradiction: told,
-    message: (transactions) => [text`${anomaly.name}: ${told}`, ...transactions],
+    contradiction: draft,
+    message: (transactions) => [text`${anomaly.name}: ${draft}`, ...transactions],
   });
   return {
     finding: { ...finding, ...(anomaly.key !== undefined && { key: anomaly.key }) },
@@ -71,28 +71,27 @@ export function provePlain(history: TransactionHistory, anomaly: PlainAnomaly): 
   };
 }
 
-/** What a proof says besides its transactions. */
-interface Told {
+/** The parts of a counterexample other than its transactions. */
+interface Draft {
   readonly anomaly: string;
   readonly edges: readonly DraftEdge[];
   readonly contradiction: Text;
   message(transactions: readonly Text[]): readonly Text[];
 }
 
-/** A proof of the transactions that were named in it. */
-export function provenBy({ source }: TransactionHistory, names: Names, told: Told): Proven {
-  const { anomaly } = told;
+/** Builds a counterexample from a draft and the transactions in `names`. */
+export function provenBy({ source }: TransactionHistory, names: Names, draft: Draft): Proven {
+  const { anomaly } = draft;
   const nodes = names.nodes();
-  const message = joinText(told.message(indented(names.lines())), "\n");
-  const edges = told.edges.map((edge) => ({ ...edge, reason: renderText(edge.reason, source) }));
-  const contradiction = renderText(told.contradiction, source);
+  const message = joinText(draft.message(indented(names.lines())), "\n");
+  const edges = draft.edges.map((edge) => ({ ...edge, reason: renderText(edge.reason, source) }));
+  const contradiction = renderText(draft.contradiction, source);
   return {
     finding: renderFinding({ anomaly, ...closerName(edges), message, ops: names.ops() }, source),
     proof: { anomaly, nodes, edges, contradiction, dot: dotOf({ anomaly, nodes, edges }) },
   };
 }
 
-/** What proofs call a kind of edges. */
 export function kindName(kind: number): TransactionEdgeKind {
   return KINDS[kind] as TransactionEdgeKind;
 }

@@ -1,3 +1,4 @@
+import { partitionPoint } from "../../../core/binary-search.ts";
 import { opRef, type Text, text } from "../../../core/text.ts";
 import { type Edge, type Graph, PROCESS, REALTIME, RW, WR } from "../graph/graph.ts";
 import { showJson, showReturned, showVersion } from "../input/show.ts";
@@ -11,7 +12,7 @@ import {
 import { type EdgeReason, subjectOf, timeReason } from "./edge-reason.ts";
 import type { Names } from "./names.ts";
 
-/** What the reasons of edges between registers' transactions rest on. */
+/** The data needed to explain an edge between register transactions. */
 export interface RegisterEvidence {
   readonly history: TransactionHistory;
   readonly order: RegisterOrder;
@@ -20,7 +21,7 @@ export interface RegisterEvidence {
 
 type NameOf = (transaction: number) => string;
 
-/** Why the first transaction of an edge comes before the second, in words. */
+/** Explains why an edge's source transaction precedes its target. */
 export function registerReason(
   { graph, history, order }: RegisterEvidence,
   { at, from }: Edge,
@@ -39,15 +40,15 @@ export function registerReason(
   const version = order.graph.targets[detail] as number;
   const earlier = vertexText(history, sourceOf(order.graph, detail));
   const key = showJson(history.keys[keyOfVertex(history, version)] ?? null);
-  const deed =
+  const action =
     kind === RW
       ? `${first} read ${key} as ${earlier}, and ${second} wrote ${showVersion(history, version)} after that`
       : `${second} wrote ${showVersion(history, version)} to ${key} after ${first}'s ${earlier}`;
-  const reason = text`${deed}, as ${versionReason(history, order, detail, names.nameOf)}`;
+  const reason = text`${action}, as ${versionReason(history, order, detail, names.nameOf)}`;
   return { reason, ...subjectOf(history, version) };
 }
 
-/** Why one version comes before another, in words. */
+/** Explains why one version precedes another. */
 export function versionReason(
   history: TransactionHistory,
   {
@@ -65,23 +66,23 @@ export function versionReason(
   const after = accesses.transactions[shownAfter.at(place)] as number;
   const by = accesses.transactions[shownBy.at(place)] as number;
   if (graph.kinds[at] === INITIAL_STATE)
-    return `${showJson(history.keys[keyOfVertex(history, to)] ?? null)} holds ${earlier} before ${name(by)} or anybody writes`;
+    return `${showJson(history.keys[keyOfVertex(history, to)] ?? null)} holds ${earlier} before ${name(by)} or any other transaction writes it`;
   if (after === by)
-    return `${name(by)} read ${earlier} and then ${deedOf(history, by, to)} ${later}`;
+    return `${name(by)} read ${earlier} and then ${verbOf(history, by, to)} ${later}`;
   const [first, second] = [
-    `${name(after)}, which ${deedOf(history, after, from)} ${earlier}`,
-    `${name(by)}, which ${deedOf(history, by, to)} ${later}`,
+    `${name(after)}, which ${verbOf(history, after, from)} ${earlier}`,
+    `${name(by)}, which ${verbOf(history, by, to)} ${later}`,
   ];
   if (graph.kinds[at] === SEQUENTIAL_KEYS) return `their process ran ${first}, before ${second}`;
   return text`${first}, completed (${opRef(history.completedAt[after] as number)}) before ${second}, started (${opRef(history.invokedAt[by] as number)})`;
 }
 
-/** The value of a version, or what the key holds in the beginning. */
+/** The value of a version, or `nothing` for a key's initial state. */
 export function vertexText(history: TransactionHistory, vertex: number): string {
   return vertex < history.versionCount ? showVersion(history, vertex) : "nothing";
 }
 
-function deedOf(
+function verbOf(
   { firstOps, opKinds, opVersions }: TransactionHistory,
   transaction: number,
   version: number,
@@ -92,13 +93,7 @@ function deedOf(
   return "read";
 }
 
-/** Where an edge begins. */
+/** The source vertex of an edge. */
 function sourceOf({ starts, vertexCount }: Graph, at: number): number {
-  let [low, high] = [0, vertexCount - 1];
-  while (low < high) {
-    const middle = (low + high + 1) >> 1;
-    if ((starts[middle] as number) <= at) low = middle;
-    else high = middle - 1;
-  }
-  return low;
+  return partitionPoint(1, vertexCount, (vertex) => (starts[vertex] as number) <= at) - 1;
 }

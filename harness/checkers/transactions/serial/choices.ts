@@ -1,25 +1,24 @@
 import { FAIL, OK, READ, type TransactionHistory } from "../input/transaction-history.ts";
 import { BEGINNING, type Reads } from "../levels/resolve-reads.ts";
 
-/** Two transactions that wrote one key: one of them came first, and whoever read from it came before the other. */
+/** Two writers of one key. One of them came first, and its readers also precede the other. */
 export interface Choice {
   readonly key: number;
   readonly writers: readonly [number, number];
 }
 
-/** What an order of transactions has to decide. */
+/** The writers and readers that an order of the transactions must account for. */
 export interface Choices {
-  /** By transaction: 1 when it took effect, as far as anybody knows. */
+  /** By transaction: 1 if it is known to have committed. */
   readonly took: Uint8Array;
   /** By key: the transactions that took effect and wrote it. */
   readonly writersOf: readonly (readonly number[])[];
-  /** By key and writer: who read the key from it; {@link BEGINNING} wrote what was there before all. */
+  /** The transactions that read the key from this writer. {@link BEGINNING} is the writer of the initial value. */
   readersOf(key: number, writer: number): readonly number[];
 }
 
 /**
- * Of what never returned only that counts which somebody read from: the rest may have failed, and to leave it out accuses
- * nobody.
+ * An indeterminate transaction counts only if one of its writes was read. Omitting the rest cannot cause a false alarm.
  */
 export function choicesIn(history: TransactionHistory, reads: Reads): Choices {
   const { firstOps, opKeys, opKinds, opTransactions, outcomes, transactionCount } = history;
@@ -47,7 +46,7 @@ export function choicesIn(history: TransactionHistory, reads: Reads): Choices {
   return { took, writersOf, readersOf: (key, writer) => readers.get(place(key, writer)) ?? [] };
 }
 
-/** The same among some transactions only: what was read from others is left out. */
+/** Restricts the choices to these transactions. Reads from other transactions are dropped. */
 export function choicesAmong(
   { readersOf, took, writersOf }: Choices,
   transactions: readonly number[],

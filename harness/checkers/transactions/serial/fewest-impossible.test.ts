@@ -20,13 +20,13 @@ it("keeps those that contradict each other, and no others", () => {
   );
 });
 
-it("says when it gave up", () => {
+it("reports when it reached its limit", () => {
   const isImpossible = (some: readonly number[]) => some.length === 400;
   const many = Array.from({ length: 400 }, (_, at) => at);
   expect(fewestImpossible(many, isImpossible)).toEqual({ transactions: many, isSmallest: false });
 });
 
-it("makes proofs that no order of writes explains what was read shorter", () => {
+it("shrinks a no-order-of-writes counterexample", () => {
   const shape = { sessions: 10, transactions: 120, opsEach: 8, keys: 30, reads: 50, faults: 5 };
   const store = simulatedStore(2, { ...shape, isolation: "snapshot-isolation" });
   const history = transactionHistoryOf(historyOf(store), "rw-register");
@@ -35,6 +35,6 @@ it("makes proofs that no order of writes explains what was read shorter", () => 
     const verdict = judgeStrong(history, each, { initial: null, isLate: () => false });
     return verdict.holds === false ? verdict.proofs[0]?.proof.nodes.length : null;
   });
-  // As it is found first, the proof has nine.
+  // Before shrinking, the counterexample has nine transactions.
   expect(sizes).toEqual([6]);
 });

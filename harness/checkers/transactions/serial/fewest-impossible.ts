@@ -1,17 +1,16 @@
-/** So many searches a proof is worth: a count, so that it is as small on a busy machine as on an idle one. */
+/** Maximum number of searches. A count instead of a timeout, so the result does not depend on machine load. */
 const MOST_SEARCHES = 300;
 
 export interface Fewest {
   readonly transactions: readonly number[];
-  /** False: fewer may do, but looking for them was given up. */
+  /** False if shrinking reached its limit, so a smaller set may exist. */
   readonly isSmallest: boolean;
 }
 
 /**
- * Transactions that are impossible together, and without any one of which the others are not known to be (Zeller and Hildebrandt
- * 2002). Whoever leaves out a transaction, and what was read from it, asks for less: so what is impossible then was so before.
- *
- * @param all transactions that are impossible together.
+ * Shrinks a set of transactions that has no valid order to a minimal one, by delta debugging (Zeller and Hildebrandt
+ * 2002). Removing a transaction and the reads from it only removes constraints, so an impossible subset is a
+ * counterexample for the whole set.
  */
 export function fewestImpossible(
   all: readonly number[],

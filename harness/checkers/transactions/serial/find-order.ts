@@ -9,11 +9,11 @@ import { likelyOrder } from "./search/likely-order.ts";
 /** The work that `decide` does between two calls of its `isLate`. */
 const STEPS_PER_CALL = 8_192;
 
-/** Both orders of two writers are impossible, or a circle is there without any choice. */
+/** Both orders of two writers are impossible, or the known edges already form a cycle. */
 export interface Impossible {
-  /** Null: what is known goes round by itself. */
+  /** Null if no single pair of writers is the cause. */
   readonly choice: Choice | null;
-  /** How many choices were only tried when it showed. 0: all that stands in the graph is certain. */
+  /** The number of open choices that the search had to try. If 0, every edge in the graph is certain. */
   readonly tried: number;
 }
 
@@ -25,24 +25,22 @@ export type OrderVerdict =
 /** Called regularly with an estimate of the steps of work since the last call. True ends the search. */
 export type IsLate = (steps: number) => boolean;
 
-/** What a search goes by besides what it looks for. */
 export interface SearchOptions {
-  /** By transaction: when it ended, as far as anybody knows. Orders near to that are tried first. */
+  /** By transaction: when it completed, if known. The search tries orders close to completion order first. */
   readonly endedAt: Float64Array;
   readonly isLate: IsLate;
 }
 
 /**
- * Whether the writers of each key can be put into an order so that nothing goes round, given edges that are certain (a polygraph,
- * Papadimitriou 1979). A choice of which one side is impossible is made at once (as in Cobra, OSDI 2020); what is left then is
- * searched for.
+ * Whether the writers of each key can be ordered without a cycle, given the known edges (a polygraph, Papadimitriou
+ * 1979). Choices with only one possible side are resolved first, as in Cobra (OSDI 2020). A search decides the rest.
  */
 export function findOrder(
   graph: OrderGraph,
   choices: Choices,
   { endedAt, isLate }: SearchOptions,
 ): OrderVerdict {
-  addBeginnings(graph, choices);
+  addInitialReads(graph, choices);
   const left = saturate(graph, choices, isLate);
   if (left === "unknown") return { holds: "unknown" };
   if ("impossible" in left)
@@ -57,8 +55,8 @@ export function findOrder(
   return { holds, impossible: { choice: null, tried: alternatives.length } };
 }
 
-/** Whoever read what was there before all comes before everybody who wrote. */
-function addBeginnings(graph: OrderGraph, { readersOf, writersOf }: Choices): void {
+/** A transaction that read a key's initial value precedes every writer of that key. */
+function addInitialReads(graph: OrderGraph, { readersOf, writersOf }: Choices): void {
   writersOf.forEach((writers, key) => {
     for (const reader of readersOf(key, BEGINNING))
       for (const writer of writers)
@@ -80,7 +78,7 @@ function pairsIn({ writersOf }: Choices): readonly Choice[] {
   );
 }
 
-/** Makes all choices that are forced, again and again. */
+/** Resolves forced choices until none is left. */
 function saturate(
   graph: OrderGraph,
   choices: Choices,

@@ -10,7 +10,7 @@ import { holdsByDefinition } from "./testing/strong-by-definition.ts";
 const UNHURRIED = { initial: null, isLate: () => false };
 const numRuns = Number(process.env.TXN_CASES ?? 1_000);
 
-it("decides each model as its definition does, by search through all orders", () => {
+it("agrees with a brute-force search on every model", () => {
   fc.assert(
     fc.property(fc.nat(), fc.constantFrom(...STRONG_MODELS), (seed, strong) => {
       const history = txnHistory(randomRegisters(seed));
@@ -22,7 +22,7 @@ it("decides each model as its definition does, by search through all orders", ()
   );
 });
 
-it("meets histories that hold and that do not, of every model", () => {
+it("the random histories include valid and invalid ones for every model", () => {
   for (const strong of STRONG_MODELS) {
     const verdicts = new Set<unknown>();
     for (let seed = 0; seed < 100; seed++) {

@@ -24,25 +24,25 @@ const OUT_OF_TIME: StrongVerdict = {
   reason: "the search for an order of the writes timed out",
 };
 
-/** So many proofs of one model are told. */
+/** Maximum number of counterexamples reported per model. */
 const MOST_PROOFS = 3;
-/** Memory for what comes before what. */
+/** Memory limit for the reachability matrix. */
 const MOST_BYTES = 256 * 1_024 * 1_024;
-/** The same where hundreds of searches follow each other. */
+/** The lower memory limit for shrinking, which runs hundreds of searches. */
 const MOST_BYTES_TO_SHRINK = 4 * 1_024 * 1_024;
-/** So often each of these looks at the clock, in the same places on every machine. */
-const MOST_LOOKS = 100;
+/** Maximum calls of `isLate` per shrinking search, so that it stops at the same point on every machine. */
+const MAX_DEADLINE_CHECKS = 100;
 
 /**
- * Whether a history of registers satisfies serializability or snapshot isolation, by itself, with sessions or in real time.
+ * Checks a register history for serializability or snapshot isolation, or their session and real-time variants.
  *
- * What is known for certain is looked at first: reads, initial states, and that who read a version and wrote the key wrote a later
- * one, which both models demand. Where every transaction that writes a key has read it before, the order of all versions is
- * known, and that decides in linear time (Gu et al., MTC, 2025). Otherwise an order of the writers of each key is searched
- * for: serializable if all goes round nowhere (Papadimitriou 1979), snapshot isolation if only where two rw edges stand
- * side by side (Cerone and Gotsman, JACM 2018). That may end with unknown.
+ * It starts with the known dependencies: reads, initial states, and writes that follow reads, which both models
+ * guarantee. If every writer of a key read it first, the version order is known and the check takes linear time (Gu et
+ * al., MTC, 2025). Otherwise it searches for an order of each key's writers, and may return unknown. Serializability
+ * allows no cycle (Papadimitriou 1979). Snapshot isolation allows only cycles with two consecutive rw edges (Cerone and
+ * Gotsman, JACM 2018).
  *
- * @param options what keys hold in the beginning, besides null; and what ends the search, asked now and then.
+ * @param options the initial value of every key, in addition to null, and a callback that ends the search.
  */
 export function judgeStrong(
   history: TransactionHistory,
@@ -56,7 +56,7 @@ export function judgeStrong(
   if (ambiguous.length > 0)
     return {
       holds: "unknown",
-      reason: `${ambiguous.length} reads returned what several transactions wrote: whom they read from cannot be told`,
+      reason: `${ambiguous.length} reads returned a value that several transactions wrote, so their writers are unknown`,
     };
   const choices = choicesIn(history, analysis.reads);
   if (hasTotalOrders(history, analysis.order)) return { holds: true };
@@ -87,7 +87,7 @@ function proofsAgainst({ cycles, plain, reasons }: RegisterAnalysis, { model }: 
   ].slice(0, MOST_PROOFS);
 }
 
-interface Sought {
+interface SearchInput {
   readonly strong: StrongModel;
   readonly choices: Choices;
   readonly isLate: IsLate;
@@ -96,23 +96,23 @@ interface Sought {
 function search(
   history: TransactionHistory,
   analysis: RegisterAnalysis,
-  { choices, isLate, strong }: Sought,
+  { choices, isLate, strong }: SearchInput,
 ): StrongVerdict {
   const { transactionCount } = history;
   if (OrderGraph.bytesFor(transactionCount, strong.allowsSkew) > MOST_BYTES)
     return {
       holds: "unknown",
-      reason: `${transactionCount} transactions, some of which write without having read, are more than can be searched for an order of their writes`,
+      reason: `the history has blind writes, and ${transactionCount} transactions are too many to search for an order of the writes`,
     };
   const pairs = choices.writersOf.reduce((sum, { length }) => sum + (length * length) / 2, 0);
   if (isLate(pairs + OrderGraph.bytesFor(transactionCount, strong.allowsSkew) / 32))
     return OUT_OF_TIME;
-  const sought = { choices, isLate, strong };
-  const { graph, verdict } = orderAmong(history, analysis, sought);
+  const input = { choices, isLate, strong };
+  const { graph, verdict } = orderAmong(history, analysis, input);
   if (verdict.holds === "unknown") return OUT_OF_TIME;
   if (verdict.holds) return verdict;
-  const whole = proveImpossible(analysis.reasons, graph, verdict.impossible, choices);
-  return { holds: false, proofs: [shorter(history, analysis, sought, whole)] };
+  const original = proveImpossible(analysis.reasons, graph, verdict.impossible, choices);
+  return { holds: false, proofs: [shorter(history, analysis, input, original)] };
 }
 
 interface OrderFound {
@@ -123,37 +123,37 @@ interface OrderFound {
 function orderAmong(
   history: TransactionHistory,
   analysis: RegisterAnalysis,
-  { choices, isLate, strong }: Sought,
+  { choices, isLate, strong }: SearchInput,
 ): OrderFound {
   const graph = new OrderGraph(history.transactionCount, strong.allowsSkew);
   addKnown(graph, analysis, choices, strong.time);
   return { graph, verdict: findOrder(graph, choices, { endedAt: history.completedAt, isLate }) };
 }
 
-/** The same proof with as few transactions as will do: those of the first one are impossible together, as a rule. */
+/** Shrinks a counterexample. It starts from the transactions that the original names, which usually suffice. */
 function shorter(
   history: TransactionHistory,
   analysis: RegisterAnalysis,
-  { choices, isLate, strong }: Sought,
-  whole: Proven,
+  { choices, isLate, strong }: SearchInput,
+  original: Proven,
 ): Proven {
   if (OrderGraph.bytesFor(history.transactionCount, strong.allowsSkew) > MOST_BYTES_TO_SHRINK)
-    return whole;
+    return original;
   const among = (transactions: readonly number[]) => {
-    let looks = 0;
+    let calls = 0;
     const own = choicesAmong(choices, transactions);
-    const isOver = (steps: number) => ++looks > MOST_LOOKS || isLate(steps);
+    const isOver = (steps: number) => ++calls > MAX_DEADLINE_CHECKS || isLate(steps);
     return { own, ...orderAmong(history, analysis, { choices: own, isLate: isOver, strong }) };
   };
   const isImpossible = (some: readonly number[]) => among(some).verdict.holds === false;
-  const told = whole.proof.nodes.map(({ index }) => history.invokedAt.indexOf(index ?? -1));
+  const named = original.proof.nodes.map(({ index }) => history.invokedAt.indexOf(index ?? -1));
   const all = [...choices.took.keys()].filter((each) => choices.took[each] === 1);
   const { isSmallest, transactions } = fewestImpossible(
-    isImpossible(told) ? told : all,
+    isImpossible(named) ? named : all,
     isImpossible,
   );
   const { graph, own, verdict } = among(transactions);
-  if (verdict.holds !== false) return whole;
+  if (verdict.holds !== false) return original;
   const proven = proveImpossible(analysis.reasons, graph, verdict.impossible, own);
   if (isSmallest) return proven;
   const note = "\n  A smaller counterexample may exist: the search for one reached its limit.";
@@ -166,7 +166,7 @@ function shorter(
   return { ...proven, finding };
 }
 
-/** All that is certain between transactions that took effect. */
+/** Adds the known edges between committed transactions. */
 function addKnown(
   order: OrderGraph,
   { reasons: { graph } }: RegisterAnalysis,

@@ -3,9 +3,9 @@ import { successorsOf } from "../graph/successors.ts";
 
 /** Why one transaction comes before another. */
 export type OrderReason =
-  /** An edge of the graph of what is known. */
+  /** An edge of the dependency graph. */
   | { readonly kind: "known"; readonly at: number }
-  /** `from` read what the key held before anybody wrote. */
+  /** `from` read the key's initial value. */
   | { readonly kind: "beginning"; readonly key: number }
   /** Both wrote the key, and the other order is impossible, or was tried already. */
   | { readonly kind: "chosen"; readonly key: number }
@@ -15,15 +15,15 @@ export type OrderReason =
 export interface OrderEdge {
   readonly from: number;
   readonly to: number;
-  /** Whether `from` only did not see `to` (rw); snapshots may go round where two of these meet. */
+  /** Whether this is an anti-dependency (rw). Snapshot isolation allows cycles with two consecutive rw edges. */
   readonly isAnti: boolean;
   readonly reason: OrderReason;
 }
 
 /**
- * A growing order of transactions. After {@link OrderGraph.close} it tells at once whether an edge would close a circle. With
- * `allowsSkew` a circle in which two rw edges stand side by side is none: each transaction has two vertices then, and those
- * reached by rw edges are left by other edges only.
+ * A growing partial order of transactions. After {@link OrderGraph.close}, it tests in constant time whether an edge
+ * would close a cycle. With `allowsSkew`, cycles with two consecutive rw edges do not count: each transaction has two
+ * vertices, and the one that rw edges reach has no outgoing rw edges.
  */
 export class OrderGraph {
   readonly edges: OrderEdge[] = [];
@@ -39,13 +39,13 @@ export class OrderGraph {
     this.#reach = new Uint32Array(this.vertexCount * this.#words);
   }
 
-  /** Memory that an order of so many transactions takes, in bytes. */
+  /** The memory needed for this number of transactions, in bytes. */
   static bytesFor(transactionCount: number, allowsSkew: boolean): number {
     const size = allowsSkew ? 2 * transactionCount : transactionCount;
     return 4 * size * Math.ceil(size / 32);
   }
 
-  /** Whether this edge would close a circle, as of the last {@link OrderGraph.close}. */
+  /** Whether this edge would close a cycle, as of the last {@link OrderGraph.close}. */
   wouldClose(from: number, to: number, isAnti: boolean): boolean {
     if (!this.allowsSkew) return this.#reaches(to, from);
     if (isAnti) return this.#reaches(2 * to + 1, 2 * from);
@@ -63,7 +63,7 @@ export class OrderGraph {
     if (!isImplied) this.edges.push(edge);
   }
 
-  /** Brings it up to date. False: there is a circle. */
+  /** Recomputes the transitive closure. Returns false if there is a cycle. */
   close(): boolean {
     const { starts, targets } = this.#rows();
     const sorted = topological(successorsOf({ starts, targets }));
@@ -85,7 +85,7 @@ export class OrderGraph {
     return true;
   }
 
-  /** A shortest way of edges before the place `limit`, or null. With skew allowed, no two rw edges stand side by side in it. */
+  /** A shortest path over the first `limit` edges, or null. With `allowsSkew`, it has no two consecutive rw edges. */
   way(from: number, to: number, limit: number): readonly OrderEdge[] | null {
     const out = new Map<number, number[]>();
     for (let at = 0; at < limit; at++) {
@@ -104,14 +104,14 @@ export class OrderGraph {
         const next = 2 * edge.to + (edge.isAnti ? 1 : 0);
         if (cameBy.has(next)) continue;
         cameBy.set(next, { edge: at, before: state });
-        if (edge.to === to) return this.#wayBack(start, next, cameBy);
+        if (edge.to === to) return this.#pathBack(start, next, cameBy);
         queue.push(next);
       }
     }
     return null;
   }
 
-  #wayBack(
+  #pathBack(
     start: number,
     end: number,
     cameBy: ReadonlyMap<number, { readonly edge: number; readonly before: number }>,
@@ -126,12 +126,11 @@ export class OrderGraph {
     return way.reverse();
   }
 
-  /** The transaction that a vertex is of. */
   transactionOf(vertex: number): number {
     return this.allowsSkew ? vertex >> 1 : vertex;
   }
 
-  /** Calls `visit` with the vertices of what an edge between two transactions says. */
+  /** Calls `visit` for each pair of vertices that represents an edge between two transactions. */
   forEachStep(
     { from, isAnti, to }: Pick<OrderEdge, "from" | "isAnti" | "to">,
     visit: (from: number, to: number) => void,

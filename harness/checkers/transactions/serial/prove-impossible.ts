@@ -9,14 +9,14 @@ import type { Choices } from "./choices.ts";
 import type { Impossible } from "./find-order.ts";
 import type { OrderEdge, OrderGraph } from "./order-graph.ts";
 
-/** A proof longer than this is cut: nobody reads it to the end. */
+/** A counterexample with more steps than this is truncated, to keep it readable. */
 const MOST_STEPS = 40;
-/** From so many edges a circle is looked for. */
+/** Maximum number of edges from which to search for a cycle. */
 const MOST_TRIES = 500;
 
 /**
- * Why no order of the writes of each key explains what was read. Where that showed without trying, every step is told: what makes
- * one order of two writes impossible, so that the other is forced.
+ * Explains why no order of each key's writes fits the reads. If no search was needed, it lists every step: what rules
+ * out one order of two writes and so forces the other.
  */
 export function proveImpossible(
   reasons: Reasons,
@@ -24,7 +24,7 @@ export function proveImpossible(
   impossible: Impossible,
   choices: Choices,
 ): Proven {
-  return new Explanation(reasons, graph, choices).tell(impossible);
+  return new Explanation(reasons, graph, choices).explain(impossible);
 }
 
 class Explanation {
@@ -32,7 +32,7 @@ class Explanation {
   readonly #graph: OrderGraph;
   readonly #choices: Choices;
   readonly #names: Names;
-  readonly #told = new Set<OrderEdge>();
+  readonly #shown = new Set<OrderEdge>();
   readonly #steps: DraftEdge[] = [];
 
   constructor(reasons: Reasons, graph: OrderGraph, choices: Choices) {
@@ -42,13 +42,13 @@ class Explanation {
     this.#names = new Names(reasons.history);
   }
 
-  tell({ choice, tried }: Impossible): Proven {
+  explain({ choice, tried }: Impossible): Proven {
     const contradiction = this.#contradiction(choice, tried);
     const edges = this.#steps.slice(0, MOST_STEPS);
-    const told = edges.map(
+    const explanation = edges.map(
       ({ from, reason, to }) => text`  ${from} comes before ${to}: ${reason}.`,
     );
-    if (edges.length < this.#steps.length) told.push("  (steps left out)");
+    if (edges.length < this.#steps.length) explanation.push("  (further steps omitted)");
     return provenBy(this.#reasons.history, this.#names, {
       anomaly: "no-order-of-writes",
       edges,
@@ -56,7 +56,7 @@ class Explanation {
       message: (transactions) => [
         "no-order-of-writes:",
         ...transactions,
-        ...(told.length > 0 ? ["Then:", ...told] : []),
+        ...(explanation.length > 0 ? ["Then:", ...explanation] : []),
         `  ${contradiction}`,
       ],
     });
@@ -74,9 +74,9 @@ class Explanation {
       ];
       return `${both.join(". And ")}: neither order is possible.`;
     }
-    const circle = this.#circle();
-    this.#tellAll(circle);
-    const [first] = circle;
+    const cycle = this.#findCycle();
+    this.#showAll(cycle);
+    const [first] = cycle;
     return first === undefined
       ? "The known dependencies form a cycle."
       : `${this.#names.nameOf(first.from)} would have to come before itself.`;
@@ -85,28 +85,28 @@ class Explanation {
   /** Why the first cannot have written the key before the second. */
   #excluded(key: number, [first, second]: readonly [number, number], limit: number): string {
     const name = this.#names.nameOf;
-    const told = `${name(first)} cannot have written ${this.#key(key)} before ${name(second)}`;
+    const explanation = `${name(first)} cannot have written ${this.#key(key)} before ${name(second)}`;
     const back = this.#graph.way(second, first, limit);
     if (back !== null) {
-      this.#tellAll(back);
-      return `${told}, which comes before it`;
+      this.#showAll(back);
+      return `${explanation}, which comes before it`;
     }
     for (const reader of this.#choices.readersOf(key, first)) {
-      const way = reader === second ? null : this.#graph.way(second, reader, limit);
-      if (way === null) continue;
-      this.#tellAll(way);
-      return `${told}, as ${name(reader)}, which comes after ${name(second)}, read it from ${name(first)}`;
+      const path = reader === second ? null : this.#graph.way(second, reader, limit);
+      if (path === null) continue;
+      this.#showAll(path);
+      return `${explanation}, as ${name(reader)}, which comes after ${name(second)}, read it from ${name(first)}`;
     }
-    return told;
+    return explanation;
   }
 
-  #tellAll(way: readonly OrderEdge[]): void {
-    for (const edge of way) this.#tellStep(edge);
+  #showAll(path: readonly OrderEdge[]): void {
+    for (const edge of path) this.#showStep(edge);
   }
 
-  #tellStep(edge: OrderEdge): void {
-    if (this.#told.has(edge) || this.#steps.length > MOST_STEPS) return;
-    this.#told.add(edge);
+  #showStep(edge: OrderEdge): void {
+    if (this.#shown.has(edge) || this.#steps.length > MOST_STEPS) return;
+    this.#shown.add(edge);
     const { from, to } = edge;
     const { kind, ...reason } = this.#reasonOf(edge);
     this.#steps.push({
@@ -139,7 +139,7 @@ class Explanation {
       case "overwritten": {
         const { writer } = reason;
         const limit = this.#graph.edges.findIndex((each) => each.reason === reason);
-        this.#tellAll(this.#graph.way(writer, to, limit) ?? []);
+        this.#showAll(this.#graph.way(writer, to, limit) ?? []);
         return this.#about(
           reason.key,
           "rw",
@@ -156,8 +156,8 @@ class Explanation {
     return { key: this.#keyOf(key), value: null, kind, reason: reason(this.#key(key)) };
   }
 
-  /** A circle through one of the edges that came last. */
-  #circle(): readonly OrderEdge[] {
+  /** A cycle through one of the most recently added edges. */
+  #findCycle(): readonly OrderEdge[] {
     const { edges } = this.#graph;
     for (let at = edges.length - 1; at >= Math.max(0, edges.length - MOST_TRIES); at--) {
       const edge = edges[at] as OrderEdge;

@@ -13,13 +13,13 @@ it.each([
   ["serializable", { ...SHAPE, reads: 30 }],
   ["snapshot-isolation", { ...SHAPE, transactions: 2_000, keys: 2_000 }],
 ] as const)("a store that is %s is found to be, without a clock: %j", (isolation, shape) => {
-  expect(judge(simulatedStore(1, { ...shape, isolation }), isolation)).toBe(true);
+  expect(runOn(simulatedStore(1, { ...shape, isolation }), isolation)).toBe(true);
 });
 
-it("stale snapshots are found out", () => {
+it("detects stale snapshots", () => {
   const faulty = { ...SHAPE, transactions: 200, keys: 30, faults: 5 };
   const verdicts = Array.from({ length: 10 }, (_, seed) =>
-    judge(
+    runOn(
       simulatedStore(seed, { ...faulty, isolation: "snapshot-isolation" }),
       "snapshot-isolation",
     ),
@@ -27,7 +27,7 @@ it("stale snapshots are found out", () => {
   expect(verdicts.filter((holds) => holds === false).length).toBeGreaterThan(7);
 });
 
-function judge(sessions: ReturnType<typeof simulatedStore>, model: string) {
+function runOn(sessions: ReturnType<typeof simulatedStore>, model: string) {
   const history = transactionHistoryOf(historyOf(sessions), "rw-register");
   const strong = STRONG_MODELS.find((each) => each.model === model);
   if (strong === undefined) throw new Error(`no such model: ${model}`);

@@ -1,16 +1,16 @@
 import type { TransactionModel } from "../../../core/consistency.ts";
 import { bitOf, PROCESS, REALTIME } from "../graph/graph.ts";
 
-/** A model that is decided by whether there is one order of all transactions, or of all snapshots and commits. */
+/** A model that holds if there is a total order of all transactions, or of all snapshots and commits. */
 export interface StrongModel {
   readonly model: TransactionModel;
-  /** Kinds of edges of time that the order has to agree with. */
+  /** The kinds of time edges that the order must respect, as a bit set. */
   readonly time: number;
-  /** Two transactions may each miss what the other wrote: write skew, and only that. */
+  /** Whether write skew is allowed: two transactions may each miss the other's write. */
   readonly allowsSkew: boolean;
 }
 
-/** Kinds of edges of time, in which more are stronger. */
+/** Bit sets of time edge kinds. A larger value is a stronger guarantee. */
 const NO_TIME = 0;
 export const SESSIONS = bitOf(PROCESS);
 const REAL_TIME = bitOf(PROCESS) | bitOf(REALTIME);

@@ -3,7 +3,7 @@ import { successorsOf } from "../graph/successors.ts";
 import type { TransactionHistory } from "../input/transaction-history.ts";
 import { keyOfVertex, type RegisterOrder } from "../versions/register-order.ts";
 
-/** Whether the versions of each key are known to have come one after the other. */
+/** Whether the known version order of every key is total. */
 export function hasTotalOrders(
   history: TransactionHistory,
   { accesses: { written }, graph: { starts, targets, vertexCount } }: RegisterOrder,

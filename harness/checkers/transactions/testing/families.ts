@@ -1,6 +1,6 @@
 import type { CycleName } from "../cycles/classify.ts";
 
-/** What must be found of each level of time: nothing, the order of each process, real time. */
+/** The cycle variants to check: no time edges, process order and real-time order. */
 export const TIMES = ["", "-process", "-realtime"] as const;
 
 export type Relation = readonly (readonly boolean[])[];
@@ -13,14 +13,14 @@ export interface Timed {
   readonly end: number;
 }
 
-/** Who depends on whom, by place. */
+/** The dependencies between transactions, by index. */
 export interface Dependencies {
   readonly ww: Relation;
   readonly wr: Relation;
   readonly rw: Relation;
 }
 
-/** Which kinds of cycles show that a history has one of a kind, or something worse. */
+/** For each cycle family, the cycle names that show it or a more severe anomaly. */
 const SHOWN_BY = {
   G0: ["G0"],
   G1c: ["G0", "G1c"],
@@ -29,7 +29,7 @@ const SHOWN_BY = {
   "G2-item": ["G-single", "G-nonadjacent", "G2-item"],
 } as const;
 
-/** The families that are shown to be there by cycles of these names. */
+/** The families that cycles with these names imply. */
 export function familiesShownBy(names: readonly string[]): ReadonlySet<CycleName> {
   const found = new Set(names);
   const shown = new Set<CycleName>();
@@ -110,7 +110,7 @@ export function hasCycle(closed: Relation): boolean {
   return closed.some((row, at) => row[at]);
 }
 
-/** Whether an edge leads to where a path leads back from. */
+/** Whether some edge is closed into a cycle by a path back to its source. */
 function closes(edges: Relation, paths: Relation): boolean {
   return edges.some((row, from) => row.some((is, to) => is && paths[to]?.[from] === true));
 }

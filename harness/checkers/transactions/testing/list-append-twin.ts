@@ -58,7 +58,7 @@ function dependencies(txns: readonly Txn[]): Dependencies {
         : [],
     );
     const later = isWhole ? unread : [];
-    // One without an end may have been rolled back, whoever read from it.
+    // An indeterminate transaction may have been rolled back, even if it was read.
     const laterWriters = later.filter((vertex) => txns[vertex]?.outcome === "ok");
     known.forEach((vertex, at) => {
       for (const next of at + 1 < known.length ? [known[at + 1] as number] : laterWriters)
@@ -92,7 +92,7 @@ function readsOf(txns: readonly Txn[], key: string): readonly Read[] {
   );
 }
 
-/** The longest beginning of the longest list that no read contradicts, and in which nothing stands twice. */
+/** The longest prefix of the longest list that no read contradicts and that has no duplicates. */
 function agreedOrder(reads: readonly Read[]): {
   readonly agreed: readonly number[];
   readonly isWhole: boolean;

@@ -90,7 +90,7 @@ function isBeginning(short: readonly number[], long: readonly number[]): boolean
   return short.every((value, at) => value === long[at]);
 }
 
-/** Whether it is the first that the transaction does with the key, and it appends to it afterwards. */
+/** Whether this is the transaction's first access to the key, and it later appends to that key. */
 function losesUpdate({ at, key, txn }: Read): boolean {
   const isFirst = txn.micros.slice(0, at).every(([, name]) => name !== key);
   return isFirst && appends(txn.micros.slice(at), key).length > 0;

@@ -11,8 +11,8 @@ interface PlannedList extends Planned {
 }
 
 /**
- * A small history of lists as a careless store may give it: most reads show what came before them, some an older or a newer
- * state, and a few something that never was.
+ * A small list history from a faulty store. Most reads are correct, some show an older or newer state, and a few show a
+ * state that never existed.
  */
 export function randomLists(seed: Seed): readonly TxnLine[] {
   const chance = random(seed, "lists");

@@ -11,8 +11,8 @@ interface PlannedRegister extends Planned {
 }
 
 /**
- * A small history of registers as a careless store may give it: most reads return what was written last before them or their
- * own write, some an older or a newer version, and a few something that never was.
+ * A small register history from a faulty store. Most reads are correct, some return an older or newer version, and a
+ * few return a value that was never written.
  */
 export function randomRegisters(seed: Seed): readonly TxnLine[] {
   const chance = random(seed, "registers");

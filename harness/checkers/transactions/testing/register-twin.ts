@@ -35,10 +35,9 @@ export function registerTxns(history: History): readonly Txn[] {
 }
 
 /**
- * Families of cycles, and the keys whose versions are cyclic; straight from the definitions.
- *
- * @param countsOwn whether a reader comes before all who overwrote the version that it read, or only before those who did not
- *   overwrite the reader's own.
+ * The cycle families and the keys with cyclic versions, computed from the definitions.
+ * @param countsOwn whether a reader precedes all overwriters of the version that it read, or only those that did not
+ * overwrite its own write.
  */
 export function registersByBruteForce(
   history: History,
@@ -70,7 +69,7 @@ export function keysOf(txns: readonly Txn[]): ReadonlySet<string> {
   return new Set(txns.flatMap(({ micros }) => micros.map(([, key]) => key)));
 }
 
-/** Versions by their writers, -1 the beginning; the relation has one more row for it, at 0. */
+/** Versions are identified by their writers. The initial state is -1 and has row 0 of the relation. */
 function orderOf(
   txns: readonly Txn[],
   key: string,
@@ -136,7 +135,7 @@ export function finalWrite(txns: readonly Txn[], at: number, key: string): numbe
   return micros.findLast(([f, name]) => f === "w" && name === key)?.[2] ?? null;
 }
 
-/** Whom the reads of a key before the transaction's own write returned: those that nothing is wrong with. */
+/** The writers of a transaction's valid external reads of a key. */
 function goodReads(txns: readonly Txn[], at: number, key: string): readonly number[] {
   const { micros = [], outcome } = txns[at] ?? {};
   if (outcome !== "ok") return [];

@@ -4,13 +4,13 @@ import type { TxnLine } from "./txn-lines.ts";
 
 const PROCESSES = 3;
 
-/** A transaction before it runs: its micro-operations, and how it will end. */
+/** A planned transaction: its micro-operations and its outcome. */
 export interface Planned {
   readonly asked: readonly Json[];
   readonly outcome: "ok" | "info" | "fail";
 }
 
-/** Lines in which the transactions begin in this order, and overlap by chance. */
+/** History lines in which the transactions start in this order and overlap at random. */
 export function schedule(
   planned: readonly Planned[],
   answered: readonly (readonly Json[])[],

@@ -1,20 +1,20 @@
 import { OK, READ, type TransactionHistory } from "../input/transaction-history.ts";
 
-/** In which order the elements of each list came, as far as the reads agree. */
+/** The order of each list's elements, as far as the reads agree on it. */
 export interface ListOrders {
-  /** By key: the read, an operation, of the longest list; -1 when nobody read the key. */
+  /** By key: the read operation that returned the longest list, or -1 if the key was never read. */
   readonly longestReads: Int32Array;
-  /** By key: how many elements of the longest list are a prefix of all reads or have all reads as prefixes. */
+  /** By key: the length of the longest list's prefix that no read contradicts. */
   readonly agreedLengths: Int32Array;
-  /** Reads whose list is no prefix of the longest one of their key. */
+  /** Reads whose list is not a prefix of their key's longest list. */
   readonly incompatibleReads: readonly number[];
-  /** Reads of a list in which an element stands twice. */
+  /** Reads of a list with a duplicate element. */
   readonly duplicateReads: readonly number[];
 }
 
 /**
- * The longest list that was read of a key tells the order of its appends (Kingsbury and Alvaro, Elle, VLDB 2020). Where
- * reads contradict each other, or an element stands twice, the order ends before that place.
+ * The longest read of a key shows the order of its appends (Kingsbury and Alvaro, Elle, VLDB 2020). The known order
+ * ends at the first position where reads disagree or an element repeats.
  */
 export function listOrders(history: TransactionHistory): ListOrders {
   const longestReads = longestReadsOf(history);
@@ -102,7 +102,7 @@ function commonLength(history: TransactionHistory, longest: number, read: number
   return same;
 }
 
-/** How many elements stand before the first that stands there a second time. */
+/** The number of elements before the first duplicate. */
 function distinctLength(history: TransactionHistory, read: number, seenIn: Int32Array): number {
   const list = listOf(history, read);
   for (let at = 0; at < list.length; at++) {

@@ -2,25 +2,25 @@ import { IntList } from "../input/int-list.ts";
 import { FAIL, OK, READ, type TransactionHistory } from "../input/transaction-history.ts";
 import { BEGINNING, type Reads } from "../levels/resolve-reads.ts";
 
-/** Instead of a vertex: the transaction did no such thing, or it cannot be told with which version. */
+/** A special vertex: the transaction made no such access, or its version is unknown. */
 export const NO_VERTEX = -1;
 
 /**
- * What each transaction did to each key that others can know of, in the order of the transactions. Versions are vertices: a
- * version by its number, and what key `k` held in the beginning as `versionCount + k`.
+ * Each transaction's externally visible access to each key, in transaction order. Versions are vertices: a written
+ * version has its own number, and the initial state of key `k` is `versionCount + k`.
  */
 export interface RegisterAccesses {
   readonly transactions: Int32Array;
   readonly keys: Int32Array;
-  /** The version of the first operation on the key, as far as it is known. */
+  /** The version of the first operation on the key, if known. */
   readonly first: Int32Array;
   /** The version that was read last before the key was written, or {@link NO_VERTEX}. */
   readonly read: Int32Array;
-  /** The version that was written in the end, or {@link NO_VERTEX}. */
+  /** The last version written, or {@link NO_VERTEX}. */
   readonly written: Int32Array;
 }
 
-/** The version that the transaction leaves behind or has seen last. */
+/** The last version that the transaction wrote, or else the last that it read. */
 export function lastOf({ read, written }: RegisterAccesses, access: number): number {
   return written[access] === NO_VERTEX ? (read[access] as number) : (written[access] as number);
 }
@@ -37,7 +37,7 @@ export function vertexOfRead(
     : (opVersions[op] as number);
 }
 
-/** What failed is left out; of what never returned only the writes count. */
+/** Skips failed transactions. Only the writes of an indeterminate transaction count. */
 export function registerAccesses(history: TransactionHistory, reads: Reads): RegisterAccesses {
   const lists = Array.from({ length: 5 }, () => new IntList());
   const [transactions, keys, first, read, written] = lists as [

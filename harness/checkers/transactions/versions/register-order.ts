@@ -5,9 +5,9 @@ import { IntList } from "../input/int-list.ts";
 import { OK, type TransactionHistory } from "../input/transaction-history.ts";
 import { lastOf, NO_VERTEX, type RegisterAccesses } from "./register-accesses.ts";
 
-/** What is taken for granted of each key by itself; the names are Elle's. */
+/** Assumptions about each individual key. The names are Elle's. */
 export interface RegisterAssumptions {
-  /** Who reads a version and then writes one, writes the later one. Default: false. */
+  /** Writes follow reads: a transaction's write is later than the version that it read. Default: false. */
   readonly wfrKeys?: boolean;
   /** Each key is sequentially consistent. Default: false. */
   readonly sequentialKeys?: boolean;
@@ -22,33 +22,33 @@ export const SEQUENTIAL_KEYS = 2;
 export const LINEARIZABLE_KEYS = 3;
 const ALL_KINDS = 0b1111;
 
-/** A key whose versions would have to come before themselves. */
+/** A key whose version order has a cycle. */
 export interface CyclicVersions {
   readonly key: number;
   readonly graph: Graph;
   /** By vertex. */
   readonly components: Int32Array;
-  /** One of the versions. */
+  /** A version on the cycle. */
   readonly start: number;
 }
 
 /**
- * In which order the versions of each key came, as far as that is known: a graph of versions, with vertices as in
- * {@link RegisterAccesses}. The kind of an edge says why; its detail is its place in `shownBy` and `shownAfter`.
+ * The known order of each key's versions, as a graph with the vertices of {@link RegisterAccesses}. An edge's kind is
+ * its reason, and its detail is an index into `shownBy` and `shownAfter`.
  */
 export interface RegisterOrder {
   readonly graph: Graph;
   readonly accesses: RegisterAccesses;
-  /** The access of the later version that shows it. */
+  /** By edge: the access to the later version. */
   readonly shownBy: IntList;
-  /** The access of the earlier version, the same where one transaction shows all. */
+  /** By edge: the access to the earlier version. It equals `shownBy` if one transaction shows the order. */
   readonly shownAfter: IntList;
   readonly cyclic: readonly CyclicVersions[];
 }
 
 /**
- * Each source is believed for each key only if that contradicts nothing before it: otherwise the key's versions are cyclic by
- * it, and the source is set aside for that key (Kingsbury and Alvaro, Elle, VLDB 2020, section 4).
+ * Adds the edges of each source of ordering in turn. If a source creates a cycle in a key's versions, the cycle is
+ * reported and that source is ignored for that key (Kingsbury and Alvaro, Elle, VLDB 2020, section 4).
  */
 export function registerOrder(
   history: TransactionHistory,
@@ -81,14 +81,14 @@ function vertexCountOf({ keys, versionCount }: TransactionHistory): number {
   return versionCount + keys.length;
 }
 
-/** Edges between versions, those that were set aside included: they still explain why. */
+/** Edges between versions. Ignored edges are kept, because they explain the reported cycles. */
 class VersionEdges {
   readonly shownBy = new IntList();
   readonly shownAfter = new IntList();
   readonly #from = new IntList();
   readonly #to = new IntList();
   readonly #kinds = new IntList();
-  readonly #isAside = new IntList();
+  readonly #isIgnored = new IntList();
 
   get count(): number {
     return this.#from.length;
@@ -103,21 +103,21 @@ class VersionEdges {
     this.#from.push(from);
     this.#to.push(to);
     this.#kinds.push(kind);
-    this.#isAside.push(0);
+    this.#isIgnored.push(0);
     this.shownAfter.push(after);
     this.shownBy.push(by);
   }
 
-  /** Of the edges from this place on, sets aside those whose versions `isKept` does not hold for. */
+  /** Ignores the edges from index `first` on whose source version fails `isKept`. */
   keepAfter(first: number, isKept: (vertex: number) => boolean): void {
     for (let at = first; at < this.count; at++)
-      if (!isKept(this.#from.at(at))) this.#isAside.set(at, 1);
+      if (!isKept(this.#from.at(at))) this.#isIgnored.set(at, 1);
   }
 
   toGraph(vertexCount: number): Graph {
     const kept: EdgeSource = (add) => {
       for (let at = 0; at < this.count; at++)
-        if (this.#isAside.at(at) === 0)
+        if (this.#isIgnored.at(at) === 0)
           add(this.#from.at(at), this.#to.at(at), this.#kinds.at(at), at);
     };
     return graphOf(vertexCount, [kept]);

@@ -1,12 +1,12 @@
 import type { Session, Transaction } from "./sessions.ts";
 
-/** A transaction among those that took effect, in the order of the sessions. */
+/** A committed transaction, in session order. */
 interface Placed extends Transaction {
   readonly session: number;
   readonly place: number;
 }
 
-/** A read before its transaction's own write of the key; `from` is null for the beginning. */
+/** A read before its transaction's own write of the key. `from` is null for the initial value. */
 interface ExternalRead {
   readonly reader: Placed;
   readonly at: number;
@@ -15,9 +15,9 @@ interface ExternalRead {
 }
 
 /**
- * Which levels hold, weakest first, straight from the definitions of Biswas and Enea: whether some of the transactions
- * that never returned can be taken as committed, and all that took effect be put in an order that the level allows. Values
- * must be unique, and what never returned the last of its session.
+ * The levels that hold, weakest first, by the definitions of Biswas and Enea. It tries every outcome of the
+ * indeterminate transactions and every commit order. Values must be unique, and an indeterminate transaction must be
+ * last in its session.
  */
 export function levelsByDefinition(sessions: readonly Session[]): readonly boolean[] {
   const placed = sessions.flatMap((session, number) =>
@@ -104,7 +104,7 @@ function closure(
   );
 }
 
-/** Whether some order of all that keeps to `isBefore` passes. */
+/** Whether some total order that respects `isBefore` passes. */
 function someOrder(
   all: readonly Placed[],
   isBefore: (a: Placed, b: Placed) => boolean,

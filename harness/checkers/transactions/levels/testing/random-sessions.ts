@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import type { Micro, Session, Transaction } from "./sessions.ts";
 
-/** How many random histories a checker of transactions is compared to its twin on. */
+/** The number of random histories on which a checker is compared with its reference implementation. */
 export const TXN_CASES = Number(process.env.TXN_CASES ?? 300);
 
 export interface SessionsShape {
@@ -23,9 +23,8 @@ interface Drawn {
 }
 
 /**
- * Small histories of transactions on registers; each value is written once. Most reads return what a transaction before
- * theirs wrote last, or their own write; wild ones return anything that was ever written. A session ends with the first
- * transaction that does not return.
+ * Small register histories with unique writes. Most reads return an earlier transaction's last write, or their own
+ * write. Wild reads return any written value. A session ends at its first indeterminate transaction.
  */
 export function randomSessions(shape: SessionsShape): fc.Arbitrary<readonly Session[]> {
   const op = fc.record({

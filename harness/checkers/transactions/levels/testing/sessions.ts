@@ -2,7 +2,7 @@ import { History } from "../../../../core/history.ts";
 import type { Json } from "../../../../core/json.ts";
 import type { Op } from "../../../../core/op.ts";
 
-/** One operation of a transaction; 0 is what a key holds in the beginning. */
+/** One operation of a transaction. Every key's initial value is 0. */
 export interface Micro {
   readonly f: "r" | "w";
   readonly key: string;
@@ -32,7 +32,7 @@ function parseMicro(text: string): Micro {
   return { f: f === "w" ? "w" : "r", key, value: Number(value) };
 }
 
-/** Each session is a process, and does one transaction at a step, all at the same time. */
+/** Each session is a process. In each step, all sessions run one transaction concurrently. */
 export function historyOf(sessions: readonly Session[]): History {
   const lines: Omit<Op, "index" | "time">[] = [];
   const steps = Math.max(0, ...sessions.map(({ length }) => length));

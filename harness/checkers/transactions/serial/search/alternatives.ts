@@ -1,14 +1,14 @@
 import type { Choice, Choices } from "../choices.ts";
 import type { OrderGraph } from "../order-graph.ts";
 
-/** Either the edges of the one side hold, or those of the other. Edges are pairs of vertices: from, to, from, to, ... */
+/** The edges of one of the two sides must hold. Each side is a flat list of vertices: from, to, from, to, ... */
 export interface Alternative {
-  /** Two transactions: on the first side they stand in this order, on the second the other way round. */
+  /** Two transactions, in the order of the first side. The second side reverses them. */
   readonly writers: readonly [number, number];
   readonly sides: readonly [readonly number[], readonly number[]];
 }
 
-/** What two transactions wrote in common, they wrote in one order: one alternative for all such keys. */
+/** Two transactions write all their common keys in the same order, so those keys share one alternative. */
 export function alternativesIn(
   graph: OrderGraph,
   choices: Choices,
@@ -31,7 +31,7 @@ export function alternativesIn(
       }
     }
   }
-  // Whatever order of all transactions comes out, it puts two writers that nobody read one before the other.
+  // Two writers without readers need no choice: any total order puts one before the other.
   return [...byWriters.values()].filter(({ hasReaders }) => hasReaders || graph.allowsSkew);
 }
 

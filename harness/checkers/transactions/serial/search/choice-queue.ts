@@ -1,15 +1,15 @@
 const NONE = -1;
 
 /**
- * Choices in the order in which they are to be made: those that took part in the latest dead ends first (Biere and Fröhlich,
- * "Evaluating CDCL variable scoring schemes", 2015).
+ * The decision order: choices from the most recent conflicts come first (Biere and Fröhlich, "Evaluating CDCL variable
+ * scoring schemes", 2015).
  */
 export class ChoiceQueue {
   readonly #before: Int32Array;
   readonly #after: Int32Array;
   readonly #bumpedAt: Float64Array;
   #first: number;
-  /** Nothing before it is open. */
+  /** No choice before this one is unassigned. */
   #next: number;
   #bumps = 0;
 
@@ -21,7 +21,7 @@ export class ChoiceQueue {
     this.#next = this.#first;
   }
 
-  /** The first open one; null: none is. What was open once stays so until it is made, and must be put back after that. */
+  /** The first unassigned choice, or null. Call `putBack` when a choice becomes unassigned again. */
   next(isOpen: (choice: number) => boolean): number | null {
     while (this.#next !== NONE && !isOpen(this.#next))
       this.#next = this.#after[this.#next] as number;
@@ -35,7 +35,7 @@ export class ChoiceQueue {
     if (isEarlier) this.#next = choice;
   }
 
-  /** Puts these first; none of them may be open. */
+  /** Moves these choices to the front. All of them must be assigned. */
   bump(choices: readonly number[]): void {
     const at = (choice: number) => this.#bumpedAt[choice] as number;
     for (const choice of choices.toSorted((a, b) => at(a) - at(b))) this.#toFront(choice);

@@ -1,8 +1,8 @@
 import type { Trail } from "./trail.ts";
 
 /**
- * What was learned: of the literals of a clause at least one is true. Each clause watches its first two, and is looked at only when
- * one of them becomes false (Moskewicz et al., "Chaff", 2001).
+ * Learned clauses: at least one literal of each must be true. A clause watches its first two literals and is visited
+ * only when one of them becomes false (Moskewicz et al., "Chaff", 2001).
  */
 export class Clauses {
   readonly #trail: Trail;
@@ -19,14 +19,14 @@ export class Clauses {
     return this.#clauses[clause] as readonly number[];
   }
 
-  /** @param literals two at least; the first two must be the last to become false. */
+  /** @param literals at least two. The first two must be the last to become false. */
   add(literals: number[]): number {
     const clause = this.#clauses.push(literals) - 1;
     for (const literal of literals.slice(0, 2)) this.#watchers[literal]?.push(clause);
     return clause;
   }
 
-  /** Decides what clauses leave no choice about now that a literal is false. The answer is one that cannot be kept, or null. */
+  /** Runs unit propagation after a literal becomes false. Returns a conflicting clause, or null. */
   falsify(literal: number): readonly number[] | null {
     const watchers = this.#watchers[literal] as number[];
     let broken: readonly number[] | null = null;
@@ -43,7 +43,7 @@ export class Clauses {
     return broken;
   }
 
-  /** Whether the clause has found a literal to watch in place of this one, which then is no longer its second. */
+  /** Tries to replace this watched literal with another literal of the clause. Returns whether it did. */
   #watchesAnother(clause: number, literal: number): boolean {
     const literals = this.#clauses[clause] as number[];
     if (literals[0] === literal) {

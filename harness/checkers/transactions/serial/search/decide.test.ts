@@ -17,12 +17,12 @@ const alternative = fc
       [b, a, ...second.flat()],
     ] as const,
   }));
-/** Certain edges go up, so that they are no circle by themselves. */
+/** Known edges point to higher vertices, so they form no cycle by themselves. */
 const certain = fc
   .array(edge, { maxLength: 4 })
   .map((edges) => edges.map(([a, b]) => [Math.min(a, b), Math.max(a, b)] as const));
 
-it("finds sides exactly when some combination of them has no circle", () => {
+it("finds a solution exactly when some combination of sides is acyclic", () => {
   const seen = { true: 0, false: 0 };
   fc.assert(
     fc.property(certain, fc.array(alternative, { maxLength: 7 }), (edges, alternatives) => {
@@ -37,8 +37,8 @@ it("finds sides exactly when some combination of them has no circle", () => {
   expect(Math.min(seen.true, seen.false)).toBeGreaterThan(numRuns / 50);
 });
 
-it("ends when it is told that it is late", () => {
-  // Nobody of the ten can be the last one.
+it("stops when isLate returns true", () => {
+  // None of the ten vertices can be last.
   const writers = Array.from({ length: 10 }, (_, at) => at);
   const pairs = writers.flatMap((a) => writers.slice(a + 1).map((b) => [a, b] as const));
   const alternatives = pairs.map(([a, b]) => ({

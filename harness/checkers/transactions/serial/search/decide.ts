@@ -3,19 +3,18 @@ import { ChoiceQueue } from "./choice-queue.ts";
 import { Clauses } from "./clauses.ts";
 import type { GrowingOrder } from "./growing-order.ts";
 import { learnFrom } from "./learn.ts";
-import { deadEndsUntilRestart } from "./restarts.ts";
 import { NO_CLAUSE, Trail } from "./trail.ts";
 
-/** Between two looks at the clock. */
+/** The number of search steps between two calls of `isLate`. */
 const STEPS = 256;
+/** The base number of conflicts between restarts. It is multiplied by the {@link luby} sequence. */
+const CONFLICTS = 100;
 
 /**
- * Whether of each alternative one side can be chosen so that nothing goes round; null: it was too late. Learns from each dead end
- * which choices cannot go together, with circles as conflicts (as MonoSAT does: Bayless et al., AAAI 2015). A side is chosen that
- * agrees with the order of the vertices at that time, so that few choices meet a circle.
- *
- * @param graph what is certain; it keeps what was chosen.
- * @param isLate asked now and then.
+ * Whether one side of each alternative can be chosen without creating a cycle. Null on timeout. Uses conflict-driven
+ * clause learning with cycles as conflicts, like MonoSAT (Bayless et al., AAAI 2015). It prefers the side that agrees
+ * with the current vertex order, so few choices cause a cycle.
+ * @param graph the known edges. The chosen edges are added to it.
  */
 export function decide(
   graph: GrowingOrder,
@@ -31,7 +30,7 @@ class Search {
   readonly #trail: Trail;
   readonly #clauses: Clauses;
   readonly #queue: ChoiceQueue;
-  /** By place in the trail: how many edges there were before. Its length is how far consequences were drawn. */
+  /** By trail index: the edge count before that literal. Its length is the number of propagated literals. */
   readonly #edgesBefore: number[] = [];
 
   constructor(graph: GrowingOrder, alternatives: readonly Alternative[]) {
@@ -46,9 +45,9 @@ class Search {
     const isOpen = (choice: number) => this.#trail.isOpen(choice);
     let steps = 0;
     for (let restarts = 0; ; restarts++) {
-      for (let left = deadEndsUntilRestart(restarts); left > 0; ) {
+      for (let left = CONFLICTS * luby(restarts + 1); left > 0; ) {
         if (++steps % STEPS === 0 && isLate()) return null;
-        const conflict = this.#drawConsequences();
+        const conflict = this.#propagate();
         if (conflict !== null) {
           if (this.#trail.level === 0) return false;
           this.#learn(conflict);
@@ -70,8 +69,8 @@ class Search {
     return (positions[from] as number) < (positions[to] as number) ? 0 : 1;
   }
 
-  /** The answer is literals that are all false, though one of them would have to be true; null: all is well. */
-  #drawConsequences(): readonly number[] | null {
+  /** Propagates the trail. Returns a conflict (a clause whose literals are all false), or null. */
+  #propagate(): readonly number[] | null {
     const { literals } = this.#trail;
     while (this.#edgesBefore.length < literals.length) {
       const literal = literals[this.#edgesBefore.length] as number;
@@ -86,8 +85,8 @@ class Search {
     const { sides } = this.#alternatives[literal >> 1] as Alternative;
     const edges = sides[literal & 1] as readonly number[];
     for (let at = 0; at < edges.length; at += 2) {
-      const circle = this.#graph.add(edges[at] as number, edges[at + 1] as number, literal);
-      if (circle !== null) return [literal, ...circle].map((each) => each ^ 1);
+      const cycle = this.#graph.add(edges[at] as number, edges[at + 1] as number, literal);
+      if (cycle !== null) return [literal, ...cycle].map((each) => each ^ 1);
     }
     return null;
   }
@@ -117,4 +116,12 @@ class Search {
     this.#graph.takeBack(edgeCount);
     this.#edgesBefore.length = length;
   }
+}
+
+/** 1, 1, 2, 1, 1, 2, 4, 1, ...: near-optimal for unknown run times (Luby, Sinclair and Zuckerman 1993). */
+function luby(place: number): number {
+  let size = 1;
+  while (size < place) size = 2 * size + 1;
+  if (size === place) return (size + 1) / 2;
+  return luby(place - (size - 1) / 2);
 }

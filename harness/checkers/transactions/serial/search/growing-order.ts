@@ -1,14 +1,16 @@
-/** Instead of an edge: there is no further one. */
+import { grown } from "../../../graph/graph.ts";
+
+/** Marks the end of an edge list. */
 const NO_EDGE = -1;
-/** Instead of a label: the edge is certain. */
+/** The label of a known edge, which depends on no choice. */
 export const CERTAIN = -1;
 
 /**
- * A graph without circles that grows edge by edge, and an order of its vertices that all edges agree with (Pearce and Kelly,
- * "A dynamic topological sort algorithm for directed acyclic graphs", 2006). The last edges can be taken back.
+ * An acyclic graph that maintains a topological order as edges are added (Pearce and Kelly, "A dynamic topological sort
+ * algorithm for directed acyclic graphs", 2006). The most recent edges can be removed.
  */
 export class GrowingOrder {
-  /** By vertex, its place in the order. */
+  /** By vertex: its position in the order. */
   readonly positions: Int32Array;
   readonly #out: Int32Array;
   readonly #in: Int32Array;
@@ -23,7 +25,7 @@ export class GrowingOrder {
   readonly #costs: Int32Array;
   #searches = 0;
 
-  /** @param positions an order to begin with, by vertex. */
+  /** @param positions the initial order, by vertex. */
   constructor(positions: Int32Array) {
     this.positions = positions;
     this.#out = new Int32Array(positions.length).fill(NO_EDGE);
@@ -38,14 +40,14 @@ export class GrowingOrder {
   }
 
   /**
-   * Adds an edge. Where it would close a circle, it is left out, and the answer is the labels of the others in a circle with
-   * as few labels as there can be; otherwise null.
+   * Adds an edge and returns null. If it would close a cycle, returns the labels of the cycle with the fewest labels
+   * instead.
    */
   add(from: number, to: number, label: number): readonly number[] | null {
     if (from === to) return [];
     const { positions } = this;
     if ((positions[from] as number) > (positions[to] as number) && !this.#reorder(from, to))
-      return this.#labelsOfWay(to, from);
+      return this.#labelsOfPath(to, from);
     if (this.#edgeCount === this.#from.length) this.#grow();
     const edge = this.#edgeCount++;
     this.#from[edge] = from;
@@ -58,7 +60,7 @@ export class GrowingOrder {
     return null;
   }
 
-  /** Takes back all edges but the first ones. The order stays as it is. */
+  /** Removes all but the first `edgeCount` edges. The order does not change. */
   takeBack(edgeCount: number): void {
     while (this.#edgeCount > edgeCount) {
       const edge = --this.#edgeCount;
@@ -67,7 +69,7 @@ export class GrowingOrder {
     }
   }
 
-  /** Moves what `to` leads to behind what leads to `from`. False: `to` leads to `from`. */
+  /** Moves the descendants of `to` after the ancestors of `from`. Returns false if `to` reaches `from`. */
   #reorder(from: number, to: number): boolean {
     const { positions } = this;
     const later = this.#within(to, from);
@@ -80,7 +82,7 @@ export class GrowingOrder {
     return true;
   }
 
-  /** What `start` leads to up to the place of `end`; null when it leads there. */
+  /** The vertices that `start` reaches, up to the position of `end`. Null if it reaches `end`. */
   #within(start: number, end: number): number[] | null {
     const { positions } = this;
     const last = positions[end] as number;
@@ -117,8 +119,8 @@ export class GrowingOrder {
     return found;
   }
 
-  /** Labels on the way that has the fewest: breadth first by labels, certain edges cost nothing. */
-  #labelsOfWay(start: number, end: number): readonly number[] {
+  /** The labels of the path with the fewest labels, by breadth-first search in which known edges cost nothing. */
+  #labelsOfPath(start: number, end: number): readonly number[] {
     const last = this.positions[end] as number;
     const search = ++this.#searches;
     this.#seenIn[start] = search;
@@ -157,15 +159,10 @@ export class GrowingOrder {
   }
 
   #grow(): void {
-    const larger = (items: Int32Array) => {
-      const grown = new Int32Array(items.length * 2);
-      grown.set(items);
-      return grown;
-    };
-    this.#nextOut = larger(this.#nextOut);
-    this.#nextIn = larger(this.#nextIn);
-    this.#from = larger(this.#from);
-    this.#to = larger(this.#to);
-    this.#labels = larger(this.#labels);
+    this.#nextOut = grown(this.#nextOut);
+    this.#nextIn = grown(this.#nextIn);
+    this.#from = grown(this.#from);
+    this.#to = grown(this.#to);
+    this.#labels = grown(this.#labels);
   }
 }

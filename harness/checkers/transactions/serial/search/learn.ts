@@ -2,17 +2,15 @@ import type { Clauses } from "./clauses.ts";
 import type { Trail } from "./trail.ts";
 
 export interface Lesson {
-  /** A clause that forbids what led to the dead end. Its first literal is the only one of the last level. */
+  /** The learned clause. Its first literal is the only one from the current decision level. */
   readonly literals: number[];
-  /** All choices that took part. */
+  /** All choices involved in the conflict. */
   readonly choices: readonly number[];
 }
 
 /**
- * Follows a conflict back to the last decision through which all its reasons of the last level went (first unique implication point:
- * Marques-Silva and Sakallah, "GRASP", 1999).
- *
- * @param conflict literals that are all false, one of them at least since the last level began.
+ * Resolves a conflict back to its first unique implication point (Marques-Silva and Sakallah, "GRASP", 1999).
+ * @param conflict literals that are all false, at least one of them from the current decision level.
  */
 export function learnFrom(trail: Trail, clauses: Clauses, conflict: readonly number[]): Lesson {
   const choices = new Set<number>();

@@ -1,10 +1,9 @@
 import type { OrderGraph } from "../order-graph.ts";
 
 /**
- * An order of the vertices that all edges of the graph agree with, as near to the order of the transactions' ends as that allows:
- * likely nearly the one in which they took effect. By vertex, its place.
- *
- * @param endedAt by transaction.
+ * By vertex, its position in a topological order that stays close to completion order, and so is likely close to the
+ * commit order.
+ * @param endedAt the completion index of each transaction.
  */
 export function likelyOrder(graph: OrderGraph, endedAt: Float64Array): Int32Array {
   const { vertexCount } = graph;

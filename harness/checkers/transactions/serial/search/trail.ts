@@ -1,10 +1,10 @@
 const OPEN = -1;
-/** Instead of a clause: a literal was chosen, or is certain. */
+/** The reason of a literal that no clause forced: it is a decision, or is known. */
 export const NO_CLAUSE = -1;
 
 /**
- * What was decided, in the order in which it was. A literal is a choice with its side: twice its number, and 0 or 1; the other side
- * is `literal ^ 1`. Level 0 holds what is certain, and with each free choice another level begins.
+ * The assigned literals, in order. A literal is `2 * choice + side`, and its negation is `literal ^ 1`. Level 0 holds
+ * the known literals, and each decision starts a new level.
  */
 export class Trail {
   readonly literals: number[] = [];
@@ -39,7 +39,7 @@ export class Trail {
     return this.#levels[literal >> 1] as number;
   }
 
-  /** The clause that left no other side, or {@link NO_CLAUSE}. */
+  /** The clause that forced this literal, or {@link NO_CLAUSE}. */
   clauseOf(literal: number): number {
     return this.#clauses[literal >> 1] as number;
   }
@@ -56,7 +56,7 @@ export class Trail {
     this.literals.push(literal);
   }
 
-  /** Opens all that was decided above a level again. */
+  /** Unassigns every literal above this level. */
   backTo(level: number, visit: (choice: number) => void): void {
     if (level >= this.level) return;
     const length = this.#levelStarts[level] as number;

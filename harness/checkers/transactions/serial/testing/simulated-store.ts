@@ -7,9 +7,9 @@ export interface StoreShape {
   readonly transactions: number;
   readonly opsEach: number;
   readonly keys: number;
-  /** Of 100 operations. */
+  /** As a percentage of operations. */
   readonly reads: number;
-  /** So many commits are let through without a look at what others committed meanwhile, and so many reads are of old versions. */
+  /** How often a commit skips its conflict check, and how often a read returns an old version. */
   readonly faults: number;
 }
 
@@ -18,7 +18,7 @@ interface Running {
   readonly ops: readonly Pick<Micro, "f" | "key">[];
 }
 
-/** What the clients of a store with many versions saw: transactions overlap by chance, and those that conflict are not there. */
+/** A history of a multi-version store. Transactions overlap at random, and conflicting ones are omitted. */
 export function simulatedStore(seed: Seed, shape: StoreShape): readonly Session[] {
   const chance = random(seed, "store");
   const store = new Store(shape, chance);

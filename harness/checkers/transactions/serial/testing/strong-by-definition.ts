@@ -2,7 +2,7 @@ import type { TransactionModel } from "../../../../core/consistency.ts";
 import type { History } from "../../../../core/history.ts";
 import { finalWrite, keysOf, registerTxns, type Txn } from "../../testing/register-twin.ts";
 
-/** What must not be turned round: nothing, each process' own order, the order of real time. */
+/** The order that commits must respect: none, process order or real-time order. */
 const TIMES: Readonly<Partial<Record<TransactionModel, "none" | "process" | "realtime">>> = {
   "strict-serializable": "realtime",
   "strong-session-serializable": "process",
@@ -13,9 +13,9 @@ const TIMES: Readonly<Partial<Record<TransactionModel, "none" | "process" | "rea
 };
 
 /**
- * Whether some of the transactions that never returned can be taken as committed, and all commits be put into an order, so that
- * each transaction reads from a snapshot: the last one before its commit (serializable), or any one since which nobody
- * wrote what it writes (snapshot isolation).
+ * Whether some outcome of the indeterminate transactions and some commit order let each transaction read from a
+ * snapshot: the last one before its commit (serializable), or any one after which no other transaction wrote its keys
+ * (snapshot isolation).
  */
 export function holdsByDefinition(history: History, model: TransactionModel): boolean {
   const all = registerTxns(history).filter(({ outcome }) => outcome !== "fail");
@@ -45,7 +45,7 @@ class Search {
     this.#readsAtCommit = model.endsWith("serializable");
   }
 
-  /** Whether these commits, which are allowed, can be followed by all others. */
+  /** Whether this valid prefix of commits can be extended to all transactions. */
   someOrder(order: readonly number[]): boolean {
     if (order.length === this.#txns.length) return true;
     return this.#txns.some(
