@@ -20,6 +20,7 @@ export function modelNamed(name: string): TransactionModel | undefined {
   });
 }
 
+/** Which models these anomalies rule out, and which are left. */
 export function judgeModels(found: Iterable<AnomalyName>): ModelVerdict {
   return verdictOn(modelsBrokenBy(found));
 }
