@@ -14,7 +14,7 @@ export interface BrokenMemory {
 export function brokenMemory(order: CausalOrder): BrokenMemory | null {
   const broken = findBrokenView(causalBase(order));
   if (broken === null) return null;
-  const { base, circle: cycle, view } = broken;
+  const { base, cycle, view } = broken;
   const ids = groundsOf(base, view, cycle, (from, to) => pathBetween(order, from, to));
   const anomaly = view.broken?.kind === "initial" ? "WriteHBInitRead" : "CyclicHB";
   return { anomaly, session: view.session, ids };

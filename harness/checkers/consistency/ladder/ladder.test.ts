@@ -37,7 +37,7 @@ test("tutorial: reports the satisfied models, and counterexamples for the others
   });
   expect(rungs.get("pram")).toMatchObject({
     isClaimed: true,
-    reason: "causal-memory holds and implies it",
+    reason: "causal-memory is satisfied and implies it",
     proof: null,
   });
 });

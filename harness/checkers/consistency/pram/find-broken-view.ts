@@ -8,7 +8,7 @@ export interface BrokenView {
   readonly base: BaseOrder;
   readonly view: View;
   /** Empty if `view.broken` already describes the violation. */
-  readonly circle: readonly Step[];
+  readonly cycle: readonly Step[];
 }
 
 /** Finds the first session whose reads cannot be explained by an order of writes that extends the base order. */
@@ -20,9 +20,9 @@ export function findBrokenView(base: BaseOrder): BrokenView | null {
   for (let session = 0; session < sessions.length; session++) {
     if (byTime.explains(session)) continue;
     const view = viewOf(base, session, seenAt, causeOf);
-    if (view.broken !== null) return { base, view, circle: [] };
+    if (view.broken !== null) return { base, view, cycle: [] };
     const cycle = circleIn(base, view);
-    if (cycle !== null) return { base, view, circle: cycle };
+    if (cycle !== null) return { base, view, cycle };
   }
   return null;
 }

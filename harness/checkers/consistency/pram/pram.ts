@@ -28,7 +28,7 @@ function baseOf(history: RegisterHistory): BaseOrder {
   return programOrder(history, columnsOf(history));
 }
 
-function findingFor(history: RegisterHistory, { base, circle: cycle, view }: BrokenView): Finding {
+function findingFor(history: RegisterHistory, { base, cycle, view }: BrokenView): Finding {
   const { session } = view;
   const grounds = groundsOf(base, view, cycle, () => []);
   const small = smallestBroken(history, grounds, (part) => isBrokenView(baseOf(part), session));

@@ -34,7 +34,7 @@ test("tutorial: how many versions, and how many milliseconds, reads were behind"
   expect(versions).toMatchObject({ min: 0, max: 2 });
   expect(ms).toMatchObject({ min: 0, max: 3 });
   expect(worst).toMatchObject([{ anomaly: "stale-read", ops: [0, 1, 2, 3, 6, 7] }]);
-  expect(worst[0]?.message).toContain("at least 2 versions and 3 ms too late");
+  expect(worst[0]?.message).toContain("stale by at least 2 versions and 3 ms");
 });
 
 test("rounds milliseconds for display", () => {
