@@ -68,7 +68,7 @@ test("reads before and after a transfer are valid, and a failed transfer explain
 });
 
 test("sums of large integers and decimals are exact, and balances may be an array", async () => {
-  const judge = (...balances: readonly (readonly [Json, Json])[]) =>
+  const verify = (...balances: readonly (readonly [Json, Json])[]) =>
     bankChecker(null, { opening: openingOf(null), allowNegativeBalances: false }).check(
       historyOf(
         ...MOVED,
@@ -82,10 +82,10 @@ test("sums of large integers and decimals are exact, and balances may be an arra
   const long = (digits: string) => ({ "#exact": digits });
   const listed = historyOf(...MOVED, [1, "invoke", "read", null], [1, "ok", "read", [10, 10]]);
   expect((await bankChecker(null).check(listed, BUDGET)).valid).toBe(true);
-  expect((await judge([0.1, 0.2], [0.3, 0], [long("0.0"), 0.3])).valid).toBe(true);
+  expect((await verify([0.1, 0.2], [0.3, 0], [long("0.0"), 0.3])).valid).toBe(true);
   const most = Number.MAX_SAFE_INTEGER;
-  expect((await judge([most, 2], [long("9007199254740993"), 0])).valid).toBe(true);
-  const { findings, valid } = await judge([most, 2], [most, 2], [most, 1]);
+  expect((await verify([most, 2], [long("9007199254740993"), 0])).valid).toBe(true);
+  const { findings, valid } = await verify([most, 2], [most, 2], [most, 1]);
   expect(valid).toBe(false);
   expect(findings?.[0]?.message).toContain("found a total of 9007199254740992, 1 less than");
 });
@@ -192,12 +192,12 @@ async function bankRun(
   settings: Readonly<Record<string, string>>,
   bugs: readonly ReferenceBug[],
 ): Promise<History> {
-  const deeds: { f: string; value: Json; txn: Json }[] = [];
+  const steps: { f: string; value: Json; txn: Json }[] = [];
   for (let n = 0; n < 80; n++) {
     const { f, value = null } = bankOp(seed, n, 3);
-    deeds.push({ f, value, txn: await asked({ f, value }) });
+    steps.push({ f, value, txn: await asked({ f, value }) });
   }
-  const run = randomRun({ seed, settings, bugs, txn: (n) => deeds[n]?.txn ?? null });
+  const run = randomRun({ seed, settings, bugs, txn: (n) => steps[n]?.txn ?? null });
   return new History(
     run.ops.map((op): Op => {
       const txn = op.value as readonly (readonly Json[])[];

@@ -10,7 +10,7 @@ function nodes(bug = "none") {
     if (type === "broadcast") {
       const isMissed = message % 10 === 8;
       for (const [at, own] of known.entries()) {
-        if (bug === "tells nobody" && isMissed && at !== node) continue;
+        if (bug === "does not forward" && isMissed && at !== node) continue;
         if (bug === "forgets" && isMissed) continue;
         own.add(message);
       }
@@ -37,7 +37,7 @@ test("tutorial: a message eventually reaches every node", async () => {
 });
 
 test.each([
-  ["tells nobody", "divergence"],
+  ["does not forward", "divergence"],
   ["forgets", "lost-write"],
   ["refuses and keeps", "aborted-read"],
   ["repeats", "duplicated-element"],

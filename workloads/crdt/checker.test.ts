@@ -46,7 +46,7 @@ describe("counters", () => {
   const open = () => new Story().op(0, "add", 10).op(1, "add", 4, INFO).op(2, "add", 100, FAIL);
 
   test.each([
-    ["without the add that nobody knows of", 10, null],
+    ["without the indeterminate add", 10, null],
     ["with it", 14, null],
     ["with half of it", 12, "wrong-total"],
     ["with one that failed", 110, "impossible-total"],
@@ -87,7 +87,7 @@ describe("sets", () => {
   test.each([
     ["all that was added", ["x", "y"], null],
     ["not what was acknowledged", ["y"], "lost-element"],
-    ["what nobody added", ["x", "y", "z"], "thin-air-read"],
+    ["an element that was never added", ["x", "y", "z"], "thin-air-read"],
     ["what failed", ["f", "x", "y"], "aborted-read"],
     ["an element twice", ["x", "x", "y"], "duplicate-element"],
     ["what may have been added", ["i", "x", "y"], null],
@@ -150,7 +150,7 @@ describe("registers", () => {
     ["another one: clocks differ", 1, null],
     ["one that may have been written", 3, null],
     ["one that failed", 4, "aborted-read"],
-    ["one that nobody wrote", 9, "thin-air-read"],
+    ["a value that was never written", 9, "thin-air-read"],
     ["nothing", null, "lost-write"],
   ])("at the end there is %s", async (_, end, anomaly) => {
     const story = new Story()

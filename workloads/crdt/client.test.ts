@@ -90,6 +90,6 @@ test.each([
 test("the value type is required", () => {
   expect(crdtTypeOf({ value: "or-set" })).toBe("or-set");
   expect(() => crdtTypeOf({})).toThrow("needs the data type");
-  expect(() => crdtTypeOf({ value: "register" })).toThrow("must know");
+  expect(() => crdtTypeOf({ value: "register" })).toThrow("needs the data type");
   expect(() => crdtTypeOf({ value: "g-cuonter" })).toThrow("Unknown value 'g-cuonter'");
 });

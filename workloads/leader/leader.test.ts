@@ -6,7 +6,7 @@ import { leaderChecker } from "./checker.ts";
 import { leader } from "./leader.ts";
 
 const says = (who, office, term) => ({ type: "leader_ok", leader: who, office, term });
-const NO_LEADER = { type: "error", code: 11, text: "nobody is known to lead" };
+const NO_LEADER = { type: "error", code: 11, text: "no known leader" };
 
 test("tutorial: nodes name their leader, which may change", async () => {
   let asked = 0;

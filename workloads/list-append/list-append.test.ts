@@ -31,10 +31,13 @@ test.each([
   [["serializable"], false],
   [["snapshot-isolation"], true],
   [["linearizable", "causal-cerone"], true],
-] as const)("tutorial: a system that claims %j is judged by that", async (claimed, valid) => {
-  const [checker] = listAppend.checkers(claimed as readonly PromisedModel[] | null, {});
-  expect(await checker?.check(SKEWED, BUDGET)).toMatchObject({
-    valid,
-    details: { anomalies: { "G2-item": 1 } },
-  });
-});
+] as const)(
+  "tutorial: a system that claims %j is checked against that claim",
+  async (claimed, valid) => {
+    const [checker] = listAppend.checkers(claimed as readonly PromisedModel[] | null, {});
+    expect(await checker?.check(SKEWED, BUDGET)).toMatchObject({
+      valid,
+      details: { anomalies: { "G2-item": 1 } },
+    });
+  },
+);

@@ -18,13 +18,13 @@ function locks(mistake = "none") {
     const holder = holders.get(key);
     if (type === "release") {
       const isTheirs = holder?.token === theirs;
-      if (isTheirs || mistake === "lets anybody release") holders.delete(key);
+      if (isTheirs || mistake === "lets any client release") holders.delete(key);
       return isTheirs ? { type: "release_ok" } : { type: "error", code: 22 };
     }
     const forgets = mistake === "forgets holders" && isWrong;
-    const asksNobody = mistake === "does not ask the others" && holder?.node !== node;
-    if (holder !== undefined && !forgets && !asksNobody) return { type: "error", code: 22 };
-    token = mistake === "counts anew after a restart" && isWrong ? 1 : token + 1;
+    const skipsOthers = mistake === "does not ask the others" && holder?.node !== node;
+    if (holder !== undefined && !forgets && !skipsOthers) return { type: "error", code: 22 };
+    token = mistake === "resets its tokens after a restart" && isWrong ? 1 : token + 1;
     holders.set(key, { node, token });
     return { type: "acquire_ok", token, lease_ms: 10_000 };
   };
@@ -43,7 +43,7 @@ test("tutorial: a client acquires a lock, writes, and releases it", async () => 
 test.each([
   ["forgets holders", ["two-holders"]],
   ["does not ask the others", ["two-holders"]],
-  ["counts anew after a restart", ["token-went-back"]],
+  ["resets its tokens after a restart", ["token-went-back"]],
 ])("detects a service that %s", async (mistake, anomalies) => {
   expect(await verdictOn(lock, locks(mistake))).toEqual({ valid: false, anomalies });
 });

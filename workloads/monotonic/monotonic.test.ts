@@ -9,27 +9,27 @@ const read = (list: readonly number[]) => [["r", 0, list]];
 const append = (value: number) => [["append", 0, value]];
 
 /** The anomalies in one client's sequence of transactions. */
-function judge(...deeds: readonly Json[]): readonly string[] {
-  const lines = deeds.flatMap((deed): readonly TxnLine[] => [
-    [1, "invoke", deed],
-    [1, "ok", deed],
+function verify(...steps: readonly Json[]): readonly string[] {
+  const lines = steps.flatMap((step): readonly TxnLine[] => [
+    [1, "invoke", step],
+    [1, "ok", step],
   ]);
   return findGoingsBack(transactionsOf(txnHistory(lines))).map(({ anomaly }) => anomaly);
 }
 
 test("tutorial: a client whose list shrank", () => {
-  expect(judge(read([1, 2]), read([1]))).toEqual(["G-single-process"]);
-  expect(judge(read([]), read([1]), read([1, 2]))).toEqual([]);
+  expect(verify(read([1, 2]), read([1]))).toEqual(["G-single-process"]);
+  expect(verify(read([]), read([1]), read([1, 2]))).toEqual([]);
 });
 
 test("a client misses its own append, or sees its appends out of order", () => {
-  expect(judge(append(1), read([]))).toEqual(["G-single-process"]);
-  expect(judge(append(1), append(2), read([2, 1]))).toEqual(["G0-process"]);
-  expect(judge(append(1), read([7, 1, 8]))).toEqual([]);
+  expect(verify(append(1), read([]))).toEqual(["G-single-process"]);
+  expect(verify(append(1), append(2), read([2, 1]))).toEqual(["G0-process"]);
+  expect(verify(append(1), read([7, 1, 8]))).toEqual([]);
 });
 
 test("lists that diverge", () => {
-  expect(judge(read([1, 2]), read([1, 3, 4]))).toEqual(["incompatible-order"]);
+  expect(verify(read([1, 2]), read([1, 3, 4]))).toEqual(["incompatible-order"]);
 });
 
 test("read atomic allows non-monotonic reads, and causal and stronger levels do not", async () => {

@@ -37,10 +37,13 @@ test.each([
   [["strict-serializable"], false],
   [["serializable"], true],
   [["read-uncommitted"], true],
-] as const)("tutorial: a system that claims %j is judged by that", async (claimed, valid) => {
-  const [anomalies] = rwRegister.checkers(claimed, {});
-  expect(await anomalies?.check(STALE, BUDGET)).toMatchObject({ valid });
-});
+] as const)(
+  "tutorial: a system that claims %j is checked against that claim",
+  async (claimed, valid) => {
+    const [anomalies] = rwRegister.checkers(claimed, {});
+    expect(await anomalies?.check(STALE, BUDGET)).toMatchObject({ valid });
+  },
+);
 
 test("a stale read under a strict claim does not rule out weaker models", async () => {
   const [anomalies] = rwRegister.checkers(["strict-serializable"], {});

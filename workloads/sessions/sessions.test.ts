@@ -162,12 +162,12 @@ test("checks the claimed models, and linearizability by default", async () => {
     op(4, 2, "invoke", "read", 1),
     op(5, 2, "ok", "read", 1),
   ]);
-  const judge = async (claimed: Parameters<typeof sessions.checkers>[0]) =>
+  const verify = async (claimed: Parameters<typeof sessions.checkers>[0]) =>
     (await sessions.checkers(claimed, {})[0]?.check(stale, BUDGET))?.valid;
-  expect(await judge(null)).toBe(false);
-  expect(await judge(["linearizable"])).toBe(false);
-  expect(await judge(["sequential"])).toBe(true);
-  expect(await judge([])).toBe(true);
+  expect(await verify(null)).toBe(false);
+  expect(await verify(["linearizable"])).toBe(false);
+  expect(await verify(["sequential"])).toBe(true);
+  expect(await verify([])).toBe(true);
 });
 
 test("the final reads wait for the settling period", () => {

@@ -39,7 +39,7 @@ describe("at the end", () => {
     ["what was overwritten comes back", [1], "resurrected-sibling"],
     ["what was overwritten stands beside its successor", [1, 3], "overwritten-sibling"],
     ["nothing is left", [], "lost-write"],
-    ["there is what nobody wrote", [3, 9], "thin-air-read"],
+    ["a value was never written", [3, 9], "thin-air-read"],
     ["a value stands there twice", [3, 3], "duplicate-sibling"],
   ])("%s", async (_, end, anomaly) => {
     expect(await anomalyIn(resolved().finalReads(end, end))).toBe(anomaly);

@@ -26,7 +26,7 @@ test("tutorial: two transactions each miss the other's write", () => {
 test.each([
   ["one that saw the other", "ok", 1],
   ["one that failed", "fail", null],
-  ["one of which nobody knows", "info", null],
+  ["an indeterminate one", "info", null],
 ] as const)("%s is no skew", (_, type, seen) => {
   const history = txnHistory([
     [1, "invoke", skew(null, null, 0)],

@@ -4,9 +4,9 @@ import type { ConsistencyModel } from "../../../core/consistency.ts";
 import { type History, type Operation, outcomeOf } from "../../../core/history.ts";
 import { linearizable } from "../../linearizability/linearizable.ts";
 import {
-  type Deed,
   interleaved,
   LADDER_CASES,
+  type Step,
   type Turn,
   turnsOf,
 } from "../../testing/interleaved.ts";
@@ -16,13 +16,13 @@ import { counterHistories } from "./counter-history.ts";
 
 const BUDGET = { timeoutMs: 10_000, memoryMb: 256 };
 
-const add = (delta: number, type: Deed["type"] = "ok"): Deed => ({
+const add = (delta: number, type: Step["type"] = "ok"): Step => ({
   f: "add",
   key: "k",
   value: delta,
   type,
 });
-const read = (value: number): Deed => ({
+const read = (value: number): Step => ({
   f: "read",
   key: "k",
   value: null,
@@ -30,10 +30,10 @@ const read = (value: number): Deed => ({
   result: value,
 });
 
-const oneByOne = (...deeds: readonly Deed[]): readonly Turn[] =>
-  deeds.flatMap((deed) => [
-    { process: 0, deed },
-    { process: 0, deed },
+const oneByOne = (...steps: readonly Step[]): readonly Turn[] =>
+  steps.flatMap((step) => [
+    { process: 0, step },
+    { process: 0, step },
   ]);
 
 const check = (
@@ -102,9 +102,9 @@ test("sums beyond 2^53 are exact", async () => {
   const most = Number.MAX_SAFE_INTEGER;
   const sum = (digits: string) =>
     interleaved(oneByOne(add(most), add(most), { ...read(0), result: { "#exact": digits } }));
-  const judge = counterBounds({ claimed: ["linearizable"], settleMs: 0 });
-  expect((await judge.check(sum("18014398509481982"), BUDGET)).valid).toBe(true);
-  expect((await judge.check(sum("18014398509481983"), BUDGET)).valid).toBe(false);
+  const verify = counterBounds({ claimed: ["linearizable"], settleMs: 0 });
+  expect((await verify.check(sum("18014398509481982"), BUDGET)).valid).toBe(true);
+  expect((await verify.check(sum("18014398509481983"), BUDGET)).valid).toBe(false);
 });
 
 test("the result is unknown without an acknowledged add or settled reads", async () => {
@@ -153,17 +153,17 @@ function twin(history: History) {
 }
 
 test("bounds match the definition, and linearizable counters are valid", async () => {
-  const deeds = fc.oneof(
+  const steps = fc.oneof(
     fc
       .record({
         delta: fc.integer({ min: -2, max: 3 }),
-        type: fc.constantFrom<Deed["type"]>("ok", "ok", "fail", "info"),
+        type: fc.constantFrom<Step["type"]>("ok", "ok", "fail", "info"),
       })
       .map(({ delta, type }) => add(delta, type)),
     fc.integer({ min: -1, max: 4 }).map(read),
   );
   await fc.assert(
-    fc.asyncProperty(turnsOf(deeds, { processes: 3, maxTurns: 14 }), async (turns) => {
+    fc.asyncProperty(turnsOf(steps, { processes: 3, maxTurns: 14 }), async (turns) => {
       const history = interleaved(turns);
       const [counter] = counterHistories(history);
       if (!counter) return;
