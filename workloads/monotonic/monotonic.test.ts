@@ -9,10 +9,10 @@ const read = (list: readonly number[]) => [["r", 0, list]];
 const append = (value: number) => [["append", 0, value]];
 
 /** The anomalies in one client's sequence of transactions. */
-function verify(...steps: readonly Json[]): readonly string[] {
-  const lines = steps.flatMap((step): readonly TxnLine[] => [
-    [1, "invoke", step],
-    [1, "ok", step],
+function verify(...deeds: readonly Json[]): readonly string[] {
+  const lines = deeds.flatMap((deed): readonly TxnLine[] => [
+    [1, "invoke", deed],
+    [1, "ok", deed],
   ]);
   return findGoingsBack(transactionsOf(txnHistory(lines))).map(({ anomaly }) => anomaly);
 }

@@ -4,9 +4,9 @@ import type { ConsistencyModel } from "../../../core/consistency.ts";
 import { type History, type Operation, outcomeOf } from "../../../core/history.ts";
 import { linearizable } from "../../linearizability/linearizable.ts";
 import {
+  type Deed,
   interleaved,
   LADDER_CASES,
-  type Step,
   type Turn,
   turnsOf,
 } from "../../testing/interleaved.ts";
@@ -16,13 +16,13 @@ import { counterHistories } from "./counter-history.ts";
 
 const BUDGET = { timeoutMs: 10_000, memoryMb: 256 };
 
-const add = (delta: number, type: Step["type"] = "ok"): Step => ({
+const add = (delta: number, type: Deed["type"] = "ok"): Deed => ({
   f: "add",
   key: "k",
   value: delta,
   type,
 });
-const read = (value: number): Step => ({
+const read = (value: number): Deed => ({
   f: "read",
   key: "k",
   value: null,
@@ -30,10 +30,10 @@ const read = (value: number): Step => ({
   result: value,
 });
 
-const oneByOne = (...steps: readonly Step[]): readonly Turn[] =>
-  steps.flatMap((step) => [
-    { process: 0, step },
-    { process: 0, step },
+const oneByOne = (...deeds: readonly Deed[]): readonly Turn[] =>
+  deeds.flatMap((deed) => [
+    { process: 0, deed },
+    { process: 0, deed },
   ]);
 
 const check = (
@@ -153,17 +153,17 @@ function twin(history: History) {
 }
 
 test("bounds match the definition, and linearizable counters are valid", async () => {
-  const steps = fc.oneof(
+  const deeds = fc.oneof(
     fc
       .record({
         delta: fc.integer({ min: -2, max: 3 }),
-        type: fc.constantFrom<Step["type"]>("ok", "ok", "fail", "info"),
+        type: fc.constantFrom<Deed["type"]>("ok", "ok", "fail", "info"),
       })
       .map(({ delta, type }) => add(delta, type)),
     fc.integer({ min: -1, max: 4 }).map(read),
   );
   await fc.assert(
-    fc.asyncProperty(turnsOf(steps, { processes: 3, maxTurns: 14 }), async (turns) => {
+    fc.asyncProperty(turnsOf(deeds, { processes: 3, maxTurns: 14 }), async (turns) => {
       const history = interleaved(turns);
       const [counter] = counterHistories(history);
       if (!counter) return;

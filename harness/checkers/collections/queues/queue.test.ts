@@ -6,9 +6,9 @@ import type { Json } from "../../../core/json.ts";
 import { linearizable } from "../../linearizability/linearizable.ts";
 import { historyOf } from "../../testing/histories.ts";
 import {
+  type Deed,
   interleaved,
   LADDER_CASES,
-  type Step,
   type Turn,
   turnsOf,
 } from "../../testing/interleaved.ts";
@@ -16,13 +16,13 @@ import { queue } from "./queue.ts";
 
 const BUDGET = { timeoutMs: 10_000, memoryMb: 256 };
 
-const put = (element: number, type: Step["type"] = "ok"): Step => ({
+const put = (element: number, type: Deed["type"] = "ok"): Deed => ({
   f: "enqueue",
   key: "k",
   value: element,
   type,
 });
-const take = (element: number | null): Step => ({
+const take = (element: number | null): Deed => ({
   f: "dequeue",
   key: "k",
   value: null,
@@ -30,7 +30,7 @@ const take = (element: number | null): Step => ({
   result: element,
 });
 /** An indeterminate dequeue. Null: it does not record which element it was removing. */
-const taking = (observed: number | null): Step => ({
+const taking = (observed: number | null): Deed => ({
   f: "dequeue",
   key: "k",
   value: null,
@@ -39,10 +39,10 @@ const taking = (observed: number | null): Step => ({
 });
 
 /** Builds a history of sequential operations. */
-const oneByOne = (...steps: readonly Step[]): readonly Turn[] =>
-  steps.flatMap((step) => [
-    { process: 0, step },
-    { process: 0, step },
+const oneByOne = (...deeds: readonly Deed[]): readonly Turn[] =>
+  deeds.flatMap((deed) => [
+    { process: 0, deed },
+    { process: 0, deed },
   ]);
 
 const check = (
@@ -127,7 +127,7 @@ test("an indeterminate enqueue is dequeued at most once", async () => {
 });
 
 test("an indeterminate dequeue explains its observed element, or any one element", async () => {
-  const with_ = (...takes: readonly Step[]) =>
+  const with_ = (...takes: readonly Deed[]) =>
     check(oneByOne(put(1), put(2), ...takes, take(null)));
   expect((await with_(taking(1), take(2))).valid).toBe(true);
   expect((await with_(taking(2), take(2))).findings).toMatchObject([{ anomaly: "lost-write" }]);
@@ -171,15 +171,15 @@ test("nothing settles while a fault is active", async () => {
 });
 
 test("other operations are refused", async () => {
-  const push: Step = { f: "push", key: "k", value: 1, type: "ok" };
+  const push: Deed = { f: "push", key: "k", value: 1, type: "ok" };
   await expect(check(oneByOne(push))).rejects.toThrow("this checker does not know 'push'");
 });
 
 const element = fc.nat({ max: 2 });
-const steps = fc.oneof(
+const deeds = fc.oneof(
   fc
     .record({ element, type: fc.constantFrom("ok", "ok", "fail", "info") })
-    .map(({ element: own, type }) => put(own, type as Step["type"])),
+    .map(({ element: own, type }) => put(own, type as Deed["type"])),
   fc.option(element, { freq: 3 }).map(take),
   fc.option(element).map(taking),
 );
@@ -233,7 +233,7 @@ function isStrange(own: number, puts: readonly Operation[], takes: readonly Oper
   });
 }
 
-const random = turnsOf(steps, { processes: 3, maxTurns: 18 });
+const random = turnsOf(deeds, { processes: 3, maxTurns: 18 });
 
 test("agrees with the definitions on random histories", async () => {
   await fc.assert(
@@ -275,7 +275,7 @@ test("reports a linearizability violation exactly when the model does", async ()
 });
 
 test("a drain returns a list and empties the queue", async () => {
-  const drain = (elements: readonly number[] | null): Step => ({
+  const drain = (elements: readonly number[] | null): Deed => ({
     f: "drain",
     key: "k",
     value: null,

@@ -5,9 +5,9 @@ import { History, outcomeOf } from "../../../core/history.ts";
 import { linearizable } from "../../linearizability/linearizable.ts";
 import { historyOf } from "../../testing/histories.ts";
 import {
+  type Deed,
   interleaved,
   LADDER_CASES,
-  type Step,
   type Turn,
   turnsOf,
 } from "../../testing/interleaved.ts";
@@ -15,13 +15,13 @@ import { setFull } from "./set-full.ts";
 
 const BUDGET = { timeoutMs: 10_000, memoryMb: 256 };
 
-const add = (element: number, type: Step["type"] = "ok"): Step => ({
+const add = (element: number, type: Deed["type"] = "ok"): Deed => ({
   f: "add",
   key: "k",
   value: element,
   type,
 });
-const read = (...elements: readonly number[]): Step => ({
+const read = (...elements: readonly number[]): Deed => ({
   f: "read",
   key: "k",
   value: null,
@@ -30,12 +30,12 @@ const read = (...elements: readonly number[]): Step => ({
 });
 
 /** Builds a history of sequential operations. Default process: 0. */
-const oneByOne = (...steps: readonly (Step | readonly [number, Step])[]): readonly Turn[] =>
-  steps.flatMap((entry) => {
-    const [process, step] = "f" in entry ? [0, entry] : entry;
+const oneByOne = (...deeds: readonly (Deed | readonly [number, Deed])[]): readonly Turn[] =>
+  deeds.flatMap((entry) => {
+    const [process, deed] = "f" in entry ? [0, entry] : entry;
     return [
-      { process, step },
-      { process, step },
+      { process, deed },
+      { process, deed },
     ];
   });
 
@@ -131,10 +131,10 @@ test("nothing settles while a fault is active", async () => {
   });
 });
 
-const steps = fc.oneof(
+const deeds = fc.oneof(
   fc
     .record({ element: fc.nat({ max: 2 }), type: fc.constantFrom("ok", "ok", "fail", "info") })
-    .map(({ element, type }) => add(element, type as Step["type"])),
+    .map(({ element, type }) => add(element, type as Deed["type"])),
   fc.subarray([0, 1, 2]).map((elements) => read(...elements)),
 );
 
@@ -174,7 +174,7 @@ function twin(history: History) {
 }
 
 test("agrees with the definitions on random histories, and accepts linearizable sets", async () => {
-  const random = turnsOf(steps, { processes: 3, maxTurns: 16 });
+  const random = turnsOf(deeds, { processes: 3, maxTurns: 16 });
   await fc.assert(
     fc.asyncProperty(random, async (turns) => {
       const history = interleaved(turns);
