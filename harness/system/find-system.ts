@@ -2,19 +2,25 @@ import { existsSync } from "node:fs";
 import { SYSTEMS } from "../../systems-under-test/registry.ts";
 import { UsageError } from "../core/errors.ts";
 import { findNamed } from "../core/find-named.ts";
+import type { Plan } from "../core/plan.ts";
 import { unknownName } from "../core/unknown-name.ts";
-import type { RunFlags } from "../run/plan/run-request.ts";
 import { CONFIG_FILE, loadConfig } from "./load-config.ts";
 import type { System } from "./system.ts";
 import { systemDefinedIn, systemGivenBy } from "./user-systems.ts";
 
-type Named = Pick<RunFlags, "args" | "bin" | "system">;
+/** The flags that select a system. */
+interface Named {
+  readonly args: readonly string[];
+  readonly bin?: string | undefined;
+  readonly config?: string | undefined;
+  readonly system?: string | undefined;
+}
 
 /**
  * Resolves a request to a built-in system, a system in the user's configuration, or a `--bin` program.
  * @throws UsageError if the configuration fails to load or the name is unknown.
  */
-export async function findSystem(request: Named & Pick<RunFlags, "config">): Promise<System> {
+export async function findSystem(request: Named): Promise<System> {
   const { bin, config = CONFIG_FILE, system: name } = request;
   const isOwn = bin === undefined && name !== undefined && !SYSTEMS.some((it) => it.name === name);
   if (!isOwn || (request.config === undefined && !existsSync(config)))
@@ -39,7 +45,7 @@ export function builtInOrGiven({ args, bin, system }: Named): System {
 }
 
 /** @throws UsageError if the system does not define how to start it on this driver. */
-export function assertStartable({ config, name, nodes }: System, on: RunFlags["on"]): void {
+export function assertStartable({ config, name, nodes }: System, on: Plan["driver"]): void {
   if (nodes.kind === "program") return;
   if (nodes.kind === "absent")
     throw new UsageError(`Cannot start ${name}: it is known only from a recorded run`);
