@@ -5,8 +5,9 @@ import { transactionModelsNamed } from "../checkers/transactions/transaction-mod
 import { UsageError } from "../core/errors.ts";
 import { findNamed } from "../core/find-named.ts";
 import type { History } from "../core/history.ts";
-import { type CheckerResult, type Validity, withSetAside } from "../core/verdict.ts";
+import { type CheckerResult, type Validity, withSkipped } from "../core/verdict.ts";
 import { readHistory } from "../history/reading/read-history.ts";
+import { plantedBugDetection } from "../hunt/detection/planted-bugs.ts";
 import { CHECKER_MEMORY_MB } from "../run/analyze.ts";
 import { caseOf } from "../run/case.ts";
 import { type Chosen, chooseChecker, chosenText } from "../run/check/choose-checker.ts";
@@ -82,7 +83,11 @@ export async function check(recorded: string, options: CheckOptions = {}): Promi
       hint: "Remove the option, or name the checkers that it is for.",
     });
   const testCase = caseOf(readPlan(folder), options.system, options.workload);
-  const { summary, verdict } = resultOf(await finish(folder, testCase, history), folder);
+  const rates = plantedBugDetection(folder, testCase);
+  const { summary, verdict } = resultOf(
+    await finish(folder, testCase, history, null, rates),
+    folder,
+  );
   return { valid: verdict.valid, results: verdict.checkers, summary };
 }
 
@@ -110,7 +115,7 @@ async function checkHistory(
   const budget = { timeoutMs: TIMEOUT_MS, memoryMb: CHECKER_MEMORY_MB };
   const found = Object.entries(await composeCheckers(instances, history, budget));
   const results = Object.fromEntries(
-    found.map(([name, result]) => [name, withSetAside(result, history.facts.setAside)]),
+    found.map(([name, result]) => [name, withSkipped(result, history.facts.setAside)]),
   );
   const valid = overall(results);
   const summary = [

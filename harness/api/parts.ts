@@ -50,10 +50,10 @@ export { PersistentList } from "../core/persistent-list.ts";
 export { DEFAULT_TRANSACTION_SHAPE } from "../core/plan.ts";
 export { random } from "../core/random.ts";
 export { renderFinding, renderResult, renderText } from "../core/render.ts";
-export { SetAsideTally as SkippedOperations } from "../core/set-aside.ts";
+export { SetAsideTally as SkippedOperations } from "../core/skipped.ts";
 export { joinText, opRange, opRef, opRefs, text } from "../core/text.ts";
 export { unknownName } from "../core/unknown-name.ts";
-export { withSetAside as withSkippedOperations } from "../core/verdict.ts";
+export { withSkipped as withSkippedOperations } from "../core/verdict.ts";
 export {
   unknownHere as unknownOperationError,
   wrongLine as invalidLineError,

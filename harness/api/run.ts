@@ -1,3 +1,4 @@
+import { plantedBugDetection } from "../hunt/detection/planted-bugs.ts";
 import { type Case, caseOf } from "../run/case.ts";
 import type { Driver } from "../run/drivers/driver.ts";
 import { openDriver } from "../run/drivers/open-driver.ts";
@@ -56,7 +57,8 @@ export async function runOnNodes(
     folder.discard();
     throw thrown;
   });
-  const data = await finish(folder, testCase, history, { problems, messages });
+  const rates = plantedBugDetection(folder, testCase);
+  const data = await finish(folder, testCase, history, { problems, messages }, rates);
   const unsent = await telemetry?.end(data.verdict, history);
   if (unsent) log(`Could not send telemetry: ${unsent}`);
   return resultOf(data, folder);

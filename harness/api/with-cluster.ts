@@ -1,5 +1,6 @@
 import type { ServerEndpoint } from "../cluster/server/server.ts";
 import { HistoryWriter } from "../history/history-writer.ts";
+import { plantedBugDetection } from "../hunt/detection/planted-bugs.ts";
 import { caseOf } from "../run/case.ts";
 import { openDriver } from "../run/drivers/open-driver.ts";
 import { finish } from "../run/finish.ts";
@@ -74,5 +75,6 @@ export async function withCluster(
     }
   });
   const problems = writer.problem === null ? [] : [writer.problem];
-  return resultOf(await finish(folder, testCase, journal.history(), { problems }), folder);
+  const rates = plantedBugDetection(folder, testCase);
+  return resultOf(await finish(folder, testCase, journal.history(), { problems }, rates), folder);
 }

@@ -1,5 +1,5 @@
 /** The zero values that maps in languages such as Go return for a missing key. */
-export const STANDING_FOR_NOTHING = [0, "", false] as const;
+export const ZERO_VALUES = [0, "", false] as const;
 
 /** Describes this mistake and its fix. `instead` is what a read of a missing key must return. */
 export function missingKeyText(shown: string, instead: string): string {

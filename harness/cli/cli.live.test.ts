@@ -290,7 +290,7 @@ test("check: an empty history is UNKNOWN, and a file in an unknown format is rej
   expect(empty.exitCode).toBe(2);
   const readme = await faultline("check", historyFile("# Faultline", "text"));
   expect(readme.stderr).toMatch(
-    /no format of histories begins like this[\s\S]*--format .*jepsen-log, .*jsonl/,
+    /cannot detect the history format from[\s\S]*--format .*jepsen-log, .*jsonl/,
   );
   expect(readme.exitCode).toBe(254);
 });

@@ -6,9 +6,9 @@ const LINE = '{"src":"n0","dest":"n1","body":{"type":"gossip"}}';
 function passed(flags, stream = { writableLength: 0 }) {
   const said = [];
   const log = logMessages(flags, stream, (line) => said.push(line));
-  const sent = log.onlooker.onSent("n0", "n1", LINE);
-  log.onlooker.onReceived(sent, "n0", "n1", LINE);
-  log.onlooker.onLost(sent, "n0", "n1", LINE, "cut");
+  const sent = log.messageObserver.onSent("n0", "n1", LINE);
+  log.messageObserver.onReceived(sent, "n0", "n1", LINE);
+  log.messageObserver.onLost(sent, "n0", "n1", LINE, "cut");
   log.end();
   return said;
 }

@@ -8,7 +8,7 @@ const MAX_LINE_CHARS = 10_000;
 const MAX_BACKLOG_BYTES = 4 * 1024 * 1024;
 
 interface MessageLog {
-  readonly onlooker: MessageObserver;
+  readonly messageObserver: MessageObserver;
   /** Prints how many messages were dropped. */
   end(): void;
 }
@@ -29,7 +29,7 @@ export function logMessages(
     else say(`${what} ${clip(line, MAX_LINE_CHARS)}`);
   };
   return {
-    onlooker: {
+    messageObserver: {
       onSent(_from, _to, line) {
         if (logNetSend) log("send", line);
         return 0;

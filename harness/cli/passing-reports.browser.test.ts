@@ -59,7 +59,7 @@ describe.skipIf(why !== null)(`the report of a valid run${why === null ? "" : ` 
     async ({ name }) => {
       const data = await passingRunOf(name);
       const { page, complaints } = await opener.openHtml(renderHtmlReport(data));
-      for (const heading of ["VALID", "How hard was it tested?"]) {
+      for (const heading of ["VALID", "Test coverage"]) {
         const box = await page.getByRole("heading", { name: heading, exact: true }).boundingBox();
         expect(box && box.y + box.height, heading).toBeLessThan(800);
       }

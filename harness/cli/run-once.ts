@@ -2,6 +2,7 @@ import { UsageError } from "../core/errors.ts";
 import type { History } from "../core/history.ts";
 import type { Plan } from "../core/plan.ts";
 import type { VerdictDocument } from "../core/verdict-document.ts";
+import { plantedBugDetection } from "../hunt/detection/planted-bugs.ts";
 import { countOf } from "../report/text/numbers.ts";
 import type { Case } from "../run/case.ts";
 import type { Driver } from "../run/drivers/driver.ts";
@@ -50,12 +51,13 @@ export async function runOnce(
       onOp: progress.onOp,
       onPhase: progress.onPhase,
       log: progress.say,
-      onlooker: messageLog?.onlooker,
+      messageObserver: messageLog?.messageObserver,
       telemetry,
     }).finally(unfollow);
     messageLog?.end();
     progress.onPhase("checking");
-    const data = await finish(folder, testCase, history, { problems, messages });
+    const rates = plantedBugDetection(folder, testCase);
+    const data = await finish(folder, testCase, history, { problems, messages }, rates);
     const unsent = await telemetry?.end(data.verdict, history);
     if (unsent) progress.say(`Could not send telemetry: ${unsent}`);
     progress.stop();

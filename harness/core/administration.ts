@@ -2,8 +2,8 @@ import type { NodeId } from "./ids.ts";
 import type { JsonObject } from "./json.ts";
 
 /** Maintenance operations that an administrator runs on a node. */
-export const CHORES = ["compaction", "defragmentation"] as const;
-export type Chore = (typeof CHORES)[number];
+export const MAINTENANCE_OPERATIONS = ["compaction", "defragmentation"] as const;
+export type MaintenanceOperation = (typeof MAINTENANCE_OPERATIONS)[number];
 
 /** An admin request in the system's own protocol: a message body. */
 export type AdministrationRequest = JsonObject & { readonly type: string };
@@ -33,5 +33,5 @@ export interface Administration {
   /** Requests a leadership transfer to `to`. Absent if the system has no leader. */
   readonly transferRequest?: (to: NodeId) => AdministrationRequest;
   /** The request for each maintenance operation that the system supports. */
-  readonly chores?: Readonly<Partial<Record<Chore, AdministrationRequest>>>;
+  readonly maintenance?: Readonly<Partial<Record<MaintenanceOperation, AdministrationRequest>>>;
 }

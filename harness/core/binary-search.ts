@@ -13,3 +13,13 @@ export function partitionPoint(
   }
   return low;
 }
+
+/** The first index in `[start, end)` that satisfies a monotonic predicate, or `end` if none does. */
+export function firstIndexWhere(start: number, end: number, test: (at: number) => boolean): number {
+  return partitionPoint(start, end, (at) => !test(at));
+}
+
+/** Counts the numbers below `limit` in a sorted array. */
+export function countBelow(ascending: ArrayLike<number>, limit: number): number {
+  return partitionPoint(0, ascending.length, (at) => (ascending[at] as number) < limit);
+}

@@ -1,3 +1,4 @@
+import { partitionPoint } from "./binary-search.ts";
 import type { FaultWindow } from "./faults.ts";
 import type { TimeNs } from "./ids.ts";
 
@@ -10,14 +11,8 @@ export function faultCover(
 ): (fromNs: TimeNs, toNs: TimeNs) => boolean {
   const stretches = merged(windows);
   return (fromNs, toNs) => {
-    let low = 0;
-    let high = stretches.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if ((stretches[middle] as Interval).toNs < fromNs) low = middle + 1;
-      else high = middle;
-    }
-    const next = stretches[low];
+    const endsBefore = (at: number): boolean => (stretches[at] as Interval).toNs < fromNs;
+    const next = stretches[partitionPoint(0, stretches.length, endsBefore)];
     return next !== undefined && next.fromNs <= toNs;
   };
 }

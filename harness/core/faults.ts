@@ -1,4 +1,4 @@
-import { CHORES } from "./administration.ts";
+import { MAINTENANCE_OPERATIONS } from "./administration.ts";
 import type { History } from "./history.ts";
 import type { NodeId, TimeNs } from "./ids.ts";
 import type { Json, JsonObject } from "./json.ts";
@@ -30,7 +30,11 @@ export const FAULT_NAMES = [
 export type FaultName = (typeof FAULT_NAMES)[number];
 
 /** Admin operations, which are requests to the system itself. They work on any driver if the system supports them. */
-export const ADMINISTRATIVE_FAULTS = ["membership", "hand-over", ...CHORES] as const;
+export const ADMINISTRATIVE_FAULTS = [
+  "membership",
+  "hand-over",
+  ...MAINTENANCE_OPERATIONS,
+] as const;
 
 /** `installed` and `healed` are verified by evidence. `skipped`: not possible at the time. `failed`: had no effect. */
 export const FAULT_OUTCOMES = ["installed", "healed", "skipped", "failed"] as const;

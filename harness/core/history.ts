@@ -2,7 +2,7 @@ import { UsageError } from "./errors.ts";
 import { NEMESIS, type Process } from "./ids.ts";
 import { canonicalJson, type Json } from "./json.ts";
 import { lineOf, type Op, type Position, positionText } from "./op.ts";
-import type { SetAside } from "./set-aside.ts";
+import type { SkippedItem } from "./skipped.ts";
 
 /** An invocation and its completion. */
 export interface Operation {
@@ -28,7 +28,7 @@ export interface RecordFacts {
    */
   readonly hasRealTime: boolean;
   /** The parts of the file that were skipped and are not in `ops`. */
-  readonly setAside: readonly SetAside[];
+  readonly setAside: readonly SkippedItem[];
 }
 
 const DEFAULT_FACTS: RecordFacts = { file: null, hasTimes: true, hasRealTime: true, setAside: [] };

@@ -1,5 +1,5 @@
 import type { Json, JsonObject } from "./json.ts";
-import { type SetAside, setAsideText } from "./set-aside.ts";
+import { type SkippedItem, skippedItemText } from "./skipped.ts";
 
 /** `"unknown"`: the checker could not decide, or the run tested too little to count as valid. */
 export type Validity = true | false | "unknown";
@@ -53,7 +53,7 @@ export interface CheckerResult {
   readonly reason?: string;
   readonly findings?: readonly Finding[];
   /** The parts of the history that were not checked. See `withSetAside` for the effect on the verdict. */
-  readonly setAside?: readonly SetAside[];
+  readonly setAside?: readonly SkippedItem[];
   /** Checker-specific data. */
   readonly details?: JsonObject;
 }
@@ -62,11 +62,11 @@ export interface CheckerResult {
  * Adds the items that were skipped before the checker ran to its result. A valid result becomes unknown if a skipped
  * item could hide a violation.
  */
-export function withSetAside(result: CheckerResult, before: readonly SetAside[]): CheckerResult {
+export function withSkipped(result: CheckerResult, before: readonly SkippedItem[]): CheckerResult {
   const all = [...before, ...(result.setAside ?? [])];
   if (all.length === 0) return result;
   const hiding = all.find(({ mayHide }) => mayHide);
   if (result.valid !== true || hiding === undefined) return { ...result, setAside: all };
-  const reason = `Part of the history was not checked and could hide a violation: ${setAsideText(hiding)}`;
+  const reason = `Part of the history was not checked and could hide a violation: ${skippedItemText(hiding)}`;
   return { ...result, valid: "unknown", reason, setAside: all };
 }

@@ -91,8 +91,8 @@ function endingOf({ servesWhenWhole = "majority" }: BuiltIn): Partial<Plan> {
 }
 
 /** Lets clients retry requests if the system executes each request at most once. */
-function withCopies(plan: Plan, { carriesOutOnce = false }: BuiltIn): Plan {
-  return carriesOutOnce ? { ...plan, requestCopies: MAX_COPIES } : plan;
+function withCopies(plan: Plan, { deduplicatesRequests = false }: BuiltIn): Plan {
+  return deduplicatesRequests ? { ...plan, requestCopies: MAX_COPIES } : plan;
 }
 
 /** Samples random settings, overridden by the user's. If the combination is invalid, uses only the user's. */

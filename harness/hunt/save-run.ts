@@ -6,6 +6,7 @@ import type { RunData } from "../report/run-data.ts";
 import { caseOf } from "../run/case.ts";
 import { finish } from "../run/finish.ts";
 import { createRunFolder, type RunFolder } from "../run/folder/run-folder.ts";
+import { plantedBugDetection } from "./detection/planted-bugs.ts";
 import { simulate } from "./simulate.ts";
 
 export interface SavedRun {
@@ -46,6 +47,8 @@ export async function simulateAndSave(
   writer.close();
   const unwritten = writer.problem === null ? [] : [writer.problem];
   const recorded = { problems: unwritten, trace };
-  const data = await finish(folder, caseOf(plan), history, recorded);
+  const testCase = caseOf(plan);
+  const rates = plantedBugDetection(folder, testCase);
+  const data = await finish(folder, testCase, history, recorded, rates);
   return { data, fingerprint, folder, hash };
 }

@@ -49,11 +49,11 @@ export async function simulate(plan: Plan, options: SimulateOptions = {}): Promi
   const testCase = caseOf(plan);
   const recorders: TraceRecorder[] = [];
   const look = (world: World): SimObserver => {
-    const onlooker = options.look?.(world) ?? {};
-    if (options.trace !== true) return onlooker;
+    const messageObserver = options.look?.(world) ?? {};
+    if (options.trace !== true) return messageObserver;
     const recorder = createTraceRecorder(world, { nodes: plan.nodes });
     recorders.push(recorder);
-    return bothObservers(onlooker, recorder.observer);
+    return bothObservers(messageObserver, recorder.observer);
   };
   const stage = setUpSim(testCase, { ...options, look });
   const [recorder] = recorders;

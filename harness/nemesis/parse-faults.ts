@@ -1,6 +1,10 @@
 import { displayFaultName, storedFaultName } from "../api/compat/old-names.ts";
 import type { Capabilities } from "../cluster/cluster.ts";
-import { type Administration, CHORES, type Chore } from "../core/administration.ts";
+import {
+  type Administration,
+  MAINTENANCE_OPERATIONS,
+  type MaintenanceOperation,
+} from "../core/administration.ts";
 import { UsageError } from "../core/errors.ts";
 import { ADMINISTRATIVE_FAULTS, FAULT_NAMES, type FaultName } from "../core/faults.ts";
 import { unknownName } from "../core/unknown-name.ts";
@@ -93,13 +97,13 @@ export function whyNotAdministrable(
   if (administration === undefined) return "the system has no admin operations";
   if (fault === "hand-over" && !administration.transferRequest)
     return "the system does not support leadership transfer";
-  if (isMaintenance(fault) && administration.chores?.[fault] === undefined)
+  if (isMaintenance(fault) && administration.maintenance?.[fault] === undefined)
     return `the system does not support ${fault}`;
   return null;
 }
 
-function isMaintenance(fault: FaultName): fault is Chore {
-  return CHORES.some((operation) => operation === fault);
+function isMaintenance(fault: FaultName): fault is MaintenanceOperation {
+  return MAINTENANCE_OPERATIONS.some((operation) => operation === fault);
 }
 
 function allWithin({ abilities, tolerated = FAULT_NAMES }: FaultLimits): ParsedFaults {

@@ -9,7 +9,7 @@ import { hostOnTcp } from "./tcp-host.ts";
  */
 export function host(createHonest: ProgramFactory, createByzantine?: ProgramFactory): void {
   const settings = settingsOrExit();
-  const createProgram = (settings.isLiar && createByzantine) || createHonest;
+  const createProgram = (settings.isByzantine && createByzantine) || createHonest;
   if (settings.tcp === null) hostOnStdio(createProgram, settings);
   else hostOnTcp(createProgram, settings, settings.tcp);
 }

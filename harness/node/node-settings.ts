@@ -20,7 +20,7 @@ const schema = z
     /** For servers: run the version in the `upgrade` setting. */
     isUpgraded: z.boolean().exactOptional(),
     /** Run the Byzantine implementation instead of the normal program. */
-    isLiar: z.boolean().exactOptional(),
+    isByzantine: z.boolean().exactOptional(),
     /** All disk writes fail. */
     diskFull: z.boolean().default(false),
     /** Record each file's durable length, so that the driver can simulate power loss. */

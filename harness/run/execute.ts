@@ -40,7 +40,7 @@ export interface ExecuteOptions {
   readonly onPhase: (phase: RunPhase) => void;
   readonly log: (message: string) => void;
   /** Passed to `Driver.stage`. */
-  readonly onlooker?: MessageObserver | undefined;
+  readonly messageObserver?: MessageObserver | undefined;
   readonly telemetry?: Telemetry | null | undefined;
 }
 
@@ -103,15 +103,16 @@ function record(
   writer: HistoryWriter,
   recorder: MessageRecorder | null,
 ): Promise<History> {
-  const { driver, folder, interrupt, onlooker, onPhase, log, telemetry, testCase } = options;
+  const { driver, folder, interrupt, messageObserver, onPhase, log, telemetry, testCase } = options;
   const sink = (op: Op): void => {
     writer.append(op);
     recorder?.onOp(op);
     telemetry?.onOp(op);
     options.onOp(op);
   };
-  const observer = onlooker && recorder ? bothMessageObservers(onlooker, recorder) : recorder;
-  return runOnCluster(testCase, driver.stage(testCase, folder, observer ?? onlooker), {
+  const observer =
+    messageObserver && recorder ? bothMessageObservers(messageObserver, recorder) : recorder;
+  return runOnCluster(testCase, driver.stage(testCase, folder, observer ?? messageObserver), {
     interrupt,
     sink,
     onPhase,

@@ -3,7 +3,6 @@ import { messageOf } from "../core/errors.ts";
 import type { History } from "../core/history.ts";
 import type { Trace } from "../core/trace.ts";
 import { appendTo, writeWhole } from "../history/files.ts";
-import { plantedBugDetection } from "../hunt/detection/planted-bugs.ts";
 import { renderGithubSummary } from "../report/github-summary.ts";
 import { renderHtmlReport } from "../report/html-report.tsx";
 import { renderJunit } from "../report/junit.ts";
@@ -34,6 +33,7 @@ export async function finish(
   testCase: Case,
   history: History,
   recorded: Recorded | null = null,
+  plantedBugs: RunData["plantedBugs"] = [],
 ): Promise<RunData> {
   const verdict = await analyze(history, testCase);
   const checked: RunData = {
@@ -44,7 +44,7 @@ export async function finish(
     messages: recorded === null ? readMessages(folder) : (recorded.messages ?? null),
     nodeLogs: readNodeLogTails(folder, LOG_TAIL_BYTES),
     runFolder: relative(process.cwd(), folder.path),
-    plantedBugs: plantedBugDetection(folder, testCase),
+    plantedBugs,
   };
   const unwritten = [...(recorded?.problems ?? []), ...writeFiles(folder, checked)];
   let data = checked;

@@ -107,7 +107,9 @@ test("a missed canary makes the suite run unknown, but a violation takes precede
   const folder = new SuiteFolder(mkdtempSync(join(tmpdir(), "faultline-canary-")), "nightly");
   const missed = await night(folder, 1, (job) => passing(job));
   expect(missed.code).toBe(2);
-  expect(missed.suiteRun.objections[0]?.message).toContain("did not find the planted bug stale-read");
+  expect(missed.suiteRun.objections[0]?.message).toContain(
+    "did not find the planted bug stale-read",
+  );
   const both = await night(folder, 2, (job) =>
     job.cell.includes("/set/kill/") ? violating(job, "lost-write") : passing(job),
   );

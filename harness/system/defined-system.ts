@@ -7,7 +7,7 @@ import type {
   ServerClients,
   ServerNode,
 } from "../cluster/server/server.ts";
-import type { Chore } from "../core/administration.ts";
+import type { MaintenanceOperation } from "../core/administration.ts";
 import { CONSISTENCY_MODELS, type PromisedModel, TRANSACTION_MODELS } from "../core/consistency.ts";
 import { UsageError } from "../core/errors.ts";
 import { FAULT_NAMES, type FaultName } from "../core/faults.ts";
@@ -52,7 +52,8 @@ const clientSchema = z.custom<ServerClients>(
   "expected a client class, or { open: ({ url }) => ({ read, write }) }",
 );
 
-const maintenanceSchema = func<NonNullable<ServerAdministration[Chore]>>("async ({ url }) => {}");
+const maintenanceSchema =
+  func<NonNullable<ServerAdministration[MaintenanceOperation]>>("async ({ url }) => {}");
 const transferSchema = func<NonNullable<ServerAdministration["transferLeadership"]>>(
   "async ({ url }, to) => {}",
 );

@@ -98,7 +98,7 @@ export interface Program {
   /** The module that runs the program on the stdio host, relative to the root of the compiled output. */
   readonly entry: string;
   /** Creates a Byzantine node, which reports its number of misbehaviors as `lies`. Default: there is none. */
-  readonly createLiar?: ProgramFactory;
+  readonly createByzantine?: ProgramFactory;
   /** The invariants that the simulator checks after every event. */
   readonly invariants?: () => Invariants;
   /** Whether nodes note `blocked` and `unblocked` events (`harness/core/blocking.ts`). Default: they never block. */
@@ -164,7 +164,7 @@ export interface System {
   /** Whether nodes ever report being the leader. Default: true. */
   readonly hasLeaders?: boolean;
   /** Whether a retried request (same client and `msg_id`) is executed only once, whichever node receives it. */
-  readonly carriesOutOnce?: boolean;
+  readonly deduplicatesRequests?: boolean;
   /** The voting nodes, a majority of which must be healthy for the system to be available. Default: all nodes. */
   readonly votersOf?: (nodes: readonly NodeId[], settings: Settings) => readonly NodeId[];
   /** The number of voters that must be healthy for the system to be available. Default: a majority. */

@@ -31,14 +31,14 @@ export type ConfigurationSpec = Pick<Configuration, "name" | "theory"> & Partial
 /** The definition of a built-in system. {@link System} documents the fields that have no comment here. */
 export interface Definition<Values, Bug extends string, Node extends NodeProgram>
   extends Pick<System, "name" | "summary" | "administration" | "hasLeaders">,
-    Pick<System, "carriesOutOnce" | "nodeCount" | "votersOf" | "servesWhenWhole">,
+    Pick<System, "deduplicatesRequests" | "nodeCount" | "votersOf" | "servesWhenWhole">,
     Pick<Program, "notesBlocking"> {
   /** The folder under systems-under-test/ that holds the folder of this system. */
   readonly group: "consensus" | "replication" | "transactions" | "coordination";
   readonly settings: SettingsTable<Values>;
   readonly bugs: readonly (PlantedBug & { readonly name: Bug })[];
   readonly start: (env: Env, setup: Setup<Values, Bug>) => Node;
-  /** Starts the Byzantine variant of the node; see {@link Program.createLiar}. */
+  /** Starts the Byzantine variant of the node; see {@link Program.createByzantine}. */
   readonly startByzantine?: (env: Env, setup: Setup<Values, Bug>) => NodeProgram;
   readonly invariants?: () => { observe(node: NodeId, program: NoInfer<Node>): string | null };
   readonly clockDriftPpm?: (settings: Values) => number;
@@ -86,7 +86,9 @@ export function defineSystem<Values, Bug extends string, Node extends NodeProgra
     nodes: {
       kind: "program",
       create: (env, given) => start(env, setupOf(given)),
-      ...(startByzantine && { createLiar: (env, given) => startByzantine(env, setupOf(given)) }),
+      ...(startByzantine && {
+        createByzantine: (env, given) => startByzantine(env, setupOf(given)),
+      }),
       entry: `systems-under-test/${group}/${name}/main.js`,
       ...(invariants && { invariants }),
       ...(notesBlocking && { notesBlocking }),

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { gCounter } from "../g-counter/g-counter.ts";
 import { pnCounter } from "../pn-counter/pn-counter.ts";
-import { playWorkload, verdictOn } from "../testing/play-workload.ts";
+import { runOnFakeNodes, verdictOn } from "../testing/fake-nodes.ts";
 
 /** Three fake nodes that share a counter, with an optional bug. */
 function nodes(bug = "none") {
@@ -27,7 +27,7 @@ test.each([
   const asked = new Set();
   const deltas = [];
   const answer = nodes();
-  const { results } = await playWorkload(workload, (node, body) => {
+  const { results } = await runOnFakeNodes(workload, (node, body) => {
     asked.add(Object.keys(body).join());
     if (body.type === "add") deltas.push(body.delta);
     return answer(node, body);

@@ -18,9 +18,9 @@ import {
   sumOf,
   type Transfer,
   transfersOf,
-} from "./deeds.ts";
-import { proofOfTotal } from "./proof.ts";
+} from "./operations.ts";
 import { type ExpectedTotal, expectedTotal, type Opening, openingOf } from "./totals.ts";
+import { explainWrongTotal } from "./wrong-total.ts";
 
 export const BANK: NamedChecker = {
   name: "bank",
@@ -186,7 +186,7 @@ function violationsIn(read: Read, bank: Bank, rules: BankRules): readonly Violat
   if (expected !== null && total !== expected.amount)
     found.push({
       anomaly: "wrong-total",
-      explain: () => proofOfTotal(read, { total, expected }, transfers),
+      explain: () => explainWrongTotal(read, { total, expected }, transfers),
     });
   for (const [account, balance] of balances) {
     const what = (why: string) => `found ${amountText(balance)} in account ${account}${why}`;

@@ -2,7 +2,7 @@ import { UsageError } from "../../harness/core/errors.ts";
 import { canonicalJson, type Json } from "../../harness/core/json.ts";
 import { opRef, type Text, text } from "../../harness/core/text.ts";
 import { amountOf, amountText } from "./amounts.ts";
-import { type Balances, balancesIn, type Read, sumOf, type Transfer } from "./deeds.ts";
+import { type Balances, balancesIn, type Read, sumOf, type Transfer } from "./operations.ts";
 
 /** What is known about the accounts before the first transfer, in millionths. */
 export interface Opening {

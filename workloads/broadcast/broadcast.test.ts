@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { playWorkload, verdictOn } from "../testing/play-workload.ts";
+import { runOnFakeNodes, verdictOn } from "../testing/fake-nodes.ts";
 import { broadcast } from "./broadcast.ts";
 import { topologyOf } from "./topologies.ts";
 
@@ -27,7 +27,7 @@ function nodes(bug = "none") {
 test("tutorial: a message eventually reaches every node", async () => {
   const asked = new Set();
   const answer = nodes();
-  const { history, results } = await playWorkload(broadcast, (node, body) => {
+  const { history, results } = await runOnFakeNodes(broadcast, (node, body) => {
     asked.add(Object.keys(body).join());
     return answer(node, body);
   });
@@ -55,14 +55,14 @@ test("counts stale and never-read messages", async () => {
     const isLate = body.type === "read" && ++reads < 100;
     return isLate ? { ...reply, messages: reply.messages.slice(0, -1) } : reply;
   };
-  const [{ details, valid }] = (await playWorkload(broadcast, late)).results;
+  const [{ details, valid }] = (await runOnFakeNodes(broadcast, late)).results;
   expect(valid).toBe(true);
   expect(details.stale).toBeGreaterThan(10);
   expect(details.stableLatencyMs.max).toBeGreaterThan(0);
 
   const mute = (node, body) =>
     body.type === "read" ? { type: "error", code: 11 } : answer(node, body);
-  const [unread] = (await playWorkload(broadcast, mute)).results;
+  const [unread] = (await runOnFakeNodes(broadcast, mute)).results;
   expect(unread.valid).toBe("unknown");
   expect(unread.details.neverRead).toBe(unread.details.acknowledged);
 });

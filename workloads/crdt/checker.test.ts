@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { BUDGET } from "../../harness/checkers/testing/histories.ts";
 import type { ConsistencyModel } from "../../harness/core/consistency.ts";
-import { Story } from "../final-reads/testing/story.ts";
+import { KeyHistoryBuilder } from "../final-reads/testing/key-history-builder.ts";
 import { crdtChecker } from "./checker.ts";
 import type { CrdtType } from "./value-type.ts";
 
@@ -11,7 +11,7 @@ const FAIL = { type: "fail" } as const;
 /** The anomaly that is found first; null when there is none. */
 async function anomalyIn(
   type: CrdtType,
-  story: Story,
+  story: KeyHistoryBuilder,
   claimed: readonly ConsistencyModel[] | null = null,
 ) {
   const { valid, findings } = await crdtChecker(type, claimed).check(story.history(), BUDGET);
@@ -20,7 +20,7 @@ async function anomalyIn(
 }
 
 test("tutorial: a final read counts every acknowledged add once", async () => {
-  const adds = () => new Story().op(0, "add", 3).op(1, "add", 4);
+  const adds = () => new KeyHistoryBuilder().op(0, "add", 3).op(1, "add", 4);
   expect(await anomalyIn("g-counter", adds().finalReads(7, 7))).toBeNull();
   expect(await anomalyIn("g-counter", adds().finalReads(4, 4))).toBe("wrong-total");
   const result = await crdtChecker("g-counter", null).check(
@@ -35,7 +35,7 @@ test("tutorial: a final read counts every acknowledged add once", async () => {
 });
 
 test("a run without reads at the end is unknown", async () => {
-  const history = new Story().op(0, "add", 3).history();
+  const history = new KeyHistoryBuilder().op(0, "add", 3).history();
   expect(await crdtChecker("g-counter", null).check(history, BUDGET)).toMatchObject({
     valid: "unknown",
     reason: "No final read succeeded, so the final state is unknown.",
@@ -43,7 +43,8 @@ test("a run without reads at the end is unknown", async () => {
 });
 
 describe("counters", () => {
-  const open = () => new Story().op(0, "add", 10).op(1, "add", 4, INFO).op(2, "add", 100, FAIL);
+  const open = () =>
+    new KeyHistoryBuilder().op(0, "add", 10).op(1, "add", 4, INFO).op(2, "add", 100, FAIL);
 
   test.each([
     ["without the indeterminate add", 10, null],
@@ -57,15 +58,23 @@ describe("counters", () => {
   });
 
   test("an intermediate read may lag, but not run ahead", async () => {
-    const lagging = new Story().op(0, "add", 10).read(1, 0).finalReads(10, 10);
+    const lagging = new KeyHistoryBuilder().op(0, "add", 10).read(1, 0).finalReads(10, 10);
     expect(await anomalyIn("g-counter", lagging)).toBeNull();
-    const ahead = new Story().op(0, "add", 10).read(1, 15).op(0, "add", 5).finalReads(15, 15);
+    const ahead = new KeyHistoryBuilder()
+      .op(0, "add", 10)
+      .read(1, 15)
+      .op(0, "add", 5)
+      .finalReads(15, 15);
     expect(await anomalyIn("g-counter", ahead)).toBe("impossible-total");
   });
 
   test("a counter with decrements", async () => {
     const both = (total: number) =>
-      new Story().op(0, "add", 10).op(1, "add", -4).op(2, "add", -1, INFO).finalReads(total, total);
+      new KeyHistoryBuilder()
+        .op(0, "add", 10)
+        .op(1, "add", -4)
+        .op(2, "add", -1, INFO)
+        .finalReads(total, total);
     for (const [total, anomaly] of [
       [6, null],
       [5, null],
@@ -79,7 +88,7 @@ describe("counters", () => {
 describe("sets", () => {
   /** A remove of x by process 1, with the context of a read that returned x. */
   const removed = (...seen: readonly string[]) =>
-    new Story()
+    new KeyHistoryBuilder()
       .op(0, "add", "x")
       .read(1, seen)
       .op(1, "remove", "x", { type: "ok", value: ["x", true] });
@@ -92,7 +101,7 @@ describe("sets", () => {
     ["an element twice", ["x", "x", "y"], "duplicate-element"],
     ["what may have been added", ["i", "x", "y"], null],
   ])("a set that grows shows %s", async (_, end, anomaly) => {
-    const story = new Story()
+    const story = new KeyHistoryBuilder()
       .op(0, "add", "x")
       .op(1, "add", "y")
       .op(2, "add", "f", FAIL)
@@ -102,7 +111,7 @@ describe("sets", () => {
   });
 
   test("a read does not show what is added after it", async () => {
-    const early = new Story().read(1, ["x"]).op(0, "add", "x").finalReads(["x"], ["x"]);
+    const early = new KeyHistoryBuilder().read(1, ["x"]).op(0, "add", "x").finalReads(["x"], ["x"]);
     expect(await anomalyIn("g-set", early)).toBe("thin-air-read");
   });
 
@@ -125,7 +134,7 @@ describe("sets", () => {
 
   test("without a context, the adds that a remove observed are unknown", async () => {
     const blind = (type: "ok" | "info") =>
-      new Story().op(0, "add", "x").op(1, "remove", "x", { type, value: ["x", false] });
+      new KeyHistoryBuilder().op(0, "add", "x").op(1, "remove", "x", { type, value: ["x", false] });
     for (const type of ["ok", "info"] as const)
       for (const end of [[], ["x"]])
         expect(await anomalyIn("or-set", blind(type).finalReads(end, end))).toBeNull();
@@ -133,7 +142,7 @@ describe("sets", () => {
 
   test("a read does not identify which of two adds of an element it observed", async () => {
     const two = (end: readonly string[]) =>
-      new Story()
+      new KeyHistoryBuilder()
         .op(0, "add", "x")
         .op(2, "add", "x")
         .read(1, ["x"])
@@ -153,7 +162,7 @@ describe("registers", () => {
     ["a value that was never written", 9, "thin-air-read"],
     ["nothing", null, "lost-write"],
   ])("at the end there is %s", async (_, end, anomaly) => {
-    const story = new Story()
+    const story = new KeyHistoryBuilder()
       .op(0, "write", 1)
       .op(0, "write", 2)
       .op(1, "write", 3, INFO)
@@ -163,7 +172,7 @@ describe("registers", () => {
   });
 
   test("a claimed per-client write order is enforced", async () => {
-    const story = () => new Story().op(0, "write", 1).op(0, "write", 2);
+    const story = () => new KeyHistoryBuilder().op(0, "write", 1).op(0, "write", 2);
     expect(await anomalyIn("lww-register", story().finalReads(1, 1), ["pram", "convergence"])).toBe(
       "lost-write",
     );
@@ -174,12 +183,12 @@ describe("registers", () => {
 });
 
 test("replicas that diverge", async () => {
-  const story = new Story().op(0, "add", 3).op(1, "add", 4, INFO).finalReads(3, 7);
+  const story = new KeyHistoryBuilder().op(0, "add", 3).op(1, "add", 4, INFO).finalReads(3, 7);
   expect(await anomalyIn("g-counter", story)).toBe("divergence");
 });
 
 test("the final state is not checked unless convergence is claimed", async () => {
-  const story = new Story().op(0, "add", 3).finalReads(3, 0);
+  const story = new KeyHistoryBuilder().op(0, "add", 3).finalReads(3, 0);
   expect(await anomalyIn("g-counter", story, [])).toBeNull();
   expect(await anomalyIn("g-counter", story, ["convergence"])).toBe("divergence");
 });

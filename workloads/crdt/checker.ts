@@ -3,12 +3,12 @@ import { assertNever } from "../../harness/core/assert.ts";
 import type { ConsistencyModel } from "../../harness/core/consistency.ts";
 import type { DraftFinding } from "../../harness/core/render.ts";
 import { renderFinding } from "../../harness/core/render.ts";
-import { mustConverge } from "../final-reads/demands.ts";
 import { finalStateOf, NOTHING_READ } from "../final-reads/final-state.ts";
-import { judgeCounter } from "./counters.ts";
+import { mustConverge } from "../final-reads/must-converge.ts";
+import { checkCrdtCounter } from "./counters.ts";
 import { type KeyHistory, keyHistories } from "./key-history.ts";
-import { judgeRegister } from "./registers.ts";
-import { judgeSet } from "./sets.ts";
+import { checkCrdtRegister } from "./registers.ts";
+import { checkCrdtSet } from "./sets.ts";
 import type { CrdtType } from "./value-type.ts";
 
 /**
@@ -53,12 +53,12 @@ function checkKey(
   switch (type) {
     case "g-counter":
     case "pn-counter":
-      return judgeCounter(keyHistory);
+      return checkCrdtCounter(keyHistory);
     case "g-set":
     case "or-set":
-      return judgeSet(keyHistory);
+      return checkCrdtSet(keyHistory);
     case "lww-register":
-      return judgeRegister(keyHistory, claimed);
+      return checkCrdtRegister(keyHistory, claimed);
     default:
       return assertNever(type);
   }

@@ -11,7 +11,12 @@ const MAX_SUMS = 100_000;
  * A read may miss adds, but must not count an add that was invoked after it completed. A final read counts every
  * acknowledged add once, and any subset of the indeterminate adds.
  */
-export function judgeCounter({ key, updates, reads, finals }: KeyHistory): readonly DraftFinding[] {
+export function checkCrdtCounter({
+  key,
+  updates,
+  reads,
+  finals,
+}: KeyHistory): readonly DraftFinding[] {
   const applied = updates.filter(({ outcome }) => outcome !== "fail");
   const early = impossibleReads(applied, reads).map(({ read, low, high }) => ({
     anomaly: "impossible-total",

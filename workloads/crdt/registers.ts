@@ -21,7 +21,7 @@ const KEEP_CLIENT_ORDER: readonly ConsistencyModel[] = [
  * and is not a value that was definitely overwritten. Because clocks differ, last-write-wins alone never proves an
  * overwrite. That takes a claimed model that orders writes.
  */
-export function judgeRegister(
+export function checkCrdtRegister(
   { key, updates, reads, finals }: KeyHistory,
   claimed: readonly ConsistencyModel[],
 ): readonly DraftFinding[] {

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { BUDGET } from "../../harness/checkers/testing/histories.ts";
 import type { Json } from "../../harness/core/json.ts";
 import { VALUE_TYPES } from "../../systems-under-test/kit/building-blocks/crdt/value-types.ts";
-import { Story } from "../final-reads/testing/story.ts";
+import { KeyHistoryBuilder } from "../final-reads/testing/key-history-builder.ts";
 import { crdtChecker } from "./checker.ts";
 import { CRDT_TYPES, type CrdtType } from "./value-type.ts";
 
@@ -54,9 +54,9 @@ function runOf(
   type: CrdtType,
   actions: readonly Action[],
   merge: (left: State, right: State) => State,
-): Story {
+): KeyHistoryBuilder {
   const crdt = VALUE_TYPES[type];
-  const story = new Story();
+  const story = new KeyHistoryBuilder();
   const states: State[] = NODES.map(() => crdt.empty);
   const reads = new Map<number, { value: Json; context: Json }>();
   const processes = [0, 1, 2];
@@ -86,7 +86,7 @@ function runOf(
   return story.finalReads(last, last, last);
 }
 
-const validity = async (type: CrdtType, story: Story) =>
+const validity = async (type: CrdtType, story: KeyHistoryBuilder) =>
   (await crdtChecker(type, null).check(story.history(), BUDGET)).valid;
 
 test.each(CRDT_TYPES)("correct replicas of a %s are valid", async (type) => {

@@ -16,7 +16,7 @@ interface Element {
  * with an acknowledged add that no remove can have observed. It must not contain an element whose adds were all
  * observed by acknowledged removes. Otherwise, the updates were concurrent and either result is valid.
  */
-export function judgeSet(keyHistory: KeyHistory): readonly DraftFinding[] {
+export function checkCrdtSet(keyHistory: KeyHistory): readonly DraftFinding[] {
   const elements = elementsOf(keyHistory);
   const unexpected = first(keyHistory.reads, (read) =>
     unexpectedElement(read, elements, keyHistory),

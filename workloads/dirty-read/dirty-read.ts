@@ -3,7 +3,7 @@ import { random, type Seed } from "../../harness/core/random.ts";
 import { text } from "../../harness/core/text.ts";
 import type { OpTemplate } from "../../harness/generator/index.ts";
 import type { FoundAnomaly } from "../transactions/anomaly-checker.ts";
-import { everybodyReads } from "../transactions/read-all.ts";
+import { allClientsRead } from "../transactions/read-all.ts";
 import { transactionWorkload } from "../transactions/transaction-workload.ts";
 import type { Transaction } from "../transactions/transactions-of.ts";
 import type { Workload } from "../workload.ts";
@@ -15,7 +15,7 @@ export const dirtyRead: Workload = transactionWorkload({
   name: "dirty-read",
   summary: "each writer sets all keys to one value: readers see no mixed or aborted writes",
   op: dirtyReadOp,
-  finalGenerator: ({ keyCount }) => everybodyReads(keysIn(keyCount)),
+  finalGenerator: ({ keyCount }) => allClientsRead(keysIn(keyCount)),
   find: findDirtyReads,
 });
 

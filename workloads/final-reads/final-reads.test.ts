@@ -3,7 +3,7 @@ import { renderText } from "../../harness/core/render.ts";
 import { perfect } from "../../harness/generator/testing/simulate.ts";
 import { finalStateOf } from "./final-state.ts";
 import { FINAL_READ, finalRounds } from "./rounds.ts";
-import { Story } from "./testing/story.ts";
+import { KeyHistoryBuilder } from "./testing/key-history-builder.ts";
 
 test("tutorial: in each of four rounds every client reads every key, the last after six seconds", () => {
   const reads = perfect(finalRounds(3, 2), { threads: [0, 1, 2] });
@@ -17,14 +17,14 @@ test("tutorial: in each of four rounds every client reads every key, the last af
 });
 
 test("clients that read the same agree", () => {
-  const end = finalStateOf(new Story().op(0, "add", 1).finalReads([1], [1]).history());
+  const end = finalStateOf(new KeyHistoryBuilder().op(0, "add", 1).finalReads([1], [1]).history());
   expect(end).toMatchObject({ findings: [], undecided: null });
   expect(end.byKey.get("0")?.reads).toHaveLength(2);
   expect(end.agreedAfterMs).toBeGreaterThan(5_000);
 });
 
 test("clients that read differently show a divergence, with both reads", () => {
-  const history = new Story().op(0, "add", 1).finalReads([1], []).history();
+  const history = new KeyHistoryBuilder().op(0, "add", 1).finalReads([1], []).history();
   const { findings } = finalStateOf(history);
   expect(findings).toMatchObject([{ anomaly: "divergence", key: 0, ops: [2, 3, 4, 5] }]);
   expect(renderText(findings[0].message, history)).toContain(
@@ -34,7 +34,7 @@ test("clients that read differently show a divergence, with both reads", () => {
 
 test("early, single-client or missing final reads are inconclusive", () => {
   const late = (value: number) => ({ type: "ok", value }) as const;
-  const soon = new Story()
+  const soon = new KeyHistoryBuilder()
     .op(0, "add", 1)
     .wait(2_000)
     .op(1, FINAL_READ, 0, late(1))
@@ -43,14 +43,14 @@ test("early, single-client or missing final reads are inconclusive", () => {
     findings: [],
     undecided: expect.stringContaining("was last read 2001 ms after the last update"),
   });
-  const alone = finalStateOf(new Story().finalReads(1).history());
+  const alone = finalStateOf(new KeyHistoryBuilder().finalReads(1).history());
   expect(alone.undecided).toContain("only one client");
-  const never = finalStateOf(new Story().op(0, "add", 1).history());
+  const never = finalStateOf(new KeyHistoryBuilder().op(0, "add", 1).history());
   expect(never.undecided).toContain("no final read succeeded");
 });
 
 test("only the last round is checked, and the first round that agreed is reported", () => {
-  const story = new Story().op(0, "add", 1);
+  const story = new KeyHistoryBuilder().op(0, "add", 1);
   for (const [round, values] of [
     [0, 1],
     [1, 1],

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { playWorkload, verdictOn } from "../testing/play-workload.ts";
+import { runOnFakeNodes, verdictOn } from "../testing/fake-nodes.ts";
 import { gSet } from "./g-set.ts";
 
 /** Three fake nodes that share a set, with an optional bug. */
@@ -22,7 +22,7 @@ function nodes(bug = "none") {
 test("tutorial: every added element reaches every node", async () => {
   const asked = new Set();
   const answer = nodes();
-  const { results } = await playWorkload(gSet, (node, body) => {
+  const { results } = await runOnFakeNodes(gSet, (node, body) => {
     asked.add(Object.keys(body).join());
     return answer(node, body);
   });

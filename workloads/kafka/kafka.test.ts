@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { playWorkload, verdictOn } from "../testing/play-workload.ts";
+import { runOnFakeNodes, verdictOn } from "../testing/fake-nodes.ts";
 import { kafka } from "./kafka.ts";
 
 /** Fake nodes that share their logs. `bug` affects message 42 and similar ones. */
@@ -48,7 +48,7 @@ function nodes(bug = "none") {
 test("tutorial: clients send, poll, and commit what they have seen", async () => {
   const asked = new Map();
   const answer = nodes();
-  const { results } = await playWorkload(kafka, (node, body) => {
+  const { results } = await runOnFakeNodes(kafka, (node, body) => {
     if (!asked.has(body.type)) asked.set(body.type, Object.keys(body).join());
     return answer(node, body);
   });

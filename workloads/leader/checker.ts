@@ -14,9 +14,9 @@ import type { History } from "../../harness/core/history.ts";
 import type { DraftFinding } from "../../harness/core/render.ts";
 import { renderFinding } from "../../harness/core/render.ts";
 import { joinText, opRef, type Text, text } from "../../harness/core/text.ts";
-import { mustConverge } from "../final-reads/demands.ts";
+import { mustConverge } from "../final-reads/must-converge.ts";
 import { overlapsIn } from "../lock/overlaps.ts";
-import { type Answer, answersIn, type Office, officesIn } from "./offices.ts";
+import { type Answer, answersIn, type Leadership, leadershipsIn } from "./leaderships.ts";
 import { vacanciesIn } from "./vacancies.ts";
 
 export const LEADER: NamedChecker = {
@@ -50,7 +50,7 @@ export function leaderChecker({
     },
     async check(history) {
       const answers = answersIn(history);
-      const leaderships = officesIn(answers);
+      const leaderships = leadershipsIn(answers);
       const atOnce = overlapsIn(
         leaderships,
         ({ first }) => first.index,
@@ -85,7 +85,7 @@ export function leaderChecker({
   };
 }
 
-function twoLeaders({ earlier, later }: { earlier: Office; later: Office }): DraftFinding {
+function twoLeaders({ earlier, later }: { earlier: Leadership; later: Leadership }): DraftFinding {
   return {
     anomaly: "two-leaders",
     message: text`${earlier.node} was the leader from ${opRef(earlier.first.index)} to ${opRef(earlier.last.index)}, and ${later.node} was also the leader from ${opRef(later.first.index)} on`,
@@ -94,10 +94,10 @@ function twoLeaders({ earlier, later }: { earlier: Office; later: Office }): Dra
 }
 
 /** Finds leaderships that are known to have started after one with an equal or higher term was observed. */
-function termsGoingBack(leaderships: readonly Office[]): readonly DraftFinding[] {
+function termsGoingBack(leaderships: readonly Leadership[]): readonly DraftFinding[] {
   const withTerms = leaderships.filter(({ term }) => term !== null);
-  const highest: Office[] = [];
-  const holders = new Map<number, Office>();
+  const highest: Leadership[] = [];
+  const holders = new Map<number, Leadership>();
   return withTerms.flatMap((later) => {
     const term = later.term as number;
     const before = highest.findLast(({ first }) => first.index < (later.after?.index ?? -1));

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { BUDGET } from "../../harness/checkers/testing/histories.ts";
 import { History } from "../../harness/core/history.ts";
-import { playWorkload, verdictOn } from "../testing/play-workload.ts";
+import { runOnFakeNodes, verdictOn } from "../testing/fake-nodes.ts";
 import { leaderChecker } from "./checker.ts";
 import { leader } from "./leader.ts";
 
@@ -10,7 +10,7 @@ const NO_LEADER = { type: "error", code: 11, text: "no known leader" };
 
 test("tutorial: nodes name their leader, which may change", async () => {
   let asked = 0;
-  const { history, results } = await playWorkload(leader, (node) => {
+  const { history, results } = await runOnFakeNodes(leader, (node) => {
     const [who, term] = ++asked < 150 ? [1, 1] : [2, 2];
     return says(`n${who}`, node === who ? term : null, term);
   });

@@ -4,7 +4,7 @@ import { defineWorkload } from "../define-workload.ts";
 import { settled } from "../final-reads/settled-reads.ts";
 import type { Workload } from "../workload.ts";
 import { leaderChecker } from "./checker.ts";
-import { answerSchema } from "./offices.ts";
+import { answerSchema } from "./leaderships.ts";
 
 export const leader: Workload = {
   ...defineWorkload({

@@ -1,5 +1,5 @@
 import { NS_PER_MS, type TimeNs } from "../../harness/core/ids.ts";
-import type { Answer, Office } from "./offices.ts";
+import type { Answer, Leadership } from "./leaderships.ts";
 
 /** The time with no observed leader and with two leaders, between the first and last observed leaderships. */
 export interface Vacancies {
@@ -12,7 +12,10 @@ export interface Vacancies {
 const LONGEST_PAUSE_NS = 1_000 * NS_PER_MS;
 
 /** @param leaderships ordered by their start. */
-export function vacanciesIn(leaderships: readonly Office[], answers: readonly Answer[]): Vacancies {
+export function vacanciesIn(
+  leaderships: readonly Leadership[],
+  answers: readonly Answer[],
+): Vacancies {
   let longestNs = 0;
   let withoutNs = 0;
   let twoNs = 0;

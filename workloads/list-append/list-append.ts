@@ -4,7 +4,7 @@ import { DEFAULT_TRANSACTION_SHAPE } from "../../harness/core/plan.ts";
 import { clients } from "../../harness/generator/index.ts";
 import { openTransactionClient } from "../transactions/client.ts";
 import { transactionOps } from "../transactions/generator.ts";
-import { everybodyReads, readAll, readsInstead } from "../transactions/read-all.ts";
+import { allClientsRead, readAll, readsInstead } from "../transactions/read-all.ts";
 import type { Workload } from "../workload.ts";
 
 export const listAppend: Workload = {
@@ -20,7 +20,7 @@ export const listAppend: Workload = {
     transactions = DEFAULT_TRANSACTION_SHAPE,
   }) =>
     clients(transactionOps({ ...transactions, seed, keyCount, readers, turns, writer: "append" })),
-  finalGenerator: ({ keyCount }) => everybodyReads(keyCount),
+  finalGenerator: ({ keyCount }) => allClientsRead(keyCount),
   // Only reads: these operations are retried, and a retried append would appear twice.
   demands: (_client, { keyCount }) => [readAll(keyCount)],
   lookInstead: readsInstead,

@@ -6,9 +6,9 @@ import { outcomesOf } from "../../harness/checkers/outcomes-of.ts";
 import type { ConsistencyModel } from "../../harness/core/consistency.ts";
 import { canonicalJson, jsonEqual } from "../../harness/core/json.ts";
 import { type DraftFinding, renderFinding } from "../../harness/core/render.ts";
-import { SetAsideTally } from "../../harness/core/set-aside.ts";
+import { SetAsideTally } from "../../harness/core/skipped.ts";
 import { opRef, type Text, text } from "../../harness/core/text.ts";
-import { withSetAside } from "../../harness/core/verdict.ts";
+import { withSkipped } from "../../harness/core/verdict.ts";
 import { bareValueOf } from "./grants.ts";
 import { type Holding, holdingsOf } from "./holdings.ts";
 import { lateWrites, type Overlap, overlapsIn, tokensGoingBack } from "./overlaps.ts";
@@ -97,7 +97,7 @@ export function lockChecker({ claimed, endsAtLastUse }: LockOptions): Checker {
           return "A lock was granted while it may still have been leased. To decide this, record times, and the length of each lease as leaseMs.";
         return null;
       };
-      return withSetAside(verdictOn(findings, whyUnknown(), { details }), ignored.all);
+      return withSkipped(verdictOn(findings, whyUnknown(), { details }), ignored.all);
     },
   };
 }

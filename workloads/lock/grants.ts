@@ -1,7 +1,7 @@
 import { pairsOf, wholeNumberOf, wordOf } from "../../harness/core/exact.ts";
 import { canonicalJson, type Json, jsonEqual } from "../../harness/core/json.ts";
 import { lineOf, type Op } from "../../harness/core/op.ts";
-import type { SetAsideTally } from "../../harness/core/set-aside.ts";
+import type { SetAsideTally } from "../../harness/core/skipped.ts";
 import { wrongLine } from "../../harness/core/wrong-line.ts";
 
 /** The token and lease of a successful acquire. */

@@ -2,7 +2,7 @@ import { groupBy, type History, type Operation, outcomeOf } from "../../harness/
 import { NS_PER_MS, type TimeNs } from "../../harness/core/ids.ts";
 import { canonicalJson, type Json } from "../../harness/core/json.ts";
 import { lineOf, type Op } from "../../harness/core/op.ts";
-import { SetAsideTally } from "../../harness/core/set-aside.ts";
+import { SetAsideTally } from "../../harness/core/skipped.ts";
 import { fieldsOf, grantOf, lockOf } from "./grants.ts";
 
 /** The period in which one client held a lock. */

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { BUDGET } from "../../harness/checkers/testing/histories.ts";
 import { History } from "../../harness/core/history.ts";
-import { playWorkload, verdictOn } from "../testing/play-workload.ts";
+import { runOnFakeNodes, verdictOn } from "../testing/fake-nodes.ts";
 import { lockChecker } from "./checker.ts";
 import { holdingsOf } from "./holdings.ts";
 import { lock } from "./lock.ts";
@@ -31,7 +31,7 @@ function locks(mistake = "none") {
 }
 
 test("tutorial: a client acquires a lock, writes, and releases it", async () => {
-  const { history, results } = await playWorkload(lock, locks());
+  const { history, results } = await runOnFakeNodes(lock, locks());
   const [{ details, valid }] = results;
   expect({ valid, ...details }).toMatchObject({ valid: true, twoHolders: 0, lateWrites: 0 });
   expect(details.writes).toBeGreaterThan(30);

@@ -3,7 +3,7 @@ import { type TxnLine, txnHistory } from "../../harness/checkers/transactions/te
 import type { Json } from "../../harness/core/json.ts";
 import { anomaliesAtLevels, levelsWith } from "../transactions/testing/at-levels.ts";
 import { transactionsOf } from "../transactions/transactions-of.ts";
-import { findGoingsBack, monotonic, monotonicOp } from "./monotonic.ts";
+import { findRegressions, monotonic, monotonicOp } from "./monotonic.ts";
 
 const read = (list: readonly number[]) => [["r", 0, list]];
 const append = (value: number) => [["append", 0, value]];
@@ -14,7 +14,7 @@ function verify(...deeds: readonly Json[]): readonly string[] {
     [1, "invoke", deed],
     [1, "ok", deed],
   ]);
-  return findGoingsBack(transactionsOf(txnHistory(lines))).map(({ anomaly }) => anomaly);
+  return findRegressions(transactionsOf(txnHistory(lines))).map(({ anomaly }) => anomaly);
 }
 
 test("tutorial: a client whose list shrank", () => {

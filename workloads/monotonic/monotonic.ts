@@ -3,7 +3,7 @@ import { random, type Seed } from "../../harness/core/random.ts";
 import { type Text, text } from "../../harness/core/text.ts";
 import type { OpTemplate } from "../../harness/generator/index.ts";
 import type { FoundAnomaly } from "../transactions/anomaly-checker.ts";
-import { everybodyReads } from "../transactions/read-all.ts";
+import { allClientsRead } from "../transactions/read-all.ts";
 import { transactionWorkload } from "../transactions/transaction-workload.ts";
 import type { Transaction } from "../transactions/transactions-of.ts";
 import type { Workload } from "../workload.ts";
@@ -15,8 +15,8 @@ export const monotonic: Workload = transactionWorkload({
   name: "monotonic",
   summary: "append-only lists: no client sees a list shrink or misses its own appends",
   op: monotonicOp,
-  finalGenerator: ({ keyCount }) => everybodyReads(keyCount),
-  find: findGoingsBack,
+  finalGenerator: ({ keyCount }) => allClientsRead(keyCount),
+  find: findRegressions,
 });
 
 /** Half appends of increasing numbers and half reads, each on a single key. */
@@ -38,7 +38,7 @@ interface Known {
 const NOTHING: Known = { list: [], reader: null, own: [] };
 
 /** Finds reads that contradict the same client's earlier reads or appends. */
-export function findGoingsBack(transactions: readonly Transaction[]): readonly FoundAnomaly[] {
+export function findRegressions(transactions: readonly Transaction[]): readonly FoundAnomaly[] {
   const found: FoundAnomaly[] = [];
   const known = new Map<string, Known>();
   for (const transaction of transactions) {

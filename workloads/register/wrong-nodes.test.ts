@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { sessions } from "../sessions/sessions.ts";
-import { verdictOn } from "../testing/play-workload.ts";
+import { verdictOn } from "../testing/fake-nodes.ts";
 import { register } from "./register.ts";
 
 /** Three fake `lin-kv` nodes that share their registers. `bug` affects every tenth request. */

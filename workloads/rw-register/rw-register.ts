@@ -6,7 +6,7 @@ import { DEFAULT_TRANSACTION_SHAPE } from "../../harness/core/plan.ts";
 import { clients } from "../../harness/generator/index.ts";
 import { openTransactionClient } from "../transactions/client.ts";
 import { transactionOps } from "../transactions/generator.ts";
-import { everybodyReads, readAll, readsInstead } from "../transactions/read-all.ts";
+import { allClientsRead, readAll, readsInstead } from "../transactions/read-all.ts";
 import type { Workload } from "../workload.ts";
 import { decidedModels } from "./decided-models.ts";
 
@@ -19,7 +19,7 @@ export const rwRegister: Workload = {
   requests: ["txn"],
   generator: ({ seed, keyCount, readers = false, transactions = DEFAULT_TRANSACTION_SHAPE }) =>
     clients(transactionOps({ ...transactions, seed, keyCount, readers, writer: "w" })),
-  finalGenerator: ({ keyCount }) => everybodyReads(keyCount),
+  finalGenerator: ({ keyCount }) => allClientsRead(keyCount),
   // Only reads: these operations are retried, and a retried write would no longer be unique.
   demands: (_client, { keyCount }) => [readAll(keyCount)],
   lookInstead: readsInstead,

@@ -1,14 +1,14 @@
 import { describe, expect, test } from "vitest";
 import { BUDGET } from "../../harness/checkers/testing/histories.ts";
 import type { ConsistencyModel } from "../../harness/core/consistency.ts";
-import { Story } from "../final-reads/testing/story.ts";
+import { KeyHistoryBuilder } from "../final-reads/testing/key-history-builder.ts";
 import { siblingsChecker } from "./checker.ts";
 
 const INFO = { type: "info" } as const;
 const FAIL = { type: "fail" } as const;
 
 /** The anomaly that is found first; null when there is none. */
-async function anomalyIn(story: Story, ...claimed: readonly ConsistencyModel[]) {
+async function anomalyIn(story: KeyHistoryBuilder, ...claimed: readonly ConsistencyModel[]) {
   const { valid, findings } = await siblingsChecker(["convergence", ...claimed]).check(
     story.history(),
     BUDGET,
@@ -19,10 +19,14 @@ async function anomalyIn(story: Story, ...claimed: readonly ConsistencyModel[]) 
 
 /** 1 and 2 are siblings. Process 2 reads both and overwrites them with 3. */
 const resolved = () =>
-  new Story().op(0, "blind-write", 1).op(1, "blind-write", 2).read(2, [1, 2]).op(2, "write", 3);
+  new KeyHistoryBuilder()
+    .op(0, "blind-write", 1)
+    .op(1, "blind-write", 2)
+    .read(2, [1, 2])
+    .op(2, "write", 3);
 
 test("tutorial: concurrent writes survive until a write that observed them overwrites them", async () => {
-  const both = () => new Story().op(0, "blind-write", 1).op(1, "blind-write", 2);
+  const both = () => new KeyHistoryBuilder().op(0, "blind-write", 1).op(1, "blind-write", 2);
   expect(await anomalyIn(both().finalReads([1, 2], [1, 2]))).toBeNull();
   expect(await anomalyIn(both().finalReads([2], [2]))).toBe("lost-write");
   expect(await anomalyIn(resolved().finalReads([3], [3]))).toBeNull();
@@ -46,39 +50,44 @@ describe("at the end", () => {
   });
 
   test("clients read differently", async () => {
-    const story = new Story().op(0, "blind-write", 1).op(1, "blind-write", 2, INFO);
+    const story = new KeyHistoryBuilder().op(0, "blind-write", 1).op(1, "blind-write", 2, INFO);
     expect(await anomalyIn(story.finalReads([1], [1, 2]))).toBe("divergence");
   });
 });
 
 test("a write overwrites only what its client had read", async () => {
   const stale = () =>
-    new Story().op(0, "blind-write", 1).read(2, [1]).op(1, "blind-write", 2).op(2, "write", 3);
+    new KeyHistoryBuilder()
+      .op(0, "blind-write", 1)
+      .read(2, [1])
+      .op(1, "blind-write", 2)
+      .op(2, "write", 3);
   expect(await anomalyIn(stale().finalReads([2, 3], [2, 3]))).toBeNull();
   expect(await anomalyIn(stale().finalReads([3], [3]))).toBe("lost-write");
 });
 
 test("a chain of writes of one client leaves the last; a blind one leaves all", async () => {
-  const chain = () => new Story().op(0, "write", 1).op(0, "write", 2).op(0, "write", 3);
+  const chain = () => new KeyHistoryBuilder().op(0, "write", 1).op(0, "write", 2).op(0, "write", 3);
   expect(await anomalyIn(chain().finalReads([3], [3]))).toBeNull();
   expect(await anomalyIn(chain().finalReads([2, 3], [2, 3]))).toBe("overwritten-sibling");
-  const blind = () => new Story().op(0, "write", 1).op(0, "blind-write", 2);
+  const blind = () => new KeyHistoryBuilder().op(0, "write", 1).op(0, "blind-write", 2);
   expect(await anomalyIn(blind().finalReads([1, 2], [1, 2]))).toBeNull();
   expect(await anomalyIn(blind().finalReads([2], [2]))).toBe("lost-write");
 });
 
 test("an indeterminate write may be present, and may have overwritten others", async () => {
-  const open = () => new Story().op(0, "blind-write", 1).read(1, [1]).op(1, "write", 2, INFO);
+  const open = () =>
+    new KeyHistoryBuilder().op(0, "blind-write", 1).read(1, [1]).op(1, "write", 2, INFO);
   expect(await anomalyIn(open().finalReads([1], [1]))).toBeNull();
   expect(await anomalyIn(open().finalReads([2], [2]))).toBeNull();
   expect(await anomalyIn(open().finalReads([], []))).toBe("lost-write");
-  const failed = new Story().op(0, "blind-write", 1, FAIL).finalReads([1], [1]);
+  const failed = new KeyHistoryBuilder().op(0, "blind-write", 1, FAIL).finalReads([1], [1]);
   expect(await anomalyIn(failed)).toBe("aborted-read");
 });
 
 describe("intermediate reads", () => {
   const lagging = () =>
-    new Story().op(0, "blind-write", 1).read(1, []).read(0, []).finalReads([1], [1]);
+    new KeyHistoryBuilder().op(0, "blind-write", 1).read(1, []).read(0, []).finalReads([1], [1]);
 
   test.each([
     ["may lag behind where nothing is claimed", [], null],
@@ -89,7 +98,7 @@ describe("intermediate reads", () => {
   });
 
   test("may miss other clients' writes under read-your-writes", async () => {
-    const others = new Story().op(0, "blind-write", 1).read(1, []).finalReads([1], [1]);
+    const others = new KeyHistoryBuilder().op(0, "blind-write", 1).read(1, []).finalReads([1], [1]);
     expect(await anomalyIn(others, "read-your-writes")).toBeNull();
   });
 });
@@ -104,6 +113,6 @@ test("a key with more writes than memory is unknown", async () => {
 });
 
 test("the final state is not checked unless convergence is claimed", async () => {
-  const history = new Story().op(0, "blind-write", 1).finalReads([1], []).history();
+  const history = new KeyHistoryBuilder().op(0, "blind-write", 1).finalReads([1], []).history();
   expect(await siblingsChecker([]).check(history, BUDGET)).toMatchObject({ valid: true });
 });

@@ -2,9 +2,9 @@ import type { CheckBudget, Checker } from "../../harness/checkers/checker.ts";
 import type { ConsistencyModel } from "../../harness/core/consistency.ts";
 import { canonicalJson } from "../../harness/core/json.ts";
 import { renderFinding } from "../../harness/core/render.ts";
-import { mustConverge } from "../final-reads/demands.ts";
 import { finalStateOf, NOTHING_READ } from "../final-reads/final-state.ts";
-import { judgeKey } from "./judge.ts";
+import { mustConverge } from "../final-reads/must-converge.ts";
+import { checkSiblingKey } from "./findings.ts";
 import { type SiblingKey, siblingKeys } from "./key-history.ts";
 
 const BYTES_A_MB = 1_048_576;
@@ -38,7 +38,7 @@ export function siblingsChecker(claimed: readonly ConsistencyModel[] | null): Ch
         ...keys.flatMap((key) => {
           const finals = end.byKey.get(canonicalJson(key.key))?.reads ?? [];
           const isFinal = new Set(finals.map(({ invoke }) => invoke.index));
-          return judgeKey(key, isFinal, claimed ?? []);
+          return checkSiblingKey(key, isFinal, claimed ?? []);
         }),
       ].map((draft) => renderFinding(draft, history));
       const [first] = findings;

@@ -13,7 +13,7 @@ import {
   siblingValues,
   writeSibling,
 } from "../../systems-under-test/kit/building-blocks/siblings.ts";
-import { Story } from "../final-reads/testing/story.ts";
+import { KeyHistoryBuilder } from "../final-reads/testing/key-history-builder.ts";
 import { siblingsChecker } from "./checker.ts";
 
 const NODES = ["n1", "n2", "n3"];
@@ -31,8 +31,8 @@ type Action = typeof action extends fc.Arbitrary<infer T> ? T : never;
 type Merge = (left: Siblings, right: Siblings) => Siblings;
 
 /** Three replicas with one client each. They merge occasionally, and fully at the end. */
-function runOf(actions: readonly Action[], merge: Merge): Story {
-  const story = new Story();
+function runOf(actions: readonly Action[], merge: Merge): KeyHistoryBuilder {
+  const story = new KeyHistoryBuilder();
   const states = NODES.map(() => NO_SIBLINGS);
   const contexts = new Map<number, DotContext>();
   const processes = [0, 1, 2];
@@ -60,7 +60,7 @@ function runOf(actions: readonly Action[], merge: Merge): Story {
   return story.finalReads(last, last, last);
 }
 
-const validity = async (story: Story) =>
+const validity = async (story: KeyHistoryBuilder) =>
   (await siblingsChecker(["read-your-writes", "convergence"]).check(story.history(), BUDGET)).valid;
 
 test("correct replicas are valid", async () => {

@@ -18,7 +18,7 @@ export function readAll(keyCount: number): OpTemplate {
 }
 
 /** Every client reads all keys, and retries until it succeeds. */
-export function everybodyReads(keyCount: number): Generator {
+export function allClientsRead(keyCount: number): Generator {
   return delay(INTERVAL_MS, clients(eachThread(untilOk(emit(readAll(keyCount))))));
 }
 

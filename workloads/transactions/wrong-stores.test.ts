@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { listAppend } from "../list-append/list-append.ts";
 import { rwRegister } from "../rw-register/rw-register.ts";
-import { verdictOn } from "../testing/play-workload.ts";
+import { verdictOn } from "../testing/fake-nodes.ts";
 
 const NEVER_WRITTEN = -7;
 

@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
-import { playWorkload, verdictOn } from "../testing/play-workload.ts";
+import { runOnFakeNodes, verdictOn } from "../testing/fake-nodes.ts";
 import { uniqueIds } from "./unique-ids.ts";
 
 test("tutorial: ids may be anything, but no two are equal", async () => {
   let last = 0;
   const asked = [];
-  const { results } = await playWorkload(uniqueIds, (node, body) => {
+  const { results } = await runOnFakeNodes(uniqueIds, (node, body) => {
     asked.push(body);
     return { type: "generate_ok", id: { node, last: last++ } };
   });
@@ -17,7 +17,7 @@ test("tutorial: ids may be anything, but no two are equal", async () => {
 
 test("detects per-node counters, and cites both operations", async () => {
   const counts = [0, 0, 0];
-  const { history, results } = await playWorkload(uniqueIds, (node) => ({
+  const { history, results } = await runOnFakeNodes(uniqueIds, (node) => ({
     type: "generate_ok",
     id: counts[node]++,
   }));

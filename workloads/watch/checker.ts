@@ -10,7 +10,7 @@ import { whyNothingIsProven } from "../../harness/checkers/nothing-succeeded.ts"
 import type { ConsistencyModel } from "../../harness/core/consistency.ts";
 import type { History } from "../../harness/core/history.ts";
 import { renderFinding } from "../../harness/core/render.ts";
-import { laggards, skippedChanges, turnedChanges, untoldWrites } from "./missed-changes.ts";
+import { laggards, reorderedChanges, skippedChanges, undeliveredWrites } from "./missed-changes.ts";
 import { stretchesOf } from "./stretches.ts";
 import { type WatchedKey, watchedKeysOf } from "./watched-key.ts";
 import { wrongChanges } from "./wrong-changes.ts";
@@ -55,8 +55,8 @@ export function watchChecker({
         const ranges = stretchesOf(watched, settledNs(watched, history));
         return [
           ...wrongChanges(watched),
-          ...(mustDeliverAll ? [...skippedChanges(watched), ...turnedChanges(watched)] : []),
-          ...(mustDeliverAll ? untoldWrites(watched, ranges) : []),
+          ...(mustDeliverAll ? [...skippedChanges(watched), ...reorderedChanges(watched)] : []),
+          ...(mustDeliverAll ? undeliveredWrites(watched, ranges) : []),
           ...(mustDeliverLast ? laggards(watched, ranges) : []),
         ];
       });

@@ -10,7 +10,7 @@ import { UsageError } from "../../harness/core/errors.ts";
 import { canonicalJson, type Json } from "../../harness/core/json.ts";
 import type { Completion, Invocation } from "../../harness/core/op.ts";
 import type { Body } from "../../harness/node/message.ts";
-import { changesSchema } from "./told.ts";
+import { changesSchema } from "./watch-result.ts";
 
 /** The last revision that the client received, by key. */
 type Known = Map<string, number>;

@@ -48,7 +48,7 @@ export function skippedChanges({ changes, key, watches }: WatchedKey): readonly 
  * Finds acknowledged writes that no watcher received, although one received an earlier change and then either a later
  * change or the end of the stream. A write is earlier if it was acknowledged before the other started.
  */
-export function untoldWrites(
+export function undeliveredWrites(
   { changes, key, writes }: WatchedKey,
   stretches: readonly Stretch[],
 ): readonly DraftFinding[] {
@@ -109,7 +109,7 @@ function lowestAfter(writes: readonly Write[], delivered: readonly DeliveredWrit
 }
 
 /** Finds revisions that contradict the real-time order of their writes. */
-export function turnedChanges({ changes, key, writes }: WatchedKey): readonly DraftFinding[] {
+export function reorderedChanges({ changes, key, writes }: WatchedKey): readonly DraftFinding[] {
   const found: DraftFinding[] = [];
   let latest: DeliveredWrite | null = null;
   for (const [revision, { value }] of changes) {

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { BUDGET } from "../../harness/checkers/testing/histories.ts";
 import { History } from "../../harness/core/history.ts";
-import { playWorkload, verdictOn } from "../testing/play-workload.ts";
+import { runOnFakeNodes, verdictOn } from "../testing/fake-nodes.ts";
 import { watchChecker } from "./checker.ts";
 import { watch } from "./watch.ts";
 
@@ -32,7 +32,7 @@ function nodes(mistake = "none") {
 }
 
 test("tutorial: watchers receive every change, and resume where they stopped", async () => {
-  const { history, results } = await playWorkload(watch, nodes());
+  const { history, results } = await runOnFakeNodes(watch, nodes());
   const [{ details, valid }] = results;
   expect(valid).toBe(true);
   expect(details.changes).toBeGreaterThan(100);

@@ -12,7 +12,7 @@ import { untilEmpty } from "../final-reads/until-empty.ts";
 import type { Workload } from "../workload.ts";
 import { watchChecker } from "./checker.ts";
 import { openWatchClient } from "./client.ts";
-import { toldIn } from "./told.ts";
+import { watchResultIn } from "./watch-result.ts";
 
 export const watch: Workload = {
   name: "watch",
@@ -30,7 +30,10 @@ export const watch: Workload = {
   },
   finalGenerator: ({ keyCount }) =>
     settled(keyCount, (key) =>
-      untilEmpty({ f: "watch", key, value: null }, (value) => toldIn(value).changes.length > 0),
+      untilEmpty(
+        { f: "watch", key, value: null },
+        (value) => watchResultIn(value).changes.length > 0,
+      ),
     ),
   // Negative values are unused so far. Each attempt needs a new one, because an earlier attempt may have taken effect.
   demands: (client, { concurrency, keyCount }, attempt) =>

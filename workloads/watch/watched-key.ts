@@ -1,7 +1,7 @@
 import { type History, type Operation, outcomeOf } from "../../harness/core/history.ts";
 import { canonicalJson, type Json } from "../../harness/core/json.ts";
 import type { Op, OpType } from "../../harness/core/op.ts";
-import { type Change, toldIn } from "./told.ts";
+import { type Change, watchResultIn } from "./watch-result.ts";
 
 /** A write of a unique value. */
 export interface Write {
@@ -26,11 +26,11 @@ export interface WatchedKey {
   readonly writes: ReadonlyMap<string, Write>;
   readonly watches: readonly Watch[];
   /** The first delivery of each revision, in ascending order of revision. */
-  readonly changes: ReadonlyMap<number, Told>;
+  readonly changes: ReadonlyMap<number, DeliveredChange>;
 }
 
 /** A change, and the first watch that received it. */
-export interface Told {
+export interface DeliveredChange {
   readonly value: Json;
   readonly watch: Watch;
 }
@@ -44,7 +44,7 @@ export function watchedKeysOf(history: History): readonly WatchedKey[] {
 
 function watchOf({ completion: end, invoke }: Operation): readonly Watch[] {
   if (invoke.f !== "watch" || end?.type !== "ok") return [];
-  return [{ invoke, end, ...toldIn(end.value) }];
+  return [{ invoke, end, ...watchResultIn(end.value) }];
 }
 
 function writesIn(operations: readonly Operation[]): ReadonlyMap<string, Write> {
@@ -59,8 +59,8 @@ function writesIn(operations: readonly Operation[]): ReadonlyMap<string, Write> 
   );
 }
 
-function changesIn(watches: readonly Watch[]): ReadonlyMap<number, Told> {
-  const changes = new Map<number, Told>();
+function changesIn(watches: readonly Watch[]): ReadonlyMap<number, DeliveredChange> {
+  const changes = new Map<number, DeliveredChange>();
   for (const watch of watches)
     for (const [revision, value] of watch.changes)
       if (!changes.has(revision)) changes.set(revision, { value, watch });

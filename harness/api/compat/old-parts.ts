@@ -23,7 +23,7 @@ export {
 export {
   /** @deprecated Use `SkippedOperations`. */
   SetAsideTally,
-} from "../../core/set-aside.ts";
+} from "../../core/skipped.ts";
 export {
   /** @deprecated Use `unknownOperationError`. */
   unknownHere,

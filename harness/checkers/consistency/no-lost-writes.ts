@@ -3,10 +3,11 @@ import type { Finding } from "../../core/verdict.ts";
 import { MOST_FINDINGS } from "../findings.ts";
 import { whyUndecided } from "./convergence/convergence.ts";
 import { type SettledKey, type SettledOptions, settledKeys } from "./convergence/settled-reads.ts";
+import { describeOp } from "./register-history/describe-op.ts";
 import {
   findingOf,
-  judgedBy,
   type ModelResult,
+  resultFromFindings,
   thinAirFindings,
   undecided,
 } from "./register-history/model-result.ts";
@@ -16,7 +17,6 @@ import {
   type RegisterOp,
   THIN_AIR,
 } from "./register-history/register-history.ts";
-import { describeOp } from "./register-history/words.ts";
 import { writtenBy } from "./regular/key-writes.ts";
 
 /**
@@ -37,7 +37,7 @@ export function noLostWrites(history: RegisterHistory, options: SettledOptions):
     if (newest === null || first === undefined || !key.isSeenByAll) open++;
     else anomalies.push(loss(history, first, lost.length, key.reads, newest));
   }
-  const result = judgedBy("no-lost-writes", [
+  const result = resultFromFindings("no-lost-writes", [
     ...thinAirFindings(history),
     ...anomalies.slice(0, MOST_FINDINGS),
   ]);

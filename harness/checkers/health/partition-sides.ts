@@ -4,7 +4,6 @@ import { type History, outcomeOf } from "../../core/history.ts";
 import { type NodeId, NS_PER_MS, type TimeNs } from "../../core/ids.ts";
 import type { JsonObject } from "../../core/json.ts";
 import { PARTITION_SIDES_CHECKER, type PartitionSides } from "../../core/partition-sides.ts";
-import { median } from "../../core/statistics.ts";
 import type { Checker } from "../checker.ts";
 import { type CutLinks, sidesOf } from "./sides.ts";
 
@@ -119,7 +118,7 @@ function withoutCut(
   roundTripMs: number | null,
 ): WithoutCut {
   const medianMs = Object.fromEntries(
-    Object.entries(healthyMs).map(([f, latencies]) => [f, rounded(median(latencies) ?? 0)]),
+    Object.entries(healthyMs).map(([f, latencies]) => [f, upperMedian(latencies)]),
   );
   if (roundTripMs === null) return { stand: "not measured", medianMs, roundTrips: null };
   const roundTrips = Object.fromEntries(
@@ -174,4 +173,8 @@ function classifyAvailability({
 
 function rounded(value: number): number {
   return Math.round(value * 1_000) / 1_000;
+}
+
+function upperMedian(values: readonly number[]): number {
+  return rounded(values.toSorted((a, b) => a - b)[values.length >> 1] ?? 0);
 }

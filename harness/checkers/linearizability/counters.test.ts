@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Json } from "../../core/json.ts";
-import { type Case, fail, info, judgeSteps, ok, type Step } from "./testing/steps.ts";
+import { type Case, checkSteps, fail, info, ok, type Step } from "./testing/steps.ts";
 
 const counted: readonly Step[] = [
   ["add", 2, ok(2)],
@@ -31,25 +31,25 @@ describe("counter", () => {
       ],
     ],
   ])("%s: %s", async (_, valid, steps) => {
-    expect((await judgeSteps("counter", steps)).valid).toBe(valid);
+    expect((await checkSteps("counter", steps)).valid).toBe(valid);
   });
 
   it("refuses what it would round", async () => {
     const most = Number.MAX_SAFE_INTEGER;
     await expect(
-      judgeSteps("counter", [
+      checkSteps("counter", [
         ["add", most, ok(null)],
         ["add", 2, ok(null)],
       ]),
     ).rejects.toThrow("line 3: model counter only supports values up to 2^53");
-    await expect(judgeSteps("counter", [read({ "#exact": "9007199254740993" })])).rejects.toThrow(
+    await expect(checkSteps("counter", [read({ "#exact": "9007199254740993" })])).rejects.toThrow(
       "line 2: model counter only supports values up to 2^53",
     );
   });
 
   it("starts with the given initial value", async () => {
-    expect((await judgeSteps("counter", [read(7)], 7)).valid).toBe(true);
-    await expect(judgeSteps("counter", [read(0)], "x")).rejects.toThrow(
+    expect((await checkSteps("counter", [read(7)], 7)).valid).toBe(true);
+    await expect(checkSteps("counter", [read(0)], "x")).rejects.toThrow(
       'Model counter cannot start with "x"',
     );
   });
@@ -59,6 +59,6 @@ describe("counter", () => {
     [read(0.5), "line 2: 'ok' of read has the value 0.5"],
     [["reset", null, info], "line 1: model counter does not support 'reset'"],
   ])("refuses %j", async (step, message) => {
-    await expect(judgeSteps("counter", [step])).rejects.toThrow(message);
+    await expect(checkSteps("counter", [step])).rejects.toThrow(message);
   });
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Json } from "../../core/json.ts";
-import { type Case, info, judgeSteps, ok, type Step } from "./testing/steps.ts";
+import { type Case, checkSteps, info, ok, type Step } from "./testing/steps.ts";
 
 const appended: readonly Step[] = [
   ["append", "a", ok([0, "a"])],
@@ -38,7 +38,7 @@ describe("log", () => {
     ],
     ["and then no longer", false, [...appended, lost, read(2, "c"), read(2, null)]],
   ])("%s: %s", async (_, valid, steps) => {
-    expect((await judgeSteps("log", steps)).valid).toBe(valid);
+    expect((await checkSteps("log", steps)).valid).toBe(valid);
   });
 
   it.each<readonly [Step, Json, string]>([
@@ -49,6 +49,6 @@ describe("log", () => {
     [["trim", 0, info], null, "line 1: model log does not support 'trim'"],
     [poll(0), [], "Model log cannot start with []"],
   ])("refuses %j", async (step, initial, message) => {
-    await expect(judgeSteps("log", [step], initial)).rejects.toThrow(message);
+    await expect(checkSteps("log", [step], initial)).rejects.toThrow(message);
   });
 });

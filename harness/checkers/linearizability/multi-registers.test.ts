@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Json } from "../../core/json.ts";
-import { type Case, fail, info, judgeSteps, ok, type Step } from "./testing/steps.ts";
+import { type Case, checkSteps, fail, info, ok, type Step } from "./testing/steps.ts";
 
 const txn = (...micros: readonly Json[]): Step => ["txn", micros, ok(micros)];
 const both = txn(["w", "x", 1], ["w", "y", 2]);
@@ -15,17 +15,17 @@ describe("multi-register", () => {
     ["a transaction that failed is seen", false, [failed, txn(["r", "x", 1])]],
     ["one that timed out is seen later", true, [lost, txn(["r", "x", null]), txn(["r", "x", 1])]],
   ])("%s: %s", async (_, valid, steps) => {
-    expect((await judgeSteps("multi-register", steps)).valid).toBe(valid);
+    expect((await checkSteps("multi-register", steps)).valid).toBe(valid);
   });
 
   it("takes the values read from the completion", async () => {
     const read: Step = ["txn", [["r", "x", null]], ok([["r", "x", 0]])];
-    expect((await judgeSteps("multi-register", [read], 0)).valid).toBe(true);
-    expect((await judgeSteps("multi-register", [read], 1)).valid).toBe(false);
+    expect((await checkSteps("multi-register", [read], 0)).valid).toBe(true);
+    expect((await checkSteps("multi-register", [read], 1)).valid).toBe(false);
   });
 
   it("checks keys separately if no transaction connects them, and names them", async () => {
-    const { reason, details } = await judgeSteps("multi-register", [
+    const { reason, details } = await checkSteps("multi-register", [
       both,
       txn(["w", "z", 1]),
       txn(["r", "y", 3]),
@@ -41,6 +41,6 @@ describe("multi-register", () => {
     [["txn", 5, info], "line 1: 'invoke' of txn has the value 5"],
     [["read", null, info], "line 1: model multi-register does not support 'read'"],
   ])("refuses %j", async (step, message) => {
-    await expect(judgeSteps("multi-register", [step])).rejects.toThrow(message);
+    await expect(checkSteps("multi-register", [step])).rejects.toThrow(message);
   });
 });

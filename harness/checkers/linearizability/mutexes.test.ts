@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { History } from "../../core/history.ts";
 import { linearizable } from "./linearizable.ts";
-import { type Case, fail, info, judgeSteps, ok, type Step } from "./testing/steps.ts";
+import { type Case, checkSteps, fail, info, ok, type Step } from "./testing/steps.ts";
 
 const acquire: Step = ["acquire", null, ok(null)];
 const release: Step = ["release", null, ok(null)];
@@ -14,7 +14,7 @@ describe("mutex", () => {
     ["refused, which says nothing", true, [acquire, ["acquire", null, fail("held")]]],
     ["freed by a release that timed out", true, [acquire, ["release", null, info], acquire]],
   ])("%s: %s", async (_, valid, steps) => {
-    expect((await judgeSteps("mutex", steps)).valid).toBe(valid);
+    expect((await checkSteps("mutex", steps)).valid).toBe(valid);
   });
 
   it("is one lock for each key", async () => {
@@ -29,10 +29,10 @@ describe("mutex", () => {
   });
 
   it("starts free, and supports two operations", async () => {
-    await expect(judgeSteps("mutex", [acquire], "held")).rejects.toThrow(
+    await expect(checkSteps("mutex", [acquire], "held")).rejects.toThrow(
       'Model mutex cannot start with "held"',
     );
-    await expect(judgeSteps("mutex", [["lock", null, info]])).rejects.toThrow(
+    await expect(checkSteps("mutex", [["lock", null, info]])).rejects.toThrow(
       "line 1: model mutex does not support 'lock'",
     );
   });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { UsageError } from "../../core/errors.ts";
 import type { Json } from "../../core/json.ts";
-import { type Case, fail, info, judgeSteps, ok, type Step } from "./testing/steps.ts";
+import { type Case, checkSteps, fail, info, ok, type Step } from "./testing/steps.ts";
 
 const queued: readonly Step[] = [
   ["enqueue", "a", ok("a")],
@@ -28,16 +28,16 @@ describe("fifo-queue", () => {
     ["lost by a dequeue that timed out", true, [...queued, lost, dequeue({ b: 1 }), empty]],
     ["an enqueue that failed is dequeued", false, [["enqueue", 1, fail("full")], dequeue(1)]],
   ])("%s: %s", async (_, valid, steps) => {
-    expect((await judgeSteps("fifo-queue", steps)).valid).toBe(valid);
+    expect((await checkSteps("fifo-queue", steps)).valid).toBe(valid);
   });
 
   it("starts with the given initial value", async () => {
-    expect((await judgeSteps("fifo-queue", [dequeue("a")], ["a", "b"])).valid).toBe(true);
-    expect((await judgeSteps("fifo-queue", [dequeue("b")], ["a", "b"])).valid).toBe(false);
+    expect((await checkSteps("fifo-queue", [dequeue("a")], ["a", "b"])).valid).toBe(true);
+    expect((await checkSteps("fifo-queue", [dequeue("b")], ["a", "b"])).valid).toBe(false);
   });
 
   it("rejects null as an element, because it means empty", async () => {
-    const verdict = judgeSteps("fifo-queue", [["enqueue", null, ok(null)]]);
+    const verdict = checkSteps("fifo-queue", [["enqueue", null, ok(null)]]);
     await expect(verdict).rejects.toThrow(UsageError);
     await expect(verdict).rejects.toThrow("line 1: 'invoke' of enqueue has the value null");
   });
@@ -48,7 +48,7 @@ describe("fifo-queue", () => {
     ["reordered-elements", [...queued, dequeue({ b: 1 })]],
     ["false-empty", [...queued, empty]],
   ])("names what is broken: %s", async (anomaly, steps) => {
-    expect((await judgeSteps("fifo-queue", steps)).findings).toMatchObject([{ anomaly }]);
+    expect((await checkSteps("fifo-queue", steps)).findings).toMatchObject([{ anomaly }]);
   });
 });
 
@@ -60,7 +60,7 @@ describe("unordered-queue", () => {
     ["either is lost by a dequeue that timed out", true, [...queued, lost, dequeue("a"), empty]],
     ["or the other", true, [...queued, lost, dequeue({ b: 1 }), empty]],
   ])("%s: %s", async (_, valid, steps) => {
-    expect((await judgeSteps("unordered-queue", steps)).valid).toBe(valid);
+    expect((await checkSteps("unordered-queue", steps)).valid).toBe(valid);
   });
 });
 
@@ -77,12 +77,12 @@ describe("stack", () => {
     ["the first comes first", false, [...pushed, pop("a")]],
     ["the top is lost by a pop that timed out", true, [...pushed, ["pop", null, info], pop("a")]],
   ])("%s: %s", async (_, valid, steps) => {
-    expect((await judgeSteps("stack", steps)).valid).toBe(valid);
+    expect((await checkSteps("stack", steps)).valid).toBe(valid);
   });
 
   it("starts with the given initial value, the top last", async () => {
-    expect((await judgeSteps("stack", [pop("b")], ["a", "b"])).valid).toBe(true);
-    await expect(judgeSteps("stack", [["peek", null, info]])).rejects.toThrow(
+    expect((await checkSteps("stack", [pop("b")], ["a", "b"])).valid).toBe(true);
+    await expect(checkSteps("stack", [["peek", null, info]])).rejects.toThrow(
       "line 1: model stack does not support 'peek'",
     );
   });

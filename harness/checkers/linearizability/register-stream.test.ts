@@ -4,7 +4,7 @@ import { History } from "../../core/history.ts";
 import type { Op } from "../../core/op.ts";
 import { linearizable } from "./linearizable.ts";
 import { RegisterHistoriesStream } from "./register-stream.ts";
-import { carryOut, steps } from "./testing/drawn-registers.ts";
+import { opsFromSteps, steps } from "./testing/random-steps.ts";
 
 const BUDGET = { timeoutMs: 10_000, memoryMb: 100 };
 
@@ -33,7 +33,7 @@ test("agrees with the full checker", async () => {
   const seen = { true: 0, false: 0, unknown: 0 };
   await fc.assert(
     fc.asyncProperty(steps, async (all) => {
-      const ops = carryOut(all);
+      const ops = opsFromSteps(all);
       const stream = new RegisterHistoriesStream(0, { positionOf: (index) => ({ index }) });
       let result: ReturnType<RegisterHistoriesStream["take"]> = null;
       for (const op of ops) result ??= stream.take(op);

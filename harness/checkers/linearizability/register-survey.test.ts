@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { History } from "../../core/history.ts";
 import { linearizable } from "./linearizable.ts";
 import { RegisterSurvey, type SurveyedLine } from "./register-survey.ts";
-import { carryOut, steps } from "./testing/drawn-registers.ts";
+import { opsFromSteps, steps } from "./testing/random-steps.ts";
 
 const BUDGET = { timeoutMs: 10_000, memoryMb: 100 };
 
@@ -19,7 +19,7 @@ test("tutorial: keys that the survey proves need no full check", () => {
   const read = (value: number) => surveyOf([begin, { ...line, type: "ok", value }]);
   expect(read(0)).toMatchObject({
     operationCount: 1,
-    judgedCount: 1,
+    checkedCount: 1,
     keyCount: 1,
     suspectCount: 0,
   });
@@ -30,7 +30,7 @@ test("proves exactly the histories that the full checker finds valid", async () 
   const seen = { proven: 0, valid: 0 };
   await fc.assert(
     fc.asyncProperty(steps, async (all) => {
-      const ops = carryOut(all);
+      const ops = opsFromSteps(all);
       const checker = linearizable({ model: "cas-register", initial: 0 });
       const { valid } = await checker.check(new History(ops), BUDGET);
       const isProven = surveyOf(ops).suspectCount === 0;

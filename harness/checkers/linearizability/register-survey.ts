@@ -26,7 +26,7 @@ export interface RegisterHabits {
 export interface Survey {
   readonly operationCount: number;
   /** The number of operations that constrain the history. */
-  readonly judgedCount: number;
+  readonly checkedCount: number;
   /** The number of keys that those operations use. */
   readonly keyCount: number;
   /** The number of keys that `linearizable` must still check in full. Null if the survey gave up. */
@@ -116,17 +116,17 @@ export class RegisterSurvey {
   /** Incomplete reads are ignored, like failed operations. */
   #countChecked() {
     const isChecked = new Uint8Array(this.#keys.count);
-    let judgedCount = 0;
+    let checkedCount = 0;
     let keyCount = 0;
     for (let row = 0; row < this.#count; row++) {
       if (this.#value[row] === UNANSWERED) this.#kind[row] = nothing;
       if (this.#kind[row] === nothing) continue;
-      judgedCount++;
+      checkedCount++;
       const key = this.#register[row] as number;
       if (isChecked[key] === 0) keyCount++;
       isChecked[key] = 1;
     }
-    return { judgedCount, keyCount };
+    return { checkedCount, keyCount };
   }
 
   #begin({ f, key, process, value }: SurveyedLine): void {

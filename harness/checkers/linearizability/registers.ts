@@ -12,7 +12,7 @@ import type { Json } from "../../core/json.ts";
 import type { Op } from "../../core/op.ts";
 import { opRef, type Text, text } from "../../core/text.ts";
 import { JsonNumbers } from "../json-numbers.ts";
-import { missingKeyText, STANDING_FOR_NOTHING } from "../never-written.ts";
+import { missingKeyText, ZERO_VALUES } from "../never-written.ts";
 import { type Subject, translateAll } from "./subject.ts";
 import {
   casValues,
@@ -130,7 +130,7 @@ function failedWrites(
 
 /** Adds a hint if the read returned a zero value, which may mean that the key was missing. */
 function missingKey(values: JsonNumbers, { input, output }: RegisterOperation): readonly string[] {
-  const isMissing = STANDING_FOR_NOTHING.some((value) => values.numberOf(value) === output);
+  const isMissing = ZERO_VALUES.some((value) => values.numberOf(value) === output);
   if (input.f !== "read" || !isMissing) return [];
   return [missingKeyText(values.textOf(Number(output)), "missing (error 20) or null")];
 }

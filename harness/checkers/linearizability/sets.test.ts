@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Json } from "../../core/json.ts";
-import { type Case, fail, info, judgeSteps, ok, type Step } from "./testing/steps.ts";
+import { type Case, checkSteps, fail, info, ok, type Step } from "./testing/steps.ts";
 
 const added: readonly Step[] = [
   ["add", "a", ok("a")],
@@ -20,7 +20,7 @@ describe("set", () => {
     ["a removed element is still there", false, [...added, ["remove", "a", ok("a")], read("a")]],
     ["a read that timed out", true, [...added, ["read", null, info]]],
   ])("as a whole: %s: %s", async (_, valid, steps) => {
-    expect((await judgeSteps("set", steps)).valid).toBe(valid);
+    expect((await checkSteps("set", steps)).valid).toBe(valid);
   });
 
   it.each<Case>([
@@ -29,28 +29,28 @@ describe("set", () => {
     ["it was removed", true, [...added, ["remove", "a", ok("a")], contains("a", false)]],
     ["it was not", false, [...added, contains("a", false), contains("c", false)]],
   ])("element by element: %s: %s", async (_, valid, steps) => {
-    const { valid: found, details } = await judgeSteps("set", steps);
+    const { valid: found, details } = await checkSteps("set", steps);
     expect(found).toBe(valid);
     expect(Number(details?.partitions)).toBeGreaterThan(1);
   });
 
   it("names the element", async () => {
-    const { reason } = await judgeSteps("set", [...added, contains("a", false)]);
+    const { reason } = await checkSteps("set", [...added, contains("a", false)]);
     expect(reason).toMatch(/^Element "a" is not linearizable: /);
   });
 
   it("starts with the given initial value", async () => {
-    expect((await judgeSteps("set", [read("a")], ["a"])).valid).toBe(true);
-    expect((await judgeSteps("set", [read("a")])).valid).toBe(false);
-    expect((await judgeSteps("set", [contains("a", true)], ["a"])).valid).toBe(true);
-    await expect(judgeSteps("set", [read()], 5)).rejects.toThrow("Model set cannot start with 5");
+    expect((await checkSteps("set", [read("a")], ["a"])).valid).toBe(true);
+    expect((await checkSteps("set", [read("a")])).valid).toBe(false);
+    expect((await checkSteps("set", [contains("a", true)], ["a"])).valid).toBe(true);
+    await expect(checkSteps("set", [read()], 5)).rejects.toThrow("Model set cannot start with 5");
   });
 
   it("refuses values of the wrong kind", async () => {
-    await expect(judgeSteps("set", [contains(1, 1)])).rejects.toThrow(
+    await expect(checkSteps("set", [contains(1, 1)])).rejects.toThrow(
       "History line 2: 'ok' of contains has the value 1",
     );
-    await expect(judgeSteps("set", [["read", null, ok(null)]])).rejects.toThrow(
+    await expect(checkSteps("set", [["read", null, ok(null)]])).rejects.toThrow(
       "line 2: 'ok' of read has the value null",
     );
   });

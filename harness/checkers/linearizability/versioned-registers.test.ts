@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Json } from "../../core/json.ts";
-import { type Case, fail, info, judgeSteps, ok, type Step } from "./testing/steps.ts";
+import { type Case, checkSteps, fail, info, ok, type Step } from "./testing/steps.ts";
 
 const written: readonly Step[] = [
   ["write", [null, "a"], ok([1, "a"])],
@@ -22,12 +22,12 @@ describe("versioned-register", () => {
     ["a cas failed for no reason", false, [...written, cas("b", fail("precondition-failed"))]],
     ["a cas that failed otherwise says nothing", true, [...written, cas("b", fail("unreachable"))]],
   ])("%s: %s", async (_, valid, steps) => {
-    expect((await judgeSteps("versioned-register", steps)).valid).toBe(valid);
+    expect((await checkSteps("versioned-register", steps)).valid).toBe(valid);
   });
 
   it("starts with the given initial value, in version 0", async () => {
-    expect((await judgeSteps("versioned-register", [read([0, "a"])], "a")).valid).toBe(true);
-    expect((await judgeSteps("versioned-register", [read([0, "a"])])).valid).toBe(false);
+    expect((await checkSteps("versioned-register", [read([0, "a"])], "a")).valid).toBe(true);
+    expect((await checkSteps("versioned-register", [read([0, "a"])])).valid).toBe(false);
   });
 
   it.each<readonly [Step, string]>([
@@ -36,6 +36,6 @@ describe("versioned-register", () => {
     [["cas", [null, 5], info], "line 1: a cas has the value 5"],
     [["delete", null, info], "line 1: model versioned-register does not support 'delete'"],
   ])("refuses %j", async (step, message) => {
-    await expect(judgeSteps("versioned-register", [step])).rejects.toThrow(message);
+    await expect(checkSteps("versioned-register", [step])).rejects.toThrow(message);
   });
 });

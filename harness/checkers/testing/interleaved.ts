@@ -8,7 +8,7 @@ import type { Op } from "../../core/op.ts";
 export const LADDER_CASES = Number(process.env.LADDER_CASES ?? 300);
 
 /** The operation that a process invokes on its turn. */
-export interface Deed {
+export interface PlannedOp {
   readonly f: string;
   readonly key?: Json;
   readonly value: Json;
@@ -21,7 +21,7 @@ export interface Deed {
 
 export interface Turn {
   readonly process: number;
-  readonly deed: Deed;
+  readonly deed: PlannedOp;
 }
 
 /**
@@ -30,7 +30,7 @@ export interface Turn {
  */
 export function interleaved(turns: readonly Turn[]): History {
   const ops: Op[] = [];
-  const open = new Map<number, Deed>();
+  const open = new Map<number, PlannedOp>();
   const renamed = new Map<number, number>();
   for (const [index, { process, deed }] of turns.entries()) {
     const name = renamed.get(process) ?? process;
@@ -52,13 +52,13 @@ export function interleaved(turns: readonly Turn[]): History {
 
 /** Random turns of up to `processes` processes. */
 export function turnsOf(
-  deed: fc.Arbitrary<Deed>,
+  deed: fc.Arbitrary<PlannedOp>,
   { processes, maxTurns }: { readonly processes: number; readonly maxTurns: number },
 ): fc.Arbitrary<readonly Turn[]> {
   const turn = fc.record({ process: fc.nat({ max: processes - 1 }), deed });
   return fc.array(turn, { maxLength: maxTurns, size: "max" });
 }
 
-function requestOf({ f, key, value }: Deed): Pick<Op, "f" | "key" | "value"> {
+function requestOf({ f, key, value }: PlannedOp): Pick<Op, "f" | "key" | "value"> {
   return key === undefined ? { f, value } : { f, key, value };
 }

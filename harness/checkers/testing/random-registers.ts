@@ -5,7 +5,7 @@ import {
   type RegisterHistory,
 } from "../consistency/register-history/register-history.ts";
 import { registerHistoryOf } from "../consistency/register-history/register-history-of.ts";
-import { type Deed, interleaved, type Turn, turnsOf } from "./interleaved.ts";
+import { interleaved, type PlannedOp, type Turn, turnsOf } from "./interleaved.ts";
 
 export interface RandomRegisters {
   readonly processes: number;
@@ -26,7 +26,7 @@ export function randomRegisters(options: RandomRegisters): fc.Arbitrary<History>
     key: fc.nat({ max: keys - 1 }),
     /** The index of the value to read. `withValues` replaces it with that value. */
     value: fc.nat({ max: 5 }),
-    type: fc.constantFrom<Deed["type"]>("ok", "ok", "ok", "ok", "fail", "info"),
+    type: fc.constantFrom<PlannedOp["type"]>("ok", "ok", "ok", "ok", "fail", "info"),
   });
   return turnsOf(deed, options).map((turns) => interleaved(withValues(turns)));
 }
@@ -42,7 +42,7 @@ export function registersOf(history: History): RegisterHistory {
 function withValues(turns: readonly Turn[]): readonly Turn[] {
   const result = [...turns];
   const begunAt = new Map<number, number>();
-  const written = new Map<Deed["key"], number[]>();
+  const written = new Map<PlannedOp["key"], number[]>();
   for (const [place, { process, deed }] of turns.entries()) {
     const began = begunAt.get(process);
     if (began === undefined) {

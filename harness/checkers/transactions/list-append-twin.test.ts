@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { analyseListAppend } from "./analyse-list-append.ts";
+import { analyzeListAppend } from "./analyze-list-append.ts";
 import { PLAIN_ANOMALIES } from "./anomalies/anomaly.ts";
 import { CYCLE_NAMES } from "./cycles/classify.ts";
 import { transactionHistoryOf } from "./input/transaction-history-of.ts";
@@ -16,7 +16,7 @@ it("finds a cycle of each kind exactly when brute force does", () => {
   fc.assert(
     fc.property(fc.nat(), (seed) => {
       const history = txnHistory(randomLists(seed));
-      const { cycles } = analyseListAppend(transactionHistoryOf(history, "list-append"));
+      const { cycles } = analyzeListAppend(transactionHistoryOf(history, "list-append"));
       const shown = familiesShownBy(cycles.map(({ name }) => name));
       expect([...shown].sort()).toEqual([...cyclesByBruteForce(history)].sort());
     }),
@@ -28,7 +28,7 @@ it("finds each other anomaly exactly when its definition says so", () => {
   fc.assert(
     fc.property(fc.nat(), (seed) => {
       const history = txnHistory(randomLists(seed));
-      const { plain } = analyseListAppend(transactionHistoryOf(history, "list-append"));
+      const { plain } = analyzeListAppend(transactionHistoryOf(history, "list-append"));
       const found = new Set<string>(plain.map(({ name }) => name));
       found.delete("dirty-update");
       expect([...found].sort()).toEqual([...plainByBruteForce(history)].sort());

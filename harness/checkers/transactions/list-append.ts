@@ -3,15 +3,15 @@ import { renderText } from "../../core/render.ts";
 import { opRefs, text } from "../../core/text.ts";
 import type { Checker } from "../checker.ts";
 import type { NamedChecker } from "../named-checker.ts";
-import { analyseListAppend } from "./analyse-list-append.ts";
 import { resultOf } from "./analysis-result.ts";
+import { analyzeListAppend } from "./analyze-list-append.ts";
 import { TRANSACTION_ANOMALIES } from "./anomalies/meanings.ts";
 import { listDecider } from "./complete/deciders.ts";
 import { independently } from "./independently.ts";
 import { showJson } from "./input/show.ts";
 import { OK, type TransactionHistory } from "./input/transaction-history.ts";
 import { transactionHistoryOf } from "./input/transaction-history-of.ts";
-import { strongestJudged, withoutRealTime } from "./without-real-time.ts";
+import { defaultTransactionModels, withoutRealTime } from "./without-real-time.ts";
 
 export const LIST_APPEND: NamedChecker = {
   name: "list-append",
@@ -43,8 +43,8 @@ export function listAppend({ consistencyModels }: ListAppendOptions = {}): Check
       const transactions = transactionHistoryOf(history, "list-append");
       const reason = whyUncheckable(transactions);
       if (reason !== null) return { valid: "unknown", reason: reason };
-      const models = consistencyModels ?? strongestJudged(history);
-      const analysis = analyseListAppend(transactions);
+      const models = consistencyModels ?? defaultTransactionModels(history);
+      const analysis = analyzeListAppend(transactions);
       return withoutRealTime(resultOf(analysis, models, listDecider(analysis)), history, models);
     },
   });

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { analyseRegisters } from "./analyse-registers.ts";
+import { analyzeRegisters } from "./analyze-registers.ts";
 import { PLAIN_ANOMALIES } from "./anomalies/anomaly.ts";
 import { CYCLE_NAMES } from "./cycles/classify.ts";
 import { transactionHistoryOf } from "./input/transaction-history-of.ts";
@@ -23,7 +23,7 @@ it("finds a cycle of each kind, and cyclic versions, exactly when their definiti
     fc.property(fc.nat(), randomAssumptions, (seed, assumptions) => {
       const history = txnHistory(randomRegisters(seed));
       const made = transactionHistoryOf(history, "rw-register");
-      const { cycles, plain } = analyseRegisters(made, assumptions, null);
+      const { cycles, plain } = analyzeRegisters(made, assumptions, null);
       const shown = familiesShownBy(cycles.map(({ name }) => name));
       // A transaction that overwrote the version that it read already precedes later writers.
       const least = registersByBruteForce(history, assumptions, false);
@@ -43,7 +43,7 @@ it("finds each other anomaly exactly when its definition says so", () => {
     fc.property(fc.nat(), (seed) => {
       const history = txnHistory(randomRegisters(seed));
       const made = transactionHistoryOf(history, "rw-register");
-      const { plain } = analyseRegisters(made, {}, null);
+      const { plain } = analyzeRegisters(made, {}, null);
       const found = new Set<string>(plain.map(({ name }) => name));
       found.delete("cyclic-versions");
       expect([...found].sort()).toEqual([...plainRegistersByBruteForce(history)].sort());

@@ -2,8 +2,8 @@ import type { TransactionModel } from "../../core/consistency.ts";
 import type { Json } from "../../core/json.ts";
 import type { Checker } from "../checker.ts";
 import type { NamedChecker } from "../named-checker.ts";
-import { analyseRegisters, type RegisterAnalysis } from "./analyse-registers.ts";
 import { resultOf } from "./analysis-result.ts";
+import { analyzeRegisters, type RegisterAnalysis } from "./analyze-registers.ts";
 import { TRANSACTION_ANOMALIES } from "./anomalies/meanings.ts";
 import { registerDecider } from "./complete/deciders.ts";
 import { independently } from "./independently.ts";
@@ -12,7 +12,7 @@ import { transactionHistoryOf } from "./input/transaction-history-of.ts";
 import { assumptionsOf, strongAnalysis } from "./serial/strong-analysis.ts";
 import { STRONG_MODELS } from "./serial/strong-models.ts";
 import type { RegisterAssumptions } from "./versions/register-order.ts";
-import { strongestJudged, withoutRealTime } from "./without-real-time.ts";
+import { defaultTransactionModels, withoutRealTime } from "./without-real-time.ts";
 
 export const RW_REGISTER: NamedChecker = {
   name: "rw-register",
@@ -54,10 +54,10 @@ export function rwRegister({
           valid: "unknown",
           reason: "No transaction is known to have committed, so there is nothing to check.",
         };
-      const models = consistencyModels ?? strongestJudged(history);
+      const models = consistencyModels ?? defaultTransactionModels(history);
       const analysis =
         cleanAnalysis(transactions, models, assumptions, initial) ??
-        analyseRegisters(transactions, assumptions, initial);
+        analyzeRegisters(transactions, assumptions, initial);
       const found = resultOf(analysis, models, registerDecider(analysis, initial));
       return withoutRealTime(found, history, models);
     },

@@ -5,7 +5,7 @@ import { whyRealTimeIsUnknown } from "../real-time.ts";
 import { LATTICE } from "./lattice.ts";
 
 /** The default model: the strongest that the history has enough information to check. */
-export function strongestJudged({ facts }: History): readonly TransactionModel[] {
+export function defaultTransactionModels({ facts }: History): readonly TransactionModel[] {
   return [facts.hasRealTime ? "strict-serializable" : "strong-session-serializable"];
 }
 

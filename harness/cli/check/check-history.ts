@@ -9,7 +9,7 @@ import { findNamed } from "../../core/find-named.ts";
 import type { History } from "../../core/history.ts";
 import type { Json } from "../../core/json.ts";
 import { withLines } from "../../core/render.ts";
-import { withSetAside } from "../../core/verdict.ts";
+import { withSkipped } from "../../core/verdict.ts";
 import { jsonl } from "../../history/formats/jsonl.ts";
 import { jsonIn } from "../../history/reading/json-entry.ts";
 import { readHistory } from "../../history/reading/read-history.ts";
@@ -60,7 +60,7 @@ export async function checkHistory(flags: CheckFlags, file: string | null): Prom
     const checker = prepared(selection);
     const dropsNilReads = flags.nilReads !== "value" && isOfRegisters(selection);
     const history = dropsNilReads ? withoutNilReads(read, initial) : read;
-    const result = withSetAside(await checker.check(history), history.facts.setAside);
+    const result = withSkipped(await checker.check(history), history.facts.setAside);
     const operationCount = history.operations.length;
     return { ...checker.about, result: withLines(result, history), operationCount };
   };

@@ -1,5 +1,5 @@
 import { type Ladder, ladderIn } from "../../core/ladder.ts";
-import { setAsideText } from "../../core/set-aside.ts";
+import { skippedItemText } from "../../core/skipped.ts";
 import type { CheckerResult, Finding } from "../../core/verdict.ts";
 import { asJson } from "../../report/text/as-json.ts";
 import { ladderText, strongestText } from "../../report/text/ladder.ts";
@@ -66,7 +66,7 @@ function asText(found: Report): string {
     `${isMeasured ? "MEASURED" : HEADLINES[String(result.valid)]}  ${operationCount} operations${strongest}`,
     `${checker}: ${reason}`,
     ...(chosen === null ? [] : [chosenText(chosen)]),
-    ...(result.setAside ?? []).map((skipped) => `not checked: ${setAsideText(skipped)}`),
+    ...(result.setAside ?? []).map((skipped) => `not checked: ${skippedItemText(skipped)}`),
     ...(claims === null ? [] : [`claimed: ${claimsText(claims)}`]),
     ...(ladder === null
       ? counterexampleLines(findings)

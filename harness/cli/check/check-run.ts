@@ -1,6 +1,7 @@
 import { UsageError } from "../../core/errors.ts";
-import { setAsideText } from "../../core/set-aside.ts";
+import { skippedItemText } from "../../core/skipped.ts";
 import { readHistory } from "../../history/reading/read-history.ts";
+import { plantedBugDetection } from "../../hunt/detection/planted-bugs.ts";
 import { asJson } from "../../report/text/as-json.ts";
 import { caseOf } from "../../run/case.ts";
 import { finish } from "../../run/finish.ts";
@@ -28,8 +29,10 @@ export async function checkRun(path: string, flags: CheckFlags): Promise<ExitCod
     format: "jsonl",
     keyIn: "field",
   });
-  for (const skipped of history.facts.setAside) say(`Not checked: ${setAsideText(skipped)}`);
-  const data = await finish(folder, caseOf(plan), history);
+  for (const skipped of history.facts.setAside) say(`Not checked: ${skippedItemText(skipped)}`);
+  const testCase = caseOf(plan);
+  const rates = plantedBugDetection(folder, testCase);
+  const data = await finish(folder, testCase, history, null, rates);
   if (flags.json) print(asJson(data.verdict));
   else printSummary(data, folder);
   sayProblems(data.verdict);

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { packageRoot } from "../../node/compiled-entry.ts";
-import { lookAround } from "../init/look-around.ts";
+import { detectProject } from "../init/detect-project.ts";
 import { checkInProcess } from "./testing/check-in-process.ts";
 
 const FOLDER = join(packageRoot(), "harness/cli/check/fixtures/wrong-answers");
@@ -85,5 +85,5 @@ test.each([
   ["29-no-services", { kind: "nothing" }],
 ])("init in %s finds %j", (name, found) => {
   const shell = { env: { PATH: FOLDER }, warn: () => {} };
-  expect(lookAround(join(FOLDER, name), shell)).toMatchObject(found);
+  expect(detectProject(join(FOLDER, name), shell)).toMatchObject(found);
 });

@@ -5,7 +5,7 @@ import { shellWord } from "../../run/plan/run-arguments.ts";
 import { CONFIG_FILE } from "../../system/load-config.ts";
 import type { Command } from "../command.ts";
 import { configurationFor } from "../init/configuration.ts";
-import { lookAround, type Surroundings } from "../init/look-around.ts";
+import { type DetectedProject, detectProject } from "../init/detect-project.ts";
 import { print, say } from "../output.ts";
 
 export const initCommand: Command = {
@@ -15,7 +15,7 @@ export const initCommand: Command = {
       "write a configuration for the Compose project, package or program in this folder",
     ),
   handler: () => {
-    const found = lookAround(".", { env: process.env, warn: (text) => say(`Warning: ${text}`) });
+    const found = detectProject(".", { env: process.env, warn: (text) => say(`Warning: ${text}`) });
     if (found.kind === "maelstrom") {
       print(
         `${found.file} uses the Maelstrom protocol and needs no configuration. Run:\n    npx faultline run --bin ./${shellWord(found.file)} -w broadcast\n`,
@@ -34,7 +34,7 @@ export const initCommand: Command = {
   },
 };
 
-const NEXT_STEPS: Readonly<Record<Exclude<Surroundings["kind"], "maelstrom">, string>> = {
+const NEXT_STEPS: Readonly<Record<Exclude<DetectedProject["kind"], "maelstrom">, string>> = {
   project: "created for your Compose services. Adapt `client` to their API, start them, and run:",
   program: "created for your program. Adapt `client` to its API, and run:",
   nothing: "created with a buggy example, because no program was found. To see it fail, run:",

@@ -1,5 +1,5 @@
 import { assertNever } from "../../core/assert.ts";
-import type { Surroundings } from "./look-around.ts";
+import type { DetectedProject } from "./detect-project.ts";
 
 /** The text of a `faultline.config.ts`, and the name of its system. */
 export interface Configuration {
@@ -9,7 +9,7 @@ export interface Configuration {
 
 /** Generates a runnable configuration. Its comments point out the values that are guesses. */
 export function configurationFor(
-  found: Exclude<Surroundings, { readonly kind: "maelstrom" }>,
+  found: Exclude<DetectedProject, { readonly kind: "maelstrom" }>,
 ): Configuration {
   switch (found.kind) {
     case "project":

@@ -103,7 +103,7 @@ export class NodeStarts {
       seed: deriveSeed(seed, "node", id, incarnation),
       clock: { offsetMs: 0, driftPpm: 0 },
       diskFull: false,
-      ...(this.#isByzantine(id) && { isLiar: true }),
+      ...(this.#isByzantine(id) && { isByzantine: true }),
       tcp: {
         peerPort: PEER_PORT,
         clientPort: CLIENT_PORT,

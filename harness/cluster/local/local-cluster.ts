@@ -225,7 +225,7 @@ class LocalCluster implements Cluster {
         const disturbed = {
           ...this.#disturbances.settingsOf(id),
           ...(isUpgraded && { isUpgraded }),
-          ...(this.#byzantine.has(id) && { isLiar: true }),
+          ...(this.#byzantine.has(id) && { isByzantine: true }),
         };
         const spec = processSpec(this.#options, this.#runId, id, incarnation, disturbed);
         return this.#networks

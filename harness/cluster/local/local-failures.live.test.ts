@@ -74,9 +74,9 @@ describe("third-party programs", () => {
     expect(first?.message).toContain("line 2 of stdout is not JSON: debug: got an echo");
     expect(first?.message).toContain("stderr");
     expect(others.map(({ message }) => message)).toEqual([
-      expect.stringContaining('not a message: its "dest" is missing'),
+      expect.stringContaining('not a message: "dest" is missing'),
       expect.stringContaining("not a message"),
-      expect.stringContaining('its "body" is'),
+      expect.stringContaining('"body" is'),
     ]);
     for (let times = 0; times < 9; times++) await session.call("n1", { type: "echo" }, PATIENT_MS);
     expect(cluster.incidents()).toHaveLength(20);

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { type Administration, CHORES } from "../../core/administration.ts";
+import { type Administration, MAINTENANCE_OPERATIONS } from "../../core/administration.ts";
 import type { Body } from "../../node/message.ts";
 import type { Server, ServerAdministration, ServerEndpoint } from "./server.ts";
 
@@ -10,13 +10,13 @@ export const MAINTENANCE_REQUEST = "faultline.do-chore";
 const nodesSchema = z.array(z.string()).readonly();
 const viewSchema = z.object({ members: nodesSchema });
 const changeSchema = z.object({ add: nodesSchema, remove: nodesSchema });
-const maintenanceSchema = z.object({ chore: z.enum(CHORES) });
+const maintenanceSchema = z.object({ chore: z.enum(MAINTENANCE_OPERATIONS) });
 const transferSchema = z.object({ to: z.string() });
 
 /** Builds the admin requests that nemeses send to a server. Undefined if the server has no admin operations. */
 export function serverAdministration({ administration }: Server): Administration | undefined {
   if (administration === undefined) return undefined;
-  const chores = CHORES.filter((chore) => administration[chore] !== undefined);
+  const maintenance = MAINTENANCE_OPERATIONS.filter((name) => administration[name] !== undefined);
   return {
     membersAtStart: (nodes) => nodes,
     membersIn: (view) => viewSchema.safeParse(view).data?.members ?? null,
@@ -24,8 +24,8 @@ export function serverAdministration({ administration }: Server): Administration
     ...(administration.transferLeadership && {
       transferRequest: (to) => ({ type: TRANSFER_LEADER_REQUEST, to }),
     }),
-    chores: Object.fromEntries(
-      chores.map((chore) => [chore, { type: MAINTENANCE_REQUEST, chore }]),
+    maintenance: Object.fromEntries(
+      maintenance.map((name) => [name, { type: MAINTENANCE_REQUEST, chore: name }]),
     ),
   };
 }

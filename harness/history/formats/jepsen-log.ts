@@ -19,7 +19,7 @@ import {
   operationLine,
   splitValue,
 } from "./jepsen/operation-line.ts";
-import { Printings } from "./jepsen/printings.ts";
+import { RepeatDetector } from "./jepsen/repeat-detector.ts";
 
 /**
  * Jepsen's console output, `jepsen.log` and `history.txt`: tab-separated process, type, function, value and error, after an
@@ -47,7 +47,7 @@ function isOperation(line: string): boolean {
 
 class JepsenLogReader implements TextReader {
   readonly #sink: EntrySink;
-  readonly #printings: Printings;
+  readonly #printings: RepeatDetector;
   readonly #invokedValues = new Map<string, Json | undefined>();
   readonly #lines = byLines((text, line) => this.#readLine(text, line));
   #firstMs: number | undefined;
@@ -60,7 +60,7 @@ class JepsenLogReader implements TextReader {
 
   constructor(sink: EntrySink) {
     this.#sink = sink;
-    this.#printings = new Printings(sink.file);
+    this.#printings = new RepeatDetector(sink.file);
   }
 
   take(piece: string): void {

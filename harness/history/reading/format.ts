@@ -46,13 +46,13 @@ export interface EntrySink {
   readonly file: string;
   entry(entry: Entry): void;
   /** Reports something that looks like part of the history but is skipped. Ordinary log lines do not count. */
-  skip(kind: LeftOut, line: number): void;
+  skip(kind: SkipReason, line: number): void;
   /** Declares that the file has no real-time order: entries are ordered only within each process. */
   withoutRealTime(): void;
 }
 
-/** See `SetAside`. */
-export interface LeftOut {
+/** See `SkippedItem`. */
+export interface SkipReason {
   /** In the singular: `operation of another test`. */
   readonly what: string;
   /** One sentence on why it is skipped and how to have it checked. */

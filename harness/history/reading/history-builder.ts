@@ -1,10 +1,10 @@
 import { History } from "../../core/history.ts";
 import type { Process, TimeNs } from "../../core/ids.ts";
 import type { Op } from "../../core/op.ts";
-import { SetAsideTally } from "../../core/set-aside.ts";
-import { withBeginnings } from "./beginnings.ts";
-import type { Entry, EntrySink, LeftOut, Names } from "./format.ts";
+import { SetAsideTally } from "../../core/skipped.ts";
+import type { Entry, EntrySink, Names, SkipReason } from "./format.ts";
 import { findKeys, type KeyIn } from "./keys.ts";
+import { withMissingInvocations } from "./missing-invocations.ts";
 import { inOrderOfTime, isInOrderOfTime } from "./order.ts";
 import { type NamedEntry, nameProcesses } from "./processes.ts";
 import { relativeTimes } from "./times.ts";
@@ -31,7 +31,7 @@ export class HistoryBuilder implements EntrySink {
     this.#entries.push(entry);
   }
 
-  skip(kind: LeftOut, line: number): void {
+  skip(kind: SkipReason, line: number): void {
     this.#tally.add(kind, line);
   }
 
@@ -42,7 +42,7 @@ export class HistoryBuilder implements EntrySink {
   /** @throws UsageError if the location of the keys is ambiguous. */
   build(): History {
     const named = nameProcesses(this.#entries, this.file, this.#tally);
-    const paired = withBeginnings(named, this.#tally);
+    const paired = withMissingInvocations(named, this.#tally);
     const hasRealTime = this.#hasRealTime && paired.length === named.length;
     const keyed = findKeys(paired, this.file, this.#options.keyIn);
     const { hasTimes, times } = relativeTimes(keyed);

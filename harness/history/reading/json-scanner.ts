@@ -1,5 +1,5 @@
 import type { Json } from "../../core/json.ts";
-import { Code, MOST_LEVELS, OperationScanner, STRANGE } from "./operation-scanner.ts";
+import { Code, MOST_LEVELS, NEEDS_FULL_PARSER, OperationScanner } from "./operation-scanner.ts";
 
 /** `{"index":7,"time":1250000,"process":3,"type":"invoke","f":"read","key":"k1","value":null}`, with or without blanks. */
 export class JsonScanner extends OperationScanner {
@@ -23,33 +23,34 @@ export class JsonScanner extends OperationScanner {
     return this.text.charCodeAt(this.at) === Code.quote;
   }
 
-  protected override word(): string | typeof STRANGE {
-    return this.isAtWord() ? this.string() : STRANGE;
+  protected override word(): string | typeof NEEDS_FULL_PARSER {
+    return this.isAtWord() ? this.string() : NEEDS_FULL_PARSER;
   }
 
-  protected override form(level = 0): Json | typeof STRANGE {
+  protected override form(level = 0): Json | typeof NEEDS_FULL_PARSER {
     const code = this.text.charCodeAt(this.at);
     if (code === Code.quote) return this.string();
-    if (code === Code.openBracket) return level < MOST_LEVELS ? this.#list(level + 1) : STRANGE;
+    if (code === Code.openBracket)
+      return level < MOST_LEVELS ? this.#list(level + 1) : NEEDS_FULL_PARSER;
     if (code !== Code.lowerN) return this.number();
-    if (!this.text.startsWith("null", this.at)) return STRANGE;
+    if (!this.text.startsWith("null", this.at)) return NEEDS_FULL_PARSER;
     this.at += 4;
     return null;
   }
 
-  protected override error(): Json | typeof STRANGE {
+  protected override error(): Json | typeof NEEDS_FULL_PARSER {
     return this.form();
   }
 
-  #list(level: number): readonly Json[] | typeof STRANGE {
+  #list(level: number): readonly Json[] | typeof NEEDS_FULL_PARSER {
     const elements: Json[] = [];
     this.at++;
     do {
       const element = this.form(level);
-      if (element === STRANGE) return STRANGE;
+      if (element === NEEDS_FULL_PARSER) return NEEDS_FULL_PARSER;
       elements.push(element);
     } while (this.goesOn());
-    return this.take(Code.closeBracket) ? elements : STRANGE;
+    return this.take(Code.closeBracket) ? elements : NEEDS_FULL_PARSER;
   }
 
   /** Consumes this character and an optional space after it. */

@@ -2,7 +2,7 @@ import { UsageError } from "../../core/errors.ts";
 import { wordOf } from "../../core/exact.ts";
 import { NEMESIS } from "../../core/ids.ts";
 import type { Json } from "../../core/json.ts";
-import type { Entry, EntrySink, LeftOut } from "./format.ts";
+import type { Entry, EntrySink, SkipReason } from "./format.ts";
 
 /** Applies `--op increment=add` to operations, and to the micro-operations of transactions. */
 export class RenamingSink implements EntrySink {
@@ -23,7 +23,7 @@ export class RenamingSink implements EntrySink {
     else this.#sink.entry({ ...entry, f: this.#renamed(f), value: value && this.#within(value) });
   }
 
-  skip(kind: LeftOut, line: number): void {
+  skip(kind: SkipReason, line: number): void {
     this.#sink.skip(kind, line);
   }
 

@@ -20,7 +20,7 @@ export const Code = {
 } as const;
 
 /** Returned for input that the scanner leaves to the full parser. */
-export const STRANGE = Symbol("strange");
+export const NEEDS_FULL_PARSER = Symbol("strange");
 
 /** A longer substring would keep the whole chunk that it was sliced from in memory. */
 const MAX_STRING_LENGTH = 12;
@@ -65,9 +65,9 @@ export abstract class OperationScanner {
     this.text = text;
     this.at = begin;
     this.index = -1;
-    let process: Json | typeof STRANGE | undefined;
+    let process: Json | typeof NEEDS_FULL_PARSER | undefined;
     let type: OpType | undefined;
-    let f: Json | typeof STRANGE | undefined;
+    let f: Json | typeof NEEDS_FULL_PARSER | undefined;
     let key: Json | undefined;
     let value: Json | undefined;
     let time: number | bigint | undefined;
@@ -79,13 +79,13 @@ export abstract class OperationScanner {
       switch (this.#member()) {
         case "index": {
           const found = this.number();
-          if (found === STRANGE) return null;
+          if (found === NEEDS_FULL_PARSER) return null;
           this.index = found;
           break;
         }
         case "time": {
           const found = this.#timestamp();
-          if (found === STRANGE) return null;
+          if (found === NEEDS_FULL_PARSER) return null;
           time = found;
           break;
         }
@@ -103,31 +103,31 @@ export abstract class OperationScanner {
           break;
         case "node": {
           const found = this.word();
-          if (found === STRANGE) return null;
+          if (found === NEEDS_FULL_PARSER) return null;
           node = found;
           break;
         }
         case "error": {
           const found = this.error();
-          if (found === STRANGE) return null;
+          if (found === NEEDS_FULL_PARSER) return null;
           error = found;
           break;
         }
         case "key": {
           const found = this.form();
-          if (found === STRANGE) return null;
+          if (found === NEEDS_FULL_PARSER) return null;
           key = found;
           break;
         }
         case "value": {
           const found = this.value();
-          if (found === STRANGE) return null;
+          if (found === NEEDS_FULL_PARSER) return null;
           value = found;
           break;
         }
         case "observed": {
           const found = this.form();
-          if (found === STRANGE) return null;
+          if (found === NEEDS_FULL_PARSER) return null;
           observed = found;
           break;
         }
@@ -152,13 +152,13 @@ export abstract class OperationScanner {
   protected abstract goesOn(): boolean;
   protected abstract isAtWord(): boolean;
   /** A short string, or a keyword without its colon. */
-  protected abstract word(): string | typeof STRANGE;
+  protected abstract word(): string | typeof NEEDS_FULL_PARSER;
   /** Any value. */
-  protected abstract form(): Json | typeof STRANGE;
-  protected abstract error(): Json | typeof STRANGE;
+  protected abstract form(): Json | typeof NEEDS_FULL_PARSER;
+  protected abstract error(): Json | typeof NEEDS_FULL_PARSER;
 
   /** The operation's `value` member. */
-  protected value(): Json | typeof STRANGE {
+  protected value(): Json | typeof NEEDS_FULL_PARSER {
     return this.form();
   }
 
@@ -168,7 +168,7 @@ export abstract class OperationScanner {
     return true;
   }
 
-  protected number(): number | typeof STRANGE {
+  protected number(): number | typeof NEEDS_FULL_PARSER {
     const begin = this.at;
     let number = 0;
     for (;;) {
@@ -179,20 +179,20 @@ export abstract class OperationScanner {
     }
     const digits = this.at - begin;
     const isPlain = digits === 1 || (digits > 1 && this.text.charCodeAt(begin) !== Code.zero);
-    return isPlain && digits <= MAX_DIGITS ? number : STRANGE;
+    return isPlain && digits <= MAX_DIGITS ? number : NEEDS_FULL_PARSER;
   }
 
   /** A quoted string without escapes. */
-  protected string(): string | typeof STRANGE {
+  protected string(): string | typeof NEEDS_FULL_PARSER {
     const begin = this.at + 1;
     for (let end = begin; end <= begin + MAX_STRING_LENGTH; end++) {
       const code = this.text.charCodeAt(end);
-      if (code === Code.backslash || !(code >= Code.space)) return STRANGE;
+      if (code === Code.backslash || !(code >= Code.space)) return NEEDS_FULL_PARSER;
       if (code !== Code.quote) continue;
       this.at = end + 1;
       return this.remembered(begin, end);
     }
-    return STRANGE;
+    return NEEDS_FULL_PARSER;
   }
 
   /** Caches strings, because the same few occur on every line. */
@@ -211,10 +211,10 @@ export abstract class OperationScanner {
   }
 
   /** Unix timestamps in nanoseconds need a bigint. */
-  #timestamp(): number | bigint | typeof STRANGE {
+  #timestamp(): number | bigint | typeof NEEDS_FULL_PARSER {
     const begin = this.at;
     const number = this.number();
-    if (number !== STRANGE || this.at - begin <= MAX_DIGITS) return number;
+    if (number !== NEEDS_FULL_PARSER || this.at - begin <= MAX_DIGITS) return number;
     return BigInt(this.text.slice(begin, this.at));
   }
 

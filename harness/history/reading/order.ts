@@ -1,5 +1,5 @@
 import { NEMESIS, NS_PER_MS, type Process, type TimeNs } from "../../core/ids.ts";
-import type { SetAsideTally } from "../../core/set-aside.ts";
+import type { SetAsideTally } from "../../core/skipped.ts";
 import type { NamedEntry } from "./processes.ts";
 
 export interface TimedEntry {

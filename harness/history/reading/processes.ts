@@ -2,7 +2,7 @@ import { UsageError } from "../../core/errors.ts";
 import { longDigitsOf, wordOf } from "../../core/exact.ts";
 import { NEMESIS, type Process } from "../../core/ids.ts";
 import type { Json } from "../../core/json.ts";
-import type { SetAsideTally } from "../../core/set-aside.ts";
+import type { SetAsideTally } from "../../core/skipped.ts";
 import type { Entry } from "./format.ts";
 
 /** An entry whose process is a number or `nemesis`. */

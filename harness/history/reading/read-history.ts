@@ -1,6 +1,6 @@
 import { FaultlineError, messageOf, UsageError } from "../../core/errors.ts";
 import type { History } from "../../core/history.ts";
-import type { SetAside } from "../../core/set-aside.ts";
+import type { SkippedItem } from "../../core/skipped.ts";
 import { unknownName } from "../../core/unknown-name.ts";
 import { csv } from "../formats/csv.ts";
 import { FORMATS } from "../formats/index.ts";
@@ -9,7 +9,7 @@ import { fileBytes } from "./file-bytes.ts";
 import type { EntrySink, Format, Names, TextReader } from "./format.ts";
 import { type BuildOptions, HistoryBuilder } from "./history-builder.ts";
 import { RenamingSink } from "./operation-names.ts";
-import { StraightPass, type StraightVisitor } from "./straight-pass.ts";
+import { StreamingPass, type StreamVisitor } from "./streaming-pass.ts";
 
 export interface ReadOptions extends BuildOptions {
   /** Default: detected from the start of the file. */
@@ -57,9 +57,9 @@ export async function passThrough(
   bytes: AsyncIterable<Uint8Array>,
   name: string,
   options: ReadOptions,
-  visitor: StraightVisitor,
-): Promise<readonly SetAside[] | null> {
-  const pass = new StraightPass(name, options, visitor);
+  visitor: StreamVisitor,
+): Promise<readonly SkippedItem[] | null> {
+  const pass = new StreamingPass(name, options, visitor);
   await readEntries(bytes, pass, options, () => pass.isEnough);
   pass.end();
   return pass.isStraight ? pass.skipped.all : null;

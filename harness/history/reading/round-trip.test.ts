@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import type { Json } from "../../core/json.ts";
 import type { Op } from "../../core/op.ts";
 import { historyIn } from "./read-history.ts";
-import { ednValues, historyOf, plainValues } from "./testing/drawn-histories.ts";
+import { ednValues, historyOf, plainValues } from "./testing/generated-histories.ts";
 import { asEdnText, asJsonText } from "./testing/write-values.ts";
 
 const SINCE_1970 = 1_700_000_000_000_000_289n;

@@ -1,7 +1,7 @@
-import type { LeftOut } from "./format.ts";
+import type { SkipReason } from "./format.ts";
 
 /** The last line of a file whose writer was killed. */
-export const TORN_LINE: LeftOut = {
+export const TORN_LINE: SkipReason = {
   what: "truncated line",
   why: "the writer was killed in the middle of the line; the operation counts as never completed",
   mayHide: false,

@@ -1,10 +1,10 @@
-import type { Chore } from "../../core/administration.ts";
+import type { MaintenanceOperation } from "../../core/administration.ts";
 import { administeredFor } from "../admin-requests.ts";
 import type { Fault } from "../fault.ts";
 import { MAINTENANCE_TARGETS, MaintenanceNemesis, stopOf } from "./maintenance-nemesis.ts";
 
 /** Defines an admin operation that makes nodes run a maintenance operation, such as compaction. */
-export function maintenanceFault(name: Chore, summary: string): Fault {
+export function maintenanceFault(name: MaintenanceOperation, summary: string): Fault {
   return {
     name,
     summary,

@@ -14,7 +14,7 @@ function start(answer = () => ({ type: "compact_ok" })) {
       return answer(node);
     },
   });
-  const administration = { chores: { compaction: { type: "compact" } } };
+  const administration = { maintenance: { compaction: { type: "compact" } } };
   const nemesis = compaction.create({ cluster, seed: 1, administered: { administration } });
   return { asked, cluster, invoke: nemesis.invoke.bind(nemesis) };
 }

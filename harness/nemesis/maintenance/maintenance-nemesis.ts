@@ -1,5 +1,5 @@
 import type { Cluster } from "../../cluster/cluster.ts";
-import type { Chore } from "../../core/administration.ts";
+import type { MaintenanceOperation } from "../../core/administration.ts";
 import { HarnessError } from "../../core/errors.ts";
 import type { FaultRecord } from "../../core/faults.ts";
 import type { NodeId } from "../../core/ids.ts";
@@ -25,14 +25,19 @@ const SPEC_FORMAT: TargetSpecFormat<MaintenanceTarget, { readonly nodes: readonl
 
 /** Runs a maintenance operation on the selected nodes concurrently. */
 export class MaintenanceNemesis implements Nemesis {
-  readonly #name: Chore;
+  readonly #name: MaintenanceOperation;
   readonly #cluster: Cluster;
   readonly #seed: Seed;
   readonly #administered: Administered;
   readonly #requests: AdminRequests;
   #starts = 0;
 
-  constructor(operation: Chore, cluster: Cluster, seed: Seed, administered: Administered) {
+  constructor(
+    operation: MaintenanceOperation,
+    cluster: Cluster,
+    seed: Seed,
+    administered: Administered,
+  ) {
     this.#name = operation;
     this.#cluster = cluster;
     this.#seed = seed;
@@ -62,7 +67,7 @@ export class MaintenanceNemesis implements Nemesis {
   }
 
   async #request(target: string, nodes: readonly NodeId[]): Promise<FaultRecord> {
-    const request = this.#administered.administration.chores?.[this.#name];
+    const request = this.#administered.administration.maintenance?.[this.#name];
     const answers = await Promise.all(
       request === undefined
         ? []
@@ -88,6 +93,6 @@ export class MaintenanceNemesis implements Nemesis {
 }
 
 /** The name of the stop operation. It has nothing to undo, but every start operation needs one. */
-export function stopOf(operation: Chore): string {
+export function stopOf(operation: MaintenanceOperation): string {
   return `stop-${operation}`;
 }

@@ -1,6 +1,7 @@
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
+import { partitionPoint } from "../../core/binary-search.ts";
 import { lineOf } from "../../core/op.ts";
-import { firstIndex, OUTCOME_NAMES } from "../page/operation-table.ts";
+import { OUTCOME_NAMES } from "../page/operation-table.ts";
 import { durationText } from "../text/numbers.ts";
 import { select } from "./actions.ts";
 import { matches } from "./search.ts";
@@ -121,6 +122,6 @@ function shownRows({ table }: Store, query: string): Uint32Array {
 
 /** The index of `row` in the sorted `rows`, or -1 if it is missing. */
 function indexIn(rows: Uint32Array, row: number): number {
-  const from = firstIndex(0, rows.length, (at) => (rows[at] ?? 0) < row);
+  const from = partitionPoint(0, rows.length, (at) => (rows[at] ?? 0) < row);
   return rows[from] === row ? from : -1;
 }

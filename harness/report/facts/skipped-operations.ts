@@ -1,11 +1,11 @@
-import { type SetAside, setAsideText } from "../../core/set-aside.ts";
+import { type SkippedItem, skippedItemText } from "../../core/skipped.ts";
 import type { RunData } from "../run-data.ts";
 
 /** One sentence for each group of operations that the history reader or a checker skipped. */
 export function skippedOperationTexts({ history, verdict }: RunData): readonly string[] {
   const byCheckers = Object.values(verdict.checkers).flatMap(({ setAside = [] }) => setAside);
-  const byWhat = new Map<string, SetAside>();
+  const byWhat = new Map<string, SkippedItem>();
   for (const aside of [...history.facts.setAside, ...byCheckers])
     byWhat.set(aside.what, byWhat.get(aside.what) ?? aside);
-  return [...byWhat.values()].map(setAsideText);
+  return [...byWhat.values()].map(skippedItemText);
 }

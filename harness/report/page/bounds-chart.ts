@@ -1,9 +1,9 @@
 import { START_BALANCE } from "../../core/accounts.ts";
+import { partitionPoint } from "../../core/binary-search.ts";
 import { type History, type Operation, outcomeOf } from "../../core/history.ts";
 import { canonicalJson, type Json } from "../../core/json.ts";
 import { nameText } from "../text/operations.ts";
 import { microseconds } from "./encode-table.ts";
-import { firstIndex } from "./operation-table.ts";
 import type { BoundsChart, BoundsPoint } from "./page-facts.ts";
 import { MAX_BOUNDS, MAX_POINTS, queueChart } from "./queue-chart.ts";
 
@@ -69,7 +69,8 @@ function quantityOf(value: Json): number | null {
 
 function withinBounds(bounds: BoundsChart["bounds"]): (point: BoundsPoint) => boolean {
   return ([atUs, value]) => {
-    const bound = bounds[firstIndex(0, bounds.length, (at) => (bounds[at]?.[0] ?? 0) <= atUs) - 1];
+    const bound =
+      bounds[partitionPoint(0, bounds.length, (at) => (bounds[at]?.[0] ?? 0) <= atUs) - 1];
     return bound !== undefined && value >= bound[1] && value <= bound[2];
   };
 }

@@ -1,3 +1,5 @@
+import { partitionPoint } from "../../core/binary-search.ts";
+
 /** Outcome names, indexed by their code in {@link OperationTable}. `open` means never completed. */
 export const OUTCOME_NAMES = ["ok", "fail", "info", "open"] as const;
 
@@ -23,14 +25,3 @@ export interface OperationTable {
 
 export const NAME_COLUMNS = ["f", "key", "node", "call", "result"] as const;
 export type NameColumn = (typeof NAME_COLUMNS)[number];
-
-/** Binary search: the first index from `from` for which `isBefore` is false, or `to` if there is none. */
-export function firstIndex(from: number, to: number, isBefore: (at: number) => boolean): number {
-  let [low, high] = [from, to];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (isBefore(middle)) low = middle + 1;
-    else high = middle;
-  }
-  return low;
-}

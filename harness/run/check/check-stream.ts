@@ -4,10 +4,10 @@ import { join } from "node:path";
 import type { Readable } from "node:stream";
 import { UsageError } from "../../core/errors.ts";
 import type { Json } from "../../core/json.ts";
-import { withSetAside } from "../../core/verdict.ts";
+import { withSkipped } from "../../core/verdict.ts";
 import { jsonl } from "../../history/formats/jsonl.ts";
 import { passThrough, type ReadOptions } from "../../history/reading/read-history.ts";
-import { LineJudge } from "./line-judge.ts";
+import { StreamingChecker } from "./streaming-checker.ts";
 import { type CheckedHistory, type ShapedSurvey, surveyed } from "./survey-file.ts";
 
 const PROGRESS_INTERVAL_MS = 5_000;
@@ -69,7 +69,7 @@ async function follow(
   const beginning = await firstLineIn(chunks);
   if (!IS_OPERATION.test(beginning.toString("latin1"))) return null;
   rejectMissingStart(beginning.toString("latin1"));
-  const checker = new LineJudge(survey, initial);
+  const checker = new StreamingChecker(survey, initial);
   const timer = setInterval(() => say(checker.progress), PROGRESS_INTERVAL_MS);
   try {
     const bytes = prepended(beginning, chunks);
@@ -78,7 +78,7 @@ async function follow(
     const isSure = skipped !== null && survey.shape.disguised === null;
     // Before the first write, a read of 0 may be the start of a counter's history.
     if (isSure && violation !== null && survey.shape.hasWrites)
-      return { result: withSetAside(violation, skipped), operationCount };
+      return { result: withSkipped(violation, skipped), operationCount };
     const whole = isSure && violation === null ? surveyed(survey, skipped) : null;
     if (whole === null)
       say(

@@ -1,9 +1,9 @@
 import { elementsOf } from "../../core/exact.ts";
 import { NEMESIS } from "../../core/ids.ts";
 import { canonicalJson, type Json, jsonEqual } from "../../core/json.ts";
-import type { StraightLine } from "../../history/reading/straight-pass.ts";
+import type { StreamedLine } from "../../history/reading/streaming-pass.ts";
 
-type Line = Pick<StraightLine, "f" | "process" | "type" | "value">;
+type Line = Pick<StreamedLine, "f" | "process" | "type" | "value">;
 
 /** What operations named `read`, `write` and `cas` work on, if it is not a plain register. */
 export type Disguised = "transactions" | "set" | "versioned-register" | "unwritten-collection";

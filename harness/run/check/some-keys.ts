@@ -2,10 +2,10 @@ import { History } from "../../core/history.ts";
 import { NEMESIS, type Process } from "../../core/ids.ts";
 import type { Json } from "../../core/json.ts";
 import type { Op, Position } from "../../core/op.ts";
-import type { StraightLine, StraightVisitor } from "../../history/reading/straight-pass.ts";
+import type { StreamedLine, StreamVisitor } from "../../history/reading/streaming-pass.ts";
 
 /** Collects the operations on selected keys, keeping their original indexes. */
-export class SomeKeys implements StraightVisitor {
+export class SomeKeys implements StreamVisitor {
   readonly isEnough = false;
   readonly #isSelected: (key: Json | undefined) => boolean;
   readonly #ops: Op[] = [];
@@ -16,7 +16,7 @@ export class SomeKeys implements StraightVisitor {
     this.#isSelected = isSelected;
   }
 
-  visit(entry: StraightLine & Omit<Position, "index">): void {
+  visit(entry: StreamedLine & Omit<Position, "index">): void {
     const { arrayIndex, error, f, key, line, observed, process, type, value } = entry;
     const index = this.#count++;
     const invoke = this.#open.get(process);

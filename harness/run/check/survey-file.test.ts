@@ -5,9 +5,9 @@ import fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
 import { withoutNilReads } from "../../checkers/consistency/register-history/nil-reads.ts";
 import { linearizable } from "../../checkers/linearizability/linearizable.ts";
-import { carryOut, steps } from "../../checkers/linearizability/testing/drawn-registers.ts";
+import { opsFromSteps, steps } from "../../checkers/linearizability/testing/random-steps.ts";
 import { withLines } from "../../core/render.ts";
-import { withSetAside } from "../../core/verdict.ts";
+import { withSkipped } from "../../core/verdict.ts";
 import { historyIn } from "../../history/reading/read-history.ts";
 import { surveyFile } from "./survey-file.ts";
 
@@ -66,7 +66,10 @@ test("the streaming passes agree with the in-memory checker or return null", asy
   const verdicts = { true: 0, false: 0 };
   await fc.assert(
     fc.asyncProperty(steps, habits, async (all, how) => {
-      const text = textOf(how.isMadeUp ? carryOut(all) : answered(carryOut(all), how.initial), how);
+      const text = textOf(
+        how.isMadeUp ? opsFromSteps(all) : answered(opsFromSteps(all), how.initial),
+        how,
+      );
       writeFileSync(path, text);
       const checker = linearizable({ model: "cas-register", initial: how.initial });
       const check = (history) => checker.check(history, BUDGET);
@@ -80,7 +83,7 @@ test("the streaming passes agree with the in-memory checker or return null", asy
       if (found === null) return;
       verdicts[found.result.valid]++;
       const history = withoutNilReads(historyIn(text, NAME), how.initial);
-      const checked = withSetAside(await check(history), history.facts.setAside);
+      const checked = withSkipped(await check(history), history.facts.setAside);
       const whole = found.result.valid ? checked : withLines(checked, history);
       const anyTime = { elapsedMs: expect.any(Number) };
       expect(found).toEqual({

@@ -7,8 +7,8 @@ import {
 import type { History } from "../../core/history.ts";
 import type { Json } from "../../core/json.ts";
 import { withLines } from "../../core/render.ts";
-import type { SetAside } from "../../core/set-aside.ts";
-import { type CheckerResult, withSetAside } from "../../core/verdict.ts";
+import type { SkippedItem } from "../../core/skipped.ts";
+import { type CheckerResult, withSkipped } from "../../core/verdict.ts";
 import { fileBytes } from "../../history/reading/file-bytes.ts";
 import { passThrough, type ReadOptions } from "../../history/reading/read-history.ts";
 import { RegisterShape } from "./register-shape.ts";
@@ -73,25 +73,25 @@ export function surveyFor({ model, nilReads }: HowToRead, initial: Json): Shaped
 /** The valid result, if the survey proved all keys linearizable. Otherwise null. */
 export function surveyed(
   survey: RegisterSurvey,
-  skipped: readonly SetAside[],
+  skipped: readonly SkippedItem[],
 ): CheckedHistory | null {
   const begin = performance.now();
-  const { judgedCount, keyCount, operationCount, suspectCount, work } = survey.finish();
+  const { checkedCount, keyCount, operationCount, suspectCount, work } = survey.finish();
   if (suspectCount !== 0) return null;
   const details = detailsOf(keyCount, {
     ...work,
-    operations: judgedCount,
+    operations: checkedCount,
     elapsedMs: performance.now() - begin,
   });
-  return { result: withSetAside({ valid: true, details }, skipped), operationCount };
+  return { result: withSkipped({ valid: true, details }, skipped), operationCount };
 }
 
 async function checkUndecidedKeys(
   survey: RegisterSurvey,
-  skipped: readonly SetAside[],
+  skipped: readonly SkippedItem[],
   { check, flags, name, path }: FileSurvey,
 ): Promise<CheckedHistory | null> {
-  const { judgedCount, keyCount, operationCount, suspectCount, work } = survey.finish();
+  const { checkedCount, keyCount, operationCount, suspectCount, work } = survey.finish();
   if (suspectCount === null || 2 * suspectCount > keyCount) return null;
   const undecided = new SomeKeys((key) => survey.isSuspect(key));
   await passThrough(fileBytes(path), name, flags, undecided);
@@ -102,11 +102,11 @@ async function checkUndecidedKeys(
   const details = {
     ...found.details,
     partitions: keyCount,
-    operations: judgedCount,
+    operations: checkedCount,
     byZones: work.zones + Number(found.details?.byZones),
     bySearch: work.search + Number(found.details?.bySearch),
     configurations: work.configurations + Number(found.details?.configurations),
   };
-  const result = withLines(withSetAside({ ...found, details }, skipped), history);
+  const result = withLines(withSkipped({ ...found, details }, skipped), history);
   return { result, operationCount };
 }

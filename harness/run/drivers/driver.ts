@@ -11,9 +11,9 @@ export interface Driver {
   readonly abilities: Capabilities;
   /**
    * Sets up a cluster for one run.
-   * @param onlooker observes messages. Only the local driver routes messages through this process.
+   * @param messageObserver observes messages. Only the local driver routes messages through this process.
    */
-  stage(testCase: Case, folder: RunFolder, onlooker?: MessageObserver): ClusterSetup;
+  stage(testCase: Case, folder: RunFolder, messageObserver?: MessageObserver): ClusterSetup;
 }
 
 /** A cluster that has not been started yet, and its clock. */

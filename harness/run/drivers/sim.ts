@@ -55,7 +55,7 @@ export function setUpSim(
     world,
     nodes,
     createProgram: program.create,
-    createByzantine: program.createLiar,
+    createByzantine: program.createByzantine,
     program: { bugs: new Set(bugs), settings },
     seed: deriveSeed(plan.noiseSeed, "cluster"),
     clockDriftPpm: program.clockDriftPpm?.(settings) ?? 0,

@@ -62,7 +62,7 @@ function withoutLinks(
 const NO_BYZANTINE_NODE = "this system has no Byzantine node implementation (try pbft-kv)";
 
 function hasByzantineNode({ nodes }: System): boolean {
-  return nodes.kind === "program" && nodes.createLiar !== undefined;
+  return nodes.kind === "program" && nodes.createByzantine !== undefined;
 }
 
 function whyNoUpgrade(

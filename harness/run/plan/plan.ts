@@ -82,7 +82,7 @@ export function planOf(
     ...faults,
     ...faultTimingOf(flags, system, { faults: faults.faults, nodes }),
     readers: true,
-    ...(system.carriesOutOnce ? { requestCopies: REQUEST_COPIES } : {}),
+    ...(system.deduplicatesRequests ? { requestCopies: REQUEST_COPIES } : {}),
     partitionPorts: flags.partitionPort,
     schedule: null,
     noiseSeed: seed,

@@ -16,7 +16,7 @@ export const paxosKv = defineSystem({
   invariants: createPaxosInvariants,
   workloads: ["register", "queue"],
   configurations: PAXOS_CONFIGURATIONS,
-  carriesOutOnce: true,
+  deduplicatesRequests: true,
   // In fast mode a client sends to all nodes and needs one reply, which comes from the current leader.
   answersWanted: (_, { fast }) => (fast ? 1 : null),
   neededToServe: (nodeCount, settings) => quorumsOf(nodeCount, settings).prepare,

@@ -18,7 +18,7 @@ export const pbftKv = defineSystem({
   invariants: createPbftInvariants,
   workloads: ["register", "queue"],
   configurations: PBFT_CONFIGURATIONS,
-  carriesOutOnce: true,
+  deduplicatesRequests: true,
   nodeCount: 4,
   answersWanted: (nodeCount, settings) => sizesOf(nodeCount, settings).witnesses,
   neededToServe: (nodeCount, settings) => sizesOf(nodeCount, settings).quorum,

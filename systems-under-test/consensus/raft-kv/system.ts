@@ -18,7 +18,7 @@ export const raftKv = defineSystem({
   workloads: ["register", "queue"],
   administration: RAFT_ADMINISTRATION,
   votersOf: RAFT_ADMINISTRATION.membersAtStart,
-  carriesOutOnce: true,
+  deduplicatesRequests: true,
   claimOf: () => ({
     models: ["linearizable"],
     tolerates: [...DEFAULT_TOLERATED_FAULTS, "corruption"],

@@ -4,9 +4,9 @@ import type { ConsistencyModel } from "../../../core/consistency.ts";
 import { type History, type Operation, outcomeOf } from "../../../core/history.ts";
 import { linearizable } from "../../linearizability/linearizable.ts";
 import {
-  type Deed,
   interleaved,
   LADDER_CASES,
+  type PlannedOp,
   type Turn,
   turnsOf,
 } from "../../testing/interleaved.ts";
@@ -16,13 +16,13 @@ import { counterHistories } from "./counter-history.ts";
 
 const BUDGET = { timeoutMs: 10_000, memoryMb: 256 };
 
-const add = (delta: number, type: Deed["type"] = "ok"): Deed => ({
+const add = (delta: number, type: PlannedOp["type"] = "ok"): PlannedOp => ({
   f: "add",
   key: "k",
   value: delta,
   type,
 });
-const read = (value: number): Deed => ({
+const read = (value: number): PlannedOp => ({
   f: "read",
   key: "k",
   value: null,
@@ -30,7 +30,7 @@ const read = (value: number): Deed => ({
   result: value,
 });
 
-const oneByOne = (...deeds: readonly Deed[]): readonly Turn[] =>
+const oneByOne = (...deeds: readonly PlannedOp[]): readonly Turn[] =>
   deeds.flatMap((deed) => [
     { process: 0, deed },
     { process: 0, deed },
@@ -157,7 +157,7 @@ test("bounds match the definition, and linearizable counters are valid", async (
     fc
       .record({
         delta: fc.integer({ min: -2, max: 3 }),
-        type: fc.constantFrom<Deed["type"]>("ok", "ok", "fail", "info"),
+        type: fc.constantFrom<PlannedOp["type"]>("ok", "ok", "fail", "info"),
       })
       .map(({ delta, type }) => add(delta, type)),
     fc.integer({ min: -1, max: 4 }).map(read),

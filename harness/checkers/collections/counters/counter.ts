@@ -96,7 +96,7 @@ interface Analysis {
   readonly bounds: readonly ReadBounds[];
   readonly settled: readonly CounterRead[];
   /** Whether the reads show the outcome of every acknowledged add. */
-  readonly isAnswered: boolean;
+  readonly isConclusive: boolean;
 }
 
 function analyze(history: History, settleMs: number): readonly Analysis[] {
@@ -112,7 +112,7 @@ function analyze(history: History, settleMs: number): readonly Analysis[] {
       ({ callLine, callNs, isFinal }) => callNs >= settledNs || (isFinal && callLine > lastAdd),
     );
     const isConclusive = settled.length > 0 || isAllThere(counter);
-    return { counter, bounds: readBounds(counter), settled, isAnswered: isConclusive };
+    return { counter, bounds: readBounds(counter), settled, isConclusive };
   });
 }
 
@@ -143,7 +143,7 @@ function whyInconclusive(
   if (acknowledged.length === 0) return "No add was acknowledged.";
   if (!acknowledged.some(({ counter }) => isReadAfterAnAdd(counter)))
     return "No read succeeded after an acknowledged add, so nothing was tested.";
-  const open = acknowledged.filter(({ isAnswered }) => !isAnswered);
+  const open = acknowledged.filter(({ isConclusive }) => !isConclusive);
   if (!needsSettledReads || open.length === 0) return null;
   return `Cannot check ${open.length} of ${acknowledged.length} counters for lost writes: ${why}`;
 }

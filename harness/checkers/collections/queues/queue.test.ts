@@ -6,9 +6,9 @@ import type { Json } from "../../../core/json.ts";
 import { linearizable } from "../../linearizability/linearizable.ts";
 import { historyOf } from "../../testing/histories.ts";
 import {
-  type Deed,
   interleaved,
   LADDER_CASES,
+  type PlannedOp,
   type Turn,
   turnsOf,
 } from "../../testing/interleaved.ts";
@@ -16,13 +16,13 @@ import { queue } from "./queue.ts";
 
 const BUDGET = { timeoutMs: 10_000, memoryMb: 256 };
 
-const put = (element: number, type: Deed["type"] = "ok"): Deed => ({
+const put = (element: number, type: PlannedOp["type"] = "ok"): PlannedOp => ({
   f: "enqueue",
   key: "k",
   value: element,
   type,
 });
-const take = (element: number | null): Deed => ({
+const take = (element: number | null): PlannedOp => ({
   f: "dequeue",
   key: "k",
   value: null,
@@ -30,7 +30,7 @@ const take = (element: number | null): Deed => ({
   result: element,
 });
 /** An indeterminate dequeue. Null: it does not record which element it was removing. */
-const taking = (observed: number | null): Deed => ({
+const taking = (observed: number | null): PlannedOp => ({
   f: "dequeue",
   key: "k",
   value: null,
@@ -39,7 +39,7 @@ const taking = (observed: number | null): Deed => ({
 });
 
 /** Builds a history of sequential operations. */
-const oneByOne = (...deeds: readonly Deed[]): readonly Turn[] =>
+const oneByOne = (...deeds: readonly PlannedOp[]): readonly Turn[] =>
   deeds.flatMap((deed) => [
     { process: 0, deed },
     { process: 0, deed },
@@ -127,7 +127,7 @@ test("an indeterminate enqueue is dequeued at most once", async () => {
 });
 
 test("an indeterminate dequeue explains its observed element, or any one element", async () => {
-  const with_ = (...takes: readonly Deed[]) =>
+  const with_ = (...takes: readonly PlannedOp[]) =>
     check(oneByOne(put(1), put(2), ...takes, take(null)));
   expect((await with_(taking(1), take(2))).valid).toBe(true);
   expect((await with_(taking(2), take(2))).findings).toMatchObject([{ anomaly: "lost-write" }]);
@@ -171,7 +171,7 @@ test("nothing settles while a fault is active", async () => {
 });
 
 test("other operations are refused", async () => {
-  const push: Deed = { f: "push", key: "k", value: 1, type: "ok" };
+  const push: PlannedOp = { f: "push", key: "k", value: 1, type: "ok" };
   await expect(check(oneByOne(push))).rejects.toThrow("this checker does not know 'push'");
 });
 
@@ -179,7 +179,7 @@ const element = fc.nat({ max: 2 });
 const deeds = fc.oneof(
   fc
     .record({ element, type: fc.constantFrom("ok", "ok", "fail", "info") })
-    .map(({ element: own, type }) => put(own, type as Deed["type"])),
+    .map(({ element: own, type }) => put(own, type as PlannedOp["type"])),
   fc.option(element, { freq: 3 }).map(take),
   fc.option(element).map(taking),
 );
@@ -275,7 +275,7 @@ test("reports a linearizability violation exactly when the model does", async ()
 });
 
 test("a drain returns a list and empties the queue", async () => {
-  const drain = (elements: readonly number[] | null): Deed => ({
+  const drain = (elements: readonly number[] | null): PlannedOp => ({
     f: "drain",
     key: "k",
     value: null,

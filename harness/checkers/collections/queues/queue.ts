@@ -9,8 +9,8 @@ import { namedReason, verdictOn } from "../../findings.ts";
 import { linearizable } from "../../linearizability/linearizable.ts";
 import type { NamedChecker } from "../../named-checker.ts";
 import { type QueueSurvey, surveysOf } from "./missing-elements.ts";
-import { queueFigures } from "./queue-figures.ts";
 import { lostElements, unexpectedElement } from "./queue-findings.ts";
+import { queueFigures } from "./queue-statistics.ts";
 
 export const QUEUE: NamedChecker = {
   name: "queue",

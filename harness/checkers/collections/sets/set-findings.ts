@@ -1,7 +1,7 @@
 import { canonicalJson, type Json } from "../../../core/json.ts";
 import type { DraftFinding } from "../../../core/render.ts";
 import { joinText, opRef, type Text, text } from "../../../core/text.ts";
-import type { ElementFate } from "./element-fates.ts";
+import type { ElementOutcome } from "./element-outcomes.ts";
 import type { Adding, Moment, SetHistory, SetRead } from "./set-history.ts";
 
 export type SetAnomaly =
@@ -16,7 +16,7 @@ type Acknowledged = NonNullable<Adding["acknowledged"]>;
 type SetFinding = DraftFinding & { readonly anomaly: SetAnomaly };
 
 /** A read that returned an element before any add of it was invoked. */
-export function unexpectedElement(set: SetHistory, outcome: ElementFate): SetFinding | null {
+export function unexpectedElement(set: SetHistory, outcome: ElementOutcome): SetFinding | null {
   const { adding, firstSeen } = outcome;
   if (firstSeen === null) return null;
   if (adding.called !== null && adding.called.line < firstSeen.line) return null;
@@ -60,7 +60,7 @@ export function duplicatedElements(set: SetHistory): readonly SetFinding[] {
 }
 
 /** An acknowledged element that no settled read returned. */
-export function lostElement(set: SetHistory, outcome: ElementFate): SetFinding | null {
+export function lostElement(set: SetHistory, outcome: ElementOutcome): SetFinding | null {
   const { acknowledged, element } = outcome.adding;
   const [first] = outcome.missedBy;
   if (acknowledged === null || first === undefined || outcome.foundBy !== null) return null;
@@ -85,7 +85,7 @@ export function lostElement(set: SetHistory, outcome: ElementFate): SetFinding |
 }
 
 /** An element that some settled reads have and others miss. */
-export function divergentElement(set: SetHistory, outcome: ElementFate): SetFinding | null {
+export function divergentElement(set: SetHistory, outcome: ElementOutcome): SetFinding | null {
   const { acknowledged, element } = outcome.adding;
   const { foundBy, missedBy } = outcome;
   const [first] = missedBy;
@@ -109,7 +109,7 @@ export function divergentElement(set: SetHistory, outcome: ElementFate): SetFind
 /** A read that started after the element was `known` to be in the set, but did not return it. */
 export function staleRead(
   set: SetHistory,
-  outcome: ElementFate,
+  outcome: ElementOutcome,
   known: Moment | null,
 ): SetFinding | null {
   const { lastAbsent, adding } = outcome;

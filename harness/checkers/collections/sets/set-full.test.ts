@@ -5,9 +5,9 @@ import { History, outcomeOf } from "../../../core/history.ts";
 import { linearizable } from "../../linearizability/linearizable.ts";
 import { historyOf } from "../../testing/histories.ts";
 import {
-  type Deed,
   interleaved,
   LADDER_CASES,
+  type PlannedOp,
   type Turn,
   turnsOf,
 } from "../../testing/interleaved.ts";
@@ -15,13 +15,13 @@ import { setFull } from "./set-full.ts";
 
 const BUDGET = { timeoutMs: 10_000, memoryMb: 256 };
 
-const add = (element: number, type: Deed["type"] = "ok"): Deed => ({
+const add = (element: number, type: PlannedOp["type"] = "ok"): PlannedOp => ({
   f: "add",
   key: "k",
   value: element,
   type,
 });
-const read = (...elements: readonly number[]): Deed => ({
+const read = (...elements: readonly number[]): PlannedOp => ({
   f: "read",
   key: "k",
   value: null,
@@ -30,7 +30,9 @@ const read = (...elements: readonly number[]): Deed => ({
 });
 
 /** Builds a history of sequential operations. Default process: 0. */
-const oneByOne = (...deeds: readonly (Deed | readonly [number, Deed])[]): readonly Turn[] =>
+const oneByOne = (
+  ...deeds: readonly (PlannedOp | readonly [number, PlannedOp])[]
+): readonly Turn[] =>
   deeds.flatMap((entry) => {
     const [process, deed] = "f" in entry ? [0, entry] : entry;
     return [
@@ -134,7 +136,7 @@ test("nothing settles while a fault is active", async () => {
 const deeds = fc.oneof(
   fc
     .record({ element: fc.nat({ max: 2 }), type: fc.constantFrom("ok", "ok", "fail", "info") })
-    .map(({ element, type }) => add(element, type as Deed["type"])),
+    .map(({ element, type }) => add(element, type as PlannedOp["type"])),
   fc.subarray([0, 1, 2]).map((elements) => read(...elements)),
 );
 

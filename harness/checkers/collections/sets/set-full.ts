@@ -14,7 +14,7 @@ import { quantiles } from "../../consistency/staleness/quantiles.ts";
 import { finalReadHint } from "../../final-reads.ts";
 import { namedReason, verdictOn } from "../../findings.ts";
 import type { NamedChecker } from "../../named-checker.ts";
-import { type ElementFate, elementFates } from "./element-fates.ts";
+import { type ElementOutcome, elementOutcomes } from "./element-outcomes.ts";
 import {
   divergentElement,
   duplicatedElements,
@@ -98,16 +98,16 @@ function requirementsOf(models: readonly ConsistencyModel[]): Requirements {
 
 interface Analysis {
   readonly set: SetHistory;
-  readonly fates: readonly ElementFate[];
+  readonly outcomes: readonly ElementOutcome[];
   /** Whether the reads show the outcome of every acknowledged add. */
-  readonly isAnswered: boolean;
+  readonly isConclusive: boolean;
 }
 
 function analyze(history: History, settleMs: number): readonly Analysis[] {
   const healedNs = healedAtNs(history);
   return setHistories(history).map((set) => {
     const rest = restOf(healedNs, set.lastChangeNs, settleMs);
-    const outcomes = elementFates(set, rest);
+    const outcomes = elementOutcomes(set, rest);
     const lastAdd = set.addings.reduce(
       (last, each) => Math.max(last, each.acknowledged?.line ?? -1),
       -1,
@@ -115,14 +115,14 @@ function analyze(history: History, settleMs: number): readonly Analysis[] {
     const hasSettledReads = set.reads.some(
       ({ call, isFinal }) => call.ns >= rest.settledNs || (isFinal && call.line > lastAdd),
     );
-    return { set, fates: outcomes, isAnswered: hasSettledReads || isAllThere(set, outcomes) };
+    return { set, outcomes: outcomes, isConclusive: hasSettledReads || isAllThere(set, outcomes) };
   });
 }
 
 /** Whether the reads after the last add already have all acknowledged elements, so that no settling is needed. */
 function isAllThere(
   { lastChangeNs, reads }: SetHistory,
-  outcomes: readonly ElementFate[],
+  outcomes: readonly ElementOutcome[],
 ): boolean {
   const isLast = ({ call }: SetRead) => call.ns >= lastChangeNs;
   return (
@@ -133,8 +133,11 @@ function isAllThere(
   );
 }
 
-function findingsOf({ set, fates }: Analysis, { knownBy }: Requirements): readonly DraftFinding[] {
-  const perElement = fates.flatMap((outcome) => {
+function findingsOf(
+  { set, outcomes }: Analysis,
+  { knownBy }: Requirements,
+): readonly DraftFinding[] {
+  const perElement = outcomes.flatMap((outcome) => {
     const worst =
       unexpectedElement(set, outcome) ??
       lostElement(set, outcome) ??
@@ -146,7 +149,7 @@ function findingsOf({ set, fates }: Analysis, { knownBy }: Requirements): readon
 }
 
 /** When the element was first known to be in the set. */
-function knownAt({ adding: { acknowledged }, firstSeen }: ElementFate) {
+function knownAt({ adding: { acknowledged }, firstSeen }: ElementOutcome) {
   if (acknowledged === null || firstSeen === null) return acknowledged ?? firstSeen;
   return acknowledged.line < firstSeen.line ? acknowledged : firstSeen;
 }
@@ -156,11 +159,11 @@ function whyInconclusive(
   { needsSettledReads }: Requirements,
   why: string,
 ): string | null {
-  const acknowledged = analyses.filter(({ fates }) => fates.some(isAcknowledged));
+  const acknowledged = analyses.filter(({ outcomes }) => outcomes.some(isAcknowledged));
   if (acknowledged.length === 0) return "No add was acknowledged.";
   if (!acknowledged.some(({ set }) => isReadAfterAnAdd(set)))
     return "No read succeeded after an acknowledged add, so nothing was tested.";
-  const open = acknowledged.filter(({ isAnswered }) => !isAnswered);
+  const open = acknowledged.filter(({ isConclusive }) => !isConclusive);
   if (!needsSettledReads || open.length === 0) return null;
   return `Cannot check ${open.length} of ${acknowledged.length} sets for lost elements: ${why}`;
 }
@@ -172,18 +175,18 @@ function isReadAfterAnAdd({ addings, reads }: SetHistory): boolean {
   );
 }
 
-function isAcknowledged({ adding }: ElementFate): boolean {
+function isAcknowledged({ adding }: ElementOutcome): boolean {
   return adding.acknowledged !== null;
 }
 
 function detailsOf(analyses: readonly Analysis[], findings: readonly DraftFinding[]): JsonObject {
-  const outcomes = analyses.flatMap((analysis) => analysis.fates);
+  const outcomes = analyses.flatMap((analysis) => analysis.outcomes);
   const count = (anomaly: SetAnomaly) => findings.filter((one) => one.anomaly === anomaly).length;
   const stable = outcomes.filter(isStable);
   const gone = outcomes.filter(
     (outcome) => !isStable(outcome) && outcome.lastAbsent && outcome.lastPresent,
   );
-  const later = (outcome: ElementFate, line: number) => line > (knownAt(outcome)?.line ?? 0);
+  const later = (outcome: ElementOutcome, line: number) => line > (knownAt(outcome)?.line ?? 0);
   return {
     attempted: outcomes.filter(({ adding }) => adding.called ?? adding.failed).length,
     acknowledged: outcomes.filter(isAcknowledged).length,
@@ -209,12 +212,12 @@ function detailsOf(analyses: readonly Analysis[], findings: readonly DraftFindin
   };
 }
 
-function isStable({ lastPresent, lastAbsent }: ElementFate): boolean {
+function isStable({ lastPresent, lastAbsent }: ElementOutcome): boolean {
   return lastPresent !== null && lastPresent.call.line > (lastAbsent?.call.line ?? -1);
 }
 
 /** The time from when the element became known until `untilNs`, or 0 if that is negative. */
-function latencyMs(outcome: ElementFate, untilNs: TimeNs | undefined): number {
+function latencyMs(outcome: ElementOutcome, untilNs: TimeNs | undefined): number {
   const known = knownAt(outcome);
   if (known === null || untilNs === undefined) return 0;
   return Math.max(0, untilNs - known.ns) / NS_PER_MS;

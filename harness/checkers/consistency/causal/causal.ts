@@ -1,18 +1,18 @@
 import { assert } from "../../../core/assert.ts";
 import { columnsOf } from "../register-history/columns.ts";
 import {
-  judgedBy,
   type ModelResult,
+  resultFromFindings,
   thinAirFindings,
   undecided,
 } from "../register-history/model-result.ts";
 import type { RegisterHistory } from "../register-history/register-history.ts";
 import { causalOrderOf } from "./causal-order.ts";
 import { conflictCycle } from "./conflict-order.ts";
+import { proveConflict, proveCycle, proveHidden, proveMemory } from "./counterexamples.ts";
 import { hiddenWrite } from "./hidden-writes.ts";
 import { brokenMemory } from "./memory.ts";
 import { PastWrites } from "./past-writes.ts";
-import { proveConflict, proveCycle, proveHidden, proveMemory } from "./proofs.ts";
 
 /** Limits the vector clocks to 400 MB. */
 const MOST_CLOCK_ENTRIES = 100_000_000;
@@ -38,13 +38,16 @@ export function causalModels(history: RegisterHistory): readonly ModelResult[] {
     ...(hidden === null ? [] : [proveHidden(history, hidden)]),
   ];
   if (common.length > 0 || "cycle" in order)
-    return CAUSAL_MODELS.map((model) => judgedBy(model, common));
+    return CAUSAL_MODELS.map((model) => resultFromFindings(model, common));
   const conflict = conflictCycle(order, past ?? undefined);
   const memory = brokenMemory(order);
   return [
-    judgedBy("causal", []),
-    judgedBy("causal-convergence", conflict === null ? [] : [proveConflict(history, conflict)]),
-    judgedBy("causal-memory", memory === null ? [] : [proveMemory(history, memory)]),
+    resultFromFindings("causal", []),
+    resultFromFindings(
+      "causal-convergence",
+      conflict === null ? [] : [proveConflict(history, conflict)],
+    ),
+    resultFromFindings("causal-memory", memory === null ? [] : [proveMemory(history, memory)]),
   ];
 }
 

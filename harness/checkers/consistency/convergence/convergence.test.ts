@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { History } from "../../../core/history.ts";
 import { linearizable } from "../../linearizability/linearizable.ts";
 import { historyOf } from "../../testing/histories.ts";
-import { type Deed, interleaved, LADDER_CASES, type Turn } from "../../testing/interleaved.ts";
+import { interleaved, LADDER_CASES, type PlannedOp, type Turn } from "../../testing/interleaved.ts";
 import { randomRegisters, registersOf } from "../../testing/random-registers.ts";
 import type { RegisterHistory } from "../register-history/register-history.ts";
 import { convergence } from "./convergence.ts";
@@ -11,20 +11,20 @@ import { healedAtNs, SETTLE_MS } from "./settling.ts";
 
 const AT_ONCE = { healedNs: 0, settleMs: 0 };
 
-const write = (value: number, type: Deed["type"] = "ok"): Deed => ({
+const write = (value: number, type: PlannedOp["type"] = "ok"): PlannedOp => ({
   f: "write",
   key: "x",
   value,
   type,
 });
-const read = (result: number | null): Deed => ({
+const read = (result: number | null): PlannedOp => ({
   f: "read",
   key: "x",
   value: null,
   type: "ok",
   result,
 });
-const oneByOne = (...deeds: readonly (readonly [number, Deed])[]): RegisterHistory =>
+const oneByOne = (...deeds: readonly (readonly [number, PlannedOp])[]): RegisterHistory =>
   registersOf(
     interleaved(
       deeds.flatMap(([process, deed]): readonly Turn[] => [

@@ -1,10 +1,11 @@
 import { type Text, text } from "../../../core/text.ts";
 import type { Finding } from "../../../core/verdict.ts";
 import { MOST_FINDINGS } from "../../findings.ts";
+import { describeOp } from "../register-history/describe-op.ts";
 import {
   findingOf,
-  judgedBy,
   type ModelResult,
+  resultFromFindings,
   thinAirFindings,
   undecided,
 } from "../register-history/model-result.ts";
@@ -14,7 +15,6 @@ import {
   type RegisterOp,
   THIN_AIR,
 } from "../register-history/register-history.ts";
-import { describeOp } from "../register-history/words.ts";
 import { type SettledKey, type SettledOptions, settledKeys } from "./settled-reads.ts";
 import { whyNotSettled } from "./settling.ts";
 
@@ -26,7 +26,7 @@ import { whyNotSettled } from "./settling.ts";
 export function convergence(history: RegisterHistory, options: SettledOptions): ModelResult {
   const keys = settledKeys(history, options);
   const anomalies = keys.flatMap((key) => divergence(history, key) ?? []);
-  const result = judgedBy("convergence", [
+  const result = resultFromFindings("convergence", [
     ...thinAirFindings(history),
     ...anomalies.slice(0, MOST_FINDINGS),
   ]);

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { History } from "../../../core/history.ts";
 import { ladderIn } from "../../../core/ladder.ts";
-import { fail, info, judgeSteps, ok } from "../../linearizability/testing/steps.ts";
+import { checkSteps, fail, info, ok } from "../../linearizability/testing/steps.ts";
 import { BUDGET } from "../../testing/histories.ts";
 import { modelChecker } from "../register-history/model-checker.ts";
 import { withoutNilReads } from "../register-history/nil-reads.ts";
@@ -23,11 +23,11 @@ test.each([
   ["a missing key reads as 0", true, 0, [write(1), remove(), read(0)]],
   ["a deleted initial value comes back", false, 0, [remove(), read(null), read(0)]],
 ])("register: %s", async (_, valid, initial, steps) => {
-  expect((await judgeSteps("cas-register", steps, initial)).valid).toBe(valid);
+  expect((await checkSteps("cas-register", steps, initial)).valid).toBe(valid);
 });
 
 test("an explanation calls a delete by its name", async () => {
-  const { reason } = await judgeSteps("register", [write(1), remove(), read(1), read(null)], 0);
+  const { reason } = await checkSteps("register", [write(1), remove(), read(1), read(null)], 0);
   expect(reason).toContain(
     "but delete (line 3), which deleted the value, completed before read (line 5)",
   );
@@ -39,7 +39,7 @@ test.each([
   ["a", false],
 ])("kv: a get of %j after a delete", async (value, valid) => {
   const steps = [["put", "a", ok("a")], remove(), ["get", null, ok(value)]];
-  expect((await judgeSteps("kv", steps)).valid).toBe(valid);
+  expect((await checkSteps("kv", steps)).valid).toBe(valid);
 });
 
 /** Operations `[process, step, key]` that run one after the other. */

@@ -8,8 +8,8 @@ import { BUDGET } from "../../testing/histories.ts";
 import { LADDER_CASES } from "../../testing/interleaved.ts";
 import { randomRegisters, registersOf } from "../../testing/random-registers.ts";
 import { historyOf } from "../register-history/testing/session-histories.ts";
+import { checkAllModels, checkLinearizableModel } from "./check-models.ts";
 import { concluded, contradictionsIn, ladderOf } from "./conclude.ts";
-import { judgeAll, judgeLinearizable } from "./judge.ts";
 import { ladder } from "./ladder.ts";
 import { IMPLICATIONS } from "./lattice.ts";
 
@@ -90,11 +90,11 @@ test("no two checkers contradict each other", async () => {
   const shape = { processes: 3, keys: 2, maxTurns: 16, cas: true };
   await fc.assert(
     fc.asyncProperty(randomRegisters(shape), async (history) => {
-      const first = await judgeLinearizable(history, null, BUDGET);
+      const first = await checkLinearizableModel(history, null, BUDGET);
       const begin = new Map([[first.model, first]]);
-      const all = judgeAll(registersOf(history), settled, begin, { skipsKnown: false });
+      const all = checkAllModels(registersOf(history), settled, begin, { skipsKnown: false });
       expect(contradictionsIn(all)).toEqual([]);
-      const some = judgeAll(registersOf(history), settled, begin, { skipsKnown: true });
+      const some = checkAllModels(registersOf(history), settled, begin, { skipsKnown: true });
       const holds = (results: typeof all) =>
         ladderOf(concluded(results), []).rungs.map(({ holds, model }) => [model, holds]);
       expect(holds(some)).toEqual(holds(all));

@@ -11,8 +11,8 @@ import { REGISTER_ANOMALIES } from "../register-history/anomalies.ts";
 import { refutesWhole } from "../register-history/model-result.ts";
 import { isAmbiguous } from "../register-history/register-history.ts";
 import { registerHistoryOf } from "../register-history/register-history-of.ts";
+import { allUnknown, checkAllModels, checkLinearizableModel } from "./check-models.ts";
 import { concluded, contradictionsIn, ladderOf, type Results } from "./conclude.ts";
-import { allUnknown, judgeAll, judgeLinearizable } from "./judge.ts";
 
 export const LADDER: NamedChecker = {
   name: "ladder",
@@ -63,20 +63,20 @@ async function ownResults(
   budget: CheckBudget,
 ): Promise<Results> {
   const registers = registerHistoryOf(history, initial);
-  const first = await judgeLinearizable(history, initial, budget);
+  const first = await checkLinearizableModel(history, initial, budget);
   const begin = new Map([[first.model, first]]);
   const settled = { healedNs: healedAtNs(history), settleMs };
   if (isAmbiguous(registers)) {
     const { ambiguous, withoutDeletedReads } = registers;
     const partial = withoutDeletedReads
-      ? judgeAll(withoutDeletedReads, settled, begin, { skipsKnown: true })
+      ? checkAllModels(withoutDeletedReads, settled, begin, { skipsKnown: true })
       : [];
     const refuted = [...partial].filter(([, result]) => refutesWhole(result));
     return new Map([...allUnknown(ambiguous), ...refuted, ...begin]);
   }
   const inconclusive = whyNothingIsProven(history);
   if (inconclusive !== null) return new Map([...allUnknown(inconclusive), ...begin]);
-  return judgeAll(registers, settled, begin, { skipsKnown: true });
+  return checkAllModels(registers, settled, begin, { skipsKnown: true });
 }
 
 function verdictOf(results: Results, ladder: Ladder): CheckerResult {

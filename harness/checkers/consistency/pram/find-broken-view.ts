@@ -1,7 +1,7 @@
 import type { BaseOrder } from "./base-order.ts";
-import { circleIn, type Step } from "./circle.ts";
 import { RealTimeViews } from "./real-time-views.ts";
 import { type View, viewOf } from "./view.ts";
+import { cycleInView, type Step } from "./view-cycle.ts";
 
 /** A session whose reads no order of the writes explains. */
 export interface BrokenView {
@@ -21,7 +21,7 @@ export function findBrokenView(base: BaseOrder): BrokenView | null {
     if (byTime.explains(session)) continue;
     const view = viewOf(base, session, seenAt, causeOf);
     if (view.broken !== null) return { base, view, cycle: [] };
-    const cycle = circleIn(base, view);
+    const cycle = cycleInView(base, view);
     if (cycle !== null) return { base, view, cycle };
   }
   return null;
@@ -31,5 +31,5 @@ export function findBrokenView(base: BaseOrder): BrokenView | null {
 export function isBrokenView(base: BaseOrder, session: number): boolean {
   const { length } = base.history.ops;
   const view = viewOf(base, session, new Int32Array(length), new Int32Array(length));
-  return view.broken !== null || circleIn(base, view) !== null;
+  return view.broken !== null || cycleInView(base, view) !== null;
 }

@@ -1,14 +1,14 @@
 import type { Finding } from "../../../core/verdict.ts";
 import { columnsOf } from "../register-history/columns.ts";
+import { explainContradiction } from "../register-history/explanation.ts";
 import {
   findingOf,
-  judgedBy,
   type ModelResult,
+  resultFromFindings,
   thinAirFindings,
 } from "../register-history/model-result.ts";
 import type { RegisterHistory } from "../register-history/register-history.ts";
 import { smallestBroken } from "../register-history/restrict.ts";
-import { storyOf } from "../register-history/story.ts";
 import { type BaseOrder, programOrder } from "./base-order.ts";
 import { type BrokenView, findBrokenView, isBrokenView } from "./find-broken-view.ts";
 import { groundsOf } from "./witness.ts";
@@ -21,7 +21,7 @@ import { groundsOf } from "./witness.ts";
 export function pram(history: RegisterHistory): ModelResult {
   const broken = findBrokenView(baseOf(history));
   const findings = broken === null ? [] : [findingFor(history, broken)];
-  return judgedBy("pram", [...thinAirFindings(history), ...findings]);
+  return resultFromFindings("pram", [...thinAirFindings(history), ...findings]);
 }
 
 function baseOf(history: RegisterHistory): BaseOrder {
@@ -32,7 +32,7 @@ function findingFor(history: RegisterHistory, { base, cycle, view }: BrokenView)
   const { session } = view;
   const grounds = groundsOf(base, view, cycle, () => []);
   const small = smallestBroken(history, grounds, (part) => isBrokenView(baseOf(part), session));
-  const steps = storyOf(small, {
+  const steps = explainContradiction(small, {
     order: { writesAndSession: session },
     readers: small.sessions[session] ?? [],
     readsBuildUp: true,

@@ -1,6 +1,6 @@
 import type { BaseOrder } from "./base-order.ts";
-import type { Step } from "./circle.ts";
 import type { View } from "./view.ts";
+import type { Step } from "./view-cycle.ts";
 
 /** Returns the operations through which one write is in the past of another. */
 export type PathBetween = (from: number, to: number) => readonly number[];

@@ -5,8 +5,8 @@ import type { Checker } from "../../checker.ts";
 import { whyNothingIsProven } from "../../nothing-succeeded.ts";
 import type { SettledOptions } from "../convergence/settled-reads.ts";
 import { healedAtNs, SETTLE_MS } from "../convergence/settling.ts";
+import { checkLinearizableModel } from "../ladder/check-models.ts";
 import { concluded } from "../ladder/conclude.ts";
-import { judgeLinearizable } from "../ladder/judge.ts";
 import { REGISTER_ANOMALIES } from "./anomalies.ts";
 import { type ModelResult, refutesWhole } from "./model-result.ts";
 import { isAmbiguous, type RegisterHistory } from "./register-history.ts";
@@ -32,7 +32,7 @@ export function modelChecker(
         if (registers.withoutDeletedReads === undefined) return unknown;
         const partial = checkModel(registers.withoutDeletedReads, settled);
         if (refutesWhole(partial)) return resultOf(partial);
-        const strongest = await judgeLinearizable(history, initial, budget);
+        const strongest = await checkLinearizableModel(history, initial, budget);
         const implied = concluded(new Map([[strongest.model, strongest]])).get(model);
         return implied?.holds === true ? resultOf({ ...implied, anomalies: [] }) : unknown;
       }

@@ -3,8 +3,8 @@ import { renderFinding } from "../../../core/render.ts";
 import { joinText, opRef, type Text, text } from "../../../core/text.ts";
 import type { Finding, Validity } from "../../../core/verdict.ts";
 import { MOST_FINDINGS } from "../../findings.ts";
+import { describeOp } from "./describe-op.ts";
 import type { RegisterHistory, RegisterOp } from "./register-history.ts";
-import { describeOp } from "./words.ts";
 
 /** The result of checking one consistency model. */
 export interface ModelResult {
@@ -38,7 +38,10 @@ export function refutesWhole({ holds, model }: ModelResult): boolean {
 }
 
 /** The model holds if there are no findings. Otherwise the first finding supplies the reason. */
-export function judgedBy(model: ConsistencyModel, anomalies: readonly Finding[]): ModelResult {
+export function resultFromFindings(
+  model: ConsistencyModel,
+  anomalies: readonly Finding[],
+): ModelResult {
   const [first] = anomalies;
   if (first === undefined) return holding(model);
   const reason = `${first.anomaly}: ${first.message.split("\n").join("; ")}`;

@@ -1,7 +1,7 @@
 import { History, type Operation } from "../../../core/history.ts";
 import type { Json } from "../../../core/json.ts";
 import { lineOf, type Op } from "../../../core/op.ts";
-import { SetAsideTally } from "../../../core/set-aside.ts";
+import { SetAsideTally } from "../../../core/skipped.ts";
 import { casValues } from "../../linearizability/translate.ts";
 
 const NIL_READ = {

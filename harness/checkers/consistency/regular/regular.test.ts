@@ -1,27 +1,27 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { linearizable } from "../../linearizability/linearizable.ts";
-import { type Deed, interleaved, LADDER_CASES, type Turn } from "../../testing/interleaved.ts";
+import { interleaved, LADDER_CASES, type PlannedOp, type Turn } from "../../testing/interleaved.ts";
 import { realTimeOrders } from "../../testing/orders.ts";
 import { randomRegisters, registersOf } from "../../testing/random-registers.ts";
 import type { RegisterHistory, RegisterOp } from "../register-history/register-history.ts";
 import { regular, safe } from "./regular.ts";
 
-const write = (value: number, type: Deed["type"] = "ok"): Deed => ({
+const write = (value: number, type: PlannedOp["type"] = "ok"): PlannedOp => ({
   f: "write",
   key: "x",
   value,
   type,
 });
-const read = (result: number | null): Deed => ({
+const read = (result: number | null): PlannedOp => ({
   f: "read",
   key: "x",
   value: null,
   type: "ok",
   result,
 });
-const turn = (process: number, deed: Deed): Turn => ({ process, deed });
-const whole = (process: number, deed: Deed): readonly Turn[] => [
+const turn = (process: number, deed: PlannedOp): Turn => ({ process, deed });
+const whole = (process: number, deed: PlannedOp): readonly Turn[] => [
   turn(process, deed),
   turn(process, deed),
 ];

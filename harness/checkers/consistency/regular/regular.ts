@@ -1,10 +1,11 @@
 import { opRef, text } from "../../../core/text.ts";
 import type { Finding } from "../../../core/verdict.ts";
 import { MOST_FINDINGS } from "../../findings.ts";
+import { describeOp } from "../register-history/describe-op.ts";
 import {
   findingOf,
-  judgedBy,
   type ModelResult,
+  resultFromFindings,
   thinAirFindings,
 } from "../register-history/model-result.ts";
 import {
@@ -13,7 +14,6 @@ import {
   type RegisterOp,
   THIN_AIR,
 } from "../register-history/register-history.ts";
-import { describeOp } from "../register-history/words.ts";
 import {
   isDuringAWrite,
   type KeyWrites,
@@ -30,7 +30,7 @@ import {
  */
 export function regular(history: RegisterHistory): ModelResult {
   const writes = writesByKey(history);
-  return judgedBy("regular", [
+  return resultFromFindings("regular", [
     ...thinAirFindings(history),
     ...wrongReads(history, writes, () => true),
   ]);
@@ -51,7 +51,7 @@ export function safe(history: RegisterHistory): ModelResult {
     const op = history.ops[id];
     return op !== undefined && isAlone(op);
   });
-  return judgedBy("safe", [
+  return resultFromFindings("safe", [
     ...thinAirFindings({ ...history, thinAir }),
     ...wrongReads(history, writes, isAlone),
   ]);

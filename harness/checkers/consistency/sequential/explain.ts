@@ -1,9 +1,9 @@
 import { assertNever } from "../../../core/assert.ts";
 import { opRefs, type Text, text } from "../../../core/text.ts";
 import type { Finding } from "../../../core/verdict.ts";
+import { describeOp } from "../register-history/describe-op.ts";
 import { findingOf } from "../register-history/model-result.ts";
 import type { RegisterHistory, RegisterOp } from "../register-history/register-history.ts";
-import { describeOp } from "../register-history/words.ts";
 import { type Step, shortestWalk } from "./cycle.ts";
 import type { Edge, Order } from "./order.ts";
 

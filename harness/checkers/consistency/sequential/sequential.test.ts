@@ -1,14 +1,14 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { type Deed, interleaved, LADDER_CASES, type Turn } from "../../testing/interleaved.ts";
+import { interleaved, LADDER_CASES, type PlannedOp, type Turn } from "../../testing/interleaved.ts";
 import { randomRegisters, registersOf } from "../../testing/random-registers.ts";
 import type { RegisterHistory } from "../register-history/register-history.ts";
 import { saturate } from "./saturate.ts";
 import { searchOrder } from "./search.ts";
 import { sequential } from "./sequential.ts";
 
-const write = (key: string, value: number): Deed => ({ f: "write", key, value, type: "ok" });
-const read = (key: string, result: number | null): Deed => ({
+const write = (key: string, value: number): PlannedOp => ({ f: "write", key, value, type: "ok" });
+const read = (key: string, result: number | null): PlannedOp => ({
   f: "read",
   key,
   value: null,
@@ -16,7 +16,7 @@ const read = (key: string, result: number | null): Deed => ({
   result,
 });
 /** What each session does, one session after the other. */
-const sessions = (...all: readonly (readonly Deed[])[]): RegisterHistory =>
+const sessions = (...all: readonly (readonly PlannedOp[])[]): RegisterHistory =>
   registersOf(
     interleaved(
       all.flatMap((deeds, process) =>

@@ -1,15 +1,15 @@
 import { assertNever } from "../../../core/assert.ts";
 import type { Finding } from "../../../core/verdict.ts";
+import { describeOp } from "../register-history/describe-op.ts";
 import {
   findingOf,
   holding,
-  judgedBy,
   type ModelResult,
+  resultFromFindings,
   thinAirFindings,
   undecided,
 } from "../register-history/model-result.ts";
 import type { RegisterHistory, RegisterOp } from "../register-history/register-history.ts";
-import { describeOp } from "../register-history/words.ts";
 import { cycleIn } from "./cycle.ts";
 import { explainCycle } from "./explain.ts";
 import { saturate } from "./saturate.ts";
@@ -31,7 +31,7 @@ export interface SequentialOptions {
  */
 export function sequential(history: RegisterHistory, options: SequentialOptions = {}): ModelResult {
   const thinAir = thinAirFindings(history);
-  if (thinAir.length > 0) return judgedBy("sequential", thinAir);
+  if (thinAir.length > 0) return resultFromFindings("sequential", thinAir);
   const { ops, sessions } = history;
   const maxSteps = options.maxSteps ?? Math.max(200_000, 20 * ops.length);
   const quick = searchOrder(
@@ -48,7 +48,7 @@ export function sequential(history: RegisterHistory, options: SequentialOptions 
   const { order, cyclic } = saturate(history);
   if (cyclic.length > 0) {
     const cycle = explainCycle(history, order, cycleIn(order, cyclic));
-    return judgedBy("sequential", [cycle]);
+    return resultFromFindings("sequential", [cycle]);
   }
   return conclusion(history, searchOrder(history, order, maxSteps));
 }
@@ -58,7 +58,7 @@ function conclusion(history: RegisterHistory, outcome: SearchOutcome): ModelResu
     case "found":
       return holding("sequential");
     case "none":
-      return judgedBy("sequential", [deadEnd(history, outcome)]);
+      return resultFromFindings("sequential", [deadEnd(history, outcome)]);
     case "budget":
       return undecided(
         "sequential",

@@ -1,13 +1,17 @@
 import { text } from "../../../core/text.ts";
 import type { Finding } from "../../../core/verdict.ts";
 import { takeMost } from "../../findings.ts";
-import { judgedBy, type ModelResult, thinAirFindings } from "../register-history/model-result.ts";
+import { describeOp } from "../register-history/describe-op.ts";
+import {
+  type ModelResult,
+  resultFromFindings,
+  thinAirFindings,
+} from "../register-history/model-result.ts";
 import {
   INITIAL,
   type RegisterHistory,
   type RegisterOp,
 } from "../register-history/register-history.ts";
-import { describeOp } from "../register-history/words.ts";
 import { sessionFinding } from "./findings.ts";
 
 /**
@@ -16,7 +20,7 @@ import { sessionFinding } from "./findings.ts";
  * `a, b, a`, and never reads the initial value after a written one.
  */
 export function monotonicReads(history: RegisterHistory): ModelResult {
-  return judgedBy(
+  return resultFromFindings(
     "monotonic-reads",
     thinAirFindings(history).concat(takeMost(returnsToOldVersions(history))),
   );

@@ -1,14 +1,18 @@
+import { firstIndexWhere } from "../../../core/binary-search.ts";
 import { text } from "../../../core/text.ts";
 import type { Finding } from "../../../core/verdict.ts";
-import { firstIndexWhere } from "../../binary-search.ts";
 import { takeMost } from "../../findings.ts";
-import { judgedBy, type ModelResult, thinAirFindings } from "../register-history/model-result.ts";
+import { describeOp } from "../register-history/describe-op.ts";
+import {
+  type ModelResult,
+  resultFromFindings,
+  thinAirFindings,
+} from "../register-history/model-result.ts";
 import {
   INITIAL,
   type RegisterHistory,
   type RegisterOp,
 } from "../register-history/register-history.ts";
-import { describeOp } from "../register-history/words.ts";
 import { sessionFinding } from "./findings.ts";
 
 /**
@@ -18,7 +22,7 @@ import { sessionFinding } from "./findings.ts";
  * goes back to an older write of the same writer also violates the model.
  */
 export function monotonicWrites(history: RegisterHistory): ModelResult {
-  return judgedBy(
+  return resultFromFindings(
     "monotonic-writes",
     thinAirFindings(history).concat(takeMost(writesOutOfOrder(history))),
   );

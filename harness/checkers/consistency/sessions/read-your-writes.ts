@@ -1,13 +1,17 @@
 import { text } from "../../../core/text.ts";
 import type { Finding } from "../../../core/verdict.ts";
 import { takeMost } from "../../findings.ts";
-import { judgedBy, type ModelResult, thinAirFindings } from "../register-history/model-result.ts";
+import { describeOp } from "../register-history/describe-op.ts";
+import {
+  type ModelResult,
+  resultFromFindings,
+  thinAirFindings,
+} from "../register-history/model-result.ts";
 import {
   INITIAL,
   type RegisterHistory,
   type RegisterOp,
 } from "../register-history/register-history.ts";
-import { describeOp } from "../register-history/words.ts";
 import { sessionFinding } from "./findings.ts";
 
 /**
@@ -17,7 +21,10 @@ import { sessionFinding } from "./findings.ts";
  */
 export function readYourWrites(history: RegisterHistory): ModelResult {
   const found = thinAirFindings(history).concat(takeMost(staleReads(history)));
-  return { ...judgedBy("read-your-writes", found), undetermined: undeterminedReads(history) };
+  return {
+    ...resultFromFindings("read-your-writes", found),
+    undetermined: undeterminedReads(history),
+  };
 }
 
 function* staleReads(history: RegisterHistory): Iterable<Finding> {

@@ -2,13 +2,17 @@ import { text } from "../../../core/text.ts";
 import type { Finding } from "../../../core/verdict.ts";
 import { takeMost } from "../../findings.ts";
 import { type Columns, columnsOf } from "../register-history/columns.ts";
-import { judgedBy, type ModelResult, thinAirFindings } from "../register-history/model-result.ts";
+import { describeOp } from "../register-history/describe-op.ts";
+import {
+  type ModelResult,
+  resultFromFindings,
+  thinAirFindings,
+} from "../register-history/model-result.ts";
 import {
   INITIAL,
   type RegisterHistory,
   type RegisterOp,
 } from "../register-history/register-history.ts";
-import { describeOp } from "../register-history/words.ts";
 import { sessionFinding } from "./findings.ts";
 import { type FirstReaders, firstReadersOf } from "./first-readers.ts";
 
@@ -22,7 +26,7 @@ const NONE = -1;
  */
 export function writesFollowReads(history: RegisterHistory): ModelResult {
   const found = takeMost(brokenDependencies(history, columnsOf(history)));
-  return judgedBy("writes-follow-reads", [...thinAirFindings(history), ...found]);
+  return resultFromFindings("writes-follow-reads", [...thinAirFindings(history), ...found]);
 }
 
 function* brokenDependencies(history: RegisterHistory, columns: Columns): Iterable<Finding> {

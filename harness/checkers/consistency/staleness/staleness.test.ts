@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { type Deed, interleaved, LADDER_CASES } from "../../testing/interleaved.ts";
+import { interleaved, LADDER_CASES, type PlannedOp } from "../../testing/interleaved.ts";
 import { realTimeOrders } from "../../testing/orders.ts";
 import { randomRegisters, registersOf } from "../../testing/random-registers.ts";
 import type { RegisterHistory, RegisterOp } from "../register-history/register-history.ts";
@@ -8,8 +8,8 @@ import { staleness } from "./checker.ts";
 import { quantiles } from "./quantiles.ts";
 import { measureStaleness, msText, stalenessOfReads } from "./staleness.ts";
 
-const write = (value: number): Deed => ({ f: "write", key: "x", value, type: "ok" });
-const read = (result: number | null): Deed => ({
+const write = (value: number): PlannedOp => ({ f: "write", key: "x", value, type: "ok" });
+const read = (result: number | null): PlannedOp => ({
   f: "read",
   key: "x",
   value: null,
@@ -17,7 +17,7 @@ const read = (result: number | null): Deed => ({
   result,
 });
 /** Two milliseconds each, one after the other. */
-const oneByOne = (...deeds: readonly Deed[]): RegisterHistory =>
+const oneByOne = (...deeds: readonly PlannedOp[]): RegisterHistory =>
   registersOf(
     interleaved(
       deeds.flatMap((deed) => [

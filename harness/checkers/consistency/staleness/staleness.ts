@@ -1,8 +1,9 @@
+import { countBelow } from "../../../core/binary-search.ts";
 import { NS_PER_MS } from "../../../core/ids.ts";
 import type { Json, JsonObject } from "../../../core/json.ts";
 import { text } from "../../../core/text.ts";
 import type { Finding } from "../../../core/verdict.ts";
-import { countBelow } from "../../binary-search.ts";
+import { describeOp } from "../register-history/describe-op.ts";
 import { findingOf } from "../register-history/model-result.ts";
 import {
   INITIAL,
@@ -10,7 +11,6 @@ import {
   type RegisterOp,
   THIN_AIR,
 } from "../register-history/register-history.ts";
-import { describeOp } from "../register-history/words.ts";
 import { type KeyWrites, writesByKey, writtenBy } from "../regular/key-writes.ts";
 import { quantiles } from "./quantiles.ts";
 

@@ -20,7 +20,7 @@ export const fail = (error: Json, more: Partial<Op> = {}): Ending => {
 export const info: Ending = { type: "info", error: "timeout" };
 
 /** Checks operations that ran one after another, each in its own process. */
-export function judgeSteps(
+export function checkSteps(
   model: LinearizableModelName,
   steps: readonly Step[],
   initial: Json = null,

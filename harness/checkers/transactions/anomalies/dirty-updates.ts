@@ -1,6 +1,6 @@
 import type { Json } from "../../../core/json.ts";
 import { showJson, showRead, showVersion } from "../input/show.ts";
-import { FAIL, NOBODY, OK, type TransactionHistory } from "../input/transaction-history.ts";
+import { FAIL, NO_WRITE, OK, type TransactionHistory } from "../input/transaction-history.ts";
 import { type ListOrders, listOf } from "../versions/list-orders.ts";
 import type { PlainAnomaly } from "./anomaly.ts";
 
@@ -16,7 +16,7 @@ export function findDirtyUpdates(
     let dirty: number | null = null;
     for (const version of listOf(history, read).subarray(0, agreedLengths[keyId])) {
       const op = versionWriters[version] as number;
-      const outcome = op === NOBODY ? -1 : outcomes[opTransactions[op] as number];
+      const outcome = op === NO_WRITE ? -1 : outcomes[opTransactions[op] as number];
       if (outcome === FAIL) dirty = op;
       if (outcome !== OK || dirty === null) continue;
       found.push(dirtyUpdate(history, read, dirty, op));

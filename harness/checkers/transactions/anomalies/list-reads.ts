@@ -1,6 +1,6 @@
 import type { Json } from "../../../core/json.ts";
 import { showJson, showRead, showVersion } from "../input/show.ts";
-import { FAIL, NIL, NOBODY, type TransactionHistory } from "../input/transaction-history.ts";
+import { FAIL, NIL, NO_WRITE, type TransactionHistory } from "../input/transaction-history.ts";
 import { forEachListRead, type ListOrders, listOf } from "../versions/list-orders.ts";
 import type { PlainAnomaly, PlainAnomalyName } from "./anomaly.ts";
 
@@ -45,7 +45,7 @@ function findBadElements(history: TransactionHistory): readonly PlainAnomaly[] {
   const { opTransactions, outcomes, versionWriters } = history;
   const isBad = (version: number) => {
     const op = versionWriters[version] as number;
-    return op === NOBODY || outcomes[opTransactions[op] as number] === FAIL;
+    return op === NO_WRITE || outcomes[opTransactions[op] as number] === FAIL;
   };
   const found: PlainAnomaly[] = [];
   const bad = new Set(history.elements.filter(isBad));
@@ -60,7 +60,7 @@ function findBadElements(history: TransactionHistory): readonly PlainAnomaly[] {
 function badElement(history: TransactionHistory, read: number, version: number): PlainAnomaly {
   const op = history.versionWriters[version] as number;
   const value = showVersion(history, version);
-  if (op === NOBODY)
+  if (op === NO_WRITE)
     return anomaly(history, "garbage-read", read, [], (name, key) => {
       return `${name} read ${key} as ${showRead(history, read)}, but no transaction appended ${value}.`;
     });
@@ -75,12 +75,12 @@ function findIntermediate(history: TransactionHistory): readonly PlainAnomaly[] 
   const found: PlainAnomaly[] = [];
   forEachListRead(history, (read) => {
     const version = lastOfOthers(history, read);
-    const op = version === NIL ? NOBODY : (versionWriters[version] as number);
-    if (op === NOBODY) return;
+    const op = version === NIL ? NO_WRITE : (versionWriters[version] as number);
+    if (op === NO_WRITE) return;
     const writer = opTransactions[op] as number;
     if (outcomes[writer] === FAIL) return;
     const later = laterAppend(history, op);
-    if (later === NOBODY) return;
+    if (later === NO_WRITE) return;
     found.push(
       anomaly(history, "G1b", read, [writer], (name, key, nameOf) => {
         const [seen, missed] = [version, opVersions[later] as number].map((v) =>
@@ -99,7 +99,7 @@ function lastOfOthers(history: TransactionHistory, read: number): number {
   const reader = opTransactions[read];
   const isFromOther = (version: number) => {
     const op = versionWriters[version] as number;
-    return op === NOBODY || opTransactions[op] !== reader;
+    return op === NO_WRITE || opTransactions[op] !== reader;
   };
   return listOf(history, read).findLast(isFromOther) ?? NIL;
 }
@@ -113,7 +113,7 @@ function laterAppend(
   for (let later = op + 1; later < end; later++)
     if (opKeys[later] === opKeys[op] && opKinds[later] === opKinds[op] && listLengths[later] === -1)
       return later;
-  return NOBODY;
+  return NO_WRITE;
 }
 
 function anomaly(

@@ -1,6 +1,6 @@
 import type { Json } from "../../../core/json.ts";
 import { showJson, showReturned } from "../input/show.ts";
-import { NOBODY, READ, type TransactionHistory } from "../input/transaction-history.ts";
+import { NO_WRITE, READ, type TransactionHistory } from "../input/transaction-history.ts";
 import { listOf } from "../versions/list-orders.ts";
 import type { PlainAnomaly } from "./anomaly.ts";
 
@@ -12,7 +12,7 @@ export function findLostUpdates(
   history: TransactionHistory,
   reads: readonly number[],
 ): readonly PlainAnomaly[] {
-  const firstOf = new Int32Array(history.versionCount + history.keys.length).fill(NOBODY);
+  const firstOf = new Int32Array(history.versionCount + history.keys.length).fill(NO_WRITE);
   /** By version, the reads that returned it. Holds only versions that were read more than once. */
   const groups = new Map<number, number[]>();
   for (const read of reads) {
@@ -20,7 +20,7 @@ export function findLostUpdates(
     const place = versionIndexOf(history, read);
     const first = firstOf[place] as number;
     const group = groups.get(place);
-    if (first === NOBODY) firstOf[place] = read;
+    if (first === NO_WRITE) firstOf[place] = read;
     else if (group === undefined) groups.set(place, [first, read]);
     else group.push(read);
   }

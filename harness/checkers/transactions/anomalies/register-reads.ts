@@ -3,7 +3,7 @@ import type { Json } from "../../../core/json.ts";
 import { missingKeyText } from "../../never-written.ts";
 import { showJson, showReturned } from "../input/show.ts";
 import {
-  NOBODY,
+  NO_WRITE,
   OK,
   READ,
   type TransactionHistory,
@@ -25,7 +25,7 @@ export function findRegisterReads(
 
 function badRead(history: TransactionHistory, { anomaly, read, write }: BadRead): PlainAnomaly {
   const reader = history.opTransactions[read] as number;
-  const writer = write === NOBODY ? reader : (history.opTransactions[write] as number);
+  const writer = write === NO_WRITE ? reader : (history.opTransactions[write] as number);
   return {
     name: anomaly,
     transactions: writer === reader ? [reader] : [reader, writer],

@@ -1,5 +1,5 @@
 import { showJson, showRead, showVersion } from "../input/show.ts";
-import { APPEND, NOBODY, type TransactionHistory } from "../input/transaction-history.ts";
+import { APPEND, NO_WRITE, type TransactionHistory } from "../input/transaction-history.ts";
 import { type ListOrders, listOf } from "../versions/list-orders.ts";
 import type { PlainAnomaly } from "./anomaly.ts";
 
@@ -14,7 +14,7 @@ export function findReorderedAppends(
     for (const version of read < 0 ? [] : listOf(history, read)) {
       isSeen[version] = 1;
       const append = versionWriters[version] as number;
-      if (append === NOBODY) continue;
+      if (append === NO_WRITE) continue;
       const [reader, writer] = [opTransactions[read] as number, opTransactions[append] as number];
       for (let op = firstOps[writer] as number; op < append; op++) {
         const earlier = opVersions[op] as number;

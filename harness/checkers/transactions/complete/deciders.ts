@@ -1,7 +1,7 @@
 import type { TransactionModel } from "../../../core/consistency.ts";
 import type { Json } from "../../../core/json.ts";
-import type { ListAnalysis } from "../analyse-list-append.ts";
-import type { RegisterAnalysis } from "../analyse-registers.ts";
+import type { ListAnalysis } from "../analyze-list-append.ts";
+import type { RegisterAnalysis } from "../analyze-registers.ts";
 import { findReorderedAppends } from "../anomalies/reordered-appends.ts";
 import type { TransactionHistory } from "../input/transaction-history.ts";
 import { type CommittedHistory, committedOf } from "../levels/committed-of.ts";
@@ -9,7 +9,7 @@ import type { IsolationLevel } from "../levels/isolation-level.ts";
 import { cycleAgainst } from "../levels/levels.ts";
 import { modelsImpliedBy } from "../models.ts";
 import { provePlain } from "../proof/prove.ts";
-import { judgeStrong } from "../serial/judge-strong.ts";
+import { checkStrongModel } from "../serial/check-strong-model.ts";
 import { STRONG_MODELS } from "../serial/strong-models.ts";
 import type { Decider, Decision } from "./decide-models.ts";
 import { type Dependencies, listDependencies, registerDependencies } from "./dependencies.ts";
@@ -69,7 +69,7 @@ export function registerDecider(analysis: RegisterAnalysis, initial: Json): Deci
       const strong = strongModelOf(model);
       if (strong !== undefined) {
         if (!budget.spend(2 * onePass)) return "unknown";
-        const verdict = judgeStrong(history, strong, {
+        const verdict = checkStrongModel(history, strong, {
           initial,
           isLate: (steps) => !budget.spend(steps),
         });

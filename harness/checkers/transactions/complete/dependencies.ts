@@ -1,6 +1,6 @@
 import { partitionPoint } from "../../../core/binary-search.ts";
 import { RW, WR, WW } from "../graph/graph.ts";
-import { NOBODY, OK, READ, type TransactionHistory } from "../input/transaction-history.ts";
+import { NO_WRITE, OK, READ, type TransactionHistory } from "../input/transaction-history.ts";
 import { BEGINNING, type Reads } from "../levels/resolve-reads.ts";
 import { choicesIn } from "../serial/choices.ts";
 import { forEachListRead, type ListOrders, listOf } from "../versions/list-orders.ts";
@@ -90,7 +90,7 @@ export function writeOf(
   const first = firstOps[transaction] as number;
   for (let op = (firstOps[transaction + 1] as number) - 1; op >= first; op--)
     if (opKeys[op] === key && opKinds[op] !== READ) return op;
-  return NOBODY;
+  return NO_WRITE;
 }
 
 /** The ww and wr edges that hold in every order of the writes. */

@@ -1,5 +1,5 @@
 import { WR } from "../graph/graph.ts";
-import { NOBODY } from "../input/transaction-history.ts";
+import { NO_WRITE } from "../input/transaction-history.ts";
 import { type Dependency, type WriteOrder, writeOf } from "./dependencies.ts";
 import type { FoundCycle } from "./forbidden-cycles.ts";
 import type { VisibilityRule } from "./rules.ts";
@@ -53,7 +53,7 @@ function searchVisible(
       for (const edge of edges) {
         if (paths.has(edge.from)) continue;
         paths.set(edge.from, edge);
-        if (writeOf(history, edge.from, key) !== NOBODY)
+        if (writeOf(history, edge.from, key) !== NO_WRITE)
           return [order.miss(read, edge.from), ...pathFrom(edge.from, paths)];
         if (rule.isTransitive) queue.push(edge.from);
       }

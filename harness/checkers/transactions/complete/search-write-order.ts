@@ -1,6 +1,6 @@
 import { graphOf, NO_DETAIL, WW } from "../graph/graph.ts";
 import { processEdges, realtimeEdges } from "../graph/time-edges.ts";
-import { NOBODY } from "../input/transaction-history.ts";
+import { NO_WRITE } from "../input/transaction-history.ts";
 import {
   type Dependencies,
   type Dependency,
@@ -40,7 +40,7 @@ export function searchWriteOrder(
   const known = knownDependencies(dependencies);
   const time = "cycles" in rule ? rule.time : undefined;
   const addTime = (from: number, to: number, kind: number) => {
-    if (committed[from] === 1 && committed[to] === 1) known.push({ from, to, kind, op: NOBODY });
+    if (committed[from] === 1 && committed[to] === 1) known.push({ from, to, kind, op: NO_WRITE });
   };
   if (time !== undefined) processEdges(history)(addTime);
   if (time === "realtime") realtimeEdges(history)(addTime);

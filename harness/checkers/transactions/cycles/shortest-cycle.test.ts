@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { analyseListAppend } from "../analyse-list-append.ts";
+import { analyzeListAppend } from "../analyze-list-append.ts";
 import { type Graph, isTime } from "../graph/graph.ts";
 import { OK, type TransactionHistory } from "../input/transaction-history.ts";
 import { transactionHistoryOf } from "../input/transaction-history-of.ts";
@@ -12,7 +12,7 @@ it("reports a shortest cycle, counting consecutive time edges as one step", () =
   fc.assert(
     fc.property(fc.nat(), (seed) => {
       const made = transactionHistoryOf(txnHistory(randomLists(seed)), "list-append");
-      const { cycles, reasons } = analyseListAppend(made);
+      const { cycles, reasons } = analyzeListAppend(made);
       if (cycles.length === 0) return;
       seen++;
       const shortest = Math.min(...cycles.map(({ edges }) => edges.length));

@@ -1,4 +1,4 @@
-import { FAIL, NOBODY, OK, type TransactionHistory } from "../input/transaction-history.ts";
+import { FAIL, NO_WRITE, OK, type TransactionHistory } from "../input/transaction-history.ts";
 import { forEachListRead, type ListOrders, listOf } from "../versions/list-orders.ts";
 import { type AddEdge, type EdgeSource, RW, WR, WW } from "./graph.ts";
 import { isLastValue, type UnreadAppends } from "./unread-appends.ts";
@@ -57,7 +57,7 @@ function chainOf(history: TransactionHistory, orders: ListOrders, key: number): 
   for (let at = 0; at < agreed; at++) {
     const version = list[at] as number;
     const writer = writerOf(history, version);
-    if (writer !== NOBODY && history.outcomes[writer] !== FAIL) {
+    if (writer !== NO_WRITE && history.outcomes[writer] !== FAIL) {
       versions.push(version);
       writers.push(writer);
     }
@@ -100,7 +100,7 @@ function addReads(
 /** Even if reads disagree on the order of a list, the reader saw its last element. */
 function addWriterOfLast(add: AddEdge, history: TransactionHistory, read: number): void {
   const writer = writerOf(history, history.opVersions[read] as number);
-  if (writer !== NOBODY && history.outcomes[writer] !== FAIL)
+  if (writer !== NO_WRITE && history.outcomes[writer] !== FAIL)
     add(writer, history.opTransactions[read] as number, WR, read);
 }
 
@@ -115,5 +115,5 @@ function firstOther(
 
 function writerOf({ opTransactions, versionWriters }: TransactionHistory, version: number): number {
   const op = versionWriters[version] as number;
-  return op === NOBODY ? NOBODY : (opTransactions[op] as number);
+  return op === NO_WRITE ? NO_WRITE : (opTransactions[op] as number);
 }

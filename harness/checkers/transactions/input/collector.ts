@@ -1,16 +1,16 @@
 import { type History, type Operation, outcomeOf } from "../../../core/history.ts";
 import { canonicalJson, type Json } from "../../../core/json.ts";
-import type { SetAside } from "../../../core/set-aside.ts";
+import type { SkippedItem } from "../../../core/skipped.ts";
 import { JsonNumbers } from "../../json-numbers.ts";
 import { IntList } from "./int-list.ts";
 import { ListReads } from "./list-reads.ts";
 import type { MicroOperation } from "./micro-operation.ts";
-import { answerTo, invokedOperations, isArray, kindCodeOf } from "./micro-operation.ts";
+import { invokedOperations, isArray, kindCodeOf, matchingReply } from "./micro-operation.ts";
 import {
   FAIL,
   INFO,
   NIL,
-  NOBODY,
+  NO_WRITE,
   OK,
   type TransactionHistory,
   type TransactionKind,
@@ -69,7 +69,7 @@ export class Collector {
     this.#completedAt.push(outcome === INFO ? Infinity : (completion?.index ?? Infinity));
   }
 
-  finish(source: History, setAside: readonly SetAside[]): TransactionHistory {
+  finish(source: History, setAside: readonly SkippedItem[]): TransactionHistory {
     const transactionCount = this.#outcomes.length;
     this.#firstOps.push(this.#opKinds.length);
     return {
@@ -112,7 +112,7 @@ export class Collector {
 
   #addRead(request: MicroOperation, reply: Json | undefined): void {
     const key = this.#keys.numberOf(request[1]);
-    const value = reply === undefined ? undefined : answerTo(request, reply)?.[2];
+    const value = reply === undefined ? undefined : matchingReply(request, reply)?.[2];
     const isList = this.#kind === "list-append";
     const isMisshapen = value === undefined || (isList && value !== null && !isArray(value));
     if (reply !== undefined && isMisshapen) this.#reportMismatch(request, reply);
@@ -129,12 +129,12 @@ export class Collector {
 
   #addWrite(request: MicroOperation, reply: Json | undefined): void {
     const key = this.#keys.numberOf(request[1]);
-    if (reply !== undefined && answerTo(request, reply) === null)
+    if (reply !== undefined && matchingReply(request, reply) === null)
       this.#reportMismatch(request, reply);
     const op = this.#opKinds.length;
     const version = this.#versions.idOf(key, request[2]);
     const earlier = this.#versions.writers.at(version);
-    if (earlier === NOBODY) this.#versions.writers.set(version, op);
+    if (earlier === NO_WRITE) this.#versions.writers.set(version, op);
     else this.#duplicateWrites.push([earlier, op]);
     this.#addOp(request, key, version);
   }

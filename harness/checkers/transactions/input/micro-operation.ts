@@ -37,7 +37,10 @@ export function kindCodeOf(operation: MicroOperation): number {
 }
 
 /** The reply as a micro-operation, or null if it does not match the request. */
-export function answerTo(request: MicroOperation, reply: Json | undefined): MicroOperation | null {
+export function matchingReply(
+  request: MicroOperation,
+  reply: Json | undefined,
+): MicroOperation | null {
   if (!isArray(reply) || reply.length !== 3 || reply[0] !== request[0]) return null;
   if (!isSame(reply[1], request[1])) return null;
   return request[0] === "r" || isSame(reply[2], request[2]) ? (reply as MicroOperation) : null;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { Json } from "../../../core/json.ts";
 import { type TxnLine, txnHistory } from "../testing/txn-lines.ts";
-import { FAIL, INFO, NIL, NOBODY, OK, UNKNOWN } from "./transaction-history.ts";
+import { FAIL, INFO, NIL, NO_WRITE, OK, UNKNOWN } from "./transaction-history.ts";
 import { transactionHistoryOf } from "./transaction-history-of.ts";
 
 describe("transactionHistoryOf", () => {
@@ -62,7 +62,7 @@ describe("transactionHistoryOf", () => {
     });
     expect(read.map((list) => list.map((version) => versionValues[version]))).toEqual(lists);
     expect(listStarts[1]).toBe(listStarts[0]);
-    expect([...versionWriters]).toEqual([NOBODY, NOBODY, NOBODY]);
+    expect([...versionWriters]).toEqual([NO_WRITE, NO_WRITE, NO_WRITE]);
   });
 
   it("accepts any JSON value in a register", () => {

@@ -1,7 +1,7 @@
 import { type History, type Operation, outcomeOf } from "../../../core/history.ts";
 import type { Json } from "../../../core/json.ts";
 import { lineOf } from "../../../core/op.ts";
-import { SetAsideTally } from "../../../core/set-aside.ts";
+import { SetAsideTally } from "../../../core/skipped.ts";
 import { Collector } from "./collector.ts";
 import { looksLikeTransaction } from "./micro-operation.ts";
 import type { TransactionHistory, TransactionKind } from "./transaction-history.ts";

@@ -1,7 +1,7 @@
 import type { History } from "../../../core/history.ts";
 import type { Process } from "../../../core/ids.ts";
 import type { Json } from "../../../core/json.ts";
-import type { SetAside } from "../../../core/set-aside.ts";
+import type { SkippedItem } from "../../../core/skipped.ts";
 
 /** What the keys hold: lists that grow (`append`), or registers (`w`). */
 export type TransactionKind = "list-append" | "rw-register";
@@ -21,7 +21,7 @@ export const NIL = -1;
 /** A special version: the result of the read is unknown, because the transaction never completed. */
 export const UNKNOWN = -2;
 /** A special write operation: no operation wrote the version. */
-export const NOBODY = -1;
+export const NO_WRITE = -1;
 
 /** A response that does not match its request. */
 export interface WrongShape {
@@ -74,12 +74,12 @@ export interface TransactionHistory {
   readonly versionCount: number;
   readonly versionKeys: Int32Array;
   readonly versionValues: readonly Json[];
-  /** By version: the first operation that wrote it, or {@link NOBODY}. */
+  /** By version: the first operation that wrote it, or {@link NO_WRITE}. */
   readonly versionWriters: Int32Array;
 
   /** Pairs of operations that wrote the same version. A read does not show which of the two it saw. */
   readonly duplicateWrites: readonly (readonly [number, number])[];
   readonly wrongShapes: readonly WrongShape[];
   /** Skipped operations, such as those that are not transactions. */
-  readonly setAside: readonly SetAside[];
+  readonly setAside: readonly SkippedItem[];
 }

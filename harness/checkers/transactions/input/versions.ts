@@ -1,6 +1,6 @@
 import { canonicalJson, type Json } from "../../../core/json.ts";
 import { IntList } from "./int-list.ts";
-import { NOBODY } from "./transaction-history.ts";
+import { NO_WRITE } from "./transaction-history.ts";
 
 /** Assigns a version number to each pair of a key and a value, counting from 0 across all keys. */
 export class Versions {
@@ -19,7 +19,7 @@ export class Versions {
     const version = this.values.push(value) - 1;
     ids.set(name, version);
     this.keys.push(key);
-    this.writers.push(NOBODY);
+    this.writers.push(NO_WRITE);
     return version;
   }
 }

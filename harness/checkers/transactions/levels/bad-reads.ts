@@ -4,18 +4,18 @@ import { joinText } from "../../../core/text.ts";
 import type { Finding } from "../../../core/verdict.ts";
 import { MOST_FINDINGS } from "../../findings.ts";
 import { missingKeyText } from "../../never-written.ts";
-import { NOBODY, type TransactionHistory } from "../input/transaction-history.ts";
+import { NO_WRITE, type TransactionHistory } from "../input/transaction-history.ts";
 import { linesOf } from "./proof.ts";
 import type { BadRead } from "./resolve-reads.ts";
-import { keyText, transactionText, valueText } from "./words.ts";
+import { keyText, transactionText, valueText } from "./transaction-text.ts";
 
 /** Findings for the reads that every isolation level forbids. */
-export function tellBadReads(
+export function badReadFindings(
   source: TransactionHistory,
   reads: readonly BadRead[],
 ): readonly Finding[] {
   return reads.slice(0, MOST_FINDINGS).map((bad) => {
-    const ops = bad.write === NOBODY ? [bad.read] : [bad.read, bad.write];
+    const ops = bad.write === NO_WRITE ? [bad.read] : [bad.read, bad.write];
     const involved = new Set(ops.map((op) => source.opTransactions[op] as number));
     const transactions = [...involved].sort((a, b) => a - b);
     const lines = transactions.map((transaction) => transactionText(source, transaction));

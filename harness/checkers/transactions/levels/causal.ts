@@ -10,7 +10,7 @@ import { type Committed, INITIAL } from "./committed.ts";
  * session's last write of the key in the reader's past. O(n k log n) for n operations in k sessions. Session order and
  * reads-from must be acyclic.
  */
-export function demandCausal(history: Committed, order: CommitOrder): void {
+export function addCausalConstraints(history: Committed, order: CommitOrder): void {
   const known = new CommitOrder(history);
   const sorted = topological(known);
   assert("order" in sorted, "sessions and reads have no cycle");

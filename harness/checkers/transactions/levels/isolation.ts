@@ -10,9 +10,9 @@ import { independently } from "../independently.ts";
 import { OK } from "../input/transaction-history.ts";
 import { transactionHistoryOf } from "../input/transaction-history-of.ts";
 import { withoutRealTime } from "../without-real-time.ts";
-import { judgeAsked } from "./asked-models.ts";
 import { ISOLATION_MODELS } from "./isolation-level.ts";
-import { type IsolationJudgement, judgeIsolation, levelDetails } from "./levels.ts";
+import { checkIsolationLevels, type IsolationLevelsResult, levelDetails } from "./levels.ts";
+import { checkRequestedModels } from "./requested-models.ts";
 
 export const ISOLATION: NamedChecker = {
   name: "isolation",
@@ -65,17 +65,21 @@ export function isolation({
           valid: "unknown",
           reason: "No transaction is known to have committed, so there is nothing to check.",
         };
-      const levels = judgeIsolation(transactions, initial, { hasSessions });
+      const levels = checkIsolationLevels(transactions, initial, { hasSessions });
       const { setAside } = transactions;
       const others = setAside.length > 0 ? { setAside } : {};
       if (!consistencyModels) return { ...resultOf(levels), ...others };
-      const requested = judgeAsked(transactions, levels, { consistencyModels, initial, timeoutMs });
+      const requested = checkRequestedModels(transactions, levels, {
+        consistencyModels,
+        initial,
+        timeoutMs,
+      });
       return { ...withoutRealTime(requested, history, consistencyModels), ...others };
     },
   });
 }
 
-function resultOf(levels: IsolationJudgement): CheckerResult {
+function resultOf(levels: IsolationLevelsResult): CheckerResult {
   const { anomalies, doubt, proofs, tooLong } = levels;
   const details = levelDetails(levels);
   const [first] = anomalies;

@@ -2,13 +2,13 @@ import fc from "fast-check";
 import { describe, expect, it, test } from "vitest";
 import { transactionHistoryOf } from "../input/transaction-history-of.ts";
 import { ISOLATION_LEVELS } from "./isolation-level.ts";
-import { judgeIsolation } from "./levels.ts";
+import { checkIsolationLevels } from "./levels.ts";
 import { levelsByDefinition } from "./testing/by-definition.ts";
 import { randomSessions, TXN_CASES } from "./testing/random-sessions.ts";
 import { historyOf, parseSession, type Session } from "./testing/sessions.ts";
 
 const judgeSessions = (sessions: readonly Session[]) =>
-  judgeIsolation(transactionHistoryOf(historyOf(sessions), "rw-register"), null);
+  checkIsolationLevels(transactionHistoryOf(historyOf(sessions), "rw-register"), null);
 const runOn = (...sessions: readonly string[]) => judgeSessions(sessions.map(parseSession));
 
 /** The strongest level that holds, and the violations of the next. */

@@ -3,18 +3,18 @@ import type { TransactionProof } from "../../../core/transaction-proof.ts";
 import type { Finding } from "../../../core/verdict.ts";
 import type { TransactionHistory } from "../input/transaction-history.ts";
 import type { Proven } from "../proof/prove.ts";
-import { tellBadReads } from "./bad-reads.ts";
-import { demandCausal } from "./causal.ts";
+import { badReadFindings } from "./bad-reads.ts";
+import { addCausalConstraints } from "./causal.ts";
 import { CommitOrder } from "./commit-order.ts";
 import type { Committed } from "./committed.ts";
 import { type CommittedHistory, committedOf } from "./committed-of.ts";
 import { ISOLATION_LEVELS, type IsolationLevel } from "./isolation-level.ts";
 import { proveCycle } from "./proof.ts";
-import { demandReadAtomic } from "./read-atomic.ts";
-import { demandReadCommitted } from "./read-committed.ts";
+import { addReadAtomicConstraints } from "./read-atomic.ts";
+import { addReadCommittedConstraints } from "./read-committed.ts";
 import { cycleIn } from "./short-cycle.ts";
 
-export interface IsolationJudgement {
+export interface IsolationLevelsResult {
   /** The levels below the violated one, or all levels if no violation was found. */
   readonly unbroken: readonly IsolationLevel[];
   /** The violations of the next level, if any. */
@@ -34,9 +34,9 @@ const MOST_CLOCK_ENTRIES = 3_000_000_000;
 const CONSTRAINTS: Readonly<
   Record<IsolationLevel, (history: Committed, order: CommitOrder) => void>
 > = {
-  "read-committed": demandReadCommitted,
-  "read-atomic": demandReadAtomic,
-  causal: demandCausal,
+  "read-committed": addReadCommittedConstraints,
+  "read-atomic": addReadAtomicConstraints,
+  causal: addCausalConstraints,
 };
 
 /**
@@ -51,11 +51,11 @@ const CONSTRAINTS: Readonly<
  * @param initial the initial value of every key, in addition to null.
  * @param hasSessions if false, session order is ignored. Default: true.
  */
-export function judgeIsolation(
+export function checkIsolationLevels(
   source: TransactionHistory,
   initial: Json,
   { hasSessions = true }: { readonly hasSessions?: boolean } = {},
-): IsolationJudgement {
+): IsolationLevelsResult {
   const history = committedOf(source, initial, hasSessions);
   const doubt = whyInconclusive(source, history.ambiguousReads.length);
   if (history.badReads.length > 0)
@@ -64,7 +64,7 @@ export function judgeIsolation(
       doubt,
       tooLong: null,
       proofs: [],
-      anomalies: tellBadReads(source, history.badReads),
+      anomalies: badReadFindings(source, history.badReads),
     };
   for (const [i, level] of ISOLATION_LEVELS.entries()) {
     const tooLong = level === "causal" ? tooLongFor(history.committed) : null;
@@ -97,7 +97,7 @@ export function cycleAgainst(
 }
 
 /** Converts the result to checker details. */
-export function levelDetails({ anomalies, doubt, tooLong, unbroken }: IsolationJudgement): {
+export function levelDetails({ anomalies, doubt, tooLong, unbroken }: IsolationLevelsResult): {
   readonly strongest: IsolationLevel | "none" | null;
   readonly holds: readonly IsolationLevel[];
   readonly violated: readonly IsolationLevel[];

@@ -10,8 +10,8 @@ import { CommitOrder, type Step } from "./commit-order.ts";
 import { INITIAL, readerOf } from "./committed.ts";
 import type { CommittedHistory } from "./committed-of.ts";
 import type { IsolationLevel } from "./isolation-level.ts";
-import { wayBetween } from "./short-cycle.ts";
-import { keyText, transactionText, valueText } from "./words.ts";
+import { stepsBetween } from "./short-cycle.ts";
+import { keyText, transactionText, valueText } from "./transaction-text.ts";
 
 /** Why a level forces an order of two writers. The names are AWDIT's. */
 type Justification = "NonMonotonic" | "FracturedSo" | "FracturedWr" | "Causal";
@@ -166,7 +166,7 @@ class CycleProof {
   /** Adds the session and reads-from steps that lead from one transaction to a causally later one. */
   #showPast(from: number, to: number): void {
     const known = new CommitOrder(this.#history.committed);
-    for (const step of wayBetween(known, from, to)) this.#show(step);
+    for (const step of stepsBetween(known, from, to)) this.#show(step);
   }
 
   /** The first read of `reader` that returned what `writer` wrote, or -1. */

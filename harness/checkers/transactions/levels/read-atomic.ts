@@ -6,7 +6,7 @@ import { type Committed, INITIAL, writes } from "./committed.ts";
  * writes or newer ones (Biswas and Enea, OOPSLA 2019). Uses AWDIT's algorithm (Møldrup and Pavlogiannis, PLDI 2025),
  * O(n^1.5) for n operations. Two reads of one key from different writers force both orders of those writers.
  */
-export function demandReadAtomic(history: Committed, order: CommitOrder): void {
+export function addReadAtomicConstraints(history: Committed, order: CommitOrder): void {
   constrainOwnSession(history, order);
   constrainWriters(history, order);
 }

@@ -6,7 +6,7 @@ import { type Committed, INITIAL, writes } from "./committed.ts";
  * writes (Biswas and Enea, OOPSLA 2019). Uses AWDIT's algorithm (Møldrup and Pavlogiannis, PLDI 2025): one backward
  * scan of each transaction's reads, O(n^1.5) for n operations.
  */
-export function demandReadCommitted(history: Committed, order: CommitOrder): void {
+export function addReadCommittedConstraints(history: Committed, order: CommitOrder): void {
   const later = new LaterReads(history);
   const { readFrom, readKey, readStart, transactionCount } = history;
   const firstReadFrom = new Int32Array(transactionCount);

@@ -1,9 +1,9 @@
 import { type Json, jsonEqual } from "../../../core/json.ts";
-import { STANDING_FOR_NOTHING } from "../../never-written.ts";
+import { ZERO_VALUES } from "../../never-written.ts";
 import {
   FAIL,
   NIL,
-  NOBODY,
+  NO_WRITE,
   OK,
   READ,
   type TransactionHistory,
@@ -15,7 +15,7 @@ export interface BadRead {
   readonly anomaly: "internal" | "future-read" | "G1a" | "G1b" | "garbage-read" | "missing-null";
   /** The operation that read. */
   readonly read: number;
-  /** The operation whose write shows that it is wrong, or {@link NOBODY}. */
+  /** The operation whose write shows that it is wrong, or {@link NO_WRITE}. */
   readonly write: number;
 }
 
@@ -107,12 +107,12 @@ class Producers {
     const reader = opTransactions[read] as number;
     const isInitial = jsonEqual(this.#source.versionValues[version] ?? null, this.#initial);
     const first = versionWriters[version] as number;
-    if (first === NOBODY && !isInitial)
+    if (first === NO_WRITE && !isInitial)
       return {
         anomaly: this.#isMissing(version, read) ? "missing-null" : "garbage-read",
-        write: NOBODY,
+        write: NO_WRITE,
       };
-    if (first === NOBODY) return BEGINNING;
+    if (first === NO_WRITE) return BEGINNING;
     const all = [first, ...(this.#others.get(version) ?? [])];
     const possible = all.filter((op) => outcomes[opTransactions[op] as number] !== FAIL);
     const transactions = new Set(possible.map((op) => opTransactions[op] as number));
@@ -132,7 +132,7 @@ class Producers {
     const { invokedAt, opKeys, opTransactions, versionValues } = this.#source;
     const writtenAt = this.#writtenAt.get(opKeys[read] as number) ?? Number.POSITIVE_INFINITY;
     const readAt = invokedAt[opTransactions[read] as number] as number;
-    return writtenAt > readAt && STANDING_FOR_NOTHING.some((it) => it === versionValues[version]);
+    return writtenAt > readAt && ZERO_VALUES.some((it) => it === versionValues[version]);
   }
 }
 

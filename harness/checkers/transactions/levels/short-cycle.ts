@@ -12,7 +12,7 @@ export function cycleIn(order: CommitOrder): readonly Step[] | null {
 }
 
 /** A shortest path of at least one step, or an empty array if there is no path. */
-export function wayBetween(order: CommitOrder, from: number, to: number): readonly Step[] {
+export function stepsBetween(order: CommitOrder, from: number, to: number): readonly Step[] {
   return stepsIn(order, shortestPath(order, from, to, () => true) ?? []);
 }
 

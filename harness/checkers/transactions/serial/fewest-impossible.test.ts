@@ -2,8 +2,8 @@ import fc from "fast-check";
 import { expect, it } from "vitest";
 import { transactionHistoryOf } from "../input/transaction-history-of.ts";
 import { historyOf } from "../levels/testing/sessions.ts";
+import { checkStrongModel } from "./check-strong-model.ts";
 import { fewestImpossible } from "./fewest-impossible.ts";
-import { judgeStrong } from "./judge-strong.ts";
 import { STRONG_MODELS } from "./strong-models.ts";
 import { simulatedStore } from "./testing/simulated-store.ts";
 
@@ -32,7 +32,7 @@ it("shrinks a no-order-of-writes counterexample", () => {
   const history = transactionHistoryOf(historyOf(store), "rw-register");
   const strong = STRONG_MODELS.filter(({ model }) => model === "snapshot-isolation");
   const sizes = strong.map((each) => {
-    const verdict = judgeStrong(history, each, { initial: null, isLate: () => false });
+    const verdict = checkStrongModel(history, each, { initial: null, isLate: () => false });
     return verdict.holds === false ? verdict.proofs[0]?.proof.nodes.length : null;
   });
   // Before shrinking, the counterexample has nine transactions.

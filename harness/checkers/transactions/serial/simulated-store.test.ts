@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { transactionHistoryOf } from "../input/transaction-history-of.ts";
 import { historyOf } from "../levels/testing/sessions.ts";
-import { judgeStrong } from "./judge-strong.ts";
+import { checkStrongModel } from "./check-strong-model.ts";
 import { STRONG_MODELS } from "./strong-models.ts";
 import { simulatedStore } from "./testing/simulated-store.ts";
 
@@ -31,5 +31,5 @@ function runOn(sessions: ReturnType<typeof simulatedStore>, model: string) {
   const history = transactionHistoryOf(historyOf(sessions), "rw-register");
   const strong = STRONG_MODELS.find((each) => each.model === model);
   if (strong === undefined) throw new Error(`no such model: ${model}`);
-  return judgeStrong(history, strong, { initial: null, isLate: () => false }).holds;
+  return checkStrongModel(history, strong, { initial: null, isLate: () => false }).holds;
 }

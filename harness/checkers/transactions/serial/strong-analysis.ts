@@ -1,5 +1,5 @@
 import { canonicalJson, type Json } from "../../../core/json.ts";
-import { analyseRegisters, type RegisterAnalysis } from "../analyse-registers.ts";
+import { analyzeRegisters, type RegisterAnalysis } from "../analyze-registers.ts";
 import type { TransactionHistory } from "../input/transaction-history.ts";
 import type { RegisterAssumptions } from "../versions/register-order.ts";
 import { SESSIONS, type StrongModel } from "./strong-models.ts";
@@ -17,7 +17,7 @@ export function strongAnalysis(
 ): RegisterAnalysis {
   const analyses = history.source.view(newAnalyses);
   const name = canonicalJson([strong.time, initial]);
-  const analysis = analyses.get(name) ?? analyseRegisters(history, assumptionsOf(strong), initial);
+  const analysis = analyses.get(name) ?? analyzeRegisters(history, assumptionsOf(strong), initial);
   analyses.set(name, analysis);
   return analysis;
 }

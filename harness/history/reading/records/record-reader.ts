@@ -3,9 +3,9 @@ import { NEMESIS } from "../../../core/ids.ts";
 import { canonicalJson, type Json, type JsonObject } from "../../../core/json.ts";
 import type { OpType } from "../../../core/op.ts";
 import { plainWords, withPlainNames } from "../../formats/edn/plain-words.ts";
-import { askedIn } from "../beginnings.ts";
 import type { Entry, EntrySink, Names } from "../format.ts";
 import { IndexOrder } from "../index-order.ts";
+import { requestFromResult } from "../missing-invocations.ts";
 import { processIn } from "../processes.ts";
 import { Clock } from "./clock.ts";
 import { type Field, mappingsOf } from "./field-names.ts";
@@ -391,7 +391,7 @@ function shapeOf(record: FileRecord, stated: Stated): "events" | "spans" {
 /** What a read asked for, from its record's input or else from what it returned. */
 function requestOf(value: Json | undefined, record: FileRecord, f: string): Json {
   if (f === "txn" || (Array.isArray(value) && Array.isArray(value[0])))
-    return askedIn(value ?? null);
+    return requestFromResult(value ?? null);
   const input = record.get("input");
   if (!isEmpty(input)) return input;
   // A pair may be [key value]. Repeating it lets the search for keys ask the user.

@@ -1,7 +1,7 @@
 import { UsageError } from "../../../core/errors.ts";
 import { longDigitsOf, wordOf } from "../../../core/exact.ts";
 import { canonicalJson, type Json, type JsonObject } from "../../../core/json.ts";
-import type { Entry, EntrySink, LeftOut } from "../format.ts";
+import type { Entry, EntrySink, SkipReason } from "../format.ts";
 import { NO_PROCESS } from "../processes.ts";
 import { dateOf } from "../times.ts";
 import { plainName } from "./field-names.ts";
@@ -27,7 +27,7 @@ type Timing = "none" | "complete" | "no-start" | "no-end";
 class Survey {
   readonly name: string;
   readonly plain: string;
-  readonly note: LeftOut;
+  readonly note: SkipReason;
   readonly isMetadata: boolean;
   /** The first line on which a client's record has a value in it, and that value. */
   example: readonly [line: number, value: Json] | null = null;

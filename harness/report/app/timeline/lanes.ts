@@ -1,4 +1,5 @@
-import { firstIndex, type OperationTable, OUTCOME_NAMES } from "../../page/operation-table.ts";
+import { partitionPoint } from "../../../core/binary-search.ts";
+import { type OperationTable, OUTCOME_NAMES } from "../../page/operation-table.ts";
 
 export const LANE_MODES = ["process", "node", "key"] as const;
 export type LaneMode = (typeof LANE_MODES)[number];
@@ -113,5 +114,5 @@ export function firstFrom(
   // Sequential callers usually find the result near `low`, so scan a few rows before bisecting.
   for (const near = Math.min(rows.length, low + LINEAR_SCAN_ROWS); from < near; from++)
     if ((startUs[rows[from] ?? 0] ?? 0) >= timeUs) return from;
-  return firstIndex(from, rows.length, (at) => (startUs[rows[at] ?? 0] ?? 0) < timeUs);
+  return partitionPoint(from, rows.length, (at) => (startUs[rows[at] ?? 0] ?? 0) < timeUs);
 }

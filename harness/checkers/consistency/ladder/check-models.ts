@@ -37,7 +37,7 @@ const CHECKS: readonly {
 ];
 
 /** Runs each model's checker. With `skipsKnown`, skips the models whose result follows from earlier results. */
-export function judgeAll(
+export function checkAllModels(
   history: RegisterHistory,
   settled: SettledOptions,
   begin: Results,
@@ -57,7 +57,7 @@ function isKnown(known: Results, model: ConsistencyModel): boolean {
 }
 
 /** Runs the linearizability checker and converts its result to a {@link ModelResult}. */
-export async function judgeLinearizable(
+export async function checkLinearizableModel(
   history: History,
   initial: Json,
   budget: CheckBudget,

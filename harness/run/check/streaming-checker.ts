@@ -4,11 +4,11 @@ import type { Json } from "../../core/json.ts";
 import type { Op } from "../../core/op.ts";
 import { withLines } from "../../core/render.ts";
 import type { CheckerResult } from "../../core/verdict.ts";
-import type { StraightLine, StraightVisitor } from "../../history/reading/straight-pass.ts";
+import type { StreamedLine, StreamVisitor } from "../../history/reading/streaming-pass.ts";
 import { LinePlaces } from "./line-places.ts";
 
 /** Finds the first violation in a stream of register operations. If there is none, the survey decides at the end. */
-export class LineJudge implements StraightVisitor {
+export class StreamingChecker implements StreamVisitor {
   readonly survey: RegisterSurvey;
   readonly #stream: RegisterHistoriesStream;
   readonly #places = new LinePlaces();
@@ -19,7 +19,7 @@ export class LineJudge implements StraightVisitor {
     this.#stream = new RegisterHistoriesStream(initial, this.#places);
   }
 
-  visit(line: StraightLine): void {
+  visit(line: StreamedLine): void {
     const index = this.#places.add(line.line);
     this.survey.visit(line);
     if (!this.isEnough)

@@ -1,5 +1,5 @@
 import { canonicalJson, type Json } from "../../../core/json.ts";
-import type { RegisterAnalysis } from "../analyse-registers.ts";
+import type { RegisterAnalysis } from "../analyze-registers.ts";
 import type { AnomalyName } from "../anomalies/anomaly.ts";
 import { bitOf, RW, WR, WW } from "../graph/graph.ts";
 import type { TransactionHistory } from "../input/transaction-history.ts";
@@ -44,7 +44,7 @@ const MAX_DEADLINE_CHECKS = 100;
  *
  * @param options the initial value of every key, in addition to null, and a callback that ends the search.
  */
-export function judgeStrong(
+export function checkStrongModel(
   history: TransactionHistory,
   strong: StrongModel,
   { initial, isLate }: { readonly initial: Json; readonly isLate: IsLate },

@@ -1,9 +1,9 @@
 import { opRef, type Text, text } from "../../../core/text.ts";
+import { describeOp } from "./describe-op.ts";
 import { INITIAL, type RegisterHistory, type RegisterOp } from "./register-history.ts";
-import { describeOp } from "./words.ts";
 
 /** Options for reconstructing the steps of a counterexample from a small history. */
-export interface Telling {
+export interface ExplanationOptions {
   /** The base order. */
   readonly order: "causal" | { readonly writesAndSession: number };
   /** The reads to explain. Any other write to the key that precedes such a read must have been overwritten. */
@@ -24,7 +24,10 @@ interface Edge {
  * Explains the contradiction in a small history, one step per line: the operations, the ordering constraints with their
  * reasons, and the resulting cycle. If there is no contradiction, lists only the operations.
  */
-export function storyOf(history: RegisterHistory, options: Telling): readonly Text[] {
+export function explainContradiction(
+  history: RegisterHistory,
+  options: ExplanationOptions,
+): readonly Text[] {
   const base = baseEdges(history, options.order);
   const plain = cycleOf(history, base);
   if (plain !== null) return explain(history, plain, "so these operations form a cycle");
@@ -41,7 +44,10 @@ export function storyOf(history: RegisterHistory, options: Telling): readonly Te
   }
 }
 
-function baseEdges({ ops, sessions }: RegisterHistory, order: Telling["order"]): readonly Edge[] {
+function baseEdges(
+  { ops, sessions }: RegisterHistory,
+  order: ExplanationOptions["order"],
+): readonly Edge[] {
   const edges: Edge[] = [];
   for (const [session, ids] of sessions.entries()) {
     const isWhole = order === "causal" || order.writesAndSession === session;

@@ -8,7 +8,7 @@ import { FINAL_READ } from "../rounds.ts";
 const LATE_MS = 60_000;
 
 /** Builds a history of key 0, with one event per millisecond. */
-export class Story {
+export class KeyHistoryBuilder {
   readonly #lines: Op[] = [];
   readonly #open = new Map<number, Op>();
   #timeMs = 0;

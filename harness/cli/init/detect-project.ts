@@ -5,7 +5,7 @@ import { isMapping, type Mapping } from "./compose-files.ts";
 import { composeProjectIn, type Shell } from "./compose-project.ts";
 
 /** The testable system that was detected in a folder. */
-export type Surroundings =
+export type DetectedProject =
   | {
       readonly kind: "project";
       readonly file: string;
@@ -30,11 +30,11 @@ const PROGRAM = /^(?:server|main|app|index|node)\.(js|mjs|py|rb)$/;
 const DEFAULT_PORT = 8_080;
 
 /** Looks for a Compose project, then a start script in package.json, then a program with a common name. */
-export function lookAround(folder: string, shell: Shell): Surroundings {
+export function detectProject(folder: string, shell: Shell): DetectedProject {
   return projectIn(folder, shell) ?? startOf(folder) ?? programIn(folder) ?? { kind: "nothing" };
 }
 
-function projectIn(folder: string, shell: Shell): Surroundings | null {
+function projectIn(folder: string, shell: Shell): DetectedProject | null {
   const project = composeProjectIn(folder, shell);
   if (project === null) return null;
   const all = Object.entries(project.services).filter(([, service]) => replicasOf(service) !== 0);
@@ -87,7 +87,7 @@ function startScriptIn(file: string): unknown {
   }
 }
 
-function startOf(folder: string): Surroundings | null {
+function startOf(folder: string): DetectedProject | null {
   const file = join(folder, "package.json");
   if (!existsSync(file)) return null;
   const start = startScriptIn(file);
@@ -100,7 +100,7 @@ function startOf(folder: string): Surroundings | null {
 
 const MAELSTROM = /\binit_ok\b|\bmaelstrom\b/i;
 
-function programIn(folder: string): Surroundings | null {
+function programIn(folder: string): DetectedProject | null {
   const file = readdirSync(folder)
     .sort()
     .find((name) => PROGRAM.test(name));

@@ -24,7 +24,7 @@ export interface Answer extends LeaderView {
 }
 
 /** A period in which one node considered itself the leader. */
-export interface Office {
+export interface Leadership {
   readonly node: NodeId;
   readonly term: number | null;
   /** The completion of the first such response and the invocation of the last. The node was the leader in between. */
@@ -56,8 +56,8 @@ function answerIn(completion: Op): LeaderView | null {
 }
 
 /** All observed leaderships, ordered by their first response. */
-export function officesIn(answers: readonly Answer[]): readonly Office[] {
-  const leaderships = new Map<string, { -readonly [K in keyof Office]: Office[K] }>();
+export function leadershipsIn(answers: readonly Answer[]): readonly Leadership[] {
+  const leaderships = new Map<string, { -readonly [K in keyof Leadership]: Leadership[K] }>();
   const denials = answers
     .filter(({ leader, node }) => leader !== node)
     .sort((a, b) => a.completion.index - b.completion.index);

@@ -4,7 +4,7 @@ import { pairsOf, wordOf } from "../../harness/core/exact.ts";
 import { type History, type Operation, outcomeOf } from "../../harness/core/history.ts";
 import { canonicalJson, type Json } from "../../harness/core/json.ts";
 import { lineOf } from "../../harness/core/op.ts";
-import { type SetAside, SetAsideTally } from "../../harness/core/set-aside.ts";
+import { SetAsideTally, type SkippedItem } from "../../harness/core/skipped.ts";
 import { amountOf } from "./amounts.ts";
 
 /** Millionths by account. */
@@ -74,7 +74,7 @@ function accountName(account: Json): string {
 }
 
 /** The operations that the bank checker does not recognize. */
-export function othersIn(history: History): readonly SetAside[] {
+export function othersIn(history: History): readonly SkippedItem[] {
   const others = new SetAsideTally();
   for (const operation of history.operations) {
     const { invoke } = operation;

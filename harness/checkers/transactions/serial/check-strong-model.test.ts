@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { transactionHistoryOf } from "../input/transaction-history-of.ts";
 import { randomRegisters } from "../testing/random-registers.ts";
 import { txnHistory } from "../testing/txn-lines.ts";
-import { judgeStrong } from "./judge-strong.ts";
+import { checkStrongModel } from "./check-strong-model.ts";
 import { STRONG_MODELS } from "./strong-models.ts";
 import { holdsByDefinition } from "./testing/strong-by-definition.ts";
 
@@ -15,7 +15,7 @@ it("agrees with a brute-force search on every model", () => {
     fc.property(fc.nat(), fc.constantFrom(...STRONG_MODELS), (seed, strong) => {
       const history = txnHistory(randomRegisters(seed));
       const made = transactionHistoryOf(history, "rw-register");
-      const { holds } = judgeStrong(made, strong, UNHURRIED);
+      const { holds } = checkStrongModel(made, strong, UNHURRIED);
       expect(holds).toBe(holdsByDefinition(history, strong.model));
     }),
     { numRuns },
@@ -27,7 +27,7 @@ it("the random histories include valid and invalid ones for every model", () => 
     const verdicts = new Set<unknown>();
     for (let seed = 0; seed < 100; seed++) {
       const made = transactionHistoryOf(txnHistory(randomRegisters(seed)), "rw-register");
-      verdicts.add(judgeStrong(made, strong, UNHURRIED).holds);
+      verdicts.add(checkStrongModel(made, strong, UNHURRIED).holds);
     }
     expect([...verdicts].sort()).toEqual([false, true]);
   }

@@ -2,14 +2,14 @@ import { canonicalJson } from "../../harness/core/json.ts";
 import type { DraftFinding } from "../../harness/core/render.ts";
 import { joinText, opRef, type Text, text } from "../../harness/core/text.ts";
 import { amountText } from "./amounts.ts";
-import type { Read, Transfer } from "./deeds.ts";
+import type { Read, Transfer } from "./operations.ts";
 import type { ExpectedTotal } from "./totals.ts";
 
 /** The maximum number of transfers that one finding lists. */
 const MAX_NAMED = 6;
 
 /** Explains a wrong total: the read, the difference, and the transfers that it may have partly observed. */
-export function proofOfTotal(
+export function explainWrongTotal(
   read: Read,
   { expected, total }: { readonly expected: ExpectedTotal; readonly total: bigint },
   transfers: readonly Transfer[],

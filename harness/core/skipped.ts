@@ -1,5 +1,5 @@
 /** A part of a history that was not checked. Everything that is skipped is counted and reported. */
-export interface SetAside {
+export interface SkippedItem {
   /** In the singular: `read of nil`. */
   readonly what: string;
   /** One sentence on why it was skipped and how to have it checked. */
@@ -13,10 +13,10 @@ export interface SetAside {
 
 /** Counts skipped items by kind. */
 export class SetAsideTally {
-  readonly #kinds = new Map<string, SetAside>();
+  readonly #kinds = new Map<string, SkippedItem>();
 
   /** Counts one item on this line of the file. For an operation, use `lineOf`. */
-  add(kind: Pick<SetAside, "what" | "why" | "mayHide">, line: number | null): void {
+  add(kind: Pick<SkippedItem, "what" | "why" | "mayHide">, line: number | null): void {
     const { what, why, mayHide } = kind;
     const known = this.#kinds.get(what);
     const count = (known?.count ?? 0) + 1;
@@ -24,13 +24,13 @@ export class SetAsideTally {
     this.#kinds.set(what, { what, why, count, firstLine, mayHide });
   }
 
-  get all(): readonly SetAside[] {
+  get all(): readonly SkippedItem[] {
     return [...this.#kinds.values()];
   }
 }
 
 /** `read of nil (12 times, first on line 4): why` */
-export function setAsideText({ count, firstLine, what, why }: SetAside): string {
+export function skippedItemText({ count, firstLine, what, why }: SkippedItem): string {
   const times = count === 1 ? "once" : `${count} times`;
   const where = firstLine === null ? "" : `, ${count === 1 ? "" : "first "}on line ${firstLine}`;
   return `${what} (${times}${where}): ${why}`;

@@ -23,7 +23,7 @@ export const steps = fc.array(
 );
 
 /** Builds a history of two registers in which each value is written once and the results are mostly arbitrary. */
-export function carryOut(all: readonly Step[]): readonly Op[] {
+export function opsFromSteps(all: readonly Step[]): readonly Op[] {
   const ops: Op[] = [];
   const open = new Map<number, Op>();
   let fresh = 0;

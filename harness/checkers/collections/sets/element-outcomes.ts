@@ -2,7 +2,7 @@ import type { Rest } from "../../consistency/convergence/settling.ts";
 import type { Adding, Moment, SetHistory, SetRead } from "./set-history.ts";
 
 /** What the reads show about one element. */
-export interface ElementFate {
+export interface ElementOutcome {
   readonly adding: Adding;
   /** The completion of the first read that returned the element. */
   readonly firstSeen: Moment | null;
@@ -14,12 +14,12 @@ export interface ElementFate {
   readonly missedBy: readonly SetRead[];
 }
 
-type MutableOutcome = { -readonly [K in keyof ElementFate]: ElementFate[K] } & {
+type MutableOutcome = { -readonly [K in keyof ElementOutcome]: ElementOutcome[K] } & {
   readonly missedBy: SetRead[];
 };
 
 /** The outcome of each element, indexed by element number. Linear in the total size of the reads. */
-export function elementFates(set: SetHistory, rest: Rest): readonly ElementFate[] {
+export function elementOutcomes(set: SetHistory, rest: Rest): readonly ElementOutcome[] {
   const outcomes = set.addings.map(
     (adding): MutableOutcome => ({
       adding,

@@ -28,7 +28,7 @@ const OPTIONS: WorkloadOptions = {
 type Answer = (node: number, request: Body) => Body;
 
 /** Runs a workload sequentially against three fake nodes, and checks the history. */
-export async function playWorkload(
+export async function runOnFakeNodes(
   workload: Workload,
   answer: Answer,
   count = 300,
@@ -71,7 +71,7 @@ export async function playWorkload(
 
 /** The result of the workload's first checker, and the anomalies that it found. */
 export async function verdictOn(workload: Workload, answer: Answer, count?: number) {
-  const { results } = await playWorkload(workload, answer, count);
+  const { results } = await runOnFakeNodes(workload, answer, count);
   const [{ findings = [], valid } = { valid: "unknown" }] = results;
   return { valid, anomalies: [...new Set(findings.map(({ anomaly }) => anomaly))] };
 }

@@ -3,10 +3,10 @@ import type { Json } from "../../../core/json.ts";
 import { proofDetails, type TransactionProof } from "../../../core/transaction-proof.ts";
 import { type CheckerResult, type Finding, type Validity, worst } from "../../../core/verdict.ts";
 import type { TransactionHistory } from "../input/transaction-history.ts";
-import { judgeStrong } from "../serial/judge-strong.ts";
+import { checkStrongModel } from "../serial/check-strong-model.ts";
 import { STRONG_MODELS } from "../serial/strong-models.ts";
 import { type IsolationLevel, LEVEL_OF } from "./isolation-level.ts";
-import { type IsolationJudgement, levelDetails } from "./levels.ts";
+import { type IsolationLevelsResult, levelDetails } from "./levels.ts";
 
 interface ModelResult {
   readonly holds: Validity;
@@ -27,9 +27,9 @@ interface RequestedModels {
  * Checks each requested model separately.
  * @param levels the results for read committed, read atomic and causal consistency.
  */
-export function judgeAsked(
+export function checkRequestedModels(
   history: TransactionHistory,
-  levels: IsolationJudgement,
+  levels: IsolationLevelsResult,
   { consistencyModels, initial, timeoutMs }: RequestedModels,
 ): CheckerResult {
   const deadline = performance.now() + timeoutMs;
@@ -60,7 +60,7 @@ export function judgeAsked(
 
 const proven: ModelResult = { holds: true, doubt: null, findings: [], proofs: [] };
 
-function ofLevel(levels: IsolationJudgement, level: IsolationLevel): ModelResult {
+function ofLevel(levels: IsolationLevelsResult, level: IsolationLevel): ModelResult {
   const { anomalies, doubt, proofs, tooLong, unbroken } = levels;
   const isUnbroken = unbroken.includes(level);
   if (isUnbroken && doubt === null) return proven;
@@ -73,12 +73,12 @@ function ofLevel(levels: IsolationJudgement, level: IsolationLevel): ModelResult
 function strongModelResult(
   history: TransactionHistory,
   model: TransactionModel,
-  options: Parameters<typeof judgeStrong>[2],
+  options: Parameters<typeof checkStrongModel>[2],
 ): ModelResult {
   const strong = STRONG_MODELS.find((each) => each.model === model);
   if (strong === undefined)
     return { ...proven, holds: "unknown", doubt: "this checker has no algorithm for it" };
-  const verdict = judgeStrong(history, strong, options);
+  const verdict = checkStrongModel(history, strong, options);
   if (verdict.holds === true) return proven;
   if (verdict.holds === "unknown") return { ...proven, holds: "unknown", doubt: verdict.reason };
   return {

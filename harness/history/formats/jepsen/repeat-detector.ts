@@ -8,7 +8,7 @@ const END_OF_RUN = /\bjepsen\.core\b.*\b(?:Run complete|Analy[sz])/;
  * Detects operations that Jepsen prints again after its analysis, either as a complete history or in a report
  * ("Linearizable prefix was:", "with pending operations:").
  */
-export class Printings {
+export class RepeatDetector {
   readonly #file: string;
   /** Hashes of the run's operations, in order. */
   readonly #run: number[] = [];

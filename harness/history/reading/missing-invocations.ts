@@ -1,6 +1,6 @@
 import { NEMESIS, type Process } from "../../core/ids.ts";
 import { isJsonArray, type Json } from "../../core/json.ts";
-import type { SetAsideTally } from "../../core/set-aside.ts";
+import type { SetAsideTally } from "../../core/skipped.ts";
 import type { NamedEntry } from "./processes.ts";
 
 const MISSING_INVOCATION = {
@@ -16,7 +16,7 @@ const MISSING_INVOCATION = {
  *
  * @returns the same array if nothing was added.
  */
-export function withBeginnings(
+export function withMissingInvocations(
   entries: readonly NamedEntry[],
   tally: SetAsideTally,
 ): readonly NamedEntry[] {
@@ -39,7 +39,7 @@ export function withBeginnings(
         process,
         type: "invoke",
         f: entry.f,
-        value: askedIn(value ?? null),
+        value: requestFromResult(value ?? null),
         ...(entry.key !== undefined && { key: entry.key }),
         ...(time !== undefined && { time }),
       };
@@ -56,7 +56,7 @@ export function withBeginnings(
 }
 
 /** Derives a transaction's request from its result by setting its reads to null. Other values are unchanged. */
-export function askedIn(value: Json): Json {
+export function requestFromResult(value: Json): Json {
   if (!isArray(value) || !value.every((part) => isArray(part) && part.length === 3)) return value;
   return value.map((part) => {
     const [name = null, key = null] = part as readonly Json[];

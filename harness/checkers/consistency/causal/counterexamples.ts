@@ -1,9 +1,9 @@
 import type { Finding } from "../../../core/verdict.ts";
 import { columnsOf } from "../register-history/columns.ts";
+import { type ExplanationOptions, explainContradiction } from "../register-history/explanation.ts";
 import { findingOf } from "../register-history/model-result.ts";
 import type { RegisterHistory } from "../register-history/register-history.ts";
 import { restrict, smallestBroken, withSources } from "../register-history/restrict.ts";
-import { storyOf, type Telling } from "../register-history/story.ts";
 import { type CausalOrder, causalOrderOf } from "./causal-order.ts";
 import { conflictCycle } from "./conflict-order.ts";
 import { type HiddenWrite, hiddenWrite } from "./hidden-writes.ts";
@@ -61,6 +61,6 @@ function explain(
   readers: readonly number[],
   readsBuildUp: boolean,
 ): Finding {
-  const telling: Telling = { order: "causal", readers, readsBuildUp };
-  return findingOf(small, anomaly, small.ops, [summary, ...storyOf(small, telling)]);
+  const telling: ExplanationOptions = { order: "causal", readers, readsBuildUp };
+  return findingOf(small, anomaly, small.ops, [summary, ...explainContradiction(small, telling)]);
 }

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
 import { configurationFor } from "./configuration.ts";
-import { lookAround as lookAroundIn } from "./look-around.ts";
+import { detectProject as lookAroundIn } from "./detect-project.ts";
 
 const folderWith = (files) => {
   const folder = mkdtempSync(join(tmpdir(), "faultline-init-"));

@@ -31,7 +31,7 @@ export interface RegisterAnalysis extends Analysis {
  * Finds the anomalies of a register history. Reads of a value that two transactions wrote are skipped.
  * @param initial the initial value of every key, in addition to null.
  */
-export function analyseRegisters(
+export function analyzeRegisters(
   history: TransactionHistory,
   assumptions: RegisterAssumptions,
   initial: Json,

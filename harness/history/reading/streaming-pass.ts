@@ -1,8 +1,8 @@
 import { NEMESIS, type Process } from "../../core/ids.ts";
 import type { Json } from "../../core/json.ts";
 import type { OpType } from "../../core/op.ts";
-import { SetAsideTally } from "../../core/set-aside.ts";
-import type { Entry, EntrySink, LeftOut } from "./format.ts";
+import { SetAsideTally } from "../../core/skipped.ts";
+import type { Entry, EntrySink, SkipReason } from "./format.ts";
 import type { BuildOptions } from "./history-builder.ts";
 import { type KeyIn, KeySearch, keyAndValue } from "./keys.ts";
 import { TimeWatch } from "./order.ts";
@@ -10,7 +10,7 @@ import type { NamedEntry } from "./processes.ts";
 import { hasFraction } from "./times.ts";
 
 /** A line of a history that is being streamed. */
-export interface StraightLine {
+export interface StreamedLine {
   readonly line: number;
   readonly arrayIndex?: number | undefined;
   readonly process: Process;
@@ -23,8 +23,8 @@ export interface StraightLine {
   readonly observed?: Json | undefined;
 }
 
-export interface StraightVisitor {
-  visit(line: StraightLine): void;
+export interface StreamVisitor {
+  visit(line: StreamedLine): void;
   /** Whether the visitor needs no more lines. */
   readonly isEnough: boolean;
 }
@@ -37,11 +37,11 @@ const MAX_BUFFERED = 1_000;
  * most histories. If the complete history is needed, as for named processes or out-of-order lines, `isStraight` becomes
  * false and the caller must discard the result.
  */
-export class StraightPass implements EntrySink {
+export class StreamingPass implements EntrySink {
   readonly file: string;
   isStraight = true;
   readonly skipped = new SetAsideTally();
-  readonly #visitor: StraightVisitor;
+  readonly #visitor: StreamVisitor;
   readonly #watch = new TimeWatch();
   readonly #keySearch = new KeySearch();
   #keyIn: KeyIn | null;
@@ -49,7 +49,7 @@ export class StraightPass implements EntrySink {
   #held: NamedEntry[] = [];
   #begin: number | bigint | null = null;
 
-  constructor(file: string, { keyIn }: BuildOptions, visitor: StraightVisitor) {
+  constructor(file: string, { keyIn }: BuildOptions, visitor: StreamVisitor) {
     this.file = file;
     this.#keyIn = keyIn ?? null;
     this.#visitor = visitor;
@@ -62,7 +62,7 @@ export class StraightPass implements EntrySink {
     else this.#pass(entry);
   }
 
-  skip(kind: LeftOut, line: number): void {
+  skip(kind: SkipReason, line: number): void {
     this.skipped.add(kind, line);
   }
 

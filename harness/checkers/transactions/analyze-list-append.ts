@@ -20,7 +20,7 @@ export interface ListAnalysis extends Analysis {
 }
 
 /** Finds the anomalies of a list-append history. Appended values must be unique: see `duplicateWrites`. */
-export function analyseListAppend(history: TransactionHistory): ListAnalysis {
+export function analyzeListAppend(history: TransactionHistory): ListAnalysis {
   const orders = listOrders(history);
   const unread = unreadAppends(history, orders);
   const graph = graphOf(history.transactionCount, [

@@ -16,7 +16,7 @@ export interface Step {
  * Finds a cycle of writes in one session's view, or returns null. All writes of a cycle enter the session's past at the
  * same position, because a write that enters later cannot precede one that entered earlier.
  */
-export function circleIn(base: BaseOrder, view: View): readonly Step[] | null {
+export function cycleInView(base: BaseOrder, view: View): readonly Step[] | null {
   const overwritten = overwrittenIn(base, view);
   // The base order alone is acyclic.
   if (overwritten.length === 0) return null;

@@ -28,7 +28,7 @@ interface KeyContext extends SiblingKey {
  * Returns the first finding for a key, if any.
  * @param isFinal the invocation indexes of the final reads.
  */
-export function judgeKey(
+export function checkSiblingKey(
   key: SiblingKey,
   isFinal: ReadonlySet<number>,
   claimed: readonly ConsistencyModel[],
