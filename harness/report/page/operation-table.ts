@@ -1,5 +1,3 @@
-import { partitionPoint } from "../../core/binary-search.ts";
-
 /** Outcome names, indexed by their code in {@link OperationTable}. `open` means never completed. */
 export const OUTCOME_NAMES = ["ok", "fail", "info", "open"] as const;
 

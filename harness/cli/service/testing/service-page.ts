@@ -50,7 +50,7 @@ export async function expectStaleRead(
   expect(readFileSync(join(run, "plan.json"), "utf8")).toContain(`"driver": "${driver}"`);
   const report = readFileSync(join(run, "report.html"), "utf8");
   expect(verdict.checkers.staleness.details.stale).toBeGreaterThan(0);
-  expect(verdict.checkers.linearizable.valid).toBe(false);
+  expect(verdict.checkers.ladder.valid).toBe(false);
   expect(report).toMatch(/<title>INVALID/);
   expect(readFileSync(join(run, "nodes", "n1", "stderr.log"), "utf8")).toContain("n1 listens");
 }
