@@ -23,7 +23,7 @@ export { ISOLATION_MODELS } from "../checkers/transactions/levels/isolation-leve
 export { listAppend } from "../checkers/transactions/list-append.ts";
 export {
   forbiddenFirst,
-  judgeModels as checkModels,
+  checkModels,
   modelsBrokenBy,
   modelsImpliedBy,
 } from "../checkers/transactions/models.ts";
@@ -50,7 +50,7 @@ export { PersistentList } from "../core/persistent-list.ts";
 export { DEFAULT_TRANSACTION_SHAPE } from "../core/plan.ts";
 export { random } from "../core/random.ts";
 export { renderFinding, renderResult, renderText } from "../core/render.ts";
-export { SetAsideTally as SkippedOperations } from "../core/skipped.ts";
+export { SkippedOperations } from "../core/skipped.ts";
 export { joinText, opRange, opRef, opRefs, text } from "../core/text.ts";
 export { unknownName } from "../core/unknown-name.ts";
 export { withSkipped as withSkippedOperations } from "../core/verdict.ts";

@@ -12,7 +12,7 @@ export interface SkippedItem {
 }
 
 /** Counts skipped items by kind. */
-export class SetAsideTally {
+export class SkippedOperations {
   readonly #kinds = new Map<string, SkippedItem>();
 
   /** Counts one item on this line of the file. For an operation, use `lineOf`. */

@@ -52,7 +52,7 @@ export interface CheckerResult {
   /** One sentence; present whenever `valid` is not true. */
   readonly reason?: string;
   readonly findings?: readonly Finding[];
-  /** The parts of the history that were not checked. See `withSetAside` for the effect on the verdict. */
+  /** The parts of the history that were not checked. See `withSkipped` for the effect on the verdict. */
   readonly setAside?: readonly SkippedItem[];
   /** Checker-specific data. */
   readonly details?: JsonObject;

@@ -53,7 +53,7 @@ export interface NemesisContext {
   /** Nodes that corruption may destroy permanently. If null or omitted, membership changes ignore that risk. */
   readonly endangered?: readonly NodeId[] | null;
   /** True if scenarios control the timing, so faults wait only for a leader. Default: false. */
-  readonly scenes?: boolean;
+  readonly usesScenarios?: boolean;
   /** The clock used to wait for a leader when there is none. Default: faults do not wait. */
   readonly clock?: Clock | undefined;
   /** The voting nodes, a majority of which must be spared permanent damage. Default: all nodes. */

@@ -59,7 +59,7 @@ export interface NemesisOptions {
   readonly rejoinMs?: ScenarioSchedulerOptions["rejoinMs"];
   readonly isSharded?: ScenarioSchedulerOptions["isSharded"];
   /** Whether {@link createScenarioScheduler} schedules the faults. Admin operations always have their own schedule. */
-  readonly scenes?: boolean;
+  readonly usesScenarios?: boolean;
   /** Start and stop each fault at independent random times, as Jepsen does, instead of taking turns. */
   readonly flipFlops?: boolean;
 }
@@ -70,10 +70,10 @@ export interface NemesisOptions {
  * @throws UsageError for an unknown fault or target, or an admin operation that the system does not support.
  */
 export function createNemesisPackages(options: NemesisOptions): readonly NemesisPackage[] {
-  const { defined = [], flipFlops = false, seed, intervalMs, scenes = false } = options;
+  const { defined = [], flipFlops = false, seed, intervalMs, usesScenarios = false } = options;
   const names = faultsNamed(options.faults);
   const turns = [
-    ...(scenes ? [] : TURNS.filter((name) => names.includes(name))),
+    ...(usesScenarios ? [] : TURNS.filter((name) => names.includes(name))),
     ...defined.map(({ name }) => name),
   ];
   const holds = new NodeHolds();
@@ -179,8 +179,8 @@ function healerOf({ name, stop, isAdminOperation }: Fault<string>): Generator {
 
 /** The nodes that corruption may affect. Null for rounds, so that existing plans still produce the same runs. */
 function endangeredBy(options: NemesisOptions): readonly NodeId[] | null {
-  const { cluster, faults, scenes, seed, voters } = options;
-  if (!scenes) return null;
+  const { cluster, faults, usesScenarios, seed, voters } = options;
+  if (!usesScenarios) return null;
   if (!faults.includes("corruption")) return [];
   const { nodes } = cluster;
   return pickVictims(nodes, voters ?? nodes, random(seed, "corruption", "victims"));

@@ -163,18 +163,18 @@ export function runOnCluster(
  * one. All clients then also resend some requests that already got a response.
  */
 function sessionFor(process: Process, testCase: Case, { clock, cluster }: ClusterSetup): Session {
-  const { nodes, requestCopies: copies = 1, scenes = false } = testCase.plan;
+  const { nodes, requestCopies: copies = 1, scenes: usesScenarios = false } = testCase.plan;
   const isServer = testCase.system.nodes.kind === "server";
   const opened = isServer ? notifyingOnClose(cluster.openSession()) : cluster.openSession();
   const wanted = process === NEMESIS ? null : matchingResponsesNeeded(testCase);
   const session = wanted === null ? opened : broadcastSession(opened, { nodes, wanted });
-  const waitsForResponse = scenes && process !== NEMESIS && process % WAITING_CLIENT_EVERY === 0;
+  const waitsForResponse = usesScenarios && process !== NEMESIS && process % WAITING_CLIENT_EVERY === 0;
   if (copies === 1) return session;
   return retryingSession(session, {
     clock,
     nodes,
     copies: waitsForResponse ? 1 : copies,
-    repeats: scenes,
+    repeats: usesScenarios,
   });
 }
 
@@ -213,7 +213,7 @@ function livenessOf(
 
 function workloadOptionsOf(plan: Plan): WorkloadOptions {
   const { nodes, concurrency, keyCount, valueCount, callTimeoutMs, settings } = plan;
-  const { readers = false, scenes = false, topology } = plan;
+  const { readers = false, scenes: usesScenarios = false, topology } = plan;
   const { transactions = DEFAULT_TRANSACTION_SHAPE } = plan;
   const seed = deriveSeed(plan.seed, "workload");
   return {
@@ -225,7 +225,7 @@ function workloadOptionsOf(plan: Plan): WorkloadOptions {
     callTimeoutMs,
     settings,
     readers,
-    turns: scenes,
+    turns: usesScenarios,
     nodesStayAway: plan.livenessMs > 0,
     transactions,
     ...(topology === undefined ? {} : { topology }),

@@ -79,7 +79,7 @@ interface FaultContext {
 function generated(testCase: Case, context: FaultContext, options: WorkloadOptions): RunActivity {
   const { definedFaults: defined = [], plan, system, workload } = testCase;
   const { faults, faultTargets: targets = {}, nemesisIntervalMs: intervalMs } = plan;
-  const { flipFlops = false, quickRestarts = false, scenes = false } = plan;
+  const { flipFlops = false, quickRestarts = false, scenes: usesScenarios = false } = plan;
   const { livenessMs, recoveryMs, timeLimitMs, unboundedDamage = false } = plan;
   const healthyMs = livenessMs > 0 ? 0 : recoveryMs;
   const nemesis: NemesisOptions = {
@@ -90,7 +90,7 @@ function generated(testCase: Case, context: FaultContext, options: WorkloadOptio
     targets,
     quickRestarts,
     unboundedDamage,
-    scenes,
+    usesScenarios,
     flipFlops,
     voters: votersOf(testCase),
     mayStop: (f) => wantsAllNodes(testCase, f),
@@ -102,7 +102,7 @@ function generated(testCase: Case, context: FaultContext, options: WorkloadOptio
   const { lookInstead } = workload;
   const operations = workload.generator(options);
   const withReads =
-    scenes && lookInstead
+    usesScenarios && lookInstead
       ? mapAfter(
           READ_AFTER_FAULTS,
           (op) => ({ ...op, value: null, ...lookInstead(op) }),
@@ -115,7 +115,7 @@ function generated(testCase: Case, context: FaultContext, options: WorkloadOptio
     // The last fault may have hit the leader, so allow time for a failover.
     finalTimeoutMs: (workload.finalTimeoutMs ?? FINAL_TIMEOUT_MS) + (system.failoverMs ?? 0),
     nemeses: createNemesisPackages(nemesis),
-    scheduler: scenes ? createScenarioScheduler(nemesis, timeLimitMs - healthyMs) : null,
+    scheduler: usesScenarios ? createScenarioScheduler(nemesis, timeLimitMs - healthyMs) : null,
     timeLimitMs,
     recoveryMs,
   };

@@ -4,7 +4,7 @@ import { pairsOf, wordOf } from "../../harness/core/exact.ts";
 import { type History, type Operation, outcomeOf } from "../../harness/core/history.ts";
 import { canonicalJson, type Json } from "../../harness/core/json.ts";
 import { lineOf } from "../../harness/core/op.ts";
-import { SetAsideTally, type SkippedItem } from "../../harness/core/skipped.ts";
+import { SkippedOperations, type SkippedItem } from "../../harness/core/skipped.ts";
 import { amountOf } from "./amounts.ts";
 
 /** Millionths by account. */
@@ -75,7 +75,7 @@ function accountName(account: Json): string {
 
 /** The operations that the bank checker does not recognize. */
 export function othersIn(history: History): readonly SkippedItem[] {
-  const others = new SetAsideTally();
+  const others = new SkippedOperations();
   for (const operation of history.operations) {
     const { invoke } = operation;
     if (isRead(invoke.f) || transferIn(operation) !== null) continue;

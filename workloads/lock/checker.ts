@@ -6,7 +6,7 @@ import { outcomesOf } from "../../harness/checkers/outcomes-of.ts";
 import type { ConsistencyModel } from "../../harness/core/consistency.ts";
 import { canonicalJson, jsonEqual } from "../../harness/core/json.ts";
 import { type DraftFinding, renderFinding } from "../../harness/core/render.ts";
-import { SetAsideTally } from "../../harness/core/skipped.ts";
+import { SkippedOperations } from "../../harness/core/skipped.ts";
 import { opRef, type Text, text } from "../../harness/core/text.ts";
 import { withSkipped } from "../../harness/core/verdict.ts";
 import { bareValueOf } from "./grants.ts";
@@ -53,7 +53,7 @@ export function lockChecker({ claimed, endsAtLastUse }: LockOptions): Checker {
         "A fencing token was not greater than an earlier one, so a resource that checks tokens would accept writes from both holders.",
     },
     async check(history) {
-      const ignored = new SetAsideTally();
+      const ignored = new SkippedOperations();
       const recorded = holdingsOf(history, ignored);
       const isUntilLastUse = endsAtLastUse ?? isOfOwnClients(recorded.flat());
       const locks = recorded.map((holdings) =>

@@ -1,7 +1,7 @@
 import { pairsOf, wholeNumberOf, wordOf } from "../../harness/core/exact.ts";
 import { canonicalJson, type Json, jsonEqual } from "../../harness/core/json.ts";
 import { lineOf, type Op } from "../../harness/core/op.ts";
-import type { SetAsideTally } from "../../harness/core/skipped.ts";
+import type { SkippedOperations } from "../../harness/core/skipped.ts";
 import { wrongLine } from "../../harness/core/wrong-line.ts";
 
 /** The token and lease of a successful acquire. */
@@ -22,7 +22,7 @@ const ABOUT_A_LEASE = /lease|ttl|expir/;
 const ABOUT_A_CLIENT = /^(?:client|process|owner|holder|node|thread|session|uid)(?:id)?$/;
 
 /** @throws UsageError if the token or the lease has an unusable value. */
-export function grantOf(acquire: Op, granted: Op, ignored: SetAsideTally): Grant {
+export function grantOf(acquire: Op, granted: Op, ignored: SkippedOperations): Grant {
   return { token: tokenOf(acquire, granted, ignored), leaseMs: leaseOf(acquire, granted) };
 }
 
@@ -45,7 +45,7 @@ export function fieldsOf(value: Json): ReadonlyMap<string, Json> {
   return new Map(pairsOf(value)?.map(([name, field]) => [normalized(name), field]));
 }
 
-function tokenOf(acquire: Op, granted: Op, ignored: SetAsideTally): bigint | null {
+function tokenOf(acquire: Op, granted: Op, ignored: SkippedOperations): bigint | null {
   const { value } = granted;
   if (pairsOf(value) === null) {
     // A repeated integer may be a token: see `bareValueOf`.
@@ -70,7 +70,7 @@ function tokenOf(acquire: Op, granted: Op, ignored: SetAsideTally): bigint | nul
   return null;
 }
 
-function tokenIn(value: Json, granted: Op, ignored: SetAsideTally): bigint | null {
+function tokenIn(value: Json, granted: Op, ignored: SkippedOperations): bigint | null {
   if (value === null) return null;
   const token =
     typeof value === "string" && /^-?\d+$/.test(value) ? BigInt(value) : wholeNumberOf(value);

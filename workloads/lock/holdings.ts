@@ -2,7 +2,7 @@ import { groupBy, type History, type Operation, outcomeOf } from "../../harness/
 import { NS_PER_MS, type TimeNs } from "../../harness/core/ids.ts";
 import { canonicalJson, type Json } from "../../harness/core/json.ts";
 import { lineOf, type Op } from "../../harness/core/op.ts";
-import { SetAsideTally } from "../../harness/core/skipped.ts";
+import { SkippedOperations } from "../../harness/core/skipped.ts";
 import { fieldsOf, grantOf, lockOf } from "./grants.ts";
 
 /** The period in which one client held a lock. */
@@ -48,7 +48,7 @@ const RELEASES = /^(?:release|unlock)$/i;
  */
 export function holdingsOf(
   history: History,
-  ignored: SetAsideTally = new SetAsideTally(),
+  ignored: SkippedOperations = new SkippedOperations(),
 ): readonly (readonly Holding[])[] {
   const lastLocks = new Map<Op["process"], Json | undefined>();
   const locks = groupBy(history.operations, ({ invoke }) => {
@@ -65,7 +65,7 @@ export function holdingsOf(
 function holdingsOfOne(
   operations: readonly Operation[],
   { facts: { hasTimes } }: History,
-  ignored: SetAsideTally,
+  ignored: SkippedOperations,
 ): Holding[] {
   const open = new Map<Op["process"], Open>();
   const all: Open[] = [];

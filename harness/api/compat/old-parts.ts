@@ -14,7 +14,7 @@ export {
 } from "../../checkers/nothing-succeeded.ts";
 export {
   /** @deprecated Use `checkModels`. */
-  judgeModels,
+  checkModels as judgeModels,
 } from "../../checkers/transactions/models.ts";
 export {
   /** @deprecated Use `keywordName`. */
@@ -22,7 +22,7 @@ export {
 } from "../../core/exact.ts";
 export {
   /** @deprecated Use `SkippedOperations`. */
-  SetAsideTally,
+  SkippedOperations as SetAsideTally,
 } from "../../core/skipped.ts";
 export {
   /** @deprecated Use `unknownOperationError`. */

@@ -21,7 +21,7 @@ export function modelNamed(name: string): TransactionModel | undefined {
 }
 
 /** Which models these anomalies rule out, and which are left. */
-export function judgeModels(found: Iterable<AnomalyName>): ModelVerdict {
+export function checkModels(found: Iterable<AnomalyName>): ModelVerdict {
   return verdictOn(modelsBrokenBy(found));
 }
 

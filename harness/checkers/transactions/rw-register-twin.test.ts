@@ -4,7 +4,7 @@ import { analyzeRegisters } from "./analyze-registers.ts";
 import { PLAIN_ANOMALIES } from "./anomalies/anomaly.ts";
 import { CYCLE_NAMES } from "./cycles/classify.ts";
 import { transactionHistoryOf } from "./input/transaction-history-of.ts";
-import { judgeModels } from "./models.ts";
+import { checkModels } from "./models.ts";
 import { familiesShownBy } from "./testing/families.ts";
 import { randomRegisters } from "./testing/random-registers.ts";
 import { plainRegistersByBruteForce, registersByBruteForce } from "./testing/register-twin.ts";
@@ -30,7 +30,7 @@ it("finds a cycle of each kind, and cyclic versions, exactly when their definiti
       const most = registersByBruteForce(history, assumptions, true);
       expect([...least.families].filter((name) => !shown.has(name))).toEqual([]);
       expect([...shown].filter((name) => !most.families.has(name))).toEqual([]);
-      expect(judgeModels(shown)).toEqual(judgeModels(most.families));
+      expect(checkModels(shown)).toEqual(checkModels(most.families));
       const cyclic = plain.filter(({ name }) => name === "cyclic-versions").map(({ key }) => key);
       expect(new Set(cyclic)).toEqual(most.cyclicKeys);
     }),

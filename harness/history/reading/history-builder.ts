@@ -1,7 +1,7 @@
 import { History } from "../../core/history.ts";
 import type { Process, TimeNs } from "../../core/ids.ts";
 import type { Op } from "../../core/op.ts";
-import { SetAsideTally } from "../../core/skipped.ts";
+import { SkippedOperations } from "../../core/skipped.ts";
 import type { Entry, EntrySink, Names, SkipReason } from "./format.ts";
 import { findKeys, type KeyIn } from "./keys.ts";
 import { withMissingInvocations } from "./missing-invocations.ts";
@@ -19,7 +19,7 @@ export class HistoryBuilder implements EntrySink {
   readonly file: string;
   readonly #options: BuildOptions;
   readonly #entries: Entry[] = [];
-  readonly #tally = new SetAsideTally();
+  readonly #tally = new SkippedOperations();
   #hasRealTime = true;
 
   constructor(file: string, options: BuildOptions = {}) {

@@ -1,6 +1,6 @@
 import { NEMESIS, type Process } from "../../core/ids.ts";
 import { isJsonArray, type Json } from "../../core/json.ts";
-import type { SetAsideTally } from "../../core/skipped.ts";
+import type { SkippedOperations } from "../../core/skipped.ts";
 import type { NamedEntry } from "./processes.ts";
 
 const MISSING_INVOCATION = {
@@ -18,7 +18,7 @@ const MISSING_INVOCATION = {
  */
 export function withMissingInvocations(
   entries: readonly NamedEntry[],
-  tally: SetAsideTally,
+  tally: SkippedOperations,
 ): readonly NamedEntry[] {
   const hasInvocations = entries.some(
     ({ process, type }) => process !== NEMESIS && type === "invoke",

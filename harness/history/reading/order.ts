@@ -1,5 +1,5 @@
 import { NEMESIS, NS_PER_MS, type Process, type TimeNs } from "../../core/ids.ts";
-import type { SetAsideTally } from "../../core/skipped.ts";
+import type { SkippedOperations } from "../../core/skipped.ts";
 import type { NamedEntry } from "./processes.ts";
 
 export interface TimedEntry {
@@ -31,7 +31,7 @@ export function isInOrderOfTime(entries: readonly NamedEntry[], times: readonly 
 export function inOrderOfTime(
   lines: readonly NamedEntry[],
   times: readonly TimeNs[],
-  tally: SetAsideTally,
+  tally: SkippedOperations,
 ): readonly TimedEntry[] {
   const entries = lines.map((entry, at) => ({ entry, time: times[at] as TimeNs }));
   const watch = new TimeWatch();

@@ -2,7 +2,7 @@ import { UsageError } from "../../core/errors.ts";
 import { longDigitsOf, wordOf } from "../../core/exact.ts";
 import { NEMESIS, type Process } from "../../core/ids.ts";
 import type { Json } from "../../core/json.ts";
-import type { SetAsideTally } from "../../core/skipped.ts";
+import type { SkippedOperations } from "../../core/skipped.ts";
 import type { Entry } from "./format.ts";
 
 /** An entry whose process is a number or `nemesis`. */
@@ -27,7 +27,7 @@ export function processIn(value: Json | undefined): number | string | null {
 export function nameProcesses(
   entries: readonly Entry[],
   file: string,
-  tally: SetAsideTally,
+  tally: SkippedOperations,
 ): readonly NamedEntry[] {
   if (entries.every(({ process }) => isName(process))) return entries as readonly NamedEntry[];
   rejectOverlap(entries, file);

@@ -1,7 +1,7 @@
 import { NEMESIS, type Process } from "../../core/ids.ts";
 import type { Json } from "../../core/json.ts";
 import type { OpType } from "../../core/op.ts";
-import { SetAsideTally } from "../../core/skipped.ts";
+import { SkippedOperations } from "../../core/skipped.ts";
 import type { Entry, EntrySink, SkipReason } from "./format.ts";
 import type { BuildOptions } from "./history-builder.ts";
 import { type KeyIn, KeySearch, keyAndValue } from "./keys.ts";
@@ -40,7 +40,7 @@ const MAX_BUFFERED = 1_000;
 export class StreamingPass implements EntrySink {
   readonly file: string;
   isStraight = true;
-  readonly skipped = new SetAsideTally();
+  readonly skipped = new SkippedOperations();
   readonly #visitor: StreamVisitor;
   readonly #watch = new TimeWatch();
   readonly #keySearch = new KeySearch();

@@ -74,10 +74,10 @@ export class DisturbanceNemesis implements Nemesis {
 
   constructor(
     fault: DisturbanceFault,
-    { cluster, endangered, holds, scenes = false, seed }: NemesisContext,
+    { cluster, endangered, holds, usesScenarios = false, seed }: NemesisContext,
   ) {
     this.#fault = fault;
-    this.#generator = (scenes && fault.drawForScenario) || fault.draw;
+    this.#generator = (usesScenarios && fault.drawForScenario) || fault.draw;
     this.#cluster = cluster;
     this.#seed = seed;
     this.#holds = holds;

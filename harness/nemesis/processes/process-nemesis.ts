@@ -59,7 +59,7 @@ export class ProcessNemesis implements Nemesis {
   #starts = 0;
 
   constructor(fault: ProcessFault, context: NemesisContext) {
-    const { clock, cluster, endangered, holds, scenes = false, seed, voters } = context;
+    const { clock, cluster, endangered, holds, usesScenarios = false, seed, voters } = context;
     this.#fault = fault;
     this.#cluster = cluster;
     this.#seed = seed;
@@ -67,7 +67,7 @@ export class ProcessNemesis implements Nemesis {
     this.#voters = voters ?? cluster.nodes;
     this.#endangered = endangered ?? [];
     this.#clock = clock ?? null;
-    this.#usesScenarios = scenes;
+    this.#usesScenarios = usesScenarios;
   }
 
   async invoke(f: string, value: Json): Promise<FaultRecord> {

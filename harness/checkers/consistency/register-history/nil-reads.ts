@@ -1,7 +1,7 @@
 import { History, type Operation } from "../../../core/history.ts";
 import type { Json } from "../../../core/json.ts";
 import { lineOf, type Op } from "../../../core/op.ts";
-import { SetAsideTally } from "../../../core/skipped.ts";
+import { SkippedOperations } from "../../../core/skipped.ts";
 import { casValues } from "../../linearizability/translate.ts";
 
 const NIL_READ = {
@@ -19,7 +19,7 @@ export function withoutNilReads(history: History, initial: Json): History {
   const { operations } = history;
   if (initial === null || !operations.every(isOfRegister) || operations.some(writesNil))
     return history;
-  const tally = new SetAsideTally();
+  const tally = new SkippedOperations();
   const ops = history.ops.map((op): Op => {
     if (op.type !== "ok" || op.f !== "read" || op.value !== null) return op;
     tally.add(NIL_READ, lineOf(op));

@@ -26,7 +26,7 @@ export interface Dependency {
   readonly from: number;
   readonly to: number;
   readonly kind: number;
-  /** The read (wr, rw), the write of `to` (ww), or `NOBODY` for process and real-time order. */
+  /** The read (wr, rw), the write of `to` (ww), or `NO_WRITE` for process and real-time order. */
   readonly op: number;
   /** The order of two writers that the edge assumes. Absent: the history shows the edge. */
   readonly assumes?: readonly [first: number, second: number];
@@ -81,7 +81,7 @@ export function listDependencies(
   return { history, committed, ordered, unordered, readFrom };
 }
 
-/** The last write of a key by a transaction, or `NOBODY`. */
+/** The last write of a key by a transaction, or `NO_WRITE`. */
 export function writeOf(
   { firstOps, opKeys, opKinds }: TransactionHistory,
   transaction: number,

@@ -1,7 +1,7 @@
 import { type History, type Operation, outcomeOf } from "../../../core/history.ts";
 import type { Json } from "../../../core/json.ts";
 import { lineOf } from "../../../core/op.ts";
-import { SetAsideTally } from "../../../core/skipped.ts";
+import { SkippedOperations } from "../../../core/skipped.ts";
 import { Collector } from "./collector.ts";
 import { looksLikeTransaction } from "./micro-operation.ts";
 import type { TransactionHistory, TransactionKind } from "./transaction-history.ts";
@@ -24,7 +24,7 @@ function registers(history: History): TransactionHistory {
 }
 
 function collect(history: History, kind: TransactionKind): TransactionHistory {
-  const others = new SetAsideTally();
+  const others = new SkippedOperations();
   const transactions = history.operations.filter((operation) => {
     const isOne = operation.invoke.f === "txn" || looksLikeTransaction(operation.invoke.value);
     if (!isOne) noteOther(others, operation);
@@ -57,7 +57,7 @@ function lacksReadResults({ completion, invoke }: Operation): boolean {
   );
 }
 
-function noteOther(others: SetAsideTally, operation: Operation): void {
+function noteOther(others: SkippedOperations, operation: Operation): void {
   const { invoke } = operation;
   const why = "its value is not a list of reads and writes, so it is not a transaction";
   const mayHide = outcomeOf(operation) !== "fail";

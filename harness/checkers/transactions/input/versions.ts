@@ -6,7 +6,7 @@ import { NO_WRITE } from "./transaction-history.ts";
 export class Versions {
   readonly keys = new IntList();
   readonly values: Json[] = [];
-  /** By version: the first operation that wrote it, or NOBODY. */
+  /** By version: the first operation that wrote it, or NO_WRITE. */
   readonly writers = new IntList();
   readonly #idsOfKeys: Map<Json, number>[] = [];
 

@@ -15,6 +15,6 @@ export const partition: Fault = {
   start: START_PARTITION,
   stop: STOP_PARTITION,
   flaps: true,
-  create: ({ clock = null, cluster, scenes = false, seed }) =>
-    new PartitionNemesis(cluster, seed, clock, scenes),
+  create: ({ clock = null, cluster, usesScenarios = false, seed }) =>
+    new PartitionNemesis(cluster, seed, clock, usesScenarios),
 };
