@@ -63,7 +63,6 @@ const TIMEOUT_MS = 60_000;
 /**
  * Checks a recorded history. A run folder is checked by the run's own checkers, and its report is written again. Any
  * other history is checked by the checkers that you name, or by the one that fits its operations.
- *
  * @param recorded the folder of a run, or a history in one of the formats that `faultline check` reads.
  * @throws UsageError for a malformed history, for data that fits no single checker, and for an unused option that could
  * change the verdict.

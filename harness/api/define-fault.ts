@@ -6,7 +6,6 @@ const NAME = /^[a-z][a-z0-9-]*$/;
 
 /**
  * Defines a custom fault, such as a flushed cache or a slow payment provider. List it in the `nemesis` option.
- *
  * @throws UsageError if the name is invalid or belongs to a built-in fault, or if a step is missing.
  */
 export function defineFault<Definition extends FaultDefinition>(

@@ -67,7 +67,6 @@ const DEFAULT_PORT = 8_080;
 
 /**
  * Defines your service as a system that you can pass to {@link run}.
- *
  * @throws UsageError listing the invalid fields of the definition.
  */
 export function defineSystem<Methods extends object>(

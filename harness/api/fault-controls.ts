@@ -21,7 +21,6 @@ export interface FaultControls {
   pause(...nodes: readonly string[]): Promise<void>;
   /**
    * Injects any built-in or custom fault.
-   *
    * @param value the target nodes and parameters, in the format of `effect` in a run's fault records.
    */
   inject(fault: AcceptedFaultName | FaultDefinition, value: Json): Promise<void>;

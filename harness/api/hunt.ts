@@ -50,7 +50,6 @@ export interface HuntFinding {
 
 /**
  * Runs one seed after another in the deterministic simulator until a run fails, and then shrinks that run.
- *
  * @throws UsageError for an unknown name or an invalid option.
  */
 export async function hunt(options: HuntOptions): Promise<HuntResult> {

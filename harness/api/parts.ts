@@ -22,8 +22,8 @@ export { isolation } from "../checkers/transactions/levels/isolation.ts";
 export { ISOLATION_MODELS } from "../checkers/transactions/levels/isolation-level.ts";
 export { listAppend } from "../checkers/transactions/list-append.ts";
 export {
-  forbiddenFirst,
   checkModels,
+  forbiddenFirst,
   modelsBrokenBy,
   modelsImpliedBy,
 } from "../checkers/transactions/models.ts";

@@ -21,7 +21,6 @@ export interface RecordingOptions extends CheckerOptions {
 
 /**
  * Records the operations of your own clients, and checks the history.
- *
  * @param drive runs the clients and wraps each operation in `record`. The history ends when this function finishes.
  */
 export async function recordHistory(

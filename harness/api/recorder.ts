@@ -17,7 +17,6 @@ export interface RecordOptions {
 export interface Recorder {
   /**
    * Executes an operation, and records its invocation and completion.
-   *
    * @param f the name of the operation, such as `read`, `write` or `add`.
    * @param value its argument, or null if it has none.
    * @param call executes the operation. Its result replaces `value` in the completion, unless it is undefined. A `cas`

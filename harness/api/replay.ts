@@ -23,7 +23,6 @@ export interface ReplayOptions extends Pick<RunOptions, "log" | "on" | "out" | "
 /**
  * Replays a run with the same operations and faults at the same times. A replay in the simulator is exact. On real
  * nodes, the timing differs.
- *
  * @param recorded the folder of a run, or its `plan.json`.
  * @throws UsageError if there is no such run, or if the driver cannot replay it.
  */

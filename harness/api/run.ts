@@ -13,7 +13,6 @@ import { type RunResult, resultOf, testCommand } from "./run-result.ts";
 
 /**
  * Starts a cluster, runs a workload while injecting faults, and checks the history, like `faultline run`.
- *
  * @throws UsageError for invalid options, or HarnessError if the nodes fail to start.
  */
 export async function run(options: RunOptions): Promise<RunResult> {

@@ -29,7 +29,6 @@ export interface TestCluster extends FaultControls, Recorder {
 /**
  * Starts a cluster, and lets your test send requests and inject faults. When `use` returns or throws, all faults are
  * healed and the cluster is stopped.
- *
  * @returns the result of checking the recorded operations.
  * @throws any error that `use` throws, or HarnessError if the nodes fail to start.
  */

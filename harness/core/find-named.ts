@@ -1,9 +1,6 @@
 import { unknownName } from "./unknown-name.ts";
 
-/**
- * Finds the entry with this name or alias.
- * @throws UsageError with the closest match and the list of all names.
- */
+/** Finds the entry with this name or alias. @throws UsageError with the closest match and the list of all names. */
 export function findNamed<
   T extends { readonly name: string; readonly aliases?: readonly string[] },
 >(kind: string, name: string, entries: readonly T[]): T {

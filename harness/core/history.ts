@@ -35,7 +35,6 @@ const DEFAULT_FACTS: RecordFacts = { file: null, hasTimes: true, hasRealTime: tr
 
 /**
  * An immutable history. Views are computed on first use and shared by all checkers.
- *
  * @throws UsageError if a completion has no invocation, or a process invokes while it has a pending operation.
  */
 export class History {

@@ -80,7 +80,6 @@ class SeededRandom implements Random {
 /**
  * The `n`th random integer of a seed, in [0, limit), computed without a stream. Immutable values use it, so that they can
  * store a seed and a counter instead of a generator's state.
- *
  * @param limit a positive safe integer. The probabilities of two outcomes differ by at most `limit / 2^53`.
  */
 export function drawBelow(seed: Seed, n: number, limit: number): number {

@@ -9,10 +9,7 @@ export function checkCount(combinator: string, count: number, least = 0): void {
   });
 }
 
-/**
- * Converts a duration to nanoseconds.
- * @throws UsageError unless `durationMs` is finite and not negative.
- */
+/** Converts a duration to nanoseconds. @throws UsageError unless `durationMs` is finite and not negative. */
 export function durationNs(combinator: string, durationMs: number): TimeNs {
   const duration = Math.round(durationMs * NS_PER_MS);
   if (Number.isSafeInteger(duration) && duration >= 0) return duration;

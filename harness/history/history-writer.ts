@@ -24,8 +24,7 @@ export class HistoryWriter {
   #isEmpty = true;
   readonly #onRemoved: () => void;
 
-  /**
-   * @param onRemoved called on each flush after the file has been deleted.
+  /*   * @param onRemoved called on each flush after the file has been deleted.
    * @throws HarnessError if the file cannot be created.
    */
   constructor(path: string, onRemoved: () => void = () => {}) {

@@ -23,10 +23,7 @@ export interface SavedRun {
   readonly report: string | null;
 }
 
-/**
- * Simulates a plan and writes a complete run folder for it.
- * @throws HarnessError if the folder cannot be created.
- */
+/** Simulates a plan and writes a complete run folder for it. @throws HarnessError if the folder cannot be created. */
 export async function saveRun(plan: Plan, out: string): Promise<SavedRun> {
   const { data, fingerprint, folder, hash } = await simulateAndSave(plan, out);
   const { problems, reason } = data.verdict;

@@ -146,9 +146,7 @@ export interface ScheduledOptions {
   readonly administered?: Administered | undefined;
 }
 
-/**
- * Creates packages that inject exactly these faults at the given times, with a lane and a final heal per type.
- */
+/** Creates packages that inject exactly these faults at the given times, with a lane and a final heal per type. */
 export function createScheduledPackages(options: ScheduledOptions): readonly NemesisPackage[] {
   const { faults, endMs = Number.POSITIVE_INFINITY } = options;
   const holds = new NodeHolds();

@@ -65,10 +65,7 @@ export function parseFaults(text: string, limits: FaultLimits = {}): ParsedFault
   return { faults, leftOut: [] };
 }
 
-/**
- * The named faults in the order of `FAULT_NAMES`, without duplicates.
- * @throws UsageError for an unknown name.
- */
+/** The named faults in the order of `FAULT_NAMES`, without duplicates. @throws UsageError for an unknown name. */
 export function faultsNamed(names: readonly string[]): readonly FaultName[] {
   for (const name of names) {
     if (!FAULT_NAMES.some((fault) => fault === storedFaultName(name)))

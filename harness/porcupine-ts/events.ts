@@ -24,7 +24,6 @@ export type HistoryEvent<Input, Output> = CallEvent<Input> | ReturnEvent<Output>
 /**
  * Pairs call and return events, listed in the order in which they happened, into operations. A call without a return
  * becomes an operation that never returned.
- *
  * @returns the operations in call order.
  * @throws RangeError for a return without a call, a duplicate id, or if only some events have a time.
  */

@@ -29,7 +29,6 @@ const FEW_EVENTS = 4_096;
  * over [0, 5] and `read -> 0` over [5, 9]: ordering the write first would report a stale read on a correct register.
  * The cost is that a real violation within one clock tick is missed, which is better than a false alarm. To avoid ties,
  * use a finer clock or log positions.
- *
  * @throws RangeError if a time is not finite, or an operation returns before its call.
  */
 export function layOut(

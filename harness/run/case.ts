@@ -20,8 +20,7 @@ export interface Case {
   readonly definedFaults?: readonly Fault<string>[];
 }
 
-/**
- * @param system Default: the built-in system or `--bin` program that the plan names. The configuration is not loaded,
+/* * @param system Default: the built-in system or `--bin` program that the plan names. The configuration is not loaded,
  * because a recorded run can be checked without it.
  * @param workload Default: the built-in workload that the plan names.
  * @throws UsageError for an unknown workload.

@@ -168,7 +168,8 @@ function sessionFor(process: Process, testCase: Case, { clock, cluster }: Cluste
   const opened = isServer ? notifyingOnClose(cluster.openSession()) : cluster.openSession();
   const wanted = process === NEMESIS ? null : matchingResponsesNeeded(testCase);
   const session = wanted === null ? opened : broadcastSession(opened, { nodes, wanted });
-  const waitsForResponse = usesScenarios && process !== NEMESIS && process % WAITING_CLIENT_EVERY === 0;
+  const waitsForResponse =
+    usesScenarios && process !== NEMESIS && process % WAITING_CLIENT_EVERY === 0;
   if (copies === 1) return session;
   return retryingSession(session, {
     clock,

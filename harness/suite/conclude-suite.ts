@@ -11,7 +11,6 @@ import type { SuiteFolder } from "./suite-folder.ts";
 
 /**
  * Evaluates a suite run and writes its pages: the trend page, and the list of all runs still on disk.
- *
  * @param shard The shard to evaluate, or null for all shards together.
  */
 export function concludeSuite(

@@ -51,7 +51,6 @@ const EMPTY_CATALOG: SystemCatalog = { whereItShows: () => null, configurationsO
 
 /**
  * Returns all jobs of a suite: its canaries, its known configurations, and the product of its axes minus exclusions.
- *
  * @throws UsageError if no job is left or a job appears twice.
  */
 export function jobsOfSuite(suite: Suite, catalog = EMPTY_CATALOG): readonly SuiteJob[] {

@@ -26,7 +26,6 @@ const EMOJI: Readonly<Record<SuiteVerdict, string>> = {
 
 /**
  * Renders a suite run as Markdown for a GitHub job summary, failures first. Rows that do not fit are only counted.
- *
  * @param roomBytes The space left in the summary.
  */
 export function renderSuiteSummary(

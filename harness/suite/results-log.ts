@@ -49,7 +49,6 @@ const FORMAT: LineFormat<ResultLine> = {
 /**
  * Reads a results log in order. Only the first line for each task of a suite run counts, so logs can be merged by
  * concatenation. A last line that was truncated by a crash is ignored.
- *
  * @throws UsageError naming the file and line of any other malformed entry.
  */
 export function readResultsLog(file: string): readonly ResultLine[] {

@@ -1,10 +1,30 @@
+import { createHash } from "node:crypto";
 import type { Clock } from "../core/clock.ts";
-import { violationFingerprint } from "./fingerprint.ts";
 import { jobCommand } from "./job-command.ts";
 import type { JobAttempt, JobResult, JobRunner, Outcome } from "./job-result.ts";
+import type { SuiteJob } from "./jobs.ts";
 import type { Task } from "./order.ts";
 import type { ResultLine } from "./results-log.ts";
 import { SuiteBudget } from "./suite-budget.ts";
+
+/** Hex digits. Among a million fingerprints, the chance of a collision is about 1 in 500. */
+const DIGITS = 12;
+
+/**
+ * Identifies a violation across suite runs by system, settings, workload, checker, anomaly, cycle shape and faults.
+ * Values, times, seeds, nodes and the driver are ignored. Equal fingerprints most likely have the same cause.
+ */
+function violationFingerprint(
+  { nemesis, settings, system }: Pick<SuiteJob, "system" | "settings" | "nemesis">,
+  { anomaly, checker, shape, workload }: NonNullable<JobResult["violation"]>,
+): string {
+  const set = Object.entries(settings)
+    .map(([name, value]) => `${name}=${value}`)
+    .sort();
+  const faults = (nemesis ?? "default").split(",").sort();
+  const text = JSON.stringify([system, set, workload, checker, anomaly, shape, faults]);
+  return createHash("sha256").update(text).digest("hex").slice(0, DIGITS);
+}
 
 export interface SuiteRunOptions {
   readonly suite: string;
@@ -38,7 +58,6 @@ const LIMIT_MS = 120_000;
 /**
  * Runs tasks until all are done, the budget runs out or the user interrupts. Skips tasks that are already finished or
  * do not fit into the remaining budget, and aborts tasks that overrun the budget by too much.
- *
  * @returns The results of all finished tasks, including those from before a resumption.
  */
 export async function runSuiteTasks(options: SuiteRunOptions): Promise<readonly ResultLine[]> {

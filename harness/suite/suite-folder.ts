@@ -111,7 +111,6 @@ export class SuiteFolder {
 
   /**
    * Evaluates a suite run and writes its JSON result, junit.xml and index.html.
-   *
    * @param shard The shard to evaluate, or null for all shards together.
    */
   conclude(

@@ -84,7 +84,6 @@ export interface Configuration {
 export interface Invariants {
   /**
    * Call this after every event of every node. A new program object for the same node is a new incarnation.
-   *
    * @returns a description of the first violation, or null. It starts with the invariant's name, as in
    * `one-leader-a-term: n1 and n3 both lead term 4`.
    */
@@ -135,12 +134,10 @@ export interface System {
   /**
    * The workloads that are compatible with these settings; the first is the default. Others are rejected, because their
    * clients would misread the responses. Default: all workloads suit all settings.
-   *
    * @param settings settings that {@link System.checkSettings} accepts.
    */
   readonly workloadsFor?: (settings: Settings) => readonly string[];
-  /**
-   * @param settings settings that {@link System.checkSettings} accepts.
+  /*   * @param settings settings that {@link System.checkSettings} accepts.
    * @param workload a guarantee can depend on the workload, such as a weaker one for locks. Default: any workload.
    */
   readonly claimOf: (settings: Settings, workload?: string) => Claim;

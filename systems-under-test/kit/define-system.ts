@@ -1,5 +1,6 @@
 import { FAULT_NAMES, type FaultName } from "../../harness/core/faults.ts";
 import type { NodeId } from "../../harness/core/ids.ts";
+import type { Random } from "../../harness/core/random.ts";
 import { unknownName } from "../../harness/core/unknown-name.ts";
 import type { Env, NodeProgram, ProgramOptions } from "../../harness/node/program.ts";
 import type {
@@ -8,9 +9,9 @@ import type {
   Configuration,
   PlantedBug,
   Program,
+  Settings,
   System,
 } from "../../harness/system/system.ts";
-import { type SettingSamples, sampleSettings } from "./sample-settings.ts";
 import type { SettingsTable } from "./settings.ts";
 
 /** Not tolerated by default: corruption destroys a node's only state, and most systems assume honest nodes. */
@@ -118,4 +119,28 @@ function plantedOf<Bug extends string>(
   for (const name of names)
     if (!known.includes(name)) throw unknownName(`bug of ${system}`, name, known);
   return names as ReadonlySet<Bug>;
+}
+
+type Value = string | number;
+
+/** For each setting, the values that hunts try, or a function that samples one. */
+type SettingSamples = Readonly<
+  Record<string, readonly Value[] | ((stream: Random, nodeCount: number) => Value)>
+>;
+
+/** Samples the settings for one run. Each setting keeps its default with probability 1/2. */
+function sampleSettings(draws: SettingSamples, stream: Random, nodeCount: number): Settings {
+  const settings: Record<string, string> = {};
+  for (const [name, values] of Object.entries(draws)) {
+    if (!stream.chance(1, 2)) continue;
+    settings[name] = String(
+      typeof values === "function" ? values(stream, nodeCount) : pick(values, stream),
+    );
+  }
+  return settings;
+}
+
+/** A single choice consumes no randomness, so it does not shift later samples. */
+function pick(values: readonly Value[], stream: Random): Value | undefined {
+  return values.length === 1 ? values[0] : stream.pick(values);
 }

@@ -4,7 +4,6 @@ import type { DiskContents } from "../../harness/node/program.ts";
 
 /**
  * Parses the records of a file on the node's disk. A missing file has no records.
- *
  * @throws HarnessError naming the first record that does not match the schema.
  */
 export function readRecords<Record>(

@@ -4,7 +4,7 @@ import { pairsOf, wordOf } from "../../harness/core/exact.ts";
 import { type History, type Operation, outcomeOf } from "../../harness/core/history.ts";
 import { canonicalJson, type Json } from "../../harness/core/json.ts";
 import { lineOf } from "../../harness/core/op.ts";
-import { SkippedOperations, type SkippedItem } from "../../harness/core/skipped.ts";
+import { type SkippedItem, SkippedOperations } from "../../harness/core/skipped.ts";
 import { amountOf } from "./amounts.ts";
 
 /** Millionths by account. */

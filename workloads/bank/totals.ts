@@ -32,7 +32,6 @@ export function openingOf(initial: Json, totalAmount?: number): Opening {
 
 /**
  * Null if nothing was given and no read returned balances.
- *
  * @throws UsageError if the initial balances do not add up to the given total.
  */
 export function expectedTotal(

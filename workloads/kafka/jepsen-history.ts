@@ -35,7 +35,6 @@ interface OpenLog {
 /**
  * The logs of a history in the format of Jepsen's and Maelstrom's `kafka` workloads. Polls do not record where they started, so
  * this follows the position of each consumer.
- *
  * @throws UsageError for unknown operations, malformed values and messages that are not unique.
  */
 export function jepsenLogHistories(history: History): readonly LogHistory[] {

@@ -50,7 +50,6 @@ export interface LogHistory {
 
 /**
  * The logs of a history that Faultline's own workload recorded.
- *
  * @throws UsageError for unknown operations and malformed values.
  */
 export function logHistories(history: History): readonly LogHistory[] {

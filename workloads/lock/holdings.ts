@@ -42,7 +42,6 @@ const RELEASES = /^(?:release|unlock)$/i;
 
 /**
  * All holdings of each lock, in the order in which they were granted.
- *
  * @param ignored receives what the history contains and the holdings do not.
  * @throws UsageError if a token or a lease has an unusable value.
  */

@@ -24,10 +24,7 @@ interface KeyContext extends SiblingKey {
   readonly claimed: readonly ConsistencyModel[];
 }
 
-/**
- * Returns the first finding for a key, if any.
- * @param isFinal the invocation indexes of the final reads.
- */
+/** Returns the first finding for a key, if any. @param isFinal the invocation indexes of the final reads. */
 export function checkSiblingKey(
   key: SiblingKey,
   isFinal: ReadonlySet<number>,

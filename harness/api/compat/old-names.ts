@@ -41,10 +41,7 @@ export function whyAmbiguous(options: object, name: NewName): string | null {
   return `${name} and its earlier name ${old} are both set; remove ${old}`;
 }
 
-/**
- * Reads an option under its new or its old name.
- * @throws UsageError if both are set.
- */
+/** Reads an option under its new or its old name. @throws UsageError if both are set. */
 export function optionNamed(options: object, name: NewName): unknown {
   const problem = whyAmbiguous(options, name);
   if (problem !== null) throw new UsageError(problem);

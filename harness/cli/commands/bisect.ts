@@ -28,7 +28,10 @@ export const bisectCommand: Command = {
       })
       .option("out", { describe: "suites folder", default: "results/suites", requiresArg: true })
       .option("json", { type: "boolean", default: false, describe: "print JSON on stdout" })
-      .example("$0 bisect nightly 3f9a1c0b7e42 --good v1.0", "bisect a violation by its fingerprint"),
+      .example(
+        "$0 bisect nightly 3f9a1c0b7e42 --good v1.0",
+        "bisect a violation by its fingerprint",
+      ),
   handler: async (argv) => {
     const flags = parseBisectFlags(argv);
     const interrupts = listenForInterrupts(say, "Stopping.");

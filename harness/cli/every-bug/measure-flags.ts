@@ -43,7 +43,6 @@ export interface MeasureFlags {
 
 /**
  * Returns null if --every-bug is not set.
- *
  * @throws UsageError naming each invalid flag, or a flag that requires --every-bug.
  */
 export function parseMeasureFlags(argv: Readonly<Record<string, unknown>>): MeasureFlags | null {

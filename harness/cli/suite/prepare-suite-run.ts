@@ -25,7 +25,6 @@ const MAX_QUEUED_JOBS = 64;
 
 /**
  * Plans the work: the rest of an interrupted suite run, or a new suite run. Writes nothing to disk.
- *
  * @throws UsageError if the configuration is invalid or the named suite run has already finished.
  */
 export async function prepareSuiteRun(flags: SuiteFlags, now: Date): Promise<PreparedSuiteRun> {

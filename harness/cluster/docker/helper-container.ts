@@ -12,8 +12,7 @@ export interface HelperContainer {
   remove(): Promise<void>;
 }
 
-/**
- * @param command a program path relative to the compiled root, and its arguments.
+/* * @param command a program path relative to the compiled root, and its arguments.
  * @throws HarnessError if Docker fails to start the container, which is then removed.
  */
 export async function startHelper(

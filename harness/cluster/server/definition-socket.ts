@@ -21,7 +21,6 @@ type Reply = { readonly given: unknown } | { readonly failed: string };
 /**
  * Serves a server definition that exists only in this process, such as one defined in a test. Each connection belongs
  * to one incarnation of a node. Only the current user can connect.
- *
  * @param isIsolated Whether the nodes run in network namespaces that this process cannot reach directly.
  */
 export function serveDefinition(

@@ -35,8 +35,7 @@ export type Reach = (
   node: ServerAddress,
 ) => Promise<{ readonly host: string; readonly port: number }>;
 
-/**
- * @param folder The working directory of all nodes, or null to use each node's data folder.
+/* * @param folder The working directory of all nodes, or null to use each node's data folder.
  * @param reach Default: the addresses that the nodes use to reach each other.
  */
 export class InProcessDefinition implements Definition {

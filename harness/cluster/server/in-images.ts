@@ -12,7 +12,6 @@ type Settings = ServerNode["settings"];
 /**
  * Resolves the image for the server's version and, if `upgrade` is set, for the version that the `upgrade` fault
  * installs. Builds the images where possible.
- *
  * @param base The base image on which packages are installed.
  * @throws UsageError if an image or version is unavailable, or HarnessError if a build fails.
  */

@@ -12,7 +12,6 @@ export const INSTALLED = "installed";
 
 /**
  * Returns the folder whose `bin` holds this version's programs, or null for the installed version.
- *
  * @throws UsageError with the install command if the version is missing.
  */
 export function folderOf(

@@ -7,7 +7,6 @@ import { encodingOf } from "./encoding.ts";
 
 /**
  * Decodes a file to chunks of text. Handles gzip, byte order marks, UTF-16, and bare carriage returns as line ends.
- *
  * @throws UsageError for a binary file, a corrupt gzip stream, or invalid bytes.
  */
 export async function* decodeText(

@@ -89,9 +89,7 @@ export interface Entry {
   readonly final?: true;
 }
 
-/**
- * Calls `visit` with each line, without its line end, and its 1-based number. Calls `end` after the last line.
- */
+/** Calls `visit` with each line, without its line end, and its 1-based number. Calls `end` after the last line. */
 export function byLines(
   visit: (line: string, lineNumber: number) => void,
   end: () => void = () => undefined,

@@ -9,7 +9,6 @@ export type KeyIn = (typeof KEY_PLACES)[number];
 
 /**
  * Extracts keys from values if the history stores them there: every value is a pair, and reads are invoked with `[key nil]`.
- *
  * @param keyIn the value of `--key-in`, if given.
  * @throws UsageError if the history is ambiguous or contradicts `keyIn`.
  */

@@ -13,7 +13,6 @@ const MISSING_INVOCATION = {
  * Adds an invocation for each completion that lacks one, right after the previous line of the same process. That is the
  * earliest possible start, so it cannot cause a false violation. This applies to histories with only completions, and to
  * `info` completions. `History` rejects any other unmatched completion, because lines may be missing.
- *
  * @returns the same array if nothing was added.
  */
 export function withMissingInvocations(

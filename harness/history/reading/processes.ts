@@ -21,7 +21,6 @@ export function processIn(value: Json | undefined): number | string | null {
 /**
  * Numbers the named processes. A named process is a client if its first line is an invocation, or if the history has no
  * invocations. Otherwise its lines are skipped as harness output. Lines without a process belong to one sequential client.
- *
  * @throws UsageError if operations without a process overlap, because they cannot be paired.
  */
 export function nameProcesses(

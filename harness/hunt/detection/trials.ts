@@ -61,7 +61,6 @@ export function trialsFileIn(results: string): string {
 
 /**
  * Returns the trials in order of completion, or an empty list if the file does not exist.
- *
  * @throws UsageError naming the file and line of a malformed trial.
  */
 export function readTrials(file: string): readonly Trial[] {

@@ -116,7 +116,6 @@ const SEED_STEP = 0x9e37_79b1;
 
 /**
  * Generates a history with one provably stale read. If the seed's history has no suitable read, tries derived seeds.
- *
  * @throws Error if none of the histories has a suitable read.
  */
 export function generateIllegal(shape: Shape): BenchOperation[] {

@@ -24,7 +24,6 @@ export interface GoResult {
 
 /**
  * Wraps the compiled `go-porcupine/main.go`. Returns null if no path is given.
- *
  * @param program the path of the executable, from PORCUPINE_GO.
  */
 export function goPorcupine(program: string | undefined, timeoutMs: number): GoPorcupine | null {

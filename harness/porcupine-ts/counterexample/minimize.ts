@@ -86,7 +86,6 @@ function minimizeByModel<State, Input, Output>(
 
 /**
  * Removes chunks of operations, halving the chunk size down to 1, until nothing more can be removed.
- *
  * @param shrink returns the new counterexample if `rest` is still illegal, or null otherwise.
  * @returns false if the budget ran out first.
  */

@@ -38,8 +38,7 @@ export class ModelShrinker<State, Input, Output> {
   readonly #effort: Effort;
   #kept: ReadonlySet<number> = new Set();
 
-  /**
-   * @param all the operations of an illegal partition, in call order.
+  /*   * @param all the operations of an illegal partition, in call order.
    * @param first the result of the search that found the partition illegal.
    */
   constructor(

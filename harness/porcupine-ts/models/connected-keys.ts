@@ -6,7 +6,6 @@ const MOST_NAMED = 4;
 /**
  * Groups keys so that no transaction touches two groups. Returns a function that maps one of these transactions to the
  * name of its group.
- *
  * @param transactions the keys that each transaction touches.
  */
 export function connectedKeys(

@@ -12,11 +12,7 @@ export interface StackOptions extends ValueOptions {
   readonly initial?: readonly Element[];
 }
 
-/**
- * A last-in, first-out stack.
- *
- * A pop that never returned may have removed the top element, which is then lost.
- */
+/** A last-in, first-out stack. A pop that never returned may have removed the top element, which is then lost. */
 export function stack({
   initial = [],
   describeValue = asJson,

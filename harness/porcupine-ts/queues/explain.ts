@@ -16,7 +16,6 @@ interface QueueNames {
 
 /**
  * Explains why queue operations are illegal, one step per line. Null if the fast path finds no violation.
- *
  * @param short names an operation: `dequeue 17`.
  */
 export function explainQueue<Input, Output>(

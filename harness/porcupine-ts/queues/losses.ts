@@ -29,7 +29,6 @@ interface Missing {
  * Assigns the missing values to dequeues that never returned. A value goes to the dequeue that names it, if there is
  * one. Otherwise the value with the earliest deadline goes to the earliest dequeue. This greedy assignment succeeds if
  * any assignment does.
- *
  * @param gaps positions right after which the queue is empty.
  * @returns the dequeue of each value, in the format of `lifetimes.dequeue`.
  */

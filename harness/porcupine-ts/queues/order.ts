@@ -12,7 +12,6 @@ import type { Lifetimes } from "./lifetimes.ts";
  * enqueued and dequeued at the instant of its gap, and is in no cycle of length two either.
  *
  * An enqueue takes effect before its value is dequeued, so its interval ends no later than that of its dequeue.
- *
  * @param gaps for each empty dequeue, a position right after which the queue may be empty.
  */
 export function placeAll(

@@ -35,7 +35,6 @@ export interface QueueOptions {
  * A dequeue that never returned may have taken any value (or the one that it names), or none. So this first checks the
  * values that other dequeues returned, and then assigns the missing values to such dequeues. Returns null if a value is
  * enqueued twice, or if such dequeues make it ambiguous when another dequeue found the queue empty.
- *
  * @param members operation numbers in call order.
  */
 export function decideQueue<Input, Output>(

@@ -35,7 +35,6 @@ export class Configurations {
   /**
    * Adds a configuration. Returns `known` if it was visited before, or if one that differs only in using fewer pending
    * operations was: that one allows every continuation that this one does.
-   *
    * @param spent (class, count) pairs, with ascending classes and positive counts.
    */
   enter(

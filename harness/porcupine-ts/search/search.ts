@@ -32,7 +32,6 @@ export interface SearchOutcome<State> {
 /**
  * Searches for a legal order. For registers, two searches are interleaved and the first result wins: `DepthFirst`,
  * which is usually faster on legal histories, and `WindowSet`, which is usually faster on illegal ones.
- *
  * @param members operation numbers in call order.
  */
 export function search<State, Input, Output>(

@@ -33,7 +33,6 @@ export type AlternationOutcome =
  * without outputs over [0, 1], then `contains` over [2, 3]. Moving only for the add wrongly rejects `contains ->
  * false`, and moving for both wrongly rejects `contains -> true`. Both cases would have to be tracked, so the result is
  * null. It is also null if there are more than two values.
- *
  * @param members operation numbers in call order.
  */
 export function decideByAlternation<Input, Output>(

@@ -13,7 +13,6 @@ const ABSENT = false;
 /**
  * Models one element of a set as a boolean register. A successful add is a compare-and-set from absent to present, an
  * unsuccessful add is a read, and an add that does not report its result is a write.
- *
  * @param actionOf describes an operation. All operations must use the same element, which is initially absent.
  */
 export function membership<Input, Output>(

@@ -7,7 +7,6 @@ import type { Clusters, Differing } from "./clusters.ts";
 /**
  * Concatenates the chains, and inserts each failed cas at a point where the value differs from the one that it
  * expected. Returns null if one cannot be inserted; a different order of the chains may still be legal.
- *
  * @param sorted chain numbers in the order of their zones.
  */
 export function placeAll(

@@ -36,7 +36,6 @@ export interface ZonesOptions {
  * Checks a register in O(n log n), provided that each value is written at most once (Gibbons and Korach, "Testing
  * shared memories", 1997, extended with compare-and-set chains and operations that never returned). Returns null if a
  * value is written twice, or if a failed cas that did not report the value it found does not fit the order.
- *
  * @param members operation numbers in call order.
  */
 export function decideByZones<Input, Output>(

@@ -27,7 +27,6 @@ export const PICTURES_TAKEN = "docs/pictures.json";
 /**
  * A 16-digit hex digest of the sources of the pages that `npm run screenshots` captures. If it differs from the digest
  * in {@link PICTURES_TAKEN}, the screenshots may be out of date.
- *
  * @param root the root of the checkout.
  */
 export function digestOfPictureSources(root: string): string {

@@ -27,7 +27,6 @@ export interface StreamCheckOptions<Whole> {
 /**
  * Checks a JSON Lines history as it arrives, and stops at the first violation. The input is also copied to a temporary file,
  * which is checked at the end if the streaming check is inconclusive.
- *
  * @throws UsageError if the input is not a valid history.
  */
 export async function checkStream<Whole>(

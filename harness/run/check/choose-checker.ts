@@ -28,7 +28,6 @@ export interface Selection {
 
 /**
  * The checker and model for a history: those that the user named, or else those that fit the data.
- *
  * @throws UsageError if the data is ambiguous, or if a register checker is named for another data type.
  */
 export function chooseChecker(

@@ -60,7 +60,6 @@ export function namesOf(given: GivenOptions): readonly CheckerOption[] {
 
 /**
  * Reports the options that none of the checkers uses.
- *
  * @param model the model of `linearizable`, given or chosen.
  * @returns a warning for each such option that cannot change the verdict.
  * @throws UsageError for one that could.

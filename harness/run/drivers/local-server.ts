@@ -58,7 +58,6 @@ type ServerNodes = Pick<
 
 /**
  * Returns the options with which the local driver starts a server's nodes. Each runs `server-node-main.ts`.
- *
  * @param socket The socket that serves the definition, if node processes cannot load it themselves.
  */
 export function serverNodes(

@@ -21,7 +21,6 @@ const RUN_LIMIT_MS = 30 * 60_000;
 /**
  * Finds the first commit at which a suite job fails. Each commit is checked out in a separate work tree, built, and run
  * until the violation appears or enough runs have passed for its reproduction rate.
- *
  * @throws UsageError if the job never failed, or if the good commit is not an ancestor of the bad one.
  */
 export async function bisectJob(

@@ -13,7 +13,6 @@ export interface BisectResult {
 
 /**
  * Finds the first bad commit by binary search.
- *
  * @param commits Oldest first. The first is assumed good and the last bad; neither is tested.
  * @param missed The probability, from 0 to 1, that a bad commit tests as good.
  */

@@ -38,7 +38,6 @@ export function resultKey(jobId: string): string {
 
 /**
  * Connects to Redis and waits until it responds.
- *
  * @throws UsageError if the URL is invalid, or HarnessError if Redis does not respond.
  */
 export async function connectRedis(url: string | undefined): Promise<Redis> {

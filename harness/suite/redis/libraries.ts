@@ -2,7 +2,6 @@ import { UsageError } from "../../core/errors.ts";
 
 /**
  * Loads the Redis client libraries. Few users need them, so they are not installed with Faultline.
- *
  * @throws UsageError with the install command if they are missing.
  */
 export async function redisLibraries() {

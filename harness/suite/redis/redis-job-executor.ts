@@ -19,7 +19,6 @@ const WORKER_CHECK_MS = 30_000;
 /**
  * Queues jobs for workers in Redis and waits for the results, within the budget of the suite run. If an earlier
  * controller queued a job and was then killed, the job is found again by its ID.
- *
  * @throws UsageError or HarnessError, as `connectRedis` does.
  */
 export async function redisJobExecutor(

@@ -6,7 +6,6 @@ import { isFast, nameOf, type Quorums, type Round } from "./rounds.ts";
 export interface PaxosInvariants {
   /**
    * Call this after every handler of every node.
-   *
    * @returns a description of the first violation, or null. It starts with the invariant's name: `two-values-a-round`,
    * `vote-against-chosen` or `learned-unchosen`.
    */

@@ -7,7 +7,6 @@ import { digestOf } from "./signatures.ts";
 export interface PbftInvariants {
   /**
    * Call this after every handler of every honest node.
-   *
    * @returns a description of the first violation, or null. It starts with the invariant's name:
    * `prepared-differently`, `executed-differently` or `states-differ`.
    */

@@ -7,7 +7,6 @@ import type { RaftNode } from "./raft-node.ts";
 export interface RaftInvariants {
   /**
    * Call this after every handler of every node. Its cost is proportional to what the handler changed.
-   *
    * @returns a description of the first violation, or null. It starts with the invariant's name: `one-leader-a-term`,
    * `log-matching`, `leader-completeness`, `state-machine-safety`, `commit-agreement`, `committed-truncated`,
    * `term-falls`, `commit-falls` or `vote-changed`.

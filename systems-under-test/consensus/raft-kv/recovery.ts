@@ -34,7 +34,6 @@ const logRecordSchema = z.union([
 
 /**
  * Recovers the state from disk and loads the entries into the empty `log`.
- *
  * @throws HarnessError naming the file and the invalid record.
  */
 export function recover(contents: DiskContents, log: Log): Recovered {

@@ -75,11 +75,7 @@ export class Storage {
     return this.#syncing ? this.#syncingIndex : this.#durableIndex;
   }
 
-  /**
-   * Recovers the state from disk.
-   *
-   * @throws HarnessError naming the file and the invalid record.
-   */
+  /** Recovers the state from disk. @throws HarnessError naming the file and the invalid record. */
   recover(contents: DiskContents): HardState {
     const { hardState, snapshot, isLogOutdated } = recover(contents, this.#log);
     this.#snapshot = snapshot;

@@ -48,7 +48,6 @@ export class LockTable {
 
   /**
    * Grants the lock unless another request holds it.
-   *
    * @param done receives the token once the grant is durable, or null if the lock is held.
    */
   take(key: Json, { client, id }: Requester, done: (token: number | null) => void): void {

@@ -31,7 +31,6 @@ export function tick(last: HybridTime, nowMs: number): HybridTime {
 
 /**
  * Advances the clock for a received message with the time `other`.
- *
  * @param maxDriftMs how far `other` may be ahead of the local wall clock. Without this limit, one node whose clock
  * jumps forward would permanently pull all other clocks with it.
  * @returns null if `other` is too far ahead. The caller should then reject the message.

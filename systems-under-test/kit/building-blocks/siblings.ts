@@ -52,7 +52,6 @@ export interface Written {
 
 /**
  * Replaces exactly the siblings that the writer has seen.
- *
  * @param node the node that assigns the dot. `state` must hold all its events for this key: see {@link nextDot}.
  */
 export function writeSibling(

@@ -13,7 +13,6 @@ import type { Watcher } from "./watcher.ts";
 export interface QuorumInvariants {
   /**
    * Call this after every handler of every node.
-   *
    * @returns a description of the first violation, or null. It starts with the invariant's name. Node state:
    * `name-given-twice` (two writes share a timestamp or dot), `state-goes-back`, `sibling-vanished`, `events-of-nobody`
    * (events that their own author has lost), `synced-forgotten`, `hint-forgotten`, `hint-dropped`, `not-handed-over`.

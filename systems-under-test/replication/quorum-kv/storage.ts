@@ -97,7 +97,6 @@ export class Storage {
 
   /**
    * Recovers the state from disk and increments the boot number.
-   *
    * @throws HarnessError naming the file and the invalid record.
    */
   recover(contents: DiskContents): void {

@@ -1,3 +1,4 @@
+import type { ServerNode } from "../../../harness/cluster/server/server.ts";
 import { FAULT_NAMES } from "../../../harness/core/faults.ts";
 import type { Claim, Settings, System } from "../../../harness/system/system.ts";
 import { CREATE_TABLE } from "../postgresql/connection.ts";
@@ -5,7 +6,6 @@ import { sqlClient, withSqlConnection } from "../sql/client.ts";
 import { SQL_WORKLOADS } from "../sql/workloads.ts";
 import { COCKROACH_DIALECT, connectToCockroach } from "./client.ts";
 import { SETTINGS } from "./settings.ts";
-import { startScript } from "./start.ts";
 
 /** Uses the vendor's image, whose entrypoint passes a command that starts with `bash` to bash. */
 export const cockroachdb: System = {
@@ -48,4 +48,18 @@ function claimOf(given: Settings): Claim {
     tolerates: FAULT_NAMES.filter((name) => name !== "clock"),
     assumptions: "A majority of nodes can reach each other, and clocks differ by less than 500 ms.",
   };
+}
+
+/** The first node initializes the cluster. If the cluster already exists, `init` reports that and the loop ends. */
+function startScript({ dataFolder, host, name, nodes, ports }: ServerNode): string {
+  const address = `${host}:${ports.sql}`;
+  const join = nodes.map((node) => `${node.host}:${node.ports.sql}`).join();
+  const initialize = `until cockroach init --insecure --host=${address} 2>&1 | grep -q initialized; do sleep 0.5; done &`;
+  return `
+COCKROACH_SKIP_ENABLING_DIAGNOSTIC_REPORTING=true
+${name === nodes[0]?.name ? initialize : ""}
+exec cockroach start --insecure --store=${dataFolder}/store --join=${join} \\
+  --listen-addr=0.0.0.0:${ports.sql} --advertise-addr=${address} --http-addr=0.0.0.0:${ports.http} \\
+  --cache=64MiB --max-sql-memory=64MiB
+`;
 }

@@ -37,7 +37,6 @@ export async function roleOf(client: MongoClient): Promise<Role> {
 
 /**
  * Connects to the primary that this node reports, so a client stays on its node's side of a partition.
- *
  * @throws DefiniteFailure if the node knows no primary.
  */
 export async function connectToPrimary(endpoint: ServerEndpoint): Promise<MongoClient> {

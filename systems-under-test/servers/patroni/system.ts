@@ -3,10 +3,9 @@ import { FAULT_NAMES } from "../../../harness/core/faults.ts";
 import type { Claim, Settings, System } from "../../../harness/system/system.ts";
 import { DIALECT } from "../postgresql/client.ts";
 import { CREATE_TABLE, connectTo } from "../postgresql/connection.ts";
-import { sqlClient, withSqlConnection } from "../sql/client.ts";
+import { type SqlConnection, sqlClient, withSqlConnection } from "../sql/client.ts";
 import { SQL_WORKLOADS } from "../sql/workloads.ts";
 import { filesOf } from "./files.ts";
-import { connectToPrimary, followedBy } from "./primary.ts";
 import { SETTINGS } from "./settings.ts";
 
 /** Uses Debian's packages: a primary, streaming replicas, and etcd, in which Patroni stores the nodes' roles. */
@@ -85,4 +84,26 @@ function claimOf(given: Settings): Claim {
       ? "Every acknowledged write is on the replica that can be promoted."
       : "Writes that the new primary has not received are lost, even if they were acknowledged.",
   };
+}
+
+/** Connects to the primary that this node reports. @throws if there is none, or it has since become a replica. */
+async function connectToPrimary(node: ServerEndpoint): Promise<SqlConnection> {
+  const followed = await followedBy(node);
+  const primary = followed === null ? node : node.nodes.find(({ address }) => followed(address));
+  if (primary === undefined) throw new Error(`${node.name} knows no primary`);
+  if (primary !== node && (await followedBy(primary)) !== null)
+    throw new Error(`${primary.name} is a replica`);
+  return connectTo(primary);
+}
+
+type IsFollowed = (address: ReachedNode["address"]) => boolean;
+
+/** Returns a test for the address that this replica streams from, or null if the node is a primary. */
+async function followedBy(node: ReachedNode): Promise<IsFollowed | null> {
+  const { rows } = await withSqlConnection(connectTo(node), ({ query }) =>
+    query("SELECT current_setting('primary_conninfo') AS value WHERE pg_is_in_recovery()"),
+  );
+  if (rows[0] === undefined) return null;
+  const words = rows[0].value.split(" ");
+  return ({ host, port }) => words.includes(`host=${host}`) && words.includes(`port=${port}`);
 }

@@ -1,9 +1,24 @@
-import type { ServerNode } from "../../../harness/cluster/server/server.ts";
+import { once } from "node:events";
+import { createConnection } from "node:net";
+import type { ReachedNode, ServerNode } from "../../../harness/cluster/server/server.ts";
 import { FAULT_NAMES, type FaultName } from "../../../harness/core/faults.ts";
 import type { Claim, Settings, System } from "../../../harness/system/system.ts";
 import { ZookeeperClient } from "./client.ts";
-import { modeOf } from "./mode.ts";
 import { SETTINGS } from "./settings.ts";
+
+const TIMEOUT_MS = 900;
+
+/** Returns the mode that a node reports (`leader` or `follower`), or null if it is not serving requests. */
+async function modeOf({ host, port }: ReachedNode): Promise<string | null> {
+  const socket = createConnection({ host, port, signal: AbortSignal.timeout(TIMEOUT_MS) });
+  socket.end("srvr");
+  let text = "";
+  socket.on("data", (bytes) => {
+    text += bytes;
+  });
+  await once(socket, "close");
+  return /^Mode: (\w+)$/m.exec(text)?.[1] ?? null;
+}
 
 const JAR = "/usr/share/java/zookeeper.jar";
 const MAIN_CLASS = "org.apache.zookeeper.server.quorum.QuorumPeerMain";

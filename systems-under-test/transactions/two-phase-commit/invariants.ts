@@ -6,7 +6,6 @@ import type { TwoPhaseNode } from "./two-phase-node.ts";
 export interface TwoPhaseInvariants {
   /**
    * Call this after every handler of every node.
-   *
    * @returns a description of the first violation, or null. It starts with the invariant's name: `vote-not-durable`,
    * `decision-not-durable`, `committed-without-votes`, `committed-undecided`, `decisions-differ`, `prepared-forgotten`,
    * `applied-twice` or `prepared-without-locks`.

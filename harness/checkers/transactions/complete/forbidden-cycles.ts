@@ -15,7 +15,6 @@ const STARTS = 3;
 
 /**
  * A cycle that the rule forbids in this order of the writes.
- *
  * @param known the edges that hold in every order, including the rule's process or real-time edges.
  */
 export function forbiddenCycle(

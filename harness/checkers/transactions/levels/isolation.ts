@@ -42,7 +42,6 @@ export interface IsolationOptions {
  * By default, the result is valid if causal holds. With `consistencyModels`, each model is decided separately and
  * listed in `models`. This includes serializability and snapshot isolation, with their session and real-time variants.
  * A valid result is a proof, not just an absence of findings.
- *
  * @throws UsageError for a model that it cannot decide.
  */
 export function isolation({

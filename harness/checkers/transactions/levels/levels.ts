@@ -47,7 +47,6 @@ const CONSTRAINTS: Readonly<
  *
  * All three include session order. Read committed also includes monotonic reads within a transaction, so it is stronger
  * than Adya's PL-2, which Jepsen calls by the same name.
- *
  * @param initial the initial value of every key, in addition to null.
  * @param hasSessions if false, session order is ignored. Default: true.
  */

@@ -41,7 +41,6 @@ const MAX_DEADLINE_CHECKS = 100;
  * al., MTC, 2025). Otherwise it searches for an order of each key's writers, and may return unknown. Serializability
  * allows no cycle (Papadimitriou 1979). Snapshot isolation allows only cycles with two consecutive rw edges (Cerone and
  * Gotsman, JACM 2018).
- *
  * @param options the initial value of every key, in addition to null, and a callback that ends the search.
  */
 export function checkStrongModel(

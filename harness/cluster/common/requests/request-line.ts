@@ -63,8 +63,7 @@ export class RequestLine<R extends Request> {
     errors.on("error", () => {});
   }
 
-  /**
-   * @param extraMs the time that the requested work may take, in addition to the response timeout.
+  /*   * @param extraMs the time that the requested work may take, in addition to the response timeout.
    * @throws HarnessError if the helper has exited, times out or reports a failure.
    */
   async ask<T>(schema: z.ZodType<T>, request: WithoutId<R>, extraMs = 0): Promise<T> {

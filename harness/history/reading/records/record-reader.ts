@@ -61,7 +61,6 @@ export class RecordReader {
 
   /**
    * Takes an entry from a scanner. `index` is -1 if the record has none.
-   *
    * @returns false if the record needs {@link take} after all.
    */
   takeScanned(entry: Entry, index: number): boolean {
@@ -79,8 +78,7 @@ export class RecordReader {
     return true;
   }
 
-  /**
-   * @param isFollowed whether another record follows on the same line.
+  /*   * @param isFollowed whether another record follows on the same line.
    * @throws UsageError that names the file, the line and the fix.
    */
   take(fields: JsonObject, line: number, isFollowed = false): void {

@@ -64,8 +64,7 @@ export class MembershipNemesis implements Nemesis {
   #startedNs: TimeNs = 0;
   #target = "none";
 
-  /**
-   * @param endangered nodes that may be lost permanently at any time. If given, a change that could lose the majority
+  /*   * @param endangered nodes that may be lost permanently at any time. If given, a change that could lose the majority
    * is replaced by another, and a membership that gets too small is soon grown again. If null or omitted, such a change
    * is skipped and a small membership stays small.
    */

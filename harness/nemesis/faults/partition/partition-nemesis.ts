@@ -58,8 +58,7 @@ export class PartitionNemesis implements Nemesis {
   #starts = 0;
   #active: ActivePartition | null = null;
 
-  /**
-   * @param clock used to wait for a leader when there is none. Default: do not wait.
+  /*   * @param clock used to wait for a leader when there is none. Default: do not wait.
    * @param pausedFirst whether to isolate paused nodes in preference to others. Default: no preference.
    */
   constructor(

@@ -12,8 +12,7 @@ import type { Json } from "../../../../harness/core/json.ts";
 export interface Crdt<State extends Json, Op, Value extends Json> {
   /** The initial state. */
   readonly empty: State;
-  /**
-   * @param replica the replica that performs the operation. `state` must be that replica's own state and include all of
+  /*   * @param replica the replica that performs the operation. `state` must be that replica's own state and include all of
    * its earlier operations; otherwise a later merge loses an operation.
    */
   apply(state: State, op: Op, replica: NodeId): State;

@@ -12,7 +12,6 @@ export interface ValueType {
   readonly empty: Json;
   /**
    * Parses the operation in a client request. `f` is the operation type, and a register write also has a `timestamp`.
-   *
    * @returns null if the body is not an operation of this type.
    */
   readOp(body: Json): Json | null;

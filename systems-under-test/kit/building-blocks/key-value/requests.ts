@@ -10,7 +10,6 @@ const FIELDS: ReadonlyMap<string, readonly string[]> = new Map([
 
 /**
  * Parses a Maelstrom `lin-kv` request, or rejects it with error 10 (unknown type) or 12 (missing field).
- *
  * @param others additional request types that the system supports, for the error message.
  */
 export function commandOf(
