@@ -1,4 +1,11 @@
-import { mkdtempSync, readdirSync, readFileSync, realpathSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  writeFileSync,
+} from "node:fs";
 import { rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -53,6 +60,20 @@ describe("installed from npm pack into a user's project", () => {
       [],
     );
     expect(files).toContain("node_modules/porcupine-ts/dist/index.js");
+  });
+
+  test("relative links in the installed Markdown files resolve", () => {
+    const installed = join(project, "node_modules/faultline");
+    const pages = readdirSync(installed, { recursive: true }).filter(
+      (file) => file.endsWith(".md") && !/^(node_modules|dist)\//.test(file),
+    );
+    const links = pages.flatMap((page) =>
+      [...readFileSync(join(installed, page), "utf8").matchAll(/\]\(([\w./-]+)[)#]/g)].map(
+        ([, link]) => join(page, "..", link),
+      ),
+    );
+    expect(links.length).toBeGreaterThan(50);
+    expect(links.filter((link) => !existsSync(join(installed, link)))).toEqual([]);
   });
 
   test("run, check and hunt", async () => {

@@ -12,7 +12,11 @@ export interface AppAssets {
 
 let cached: AppAssets | null = null;
 
-/** Reads the built app and caches it. @throws HarnessError if the app has not been built. */
+/**
+ * Reads the built app and caches it.
+ *
+ * @throws HarnessError if the app has not been built.
+ */
 export function appAssets(): AppAssets {
   cached ??= read();
   return cached;

@@ -14,6 +14,7 @@ export const MAX_BOUNDS = 5_000;
  * queue. A point off the lower line was dequeued out of order or had a slow enqueue.
  * Duplicated and unexpected elements are invalid. So is a lost element, which is plotted at its enqueue time: it
  * was never dequeued, although a later element was or the queue was later found empty.
+ *
  * @param place the part of the title that names the key.
  */
 export function queueChart(operations: readonly Operation[], place: string): BoundsChart | null {
