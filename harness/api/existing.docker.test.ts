@@ -115,7 +115,7 @@ test("the error for an unknown service lists the existing ones", async () => {
   const existing = { project: name, services: ["kv9"] };
   const system = defineSystem({ name: "shop", existing, client: class {} });
   await expect(withCluster({ system, out: project }, () => {})).rejects.toMatchObject({
-    message: expect.stringContaining("runs no service 'kv9'"),
+    message: expect.stringContaining("no running service 'kv9'"),
     hint: expect.stringMatching(/kv1.*kv2.*kv3/),
   });
 });

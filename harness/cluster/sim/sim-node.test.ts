@@ -70,7 +70,7 @@ describe("SimNode", () => {
     const { node, said, log, ask } = startNode();
     ask({ type: "throw", to: "n2" });
     expect(said).toEqual([]);
-    expect(log).toEqual(["crashed: fixture threw as it was told, because of null"]);
+    expect(log).toEqual(["crashed: fixture threw as requested, because of null"]);
     expect(node.state).toBe("down");
   });
 

@@ -156,7 +156,7 @@ describe("a trace", () => {
     });
     expect(ofKind(trace, "lost")).toMatchObject([{ lane: "n1", to: "n2", why: "cut", times: 1 }]);
     const [crash] = ofKind(trace, "ended");
-    expect(crash).toMatchObject({ lane: "n1", why: "fixture threw as it was told" });
+    expect(crash).toMatchObject({ lane: "n1", why: "fixture threw as requested" });
     expect(ofKind(trace, "received").at(-1)).toMatchObject({ id: crash?.cause, type: "throw" });
   });
 
