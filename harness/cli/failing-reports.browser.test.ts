@@ -80,7 +80,7 @@ describe.skipIf(why !== null)(
           const box = await part.boundingBox();
           expect(box && box.y + box.height).toBeLessThan(800);
         }
-        const own = page.locator(".proof", { hasText: `found by ${checker}` }).first();
+        const own = page.locator(".proof", { hasText: `found by the ${checker} checker` }).first();
         expect((await own.locator(".steps").textContent())?.length).toBeGreaterThan(20);
         // Invariants are specific to a system, so the report has no general explanation of them.
         if (checker !== "invariants") expect(await own.locator(".meaning").count()).toBe(1);

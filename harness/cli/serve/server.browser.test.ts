@@ -31,7 +31,7 @@ test("filters, sorts and compares", async () => {
     .toMatch(/verdict/);
   const isSeen = () =>
     page
-      .getByRole("heading", { name: "Two runs" })
+      .getByRole("heading", { name: "Run comparison" })
       .evaluate((heading) => Math.floor(heading.getBoundingClientRect().top / innerHeight) === 0);
   await expect.poll(isSeen).toBe(true);
   expect(await seriousIssues(page)).toEqual([]);

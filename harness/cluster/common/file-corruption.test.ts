@@ -27,7 +27,7 @@ it.each(KINDS)("corruption with the bound found-out is always detected by the ho
       restore(log, vote);
       const damage = { kind, bound: "found-out", seed: drawn } as const;
       expect(corruptRecordFiles(folder, damage)).toMatchObject({ holds: true, isFoundOut: true });
-      expect(open).toThrow(/^The disk of this node is damaged/);
+      expect(open).toThrow(/^This node's disk is corrupted/);
     }),
   );
 });

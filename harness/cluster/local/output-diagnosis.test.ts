@@ -8,7 +8,7 @@ const LINE = '{"src":"n1","dest":"c1","body":{}}';
 function listen(lines) {
   const told = [];
   const clock = { nowMs: 0, now: () => clock.nowMs * NS_PER_MS };
-  const node = { unterminatedMessage: null, hearOut: async () => lines };
+  const node = { unterminatedMessage: null, flushOutput: async () => lines };
   const tell = (_, message) => told.push(message.split("\n")[0]);
   const hearing = new OutputDiagnosis({ clock, speaker: () => node, tell });
   const lateAt = (nowMs, line) => {
