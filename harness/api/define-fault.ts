@@ -1,6 +1,6 @@
 import { UsageError } from "../core/errors.ts";
 import { FAULT_NAMES } from "../core/faults.ts";
-import { type FaultDefinition, stepsOf } from "../nemesis/defined-fault.ts";
+import { type CustomFault, stepsOf } from "../nemesis/defined-fault.ts";
 
 const NAME = /^[a-z][a-z0-9-]*$/;
 
@@ -8,9 +8,7 @@ const NAME = /^[a-z][a-z0-9-]*$/;
  * Defines a custom fault, such as a flushed cache or a slow payment provider. List it in the `nemesis` option.
  * @throws UsageError if the name is invalid or belongs to a built-in fault, or if a step is missing.
  */
-export function defineFault<Definition extends FaultDefinition>(
-  definition: Definition,
-): Definition {
+export function defineFault<Definition extends CustomFault>(definition: Definition): Definition {
   const { name } = definition;
   if (!NAME.test(name))
     throw new UsageError(`Invalid fault name '${name}'`, {

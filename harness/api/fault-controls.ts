@@ -3,7 +3,7 @@ import type { ServerEndpoint } from "../cluster/server/server.ts";
 import { HarnessError } from "../core/errors.ts";
 import { NEMESIS } from "../core/ids.ts";
 import type { Json } from "../core/json.ts";
-import { type FaultDefinition, faultOf } from "../nemesis/defined-fault.ts";
+import { type CustomFault, faultOf } from "../nemesis/defined-fault.ts";
 import type { Fault } from "../nemesis/fault.ts";
 import { NodeHolds } from "../nemesis/node-holds.ts";
 import type { Nemesis } from "../nemesis/package.ts";
@@ -23,11 +23,11 @@ export interface FaultControls {
    * Injects any built-in or custom fault.
    * @param value the target nodes and parameters, in the format of `effect` in a run's fault records.
    */
-  inject(fault: AcceptedFaultName | FaultDefinition, value: Json): Promise<void>;
+  inject(fault: AcceptedFaultName | CustomFault, value: Json): Promise<void>;
   /** @deprecated Use `inject`. */
-  inflict(fault: AcceptedFaultName | FaultDefinition, value: Json): Promise<void>;
+  inflict(fault: AcceptedFaultName | CustomFault, value: Json): Promise<void>;
   /** Heals the fault: partitions are removed, and nodes are running and ready. Default: all faults. */
-  heal(fault?: AcceptedFaultName | FaultDefinition): Promise<void>;
+  heal(fault?: AcceptedFaultName | CustomFault): Promise<void>;
 }
 
 interface Subject {
@@ -53,10 +53,7 @@ export function faultControls({ cluster, endpointOf, journal, seed }: Subject): 
     return isVerified ? null : `${f}: ${description} (${outcome}: ${JSON.stringify(evidence)})`;
   };
 
-  const inject = async (
-    requested: AcceptedFaultName | FaultDefinition,
-    value: Json,
-  ): Promise<void> => {
+  const inject = async (requested: AcceptedFaultName | CustomFault, value: Json): Promise<void> => {
     const fault =
       typeof requested === "string" ? faultNamed(requested) : faultOf(requested, endpointOf);
     const { name, start, stop } = fault;

@@ -22,7 +22,11 @@ export {
   type ServerNode as ServiceNode,
 } from "../cluster/server/server.ts";
 export type { History, Operation } from "../core/history.ts";
-export type { FaultDefinition } from "../nemesis/defined-fault.ts";
+export type {
+  CustomFault,
+  /** @deprecated Use `CustomFault`. */
+  FaultDefinition,
+} from "../nemesis/defined-fault.ts";
 export { type Config, defineConfig } from "../system/config.ts";
 export { type CheckOptions, type CheckResult, check } from "./check.ts";
 export type { CheckerOptions } from "./checker-options.ts";

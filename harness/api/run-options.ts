@@ -3,7 +3,7 @@ import type { Workload } from "../../workloads/workload.ts";
 import { UsageError } from "../core/errors.ts";
 import type { ThresholdName } from "../core/thresholds.ts";
 import { unknownName } from "../core/unknown-name.ts";
-import { type FaultDefinition, faultOf } from "../nemesis/defined-fault.ts";
+import { type CustomFault, faultOf } from "../nemesis/defined-fault.ts";
 import type { Fault } from "../nemesis/fault.ts";
 import { SEED_VARIABLE } from "../run/case.ts";
 import { defaultsOf, type RunFlags, runFlagsSchema } from "../run/plan/run-request.ts";
@@ -19,7 +19,7 @@ export interface RunOptions {
   /** The result of `defineWorkload`, or a built-in workload's name. Default: the first that fits the system. */
   readonly workload?: Workload | string;
   /** Fault names and results of `defineFault`. Default: the default faults that driver and system support. */
-  readonly nemesis?: "none" | "all" | readonly (AcceptedFaultName | FaultDefinition)[];
+  readonly nemesis?: "none" | "all" | readonly (AcceptedFaultName | CustomFault)[];
   readonly nemesisInterval?: number;
   /** The driver. `local`: child processes. `docker`: containers. `sim`: the simulator (built-in systems only). */
   readonly on?: "local" | "docker" | "sim";

@@ -30,14 +30,17 @@ export interface FaultSteps {
 }
 
 /** A user-defined fault: how to inject it on a running node, how to verify that it is active, and how to heal it. */
-export type FaultDefinition = {
+export type CustomFault = {
   readonly name: string;
   /** The targets to rotate through. Default: one node. */
   readonly targets?: readonly NodeTarget[];
 } & (FaultSteps | OldFaultSteps<FaultStep>);
 
+/** The type of a user-defined fault in earlier releases. Programs may extend it, so it cannot become a union. */
+export type FaultDefinition = Pick<CustomFault, "name" | "targets"> & OldFaultSteps<FaultStep>;
+
 /** @throws UsageError if a step is missing, or is defined under both its new and its old name. */
-export function stepsOf(definition: FaultDefinition): FaultSteps {
+export function stepsOf(definition: CustomFault): FaultSteps {
   const step = (name: keyof FaultSteps): FaultStep => {
     const found = optionNamed(definition, name);
     if (typeof found === "function") return found.bind(definition);
@@ -50,7 +53,7 @@ export function stepsOf(definition: FaultDefinition): FaultSteps {
 
 /** @param endpointOf returns a node's current endpoint. */
 export function faultOf(
-  definition: FaultDefinition,
+  definition: CustomFault,
   endpointOf: (node: NodeId) => ServerEndpoint,
 ): Fault<string> {
   const { name, targets = ["one"] } = definition;
@@ -66,7 +69,7 @@ export function faultOf(
 }
 
 class DefinedNemesis implements Nemesis {
-  readonly #fault: FaultDefinition;
+  readonly #fault: CustomFault;
   readonly #endpointOf: (node: NodeId) => ServerEndpoint;
   readonly #cluster: Cluster;
   readonly #context: NemesisContext;
@@ -75,7 +78,7 @@ class DefinedNemesis implements Nemesis {
   #starts = 0;
 
   constructor(
-    fault: FaultDefinition,
+    fault: CustomFault,
     endpointOf: (node: NodeId) => ServerEndpoint,
     context: NemesisContext,
   ) {
