@@ -122,9 +122,12 @@ describe("a report in a browser", () => {
       "for (const each of document.querySelectorAll('details')) each.open = true",
     );
     const plan = page.getByRole("region", { name: "plan.json" });
-    await plan.focus();
-    await page.keyboard.press("End");
-    await expect.poll(() => plan.evaluate(({ scrollTop }) => scrollTop)).toBeGreaterThan(100);
+    // A key press can be lost while the page is still laying out the sections that were just opened.
+    const scrollToEnd = async () => {
+      await plan.press("End");
+      return plan.evaluate(({ scrollTop }) => scrollTop);
+    };
+    await expect.poll(scrollToEnd, { interval: 500 }).toBeGreaterThan(100);
     expect(await seriousIssues(page, "scrollable-region-focusable")).toEqual([]);
   });
 
