@@ -5,9 +5,9 @@ import type { Cluster, Grudge, Verification } from "../harness/cluster/cluster.t
 import { createDockerCluster } from "../harness/cluster/docker/docker-cluster.ts";
 import { connectEngine, type Engine } from "../harness/cluster/docker/engine.ts";
 import { ensureImages } from "../harness/cluster/docker/images/images.ts";
-import { createRealClock } from "../harness/core/real-clock.ts";
-import { median } from "../harness/core/statistics.ts";
-import { sleep } from "../harness/core/waiting.ts";
+import { createRealClock } from "../harness/core/time/real-clock.ts";
+import { sleep } from "../harness/core/time/waiting.ts";
+import { median } from "../harness/core/values/statistics.ts";
 
 /**
  * Measures a five-node raft-kv cluster in containers: the time from startup to the first client operation, the time to

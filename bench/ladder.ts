@@ -1,8 +1,8 @@
 import { ladder } from "../harness/checkers/consistency/ladder/ladder.ts";
-import { History } from "../harness/core/history.ts";
-import { ladderIn } from "../harness/core/ladder.ts";
-import type { Op } from "../harness/core/op.ts";
+import { History } from "../harness/core/history/history.ts";
+import type { Op } from "../harness/core/history/op.ts";
 import { random } from "../harness/core/random.ts";
+import { ladderIn } from "../harness/core/verdicts/ladder.ts";
 
 /**
  * Checks the whole consistency hierarchy on histories of 100,000 operations, 100 keys and 20 sessions: a valid one, one

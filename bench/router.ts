@@ -4,9 +4,9 @@ import { availableParallelism, tmpdir } from "node:os";
 import path from "node:path";
 import { createLocalCluster } from "../harness/cluster/local/local-cluster.ts";
 import { MessageRecorder } from "../harness/cluster/local/message-recorder.ts";
-import { noteOp } from "../harness/core/notes.ts";
-import { createRealClock } from "../harness/core/real-clock.ts";
-import { sleep } from "../harness/core/waiting.ts";
+import { noteOp } from "../harness/core/history/notes.ts";
+import { createRealClock } from "../harness/core/time/real-clock.ts";
+import { sleep } from "../harness/core/time/waiting.ts";
 import { compiledEntry } from "../harness/node/compiled-entry.ts";
 
 /**

@@ -1,6 +1,6 @@
 import { performance } from "node:perf_hooks";
-import type { Completion, Op } from "../harness/core/op.ts";
-import { createRealClock } from "../harness/core/real-clock.ts";
+import type { Completion, Op } from "../harness/core/history/op.ts";
+import { createRealClock } from "../harness/core/time/real-clock.ts";
 import type { ThreadId } from "../harness/generator/generator.ts";
 import { any, clients, emitEach, limit, mix, onLane } from "../harness/generator/index.ts";
 import { Interpreter } from "../harness/run/runner/interpreter.ts";

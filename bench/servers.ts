@@ -1,7 +1,7 @@
 import { appendFileSync, existsSync, mkdirSync, readFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { parseArgs } from "node:util";
-import type { VerdictDocument } from "../harness/core/verdict-document.ts";
+import type { VerdictDocument } from "../harness/core/verdicts/verdict-document.ts";
 import { modelOutcomesOf } from "../harness/hunt/model-outcomes.ts";
 import { traitsOf } from "../harness/run/drivers/node-traits.ts";
 import { configurationsOn, serverVersionOf } from "../harness/run/drivers/server-version.ts";

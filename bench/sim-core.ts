@@ -1,12 +1,12 @@
 import { CallTimeout, NodeUnreachable, type Session } from "../harness/client/client.ts";
 import { PERFECT_LINKS } from "../harness/cluster/cluster.ts";
-import { guardRealWorld } from "../harness/cluster/sim/real-world.ts";
 import { createSimCluster } from "../harness/cluster/sim/sim-cluster.ts";
-import { runInVirtualTime } from "../harness/cluster/sim/virtual-time.ts";
-import { World } from "../harness/cluster/sim/world.ts";
 import { drawBelow } from "../harness/core/random.ts";
-import { sleep } from "../harness/core/waiting.ts";
+import { sleep } from "../harness/core/time/waiting.ts";
 import type { Body } from "../harness/node/message.ts";
+import { guardRealWorld } from "../harness/simulator/engine/real-world.ts";
+import { runInVirtualTime } from "../harness/simulator/engine/virtual-time.ts";
+import { World } from "../harness/simulator/engine/world.ts";
 import { createRaftInvariants } from "../systems-under-test/consensus/raft-kv/invariants.ts";
 import { RaftNode } from "../systems-under-test/consensus/raft-kv/raft-node.ts";
 import { raftKv } from "../systems-under-test/consensus/raft-kv/system.ts";

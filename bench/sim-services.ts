@@ -14,7 +14,7 @@ import { findSystem } from "../harness/system/find-system.ts";
  *     node --expose-gc dist/bench/sim-services.js repeat [RUNS]
  */
 const [mode = "speed", given] = process.argv.slice(2);
-const FIXTURE = "harness/cluster/sim/nodejs/fixtures/replicated/faultline.config.ts";
+const FIXTURE = "harness/simulator/nodejs/fixtures/replicated/faultline.config.ts";
 const RATE = 30;
 const RUN_SECONDS = 10;
 const WARM_UP_RUNS = 10;

@@ -5,9 +5,9 @@ import { execaNode } from "execa";
 import { isolation } from "../harness/checkers/transactions/levels/isolation.ts";
 import { listAppend } from "../harness/checkers/transactions/list-append.ts";
 import { rwRegister } from "../harness/checkers/transactions/rw-register.ts";
-import type { History } from "../harness/core/history.ts";
-import type { Json } from "../harness/core/json.ts";
+import type { History } from "../harness/core/history/history.ts";
 import { type Random, random } from "../harness/core/random.ts";
+import type { Json } from "../harness/core/values/json.ts";
 import { readHistoryFile } from "../harness/history/history-file.ts";
 import { compareWithElle } from "./fixtures/elle.ts";
 

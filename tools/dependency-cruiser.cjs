@@ -12,7 +12,16 @@ const checkerRegistry = "^harness/checkers/registry\\.ts$";
 const oldNames = "^harness/api/compat/old-(names|suite-keys|system-forms)\\.ts$";
 const services = "^systems-under-test/services/";
 const catalog = "^(workloads|systems-under-test)/";
-const base = harness("core", "node", "client", "generator", "cluster", "nemesis", "checkers");
+const base = harness(
+  "core",
+  "node",
+  "client",
+  "generator",
+  "cluster",
+  "simulator",
+  "nemesis",
+  "checkers",
+);
 const belowRun = [base, catalog, harness("system", "history", "report", "telemetry"), oldNames];
 
 /** Source files in `from` may import only each other and `to`. */
@@ -47,7 +56,9 @@ module.exports = {
     layer("generator", [harness("core")]),
     layer("history", [harness("core")]),
     layer("client", [harness("core"), "^harness/node/message.ts"]),
-    layer("cluster", [harness("core", "node", "client")]),
+    layer("simulator", [harness("core", "node", "client", "cluster/common"), clusterInterface]),
+    layer("cluster", [harness("core", "node", "client")], [harness("cluster/sim")]),
+    layer("cluster/sim", [harness("core", "node", "client", "cluster", "simulator")]),
     layer("checkers", [harness("core", "porcupine-ts"), oldNames], [checkerRegistry]),
     layer("nemesis", [
       oldNames,
@@ -66,6 +77,7 @@ module.exports = {
     layer("run", belowRun),
     layer("hunt", [...belowRun, harness("run")]),
     layer("suite", [...belowRun, harness("run", "hunt")]),
+    layer("setup", [...belowRun, harness("run")]),
     layer("api", [...belowRun, harness("run", "hunt", "suite")]),
     only("layer-workloads", "^workloads/", [
       harness("core", "generator", "client", "checkers"),

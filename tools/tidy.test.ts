@@ -13,14 +13,14 @@ const BANNED = [
   },
   {
     pattern: /\bDate\.now\b|\bperformance\.now\b|\bset(?:Timeout|Interval|Immediate)\b/,
-    instead: "the Clock of core/clock.ts",
+    instead: "the Clock of core/time/clock.ts",
     allowed:
-      /^harness\/(cli|api|suite|hunt|run|cluster|node|history|porcupine-ts|report\/(?:html|app))\/|^harness\/core\/real-clock\.ts$|^harness\/checkers\/transactions\/levels\/requested-models\.ts$|^systems-under-test\/services\/|^bench\//,
+      /^harness\/(cli|api|suite|hunt|run|cluster|simulator|node|history|porcupine-ts|report\/(?:html|app))\/|^harness\/core\/time\/real-clock\.ts$|^harness\/checkers\/transactions\/levels\/requested-models\.ts$|^systems-under-test\/services\/|^bench\//,
   },
   {
     pattern: /\blocaleCompare\b|\btoLocaleString\b|\bIntl\./,
-    instead: "compareTexts of core/text-order.ts, and text/numbers.ts of the report",
-    allowed: /^harness\/(?:report\/|cluster\/sim\/nodejs\/clocks\.ts$)|^bench\//,
+    instead: "compareTexts of core/values/text-order.ts, and text/numbers.ts of the report",
+    allowed: /^harness\/(?:report\/|simulator\/nodejs\/clocks\.ts$)|^bench\//,
   },
   {
     pattern: /\bprocess\.std(?:out|err)\.write\(|\bconsole\./,
@@ -47,7 +47,7 @@ const files = ["harness", "workloads", "systems-under-test", "bench"]
   .filter((file) => /\.tsx?$/.test(file) && !/\/(dist|node_modules)\//.test(file));
 
 test("finds the source files", () => {
-  expect(files).toContain("harness/core/op.ts");
+  expect(files).toContain("harness/core/history/op.ts");
   expect(files.length).toBeGreaterThan(200);
 });
 

@@ -1,10 +1,10 @@
 import { namedReason, verdictOn } from "../harness/checkers/findings.ts";
 import { modelsImpliedBy } from "../harness/checkers/transactions/models.ts";
-import { type PromisedModel, transactionModelsIn } from "../harness/core/consistency.ts";
-import { groupBy, type History } from "../harness/core/history.ts";
-import type { JsonObject } from "../harness/core/json.ts";
-import { type DraftFinding, renderFinding } from "../harness/core/render.ts";
-import type { CheckerResult } from "../harness/core/verdict.ts";
+import { groupBy, type History } from "../harness/core/history/history.ts";
+import type { JsonObject } from "../harness/core/values/json.ts";
+import { type PromisedModel, transactionModelsIn } from "../harness/core/verdicts/consistency.ts";
+import { type DraftFinding, renderFinding } from "../harness/core/verdicts/render.ts";
+import type { CheckerResult } from "../harness/core/verdicts/verdict.ts";
 
 /** The guarantees in which message brokers differ. */
 export type BrokerModel = "no-lost-writes" | "sequential" | "read-committed";

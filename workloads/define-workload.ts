@@ -6,9 +6,9 @@ import {
   completionOfThrown,
 } from "../harness/client/outcomes.ts";
 import { UsageError } from "../harness/core/errors.ts";
-import type { Json } from "../harness/core/json.ts";
 import { type Random, random } from "../harness/core/random.ts";
 import { unknownName } from "../harness/core/unknown-name.ts";
+import type { Json } from "../harness/core/values/json.ts";
 import type { OpTemplate } from "../harness/generator/generator.ts";
 import {
   clients,

@@ -1,6 +1,6 @@
 import assert from "node:assert";
 import { expect, test } from "vitest";
-import { History } from "../harness/core/history.ts";
+import { History } from "../harness/core/history/history.ts";
 import { defineWorkload } from "./define-workload.ts";
 
 function check(finalCheck, ...reads) {

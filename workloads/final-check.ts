@@ -1,7 +1,7 @@
 import type { Checker } from "../harness/checkers/checker.ts";
 import { defineChecker, type Violation } from "../harness/checkers/define-checker.ts";
-import type { History, Operation } from "../harness/core/history.ts";
-import type { Json } from "../harness/core/json.ts";
+import type { History, Operation } from "../harness/core/history/history.ts";
+import type { Json } from "../harness/core/values/json.ts";
 
 /** Nothing or true if the state is correct. Otherwise false, or one message or {@link Violation} for each problem. */
 export type FinalCheckResult = undefined | boolean | string | Iterable<string | Violation>;

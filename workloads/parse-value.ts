@@ -1,7 +1,7 @@
 import { z } from "zod";
-import type { Json } from "../harness/core/json.ts";
-import type { Op } from "../harness/core/op.ts";
-import { wrongLine } from "../harness/core/wrong-line.ts";
+import type { Op } from "../harness/core/history/op.ts";
+import { wrongLine } from "../harness/core/history/wrong-line.ts";
+import type { Json } from "../harness/core/values/json.ts";
 
 /** A value that is only compared, so that its contents need no validation. */
 export const anyValue = z.custom<Json>((value) => value !== undefined);

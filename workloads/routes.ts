@@ -5,8 +5,8 @@ import {
   completionOfMalformedReply,
   completionOfThrown,
 } from "../harness/client/outcomes.ts";
+import type { Completion } from "../harness/core/history/op.ts";
 import type { NodeId } from "../harness/core/ids.ts";
-import type { Completion } from "../harness/core/op.ts";
 import type { Body } from "../harness/node/message.ts";
 
 /** The reply to a request, or how the operation completes if the request failed. */

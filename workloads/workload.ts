@@ -1,11 +1,11 @@
 import type { Checker } from "../harness/checkers/checker.ts";
 import type { Client, Session } from "../harness/client/client.ts";
-import type { PromisedModel } from "../harness/core/consistency.ts";
-import type { History } from "../harness/core/history.ts";
+import type { History } from "../harness/core/history/history.ts";
 import type { NodeId } from "../harness/core/ids.ts";
-import type { Plan, TransactionShape } from "../harness/core/plan.ts";
+import type { Plan, TransactionShape } from "../harness/core/plans/plan.ts";
+import type { TopologyName } from "../harness/core/plans/topology.ts";
 import type { Seed } from "../harness/core/random.ts";
-import type { TopologyName } from "../harness/core/topology.ts";
+import type { PromisedModel } from "../harness/core/verdicts/consistency.ts";
 import type { Generator, OpTemplate } from "../harness/generator/generator.ts";
 import type { Body } from "../harness/node/message.ts";
 

@@ -7,7 +7,7 @@ import type { LinearizableModelName } from "../checkers/linearizability/models.t
 import { CHECKERS } from "../checkers/registry.ts";
 import { UsageError } from "../core/errors.ts";
 import { findNamed } from "../core/find-named.ts";
-import type { Json } from "../core/json.ts";
+import type { Json } from "../core/values/json.ts";
 import { choiceOf, modelNamed, unusedOptions } from "../run/check/given-options.ts";
 
 /** How a recorded history is checked. */

@@ -1,5 +1,5 @@
 import { UsageError } from "../core/errors.ts";
-import { FAULT_NAMES } from "../core/faults.ts";
+import { FAULT_NAMES } from "../core/faults/faults.ts";
 import { type CustomFault, stepsOf } from "../nemesis/defined-fault.ts";
 
 const NAME = /^[a-z][a-z0-9-]*$/;

@@ -24,9 +24,9 @@ export {
   type ServerNode,
   type ServerNode as ServiceNode,
 } from "../cluster/server/server.ts";
-export type { History, Operation } from "../core/history.ts";
-export type { Json } from "../core/json.ts";
-export type { Measurement } from "../core/verdict.ts";
+export type { History, Operation } from "../core/history/history.ts";
+export type { Json } from "../core/values/json.ts";
+export type { Measurement } from "../core/verdicts/verdict.ts";
 export { type Config, defineConfig } from "../system/config.ts";
 export type { PlantedBug } from "../system/system.ts";
 export {

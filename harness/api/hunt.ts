@@ -1,10 +1,10 @@
-import { unmetGoals } from "../cluster/sim/sometimes.ts";
-import type { Validity } from "../core/verdict.ts";
+import type { Validity } from "../core/verdicts/verdict.ts";
 import { huntReport } from "../hunt/hunt-report.ts";
 import { huntFlagsOf, huntFlagsSchema } from "../hunt/hunt-request.ts";
 import { huntForSmallest } from "../hunt/hunt-smallest.ts";
 import { saveAndShrink, searchSeeds } from "../hunt/search-seeds.ts";
 import { isInThisProcess } from "../hunt/subject.ts";
+import { unmetGoals } from "../simulator/engine/sometimes.ts";
 import { parsedOptions, type RunOptions, requestOf } from "./run-options.ts";
 import { testCommand } from "./run-result.ts";
 

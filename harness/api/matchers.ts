@@ -4,9 +4,9 @@ import { type AnyModel, completeModel } from "../checkers/linearizability/custom
 import { checkLinearizable } from "../checkers/linearizability/linearizable.ts";
 import type { LinearizableModelName } from "../checkers/linearizability/models.ts";
 import { UsageError } from "../core/errors.ts";
-import type { History } from "../core/history.ts";
-import type { Json } from "../core/json.ts";
-import { CHECKER_MEMORY_MB } from "../core/limits.ts";
+import type { History } from "../core/history/history.ts";
+import { CHECKER_MEMORY_MB } from "../core/plans/limits.ts";
+import type { Json } from "../core/values/json.ts";
 import { modelNamed } from "../run/check/given-options.ts";
 import { shellWord } from "../run/plan/run-arguments.ts";
 import { type RunResult, testCommand } from "./run-result.ts";

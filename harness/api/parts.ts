@@ -43,32 +43,36 @@ export {
   completionOfThrown,
   errorMeaning,
 } from "../client/outcomes.ts";
-export { START_BALANCE } from "../core/accounts.ts";
 export { assertNever } from "../core/assert.ts";
-export { countBelow, partitionPoint } from "../core/binary-search.ts";
-export { objectModelsIn, TRANSACTION_MODELS, transactionModelsIn } from "../core/consistency.ts";
 export { UsageError } from "../core/errors.ts";
-export { elementsOf, pairsOf, wholeNumberOf, wordOf as keywordName } from "../core/exact.ts";
-export { faultRecords, faultWindows } from "../core/faults.ts";
-export { beforeFinalReads, finalPhaseIndex } from "../core/final-phase.ts";
-export { groupBy, History, outcomeOf } from "../core/history.ts";
-export { NEMESIS, NS_PER_MS } from "../core/ids.ts";
-export { canonicalJson, compareJson, jsonEqual } from "../core/json.ts";
-export { harnessNote } from "../core/notes.ts";
-export { errorName, lineOf } from "../core/op.ts";
-export { PersistentList } from "../core/persistent-list.ts";
-export { DEFAULT_TRANSACTION_SHAPE } from "../core/plan.ts";
-export { random } from "../core/random.ts";
-export { renderFinding, renderResult, renderText } from "../core/render.ts";
-export { SHARD_LOAD_CHECKER } from "../core/shard-load.ts";
-export { SkippedOperations } from "../core/skipped.ts";
-export { joinText, opRange, opRef, opRefs, text } from "../core/text.ts";
-export { unknownName } from "../core/unknown-name.ts";
-export { withSkipped as withSkippedOperations } from "../core/verdict.ts";
+export { faultRecords, faultWindows } from "../core/faults/faults.ts";
+export { beforeFinalReads, finalPhaseIndex } from "../core/history/final-phase.ts";
+export { groupBy, History, outcomeOf } from "../core/history/history.ts";
+export { harnessNote } from "../core/history/notes.ts";
+export { errorName, lineOf } from "../core/history/op.ts";
+export { SkippedOperations } from "../core/history/skipped.ts";
 export {
   unknownHere as unknownOperationError,
   wrongLine as invalidLineError,
-} from "../core/wrong-line.ts";
+} from "../core/history/wrong-line.ts";
+export { NEMESIS, NS_PER_MS } from "../core/ids.ts";
+export { DEFAULT_TRANSACTION_SHAPE } from "../core/plans/plan.ts";
+export { random } from "../core/random.ts";
+export { unknownName } from "../core/unknown-name.ts";
+export { countBelow, partitionPoint } from "../core/values/binary-search.ts";
+export { elementsOf, pairsOf, wholeNumberOf, wordOf as keywordName } from "../core/values/exact.ts";
+export { canonicalJson, compareJson, jsonEqual } from "../core/values/json.ts";
+export { PersistentList } from "../core/values/persistent-list.ts";
+export { START_BALANCE } from "../core/verdicts/accounts.ts";
+export {
+  objectModelsIn,
+  TRANSACTION_MODELS,
+  transactionModelsIn,
+} from "../core/verdicts/consistency.ts";
+export { renderFinding, renderResult, renderText } from "../core/verdicts/render.ts";
+export { SHARD_LOAD_CHECKER } from "../core/verdicts/shard-load.ts";
+export { joinText, opRange, opRef, opRefs, text } from "../core/verdicts/text.ts";
+export { withSkipped as withSkippedOperations } from "../core/verdicts/verdict.ts";
 export { followedBy } from "../generator/followed-by.ts";
 export * from "../generator/index.ts";
 export * from "./compat/old-parts.ts";

@@ -1,4 +1,4 @@
-import { createRealClock } from "../core/real-clock.ts";
+import { createRealClock } from "../core/time/real-clock.ts";
 import { unknownName } from "../core/unknown-name.ts";
 import { HistoryWriter } from "../history/history-writer.ts";
 import { caseOf } from "../run/case.ts";

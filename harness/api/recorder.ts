@@ -1,6 +1,6 @@
 import { messageOf } from "../core/errors.ts";
-import type { Json } from "../core/json.ts";
-import type { Completion } from "../core/op.ts";
+import type { Completion } from "../core/history/op.ts";
+import type { Json } from "../core/values/json.ts";
 import type { Journal } from "../run/runner/journal.ts";
 
 /** Optional details of a recorded operation. */

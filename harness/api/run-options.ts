@@ -1,11 +1,11 @@
 import type { z } from "zod";
 import type { Workload } from "../../workloads/workload.ts";
-import type { PromisedModel } from "../core/consistency.ts";
 import { UsageError } from "../core/errors.ts";
-import type { TransactionShape } from "../core/plan.ts";
-import type { ThresholdName } from "../core/thresholds.ts";
-import type { TopologyName } from "../core/topology.ts";
+import type { TransactionShape } from "../core/plans/plan.ts";
+import type { ThresholdName } from "../core/plans/thresholds.ts";
+import type { TopologyName } from "../core/plans/topology.ts";
 import { unknownName } from "../core/unknown-name.ts";
+import type { PromisedModel } from "../core/verdicts/consistency.ts";
 import { type AimedFault, faultText, parseFaultList } from "../nemesis/aim/fault-list.ts";
 import { type CustomFault, faultOf } from "../nemesis/defined-fault.ts";
 import type { Fault } from "../nemesis/fault.ts";

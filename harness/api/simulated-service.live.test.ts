@@ -6,8 +6,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { execaNode } from "execa";
 import { afterAll, expect, test } from "vitest";
-import { writeProject } from "../cluster/sim/nodejs/testing/run-programs.ts";
 import { compiledEntry } from "../node/compiled-entry.ts";
+import { writeProject } from "../simulator/nodejs/testing/run-programs.ts";
 import { defineSystem, defineWorkload, hunt, replay, run } from "./index.ts";
 
 const out = mkdtempSync(join(tmpdir(), "faultline-simulated-"));
@@ -112,7 +112,7 @@ test("a hunt of such values finds a bug with an aimed fault, shrinks it and repl
 
 test("the command line finds a read that skips its write-back, and another process replays it", async () => {
   const config = fileURLToPath(
-    new URL("../cluster/sim/nodejs/fixtures/register/faultline.config.ts", import.meta.url),
+    new URL("../simulator/nodejs/fixtures/register/faultline.config.ts", import.meta.url),
   );
   const flags = [
     "--config",

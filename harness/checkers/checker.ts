@@ -1,5 +1,5 @@
-import type { History } from "../core/history.ts";
-import type { CheckerResult } from "../core/verdict.ts";
+import type { History } from "../core/history/history.ts";
+import type { CheckerResult } from "../core/verdicts/verdict.ts";
 
 export interface CheckBudget {
   readonly timeoutMs: number;

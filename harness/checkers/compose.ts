@@ -1,9 +1,9 @@
 import { assert } from "../core/assert.ts";
 import { messageOf } from "../core/errors.ts";
 import { HeapShortage } from "../core/heap.ts";
-import type { History } from "../core/history.ts";
-import { withLines } from "../core/render.ts";
-import { type CheckerResult, type Validity, worst } from "../core/verdict.ts";
+import type { History } from "../core/history/history.ts";
+import { withLines } from "../core/verdicts/render.ts";
+import { type CheckerResult, type Validity, worst } from "../core/verdicts/verdict.ts";
 import type { CheckBudget, Checker } from "./checker.ts";
 import { explained } from "./explained.ts";
 

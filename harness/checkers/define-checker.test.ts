@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { History } from "../core/history.ts";
+import { History } from "../core/history/history.ts";
 import { defineChecker } from "./define-checker.ts";
 
 const hit = (process, time, index) => [

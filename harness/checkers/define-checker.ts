@@ -1,7 +1,7 @@
-import type { History, Operation } from "../core/history.ts";
-import { type DraftFinding, renderFinding } from "../core/render.ts";
-import type { Text } from "../core/text.ts";
-import type { Measurement } from "../core/verdict.ts";
+import type { History, Operation } from "../core/history/history.ts";
+import { type DraftFinding, renderFinding } from "../core/verdicts/render.ts";
+import type { Text } from "../core/verdicts/text.ts";
+import type { Measurement } from "../core/verdicts/verdict.ts";
 import type { Anomalies, Checker } from "./checker.ts";
 import { verdictOn } from "./findings.ts";
 import { whyNothingIsProven } from "./nothing-succeeded.ts";

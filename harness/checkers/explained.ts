@@ -1,4 +1,4 @@
-import type { CheckerResult } from "../core/verdict.ts";
+import type { CheckerResult } from "../core/verdicts/verdict.ts";
 import type { Anomalies, Checker } from "./checker.ts";
 
 /** Adds the meaning of its anomaly to each finding of a result. */

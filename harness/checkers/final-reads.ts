@@ -1,4 +1,4 @@
-import type { History, Operation } from "../core/history.ts";
+import type { History, Operation } from "../core/history/history.ts";
 
 const FINAL_READ = /^(?:final[-_]?read|read[-_]?final)$/i;
 

@@ -1,4 +1,4 @@
-import type { CheckerResult, Finding, LostWrites } from "../core/verdict.ts";
+import type { CheckerResult, Finding, LostWrites } from "../core/verdicts/verdict.ts";
 
 /** The maximum number of findings that are reported individually. */
 export const MOST_FINDINGS = 10;

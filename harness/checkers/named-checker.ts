@@ -1,5 +1,5 @@
-import type { ConsistencyModel, TransactionModel } from "../core/consistency.ts";
-import type { Json } from "../core/json.ts";
+import type { Json } from "../core/values/json.ts";
+import type { ConsistencyModel, TransactionModel } from "../core/verdicts/consistency.ts";
 import type { Checker } from "./checker.ts";
 import type { LinearizableModelName } from "./linearizability/models.ts";
 import type { RegisterAssumptions } from "./transactions/versions/register-order.ts";

@@ -1,4 +1,4 @@
-import type { History, Operation } from "../core/history.ts";
+import type { History, Operation } from "../core/history/history.ts";
 import { usualError } from "./health/usual-error.ts";
 
 /** Explains why a history without successful operations is inconclusive. Returns null if any succeeded. */

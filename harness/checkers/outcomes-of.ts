@@ -1,5 +1,5 @@
-import type { ConsistencyModel } from "../core/consistency.ts";
-import type { Finding } from "../core/verdict.ts";
+import type { ConsistencyModel } from "../core/verdicts/consistency.ts";
+import type { Finding } from "../core/verdicts/verdict.ts";
 
 /**
  * Builds the per-model results for a checker's details, claimed or not. Multi-seed tables read them.

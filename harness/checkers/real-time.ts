@@ -1,4 +1,4 @@
-import type { History } from "../core/history.ts";
+import type { History } from "../core/history/history.ts";
 
 /** Explains why a history cannot confirm a real-time guarantee. Returns null if it can. */
 export function whyRealTimeIsUnknown({ facts }: History): string | null {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { VerdictDocument } from "../core/verdict-document.ts";
+import type { VerdictDocument } from "../core/verdicts/verdict-document.ts";
 import { exitCodeOf, worstExitCode } from "./exit-code.ts";
 
 const verdict = (valid: VerdictDocument["valid"], problems: readonly string[] = []) =>

@@ -1,4 +1,4 @@
-import type { VerdictDocument } from "../core/verdict-document.ts";
+import type { VerdictDocument } from "../core/verdicts/verdict-document.ts";
 
 /** 0 VALID, 1 INVALID, 2 UNKNOWN, 130 interrupted (as in shells), 254 usage error, 255 harness error. */
 export type ExitCode = 0 | 1 | 2 | 130 | 254 | 255;

@@ -1,7 +1,7 @@
 import { Writable } from "node:stream";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { noteOp } from "../core/notes.ts";
-import type { Op } from "../core/op.ts";
+import { noteOp } from "../core/history/notes.ts";
+import type { Op } from "../core/history/op.ts";
 import { startProgress } from "./progress.ts";
 
 beforeEach(() => {

@@ -1,7 +1,7 @@
-import { faultRecord } from "../core/faults.ts";
+import { faultRecord } from "../core/faults/faults.ts";
+import { harnessNote } from "../core/history/notes.ts";
+import type { Op } from "../core/history/op.ts";
 import { NEMESIS, NS_PER_S } from "../core/ids.ts";
-import { harnessNote } from "../core/notes.ts";
-import type { Op } from "../core/op.ts";
 import { harmless } from "../report/text/visible.ts";
 import type { RunPhase } from "../run/runner/run.ts";
 

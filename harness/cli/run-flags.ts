@@ -1,6 +1,6 @@
 import type { Argv } from "yargs";
-import { THRESHOLD_NAMES } from "../core/thresholds.ts";
-import { TOPOLOGY_NAMES } from "../core/topology.ts";
+import { THRESHOLD_NAMES } from "../core/plans/thresholds.ts";
+import { TOPOLOGY_NAMES } from "../core/plans/topology.ts";
 import { RUN_DEFAULTS } from "../run/plan/run-defaults.ts";
 import { defaultsOf, type RunFlags, runFlagsSchema } from "../run/plan/run-request.ts";
 import type { System } from "../system/system.ts";

@@ -1,8 +1,8 @@
 import { displayFaultName } from "../api/compat/old-names.ts";
 import { UsageError } from "../core/errors.ts";
-import type { History } from "../core/history.ts";
-import type { Plan } from "../core/plan.ts";
-import type { VerdictDocument } from "../core/verdict-document.ts";
+import type { History } from "../core/history/history.ts";
+import type { Plan } from "../core/plans/plan.ts";
+import type { VerdictDocument } from "../core/verdicts/verdict-document.ts";
 import { plantedBugDetection } from "../hunt/detection/planted-bugs.ts";
 import { listedFaultText } from "../nemesis/aim/fault-list.ts";
 import { countOf } from "../report/text/numbers.ts";

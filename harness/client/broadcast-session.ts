@@ -1,5 +1,5 @@
 import type { NodeId } from "../core/ids.ts";
-import { canonicalJson } from "../core/json.ts";
+import { canonicalJson } from "../core/values/json.ts";
 import type { Body } from "../node/message.ts";
 import { CallTimeout, NodeUnreachable, type Session } from "./client.ts";
 import { settlesRequest, TEMPORARILY_UNAVAILABLE } from "./outcomes.ts";

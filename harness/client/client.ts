@@ -1,5 +1,5 @@
+import type { Completion, Invocation } from "../core/history/op.ts";
 import type { NodeId } from "../core/ids.ts";
-import type { Completion, Invocation } from "../core/op.ts";
 import type { Body } from "../node/message.ts";
 
 /** Executes the operations of one process, one at a time. */

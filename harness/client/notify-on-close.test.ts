@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { Sessions } from "../cluster/common/sessions.ts";
-import { createRealClock } from "../core/real-clock.ts";
+import { createRealClock } from "../core/time/real-clock.ts";
 import { notifyingOnClose } from "./notify-on-close.ts";
 
 test("tutorial: each contacted node is notified once when the client closes, even if another node is down", async () => {

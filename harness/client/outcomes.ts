@@ -1,5 +1,5 @@
-import type { Json } from "../core/json.ts";
-import { type Completion, errorName } from "../core/op.ts";
+import { type Completion, errorName } from "../core/history/op.ts";
+import type { Json } from "../core/values/json.ts";
 import type { Body } from "../node/message.ts";
 import { CallTimeout, NodeUnreachable } from "./client.ts";
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { Clock } from "../core/clock.ts";
+import type { Clock } from "../core/time/clock.ts";
 import type { Body } from "../node/message.ts";
 import { CallTimeout, NodeUnreachable, type Session } from "./client.ts";
 import { retryingSession } from "./retrying-session.ts";

@@ -1,6 +1,6 @@
-import type { Clock } from "../core/clock.ts";
 import type { NodeId } from "../core/ids.ts";
-import { sleep } from "../core/waiting.ts";
+import type { Clock } from "../core/time/clock.ts";
+import { sleep } from "../core/time/waiting.ts";
 import type { Body } from "../node/message.ts";
 import { CallTimeout, NodeUnreachable, type Session } from "./client.ts";
 import { settlesRequest } from "./outcomes.ts";

@@ -1,9 +1,9 @@
 import type { Session } from "../client/client.ts";
-import type { NodeNote } from "../core/blocking.ts";
-import type { FaultName } from "../core/faults.ts";
+import type { FaultName } from "../core/faults/faults.ts";
 import type { NodeId } from "../core/ids.ts";
-import type { Json } from "../core/json.ts";
 import type { Seed } from "../core/random.ts";
+import type { Json } from "../core/values/json.ts";
+import type { NodeNote } from "../core/verdicts/blocking.ts";
 import type { NodeView } from "../node/program.ts";
 
 /**
@@ -34,7 +34,7 @@ export interface Cluster {
   /** Registers a listener that is called synchronously for each new incident. */
   onIncident(listener: (incident: Incident) => void): void;
   /**
-   * The events of the kinds in `core/blocking.ts` that nodes logged, unordered and timed by the cluster's clock. Call
+   * The events of the kinds in `core/verdicts/blocking.ts` that nodes logged, unordered and timed by the cluster's clock. Call
    * this after the cluster has stopped. Never throws.
    */
   nodeNotes(): readonly NodeNote[];

@@ -1,6 +1,6 @@
+import type { Op } from "../core/history/op.ts";
 import type { NodeId, Process, TimeNs } from "../core/ids.ts";
-import type { Json } from "../core/json.ts";
-import type { Op } from "../core/op.ts";
+import type { Json } from "../core/values/json.ts";
 import type { ThreadBits } from "./thread-bits.ts";
 import type { ThreadId, ThreadView } from "./thread-view.ts";
 

@@ -1,5 +1,5 @@
 import { UsageError } from "../core/errors.ts";
-import type { Json } from "../core/json.ts";
+import type { Json } from "../core/values/json.ts";
 import { checkCount } from "./arguments.ts";
 import { nothing, pendingUntilEvent } from "./emit.ts";
 import { followedBy } from "./followed-by.ts";

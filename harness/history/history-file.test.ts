@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import type { Op } from "../core/op.ts";
+import type { Op } from "../core/history/op.ts";
 import { type RecordedHistory, readHistoryFile } from "./history-file.ts";
 import { HistoryWriter } from "./history-writer.ts";
 

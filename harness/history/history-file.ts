@@ -1,6 +1,6 @@
 import { messageOf, UsageError } from "../core/errors.ts";
-import { History } from "../core/history.ts";
-import type { Op } from "../core/op.ts";
+import { History } from "../core/history/history.ts";
+import type { Op } from "../core/history/op.ts";
 import { forEachLine } from "./file-lines.ts";
 import { isWholeJson, parseHistoryLine } from "./history-line.ts";
 

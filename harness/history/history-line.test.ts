@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import type { Op } from "../core/op.ts";
+import type { Op } from "../core/history/op.ts";
 import { formatFirstOp, formatOp, opSchema, parseHistoryLine } from "./history-line.ts";
 
 const FIRST: Op = { index: 0, time: 0, process: 3, type: "invoke", f: "read", value: null };

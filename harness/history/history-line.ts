@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { messageOf, UsageError } from "../core/errors.ts";
+import { OP_TYPES, type Op } from "../core/history/op.ts";
 import { NEMESIS } from "../core/ids.ts";
-import { OP_TYPES, type Op } from "../core/op.ts";
 
 /** The format version, stored in the first line of history.jsonl. Faultline 0.1.0 ignores it. */
 const SCHEMA = 1;

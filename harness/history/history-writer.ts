@@ -1,6 +1,6 @@
 import { closeSync, fstatSync, fsyncSync, openSync, writeSync } from "node:fs";
 import { HarnessError, messageOf } from "../core/errors.ts";
-import type { Op } from "../core/op.ts";
+import type { Op } from "../core/history/op.ts";
 import { formatFirstOp, formatOp } from "./history-line.ts";
 
 /** The maximum time between appending an operation and writing it. */

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { eventLabel, World } from "../cluster/sim/world.ts";
-import { History } from "../core/history.ts";
+import { History } from "../core/history/history.ts";
+import { eventLabel, World } from "../simulator/engine/world.ts";
 import { checkDeterminism, type Simulate } from "./determinism.ts";
 import { BASE_PLAN } from "./testing/base-plan.ts";
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { CheckerResult } from "../core/verdict.ts";
+import type { CheckerResult } from "../core/verdicts/verdict.ts";
 import { fingerprintOf } from "./fingerprint.ts";
 
 const invalid = (anomaly: string): CheckerResult => ({

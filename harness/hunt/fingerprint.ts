@@ -1,4 +1,4 @@
-import type { VerdictDocument } from "../core/verdict-document.ts";
+import type { VerdictDocument } from "../core/verdicts/verdict-document.ts";
 
 /**
  * Identifies the type of a violation regardless of when and where it occurred, such as `invariants/one-leader-a-term`,

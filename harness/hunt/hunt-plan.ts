@@ -1,8 +1,8 @@
 import { SIMULATED } from "../../systems-under-test/registry.ts";
 import { UsageError } from "../core/errors.ts";
 import { findNamed } from "../core/find-named.ts";
-import { MOST } from "../core/limits.ts";
-import type { Plan } from "../core/plan.ts";
+import { MOST } from "../core/plans/limits.ts";
+import type { Plan } from "../core/plans/plan.ts";
 import type { Seed } from "../core/random.ts";
 import { assertStartable } from "../run/drivers/assert-startable.ts";
 import { traitsOf } from "../run/drivers/node-traits.ts";

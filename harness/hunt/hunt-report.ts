@@ -1,7 +1,7 @@
-import { unmetGoals } from "../cluster/sim/sometimes.ts";
 import { NS_PER_MS } from "../core/ids.ts";
 import { asJson } from "../report/text/as-json.ts";
 import { countOf, countText, durationText } from "../report/text/numbers.ts";
+import { unmetGoals } from "../simulator/engine/sometimes.ts";
 import type { Find, HuntResult } from "./hunt.ts";
 import type { HuntFlags } from "./hunt-request.ts";
 import type { SavedRun } from "./save-run.ts";

@@ -1,6 +1,6 @@
 import { availableParallelism } from "node:os";
 import { z } from "zod";
-import { MOST } from "../core/limits.ts";
+import { MOST } from "../core/plans/limits.ts";
 import type { RunFlags } from "../run/plan/run-request.ts";
 import type { HuntWorker } from "./hunt.ts";
 import type { Subject } from "./subject.ts";

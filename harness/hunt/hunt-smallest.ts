@@ -1,4 +1,4 @@
-import type { FaultName } from "../core/faults.ts";
+import type { FaultName } from "../core/faults/faults.ts";
 import { traitsOf } from "../run/drivers/node-traits.ts";
 import type { SavedViolation } from "./hunt-report.ts";
 import type { HuntFlags } from "./hunt-request.ts";

@@ -2,7 +2,7 @@ import { fork } from "node:child_process";
 import { setImmediate } from "node:timers/promises";
 import { z } from "zod";
 import { type FaultlineError, HarnessError, UsageError } from "../core/errors.ts";
-import type { Plan } from "../core/plan.ts";
+import type { Plan } from "../core/plans/plan.ts";
 import { compiledEntry } from "../node/compiled-entry.ts";
 import { WITHOUT_CERTIFICATES } from "../node/without-certificates.ts";
 import type { HuntWorker } from "./hunt.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import type { Plan } from "../core/plan.ts";
-import { createRealClock } from "../core/real-clock.ts";
+import type { Plan } from "../core/plans/plan.ts";
+import { createRealClock } from "../core/time/real-clock.ts";
 import { type HuntOptions, type HuntWorker, hunt } from "./hunt.ts";
 import type { RunSummary } from "./run-summary.ts";
 import { BASE_PLAN } from "./testing/base-plan.ts";

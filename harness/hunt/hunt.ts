@@ -1,9 +1,9 @@
-import type { Clock } from "../core/clock.ts";
 import { FaultlineError, HarnessError, messageOf, UsageError } from "../core/errors.ts";
 import { NS_PER_MS } from "../core/ids.ts";
-import type { Plan } from "../core/plan.ts";
+import type { Plan } from "../core/plans/plan.ts";
 import type { Seed } from "../core/random.ts";
-import { withDeadline } from "../core/waiting.ts";
+import type { Clock } from "../core/time/clock.ts";
+import { withDeadline } from "../core/time/waiting.ts";
 import { lostRun, type RunSummary } from "./run-summary.ts";
 import { Tally } from "./tally.ts";
 

@@ -3,9 +3,13 @@ import { weakerThan } from "../checkers/consistency/ladder/lattice.ts";
 import { type AnomalyName, PLAIN_ANOMALIES } from "../checkers/transactions/anomalies/anomaly.ts";
 import { CYCLE_NAMES } from "../checkers/transactions/cycles/classify.ts";
 import { modelsBrokenBy, modelsImpliedBy } from "../checkers/transactions/models.ts";
-import { CONSISTENCY_MODELS, type PromisedModel, TRANSACTION_MODELS } from "../core/consistency.ts";
-import { LADDER_CHECKER, ladderIn } from "../core/ladder.ts";
-import type { CheckerResult } from "../core/verdict.ts";
+import {
+  CONSISTENCY_MODELS,
+  type PromisedModel,
+  TRANSACTION_MODELS,
+} from "../core/verdicts/consistency.ts";
+import { LADDER_CHECKER, ladderIn } from "../core/verdicts/ladder.ts";
+import type { CheckerResult } from "../core/verdicts/verdict.ts";
 import type { RunSummary } from "./run-summary.ts";
 
 /** Anomalies that are defined in the literature come first, because they are more informative. */

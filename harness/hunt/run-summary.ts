@@ -1,5 +1,5 @@
 import { z } from "zod";
-import type { VerdictDocument } from "../core/verdict-document.ts";
+import type { VerdictDocument } from "../core/verdicts/verdict-document.ts";
 
 const validity = z.union([z.boolean(), z.literal("unknown")]);
 

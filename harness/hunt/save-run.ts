@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { join, relative } from "node:path";
-import type { Plan } from "../core/plan.ts";
+import type { Plan } from "../core/plans/plan.ts";
 import { HistoryWriter } from "../history/history-writer.ts";
 import type { RunData } from "../report/run-data.ts";
 import { finish } from "../run/finish.ts";

@@ -1,5 +1,5 @@
 import { HarnessError } from "../core/errors.ts";
-import { createRealClock } from "../core/real-clock.ts";
+import { createRealClock } from "../core/time/real-clock.ts";
 import { assertWritable } from "../history/files.ts";
 import { traitsOf } from "../run/drivers/node-traits.ts";
 import { keepPatches } from "../run/drivers/sim.ts";

@@ -1,6 +1,6 @@
 import type { NodeId } from "../core/ids.ts";
-import { timingWith } from "../core/overload.ts";
-import type { Plan } from "../core/plan.ts";
+import { timingWith } from "../core/plans/overload.ts";
+import type { Plan } from "../core/plans/plan.ts";
 import { random, type Seed } from "../core/random.ts";
 import { traitsOf } from "../run/drivers/node-traits.ts";
 import type { System } from "../system/system.ts";

@@ -1,5 +1,5 @@
 import { FaultlineError, messageOf } from "../core/errors.ts";
-import type { Plan } from "../core/plan.ts";
+import type { Plan } from "../core/plans/plan.ts";
 import { traitsOf } from "../run/drivers/node-traits.ts";
 import { modelOutcomesOf } from "./model-outcomes.ts";
 import { isIdle, lostRun, type RunSummary } from "./run-summary.ts";

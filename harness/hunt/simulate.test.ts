@@ -1,13 +1,13 @@
 import { describe, expect, test } from "vitest";
 import { parseRunFlags } from "../cli/run-flags.ts";
 import { wasNotServed } from "../client/outcomes.ts";
-import type { SimObserver } from "../cluster/sim/sim-cluster.ts";
 import { SIM_CAPABILITIES } from "../cluster/sim/sim-disturbances.ts";
+import { harnessNotes } from "../core/history/notes.ts";
 import { NS_PER_MS } from "../core/ids.ts";
-import { harnessNotes } from "../core/notes.ts";
-import type { Plan } from "../core/plan.ts";
+import type { Plan } from "../core/plans/plan.ts";
 import { planOf } from "../run/plan/plan.ts";
 import { RUN_DEFAULTS } from "../run/plan/run-defaults.ts";
+import type { SimObserver } from "../simulator/programs/observer.ts";
 import { simulate } from "./simulate.ts";
 
 /** Three seconds of raft-kv, followed by a liveness check of a majority. */

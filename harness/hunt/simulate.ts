@@ -1,16 +1,16 @@
-import { bothObservers } from "../cluster/sim/both-observers.ts";
-import type { SimObserver } from "../cluster/sim/sim-cluster.ts";
-import { createTraceRecorder, type TraceRecorder } from "../cluster/sim/trace-recorder.ts";
-import type { World } from "../cluster/sim/world.ts";
-import type { History } from "../core/history.ts";
-import { harnessNotes } from "../core/notes.ts";
-import type { Plan } from "../core/plan.ts";
-import type { Trace } from "../core/trace.ts";
-import type { VerdictDocument } from "../core/verdict-document.ts";
+import type { History } from "../core/history/history.ts";
+import { harnessNotes } from "../core/history/notes.ts";
+import type { Trace } from "../core/history/trace.ts";
+import type { Plan } from "../core/plans/plan.ts";
+import type { VerdictDocument } from "../core/verdicts/verdict-document.ts";
 import { analyze, uncheckedVerdict } from "../run/analyze.ts";
 import { type SimSetupOptions, stageSim } from "../run/drivers/sim.ts";
 import { runOnCluster } from "../run/execute.ts";
 import type { Breach } from "../run/runner/watch.ts";
+import type { World } from "../simulator/engine/world.ts";
+import type { SimObserver } from "../simulator/programs/observer.ts";
+import { bothObservers } from "../simulator/programs/observer.ts";
+import { createTraceRecorder, type TraceRecorder } from "../simulator/programs/trace-recorder.ts";
 import { fingerprintOf } from "./fingerprint.ts";
 import { caseFor, type Subject } from "./subject.ts";
 

@@ -1,6 +1,6 @@
 import { SERVICES } from "../../systems-under-test/registry.ts";
 import type { Workload } from "../../workloads/workload.ts";
-import type { Plan } from "../core/plan.ts";
+import type { Plan } from "../core/plans/plan.ts";
 import type { Fault } from "../nemesis/fault.ts";
 import { type Case, caseOf } from "../run/case.ts";
 import { findSystem } from "../system/find-system.ts";

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { DEFAULT_TRANSACTION_SHAPE, planSchema } from "../core/plan.ts";
+import { DEFAULT_TRANSACTION_SHAPE, planSchema } from "../core/plans/plan.ts";
 import { swarmPlan } from "./swarm.ts";
 import { BASE_PLAN } from "./testing/base-plan.ts";
 

@@ -1,11 +1,11 @@
-import type { FaultName } from "../core/faults.ts";
+import type { FaultName } from "../core/faults/faults.ts";
 import type { NodeId } from "../core/ids.ts";
 import {
   DEFAULT_TRANSACTION_SHAPE,
   KEY_DISTRIBUTIONS,
   type Plan,
   type TransactionShape,
-} from "../core/plan.ts";
+} from "../core/plans/plan.ts";
 import { deriveSeed, type Random, random, type Seed } from "../core/random.ts";
 import { FAULTS } from "../nemesis/packages.ts";
 

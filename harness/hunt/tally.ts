@@ -1,5 +1,5 @@
 import type { Seed } from "../core/random.ts";
-import type { Validity } from "../core/verdict.ts";
+import type { Validity } from "../core/verdicts/verdict.ts";
 import type { RunSummary } from "./run-summary.ts";
 
 export interface UnknownRun {

@@ -1,6 +1,6 @@
-import type { Plan } from "../core/plan.ts";
-import { createRealClock } from "../core/real-clock.ts";
-import { withDeadline } from "../core/waiting.ts";
+import type { Plan } from "../core/plans/plan.ts";
+import { createRealClock } from "../core/time/real-clock.ts";
+import { withDeadline } from "../core/time/waiting.ts";
 import { RUN_TIMEOUT_MS } from "./hunt.ts";
 import { inProcessWorker, type SimWorker, startHuntWorker } from "./hunt-worker.ts";
 import { type CandidateResult, type CandidateRunner, REJECTED } from "./shrink/candidate.ts";

@@ -1,11 +1,11 @@
 import { CallTimeout, NodeUnreachable, type Session } from "../client/client.ts";
 import { errorMeaning } from "../client/outcomes.ts";
 import type { Cluster } from "../cluster/cluster.ts";
-import type { Administration, AdministrationRequest } from "../core/administration.ts";
-import type { Clock } from "../core/clock.ts";
 import { UsageError } from "../core/errors.ts";
-import type { FaultName } from "../core/faults.ts";
+import type { Administration, AdministrationRequest } from "../core/faults/administration.ts";
+import type { FaultName } from "../core/faults/faults.ts";
 import type { NodeId } from "../core/ids.ts";
+import type { Clock } from "../core/time/clock.ts";
 import { whyNotAdministrable } from "./parse-faults.ts";
 
 /** The system's admin operations and its initial members. */

@@ -2,7 +2,7 @@ import { z } from "zod";
 import type { Verification } from "../cluster/cluster.ts";
 import { HarnessError, messageOf } from "../core/errors.ts";
 import type { NodeId } from "../core/ids.ts";
-import type { Json } from "../core/json.ts";
+import type { Json } from "../core/values/json.ts";
 import { type FaultOptions, faultOptionsSchema } from "./fault-options.ts";
 
 /** Runs a driver action and returns its verification. An exception counts as unverified, with the error as evidence. */

@@ -2,10 +2,10 @@ import { type OldFaultSteps, optionNamed } from "../api/compat/old-names.ts";
 import type { Cluster, Verification } from "../cluster/cluster.ts";
 import type { ServerEndpoint } from "../cluster/server/server.ts";
 import { UsageError } from "../core/errors.ts";
-import type { FaultRecord } from "../core/faults.ts";
+import type { FaultRecord } from "../core/faults/faults.ts";
 import type { NodeId } from "../core/ids.ts";
-import type { Json } from "../core/json.ts";
 import { random } from "../core/random.ts";
+import type { Json } from "../core/values/json.ts";
 import { attempt, parseTargetSpec } from "./attempt.ts";
 import {
   type Effect,

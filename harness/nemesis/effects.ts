@@ -1,6 +1,6 @@
-import type { FaultOutcome, FaultRecord } from "../core/faults.ts";
+import type { FaultOutcome, FaultRecord } from "../core/faults/faults.ts";
 import type { NodeId } from "../core/ids.ts";
-import type { Json } from "../core/json.ts";
+import type { Json } from "../core/values/json.ts";
 
 /**
  * The result of injecting or healing a fault on one node. `superseded`: another fault affected the node concurrently.

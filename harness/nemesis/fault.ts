@@ -1,10 +1,10 @@
 import type { z } from "zod";
 import type { Cluster } from "../cluster/cluster.ts";
-import type { Clock } from "../core/clock.ts";
-import type { FaultAim, FaultName } from "../core/faults.ts";
+import type { FaultAim, FaultName } from "../core/faults/faults.ts";
 import type { NodeId } from "../core/ids.ts";
-import type { Json } from "../core/json.ts";
 import type { Seed } from "../core/random.ts";
+import type { Clock } from "../core/time/clock.ts";
+import type { Json } from "../core/values/json.ts";
 import type { Administered } from "./admin-requests.ts";
 import type { NodeHolds } from "./node-holds.ts";
 import type { Nemesis } from "./package.ts";

@@ -1,4 +1,4 @@
-import type { FaultName } from "../core/faults.ts";
+import type { FaultName } from "../core/faults/faults.ts";
 import type { NodeId } from "../core/ids.ts";
 
 /** `recovering`: a fault is waiting for the node to come back, and would wait forever if another fault stopped it. */

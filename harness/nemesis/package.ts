@@ -1,5 +1,5 @@
-import type { FaultRecord } from "../core/faults.ts";
-import type { Json } from "../core/json.ts";
+import type { FaultRecord } from "../core/faults/faults.ts";
+import type { Json } from "../core/values/json.ts";
 import type { Generator } from "../generator/generator.ts";
 
 /** An operation that is in progress, and its record so far. */

@@ -7,8 +7,8 @@ import {
   faultRecords,
   faultWindows,
   serverDiskFaults,
-} from "../core/faults.ts";
-import { History } from "../core/history.ts";
+} from "../core/faults/faults.ts";
+import { History } from "../core/history/history.ts";
 import { NS_PER_MS } from "../core/ids.ts";
 import { TURNS } from "./faults/registry.ts";
 import type { NemesisPackage } from "./package.ts";

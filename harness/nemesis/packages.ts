@@ -1,8 +1,8 @@
 import type { Cluster } from "../cluster/cluster.ts";
 import { UsageError } from "../core/errors.ts";
-import type { FaultAim, FaultName } from "../core/faults.ts";
-import type { Plan } from "../core/plan.ts";
-import type { ScheduledFault } from "../core/schedule.ts";
+import type { FaultAim, FaultName } from "../core/faults/faults.ts";
+import type { ScheduledFault } from "../core/faults/schedule.ts";
+import type { Plan } from "../core/plans/plan.ts";
 import type { Generator } from "../generator/generator.ts";
 import { aiming, checkAim } from "./aim/aim.ts";
 import { isAimed } from "./aim/fault-list.ts";

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { Capabilities } from "../cluster/cluster.ts";
 import { UsageError } from "../core/errors.ts";
-import { FAULT_NAMES } from "../core/faults.ts";
+import { FAULT_NAMES } from "../core/faults/faults.ts";
 import { DEFAULT_FAULTS, parseFaults } from "./parse-faults.ts";
 
 const ABLE = Object.fromEntries(FAULT_NAMES.map((fault) => [fault, null])) as Capabilities;

@@ -1,12 +1,12 @@
 import { displayFaultName, storedFaultName } from "../api/compat/old-names.ts";
 import type { Capabilities } from "../cluster/cluster.ts";
+import { UsageError } from "../core/errors.ts";
 import {
   type Administration,
   MAINTENANCE_OPERATIONS,
   type MaintenanceOperation,
-} from "../core/administration.ts";
-import { UsageError } from "../core/errors.ts";
-import { ADMINISTRATIVE_FAULTS, FAULT_NAMES, type FaultName } from "../core/faults.ts";
+} from "../core/faults/administration.ts";
+import { ADMINISTRATIVE_FAULTS, FAULT_NAMES, type FaultName } from "../core/faults/faults.ts";
 import { unknownName } from "../core/unknown-name.ts";
 import { isAimed, parseFaultList } from "./aim/fault-list.ts";
 

@@ -1,6 +1,6 @@
 import type { z } from "zod";
 import type { NodeId } from "../core/ids.ts";
-import type { Json } from "../core/json.ts";
+import type { Json } from "../core/values/json.ts";
 import { explicitNodesSchema } from "./explicit-values.ts";
 
 /** How to reduce the explicit value of a fault's start operation. */

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { Json } from "../core/json.ts";
+import type { Json } from "../core/values/json.ts";
 import { copyJson } from "./copy-json.ts";
 
 const throughText = (value: unknown): unknown => JSON.parse(JSON.stringify(value));

@@ -1,4 +1,4 @@
-import type { Json, JsonObject } from "../core/json.ts";
+import type { Json, JsonObject } from "../core/values/json.ts";
 
 /**
  * A deep copy equivalent to `JSON.parse(JSON.stringify(value))`, at a fifth of the cost. Non-finite numbers become

@@ -11,7 +11,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import fc from "fast-check";
 import { afterAll, describe, expect, it } from "vitest";
-import type { Json } from "../core/json.ts";
+import type { Json } from "../core/values/json.ts";
 import { type DiskIo, folderIo } from "./disk-io.ts";
 import { DiskSpace } from "./disk-space.ts";
 import { dropUnsynced } from "./durable-length.ts";

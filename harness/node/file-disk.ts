@@ -1,5 +1,5 @@
 import { HarnessError, messageOf } from "../core/errors.ts";
-import type { Json } from "../core/json.ts";
+import type { Json } from "../core/values/json.ts";
 import { decodeRecords, type LineDamage } from "./decode-records.ts";
 import type { DiskIo } from "./disk-io.ts";
 import { encodeOverwrite, encodeRecord, rebase } from "./record-line.ts";

@@ -1,8 +1,8 @@
 import { z } from "zod";
 import { FaultlineError } from "../core/errors.ts";
 import type { NodeId } from "../core/ids.ts";
-import type { JsonObject } from "../core/json.ts";
 import { random } from "../core/random.ts";
+import type { JsonObject } from "../core/values/json.ts";
 import { DiskFailure } from "./file-disk.ts";
 import { HostControls } from "./host-controls.ts";
 import type { Message } from "./message.ts";

@@ -1,5 +1,5 @@
 import type { NodeId } from "../core/ids.ts";
-import type { Json, JsonObject } from "../core/json.ts";
+import type { Json, JsonObject } from "../core/values/json.ts";
 
 /** A Maelstrom message body. It always has a `type`. Requests have a `msg_id`, and replies an `in_reply_to`. */
 export interface Body extends JsonObject {

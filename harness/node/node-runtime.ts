@@ -1,7 +1,7 @@
-import type { Cancel } from "../core/clock.ts";
 import type { NodeId } from "../core/ids.ts";
-import type { JsonObject } from "../core/json.ts";
 import type { Random } from "../core/random.ts";
+import type { Cancel } from "../core/time/clock.ts";
+import type { JsonObject } from "../core/values/json.ts";
 import { copyJson } from "./copy-json.ts";
 import type { HostControls } from "./host-controls.ts";
 import type { Body, Message } from "./message.ts";

@@ -1,6 +1,6 @@
 import type { NodeId } from "../core/ids.ts";
-import type { Json, JsonObject } from "../core/json.ts";
 import type { Random } from "../core/random.ts";
+import type { Json, JsonObject } from "../core/values/json.ts";
 import type { Body } from "./message.ts";
 
 /**

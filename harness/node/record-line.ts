@@ -1,5 +1,5 @@
 import { crc32 } from "node:zlib";
-import type { Json } from "../core/json.ts";
+import type { Json } from "../core/values/json.ts";
 
 const CHECKSUM_CHARS = 8;
 const LINE = /^\{"file":"([\w-]+)","at":(\d+),"crc":"([0-9a-f]{8})","(record|overwrite)":(.*)\}$/s;

@@ -1,4 +1,4 @@
-import type { Json } from "../core/json.ts";
+import type { Json } from "../core/values/json.ts";
 import { DiskSpace } from "./disk-space.ts";
 import type { DiskContents } from "./program.ts";
 

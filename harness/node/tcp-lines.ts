@@ -1,5 +1,5 @@
 import type { Socket } from "node:net";
-import type { JsonObject } from "../core/json.ts";
+import type { JsonObject } from "../core/values/json.ts";
 import { eachLine } from "./line-splitter.ts";
 
 export type Note = (event: string, detail: JsonObject) => void;

@@ -1,4 +1,4 @@
-import { faultWindows } from "../core/faults.ts";
+import { faultWindows } from "../core/faults/faults.ts";
 import { commandsOf, shellQuoted } from "./facts/commands.ts";
 import { renderGithubSummary } from "./github-summary.ts";
 import type { RunData } from "./run-data.ts";

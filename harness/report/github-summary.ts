@@ -1,5 +1,5 @@
 import { displayFaultName } from "../api/compat/old-names.ts";
-import { positionText } from "../core/op.ts";
+import { positionText } from "../core/history/op.ts";
 import { anomalyLabelOf, anomalyLabelText, transactionAnomalyIn } from "./facts/anomaly-label.ts";
 import { indeterminateCount, okShareText } from "./facts/availability-stats.ts";
 import { commandsOf } from "./facts/commands.ts";

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { describe, expect, it } from "vitest";
-import { History } from "../core/history.ts";
+import { History } from "../core/history/history.ts";
 import { renderHtmlReport } from "./html-report.tsx";
 import type { RunData } from "./run-data.ts";
 import { bigRun, failingRun, interruptedRun, passingRun, unknownRun } from "./testing/fixtures.ts";

@@ -1,7 +1,7 @@
 import { renderToString } from "preact-render-to-string";
-import { faultBands } from "../core/fault-bands.ts";
-import { type FaultWindow, faultWindows } from "../core/faults.ts";
-import { overloadIn } from "../core/notes.ts";
+import { faultBands } from "../core/faults/fault-bands.ts";
+import { type FaultWindow, faultWindows } from "../core/faults/faults.ts";
+import { overloadIn } from "../core/history/notes.ts";
 import { CausesSection } from "./causal/causes-section.tsx";
 import { MessagesSection } from "./causal/messages-section.tsx";
 import { faultExposures } from "./facts/exposure.ts";

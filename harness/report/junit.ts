@@ -1,6 +1,6 @@
 import { assertNever } from "../core/assert.ts";
-import { lineOf } from "../core/op.ts";
-import type { CheckerResult } from "../core/verdict.ts";
+import { lineOf } from "../core/history/op.ts";
+import type { CheckerResult } from "../core/verdicts/verdict.ts";
 import {
   type AnomalyLabel,
   anomalyLabelText,

@@ -1,7 +1,7 @@
-import type { History } from "../core/history.ts";
-import type { Plan } from "../core/plan.ts";
-import type { Trace } from "../core/trace.ts";
-import type { VerdictDocument } from "../core/verdict-document.ts";
+import type { History } from "../core/history/history.ts";
+import type { Trace } from "../core/history/trace.ts";
+import type { Plan } from "../core/plans/plan.ts";
+import type { VerdictDocument } from "../core/verdicts/verdict-document.ts";
 
 /** The input of a report: the parsed and validated files of a run folder. */
 export interface RunData {

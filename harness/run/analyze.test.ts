@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { parseRunFlags } from "../cli/run-flags.ts";
-import { History } from "../core/history.ts";
-import { type HarnessNote, noteOp } from "../core/notes.ts";
-import type { Op } from "../core/op.ts";
+import { History } from "../core/history/history.ts";
+import { type HarnessNote, noteOp } from "../core/history/notes.ts";
+import type { Op } from "../core/history/op.ts";
 import { analyze } from "./analyze.ts";
 import { caseOf } from "./case.ts";
 import { ALL_CAPABILITIES, planOf } from "./plan/plan.ts";

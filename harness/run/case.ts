@@ -4,7 +4,7 @@ import { WORKLOADS } from "../../workloads/registry.ts";
 import type { Workload } from "../../workloads/workload.ts";
 import { UsageError } from "../core/errors.ts";
 import { findNamed } from "../core/find-named.ts";
-import type { Plan } from "../core/plan.ts";
+import type { Plan } from "../core/plans/plan.ts";
 import type { ListedFault } from "../nemesis/aim/fault-list.ts";
 import type { Fault } from "../nemesis/fault.ts";
 import { CONFIG_FILE, loadConfig } from "../system/load-config.ts";

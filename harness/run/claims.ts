@@ -1,12 +1,12 @@
 import { existsSync } from "node:fs";
 import { basename, dirname } from "node:path";
+import { unknownName } from "../core/unknown-name.ts";
 import {
   CONSISTENCY_MODELS,
   type ConsistencyModel,
   objectModelsIn,
   type PromisedModel,
-} from "../core/consistency.ts";
-import { unknownName } from "../core/unknown-name.ts";
+} from "../core/verdicts/consistency.ts";
 import type { Case } from "./case.ts";
 import { openRunFolder, readPlan } from "./folder/run-folder.ts";
 

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { describe, expect, test } from "vitest";
 import { exitCodeOf } from "../cli/exit-code.ts";
 import { parseRunFlags } from "../cli/run-flags.ts";
-import { History } from "../core/history.ts";
+import { History } from "../core/history/history.ts";
 import { simulate } from "../hunt/simulate.ts";
 import { staleRead } from "../report/testing/stale-read.ts";
 import { caseOf } from "./case.ts";

@@ -1,8 +1,8 @@
 import { relative } from "node:path";
 import { WORKLOADS } from "../../workloads/registry.ts";
 import { messageOf } from "../core/errors.ts";
-import type { History } from "../core/history.ts";
-import type { Trace } from "../core/trace.ts";
+import type { History } from "../core/history/history.ts";
+import type { Trace } from "../core/history/trace.ts";
 import { appendTo, writeWhole } from "../history/files.ts";
 import { renderGithubSummary } from "../report/github-summary.ts";
 import { renderHtmlReport } from "../report/html-report.tsx";

@@ -1,6 +1,6 @@
 import { totalmem } from "node:os";
 import { collectGarbage, freeHeapBytes, usableHeapBytes } from "../core/heap.ts";
-import type { Op } from "../core/op.ts";
+import type { Op } from "../core/history/op.ts";
 import type { Case } from "./case.ts";
 import { claimedBy } from "./claims.ts";
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import type { Plan } from "../core/plan.ts";
-import type { ScheduledFault } from "../core/schedule.ts";
+import type { ScheduledFault } from "../core/faults/schedule.ts";
+import type { Plan } from "../core/plans/plan.ts";
 import { normalizePlan } from "./normalize-schedule.ts";
 
 const planOf = (faults: readonly ScheduledFault[]): Plan =>

@@ -1,7 +1,7 @@
-import { FAULT_NAMES, type FaultName } from "../core/faults.ts";
+import { FAULT_NAMES, type FaultName } from "../core/faults/faults.ts";
+import type { Schedule, ScheduledFault } from "../core/faults/schedule.ts";
 import type { NodeId } from "../core/ids.ts";
-import type { Plan } from "../core/plan.ts";
-import type { Schedule, ScheduledFault } from "../core/schedule.ts";
+import type { Plan } from "../core/plans/plan.ts";
 import { faultNamed, hasTrait } from "../nemesis/faults/registry.ts";
 
 /**

@@ -1,15 +1,15 @@
 import { displayFaultName } from "../api/compat/old-names.ts";
 import { unsupportedKinds } from "../checkers/health/unsupported.ts";
 import { usualError } from "../checkers/health/usual-error.ts";
-import { faultRecords } from "../core/faults.ts";
-import { finalPhaseIndex } from "../core/final-phase.ts";
-import type { History } from "../core/history.ts";
+import { faultRecords } from "../core/faults/faults.ts";
+import { finalPhaseIndex } from "../core/history/final-phase.ts";
+import type { History } from "../core/history/history.ts";
+import { harnessNotes, notedLines } from "../core/history/notes.ts";
+import { wasExecuted } from "../core/history/operation-types.ts";
 import { NS_PER_S } from "../core/ids.ts";
-import type { NotTested } from "../core/not-tested.ts";
-import { harnessNotes, notedLines } from "../core/notes.ts";
-import { wasExecuted } from "../core/operation-types.ts";
-import type { Plan } from "../core/plan.ts";
-import type { CheckerResult } from "../core/verdict.ts";
+import type { Plan } from "../core/plans/plan.ts";
+import type { NotTested } from "../core/verdicts/not-tested.ts";
+import type { CheckerResult } from "../core/verdicts/verdict.ts";
 
 /** Everything that a run did not exercise: what its checkers noticed, and then what its plan left out. */
 export function notTestedIn(

@@ -1,5 +1,5 @@
 import { UsageError } from "../core/errors.ts";
-import type { Plan } from "../core/plan.ts";
+import type { Plan } from "../core/plans/plan.ts";
 import type { Telemetry } from "../telemetry/telemetry.ts";
 import { assertPackages } from "./drivers/assert-packages.ts";
 

@@ -1,14 +1,14 @@
 import type { WorkloadOptions } from "../../workloads/workload.ts";
 import { wasNotServed } from "../client/outcomes.ts";
 import type { Cluster } from "../cluster/cluster.ts";
-import type { Clock } from "../core/clock.ts";
-import { isFaultRecord } from "../core/faults.ts";
+import { isFaultRecord } from "../core/faults/faults.ts";
+import type { Schedule } from "../core/faults/schedule.ts";
+import type { LogFeed } from "../core/history/log-lines.ts";
 import { NS_PER_MS, type TimeNs } from "../core/ids.ts";
-import type { LogFeed } from "../core/log-lines.ts";
-import type { Overload } from "../core/overload.ts";
-import type { Plan } from "../core/plan.ts";
+import type { Overload } from "../core/plans/overload.ts";
+import type { Plan } from "../core/plans/plan.ts";
 import { deriveSeed } from "../core/random.ts";
-import type { Schedule } from "../core/schedule.ts";
+import type { Clock } from "../core/time/clock.ts";
 import type { Generator } from "../generator/generator.ts";
 import { clients, mapAfter, restAfter, type Spell, sleep, stagger } from "../generator/index.ts";
 import {

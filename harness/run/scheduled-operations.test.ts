@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
+import type { ScheduledOperation } from "../core/faults/schedule.ts";
 import { NS_PER_MS } from "../core/ids.ts";
-import type { ScheduledOperation } from "../core/schedule.ts";
 import { ThreadTable } from "../generator/context.ts";
 import { scheduledOperations } from "./scheduled-operations.ts";
 

@@ -1,5 +1,5 @@
+import type { ScheduledOperation } from "../core/faults/schedule.ts";
 import { NS_PER_MS, type TimeNs } from "../core/ids.ts";
-import type { ScheduledOperation } from "../core/schedule.ts";
 import type { Context, Generator, InvokeOp, Next } from "../generator/generator.ts";
 
 interface Due {

@@ -1,5 +1,5 @@
 import { assertNever } from "../core/assert.ts";
-import { median } from "../core/statistics.ts";
+import { median } from "../core/values/statistics.ts";
 import type { SuiteJob } from "./jobs.ts";
 import type { ResultLine } from "./results-log.ts";
 

@@ -1,4 +1,4 @@
-import { plainNameOf } from "../core/anomaly-names.ts";
+import { plainNameOf } from "../core/verdicts/anomaly-names.ts";
 import { countOf, countText } from "../report/text/numbers.ts";
 import type { SuiteRunResult, TaskResult } from "./evaluate-suite-run.ts";
 import type { TrackRecord } from "./track-record.ts";

@@ -1,6 +1,6 @@
 import { z } from "zod";
-import type { JsonObject } from "../core/json.ts";
-import { transactionProofsIn } from "../core/transaction-proof.ts";
+import type { JsonObject } from "../core/values/json.ts";
+import { transactionProofsIn } from "../core/verdicts/transaction-proof.ts";
 import { fingerprintOf } from "../hunt/fingerprint.ts";
 import { shellWord } from "../run/plan/run-arguments.ts";
 import type { JobAttempt, JobResult } from "./job-result.ts";

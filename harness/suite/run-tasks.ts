@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import type { Clock } from "../core/clock.ts";
+import type { Clock } from "../core/time/clock.ts";
 import { jobCommand } from "./job-command.ts";
 import type { JobAttempt, JobResult, JobRunner, Outcome } from "./job-result.ts";
 import type { SuiteJob } from "./jobs.ts";

@@ -1,5 +1,5 @@
-import type { Clock } from "../core/clock.ts";
 import { NS_PER_MS } from "../core/ids.ts";
+import type { Clock } from "../core/time/clock.ts";
 import type { Task } from "./order.ts";
 
 /** Running jobs can exceed the budget by this fraction of it, up to the maximum below. */

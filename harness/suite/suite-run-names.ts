@@ -1,5 +1,5 @@
 import { UsageError } from "../core/errors.ts";
-import { compareTexts } from "../core/text-order.ts";
+import { compareTexts } from "../core/values/text-order.ts";
 
 const RUN_NAME = /^(\d{4}-\d{2}-\d{2})(?:-(\d+))?$/;
 

@@ -1,4 +1,4 @@
-import { type Interval, wilson } from "../core/statistics.ts";
+import { type Interval, wilson } from "../core/values/statistics.ts";
 import type { ResultLine } from "./results-log.ts";
 import { compareRunNames } from "./suite-run-names.ts";
 

@@ -1,4 +1,4 @@
-import { median } from "../core/statistics.ts";
+import { median } from "../core/values/statistics.ts";
 import type { SuiteRunResult } from "./evaluate-suite-run.ts";
 import type { ResultLine } from "./results-log.ts";
 import { compareRunNames } from "./suite-run-names.ts";

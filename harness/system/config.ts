@@ -3,8 +3,8 @@ import { z } from "zod";
 import { currentForm, type OldSystemForm } from "../api/compat/old-system-forms.ts";
 import type { Server } from "../cluster/server/server.ts";
 import { UsageError } from "../core/errors.ts";
-import { MOST } from "../core/limits.ts";
-import { durationMs, THRESHOLD_NAMES } from "../core/thresholds.ts";
+import { MOST } from "../core/plans/limits.ts";
+import { durationMs, THRESHOLD_NAMES } from "../core/plans/thresholds.ts";
 import {
   type AimedFault,
   faultText,

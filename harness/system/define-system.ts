@@ -5,7 +5,7 @@ import type { Role, Server } from "../cluster/server/server.ts";
 import { requestsOf } from "../cluster/server/server-requests.ts";
 import { assert } from "../core/assert.ts";
 import { UsageError } from "../core/errors.ts";
-import { FAULT_NAMES } from "../core/faults.ts";
+import { FAULT_NAMES } from "../core/faults/faults.ts";
 import { unknownName } from "../core/unknown-name.ts";
 import { callingFile } from "./calling-file.ts";
 import { assertDeclared } from "./declared-settings.ts";

@@ -9,7 +9,7 @@ import type {
   ServerEndpoint,
   ServerNode,
 } from "../cluster/server/server.ts";
-import type { PromisedModel } from "../core/consistency.ts";
+import type { PromisedModel } from "../core/verdicts/consistency.ts";
 import type { Configuration, PlantedBug, Setting, Settings, System } from "./system.ts";
 
 /**

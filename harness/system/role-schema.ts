@@ -8,9 +8,9 @@ import type {
   ServerHook,
   ServerNode,
 } from "../cluster/server/server.ts";
-import type { MaintenanceOperation } from "../core/administration.ts";
 import { UsageError } from "../core/errors.ts";
-import { MOST } from "../core/limits.ts";
+import type { MaintenanceOperation } from "../core/faults/administration.ts";
+import { MOST } from "../core/plans/limits.ts";
 import { func, strictOptions, valueOrFunction } from "./strict-options.ts";
 import type { Settings } from "./system.ts";
 import { nameSchema, secondsSchema } from "./system-fields.ts";

@@ -1,9 +1,9 @@
 import { z } from "zod";
 import { storedFaultName } from "../api/compat/old-names.ts";
-import { CONSISTENCY_MODELS, TRANSACTION_MODELS } from "../core/consistency.ts";
 import { UsageError } from "../core/errors.ts";
-import { FAULT_NAMES, type FaultName } from "../core/faults.ts";
-import { MOST } from "../core/limits.ts";
+import { FAULT_NAMES, type FaultName } from "../core/faults/faults.ts";
+import { MOST } from "../core/plans/limits.ts";
+import { CONSISTENCY_MODELS, TRANSACTION_MODELS } from "../core/verdicts/consistency.ts";
 import { settingsSchema } from "./declared-settings.ts";
 import { func, strictOptions } from "./strict-options.ts";
 import type { BuiltIn, PlantedBug } from "./system.ts";

@@ -1,12 +1,12 @@
 import type { Workload } from "../../workloads/workload.ts";
 import type { Server } from "../cluster/server/server.ts";
-import type { Administration } from "../core/administration.ts";
-import type { PromisedModel } from "../core/consistency.ts";
-import type { FaultName } from "../core/faults.ts";
+import type { Administration } from "../core/faults/administration.ts";
+import type { FaultName } from "../core/faults/faults.ts";
 import type { NodeId } from "../core/ids.ts";
-import type { Overload } from "../core/overload.ts";
-import type { Plan } from "../core/plan.ts";
+import type { Overload } from "../core/plans/overload.ts";
+import type { Plan } from "../core/plans/plan.ts";
 import type { Random } from "../core/random.ts";
+import type { PromisedModel } from "../core/verdicts/consistency.ts";
 import type { NodeProgram, ProgramFactory } from "../node/program.ts";
 
 /** A run's settings (`--set key=value`), as unparsed text. */
@@ -111,7 +111,7 @@ export interface Program {
   readonly createByzantine?: ProgramFactory;
   /** The invariants that the simulator checks after every event. */
   readonly invariants?: () => Invariants;
-  /** Whether nodes note `blocked` and `unblocked` events (`harness/core/blocking.ts`). Default: they never block. */
+  /** Whether nodes note `blocked` and `unblocked` events (`harness/core/verdicts/blocking.ts`). Default: they never block. */
   readonly notesBlocking?: boolean;
   /** The tolerated drift of monotonic clocks, in microseconds per second. Default: no drift is tolerated. */
   readonly clockDriftPpm?: (settings: Settings) => number;

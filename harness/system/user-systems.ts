@@ -1,7 +1,7 @@
 import { basename, resolve } from "node:path";
 import { SYSTEMS } from "../../systems-under-test/registry.ts";
-import { FAULT_NAMES } from "../core/faults.ts";
-import type { Plan } from "../core/plan.ts";
+import { FAULT_NAMES } from "../core/faults/faults.ts";
+import type { Plan } from "../core/plans/plan.ts";
 import type { Claim, System } from "./system.ts";
 
 const UNCLAIMED: Claim = { models: null, tolerates: FAULT_NAMES, assumptions: "unspecified" };

@@ -1,8 +1,8 @@
 import type { Counter, Histogram, Meter } from "@opentelemetry/api";
 import type { MessageCounts } from "../cluster/cluster.ts";
-import { isFaultRecord } from "../core/faults.ts";
+import { isFaultRecord } from "../core/faults/faults.ts";
+import type { Op } from "../core/history/op.ts";
 import { NEMESIS, NS_PER_S } from "../core/ids.ts";
-import type { Op } from "../core/op.ts";
 
 /** The SDK's default buckets suit milliseconds: they put every duration up to 5 seconds into one bucket. */
 const DURATION_BUCKETS_S = [0.0005, 0.001, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];

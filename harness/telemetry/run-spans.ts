@@ -8,11 +8,11 @@ import {
   type Tracer,
   trace,
 } from "@opentelemetry/api";
-import { isFaultRecord } from "../core/faults.ts";
+import { isFaultRecord } from "../core/faults/faults.ts";
+import { harnessNote } from "../core/history/notes.ts";
+import { lineOf, type Op } from "../core/history/op.ts";
 import { NEMESIS, NS_PER_MS } from "../core/ids.ts";
-import { harnessNote } from "../core/notes.ts";
-import { lineOf, type Op } from "../core/op.ts";
-import type { VerdictDocument } from "../core/verdict-document.ts";
+import type { VerdictDocument } from "../core/verdicts/verdict-document.ts";
 
 interface OpenOperation {
   readonly span: Span;

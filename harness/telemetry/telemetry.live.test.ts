@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { defineSystem } from "../api/define-system.ts";
 import { run } from "../api/run.ts";
-import { outcomeOf } from "../core/history.ts";
+import { outcomeOf } from "../core/history/history.ts";
 
 const out = mkdtempSync(join(tmpdir(), "faultline-telemetry-"));
 const received = { "/v1/traces": [], "/v1/metrics": [] };

@@ -1,9 +1,9 @@
 import type { Attributes } from "@opentelemetry/api";
-import type { History } from "../core/history.ts";
-import { harnessNotes } from "../core/notes.ts";
-import type { Op } from "../core/op.ts";
-import type { Plan } from "../core/plan.ts";
-import type { VerdictDocument } from "../core/verdict-document.ts";
+import type { History } from "../core/history/history.ts";
+import { harnessNotes } from "../core/history/notes.ts";
+import type { Op } from "../core/history/op.ts";
+import type { Plan } from "../core/plans/plan.ts";
+import type { VerdictDocument } from "../core/verdicts/verdict-document.ts";
 import { RunMetrics } from "./run-metrics.ts";
 import { RunSpans } from "./run-spans.ts";
 

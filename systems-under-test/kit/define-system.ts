@@ -1,4 +1,4 @@
-import { FAULT_NAMES, type FaultName } from "../../harness/core/faults.ts";
+import { FAULT_NAMES, type FaultName } from "../../harness/core/faults/faults.ts";
 import type { NodeId } from "../../harness/core/ids.ts";
 import type { Random } from "../../harness/core/random.ts";
 import { unknownName } from "../../harness/core/unknown-name.ts";

@@ -1,5 +1,5 @@
 import type { NodeId } from "../../harness/core/ids.ts";
-import type { JsonObject } from "../../harness/core/json.ts";
+import type { JsonObject } from "../../harness/core/values/json.ts";
 import type { Body } from "../../harness/node/message.ts";
 import type { DiskContents, Env, Request } from "../../harness/node/program.ts";
 import { RaftNode } from "../consensus/raft-kv/raft-node.ts";

@@ -1,7 +1,7 @@
 import { messageOf } from "../../harness/core/errors.ts";
 import { NS_PER_MS } from "../../harness/core/ids.ts";
-import { createRealClock } from "../../harness/core/real-clock.ts";
-import { sleep } from "../../harness/core/waiting.ts";
+import { createRealClock } from "../../harness/core/time/real-clock.ts";
+import { sleep } from "../../harness/core/time/waiting.ts";
 
 const EVERY_MS = 100;
 const TIMEOUT_MS = 50_000;

@@ -1,4 +1,4 @@
-import type { Json } from "../../harness/core/json.ts";
+import type { Json } from "../../harness/core/values/json.ts";
 
 /** Encodes a list element so that it can be appended without a read. No JSON value starts with its leading comma. */
 export function elementText(element: Json): string {

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { counterBounds } from "../../harness/checkers/collections/counters/counter.ts";
-import { objectModelsIn } from "../../harness/core/consistency.ts";
 import { random } from "../../harness/core/random.ts";
+import { objectModelsIn } from "../../harness/core/verdicts/consistency.ts";
 import { clients, emitEach } from "../../harness/generator/index.ts";
 import { lastReads, PATIENT_FINAL_MS, PATIENT_SETTLE_MS } from "../final-reads/last-reads.ts";
 import type { Workload } from "../workload.ts";

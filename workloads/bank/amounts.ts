@@ -1,4 +1,4 @@
-import type { Json } from "../../harness/core/json.ts";
+import type { Json } from "../../harness/core/values/json.ts";
 
 /** Amounts are bigints in millionths, so that sums of large integers and of decimals are exact. */
 const ONE = 1_000_000n;

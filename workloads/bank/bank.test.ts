@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import { BUDGET } from "../../harness/checkers/testing/histories.ts";
 import type { Session } from "../../harness/client/client.ts";
-import { History } from "../../harness/core/history.ts";
-import type { Json } from "../../harness/core/json.ts";
-import type { Op, OpType } from "../../harness/core/op.ts";
+import { History } from "../../harness/core/history/history.ts";
+import type { Op, OpType } from "../../harness/core/history/op.ts";
+import type { Json } from "../../harness/core/values/json.ts";
 import type { ReferenceBug } from "../../systems-under-test/transactions/reference-store/bugs.ts";
 import { LEVEL_NAMES } from "../../systems-under-test/transactions/reference-store/levels.ts";
 import { randomRun } from "../../systems-under-test/transactions/reference-store/testing/random-run.ts";

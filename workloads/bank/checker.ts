@@ -2,13 +2,16 @@ import type { Checker } from "../../harness/checkers/checker.ts";
 import type { NamedChecker } from "../../harness/checkers/named-checker.ts";
 import { TRANSACTION_ANOMALIES } from "../../harness/checkers/transactions/anomalies/meanings.ts";
 import { modelsBrokenBy } from "../../harness/checkers/transactions/models.ts";
-import { START_BALANCE } from "../../harness/core/accounts.ts";
-import { type PromisedModel, transactionModelsIn } from "../../harness/core/consistency.ts";
-import type { History, Operation } from "../../harness/core/history.ts";
-import { canonicalJson } from "../../harness/core/json.ts";
-import { type DraftFinding, renderFinding } from "../../harness/core/render.ts";
-import { opRef, text } from "../../harness/core/text.ts";
-import { wrongLine } from "../../harness/core/wrong-line.ts";
+import type { History, Operation } from "../../harness/core/history/history.ts";
+import { wrongLine } from "../../harness/core/history/wrong-line.ts";
+import { canonicalJson } from "../../harness/core/values/json.ts";
+import { START_BALANCE } from "../../harness/core/verdicts/accounts.ts";
+import {
+  type PromisedModel,
+  transactionModelsIn,
+} from "../../harness/core/verdicts/consistency.ts";
+import { type DraftFinding, renderFinding } from "../../harness/core/verdicts/render.ts";
+import { opRef, text } from "../../harness/core/verdicts/text.ts";
 import { amountText } from "./amounts.ts";
 import {
   entriesOf,

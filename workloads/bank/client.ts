@@ -1,10 +1,10 @@
 import { z } from "zod";
 import type { Client, Session } from "../../harness/client/client.ts";
-import { START_BALANCE } from "../../harness/core/accounts.ts";
 import { UsageError } from "../../harness/core/errors.ts";
+import type { Completion, Invocation } from "../../harness/core/history/op.ts";
 import type { NodeId } from "../../harness/core/ids.ts";
-import type { Json } from "../../harness/core/json.ts";
-import type { Completion, Invocation } from "../../harness/core/op.ts";
+import type { Json } from "../../harness/core/values/json.ts";
+import { START_BALANCE } from "../../harness/core/verdicts/accounts.ts";
 import { openTransactionClient } from "../transactions/client.ts";
 
 export interface BankClientOptions {

@@ -1,10 +1,10 @@
 import { z } from "zod";
 import { isRead } from "../../harness/checkers/final-reads.ts";
-import { pairsOf, wordOf } from "../../harness/core/exact.ts";
-import { type History, type Operation, outcomeOf } from "../../harness/core/history.ts";
-import { canonicalJson, type Json } from "../../harness/core/json.ts";
-import { lineOf } from "../../harness/core/op.ts";
-import { type SkippedItem, SkippedOperations } from "../../harness/core/skipped.ts";
+import { type History, type Operation, outcomeOf } from "../../harness/core/history/history.ts";
+import { lineOf } from "../../harness/core/history/op.ts";
+import { type SkippedItem, SkippedOperations } from "../../harness/core/history/skipped.ts";
+import { pairsOf, wordOf } from "../../harness/core/values/exact.ts";
+import { canonicalJson, type Json } from "../../harness/core/values/json.ts";
 import { amountOf } from "./amounts.ts";
 
 /** Millionths by account. */

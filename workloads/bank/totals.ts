@@ -1,6 +1,6 @@
 import { UsageError } from "../../harness/core/errors.ts";
-import { canonicalJson, type Json } from "../../harness/core/json.ts";
-import { opRef, type Text, text } from "../../harness/core/text.ts";
+import { canonicalJson, type Json } from "../../harness/core/values/json.ts";
+import { opRef, type Text, text } from "../../harness/core/verdicts/text.ts";
 import { amountOf, amountText } from "./amounts.ts";
 import { type Balances, balancesIn, type Read, sumOf, type Transfer } from "./operations.ts";
 

@@ -1,6 +1,6 @@
-import { canonicalJson } from "../../harness/core/json.ts";
-import type { DraftFinding } from "../../harness/core/render.ts";
-import { joinText, opRef, type Text, text } from "../../harness/core/text.ts";
+import { canonicalJson } from "../../harness/core/values/json.ts";
+import type { DraftFinding } from "../../harness/core/verdicts/render.ts";
+import { joinText, opRef, type Text, text } from "../../harness/core/verdicts/text.ts";
 import { amountText } from "./amounts.ts";
 import type { Read, Transfer } from "./operations.ts";
 import type { ExpectedTotal } from "./totals.ts";

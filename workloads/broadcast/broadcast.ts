@@ -1,6 +1,6 @@
 import { setFull } from "../../harness/checkers/collections/sets/set-full.ts";
-import { objectModelsIn } from "../../harness/core/consistency.ts";
 import { random } from "../../harness/core/random.ts";
+import { objectModelsIn } from "../../harness/core/verdicts/consistency.ts";
 import { clients, emitEach } from "../../harness/generator/index.ts";
 import { lastReads, PATIENT_FINAL_MS, PATIENT_SETTLE_MS } from "../final-reads/last-reads.ts";
 import type { Workload } from "../workload.ts";

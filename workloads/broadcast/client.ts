@@ -6,8 +6,8 @@ import {
   completionOfThrown,
 } from "../../harness/client/outcomes.ts";
 import { UsageError } from "../../harness/core/errors.ts";
+import type { Completion, Invocation } from "../../harness/core/history/op.ts";
 import type { NodeId } from "../../harness/core/ids.ts";
-import type { Completion, Invocation } from "../../harness/core/op.ts";
 import type { Body } from "../../harness/node/message.ts";
 
 const readOkSchema = z.object({ type: z.literal("read_ok"), messages: z.array(z.json()) });

@@ -1,5 +1,5 @@
 import type { NodeId } from "../../harness/core/ids.ts";
-import type { TopologyName } from "../../harness/core/topology.ts";
+import type { TopologyName } from "../../harness/core/plans/topology.ts";
 
 type Topology = Readonly<Record<NodeId, readonly NodeId[]>>;
 

@@ -1,8 +1,8 @@
 import type { Checker } from "../../harness/checkers/checker.ts";
 import { withLostWrites } from "../../harness/checkers/findings.ts";
 import type { NamedChecker } from "../../harness/checkers/named-checker.ts";
-import type { PromisedModel } from "../../harness/core/consistency.ts";
-import { opRef, text } from "../../harness/core/text.ts";
+import type { PromisedModel } from "../../harness/core/verdicts/consistency.ts";
+import { opRef, text } from "../../harness/core/verdicts/text.ts";
 import { type BrokerModel, isClaimed, type ModelFinding, resultByClaim } from "../by-claim.ts";
 import { findingsIn, LOG_ANOMALIES } from "../kafka/findings.ts";
 import type { Poll, Send } from "../kafka/log-history.ts";

@@ -1,6 +1,6 @@
-import type { Op } from "../../harness/core/op.ts";
-import type { DraftFinding } from "../../harness/core/render.ts";
-import { opRef, text } from "../../harness/core/text.ts";
+import type { Op } from "../../harness/core/history/op.ts";
+import type { DraftFinding } from "../../harness/core/verdicts/render.ts";
+import { opRef, text } from "../../harness/core/verdicts/text.ts";
 import type { Poll } from "../kafka/log-history.ts";
 import type { Commit, Partition } from "./partitions.ts";
 

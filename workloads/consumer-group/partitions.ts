@@ -1,7 +1,7 @@
-import { type History, outcomeOf } from "../../harness/core/history.ts";
-import { canonicalJson, type Json } from "../../harness/core/json.ts";
-import type { Op } from "../../harness/core/op.ts";
-import { unknownHere } from "../../harness/core/wrong-line.ts";
+import { type History, outcomeOf } from "../../harness/core/history/history.ts";
+import type { Op } from "../../harness/core/history/op.ts";
+import { unknownHere } from "../../harness/core/history/wrong-line.ts";
+import { canonicalJson, type Json } from "../../harness/core/values/json.ts";
 import { type Poll, polledIn, type Send, settledAtNs } from "../kafka/log-history.ts";
 import { parseValue } from "../parse-value.ts";
 import { pollSchema, sentSchema, transactionSchema } from "./operations.ts";

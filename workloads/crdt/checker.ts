@@ -1,8 +1,8 @@
 import type { Checker } from "../../harness/checkers/checker.ts";
 import { assertNever } from "../../harness/core/assert.ts";
-import type { ConsistencyModel } from "../../harness/core/consistency.ts";
-import type { DraftFinding } from "../../harness/core/render.ts";
-import { renderFinding } from "../../harness/core/render.ts";
+import type { ConsistencyModel } from "../../harness/core/verdicts/consistency.ts";
+import type { DraftFinding } from "../../harness/core/verdicts/render.ts";
+import { renderFinding } from "../../harness/core/verdicts/render.ts";
 import { finalStateOf, NOTHING_READ } from "../final-reads/final-state.ts";
 import { mustConverge } from "../final-reads/must-converge.ts";
 import { checkCrdtCounter } from "./counters.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { CallTimeout, type Session } from "../../harness/client/client.ts";
-import type { Json } from "../../harness/core/json.ts";
+import type { Json } from "../../harness/core/values/json.ts";
 import type { Body } from "../../harness/node/message.ts";
 import { openCrdtClient } from "./client.ts";
 import { type CrdtType, crdtTypeOf } from "./value-type.ts";

@@ -8,9 +8,9 @@ import {
 } from "../../harness/client/outcomes.ts";
 import { assertNever } from "../../harness/core/assert.ts";
 import { UsageError } from "../../harness/core/errors.ts";
+import type { Completion, Invocation } from "../../harness/core/history/op.ts";
 import type { NodeId } from "../../harness/core/ids.ts";
-import { canonicalJson, compareJson, type Json } from "../../harness/core/json.ts";
-import type { Completion, Invocation } from "../../harness/core/op.ts";
+import { canonicalJson, compareJson, type Json } from "../../harness/core/values/json.ts";
 import type { Body } from "../../harness/node/message.ts";
 import { FINAL_READ } from "../final-reads/rounds.ts";
 import type { CrdtType } from "./value-type.ts";

@@ -1,6 +1,6 @@
-import { canonicalJson } from "../../harness/core/json.ts";
-import type { DraftFinding } from "../../harness/core/render.ts";
-import { opRef, text } from "../../harness/core/text.ts";
+import { canonicalJson } from "../../harness/core/values/json.ts";
+import type { DraftFinding } from "../../harness/core/verdicts/render.ts";
+import { opRef, text } from "../../harness/core/verdicts/text.ts";
 import type { Read } from "../final-reads/final-state.ts";
 import type { KeyHistory, Update } from "./key-history.ts";
 

@@ -1,6 +1,6 @@
 import { assertNever } from "../../harness/core/assert.ts";
-import { canonicalJson, type Json } from "../../harness/core/json.ts";
 import { type Random, random, type Seed } from "../../harness/core/random.ts";
+import { canonicalJson, type Json } from "../../harness/core/values/json.ts";
 import type { Generator, OpTemplate, ThreadId } from "../../harness/generator/generator.ts";
 import { emitKnowing } from "../../harness/generator/index.ts";
 import type { CrdtType } from "./value-type.ts";

@@ -1,6 +1,6 @@
-import { type History, type Operation, outcomeOf } from "../../harness/core/history.ts";
-import { canonicalJson, type Json } from "../../harness/core/json.ts";
-import type { Op } from "../../harness/core/op.ts";
+import { type History, type Operation, outcomeOf } from "../../harness/core/history/history.ts";
+import type { Op } from "../../harness/core/history/op.ts";
+import { canonicalJson, type Json } from "../../harness/core/values/json.ts";
 import type { FinalState, Read } from "../final-reads/final-state.ts";
 
 /** An add, remove or write. Failed updates are kept so that findings can cite them. */

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { BUDGET } from "../../harness/checkers/testing/histories.ts";
-import type { Json } from "../../harness/core/json.ts";
+import type { Json } from "../../harness/core/values/json.ts";
 import { VALUE_TYPES } from "../../systems-under-test/kit/building-blocks/crdt/value-types.ts";
 import { KeyHistoryBuilder } from "../final-reads/testing/key-history-builder.ts";
 import { crdtChecker } from "./checker.ts";

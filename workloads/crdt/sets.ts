@@ -1,6 +1,6 @@
-import { canonicalJson, type Json } from "../../harness/core/json.ts";
-import type { DraftFinding } from "../../harness/core/render.ts";
-import { joinText, opRef, text } from "../../harness/core/text.ts";
+import { canonicalJson, type Json } from "../../harness/core/values/json.ts";
+import type { DraftFinding } from "../../harness/core/verdicts/render.ts";
+import { joinText, opRef, text } from "../../harness/core/verdicts/text.ts";
 import type { Read } from "../final-reads/final-state.ts";
 import type { KeyHistory, Update } from "./key-history.ts";
 

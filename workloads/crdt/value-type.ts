@@ -1,5 +1,5 @@
 import { UsageError } from "../../harness/core/errors.ts";
-import type { Plan } from "../../harness/core/plan.ts";
+import type { Plan } from "../../harness/core/plans/plan.ts";
 import { unknownName } from "../../harness/core/unknown-name.ts";
 
 export const CRDT_TYPES = ["g-counter", "pn-counter", "g-set", "or-set", "lww-register"] as const;

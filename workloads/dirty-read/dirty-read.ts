@@ -1,6 +1,6 @@
-import { canonicalJson } from "../../harness/core/json.ts";
 import { random, type Seed } from "../../harness/core/random.ts";
-import { text } from "../../harness/core/text.ts";
+import { canonicalJson } from "../../harness/core/values/json.ts";
+import { text } from "../../harness/core/verdicts/text.ts";
 import type { OpTemplate } from "../../harness/generator/index.ts";
 import type { FoundAnomaly } from "../transactions/anomaly-checker.ts";
 import { allClientsRead } from "../transactions/read-all.ts";

@@ -1,8 +1,8 @@
 import type { Checker } from "../../harness/checkers/checker.ts";
 import type { NamedChecker } from "../../harness/checkers/named-checker.ts";
 import { whyNothingIsProven } from "../../harness/checkers/nothing-succeeded.ts";
-import { canonicalJson, jsonEqual } from "../../harness/core/json.ts";
-import type { CheckerResult, Finding } from "../../harness/core/verdict.ts";
+import { canonicalJson, jsonEqual } from "../../harness/core/values/json.ts";
+import type { CheckerResult, Finding } from "../../harness/core/verdicts/verdict.ts";
 
 export const ECHO: NamedChecker = {
   name: "echo",

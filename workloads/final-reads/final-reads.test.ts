@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { renderText } from "../../harness/core/render.ts";
+import { renderText } from "../../harness/core/verdicts/render.ts";
 import { perfect } from "../../harness/generator/testing/simulate.ts";
 import { finalStateOf } from "./final-state.ts";
 import { FINAL_READ, finalRounds } from "./rounds.ts";

@@ -1,11 +1,11 @@
 import { SETTLE_MS } from "../../harness/checkers/consistency/convergence/settling.ts";
-import type { History, Operation } from "../../harness/core/history.ts";
+import type { History, Operation } from "../../harness/core/history/history.ts";
+import { harnessNote } from "../../harness/core/history/notes.ts";
+import type { Op } from "../../harness/core/history/op.ts";
 import { NEMESIS, NS_PER_MS, type TimeNs } from "../../harness/core/ids.ts";
-import { canonicalJson, type Json } from "../../harness/core/json.ts";
-import { harnessNote } from "../../harness/core/notes.ts";
-import type { Op } from "../../harness/core/op.ts";
-import type { DraftFinding } from "../../harness/core/render.ts";
-import { joinText, opRef, text } from "../../harness/core/text.ts";
+import { canonicalJson, type Json } from "../../harness/core/values/json.ts";
+import type { DraftFinding } from "../../harness/core/verdicts/render.ts";
+import { joinText, opRef, text } from "../../harness/core/verdicts/text.ts";
 import { FINAL_READ } from "./rounds.ts";
 
 /** A successful read. */

@@ -1,4 +1,4 @@
-import type { ConsistencyModel } from "../../harness/core/consistency.ts";
+import type { ConsistencyModel } from "../../harness/core/verdicts/consistency.ts";
 
 /** Whether all clients must eventually read the same value. True by default, when nothing is claimed. */
 export function mustConverge(claimed: readonly ConsistencyModel[] | null): boolean {

@@ -1,4 +1,4 @@
-import type { Json } from "../../harness/core/json.ts";
+import type { Json } from "../../harness/core/values/json.ts";
 import { followedBy } from "../../harness/generator/followed-by.ts";
 import {
   emit,

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { setFull } from "../../harness/checkers/collections/sets/set-full.ts";
-import { objectModelsIn } from "../../harness/core/consistency.ts";
 import { random } from "../../harness/core/random.ts";
+import { objectModelsIn } from "../../harness/core/verdicts/consistency.ts";
 import { clients, emitEach } from "../../harness/generator/index.ts";
 import { openAddReadClient } from "../add-and-read/client.ts";
 import { lastReads, PATIENT_FINAL_MS, PATIENT_SETTLE_MS } from "../final-reads/last-reads.ts";

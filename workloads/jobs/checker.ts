@@ -2,7 +2,7 @@ import type { Checker } from "../../harness/checkers/checker.ts";
 import { healedAtNs } from "../../harness/checkers/consistency/convergence/settling.ts";
 import { withLostWrites } from "../../harness/checkers/findings.ts";
 import type { NamedChecker } from "../../harness/checkers/named-checker.ts";
-import type { PromisedModel } from "../../harness/core/consistency.ts";
+import type { PromisedModel } from "../../harness/core/verdicts/consistency.ts";
 import { isClaimed, resultByClaim } from "../by-claim.ts";
 import { findingsIn, JOB_ANOMALIES } from "./findings.ts";
 import { acksOf, confirmationOf, type JobQueue, queuesOf } from "./queues.ts";

@@ -1,7 +1,7 @@
 import { SETTLE_MS } from "../../harness/checkers/consistency/convergence/settling.ts";
+import type { Op } from "../../harness/core/history/op.ts";
 import { NS_PER_MS, type TimeNs } from "../../harness/core/ids.ts";
-import type { Op } from "../../harness/core/op.ts";
-import { opRef, opRefs, type Text, text } from "../../harness/core/text.ts";
+import { opRef, opRefs, type Text, text } from "../../harness/core/verdicts/text.ts";
 import type { BrokerModel, ModelFinding } from "../by-claim.ts";
 import { acksOf, confirmationOf, type Delivery, type Job, type JobQueue } from "./queues.ts";
 

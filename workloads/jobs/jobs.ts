@@ -1,5 +1,5 @@
-import type { Json } from "../../harness/core/json.ts";
 import { random } from "../../harness/core/random.ts";
+import type { Json } from "../../harness/core/values/json.ts";
 import {
   clients,
   concat,

@@ -1,8 +1,8 @@
 import { z } from "zod";
-import { type History, type Operation, outcomeOf } from "../../harness/core/history.ts";
-import { canonicalJson } from "../../harness/core/json.ts";
-import type { Op } from "../../harness/core/op.ts";
-import { unknownHere } from "../../harness/core/wrong-line.ts";
+import { type History, type Operation, outcomeOf } from "../../harness/core/history/history.ts";
+import type { Op } from "../../harness/core/history/op.ts";
+import { unknownHere } from "../../harness/core/history/wrong-line.ts";
+import { canonicalJson } from "../../harness/core/values/json.ts";
 import { anyValue, parseValue } from "../parse-value.ts";
 
 const deliverySchema = z

@@ -1,8 +1,8 @@
 import type { Checker } from "../../harness/checkers/checker.ts";
 import { namedReason, verdictOn, withLostWrites } from "../../harness/checkers/findings.ts";
 import type { NamedChecker } from "../../harness/checkers/named-checker.ts";
-import { renderFinding } from "../../harness/core/render.ts";
-import type { Finding } from "../../harness/core/verdict.ts";
+import { renderFinding } from "../../harness/core/verdicts/render.ts";
+import type { Finding } from "../../harness/core/verdicts/verdict.ts";
 import { findingsIn, LOG_ANOMALIES } from "./findings.ts";
 import { jepsenLogHistories } from "./jepsen-history.ts";
 import { hasJepsenShape } from "./jepsen-operations.ts";

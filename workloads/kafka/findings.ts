@@ -1,7 +1,7 @@
-import { countBelow } from "../../harness/core/binary-search.ts";
-import type { Op } from "../../harness/core/op.ts";
-import type { DraftFinding } from "../../harness/core/render.ts";
-import { opRef, type Text, text } from "../../harness/core/text.ts";
+import type { Op } from "../../harness/core/history/op.ts";
+import { countBelow } from "../../harness/core/values/binary-search.ts";
+import type { DraftFinding } from "../../harness/core/verdicts/render.ts";
+import { opRef, type Text, text } from "../../harness/core/verdicts/text.ts";
 import type { LogHistory, Poll, Send } from "./log-history.ts";
 
 export const LOG_ANOMALIES = {

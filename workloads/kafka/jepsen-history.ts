@@ -1,6 +1,6 @@
-import { type History, type Operation, outcomeOf } from "../../harness/core/history.ts";
-import type { Op } from "../../harness/core/op.ts";
-import { unknownHere, wrongLine } from "../../harness/core/wrong-line.ts";
+import { type History, type Operation, outcomeOf } from "../../harness/core/history/history.ts";
+import type { Op } from "../../harness/core/history/op.ts";
+import { unknownHere, wrongLine } from "../../harness/core/history/wrong-line.ts";
 import { type Batch, batchesIn, keysIn, sendsIn, TRANSACTIONS } from "./jepsen-operations.ts";
 import {
   type LogHistory,

@@ -1,8 +1,8 @@
-import { elementsOf, pairsOf, wordOf } from "../../harness/core/exact.ts";
-import type { History, Operation } from "../../harness/core/history.ts";
-import { canonicalJson, type Json, jsonEqual } from "../../harness/core/json.ts";
-import type { Op } from "../../harness/core/op.ts";
-import { wrongLine } from "../../harness/core/wrong-line.ts";
+import type { History, Operation } from "../../harness/core/history/history.ts";
+import type { Op } from "../../harness/core/history/op.ts";
+import { wrongLine } from "../../harness/core/history/wrong-line.ts";
+import { elementsOf, pairsOf, wordOf } from "../../harness/core/values/exact.ts";
+import { canonicalJson, type Json, jsonEqual } from "../../harness/core/values/json.ts";
 import { isOffset, messagesIn, type OffsetAndMessage } from "./log-history.ts";
 
 /** Operations whose value is a list of micro-operations. */

@@ -1,10 +1,10 @@
 import { healedAtNs } from "../../harness/checkers/consistency/convergence/settling.ts";
-import { pairsOf } from "../../harness/core/exact.ts";
-import { type History, type Operation, outcomeOf } from "../../harness/core/history.ts";
+import { type History, type Operation, outcomeOf } from "../../harness/core/history/history.ts";
+import type { Op } from "../../harness/core/history/op.ts";
+import { unknownHere, wrongLine } from "../../harness/core/history/wrong-line.ts";
 import { NS_PER_MS } from "../../harness/core/ids.ts";
-import { canonicalJson, type Json } from "../../harness/core/json.ts";
-import type { Op } from "../../harness/core/op.ts";
-import { unknownHere, wrongLine } from "../../harness/core/wrong-line.ts";
+import { pairsOf } from "../../harness/core/values/exact.ts";
+import { canonicalJson, type Json } from "../../harness/core/values/json.ts";
 
 /** How long after the last send and the last fault a poll may still miss what was sent. */
 export const SETTLE_MS = 5_000;

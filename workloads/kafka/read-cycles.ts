@@ -1,7 +1,7 @@
-import { groupBy } from "../../harness/core/history.ts";
-import type { Op } from "../../harness/core/op.ts";
-import type { DraftFinding } from "../../harness/core/render.ts";
-import { joinText, opRef, text } from "../../harness/core/text.ts";
+import { groupBy } from "../../harness/core/history/history.ts";
+import type { Op } from "../../harness/core/history/op.ts";
+import type { DraftFinding } from "../../harness/core/verdicts/render.ts";
+import { joinText, opRef, text } from "../../harness/core/verdicts/text.ts";
 import type { LogHistory } from "./log-history.ts";
 
 /** Anomalies that need transactions with both sends and polls. */

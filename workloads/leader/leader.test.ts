@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { BUDGET } from "../../harness/checkers/testing/histories.ts";
-import { History } from "../../harness/core/history.ts";
+import { History } from "../../harness/core/history/history.ts";
 import { runOnFakeNodes, verdictOn } from "../testing/fake-nodes.ts";
 import { leaderChecker } from "./checker.ts";
 import { leader } from "./leader.ts";

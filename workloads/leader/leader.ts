@@ -1,4 +1,4 @@
-import { objectModelsIn, type PromisedModel } from "../../harness/core/consistency.ts";
+import { objectModelsIn, type PromisedModel } from "../../harness/core/verdicts/consistency.ts";
 import { emit, untilOk } from "../../harness/generator/index.ts";
 import { defineWorkload } from "../define-workload.ts";
 import { settled } from "../final-reads/settled-reads.ts";

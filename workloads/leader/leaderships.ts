@@ -1,7 +1,7 @@
 import { z } from "zod";
-import type { History } from "../../harness/core/history.ts";
+import type { History } from "../../harness/core/history/history.ts";
+import { errorName, type Op } from "../../harness/core/history/op.ts";
 import type { NodeId } from "../../harness/core/ids.ts";
-import { errorName, type Op } from "../../harness/core/op.ts";
 
 /** A node's view of the leader. A node that knows of no leader replies with `temporarily-unavailable`. */
 export const answerSchema = z.object({

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { BUDGET } from "../../harness/checkers/testing/histories.ts";
 import { txnHistory } from "../../harness/checkers/transactions/testing/txn-lines.ts";
 import { WRITE_SKEW } from "../../harness/checkers/transactions/testing/write-skew.ts";
-import type { PromisedModel } from "../../harness/core/consistency.ts";
+import type { PromisedModel } from "../../harness/core/verdicts/consistency.ts";
 import { listAppend } from "./list-append.ts";
 
 /** With a read that shows both appends. */

@@ -1,6 +1,6 @@
 import { listAppend as listAppendChecker } from "../../harness/checkers/transactions/list-append.ts";
-import { transactionModelsIn } from "../../harness/core/consistency.ts";
-import { DEFAULT_TRANSACTION_SHAPE } from "../../harness/core/plan.ts";
+import { DEFAULT_TRANSACTION_SHAPE } from "../../harness/core/plans/plan.ts";
+import { transactionModelsIn } from "../../harness/core/verdicts/consistency.ts";
 import { clients } from "../../harness/generator/index.ts";
 import { openTransactionClient } from "../transactions/client.ts";
 import { transactionOps } from "../transactions/generator.ts";

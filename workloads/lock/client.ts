@@ -7,8 +7,8 @@ import {
   completionOfThrown,
 } from "../../harness/client/outcomes.ts";
 import { UsageError } from "../../harness/core/errors.ts";
-import { canonicalJson } from "../../harness/core/json.ts";
-import type { Completion, Invocation } from "../../harness/core/op.ts";
+import type { Completion, Invocation } from "../../harness/core/history/op.ts";
+import { canonicalJson } from "../../harness/core/values/json.ts";
 import type { Body } from "../../harness/node/message.ts";
 
 /**

@@ -1,8 +1,8 @@
-import { pairsOf, wholeNumberOf, wordOf } from "../../harness/core/exact.ts";
-import { canonicalJson, type Json, jsonEqual } from "../../harness/core/json.ts";
-import { lineOf, type Op } from "../../harness/core/op.ts";
-import type { SkippedOperations } from "../../harness/core/skipped.ts";
-import { wrongLine } from "../../harness/core/wrong-line.ts";
+import { lineOf, type Op } from "../../harness/core/history/op.ts";
+import type { SkippedOperations } from "../../harness/core/history/skipped.ts";
+import { wrongLine } from "../../harness/core/history/wrong-line.ts";
+import { pairsOf, wholeNumberOf, wordOf } from "../../harness/core/values/exact.ts";
+import { canonicalJson, type Json, jsonEqual } from "../../harness/core/values/json.ts";
 
 /** The token and lease of a successful acquire. */
 export interface Grant {

@@ -1,8 +1,13 @@
-import { groupBy, type History, type Operation, outcomeOf } from "../../harness/core/history.ts";
+import {
+  groupBy,
+  type History,
+  type Operation,
+  outcomeOf,
+} from "../../harness/core/history/history.ts";
+import { lineOf, type Op } from "../../harness/core/history/op.ts";
+import { SkippedOperations } from "../../harness/core/history/skipped.ts";
 import { NS_PER_MS, type TimeNs } from "../../harness/core/ids.ts";
-import { canonicalJson, type Json } from "../../harness/core/json.ts";
-import { lineOf, type Op } from "../../harness/core/op.ts";
-import { SkippedOperations } from "../../harness/core/skipped.ts";
+import { canonicalJson, type Json } from "../../harness/core/values/json.ts";
 import { fieldsOf, grantOf, lockOf } from "./grants.ts";
 
 /** The period in which one client held a lock. */

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { BUDGET } from "../../harness/checkers/testing/histories.ts";
-import { History } from "../../harness/core/history.ts";
+import { History } from "../../harness/core/history/history.ts";
 import { runOnFakeNodes, verdictOn } from "../testing/fake-nodes.ts";
 import { lockChecker } from "./checker.ts";
 import { holdingsOf } from "./holdings.ts";

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { BUDGET } from "../../harness/checkers/testing/histories.ts";
 import { txnHistory } from "../../harness/checkers/transactions/testing/txn-lines.ts";
-import { renderText } from "../../harness/core/render.ts";
+import { renderText } from "../../harness/core/verdicts/render.ts";
 import { anomaliesAtLevels, levelsWith } from "../transactions/testing/at-levels.ts";
 import { transactionsOf } from "../transactions/transactions-of.ts";
 import { findLongForks, longFork, longForkOp } from "./long-fork.ts";

@@ -1,6 +1,6 @@
-import { canonicalJson, type Json } from "../../harness/core/json.ts";
 import type { Seed } from "../../harness/core/random.ts";
-import { joinText, text } from "../../harness/core/text.ts";
+import { canonicalJson, type Json } from "../../harness/core/values/json.ts";
+import { joinText, text } from "../../harness/core/verdicts/text.ts";
 import type { OpTemplate } from "../../harness/generator/index.ts";
 import type { FoundAnomaly } from "../transactions/anomaly-checker.ts";
 import { findMissedWrites } from "../transactions/missed-writes.ts";

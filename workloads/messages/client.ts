@@ -4,8 +4,8 @@ import {
   completionOfMalformedReply,
   completionOfThrown,
 } from "../../harness/client/outcomes.ts";
+import type { Completion, Invocation } from "../../harness/core/history/op.ts";
 import type { NodeId } from "../../harness/core/ids.ts";
-import type { Completion, Invocation } from "../../harness/core/op.ts";
 import type { Body } from "../../harness/node/message.ts";
 
 export interface MessagesClientOptions {

@@ -1,5 +1,5 @@
 import { queue as queueChecker } from "../../harness/checkers/collections/queues/queue.ts";
-import { objectModelsIn } from "../../harness/core/consistency.ts";
+import { objectModelsIn } from "../../harness/core/verdicts/consistency.ts";
 import { queue } from "../queue/queue.ts";
 import type { Workload } from "../workload.ts";
 import { openMessagesClient } from "./client.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { type TxnLine, txnHistory } from "../../harness/checkers/transactions/testing/txn-lines.ts";
-import type { Json } from "../../harness/core/json.ts";
+import type { Json } from "../../harness/core/values/json.ts";
 import { anomaliesAtLevels, levelsWith } from "../transactions/testing/at-levels.ts";
 import { transactionsOf } from "../transactions/transactions-of.ts";
 import { findRegressions, monotonic, monotonicOp } from "./monotonic.ts";

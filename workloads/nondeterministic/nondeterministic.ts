@@ -7,11 +7,11 @@ import {
   completionOfThrown,
   errorMeaning,
 } from "../../harness/client/outcomes.ts";
-import { objectModelsIn } from "../../harness/core/consistency.ts";
+import type { Completion, Invocation } from "../../harness/core/history/op.ts";
 import type { NodeId } from "../../harness/core/ids.ts";
-import type { Completion, Invocation } from "../../harness/core/op.ts";
 import { random } from "../../harness/core/random.ts";
-import { renderFinding } from "../../harness/core/render.ts";
+import { objectModelsIn } from "../../harness/core/verdicts/consistency.ts";
+import { renderFinding } from "../../harness/core/verdicts/render.ts";
 import { clients, emitEach } from "../../harness/generator/index.ts";
 import { finalStateOf } from "../final-reads/final-state.ts";
 import { mustConverge } from "../final-reads/must-converge.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { CallTimeout, NodeUnreachable, type Session } from "../../harness/client/client.ts";
-import type { Invocation } from "../../harness/core/op.ts";
+import type { Invocation } from "../../harness/core/history/op.ts";
 import type { Body } from "../../harness/node/message.ts";
 import { openQueueClient } from "./client.ts";
 import { Creations } from "./creations.ts";

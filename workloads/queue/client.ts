@@ -7,8 +7,8 @@ import {
   errorMeaning,
 } from "../../harness/client/outcomes.ts";
 import { UsageError } from "../../harness/core/errors.ts";
-import type { Json } from "../../harness/core/json.ts";
-import type { Completion, Invocation } from "../../harness/core/op.ts";
+import type { Completion, Invocation } from "../../harness/core/history/op.ts";
+import type { Json } from "../../harness/core/values/json.ts";
 import type { Creations } from "./creations.ts";
 
 /** The maximum number of compare-and-set attempts per operation. */

@@ -4,8 +4,8 @@ import {
   completionOfMalformedReply,
   completionOfThrown,
 } from "../../harness/client/outcomes.ts";
-import { canonicalJson, type Json } from "../../harness/core/json.ts";
-import type { Completion } from "../../harness/core/op.ts";
+import type { Completion } from "../../harness/core/history/op.ts";
+import { canonicalJson, type Json } from "../../harness/core/values/json.ts";
 
 /**
  * Creates each list with a `write` when `cas` cannot: Maelstrom's services support `create_if_not_exists`, but tested

@@ -1,6 +1,6 @@
 import { queue as queueChecker } from "../../harness/checkers/collections/queues/queue.ts";
-import { objectModelsIn } from "../../harness/core/consistency.ts";
 import { random, type Seed } from "../../harness/core/random.ts";
+import { objectModelsIn } from "../../harness/core/verdicts/consistency.ts";
 import { clients, emitEach, type OpTemplate } from "../../harness/generator/index.ts";
 import { settled } from "../final-reads/settled-reads.ts";
 import { untilEmpty } from "../final-reads/until-empty.ts";

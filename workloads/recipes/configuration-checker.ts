@@ -6,10 +6,10 @@ import {
   SETTLE_MS,
 } from "../../harness/checkers/consistency/convergence/settling.ts";
 import { defineChecker, type Violation } from "../../harness/checkers/define-checker.ts";
-import type { History, Operation } from "../../harness/core/history.ts";
+import type { History, Operation } from "../../harness/core/history/history.ts";
 import type { Process } from "../../harness/core/ids.ts";
-import { canonicalJson } from "../../harness/core/json.ts";
-import { opRef, type Text, text } from "../../harness/core/text.ts";
+import { canonicalJson } from "../../harness/core/values/json.ts";
+import { opRef, type Text, text } from "../../harness/core/verdicts/text.ts";
 
 const seenSchema = z.object({ version: z.number(), parts: z.array(z.json()) });
 

@@ -1,7 +1,7 @@
 import type { Client, Session } from "../../harness/client/client.ts";
-import type { Json } from "../../harness/core/json.ts";
-import type { Completion } from "../../harness/core/op.ts";
+import type { Completion } from "../../harness/core/history/op.ts";
 import { type Random, random } from "../../harness/core/random.ts";
+import type { Json } from "../../harness/core/values/json.ts";
 import { clients, emit, emitEach, untilOk } from "../../harness/generator/index.ts";
 import { settled } from "../final-reads/settled-reads.ts";
 import type { Workload } from "../workload.ts";

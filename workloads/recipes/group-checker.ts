@@ -1,9 +1,9 @@
 import type { Checker } from "../../harness/checkers/checker.ts";
 import { healedAtNs, SETTLE_MS } from "../../harness/checkers/consistency/convergence/settling.ts";
 import { defineChecker, type Violation } from "../../harness/checkers/define-checker.ts";
-import type { History, Operation } from "../../harness/core/history.ts";
+import type { History, Operation } from "../../harness/core/history/history.ts";
 import { NS_PER_MS, type TimeNs } from "../../harness/core/ids.ts";
-import { opRef, text } from "../../harness/core/text.ts";
+import { opRef, text } from "../../harness/core/verdicts/text.ts";
 
 /**
  * A membership read may be stale, but must reflect the client's own leaves. A member that has left or become inactive

@@ -1,5 +1,5 @@
 import type { Session } from "../../harness/client/client.ts";
-import { canonicalJson } from "../../harness/core/json.ts";
+import { canonicalJson } from "../../harness/core/values/json.ts";
 import type { Body } from "../../harness/node/message.ts";
 import { lock } from "../lock/lock.ts";
 import type { Workload } from "../workload.ts";

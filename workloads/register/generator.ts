@@ -1,7 +1,7 @@
 import type { TimeNs } from "../../harness/core/ids.ts";
-import type { Json } from "../../harness/core/json.ts";
-import { PersistentList } from "../../harness/core/persistent-list.ts";
 import { random, type Seed } from "../../harness/core/random.ts";
+import type { Json } from "../../harness/core/values/json.ts";
+import { PersistentList } from "../../harness/core/values/persistent-list.ts";
 import type {
   Context,
   Generator,

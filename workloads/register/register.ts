@@ -1,7 +1,7 @@
 import { ladder } from "../../harness/checkers/consistency/ladder/ladder.ts";
 import { staleness } from "../../harness/checkers/consistency/staleness/checker.ts";
 import { linearizable } from "../../harness/checkers/linearizability/linearizable.ts";
-import { objectModelsIn, type PromisedModel } from "../../harness/core/consistency.ts";
+import { objectModelsIn, type PromisedModel } from "../../harness/core/verdicts/consistency.ts";
 import {
   clients,
   delay,

@@ -2,7 +2,7 @@ import type { Checker } from "../../harness/checkers/checker.ts";
 import { isolation } from "../../harness/checkers/transactions/levels/isolation.ts";
 import { ISOLATION_MODELS } from "../../harness/checkers/transactions/levels/isolation-level.ts";
 import { modelsImpliedBy } from "../../harness/checkers/transactions/models.ts";
-import type { TransactionModel } from "../../harness/core/consistency.ts";
+import type { TransactionModel } from "../../harness/core/verdicts/consistency.ts";
 
 /** Models that every run reports on, whether or not they are claimed. */
 const MEASURED: readonly TransactionModel[] = ["read-atomic", "causal-cerone"];

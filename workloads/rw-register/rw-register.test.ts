@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { BUDGET } from "../../harness/checkers/testing/histories.ts";
 import { txnHistory } from "../../harness/checkers/transactions/testing/txn-lines.ts";
-import type { PromisedModel } from "../../harness/core/consistency.ts";
+import type { PromisedModel } from "../../harness/core/verdicts/consistency.ts";
 import type { ReferenceBug } from "../../systems-under-test/transactions/reference-store/bugs.ts";
 import { LEVEL_NAMES } from "../../systems-under-test/transactions/reference-store/levels.ts";
 import { referenceStore } from "../../systems-under-test/transactions/reference-store/system.ts";

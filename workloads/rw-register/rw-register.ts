@@ -1,8 +1,8 @@
 import { modelsImpliedBy } from "../../harness/checkers/transactions/models.ts";
 import { rwRegister as rwRegisterChecker } from "../../harness/checkers/transactions/rw-register.ts";
-import type { TransactionModel } from "../../harness/core/consistency.ts";
-import { transactionModelsIn } from "../../harness/core/consistency.ts";
-import { DEFAULT_TRANSACTION_SHAPE } from "../../harness/core/plan.ts";
+import { DEFAULT_TRANSACTION_SHAPE } from "../../harness/core/plans/plan.ts";
+import type { TransactionModel } from "../../harness/core/verdicts/consistency.ts";
+import { transactionModelsIn } from "../../harness/core/verdicts/consistency.ts";
 import { clients } from "../../harness/generator/index.ts";
 import { openTransactionClient } from "../transactions/client.ts";
 import { transactionOps } from "../transactions/generator.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { History } from "../../harness/core/history.ts";
+import { History } from "../../harness/core/history/history.ts";
 import { indexChecker } from "./checker.ts";
 import { TAGS } from "./operations.ts";
 import { shardLoad } from "./shard-load.ts";

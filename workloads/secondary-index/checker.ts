@@ -1,10 +1,10 @@
 import type { Checker } from "../../harness/checkers/checker.ts";
 import { namedReason, takeMost, verdictOn } from "../../harness/checkers/findings.ts";
-import type { History } from "../../harness/core/history.ts";
+import type { History } from "../../harness/core/history/history.ts";
 import { NS_PER_MS } from "../../harness/core/ids.ts";
-import { renderFinding } from "../../harness/core/render.ts";
-import { opRef, text } from "../../harness/core/text.ts";
-import type { Finding } from "../../harness/core/verdict.ts";
+import { renderFinding } from "../../harness/core/verdicts/render.ts";
+import { opRef, text } from "../../harness/core/verdicts/text.ts";
+import type { Finding } from "../../harness/core/verdicts/verdict.ts";
 import { FINAL_FIND, foundIn, isFind, rowIn, TAGS } from "./operations.ts";
 import { isSuccess, type Success, type Version, versionsByKey } from "./versions.ts";
 

@@ -7,7 +7,7 @@ import {
   completionOfThrown,
   errorMeaning,
 } from "../../harness/client/outcomes.ts";
-import type { Completion, Invocation } from "../../harness/core/op.ts";
+import type { Completion, Invocation } from "../../harness/core/history/op.ts";
 import type { Body } from "../../harness/node/message.ts";
 import { isFind, rowIn } from "./operations.ts";
 

@@ -1,4 +1,4 @@
-import type { Op } from "../../harness/core/op.ts";
+import type { Op } from "../../harness/core/history/op.ts";
 
 export const TAGS = ["red", "green", "blue", "yellow"] as const;
 

@@ -1,6 +1,6 @@
 import type { Checker } from "../../harness/checkers/checker.ts";
 import { linearizable } from "../../harness/checkers/linearizability/linearizable.ts";
-import { History } from "../../harness/core/history.ts";
+import { History } from "../../harness/core/history/history.ts";
 import { NEMESIS } from "../../harness/core/ids.ts";
 import { random, type Seed } from "../../harness/core/random.ts";
 import {

@@ -1,10 +1,10 @@
 import type { Checker } from "../../harness/checkers/checker.ts";
-import { beforeFinalReads } from "../../harness/core/final-phase.ts";
-import { groupBy } from "../../harness/core/history.ts";
+import { beforeFinalReads } from "../../harness/core/history/final-phase.ts";
+import { groupBy } from "../../harness/core/history/history.ts";
+import type { Op } from "../../harness/core/history/op.ts";
 import { NS_PER_MS } from "../../harness/core/ids.ts";
-import { canonicalJson } from "../../harness/core/json.ts";
-import type { Op } from "../../harness/core/op.ts";
-import { SHARD_LOAD_CHECKER, type ShardLoad } from "../../harness/core/shard-load.ts";
+import { canonicalJson } from "../../harness/core/values/json.ts";
+import { SHARD_LOAD_CHECKER, type ShardLoad } from "../../harness/core/verdicts/shard-load.ts";
 import { isFind, rowIn } from "./operations.ts";
 
 /** Counts the successful reads and writes of each shard, before the final reads. It never reports a violation. */

@@ -1,6 +1,11 @@
-import { partitionPoint } from "../../harness/core/binary-search.ts";
-import { groupBy, type History, type Operation, outcomeOf } from "../../harness/core/history.ts";
-import type { Op } from "../../harness/core/op.ts";
+import {
+  groupBy,
+  type History,
+  type Operation,
+  outcomeOf,
+} from "../../harness/core/history/history.ts";
+import type { Op } from "../../harness/core/history/op.ts";
+import { partitionPoint } from "../../harness/core/values/binary-search.ts";
 import { isFind, rowIn } from "./operations.ts";
 
 /** A successful operation. */

@@ -7,10 +7,10 @@ import {
   errorMeaning,
 } from "../../harness/client/outcomes.ts";
 import { UsageError } from "../../harness/core/errors.ts";
+import type { Completion, Invocation } from "../../harness/core/history/op.ts";
 import type { NodeId } from "../../harness/core/ids.ts";
-import type { Json } from "../../harness/core/json.ts";
-import type { Completion, Invocation } from "../../harness/core/op.ts";
 import { random, type Seed } from "../../harness/core/random.ts";
+import type { Json } from "../../harness/core/values/json.ts";
 import type { Body } from "../../harness/node/message.ts";
 
 /** The range of the number of operations that a roaming client sends to one node. */

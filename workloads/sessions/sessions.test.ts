@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { SETTLE_MS } from "../../harness/checkers/consistency/convergence/settling.ts";
 import { BUDGET } from "../../harness/checkers/testing/histories.ts";
 import { CallTimeout, NodeUnreachable, type Session } from "../../harness/client/client.ts";
-import { History } from "../../harness/core/history.ts";
+import { History } from "../../harness/core/history/history.ts";
 import { NS_PER_MS } from "../../harness/core/ids.ts";
 import { ThreadTable } from "../../harness/generator/context.ts";
 import type { Body } from "../../harness/node/message.ts";

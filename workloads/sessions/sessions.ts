@@ -1,6 +1,6 @@
 import { ladder } from "../../harness/checkers/consistency/ladder/ladder.ts";
 import { staleness } from "../../harness/checkers/consistency/staleness/checker.ts";
-import { objectModelsIn } from "../../harness/core/consistency.ts";
+import { objectModelsIn } from "../../harness/core/verdicts/consistency.ts";
 import { clients } from "../../harness/generator/index.ts";
 import { settledReads } from "../final-reads/settled-reads.ts";
 import type { Workload } from "../workload.ts";

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { SETTLE_MS } from "../../harness/checkers/consistency/convergence/settling.ts";
 import { CallTimeout, NodeUnreachable, type Session } from "../../harness/client/client.ts";
-import type { Invocation } from "../../harness/core/op.ts";
+import type { Invocation } from "../../harness/core/history/op.ts";
 import { limit } from "../../harness/generator/index.ts";
 import { perfect, quick } from "../../harness/generator/testing/simulate.ts";
 import type { Body } from "../../harness/node/message.ts";

@@ -1,8 +1,8 @@
 import { z } from "zod";
 import { setFull } from "../../harness/checkers/collections/sets/set-full.ts";
 import { linearizable } from "../../harness/checkers/linearizability/linearizable.ts";
-import { objectModelsIn } from "../../harness/core/consistency.ts";
 import { random, type Seed } from "../../harness/core/random.ts";
+import { objectModelsIn } from "../../harness/core/verdicts/consistency.ts";
 import { clients, emitEach, type OpTemplate } from "../../harness/generator/index.ts";
 import { openAddReadClient } from "../add-and-read/client.ts";
 import { settledReads } from "../final-reads/settled-reads.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { BUDGET } from "../../harness/checkers/testing/histories.ts";
-import type { ConsistencyModel } from "../../harness/core/consistency.ts";
+import type { ConsistencyModel } from "../../harness/core/verdicts/consistency.ts";
 import { KeyHistoryBuilder } from "../final-reads/testing/key-history-builder.ts";
 import { siblingsChecker } from "./checker.ts";
 

@@ -1,7 +1,7 @@
 import type { CheckBudget, Checker } from "../../harness/checkers/checker.ts";
-import type { ConsistencyModel } from "../../harness/core/consistency.ts";
-import { canonicalJson } from "../../harness/core/json.ts";
-import { renderFinding } from "../../harness/core/render.ts";
+import { canonicalJson } from "../../harness/core/values/json.ts";
+import type { ConsistencyModel } from "../../harness/core/verdicts/consistency.ts";
+import { renderFinding } from "../../harness/core/verdicts/render.ts";
 import { finalStateOf, NOTHING_READ } from "../final-reads/final-state.ts";
 import { mustConverge } from "../final-reads/must-converge.ts";
 import { checkSiblingKey } from "./findings.ts";

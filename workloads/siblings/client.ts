@@ -7,9 +7,9 @@ import {
   errorMeaning,
 } from "../../harness/client/outcomes.ts";
 import { UsageError } from "../../harness/core/errors.ts";
+import type { Completion, Invocation } from "../../harness/core/history/op.ts";
 import type { NodeId } from "../../harness/core/ids.ts";
-import { canonicalJson, compareJson, type Json } from "../../harness/core/json.ts";
-import type { Completion, Invocation } from "../../harness/core/op.ts";
+import { canonicalJson, compareJson, type Json } from "../../harness/core/values/json.ts";
 import type { Body } from "../../harness/node/message.ts";
 import { FINAL_READ } from "../final-reads/rounds.ts";
 import { BLIND_WRITE } from "./generator.ts";

@@ -1,7 +1,7 @@
-import type { ConsistencyModel } from "../../harness/core/consistency.ts";
-import { canonicalJson, type Json } from "../../harness/core/json.ts";
-import type { DraftFinding } from "../../harness/core/render.ts";
-import { joinText, opRef, text } from "../../harness/core/text.ts";
+import { canonicalJson, type Json } from "../../harness/core/values/json.ts";
+import type { ConsistencyModel } from "../../harness/core/verdicts/consistency.ts";
+import type { DraftFinding } from "../../harness/core/verdicts/render.ts";
+import { joinText, opRef, text } from "../../harness/core/verdicts/text.ts";
 import type { SiblingKey, SiblingRead, SiblingWrite } from "./key-history.ts";
 import { hasPlace, overwrittenBy, type Places, withOverwritten } from "./overwritten.ts";
 

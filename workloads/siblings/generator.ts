@@ -1,5 +1,5 @@
-import type { Json } from "../../harness/core/json.ts";
 import { random, type Seed } from "../../harness/core/random.ts";
+import type { Json } from "../../harness/core/values/json.ts";
 import type { Generator, ThreadId } from "../../harness/generator/generator.ts";
 import { emitKnowing } from "../../harness/generator/index.ts";
 

@@ -1,7 +1,7 @@
-import { type History, type Operation, outcomeOf } from "../../harness/core/history.ts";
+import { type History, type Operation, outcomeOf } from "../../harness/core/history/history.ts";
+import type { Op } from "../../harness/core/history/op.ts";
 import type { Process } from "../../harness/core/ids.ts";
-import { canonicalJson, type Json } from "../../harness/core/json.ts";
-import type { Op } from "../../harness/core/op.ts";
+import { canonicalJson, type Json } from "../../harness/core/values/json.ts";
 import { FINAL_READ } from "../final-reads/rounds.ts";
 import { BLIND_WRITE } from "./generator.ts";
 

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { BUDGET } from "../../harness/checkers/testing/histories.ts";
-import type { Json } from "../../harness/core/json.ts";
+import type { Json } from "../../harness/core/values/json.ts";
 import {
   type DotContext,
   EMPTY_CONTEXT,

@@ -1,4 +1,4 @@
-import { objectModelsIn } from "../../harness/core/consistency.ts";
+import { objectModelsIn } from "../../harness/core/verdicts/consistency.ts";
 import { clients } from "../../harness/generator/index.ts";
 import { finalRounds } from "../final-reads/rounds.ts";
 import type { Workload } from "../workload.ts";

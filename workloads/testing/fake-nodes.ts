@@ -1,9 +1,9 @@
 import { BUDGET } from "../../harness/checkers/testing/histories.ts";
 import type { Client } from "../../harness/client/client.ts";
-import { History } from "../../harness/core/history.ts";
+import { History } from "../../harness/core/history/history.ts";
+import type { Op } from "../../harness/core/history/op.ts";
 import { NS_PER_MS } from "../../harness/core/ids.ts";
-import type { Op } from "../../harness/core/op.ts";
-import type { CheckerResult } from "../../harness/core/verdict.ts";
+import type { CheckerResult } from "../../harness/core/verdicts/verdict.ts";
 import { limit } from "../../harness/generator/index.ts";
 import { quick, type SimulatedLine } from "../../harness/generator/testing/simulate.ts";
 import type { Body } from "../../harness/node/message.ts";

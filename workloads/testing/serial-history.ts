@@ -1,6 +1,6 @@
-import { History } from "../../harness/core/history.ts";
-import type { Json } from "../../harness/core/json.ts";
-import type { Op } from "../../harness/core/op.ts";
+import { History } from "../../harness/core/history/history.ts";
+import type { Op } from "../../harness/core/history/op.ts";
+import type { Json } from "../../harness/core/values/json.ts";
 
 interface Step {
   readonly f: string;

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { BUDGET } from "../../harness/checkers/testing/histories.ts";
-import { History } from "../../harness/core/history.ts";
+import { History } from "../../harness/core/history/history.ts";
 import { textChecker } from "./checker.ts";
 import { orderCycle } from "./order.ts";
 

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import type { Json } from "../../harness/core/json.ts";
+import type { Json } from "../../harness/core/values/json.ts";
 
 /** A document. Each character is a unique integer, so that the checker can follow it. */
 export const charactersSchema = z.custom<readonly number[]>(

@@ -1,4 +1,4 @@
-import type { Op } from "../../harness/core/op.ts";
+import type { Op } from "../../harness/core/history/op.ts";
 import { textIn } from "./operations.ts";
 
 /** A text that has one character somewhere before another. */

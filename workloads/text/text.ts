@@ -4,10 +4,10 @@ import {
   completionOfMalformedReply,
   completionOfThrown,
 } from "../../harness/client/outcomes.ts";
-import { objectModelsIn } from "../../harness/core/consistency.ts";
+import type { Completion, Invocation } from "../../harness/core/history/op.ts";
 import type { NodeId } from "../../harness/core/ids.ts";
-import type { Completion, Invocation } from "../../harness/core/op.ts";
 import { random } from "../../harness/core/random.ts";
+import { objectModelsIn } from "../../harness/core/verdicts/consistency.ts";
 import type { Generator } from "../../harness/generator/generator.ts";
 import { clients, emitKnowing } from "../../harness/generator/index.ts";
 import { finalRounds } from "../final-reads/rounds.ts";

@@ -7,15 +7,15 @@ import {
   modelsImpliedBy,
   verdictOn,
 } from "../../harness/checkers/transactions/models.ts";
+import { type History, outcomeOf } from "../../harness/core/history/history.ts";
 import {
   type PromisedModel,
   TRANSACTION_MODELS,
   type TransactionModel,
   transactionModelsIn,
-} from "../../harness/core/consistency.ts";
-import { type History, outcomeOf } from "../../harness/core/history.ts";
-import type { DraftFinding } from "../../harness/core/render.ts";
-import { renderFinding } from "../../harness/core/render.ts";
+} from "../../harness/core/verdicts/consistency.ts";
+import type { DraftFinding } from "../../harness/core/verdicts/render.ts";
+import { renderFinding } from "../../harness/core/verdicts/render.ts";
 import { type Transaction, transactionsOf } from "./transactions-of.ts";
 
 /** An anomaly, with the name that the transaction checkers use for it. */

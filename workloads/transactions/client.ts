@@ -6,9 +6,9 @@ import {
   completionOfThrown,
 } from "../../harness/client/outcomes.ts";
 import { UsageError } from "../../harness/core/errors.ts";
+import type { Completion, Invocation } from "../../harness/core/history/op.ts";
 import type { NodeId } from "../../harness/core/ids.ts";
-import type { Json } from "../../harness/core/json.ts";
-import type { Completion, Invocation } from "../../harness/core/op.ts";
+import type { Json } from "../../harness/core/values/json.ts";
 
 export interface TransactionClientOptions {
   readonly session: Session;

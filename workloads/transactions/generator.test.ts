@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { DEFAULT_TRANSACTION_SHAPE } from "../../harness/core/plan.ts";
+import { DEFAULT_TRANSACTION_SHAPE } from "../../harness/core/plans/plan.ts";
 import { perfect } from "../../harness/generator/testing/simulate.ts";
 import { type TransactionMix, transactionOps } from "./generator.ts";
 

@@ -1,6 +1,6 @@
-import type { Json } from "../../harness/core/json.ts";
-import type { TransactionShape } from "../../harness/core/plan.ts";
+import type { TransactionShape } from "../../harness/core/plans/plan.ts";
 import { random, type Seed } from "../../harness/core/random.ts";
+import type { Json } from "../../harness/core/values/json.ts";
 import type { Context, Generator, Next } from "../../harness/generator/generator.ts";
 import { pendingUntilEvent } from "../../harness/generator/index.ts";
 import { KeyPool } from "./key-pool.ts";

@@ -1,6 +1,6 @@
-import { PersistentList } from "../../harness/core/persistent-list.ts";
-import type { TransactionShape } from "../../harness/core/plan.ts";
+import type { TransactionShape } from "../../harness/core/plans/plan.ts";
 import type { Random } from "../../harness/core/random.ts";
+import { PersistentList } from "../../harness/core/values/persistent-list.ts";
 
 /** About the number of keys used in a few seconds, which is the duration of a fault. */
 const RECENT_KEYS = 20;

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { BUDGET } from "../../harness/checkers/testing/histories.ts";
-import { History } from "../../harness/core/history.ts";
-import { noteOp } from "../../harness/core/notes.ts";
+import { History } from "../../harness/core/history/history.ts";
+import { noteOp } from "../../harness/core/history/notes.ts";
 import { quick } from "../../harness/generator/testing/simulate.ts";
 import { longFork } from "../long-fork/long-fork.ts";
 import { lostUpdate } from "../lost-update/lost-update.ts";

@@ -1,5 +1,5 @@
-import { canonicalJson } from "../../harness/core/json.ts";
-import { text } from "../../harness/core/text.ts";
+import { canonicalJson } from "../../harness/core/values/json.ts";
+import { text } from "../../harness/core/verdicts/text.ts";
 import type { FoundAnomaly } from "./anomaly-checker.ts";
 import type { Transaction } from "./transactions-of.ts";
 

@@ -1,5 +1,5 @@
-import type { History } from "../../harness/core/history.ts";
-import type { Json } from "../../harness/core/json.ts";
+import type { History } from "../../harness/core/history/history.ts";
+import type { Json } from "../../harness/core/values/json.ts";
 import {
   clients,
   eachThread,

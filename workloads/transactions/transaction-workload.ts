@@ -1,5 +1,5 @@
-import type { PromisedModel } from "../../harness/core/consistency.ts";
 import type { Seed } from "../../harness/core/random.ts";
+import type { PromisedModel } from "../../harness/core/verdicts/consistency.ts";
 import { clients, emitEach, type OpTemplate } from "../../harness/generator/index.ts";
 import type { Workload, WorkloadOptions } from "../workload.ts";
 import { anomalyChecker, type FoundAnomaly } from "./anomaly-checker.ts";

@@ -1,8 +1,8 @@
-import { finalPhaseIndex } from "../../harness/core/final-phase.ts";
-import { type History, outcomeOf } from "../../harness/core/history.ts";
+import { finalPhaseIndex } from "../../harness/core/history/final-phase.ts";
+import { type History, outcomeOf } from "../../harness/core/history/history.ts";
 import type { ProcessId } from "../../harness/core/ids.ts";
-import { canonicalJson, type Json } from "../../harness/core/json.ts";
-import { opRef, type Text, text } from "../../harness/core/text.ts";
+import { canonicalJson, type Json } from "../../harness/core/values/json.ts";
+import { opRef, type Text, text } from "../../harness/core/verdicts/text.ts";
 
 export interface Transaction {
   readonly process: ProcessId;

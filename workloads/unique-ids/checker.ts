@@ -2,12 +2,12 @@ import type { Checker } from "../../harness/checkers/checker.ts";
 import { verdictOn } from "../../harness/checkers/findings.ts";
 import type { NamedChecker } from "../../harness/checkers/named-checker.ts";
 import { whyNothingIsProven } from "../../harness/checkers/nothing-succeeded.ts";
-import { canonicalJson } from "../../harness/core/json.ts";
-import type { Op } from "../../harness/core/op.ts";
-import type { DraftFinding } from "../../harness/core/render.ts";
-import { renderFinding } from "../../harness/core/render.ts";
-import { opRef, text } from "../../harness/core/text.ts";
-import type { Finding } from "../../harness/core/verdict.ts";
+import type { Op } from "../../harness/core/history/op.ts";
+import { canonicalJson } from "../../harness/core/values/json.ts";
+import type { DraftFinding } from "../../harness/core/verdicts/render.ts";
+import { renderFinding } from "../../harness/core/verdicts/render.ts";
+import { opRef, text } from "../../harness/core/verdicts/text.ts";
+import type { Finding } from "../../harness/core/verdicts/verdict.ts";
 
 export const UNIQUE_IDS: NamedChecker = {
   name: "unique-ids",

@@ -7,9 +7,9 @@ import {
 import { verdictOn } from "../../harness/checkers/findings.ts";
 import type { NamedChecker } from "../../harness/checkers/named-checker.ts";
 import { whyNothingIsProven } from "../../harness/checkers/nothing-succeeded.ts";
-import type { ConsistencyModel } from "../../harness/core/consistency.ts";
-import type { History } from "../../harness/core/history.ts";
-import { renderFinding } from "../../harness/core/render.ts";
+import type { History } from "../../harness/core/history/history.ts";
+import type { ConsistencyModel } from "../../harness/core/verdicts/consistency.ts";
+import { renderFinding } from "../../harness/core/verdicts/render.ts";
 import { laggards, reorderedChanges, skippedChanges, undeliveredWrites } from "./missed-changes.ts";
 import { stretchesOf } from "./stretches.ts";
 import { type WatchedKey, watchedKeysOf } from "./watched-key.ts";

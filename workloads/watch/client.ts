@@ -7,8 +7,8 @@ import {
   errorMeaning,
 } from "../../harness/client/outcomes.ts";
 import { UsageError } from "../../harness/core/errors.ts";
-import { canonicalJson, type Json } from "../../harness/core/json.ts";
-import type { Completion, Invocation } from "../../harness/core/op.ts";
+import type { Completion, Invocation } from "../../harness/core/history/op.ts";
+import { canonicalJson, type Json } from "../../harness/core/values/json.ts";
 import type { Body } from "../../harness/node/message.ts";
 import { changesSchema } from "./watch-result.ts";
 

@@ -1,6 +1,6 @@
-import { canonicalJson } from "../../harness/core/json.ts";
-import type { DraftFinding } from "../../harness/core/render.ts";
-import { opRef, opRefs, text } from "../../harness/core/text.ts";
+import { canonicalJson } from "../../harness/core/values/json.ts";
+import type { DraftFinding } from "../../harness/core/verdicts/render.ts";
+import { opRef, opRefs, text } from "../../harness/core/verdicts/text.ts";
 import type { Stretch } from "./stretches.ts";
 import type { WatchedKey, Write } from "./watched-key.ts";
 import { findingOf, nameOf } from "./wrong-changes.ts";

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import type { Json } from "../../harness/core/json.ts";
+import type { Json } from "../../harness/core/values/json.ts";
 
 /** The result of one watch. */
 export interface WatchResult {

@@ -1,5 +1,5 @@
-import { objectModelsIn } from "../../harness/core/consistency.ts";
 import { random, type Seed } from "../../harness/core/random.ts";
+import { objectModelsIn } from "../../harness/core/verdicts/consistency.ts";
 import {
   clients,
   emitEach,

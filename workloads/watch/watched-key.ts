@@ -1,6 +1,6 @@
-import { type History, type Operation, outcomeOf } from "../../harness/core/history.ts";
-import { canonicalJson, type Json } from "../../harness/core/json.ts";
-import type { Op, OpType } from "../../harness/core/op.ts";
+import { type History, type Operation, outcomeOf } from "../../harness/core/history/history.ts";
+import type { Op, OpType } from "../../harness/core/history/op.ts";
+import { canonicalJson, type Json } from "../../harness/core/values/json.ts";
 import { type Change, watchResultIn } from "./watch-result.ts";
 
 /** A write of a unique value. */

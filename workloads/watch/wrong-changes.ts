@@ -1,7 +1,7 @@
-import { canonicalJson } from "../../harness/core/json.ts";
-import type { Op } from "../../harness/core/op.ts";
-import type { DraftFinding } from "../../harness/core/render.ts";
-import { opRef, type Text, text } from "../../harness/core/text.ts";
+import type { Op } from "../../harness/core/history/op.ts";
+import { canonicalJson } from "../../harness/core/values/json.ts";
+import type { DraftFinding } from "../../harness/core/verdicts/render.ts";
+import { opRef, type Text, text } from "../../harness/core/verdicts/text.ts";
 import type { Watch, WatchedKey } from "./watched-key.ts";
 
 /** Violations under every model: changes that were never written, duplicated changes and reordered changes. */

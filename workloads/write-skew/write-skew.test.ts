@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { txnHistory } from "../../harness/checkers/transactions/testing/txn-lines.ts";
-import { renderText } from "../../harness/core/render.ts";
+import { renderText } from "../../harness/core/verdicts/render.ts";
 import { anomaliesAtLevels, levelsWith } from "../transactions/testing/at-levels.ts";
 import { transactionsOf } from "../transactions/transactions-of.ts";
 import { findWriteSkews, writeSkew, writeSkewOp } from "./write-skew.ts";

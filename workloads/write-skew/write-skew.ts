@@ -1,5 +1,5 @@
 import { random, type Seed } from "../../harness/core/random.ts";
-import { text } from "../../harness/core/text.ts";
+import { text } from "../../harness/core/verdicts/text.ts";
 import type { OpTemplate } from "../../harness/generator/index.ts";
 import type { FoundAnomaly } from "../transactions/anomaly-checker.ts";
 import { findMissedWrites } from "../transactions/missed-writes.ts";

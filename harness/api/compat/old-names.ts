@@ -1,7 +1,7 @@
 // Translates between the names of earlier releases and today's. It imports only core, so any layer can use it.
 
 import { UsageError } from "../../core/errors.ts";
-import type { FaultName } from "../../core/faults.ts";
+import type { FaultName } from "../../core/faults/faults.ts";
 
 /** A name from `faultline list faults`. `hand-over` is the earlier name of `leader-transfer`. */
 export type AcceptedFaultName = FaultName | "leader-transfer";

@@ -17,16 +17,16 @@ export {
   checkModels as judgeModels,
 } from "../../checkers/transactions/models.ts";
 export {
-  /** @deprecated Use `keywordName`. */
-  wordOf,
-} from "../../core/exact.ts";
-export {
   /** @deprecated Use `SkippedOperations`. */
   SkippedOperations as SetAsideTally,
-} from "../../core/skipped.ts";
+} from "../../core/history/skipped.ts";
 export {
   /** @deprecated Use `unknownOperationError`. */
   unknownHere,
   /** @deprecated Use `invalidLineError`. */
   wrongLine,
-} from "../../core/wrong-line.ts";
+} from "../../core/history/wrong-line.ts";
+export {
+  /** @deprecated Use `keywordName`. */
+  wordOf,
+} from "../../core/values/exact.ts";

@@ -1,4 +1,4 @@
-import { type ConsistencyModel, MODEL_PROMISES } from "../../core/consistency.ts";
+import { type ConsistencyModel, MODEL_PROMISES } from "../../core/verdicts/consistency.ts";
 import type { NamedChecker } from "../named-checker.ts";
 import { causalModel } from "./causal/causal.ts";
 import { convergence } from "./convergence/convergence.ts";

@@ -1,7 +1,7 @@
-import { faultRecords } from "../../core/faults.ts";
-import type { History } from "../../core/history.ts";
+import { faultRecords } from "../../core/faults/faults.ts";
+import type { History } from "../../core/history/history.ts";
+import { clientLines, linesByType } from "../../core/history/operation-types.ts";
 import { NS_PER_S, type TimeNs } from "../../core/ids.ts";
-import { clientLines, linesByType } from "../../core/operation-types.ts";
 import { unsupportedKinds } from "./unsupported.ts";
 
 /** After this long without a request, it is unknown whether the system was available. */

@@ -1,8 +1,8 @@
-import { faultRecords } from "../../core/faults.ts";
-import type { History } from "../../core/history.ts";
+import { faultRecords } from "../../core/faults/faults.ts";
+import type { History } from "../../core/history/history.ts";
+import type { LineColumns } from "../../core/history/line-columns.ts";
+import { clientLines } from "../../core/history/operation-types.ts";
 import type { TimeNs } from "../../core/ids.ts";
-import type { LineColumns } from "../../core/line-columns.ts";
-import { clientLines } from "../../core/operation-types.ts";
 
 /** Nodes without a quorum may still serve reads, so only other operations show a full recovery. */
 const READ = "read";

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { History } from "../../core/history.ts";
-import { noteOp } from "../../core/notes.ts";
+import { History } from "../../core/history/history.ts";
+import { noteOp } from "../../core/history/notes.ts";
 import { BUDGET, type Happening, historyOf } from "../testing/histories.ts";
 import { availability } from "./availability.ts";
 

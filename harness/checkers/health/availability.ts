@@ -1,13 +1,13 @@
-import { faultRecords } from "../../core/faults.ts";
-import { beforeFinalReads } from "../../core/final-phase.ts";
-import type { History } from "../../core/history.ts";
+import { faultRecords } from "../../core/faults/faults.ts";
+import { beforeFinalReads } from "../../core/history/final-phase.ts";
+import type { History } from "../../core/history/history.ts";
+import { harnessNotes, notedLines } from "../../core/history/notes.ts";
+import { linesByType, operationTypeAt } from "../../core/history/operation-types.ts";
 import { NS_PER_MS, NS_PER_S, type TimeNs } from "../../core/ids.ts";
-import type { JsonObject } from "../../core/json.ts";
-import { harnessNotes, notedLines } from "../../core/notes.ts";
-import { linesByType, operationTypeAt } from "../../core/operation-types.ts";
-import { type DraftResult, renderResult } from "../../core/render.ts";
-import { opRef, text } from "../../core/text.ts";
-import type { CheckerResult } from "../../core/verdict.ts";
+import type { JsonObject } from "../../core/values/json.ts";
+import { type DraftResult, renderResult } from "../../core/verdicts/render.ts";
+import { opRef, text } from "../../core/verdicts/text.ts";
+import type { CheckerResult } from "../../core/verdicts/verdict.ts";
 import type { Checker } from "../checker.ts";
 import type { NamedChecker } from "../named-checker.ts";
 import {

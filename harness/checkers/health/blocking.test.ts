@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import { blockedSpans, blockingIn, type NodeNote } from "../../core/blocking.ts";
-import { History } from "../../core/history.ts";
+import { History } from "../../core/history/history.ts";
+import { noteOp } from "../../core/history/notes.ts";
+import type { Op } from "../../core/history/op.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
-import { noteOp } from "../../core/notes.ts";
-import type { Op } from "../../core/op.ts";
+import { blockedSpans, blockingIn, type NodeNote } from "../../core/verdicts/blocking.ts";
 import { blocking } from "./blocking.ts";
 
 const KILLED = fault("kill", "installed", ["n2"], 900);

@@ -1,8 +1,8 @@
-import { BLOCKING_CHECKER, type BlockedSpan, type Blocking } from "../../core/blocking.ts";
-import { type FaultWindow, faultWindows } from "../../core/faults.ts";
-import type { History } from "../../core/history.ts";
+import { type FaultWindow, faultWindows } from "../../core/faults/faults.ts";
+import type { History } from "../../core/history/history.ts";
+import { harnessNotes } from "../../core/history/notes.ts";
 import { NS_PER_MS, type TimeNs } from "../../core/ids.ts";
-import { harnessNotes } from "../../core/notes.ts";
+import { BLOCKING_CHECKER, type BlockedSpan, type Blocking } from "../../core/verdicts/blocking.ts";
 import type { Checker } from "../checker.ts";
 
 const MAX_REPORTED = 50;

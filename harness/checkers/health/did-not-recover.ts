@@ -1,8 +1,8 @@
-import { faultWindows } from "../../core/faults.ts";
-import type { History } from "../../core/history.ts";
+import { faultWindows } from "../../core/faults/faults.ts";
+import type { History } from "../../core/history/history.ts";
+import { linesByType } from "../../core/history/operation-types.ts";
 import { NS_PER_S } from "../../core/ids.ts";
-import type { NotTested } from "../../core/not-tested.ts";
-import { linesByType } from "../../core/operation-types.ts";
+import type { NotTested } from "../../core/verdicts/not-tested.ts";
 import { type Heal, recoveries } from "./availability-recovery.ts";
 
 /** While other types succeed, an operation type must fail for this long after the last heal to count as lost. */

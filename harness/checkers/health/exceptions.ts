@@ -1,8 +1,8 @@
-import type { History } from "../../core/history.ts";
-import { canonicalJson, type Json, type JsonObject } from "../../core/json.ts";
-import { errorName } from "../../core/op.ts";
-import { renderText } from "../../core/render.ts";
-import { opRef, text } from "../../core/text.ts";
+import type { History } from "../../core/history/history.ts";
+import { errorName } from "../../core/history/op.ts";
+import { canonicalJson, type Json, type JsonObject } from "../../core/values/json.ts";
+import { renderText } from "../../core/verdicts/render.ts";
+import { opRef, text } from "../../core/verdicts/text.ts";
 import type { Checker } from "../checker.ts";
 import type { NamedChecker } from "../named-checker.ts";
 

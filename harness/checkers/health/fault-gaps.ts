@@ -1,11 +1,11 @@
 import { displayFaultName } from "../../api/compat/old-names.ts";
-import { faultCover } from "../../core/fault-cover.ts";
-import { type FaultAim, failovers, faultRecords, faultWindows } from "../../core/faults.ts";
-import type { History } from "../../core/history.ts";
-import type { Json } from "../../core/json.ts";
-import type { NotTested } from "../../core/not-tested.ts";
-import { renderText } from "../../core/render.ts";
-import { opRef, text } from "../../core/text.ts";
+import { faultCover } from "../../core/faults/fault-cover.ts";
+import { type FaultAim, failovers, faultRecords, faultWindows } from "../../core/faults/faults.ts";
+import type { History } from "../../core/history/history.ts";
+import type { Json } from "../../core/values/json.ts";
+import type { NotTested } from "../../core/verdicts/not-tested.ts";
+import { renderText } from "../../core/verdicts/render.ts";
+import { opRef, text } from "../../core/verdicts/text.ts";
 import { type FaultEvent, faultEvents } from "./nemesis-coverage-events.ts";
 
 /** Why the run says nothing about this fault, or null if the fault was tested. */

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { History } from "../../core/history.ts";
-import { type HarnessNote, noteOp } from "../../core/notes.ts";
+import { History } from "../../core/history/history.ts";
+import { type HarnessNote, noteOp } from "../../core/history/notes.ts";
 import { BUDGET } from "../testing/histories.ts";
 import { availability } from "./availability.ts";
 import { invariants } from "./invariants.ts";

@@ -1,4 +1,4 @@
-import { notedLines } from "../../core/notes.ts";
+import { notedLines } from "../../core/history/notes.ts";
 import type { Checker } from "../checker.ts";
 
 /**

@@ -1,9 +1,9 @@
-import { faultBands } from "../../core/fault-bands.ts";
-import { beforeFinalReads } from "../../core/final-phase.ts";
-import type { History, Operation } from "../../core/history.ts";
+import { faultBands } from "../../core/faults/fault-bands.ts";
+import { beforeFinalReads } from "../../core/history/final-phase.ts";
+import type { History, Operation } from "../../core/history/history.ts";
+import { overloadIn } from "../../core/history/notes.ts";
 import { NS_PER_MS, type TimeNs } from "../../core/ids.ts";
-import { overloadIn } from "../../core/notes.ts";
-import { OVERLOAD_DEFAULTS } from "../../core/overload.ts";
+import { OVERLOAD_DEFAULTS } from "../../core/plans/overload.ts";
 
 /** A period of a run, with the operations that were invoked in it. */
 export interface LoadPhase {

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { History } from "../../core/history.ts";
-import { noteOp } from "../../core/notes.ts";
+import { History } from "../../core/history/history.ts";
+import { noteOp } from "../../core/history/notes.ts";
 import { crashIn } from "./log-signatures.ts";
 import { logs } from "./logs.ts";
 

@@ -1,10 +1,10 @@
 import { displayFaultName } from "../../api/compat/old-names.ts";
-import { ADMINISTRATIVE_FAULTS, faultRecords } from "../../core/faults.ts";
-import type { History } from "../../core/history.ts";
-import type { NotTested } from "../../core/not-tested.ts";
-import { type HarnessNote, harnessNotes, notedLines } from "../../core/notes.ts";
-import type { Op } from "../../core/op.ts";
-import type { Finding } from "../../core/verdict.ts";
+import { ADMINISTRATIVE_FAULTS, faultRecords } from "../../core/faults/faults.ts";
+import type { History } from "../../core/history/history.ts";
+import { type HarnessNote, harnessNotes, notedLines } from "../../core/history/notes.ts";
+import type { Op } from "../../core/history/op.ts";
+import type { NotTested } from "../../core/verdicts/not-tested.ts";
+import type { Finding } from "../../core/verdicts/verdict.ts";
 import type { Checker } from "../checker.ts";
 import { environmentErrorIn } from "./log-signatures.ts";
 

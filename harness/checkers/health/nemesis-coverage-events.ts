@@ -1,6 +1,6 @@
-import { type FaultOutcome, faultRecords } from "../../core/faults.ts";
-import type { History } from "../../core/history.ts";
-import { canonicalJson, type Json } from "../../core/json.ts";
+import { type FaultOutcome, faultRecords } from "../../core/faults/faults.ts";
+import type { History } from "../../core/history/history.ts";
+import { canonicalJson, type Json } from "../../core/values/json.ts";
 
 /** The completion of one nemesis operation. */
 export interface FaultEvent {

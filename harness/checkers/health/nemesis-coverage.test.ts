@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import { FAULT_NAMES } from "../../core/faults.ts";
-import { History } from "../../core/history.ts";
-import { noteOp } from "../../core/notes.ts";
+import { FAULT_NAMES } from "../../core/faults/faults.ts";
+import { History } from "../../core/history/history.ts";
+import { noteOp } from "../../core/history/notes.ts";
 import { BUDGET, type Happening, historyOf } from "../testing/histories.ts";
 import { countFaults, nemesisCoverage } from "./nemesis-coverage.ts";
 

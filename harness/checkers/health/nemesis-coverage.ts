@@ -1,16 +1,16 @@
 import { z } from "zod";
 import { displayFaultName } from "../../api/compat/old-names.ts";
-import { okDuring } from "../../core/fault-cover.ts";
+import { okDuring } from "../../core/faults/fault-cover.ts";
 import {
   ADMINISTRATIVE_FAULTS,
   type FaultAim,
   type FaultWindow,
   faultRecords,
   faultWindows,
-} from "../../core/faults.ts";
-import type { History } from "../../core/history.ts";
-import type { JsonObject } from "../../core/json.ts";
-import type { FaultCounts } from "../../core/verdict-document.ts";
+} from "../../core/faults/faults.ts";
+import type { History } from "../../core/history/history.ts";
+import type { JsonObject } from "../../core/values/json.ts";
+import type { FaultCounts } from "../../core/verdicts/verdict-document.ts";
 import type { Checker } from "../checker.ts";
 import {
   failedInjections,

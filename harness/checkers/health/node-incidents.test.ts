@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { assert } from "../../core/assert.ts";
-import { History } from "../../core/history.ts";
-import { type HarnessNote, noteOp } from "../../core/notes.ts";
+import { History } from "../../core/history/history.ts";
+import { type HarnessNote, noteOp } from "../../core/history/notes.ts";
 import { nodeIncidents } from "./node-incidents.ts";
 
 const check = (...notes: readonly HarnessNote[]) => {

@@ -1,5 +1,5 @@
-import type { JsonObject } from "../../core/json.ts";
-import { type HarnessNote, notedLines } from "../../core/notes.ts";
+import { type HarnessNote, notedLines } from "../../core/history/notes.ts";
+import type { JsonObject } from "../../core/values/json.ts";
 import type { Checker } from "../checker.ts";
 
 export interface NodeIncidentsOptions {

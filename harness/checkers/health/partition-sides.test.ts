@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { partitionSidesIn } from "../../core/partition-sides.ts";
+import { partitionSidesIn } from "../../core/faults/partition-sides.ts";
 import { BUDGET, type Happening, historyOf } from "../testing/histories.ts";
 import { partitionSides } from "./partition-sides.ts";
 

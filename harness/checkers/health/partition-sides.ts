@@ -1,10 +1,10 @@
 import { z } from "zod";
-import { faultRecords } from "../../core/faults.ts";
-import type { History } from "../../core/history.ts";
+import { faultRecords } from "../../core/faults/faults.ts";
+import { PARTITION_SIDES_CHECKER, type PartitionSides } from "../../core/faults/partition-sides.ts";
+import type { History } from "../../core/history/history.ts";
 import { type NodeId, NS_PER_MS, type TimeNs } from "../../core/ids.ts";
-import type { JsonObject } from "../../core/json.ts";
-import { PARTITION_SIDES_CHECKER, type PartitionSides } from "../../core/partition-sides.ts";
-import { nthSmallest } from "../../core/statistics.ts";
+import type { JsonObject } from "../../core/values/json.ts";
+import { nthSmallest } from "../../core/values/statistics.ts";
 import type { Checker } from "../checker.ts";
 import { type CutLinks, sidesOf } from "./sides.ts";
 

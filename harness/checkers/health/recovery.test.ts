@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { History } from "../../core/history.ts";
-import { noteOp } from "../../core/notes.ts";
-import { OVERLOAD_DEFAULTS } from "../../core/overload.ts";
+import { History } from "../../core/history/history.ts";
+import { noteOp } from "../../core/history/notes.ts";
+import { OVERLOAD_DEFAULTS } from "../../core/plans/overload.ts";
 import { recovery } from "./recovery.ts";
 
 const OK = { rate: 20, ms: 10, okShare: 1 };

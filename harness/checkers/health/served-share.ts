@@ -1,4 +1,4 @@
-import { beforeFinalReads } from "../../core/final-phase.ts";
+import { beforeFinalReads } from "../../core/history/final-phase.ts";
 import type { Checker } from "../checker.ts";
 import { countOutcomes } from "./stats.ts";
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { History } from "../../core/history.ts";
+import { History } from "../../core/history/history.ts";
 import { BUDGET, historyOf } from "../testing/histories.ts";
 import { countOutcomes, stats } from "./stats.ts";
 

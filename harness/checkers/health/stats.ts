@@ -1,5 +1,5 @@
-import type { History } from "../../core/history.ts";
-import type { OutcomeCounts, VerdictDocument } from "../../core/verdict-document.ts";
+import type { History } from "../../core/history/history.ts";
+import type { OutcomeCounts, VerdictDocument } from "../../core/verdicts/verdict-document.ts";
 import type { Checker } from "../checker.ts";
 import type { NamedChecker } from "../named-checker.ts";
 import { unsupportedKinds } from "./unsupported.ts";

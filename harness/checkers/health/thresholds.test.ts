@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { History } from "../../core/history.ts";
+import { History } from "../../core/history/history.ts";
 import { thresholds } from "./thresholds.ts";
 
 /** One client's operations: when each begins and ends, in milliseconds, and how. */

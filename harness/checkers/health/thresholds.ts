@@ -1,11 +1,11 @@
 import { assertNever } from "../../core/assert.ts";
-import { faultRecords } from "../../core/faults.ts";
-import { beforeFinalReads } from "../../core/final-phase.ts";
-import type { History, Operation } from "../../core/history.ts";
+import { faultRecords } from "../../core/faults/faults.ts";
+import { beforeFinalReads } from "../../core/history/final-phase.ts";
+import type { History, Operation } from "../../core/history/history.ts";
+import { operationTypeAt } from "../../core/history/operation-types.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
-import { operationTypeAt } from "../../core/operation-types.ts";
-import type { ThresholdName, Thresholds } from "../../core/thresholds.ts";
-import type { Finding } from "../../core/verdict.ts";
+import type { ThresholdName, Thresholds } from "../../core/plans/thresholds.ts";
+import type { Finding } from "../../core/verdicts/verdict.ts";
 import type { Checker } from "../checker.ts";
 import { worstOutage } from "./availability-outage.ts";
 import { recoveries } from "./availability-recovery.ts";

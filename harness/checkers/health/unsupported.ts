@@ -1,5 +1,5 @@
-import type { History } from "../../core/history.ts";
-import { errorName } from "../../core/op.ts";
+import type { History } from "../../core/history/history.ts";
+import { errorName } from "../../core/history/op.ts";
 
 /** Returns the operation types whose completions all failed with `not-supported`. They need no coverage. */
 export function unsupportedKinds(history: History): ReadonlySet<string> {

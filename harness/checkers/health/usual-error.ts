@@ -1,5 +1,5 @@
-import type { Operation } from "../../core/history.ts";
-import { canonicalJson, type Json } from "../../core/json.ts";
+import type { Operation } from "../../core/history/history.ts";
+import { canonicalJson, type Json } from "../../core/values/json.ts";
 
 /** Returns a sentence to append that names the most common error, or "" if there were no errors. */
 export function usualError(operations: readonly Operation[]): string {

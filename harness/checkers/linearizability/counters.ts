@@ -1,9 +1,13 @@
 import { type CounterInput, type CounterOutput, counter, type Model } from "porcupine-ts";
-import { longDigitsOf, wholeNumberOf } from "../../core/exact.ts";
-import { type History, type Operation as HistoryOperation, outcomeOf } from "../../core/history.ts";
-import type { Json } from "../../core/json.ts";
-import type { Op } from "../../core/op.ts";
-import { wrongLine } from "../../core/wrong-line.ts";
+import {
+  type History,
+  type Operation as HistoryOperation,
+  outcomeOf,
+} from "../../core/history/history.ts";
+import type { Op } from "../../core/history/op.ts";
+import { wrongLine } from "../../core/history/wrong-line.ts";
+import { longDigitsOf, wholeNumberOf } from "../../core/values/exact.ts";
+import type { Json } from "../../core/values/json.ts";
 import { type Exchange, type Keyed, perKey, wholeNumber, wrongInitial } from "./per-key.ts";
 import type { Subject } from "./subject.ts";
 import { unknownOperation } from "./translate.ts";

@@ -1,8 +1,12 @@
 import { type Model, multiRegister, type Operation } from "porcupine-ts";
 import { UsageError } from "../../core/errors.ts";
-import { type History, type Operation as HistoryOperation, outcomeOf } from "../../core/history.ts";
-import { canonicalJson, type Json } from "../../core/json.ts";
-import type { Op } from "../../core/op.ts";
+import {
+  type History,
+  type Operation as HistoryOperation,
+  outcomeOf,
+} from "../../core/history/history.ts";
+import type { Op } from "../../core/history/op.ts";
+import { canonicalJson, type Json } from "../../core/values/json.ts";
 import { type Subject, translateAll } from "./subject.ts";
 import { span } from "./translate.ts";
 

@@ -1,5 +1,5 @@
 import type { Stats } from "porcupine-ts";
-import type { JsonObject } from "../../core/json.ts";
+import type { JsonObject } from "../../core/values/json.ts";
 
 /** The search statistics that appear in the checker's details. */
 export function detailsOf(partitionCount: number, stats: Stats): JsonObject {

@@ -1,8 +1,12 @@
 import { type Operation, type StringKvInput, type StringKvOutput, stringKv } from "porcupine-ts";
-import { type History, type Operation as HistoryOperation, outcomeOf } from "../../core/history.ts";
-import { canonicalJson } from "../../core/json.ts";
-import type { Op } from "../../core/op.ts";
-import { wrongLine } from "../../core/wrong-line.ts";
+import {
+  type History,
+  type Operation as HistoryOperation,
+  outcomeOf,
+} from "../../core/history/history.ts";
+import type { Op } from "../../core/history/op.ts";
+import { wrongLine } from "../../core/history/wrong-line.ts";
+import { canonicalJson } from "../../core/values/json.ts";
 import { type Subject, translateAll } from "./subject.ts";
 import { keyText, span, unknownOperation } from "./translate.ts";
 

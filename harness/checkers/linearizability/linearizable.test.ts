@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { UsageError } from "../../core/errors.ts";
-import { History } from "../../core/history.ts";
-import type { Json } from "../../core/json.ts";
-import type { Op } from "../../core/op.ts";
+import { History } from "../../core/history/history.ts";
+import type { Op } from "../../core/history/op.ts";
+import type { Json } from "../../core/values/json.ts";
 import { linearizable } from "./linearizable.ts";
 
 type Line = Pick<Op, "process" | "type" | "f"> & Partial<Op>;

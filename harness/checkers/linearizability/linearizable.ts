@@ -6,15 +6,15 @@ import {
   type Step,
 } from "porcupine-ts";
 import { assertNever } from "../../core/assert.ts";
-import { MODEL_PROMISES } from "../../core/consistency.ts";
 import { largerHeapHint } from "../../core/heap.ts";
-import type { History } from "../../core/history.ts";
+import type { History } from "../../core/history/history.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
-import type { Json } from "../../core/json.ts";
-import { createRealClock } from "../../core/real-clock.ts";
-import { type DraftFinding, renderResult } from "../../core/render.ts";
-import { joinText, type Text, text } from "../../core/text.ts";
-import type { CheckerResult, Placement } from "../../core/verdict.ts";
+import { createRealClock } from "../../core/time/real-clock.ts";
+import type { Json } from "../../core/values/json.ts";
+import { MODEL_PROMISES } from "../../core/verdicts/consistency.ts";
+import { type DraftFinding, renderResult } from "../../core/verdicts/render.ts";
+import { joinText, type Text, text } from "../../core/verdicts/text.ts";
+import type { CheckerResult, Placement } from "../../core/verdicts/verdict.ts";
 import type { CheckBudget, Checker } from "../checker.ts";
 import { REGISTER_ANOMALIES } from "../consistency/register-history/anomalies.ts";
 import { MOST_FINDINGS } from "../findings.ts";

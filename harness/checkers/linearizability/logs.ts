@@ -1,8 +1,12 @@
 import { type Element, type LogInput, type LogOutput, log } from "porcupine-ts";
-import { type History, type Operation as HistoryOperation, outcomeOf } from "../../core/history.ts";
-import { type Json, jsonEqual } from "../../core/json.ts";
-import { JsonNumbers } from "../../core/json-numbers.ts";
-import type { Op } from "../../core/op.ts";
+import {
+  type History,
+  type Operation as HistoryOperation,
+  outcomeOf,
+} from "../../core/history/history.ts";
+import type { Op } from "../../core/history/op.ts";
+import { type Json, jsonEqual } from "../../core/values/json.ts";
+import { JsonNumbers } from "../../core/values/json-numbers.ts";
 import {
   type Exchange,
   type Keyed,

@@ -5,10 +5,14 @@ import {
   multiRegister,
   type Operation,
 } from "porcupine-ts";
-import { type History, type Operation as HistoryOperation, outcomeOf } from "../../core/history.ts";
-import { canonicalJson, type Json } from "../../core/json.ts";
-import { JsonNumbers } from "../../core/json-numbers.ts";
-import type { Op } from "../../core/op.ts";
+import {
+  type History,
+  type Operation as HistoryOperation,
+  outcomeOf,
+} from "../../core/history/history.ts";
+import type { Op } from "../../core/history/op.ts";
+import { canonicalJson, type Json } from "../../core/values/json.ts";
+import { JsonNumbers } from "../../core/values/json-numbers.ts";
 import { list, wrongValue } from "./per-key.ts";
 import { type Subject, translateAll } from "./subject.ts";
 import { span, unknownOperation } from "./translate.ts";

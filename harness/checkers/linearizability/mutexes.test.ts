@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { History } from "../../core/history.ts";
+import { History } from "../../core/history/history.ts";
 import { linearizable } from "./linearizable.ts";
 import { type Case, checkSteps, fail, info, ok, type Step } from "./testing/steps.ts";
 

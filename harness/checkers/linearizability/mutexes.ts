@@ -1,6 +1,6 @@
 import { type MutexInput, type MutexOutput, mutex } from "porcupine-ts";
-import { type History, outcomeOf } from "../../core/history.ts";
-import type { Json } from "../../core/json.ts";
+import { type History, outcomeOf } from "../../core/history/history.ts";
+import type { Json } from "../../core/values/json.ts";
 import { type Keyed, perKey, wrongInitial } from "./per-key.ts";
 import type { Subject } from "./subject.ts";
 import { unknownOperation } from "./translate.ts";

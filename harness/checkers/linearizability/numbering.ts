@@ -1,4 +1,4 @@
-import { canonicalJson, type Json } from "../../core/json.ts";
+import { canonicalJson, type Json } from "../../core/values/json.ts";
 
 const UNSEEN = -1;
 /** Integers below this limit are looked up in an array, which is faster and smaller than a Map. */

@@ -1,10 +1,10 @@
 import type { Model, Operation } from "porcupine-ts";
 import { UsageError } from "../../core/errors.ts";
-import { elementsOf } from "../../core/exact.ts";
-import type { History, Operation as HistoryOperation } from "../../core/history.ts";
-import { canonicalJson, type Json } from "../../core/json.ts";
-import type { Op } from "../../core/op.ts";
-import { wrongLine } from "../../core/wrong-line.ts";
+import type { History, Operation as HistoryOperation } from "../../core/history/history.ts";
+import type { Op } from "../../core/history/op.ts";
+import { wrongLine } from "../../core/history/wrong-line.ts";
+import { elementsOf } from "../../core/values/exact.ts";
+import { canonicalJson, type Json } from "../../core/values/json.ts";
 import { type Subject, translateAll } from "./subject.ts";
 import { keyText, span } from "./translate.ts";
 

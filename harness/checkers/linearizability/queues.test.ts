@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { UsageError } from "../../core/errors.ts";
-import type { Json } from "../../core/json.ts";
+import type { Json } from "../../core/values/json.ts";
 import { type Case, checkSteps, fail, info, ok, type Step } from "./testing/steps.ts";
 
 const queued: readonly Step[] = [

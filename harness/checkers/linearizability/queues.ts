@@ -11,10 +11,14 @@ import {
   type UnorderedQueueState,
   unorderedQueue,
 } from "porcupine-ts";
-import { type History, type Operation as HistoryOperation, outcomeOf } from "../../core/history.ts";
-import type { Json } from "../../core/json.ts";
-import { JsonNumbers } from "../../core/json-numbers.ts";
-import { errorName } from "../../core/op.ts";
+import {
+  type History,
+  type Operation as HistoryOperation,
+  outcomeOf,
+} from "../../core/history/history.ts";
+import { errorName } from "../../core/history/op.ts";
+import type { Json } from "../../core/values/json.ts";
+import { JsonNumbers } from "../../core/values/json-numbers.ts";
 import { type Exchange, initialElements, type Keyed, perKey, wrongValue } from "./per-key.ts";
 import type { Subject } from "./subject.ts";
 import { unknownOperation } from "./translate.ts";

@@ -1,6 +1,6 @@
 import { NEVER, REGISTER_KINDS, type RegisterRows, suspectRegisters } from "porcupine-ts";
-import type { History } from "../../core/history.ts";
-import { canonicalJson, type Json } from "../../core/json.ts";
+import type { History } from "../../core/history/history.ts";
+import { canonicalJson, type Json } from "../../core/values/json.ts";
 import { Numbering } from "./numbering.ts";
 import { casValues, deletedValue, hasOtherValue, unknownOperation } from "./translate.ts";
 

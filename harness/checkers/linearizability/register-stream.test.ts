@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { History } from "../../core/history.ts";
-import type { Op } from "../../core/op.ts";
+import { History } from "../../core/history/history.ts";
+import type { Op } from "../../core/history/op.ts";
 import { linearizable } from "./linearizable.ts";
 import { RegisterHistoriesStream } from "./register-stream.ts";
 import { opsFromSteps, steps } from "./testing/random-steps.ts";

@@ -1,10 +1,10 @@
 import { casRegister, type RegisterOutput, RegisterStream, type StreamVerdict } from "porcupine-ts";
+import type { Op } from "../../core/history/op.ts";
 import { NEMESIS, type Process } from "../../core/ids.ts";
-import { canonicalJson, type Json } from "../../core/json.ts";
-import type { Op } from "../../core/op.ts";
-import { type DraftResult, type Positions, renderResult } from "../../core/render.ts";
-import { joinText, text } from "../../core/text.ts";
-import type { CheckerResult } from "../../core/verdict.ts";
+import { canonicalJson, type Json } from "../../core/values/json.ts";
+import { type DraftResult, type Positions, renderResult } from "../../core/verdicts/render.ts";
+import { joinText, text } from "../../core/verdicts/text.ts";
+import type { CheckerResult } from "../../core/verdicts/verdict.ts";
 import {
   casValues,
   hasOtherValue,

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { History } from "../../core/history.ts";
+import { History } from "../../core/history/history.ts";
 import { linearizable } from "./linearizable.ts";
 import { RegisterSurvey, type SurveyedLine } from "./register-survey.ts";
 import { opsFromSteps, steps } from "./testing/random-steps.ts";

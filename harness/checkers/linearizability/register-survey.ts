@@ -1,7 +1,7 @@
 import { NEVER, REGISTER_KINDS, suspectRegisters } from "porcupine-ts";
+import type { OpType } from "../../core/history/op.ts";
 import { NEMESIS, type Process } from "../../core/ids.ts";
-import type { Json } from "../../core/json.ts";
-import type { OpType } from "../../core/op.ts";
+import type { Json } from "../../core/values/json.ts";
 import { Numbering } from "./numbering.ts";
 import { searchRows, type Work } from "./search-rows.ts";
 import { hasOtherValue } from "./translate.ts";

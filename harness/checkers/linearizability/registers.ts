@@ -7,11 +7,15 @@ import {
   type RegisterState,
   type WriteInput,
 } from "porcupine-ts";
-import { type History, type Operation as HistoryOperation, outcomeOf } from "../../core/history.ts";
-import type { Json } from "../../core/json.ts";
-import { JsonNumbers } from "../../core/json-numbers.ts";
-import type { Op } from "../../core/op.ts";
-import { opRef, type Text, text } from "../../core/text.ts";
+import {
+  type History,
+  type Operation as HistoryOperation,
+  outcomeOf,
+} from "../../core/history/history.ts";
+import type { Op } from "../../core/history/op.ts";
+import type { Json } from "../../core/values/json.ts";
+import { JsonNumbers } from "../../core/values/json-numbers.ts";
+import { opRef, type Text, text } from "../../core/verdicts/text.ts";
 import { missingKeyText, ZERO_VALUES } from "../never-written.ts";
 import { type Subject, translateAll } from "./subject.ts";
 import {

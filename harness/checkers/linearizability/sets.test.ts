@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { Json } from "../../core/json.ts";
+import type { Json } from "../../core/values/json.ts";
 import { type Case, checkSteps, fail, info, ok, type Step } from "./testing/steps.ts";
 
 const added: readonly Step[] = [

@@ -8,9 +8,13 @@ import {
   set,
   setOfElements,
 } from "porcupine-ts";
-import { type History, type Operation as HistoryOperation, outcomeOf } from "../../core/history.ts";
-import type { Json } from "../../core/json.ts";
-import { JsonNumbers } from "../../core/json-numbers.ts";
+import {
+  type History,
+  type Operation as HistoryOperation,
+  outcomeOf,
+} from "../../core/history/history.ts";
+import type { Json } from "../../core/values/json.ts";
+import { JsonNumbers } from "../../core/values/json-numbers.ts";
 import { type Exchange, initialElements, type Keyed, list, perKey, wrongValue } from "./per-key.ts";
 import type { Subject } from "./subject.ts";
 import { unknownOperation } from "./translate.ts";

@@ -1,5 +1,5 @@
 import { NS_PER_MS } from "../../core/ids.ts";
-import { createRealClock } from "../../core/real-clock.ts";
+import { createRealClock } from "../../core/time/real-clock.ts";
 
 /**
  * A clock for a search that counts its own readings instead of time, so that the result does not depend on machine load.

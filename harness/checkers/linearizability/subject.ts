@@ -1,6 +1,6 @@
 import type { Model, Operation } from "porcupine-ts";
-import type { History, Operation as HistoryOperation } from "../../core/history.ts";
-import type { Text } from "../../core/text.ts";
+import type { History, Operation as HistoryOperation } from "../../core/history/history.ts";
+import type { Text } from "../../core/verdicts/text.ts";
 
 /** A history, translated into the operations of a model. */
 export interface Subject<State, Input, Output> {

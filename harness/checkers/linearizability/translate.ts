@@ -1,10 +1,10 @@
 import type { Step } from "porcupine-ts";
 import type { UsageError } from "../../core/errors.ts";
-import type { History, Operation as HistoryOperation } from "../../core/history.ts";
-import { canonicalJson, type Json } from "../../core/json.ts";
-import { errorName, type Op } from "../../core/op.ts";
-import { joinText, opRef, type Text, text } from "../../core/text.ts";
-import { wrongLine } from "../../core/wrong-line.ts";
+import type { History, Operation as HistoryOperation } from "../../core/history/history.ts";
+import { errorName, type Op } from "../../core/history/op.ts";
+import { wrongLine } from "../../core/history/wrong-line.ts";
+import { canonicalJson, type Json } from "../../core/values/json.ts";
+import { joinText, opRef, type Text, text } from "../../core/verdicts/text.ts";
 
 /** The register or map entry that an operation is about; operations without a key share one. */
 export function keyText(invoke: Op): string | undefined {

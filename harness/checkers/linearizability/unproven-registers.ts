@@ -1,8 +1,8 @@
 import { UsageError } from "../../core/errors.ts";
 import { freeHeapBytes, hasHeapFor, requireHeap } from "../../core/heap.ts";
-import { History } from "../../core/history.ts";
-import type { Json } from "../../core/json.ts";
-import type { Op } from "../../core/op.ts";
+import { History } from "../../core/history/history.ts";
+import type { Op } from "../../core/history/op.ts";
+import type { Json } from "../../core/values/json.ts";
 import { type ProvenRegisters, provenRegisters } from "./register-rows.ts";
 
 /** The heap for one line while its register is searched and explained. The search's table is not on the heap. */

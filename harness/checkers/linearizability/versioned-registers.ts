@@ -5,10 +5,14 @@ import {
   type VersionedRegisterState,
   versionedRegister,
 } from "porcupine-ts";
-import { type History, type Operation as HistoryOperation, outcomeOf } from "../../core/history.ts";
-import type { Json } from "../../core/json.ts";
-import { JsonNumbers } from "../../core/json-numbers.ts";
-import type { Op } from "../../core/op.ts";
+import {
+  type History,
+  type Operation as HistoryOperation,
+  outcomeOf,
+} from "../../core/history/history.ts";
+import type { Op } from "../../core/history/op.ts";
+import type { Json } from "../../core/values/json.ts";
+import { JsonNumbers } from "../../core/values/json-numbers.ts";
 import { type Exchange, type Keyed, list, perKey, wrongValue } from "./per-key.ts";
 import type { Subject } from "./subject.ts";
 import { casValues, foundOtherValue, unknownOperation } from "./translate.ts";

@@ -1,8 +1,8 @@
-import type { FaultRecord } from "../../core/faults.ts";
-import { History } from "../../core/history.ts";
+import type { FaultRecord } from "../../core/faults/faults.ts";
+import { History } from "../../core/history/history.ts";
+import type { Op } from "../../core/history/op.ts";
 import { NEMESIS, NS_PER_MS } from "../../core/ids.ts";
-import type { Json } from "../../core/json.ts";
-import type { Op } from "../../core/op.ts";
+import type { Json } from "../../core/values/json.ts";
 
 export const BUDGET = { timeoutMs: 1_000, memoryMb: 64 };
 

@@ -1,8 +1,8 @@
 import fc from "fast-check";
-import { History } from "../../core/history.ts";
+import { History } from "../../core/history/history.ts";
+import type { Op } from "../../core/history/op.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
-import type { Json } from "../../core/json.ts";
-import type { Op } from "../../core/op.ts";
+import type { Json } from "../../core/values/json.ts";
 
 /** The number of random histories on which a checker is compared with its brute-force reference. */
 export const LADDER_CASES = Number(process.env.LADDER_CASES ?? 300);

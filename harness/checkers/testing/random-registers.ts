@@ -1,5 +1,5 @@
 import fc from "fast-check";
-import type { History } from "../../core/history.ts";
+import type { History } from "../../core/history/history.ts";
 import {
   isAmbiguous,
   type RegisterHistory,

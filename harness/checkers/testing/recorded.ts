@@ -1,4 +1,4 @@
-import type { History } from "../../core/history.ts";
+import type { History } from "../../core/history/history.ts";
 import { historyIn } from "../../history/reading/read-history.ts";
 
 /** One operation in EDN: the invocation and the completion on a line each. `more` holds further fields for both. */

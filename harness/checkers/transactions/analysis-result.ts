@@ -1,7 +1,7 @@
-import { TRANSACTION_MODELS, type TransactionModel } from "../../core/consistency.ts";
-import type { JsonObject } from "../../core/json.ts";
-import { proofDetails } from "../../core/transaction-proof.ts";
-import type { CheckerResult } from "../../core/verdict.ts";
+import type { JsonObject } from "../../core/values/json.ts";
+import { TRANSACTION_MODELS, type TransactionModel } from "../../core/verdicts/consistency.ts";
+import { proofDetails } from "../../core/verdicts/transaction-proof.ts";
+import type { CheckerResult } from "../../core/verdicts/verdict.ts";
 import type { Analysis } from "./analysis.ts";
 import { type AnomalyName, PLAIN_ANOMALIES } from "./anomalies/anomaly.ts";
 import { type Decider, ModelDecisions } from "./complete/decide-models.ts";

@@ -1,4 +1,4 @@
-import type { Json } from "../../core/json.ts";
+import type { Json } from "../../core/values/json.ts";
 import type { Analysis } from "./analysis.ts";
 import { findCyclicVersions } from "./anomalies/cyclic-versions.ts";
 import { findLostUpdates } from "./anomalies/lost-updates.ts";

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { TRANSACTION_MODELS } from "../../core/consistency.ts";
+import { TRANSACTION_MODELS } from "../../core/verdicts/consistency.ts";
 import { isolation } from "./levels/isolation.ts";
 import { levelsByDefinition } from "./levels/testing/by-definition.ts";
 import { randomSessions } from "./levels/testing/random-sessions.ts";

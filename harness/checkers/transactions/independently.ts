@@ -1,7 +1,7 @@
-import { TRANSACTION_MODELS } from "../../core/consistency.ts";
-import { History, outcomeOf } from "../../core/history.ts";
-import { canonicalJson, type JsonObject } from "../../core/json.ts";
-import { type CheckerResult, type Validity, worst } from "../../core/verdict.ts";
+import { History, outcomeOf } from "../../core/history/history.ts";
+import { canonicalJson, type JsonObject } from "../../core/values/json.ts";
+import { TRANSACTION_MODELS } from "../../core/verdicts/consistency.ts";
+import { type CheckerResult, type Validity, worst } from "../../core/verdicts/verdict.ts";
 import type { Checker } from "../checker.ts";
 import { verdictOn } from "./models.ts";
 

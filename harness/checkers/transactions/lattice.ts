@@ -1,4 +1,4 @@
-import type { TransactionModel } from "../../core/consistency.ts";
+import type { TransactionModel } from "../../core/verdicts/consistency.ts";
 import type { AnomalyName } from "./anomalies/anomaly.ts";
 
 /** Classes of anomalies that models forbid as a whole. */

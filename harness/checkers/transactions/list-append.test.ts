@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import type { Json } from "../../core/json.ts";
-import { transactionProofsIn } from "../../core/transaction-proof.ts";
-import type { CheckerResult } from "../../core/verdict.ts";
+import type { Json } from "../../core/values/json.ts";
+import { transactionProofsIn } from "../../core/verdicts/transaction-proof.ts";
+import type { CheckerResult } from "../../core/verdicts/verdict.ts";
 import { type ListAppendOptions, listAppend } from "./list-append.ts";
 import { modelNamed } from "./models.ts";
 import { type TxnLine, txnHistory } from "./testing/txn-lines.ts";

@@ -1,6 +1,6 @@
-import type { TransactionModel } from "../../core/consistency.ts";
-import { renderText } from "../../core/render.ts";
-import { opRefs, text } from "../../core/text.ts";
+import type { TransactionModel } from "../../core/verdicts/consistency.ts";
+import { renderText } from "../../core/verdicts/render.ts";
+import { opRefs, text } from "../../core/verdicts/text.ts";
 import type { Checker } from "../checker.ts";
 import type { NamedChecker } from "../named-checker.ts";
 import { resultOf } from "./analysis-result.ts";

@@ -1,4 +1,4 @@
-import { TRANSACTION_MODELS, type TransactionModel } from "../../core/consistency.ts";
+import { TRANSACTION_MODELS, type TransactionModel } from "../../core/verdicts/consistency.ts";
 import type { AnomalyName } from "./anomalies/anomaly.ts";
 import { type AnomalyClass, IMPLIED, LATTICE } from "./lattice.ts";
 

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { describe, expect, it } from "vitest";
-import type { TransactionModel } from "../../core/consistency.ts";
+import type { TransactionModel } from "../../core/verdicts/consistency.ts";
 import { historyIn } from "../../history/reading/read-history.ts";
 import { listAppend } from "./list-append.ts";
 

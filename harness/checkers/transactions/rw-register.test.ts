@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { transactionProofsIn } from "../../core/transaction-proof.ts";
-import type { CheckerResult } from "../../core/verdict.ts";
+import { transactionProofsIn } from "../../core/verdicts/transaction-proof.ts";
+import type { CheckerResult } from "../../core/verdicts/verdict.ts";
 import { type RwRegisterOptions, rwRegister } from "./rw-register.ts";
 import { type TxnLine, txnHistory } from "./testing/txn-lines.ts";
 

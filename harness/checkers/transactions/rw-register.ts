@@ -1,5 +1,5 @@
-import type { TransactionModel } from "../../core/consistency.ts";
-import type { Json } from "../../core/json.ts";
+import type { Json } from "../../core/values/json.ts";
+import type { TransactionModel } from "../../core/verdicts/consistency.ts";
 import type { Checker } from "../checker.ts";
 import type { NamedChecker } from "../named-checker.ts";
 import { resultOf } from "./analysis-result.ts";

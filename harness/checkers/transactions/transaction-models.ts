@@ -1,11 +1,11 @@
+import { UsageError } from "../../core/errors.ts";
+import { unknownName } from "../../core/unknown-name.ts";
 import {
   CONSISTENCY_MODELS,
   type PromisedModel,
   TRANSACTION_MODELS,
   type TransactionModel,
-} from "../../core/consistency.ts";
-import { UsageError } from "../../core/errors.ts";
-import { unknownName } from "../../core/unknown-name.ts";
+} from "../../core/verdicts/consistency.ts";
 import { modelNamed } from "./models.ts";
 
 /**

@@ -1,6 +1,6 @@
-import type { TransactionModel } from "../../core/consistency.ts";
-import type { History } from "../../core/history.ts";
-import type { CheckerResult } from "../../core/verdict.ts";
+import type { History } from "../../core/history/history.ts";
+import type { TransactionModel } from "../../core/verdicts/consistency.ts";
+import type { CheckerResult } from "../../core/verdicts/verdict.ts";
 import { whyRealTimeIsUnknown } from "../real-time.ts";
 import { LATTICE } from "./lattice.ts";
 

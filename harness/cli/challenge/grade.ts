@@ -1,4 +1,4 @@
-import type { VerdictDocument } from "../../core/verdict-document.ts";
+import type { VerdictDocument } from "../../core/verdicts/verdict-document.ts";
 import type { Limits } from "./challenges.ts";
 
 /** One metric of a run, with its exclusive upper bound. */

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { txnHistory } from "../../checkers/transactions/testing/txn-lines.ts";
-import { History } from "../../core/history.ts";
+import { History } from "../../core/history/history.ts";
 import { analyze } from "../../run/analyze.ts";
 import { caseOf } from "../../run/case.ts";
 import { ALL_CAPABILITIES, planOf } from "../../run/plan/plan.ts";

@@ -1,7 +1,7 @@
-import { History, type Operation } from "../../core/history.ts";
-import { type Json, jsonEqual } from "../../core/json.ts";
-import type { Op } from "../../core/op.ts";
-import type { VerdictDocument } from "../../core/verdict-document.ts";
+import { History, type Operation } from "../../core/history/history.ts";
+import type { Op } from "../../core/history/op.ts";
+import { type Json, jsonEqual } from "../../core/values/json.ts";
+import type { VerdictDocument } from "../../core/verdicts/verdict-document.ts";
 import { analyze } from "../../run/analyze.ts";
 import type { Case } from "../../run/case.ts";
 

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { UsageError } from "../../core/errors.ts";
-import { MOST } from "../../core/limits.ts";
+import { MOST } from "../../core/plans/limits.ts";
 import { FORMATS } from "../../history/formats/index.ts";
 import { KEY_PLACES } from "../../history/reading/keys.ts";
 

@@ -1,6 +1,6 @@
-import { type Ladder, ladderIn } from "../../core/ladder.ts";
-import { skippedItemText } from "../../core/skipped.ts";
-import type { CheckerResult, Finding } from "../../core/verdict.ts";
+import { skippedItemText } from "../../core/history/skipped.ts";
+import { type Ladder, ladderIn } from "../../core/verdicts/ladder.ts";
+import type { CheckerResult, Finding } from "../../core/verdicts/verdict.ts";
 import { asJson } from "../../report/text/as-json.ts";
 import { ladderText, strongestText } from "../../report/text/ladder.ts";
 import { countOf } from "../../report/text/numbers.ts";

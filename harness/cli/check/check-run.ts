@@ -1,5 +1,5 @@
 import { UsageError } from "../../core/errors.ts";
-import { skippedItemText } from "../../core/skipped.ts";
+import { skippedItemText } from "../../core/history/skipped.ts";
 import { readHistory } from "../../history/reading/read-history.ts";
 import { plantedBugDetection } from "../../hunt/detection/planted-bugs.ts";
 import { asJson } from "../../report/text/as-json.ts";

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { execa } from "execa";
 import { describe, expect, test } from "vitest";
 import { CHECKERS } from "../../checkers/registry.ts";
-import { CONSISTENCY_MODELS } from "../../core/consistency.ts";
+import { CONSISTENCY_MODELS } from "../../core/verdicts/consistency.ts";
 import { compiledEntry } from "../../node/compiled-entry.ts";
 import { PLAN } from "../../report/testing/run-fixture.ts";
 import { claimsOn } from "../../run/claims.ts";

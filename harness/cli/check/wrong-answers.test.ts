@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { packageRoot } from "../../node/compiled-entry.ts";
-import { detectProject } from "../init/detect-project.ts";
+import { detectProject } from "../../setup/init/detect-project.ts";
 import { checkInProcess } from "./testing/check-in-process.ts";
 
 const FOLDER = join(packageRoot(), "harness/cli/check/fixtures/wrong-answers");

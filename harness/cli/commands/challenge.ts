@@ -1,6 +1,6 @@
 import { findNamed } from "../../core/find-named.ts";
-import { TOPOLOGY_NAMES } from "../../core/topology.ts";
-import type { VerdictDocument } from "../../core/verdict-document.ts";
+import { TOPOLOGY_NAMES } from "../../core/plans/topology.ts";
+import type { VerdictDocument } from "../../core/verdicts/verdict-document.ts";
 import { asJson } from "../../report/text/as-json.ts";
 import { caseOf } from "../../run/case.ts";
 import { openDriver } from "../../run/drivers/open-driver.ts";

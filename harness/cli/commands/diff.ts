@@ -1,4 +1,4 @@
-import type { Json } from "../../core/json.ts";
+import type { Json } from "../../core/values/json.ts";
 import { asJson } from "../../report/text/as-json.ts";
 import { oneLine } from "../../report/text/visible.ts";
 import type { Command } from "../command.ts";

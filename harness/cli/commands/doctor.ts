@@ -6,23 +6,27 @@ import { missingNetworkPackages } from "../../cluster/local/probe-networks.ts";
 import { isProgramHere } from "../../cluster/local/program-in-path.ts";
 import { UsageError } from "../../core/errors.ts";
 import { asJson } from "../../report/text/as-json.ts";
-import type { Command } from "../command.ts";
 import {
   examineClientPackages,
   installClientPackages,
   missingClientPackages,
-} from "../doctor/client-packages.ts";
-import { condaServers, examineCondaServers, installCondaServers } from "../doctor/conda-servers.ts";
-import { examineDocker } from "../doctor/docker.ts";
-import { localFaults } from "../doctor/faults.ts";
-import { asText } from "../doctor/finding.ts";
-import { examineMachine } from "../doctor/machine.ts";
+} from "../../setup/doctor/client-packages.ts";
+import {
+  condaServers,
+  examineCondaServers,
+  installCondaServers,
+} from "../../setup/doctor/conda-servers.ts";
+import { examineDocker } from "../../setup/doctor/docker.ts";
+import { localFaults } from "../../setup/doctor/faults.ts";
+import { asText } from "../../setup/doctor/finding.ts";
+import { examineMachine } from "../../setup/doctor/machine.ts";
 import {
   examineServers,
   missingPackages,
   type PackagedServer,
   packagedServers,
-} from "../doctor/servers.ts";
+} from "../../setup/doctor/servers.ts";
+import type { Command } from "../command.ts";
 import { print, say } from "../output.ts";
 
 export const doctorCommand: Command = {

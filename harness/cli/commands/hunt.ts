@@ -1,7 +1,7 @@
 import type { Argv } from "yargs";
 import { UsageError } from "../../core/errors.ts";
-import { createRealClock } from "../../core/real-clock.ts";
-import { worst } from "../../core/verdict.ts";
+import { createRealClock } from "../../core/time/real-clock.ts";
+import { worst } from "../../core/verdicts/verdict.ts";
 import type { HuntResult } from "../../hunt/hunt.ts";
 import { huntedSystem, huntPlans } from "../../hunt/hunt-plan.ts";
 import { huntDocument, huntReport } from "../../hunt/hunt-report.ts";

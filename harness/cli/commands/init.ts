@@ -2,10 +2,10 @@ import { existsSync } from "node:fs";
 import { UsageError } from "../../core/errors.ts";
 import { writeWhole } from "../../history/files.ts";
 import { shellWord } from "../../run/plan/run-arguments.ts";
+import { configurationFor, MARK } from "../../setup/init/configuration.ts";
+import { type DetectedProject, detectProject } from "../../setup/init/detect-project.ts";
 import { CONFIG_FILE } from "../../system/load-config.ts";
 import type { Command } from "../command.ts";
-import { configurationFor, MARK } from "../init/configuration.ts";
-import { type DetectedProject, detectProject } from "../init/detect-project.ts";
 import { print, say } from "../output.ts";
 
 export const initCommand: Command = {

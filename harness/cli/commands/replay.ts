@@ -1,7 +1,7 @@
 import { availableParallelism } from "node:os";
 import { UsageError } from "../../core/errors.ts";
-import type { Plan } from "../../core/plan.ts";
-import { createRealClock } from "../../core/real-clock.ts";
+import type { Plan } from "../../core/plans/plan.ts";
+import { createRealClock } from "../../core/time/real-clock.ts";
 import { assertWritable } from "../../history/files.ts";
 import { commandToReplay } from "../../hunt/replay/command-to-replay.ts";
 import { type Recording, readRecording } from "../../hunt/replay/recording.ts";

@@ -1,6 +1,6 @@
 import type { Argv } from "yargs";
 import { UsageError } from "../../core/errors.ts";
-import type { Plan } from "../../core/plan.ts";
+import type { Plan } from "../../core/plans/plan.ts";
 import { assertDeterministic } from "../../hunt/determinism.ts";
 import { simulate } from "../../hunt/simulate.ts";
 import { asJson } from "../../report/text/as-json.ts";

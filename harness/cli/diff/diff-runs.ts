@@ -3,8 +3,8 @@ import { join } from "node:path";
 import { z } from "zod";
 import { messageOf, UsageError } from "../../core/errors.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
-import { canonicalJson, type Json } from "../../core/json.ts";
-import { median } from "../../core/statistics.ts";
+import { canonicalJson, type Json } from "../../core/values/json.ts";
+import { median } from "../../core/values/statistics.ts";
 import { readHistoryFile } from "../../history/history-file.ts";
 
 const counts = z.object({

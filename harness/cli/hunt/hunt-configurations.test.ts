@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { Validity } from "../../core/verdict.ts";
+import type { Validity } from "../../core/verdicts/verdict.ts";
 import type { Find } from "../../hunt/hunt.ts";
 import type { RunSummary } from "../../hunt/run-summary.ts";
 import { Tally } from "../../hunt/tally.ts";

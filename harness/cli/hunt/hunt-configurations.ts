@@ -4,8 +4,8 @@ import {
   type ConsistencyModel,
   type PromisedModel,
   TRANSACTION_MODELS,
-} from "../../core/consistency.ts";
-import type { Validity } from "../../core/verdict.ts";
+} from "../../core/verdicts/consistency.ts";
+import type { Validity } from "../../core/verdicts/verdict.ts";
 import type { Find } from "../../hunt/hunt.ts";
 import type { ModelCount, Tally } from "../../hunt/tally.ts";
 import { asJson } from "../../report/text/as-json.ts";

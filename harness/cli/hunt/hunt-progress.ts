@@ -1,5 +1,5 @@
-import type { Clock } from "../../core/clock.ts";
 import { NS_PER_S } from "../../core/ids.ts";
+import type { Clock } from "../../core/time/clock.ts";
 import type { ShrinkProgress } from "../../hunt/shrink/shrink.ts";
 import type { Tally } from "../../hunt/tally.ts";
 import { countOf, countText } from "../../report/text/numbers.ts";

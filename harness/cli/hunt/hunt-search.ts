@@ -1,4 +1,4 @@
-import { createRealClock } from "../../core/real-clock.ts";
+import { createRealClock } from "../../core/time/real-clock.ts";
 import type { HuntFlags } from "../../hunt/hunt-request.ts";
 import {
   type HuntObservers,

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { execa } from "execa";
 import { describe, expect, test } from "vitest";
-import { planSchema } from "../../core/plan.ts";
+import { planSchema } from "../../core/plans/plan.ts";
 import { simulate } from "../../hunt/simulate.ts";
 import { compiledEntry } from "../../node/compiled-entry.ts";
 

@@ -1,7 +1,7 @@
 import type { Argv } from "yargs";
 import { z } from "zod";
 import { UsageError } from "../../core/errors.ts";
-import { MOST } from "../../core/limits.ts";
+import { MOST } from "../../core/plans/limits.ts";
 import { SERVICE_SHRINK_BUDGET, SHRINK_BUDGET } from "../../hunt/shrink/shrink-run.ts";
 import { KUBERNETES_FLAG_SCHEMAS } from "../../run/plan/run-request.ts";
 import { declareFlagGroups, invalidFlags, SHARED_FLAGS, toggle, valued } from "../flags.ts";

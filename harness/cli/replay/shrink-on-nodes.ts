@@ -1,7 +1,7 @@
 import { displayFaultName } from "../../api/compat/old-names.ts";
 import { UsageError } from "../../core/errors.ts";
-import type { Plan } from "../../core/plan.ts";
-import type { ScheduledFault } from "../../core/schedule.ts";
+import type { ScheduledFault } from "../../core/faults/schedule.ts";
+import type { Plan } from "../../core/plans/plan.ts";
 import { faultsIn, withFaults, withLeaderTargets } from "../../hunt/live/live-plans.ts";
 import { type LiveFailure, LiveRunner } from "../../hunt/live/live-runner.ts";
 import { type LiveShrunk, shrinkLive } from "../../hunt/live/shrink-live.ts";

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { relative } from "node:path";
-import { History } from "../../core/history.ts";
-import { harnessNotes } from "../../core/notes.ts";
+import { History } from "../../core/history/history.ts";
+import { harnessNotes } from "../../core/history/notes.ts";
 import { readHistoryFile } from "../../history/history-file.ts";
 import { renderHtmlReport } from "../../report/html-report.tsx";
 import type { UncheckedState } from "../../report/run-data.ts";

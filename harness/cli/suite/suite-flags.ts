@@ -2,7 +2,7 @@ import type { Argv } from "yargs";
 import { z } from "zod";
 import { STORED_RUN_NAME } from "../../api/compat/old-suite-keys.ts";
 import { UsageError } from "../../core/errors.ts";
-import { MOST } from "../../core/limits.ts";
+import { MOST } from "../../core/plans/limits.ts";
 import type { Shard } from "../../suite/order.ts";
 import { validatedRunName } from "../../suite/suite-run-names.ts";
 import { CONFIG_FILE } from "../../system/load-config.ts";

@@ -1,7 +1,7 @@
 import { existsSync, statSync } from "node:fs";
 import { withStoredKeys } from "../../api/compat/old-suite-keys.ts";
 import { assertNever } from "../../core/assert.ts";
-import { createRealClock } from "../../core/real-clock.ts";
+import { createRealClock } from "../../core/time/real-clock.ts";
 import { appendTo } from "../../history/files.ts";
 import { asJson } from "../../report/text/as-json.ts";
 import { prepareEngine } from "../../run/drivers/docker.ts";

@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import type { Job } from "bullmq";
 import type { Redis } from "ioredis";
-import { createRealClock } from "../../core/real-clock.ts";
-import { withDeadline } from "../../core/waiting.ts";
+import { createRealClock } from "../../core/time/real-clock.ts";
+import { withDeadline } from "../../core/time/waiting.ts";
 import { type JobResult, jobResultSchema } from "../../suite/job-result.ts";
 import {
   CLOSE_MS,

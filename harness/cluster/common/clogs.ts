@@ -1,5 +1,5 @@
-import type { Cancel } from "../../core/clock.ts";
 import type { NodeId } from "../../core/ids.ts";
+import type { Cancel } from "../../core/time/clock.ts";
 import type { Clog, Verification } from "../cluster.ts";
 
 /** The number of messages that a clogged link buffers. Further messages are lost. */

@@ -1,6 +1,6 @@
 import { assertNever } from "../../core/assert.ts";
-import type { JsonObject } from "../../core/json.ts";
 import { type Random, random } from "../../core/random.ts";
+import type { JsonObject } from "../../core/values/json.ts";
 import { decodeRecords } from "../../node/decode-records.ts";
 import { type ScannedLine, scanLines } from "../../node/record-line.ts";
 import type { FileCorruption } from "../cluster.ts";

@@ -1,4 +1,4 @@
-import type { FaultName } from "../../core/faults.ts";
+import type { FaultName } from "../../core/faults/faults.ts";
 import type { NodeId } from "../../core/ids.ts";
 import { NOT_JSON } from "../../node/parse-message.ts";
 import type { Incident } from "../cluster.ts";

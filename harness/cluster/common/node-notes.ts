@@ -1,8 +1,8 @@
 import { existsSync, readFileSync } from "node:fs";
 import { z } from "zod";
-import { BLOCKING_EVENTS, type NodeNote } from "../../core/blocking.ts";
-import type { Clock } from "../../core/clock.ts";
 import { type NodeId, NS_PER_MS } from "../../core/ids.ts";
+import type { Clock } from "../../core/time/clock.ts";
+import { BLOCKING_EVENTS, type NodeNote } from "../../core/verdicts/blocking.ts";
 
 const lineSchema = z.object({
   realtimeMs: z.number(),

@@ -1,5 +1,5 @@
 import { messageOf } from "../../core/errors.ts";
-import type { JsonObject } from "../../core/json.ts";
+import type { JsonObject } from "../../core/values/json.ts";
 import type { Verification } from "../cluster.ts";
 
 /** Runs asynchronous actions one at a time, in request order. A failed action does not block later ones. */

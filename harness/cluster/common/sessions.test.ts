@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { CallTimeout, NodeUnreachable } from "../../client/client.ts";
-import { createRealClock } from "../../core/real-clock.ts";
+import { createRealClock } from "../../core/time/real-clock.ts";
 import type { Body, Message } from "../../node/message.ts";
 import { Sessions } from "./sessions.ts";
 

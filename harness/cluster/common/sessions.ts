@@ -1,8 +1,8 @@
 import { CallTimeout, NodeUnreachable, type Session } from "../../client/client.ts";
-import { Alarm } from "../../core/alarm.ts";
-import type { Clock } from "../../core/clock.ts";
 import { type NodeId, NS_PER_MS, type TimeNs } from "../../core/ids.ts";
-import { exactBody } from "../../core/long-integers.ts";
+import { Alarm } from "../../core/time/alarm.ts";
+import type { Clock } from "../../core/time/clock.ts";
+import { exactBody } from "../../core/values/long-integers.ts";
 import { copyJson } from "../../node/copy-json.ts";
 import type { Body, Message } from "../../node/message.ts";
 

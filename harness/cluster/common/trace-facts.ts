@@ -1,7 +1,7 @@
+import type { Op } from "../../core/history/op.ts";
+import type { StateChange, TraceEvent } from "../../core/history/trace.ts";
 import { NEMESIS } from "../../core/ids.ts";
-import type { Json, JsonObject } from "../../core/json.ts";
-import type { Op } from "../../core/op.ts";
-import type { StateChange, TraceEvent } from "../../core/trace.ts";
+import type { Json, JsonObject } from "../../core/values/json.ts";
 import type { Body } from "../../node/message.ts";
 import type { NodeView } from "../../node/program.ts";
 

@@ -1,7 +1,7 @@
-import { faultRecord } from "../../core/faults.ts";
+import { faultRecord } from "../../core/faults/faults.ts";
+import type { Op } from "../../core/history/op.ts";
+import { clientLane, type Trace, type TraceEvent } from "../../core/history/trace.ts";
 import { NEMESIS, type NodeId, type ProcessId } from "../../core/ids.ts";
-import type { Op } from "../../core/op.ts";
-import { clientLane, type Trace, type TraceEvent } from "../../core/trace.ts";
 import { violationOf, withoutDangling } from "./trace-facts.ts";
 
 export type Unplaced<E> = E extends TraceEvent ? Omit<E, "id" | "atUs" | "cause"> : never;

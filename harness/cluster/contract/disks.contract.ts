@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { CallTimeout } from "../../client/client.ts";
-import type { Json } from "../../core/json.ts";
+import type { Json } from "../../core/values/json.ts";
 import type { Body } from "../../node/message.ts";
 import { expectToHold } from "./testing/expectations.ts";
 import type { ContractFixture } from "./testing/fixture.ts";

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { assertNever } from "../../core/assert.ts";
 import { HarnessError } from "../../core/errors.ts";
-import type { FaultName } from "../../core/faults.ts";
+import type { FaultName } from "../../core/faults/faults.ts";
 import { type Cluster, PERFECT_LINKS, type Verification } from "../cluster.ts";
 import type { ContractFixture } from "./testing/fixture.ts";
 

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { FAULT_NAMES } from "../../core/faults.ts";
+import { FAULT_NAMES } from "../../core/faults/faults.ts";
 import type { AgentCapabilities } from "../network/agent/protocol.ts";
 import { dockerCapabilitiesOf } from "./capabilities.ts";
 

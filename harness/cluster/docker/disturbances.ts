@@ -1,7 +1,7 @@
 import type Dockerode from "dockerode";
 import { assertNever } from "../../core/assert.ts";
 import { HarnessError } from "../../core/errors.ts";
-import type { FaultName } from "../../core/faults.ts";
+import type { FaultName } from "../../core/faults/faults.ts";
 import type { Disturbance, Verification } from "../cluster.ts";
 import { waitUntil } from "../common/process-state.ts";
 import { SerialQueue } from "../common/serial-queue.ts";

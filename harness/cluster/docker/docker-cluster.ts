@@ -1,9 +1,9 @@
 import { randomUUID } from "node:crypto";
 import type { Session } from "../../client/client.ts";
 import { assert } from "../../core/assert.ts";
-import type { NodeNote } from "../../core/blocking.ts";
 import { HarnessError } from "../../core/errors.ts";
 import type { NodeId } from "../../core/ids.ts";
+import type { NodeNote } from "../../core/verdicts/blocking.ts";
 import type { Message } from "../../node/message.ts";
 import type { NodeView } from "../../node/program.ts";
 import type {

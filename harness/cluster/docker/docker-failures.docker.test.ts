@@ -8,7 +8,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import Dockerode from "dockerode";
 import { afterAll, afterEach, describe, expect, it } from "vitest";
 import { FaultlineError } from "../../core/errors.ts";
-import { createRealClock } from "../../core/real-clock.ts";
+import { createRealClock } from "../../core/time/real-clock.ts";
 import { compiledEntry } from "../../node/compiled-entry.ts";
 import type { Cluster } from "../cluster.ts";
 import { createDockerCluster } from "./docker-cluster.ts";

@@ -1,5 +1,5 @@
 import { HarnessError, messageOf } from "../../core/errors.ts";
-import type { FaultName } from "../../core/faults.ts";
+import type { FaultName } from "../../core/faults/faults.ts";
 import type { NodeId } from "../../core/ids.ts";
 import type { Message } from "../../node/message.ts";
 import type { ProcessState, Verification } from "../cluster.ts";

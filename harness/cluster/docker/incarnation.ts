@@ -1,4 +1,4 @@
-import type { Json } from "../../core/json.ts";
+import type { Json } from "../../core/values/json.ts";
 import type { Verification } from "../cluster.ts";
 import type { ClientLink } from "./client-link.ts";
 import type { Ended, NodeContainer } from "./node-container.ts";

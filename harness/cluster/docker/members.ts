@@ -2,7 +2,7 @@ import { z } from "zod";
 import type { Session } from "../../client/client.ts";
 import { assert } from "../../core/assert.ts";
 import { HarnessError } from "../../core/errors.ts";
-import type { FaultName } from "../../core/faults.ts";
+import type { FaultName } from "../../core/faults/faults.ts";
 import type { NodeId } from "../../core/ids.ts";
 import type { Message } from "../../node/message.ts";
 import { PERFECT_LINKS, type ProcessState, type Verification } from "../cluster.ts";

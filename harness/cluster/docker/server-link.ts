@@ -1,4 +1,4 @@
-import type { Clock } from "../../core/clock.ts";
+import type { Clock } from "../../core/time/clock.ts";
 import type { Message } from "../../node/message.ts";
 import type { PlacedEndpoint, Server } from "../server/server.ts";
 import { ServerAdapter } from "../server/server-adapter.ts";

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { homedir, tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
-import { createRealClock } from "../../core/real-clock.ts";
+import { createRealClock } from "../../core/time/real-clock.ts";
 import { createDockerCluster } from "./docker-cluster.ts";
 import { ensureImageWithFolder } from "./images/server-image.ts";
 import { dockerForTests } from "./testing/docker-for-tests.ts";

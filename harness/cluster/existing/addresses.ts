@@ -1,5 +1,5 @@
 import { UsageError } from "../../core/errors.ts";
-import { ADMINISTRATIVE_FAULTS } from "../../core/faults.ts";
+import { ADMINISTRATIVE_FAULTS } from "../../core/faults/faults.ts";
 import type { NodeId } from "../../core/ids.ts";
 import { addressOf, type PlacedEndpoint, reachedAt } from "../server/server.ts";
 import type { ExistingNodes } from "./existing-cluster.ts";

@@ -1,7 +1,7 @@
 import type { Session } from "../../client/client.ts";
-import type { Clock } from "../../core/clock.ts";
 import { HarnessError } from "../../core/errors.ts";
 import type { NodeId } from "../../core/ids.ts";
+import type { Clock } from "../../core/time/clock.ts";
 import type { Message } from "../../node/message.ts";
 import type { NodeView } from "../../node/program.ts";
 import type {

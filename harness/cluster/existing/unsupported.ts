@@ -1,5 +1,5 @@
 import { HarnessError } from "../../core/errors.ts";
-import { FAULT_NAMES, type FaultName } from "../../core/faults.ts";
+import { FAULT_NAMES, type FaultName } from "../../core/faults/faults.ts";
 import type { Capabilities, Disturbances, Processes, ProcessState } from "../cluster.ts";
 
 /** Marks the faults in `possible` as supported, and all others as unsupported for the reason `why`. */

@@ -1,4 +1,8 @@
-import { ADMINISTRATIVE_FAULTS, type FaultName, serverDiskFaults } from "../../core/faults.ts";
+import {
+  ADMINISTRATIVE_FAULTS,
+  type FaultName,
+  serverDiskFaults,
+} from "../../core/faults/faults.ts";
 import type { Capabilities, Disturbance, Disturbances, Processes } from "../cluster.ts";
 import { capabilitiesOf, unable } from "../existing/unsupported.ts";
 import type { TrafficDisturbance } from "../network/traffic-disturbances.ts";

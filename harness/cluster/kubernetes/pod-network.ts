@@ -1,5 +1,5 @@
 import type { NodeId } from "../../core/ids.ts";
-import type { Json } from "../../core/json.ts";
+import type { Json } from "../../core/values/json.ts";
 import type { Grudge, LinkConditions, ProcessState, Verification } from "../cluster.ts";
 import { withDroppedTraffic } from "../common/dropped-traffic.ts";
 import { SerialQueue } from "../common/serial-queue.ts";

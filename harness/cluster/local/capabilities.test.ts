@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { FAULT_NAMES } from "../../core/faults.ts";
+import { FAULT_NAMES } from "../../core/faults/faults.ts";
 import { localCapabilities } from "./capabilities.ts";
 
 it("reports which faults are supported, with a reason for the others", () => {

@@ -1,5 +1,5 @@
 import { HarnessError } from "../../core/errors.ts";
-import { FAULT_NAMES, type FaultName, serverDiskFaults } from "../../core/faults.ts";
+import { FAULT_NAMES, type FaultName, serverDiskFaults } from "../../core/faults/faults.ts";
 import type { Capabilities } from "../cluster.ts";
 import type { TrafficCapabilities } from "../network/traffic-capabilities.ts";
 

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, afterEach, beforeEach, expect, it } from "vitest";
 import type { Session } from "../../client/client.ts";
-import { createRealClock } from "../../core/real-clock.ts";
+import { createRealClock } from "../../core/time/real-clock.ts";
 import { compiledEntry } from "../../node/compiled-entry.ts";
 import { encodeRecord } from "../../node/record-line.ts";
 import { type Cluster, PERFECT_LINKS } from "../cluster.ts";

@@ -1,9 +1,9 @@
 import { assertNever } from "../../core/assert.ts";
-import type { Clock } from "../../core/clock.ts";
 import { messageOf } from "../../core/errors.ts";
-import type { FaultName } from "../../core/faults.ts";
+import type { FaultName } from "../../core/faults/faults.ts";
 import { type NodeId, NS_PER_MS } from "../../core/ids.ts";
-import type { JsonObject } from "../../core/json.ts";
+import type { Clock } from "../../core/time/clock.ts";
+import type { JsonObject } from "../../core/values/json.ts";
 import type { Body } from "../../node/message.ts";
 import type { NodeSettings } from "../../node/node-settings.ts";
 import { type ClockSkew, NO_SKEW, skewAfter } from "../../node/skewed-clock.ts";

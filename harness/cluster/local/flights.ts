@@ -1,5 +1,5 @@
 import TinyQueue from "tinyqueue";
-import type { Cancel, Clock } from "../../core/clock.ts";
+import type { Cancel, Clock } from "../../core/time/clock.ts";
 
 interface Flight<T> {
   readonly dueNs: number;

@@ -1,9 +1,9 @@
 import { randomUUID } from "node:crypto";
 import type { Session } from "../../client/client.ts";
 import { assert } from "../../core/assert.ts";
-import type { NodeNote } from "../../core/blocking.ts";
 import type { NodeId } from "../../core/ids.ts";
-import { sleep } from "../../core/waiting.ts";
+import { sleep } from "../../core/time/waiting.ts";
+import type { NodeNote } from "../../core/verdicts/blocking.ts";
 import type { NodeView } from "../../node/program.ts";
 import type { Cluster, Disturbances, Incident, Network, Processes } from "../cluster.ts";
 import { PERFECT_LINKS } from "../cluster.ts";

@@ -6,7 +6,7 @@ import { fileURLToPath } from "node:url";
 import { afterAll, afterEach, describe, expect, it, vi } from "vitest";
 import { CallTimeout, NodeUnreachable } from "../../client/client.ts";
 import { FaultlineError } from "../../core/errors.ts";
-import { createRealClock } from "../../core/real-clock.ts";
+import { createRealClock } from "../../core/time/real-clock.ts";
 import { compiledEntry } from "../../node/compiled-entry.ts";
 import { type Cluster, PERFECT_LINKS } from "../cluster.ts";
 import { createLocalCluster } from "./local-cluster.ts";

@@ -1,8 +1,8 @@
 import { TEMPORARILY_UNAVAILABLE } from "../../client/outcomes.ts";
 import { HarnessError, messageOf } from "../../core/errors.ts";
-import type { FaultName } from "../../core/faults.ts";
+import type { FaultName } from "../../core/faults/faults.ts";
 import type { NodeId } from "../../core/ids.ts";
-import type { JsonObject } from "../../core/json.ts";
+import type { JsonObject } from "../../core/values/json.ts";
 import type { Message } from "../../node/message.ts";
 import { NOT_JSON, parseMessage, WITHOUT_NEWLINE } from "../../node/parse-message.ts";
 import type { ProcessState, Verification } from "../cluster.ts";

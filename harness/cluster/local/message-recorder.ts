@@ -1,9 +1,9 @@
-import type { Clock } from "../../core/clock.ts";
-import { type FaultRecord, faultRecord } from "../../core/faults.ts";
+import { type FaultRecord, faultRecord } from "../../core/faults/faults.ts";
+import { harnessNote } from "../../core/history/notes.ts";
+import type { Op } from "../../core/history/op.ts";
+import type { Trace, TraceEvent } from "../../core/history/trace.ts";
 import type { NodeId, ProcessId, TimeNs } from "../../core/ids.ts";
-import { harnessNote } from "../../core/notes.ts";
-import type { Op } from "../../core/op.ts";
-import type { Trace, TraceEvent } from "../../core/trace.ts";
+import type { Clock } from "../../core/time/clock.ts";
 import type { Message } from "../../node/message.ts";
 import { factsOf } from "../common/trace-facts.ts";
 import { TraceLog } from "../common/trace-log.ts";

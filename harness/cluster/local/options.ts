@@ -1,7 +1,7 @@
 import path from "node:path";
-import type { Clock } from "../../core/clock.ts";
 import type { NodeId } from "../../core/ids.ts";
 import { deriveSeed, type Seed } from "../../core/random.ts";
+import type { Clock } from "../../core/time/clock.ts";
 import type { Body } from "../../node/message.ts";
 import { NODE_SETTINGS_VARIABLE, type NodeSettings } from "../../node/node-settings.ts";
 import type { LinkConditions } from "../cluster.ts";

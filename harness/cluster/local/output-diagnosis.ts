@@ -1,5 +1,5 @@
-import type { Clock } from "../../core/clock.ts";
 import { type NodeId, NS_PER_MS, type TimeNs } from "../../core/ids.ts";
+import type { Clock } from "../../core/time/clock.ts";
 import { FLUSH } from "./start-hint.ts";
 
 /** The parts of a node's output that the diagnosis inspects. */

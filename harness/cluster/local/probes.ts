@@ -1,6 +1,6 @@
-import type { Clock } from "../../core/clock.ts";
 import { type NodeId, NS_PER_MS } from "../../core/ids.ts";
-import type { JsonObject } from "../../core/json.ts";
+import type { Clock } from "../../core/time/clock.ts";
+import type { JsonObject } from "../../core/values/json.ts";
 import { PERFECT_LINKS, type Verification } from "../cluster.ts";
 import type { Router } from "./router.ts";
 

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { execa } from "execa";
 import { afterAll, afterEach, expect, it } from "vitest";
-import { createRealClock } from "../../core/real-clock.ts";
+import { createRealClock } from "../../core/time/real-clock.ts";
 import { compiledEntry } from "../../node/compiled-entry.ts";
 import { processExists, processState, waitUntil } from "../common/process-state.ts";
 import { createLocalCluster } from "./local-cluster.ts";

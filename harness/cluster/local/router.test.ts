@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { Clock } from "../../core/clock.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
+import type { Clock } from "../../core/time/clock.ts";
 import { type Latency, type LinkConditions, PERFECT_LINKS } from "../cluster.ts";
 import type { MessageObserver } from "./message-observer.ts";
 import { type Inlet, Router } from "./router.ts";

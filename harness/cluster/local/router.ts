@@ -1,8 +1,8 @@
 import { assert } from "../../core/assert.ts";
-import type { Clock } from "../../core/clock.ts";
 import { type NodeId, NS_PER_MS } from "../../core/ids.ts";
 import type { Seed } from "../../core/random.ts";
 import { deriveSeed } from "../../core/random.ts";
+import type { Clock } from "../../core/time/clock.ts";
 import {
   type Clog,
   type Grudge,

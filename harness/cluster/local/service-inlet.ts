@@ -1,5 +1,5 @@
-import { hideLongIntegers, showLongIntegers } from "../../core/long-integers.ts";
 import { deriveSeed, type Seed } from "../../core/random.ts";
+import { hideLongIntegers, showLongIntegers } from "../../core/values/long-integers.ts";
 import type { Message } from "../../node/message.ts";
 import { SERVICE_NAMES, type Service } from "../services/service.ts";
 import { createServices } from "../services/services.ts";

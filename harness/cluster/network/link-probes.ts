@@ -1,5 +1,5 @@
 import type { NodeId } from "../../core/ids.ts";
-import type { JsonObject } from "../../core/json.ts";
+import type { JsonObject } from "../../core/values/json.ts";
 import type { Verification } from "../cluster.ts";
 import { meanMsOf } from "../common/message-outcome.ts";
 import type { AgentClient } from "./agent/agent-client.ts";

@@ -1,5 +1,5 @@
 import { assertNever } from "../../core/assert.ts";
-import type { Json } from "../../core/json.ts";
+import type { Json } from "../../core/values/json.ts";
 import type { Disturbance, LinkConditions, Verification } from "../cluster.ts";
 import { meanMsOf } from "../common/message-outcome.ts";
 import type { AgentClient } from "./agent/agent-client.ts";

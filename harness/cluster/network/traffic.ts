@@ -1,4 +1,4 @@
-import type { Json } from "../../core/json.ts";
+import type { Json } from "../../core/values/json.ts";
 import { type LinkConditions, PERFECT_LINKS } from "../cluster.ts";
 import { isPerfect, meanMsOf } from "../common/message-outcome.ts";
 import { SerialQueue } from "../common/serial-queue.ts";

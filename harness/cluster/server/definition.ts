@@ -1,6 +1,6 @@
 import { delimiter, join, resolve } from "node:path";
 import { assert } from "../../core/assert.ts";
-import { createRealClock } from "../../core/real-clock.ts";
+import { createRealClock } from "../../core/time/real-clock.ts";
 import type { Message } from "../../node/message.ts";
 import { launchOf, roleOf } from "./roles.ts";
 import {

@@ -1,7 +1,7 @@
-import type { Clock } from "../../core/clock.ts";
 import { HarnessError } from "../../core/errors.ts";
 import type { NodeId } from "../../core/ids.ts";
-import { withDeadline } from "../../core/waiting.ts";
+import type { Clock } from "../../core/time/clock.ts";
+import { withDeadline } from "../../core/time/waiting.ts";
 import type { Cluster } from "../cluster.ts";
 import { groupByRole, roleNameOf, roleOf, rolesOf, settingsOf } from "./roles.ts";
 import { initTimeoutMsOf, type Server, type ServerEndpoint, type ServerNode } from "./server.ts";

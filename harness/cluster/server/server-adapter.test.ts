@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import type { Clock } from "../../core/clock.ts";
-import type { Json } from "../../core/json.ts";
+import type { Clock } from "../../core/time/clock.ts";
+import type { Json } from "../../core/values/json.ts";
 import type { Body } from "../../node/message.ts";
 import { addressOf, DefiniteFailure, reachedAt, type Server, type ServerClient } from "./server.ts";
 import { ServerAdapter } from "./server-adapter.ts";

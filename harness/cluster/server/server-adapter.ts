@@ -1,9 +1,9 @@
 import { correlated } from "../../client/correlation.ts";
 import { CLIENT_CLOSED } from "../../client/notify-on-close.ts";
 import { TEMPORARILY_UNAVAILABLE } from "../../client/outcomes.ts";
-import type { Clock } from "../../core/clock.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
-import { sleep } from "../../core/waiting.ts";
+import type { Clock } from "../../core/time/clock.ts";
+import { sleep } from "../../core/time/waiting.ts";
 import type { Body, Message } from "../../node/message.ts";
 import { endpointIn, roleOf } from "./roles.ts";
 import type { PlacedEndpoint, Server, ServerEndpoint } from "./server.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { createRealClock } from "../../core/real-clock.ts";
+import { createRealClock } from "../../core/time/real-clock.ts";
 import { addressOf, DefiniteFailure, reachedAt } from "./server.ts";
 import { ServerAdapter } from "./server-adapter.ts";
 import { serverAdministration } from "./server-administration.ts";

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { type Administration, MAINTENANCE_OPERATIONS } from "../../core/administration.ts";
+import { type Administration, MAINTENANCE_OPERATIONS } from "../../core/faults/administration.ts";
 import type { Body } from "../../node/message.ts";
 import type { Server, ServerAdministration, ServerEndpoint } from "./server.ts";
 

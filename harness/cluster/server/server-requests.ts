@@ -1,5 +1,5 @@
 import { errorMeaning } from "../../client/outcomes.ts";
-import type { Json } from "../../core/json.ts";
+import type { Json } from "../../core/values/json.ts";
 import type { Body } from "../../node/message.ts";
 import type { MicroOperation, ServerClient, ServerClients } from "./server.ts";
 

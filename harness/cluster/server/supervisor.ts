@@ -1,6 +1,6 @@
-import type { Clock } from "../../core/clock.ts";
 import { type NodeId, NS_PER_MS, type TimeNs } from "../../core/ids.ts";
-import { sleep } from "../../core/waiting.ts";
+import type { Clock } from "../../core/time/clock.ts";
+import { sleep } from "../../core/time/waiting.ts";
 import type { Cluster, Incident, Processes, Verification } from "../cluster.ts";
 import { dependenciesOf, roleOf } from "./roles.ts";
 import type { Server } from "./server.ts";

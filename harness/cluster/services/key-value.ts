@@ -1,4 +1,4 @@
-import { canonicalJson, type Json, jsonEqual } from "../../core/json.ts";
+import { canonicalJson, type Json, jsonEqual } from "../../core/values/json.ts";
 import type { Body } from "../../node/message.ts";
 import { notSupported } from "./service.ts";
 

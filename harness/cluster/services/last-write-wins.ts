@@ -1,5 +1,5 @@
-import type { Json } from "../../core/json.ts";
 import { random, type Seed } from "../../core/random.ts";
+import type { Json } from "../../core/values/json.ts";
 import { answerKeyValue, keyOf } from "./key-value.ts";
 import type { Service } from "./service.ts";
 

@@ -1,10 +1,10 @@
 import { expect, it } from "vitest";
 import { FixtureProgram } from "../../node/fixtures/fixture-program.ts";
+import { guardRealWorld } from "../../simulator/engine/real-world.ts";
+import { runInVirtualTime } from "../../simulator/engine/virtual-time.ts";
+import { eventLabel, World } from "../../simulator/engine/world.ts";
 import { describeCluster } from "../cluster.contract.ts";
-import { guardRealWorld } from "./real-world.ts";
 import { createSimCluster } from "./sim-cluster.ts";
-import { runInVirtualTime } from "./virtual-time.ts";
-import { eventLabel, World } from "./world.ts";
 
 let world = new World();
 

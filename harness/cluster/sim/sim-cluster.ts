@@ -1,19 +1,23 @@
 import type { Session } from "../../client/client.ts";
 import { assert } from "../../core/assert.ts";
-import { BLOCKING_EVENTS, type NodeNote } from "../../core/blocking.ts";
 import type { NodeId } from "../../core/ids.ts";
-import type { JsonObject } from "../../core/json.ts";
 import { deriveSeed, type Seed } from "../../core/random.ts";
+import { BLOCKING_EVENTS, type NodeNote } from "../../core/verdicts/blocking.ts";
 import type { Message } from "../../node/message.ts";
 import type { Output } from "../../node/node-runtime.ts";
 import type { NodeView, ProgramFactory, ProgramOptions } from "../../node/program.ts";
+import type { World } from "../../simulator/engine/world.ts";
+import { ClientRoute } from "../../simulator/programs/client-route.ts";
+import type { SimObserver } from "../../simulator/programs/observer.ts";
+import { type Parcel, SimNetwork } from "../../simulator/programs/sim-network.ts";
+import { SimNode } from "../../simulator/programs/sim-node.ts";
+import { simProcesses } from "../../simulator/programs/sim-processes.ts";
 import {
   type Cluster,
   type Disturbances,
   type Grudge,
   type Incident,
   type LinkConditions,
-  type Loss,
   type MessageCounts,
   type Network,
   PERFECT_LINKS,
@@ -24,12 +28,7 @@ import { ByzantineNodes } from "../common/byzantine-nodes.ts";
 import { DroppedMessages, withDroppedTraffic } from "../common/dropped-traffic.ts";
 import { IncidentLog } from "../common/incident-log.ts";
 import { Sessions } from "../common/sessions.ts";
-import { ClientRoute } from "./client-route.ts";
 import { simDisturbances } from "./sim-disturbances.ts";
-import { type Parcel, SimNetwork } from "./sim-network.ts";
-import { type ProcessChange, SimNode } from "./sim-node.ts";
-import { simProcesses } from "./sim-processes.ts";
-import type { World } from "./world.ts";
 
 export interface SimClusterOptions {
   readonly world: World;
@@ -44,22 +43,6 @@ export interface SimClusterOptions {
   readonly clockDriftPpm?: number;
   /** Receives the cluster's internal events as they happen. */
   readonly observer?: SimObserver;
-}
-
-/** Observes a simulation for invariants, traces or coverage. It must not modify anything. */
-export interface SimObserver {
-  /** A handler has finished and its outputs have been sent. */
-  onHandled?(node: SimNode): void;
-  onSynced?(node: SimNode): void;
-  onNote?(node: SimNode, event: string, detail: JsonObject): void;
-  onProcess?(node: SimNode, what: ProcessChange): void;
-  onPowerLost?(node: NodeId, lostWrites: number, keptWrites: number): void;
-  /** Also called for messages between clients and nodes. */
-  onSent?(parcel: Parcel): void;
-  onCopied?(parcel: Parcel, copy: Parcel): void;
-  /** A node is about to handle the message, or a client has received it. It is the same object as in the parcel. */
-  onReceived?(message: Message): void;
-  onLost?(parcel: Parcel, why: Loss): void;
 }
 
 /** Creates a deterministic simulation: nodes are in-process objects in virtual time, driven only by the seed. */

@@ -1,9 +1,9 @@
 import { HarnessError } from "../../core/errors.ts";
-import { FAULT_NAMES, type FaultName, serverDiskFaults } from "../../core/faults.ts";
+import { FAULT_NAMES, type FaultName, serverDiskFaults } from "../../core/faults/faults.ts";
 import type { NodeId } from "../../core/ids.ts";
+import type { SimNetwork } from "../../simulator/programs/sim-network.ts";
+import type { SimNode } from "../../simulator/programs/sim-node.ts";
 import type { Capabilities, Disturbance, Disturbances, Verification } from "../cluster.ts";
-import type { SimNetwork } from "./sim-network.ts";
-import type { SimNode } from "./sim-node.ts";
 
 export interface SimDisturbancesOptions {
   readonly member: (id: NodeId) => SimNode;

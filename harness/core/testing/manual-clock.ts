@@ -1,5 +1,5 @@
-import type { Clock } from "../clock.ts";
 import { NS_PER_MS } from "../ids.ts";
+import type { Clock } from "../time/clock.ts";
 
 /** A clock that moves only when `advance` is called. */
 export function manualClock(): Clock & { advance(ms: number): void } {

@@ -1,7 +1,7 @@
+import type { Completion } from "../../core/history/op.ts";
 import { NS_PER_MS, type Process, type TimeNs } from "../../core/ids.ts";
-import type { Json } from "../../core/json.ts";
-import type { Completion } from "../../core/op.ts";
 import type { Seed } from "../../core/random.ts";
+import type { Json } from "../../core/values/json.ts";
 import { ThreadTable } from "../context.ts";
 import type { GeneratedOp, Generator, GeneratorEvent, InvokeOp, ThreadId } from "../generator.ts";
 import { validateOffer } from "../validate.ts";

@@ -1,7 +1,7 @@
 import { CsvError, parse } from "csv-parse/sync";
 import { UsageError } from "../../core/errors.ts";
-import { wordOf } from "../../core/exact.ts";
-import type { Json } from "../../core/json.ts";
+import { wordOf } from "../../core/values/exact.ts";
+import type { Json } from "../../core/values/json.ts";
 import { damageTo, hasDecimalComma, isLocalNumber, valueOfCell } from "../reading/csv/cells.ts";
 import { findHeader, type Header } from "../reading/csv/header.ts";
 import type { EntrySink, Format, Names } from "../reading/format.ts";

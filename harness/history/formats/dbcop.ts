@@ -1,5 +1,5 @@
 import { UsageError } from "../../core/errors.ts";
-import { canonicalJson, isJsonArray, type Json, type JsonObject } from "../../core/json.ts";
+import { canonicalJson, isJsonArray, type Json, type JsonObject } from "../../core/values/json.ts";
 import type { Format } from "../reading/format.ts";
 import { JsonElements } from "../reading/json-elements.ts";
 import {

@@ -1,7 +1,7 @@
 import { UsageError } from "../../core/errors.ts";
-import { exactNumber, wordOf } from "../../core/exact.ts";
 import { NEMESIS } from "../../core/ids.ts";
-import type { Json } from "../../core/json.ts";
+import { exactNumber, wordOf } from "../../core/values/exact.ts";
+import type { Json } from "../../core/values/json.ts";
 import {
   byLines,
   type Entry,

@@ -1,5 +1,5 @@
 import { UsageError } from "../../core/errors.ts";
-import type { Json } from "../../core/json.ts";
+import type { Json } from "../../core/values/json.ts";
 import type { Format } from "../reading/format.ts";
 import { JsonElements } from "../reading/json-elements.ts";
 import { jsonIn, recordOfJson } from "../reading/json-entry.ts";

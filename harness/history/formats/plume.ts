@@ -1,5 +1,5 @@
 import { UsageError } from "../../core/errors.ts";
-import { exactNumber } from "../../core/exact.ts";
+import { exactNumber } from "../../core/values/exact.ts";
 import { byLines, type Format } from "../reading/format.ts";
 import { withoutInitialZeros } from "../reading/initial-zero.ts";
 import {

@@ -1,6 +1,6 @@
 import { UsageError } from "../../core/errors.ts";
 import { NEMESIS } from "../../core/ids.ts";
-import { canonicalJson } from "../../core/json.ts";
+import { canonicalJson } from "../../core/values/json.ts";
 import type { Entry, Format } from "../reading/format.ts";
 import { edn } from "./edn.ts";
 

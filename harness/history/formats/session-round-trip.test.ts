@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { exactNumber } from "../../core/exact.ts";
+import { exactNumber } from "../../core/values/exact.ts";
 import { historyIn } from "../reading/read-history.ts";
 
 const join = (lines: readonly string[]) => lines.join("\n");

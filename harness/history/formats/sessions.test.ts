@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { lineOf } from "../../core/op.ts";
+import { lineOf } from "../../core/history/op.ts";
 import { historyIn } from "../reading/read-history.ts";
 
 const read = (text) => historyIn(text, "some.file");

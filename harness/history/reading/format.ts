@@ -1,12 +1,12 @@
-import type { Json } from "../../core/json.ts";
-import type { OpType } from "../../core/op.ts";
+import type { OpType } from "../../core/history/op.ts";
+import type { Json } from "../../core/values/json.ts";
 
 /**
  * A history file format. To add one, export its `Format` from a file in `formats/`, list it in `formats/index.ts` (the first
  * format that recognizes a text reads it), and add a row to `docs/histories.md`.
  *
  * A format only parses. `decode.ts` runs before it (gzip, byte order marks, UTF-16). `history-builder.ts` runs after it
- * (relative times, ordering, keys in values, pairing, named processes). `core/exact.ts` encodes values that JSON lacks.
+ * (relative times, ordering, keys in values, pairing, named processes). `core/values/exact.ts` encodes values that JSON lacks.
  */
 export interface Format {
   /** The value for `--format`. */

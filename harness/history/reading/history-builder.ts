@@ -1,8 +1,8 @@
 import { requireHeap } from "../../core/heap.ts";
-import { History } from "../../core/history.ts";
+import { History } from "../../core/history/history.ts";
+import type { Op } from "../../core/history/op.ts";
+import { SkippedOperations } from "../../core/history/skipped.ts";
 import type { Process, TimeNs } from "../../core/ids.ts";
-import type { Op } from "../../core/op.ts";
-import { SkippedOperations } from "../../core/skipped.ts";
 import type { Entry, EntrySink, Names, SkipReason } from "./format.ts";
 import { findKeys, type KeyIn } from "./keys.ts";
 import { withMissingInvocations } from "./missing-invocations.ts";

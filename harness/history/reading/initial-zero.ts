@@ -1,4 +1,4 @@
-import { canonicalJson } from "../../core/json.ts";
+import { canonicalJson } from "../../core/values/json.ts";
 import type { SessionTransaction } from "./sessions.ts";
 
 /**

@@ -1,6 +1,6 @@
 import { UsageError } from "../../core/errors.ts";
-import { exactNumber } from "../../core/exact.ts";
-import { isJsonArray, type Json, type JsonObject } from "../../core/json.ts";
+import { exactNumber } from "../../core/values/exact.ts";
+import { isJsonArray, type Json, type JsonObject } from "../../core/values/json.ts";
 
 const MAX_DEPTH = 1_000;
 

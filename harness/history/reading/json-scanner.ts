@@ -1,4 +1,4 @@
-import type { Json } from "../../core/json.ts";
+import type { Json } from "../../core/values/json.ts";
 import { Code, MOST_LEVELS, NEEDS_FULL_PARSER, OperationScanner } from "./operation-scanner.ts";
 
 /** `{"index":7,"time":1250000,"process":3,"type":"invoke","f":"read","key":"k1","value":null}`, with or without blanks. */

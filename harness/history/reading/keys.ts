@@ -1,6 +1,6 @@
 import { UsageError } from "../../core/errors.ts";
 import { NEMESIS } from "../../core/ids.ts";
-import { canonicalJson, type Json } from "../../core/json.ts";
+import { canonicalJson, type Json } from "../../core/values/json.ts";
 import type { NamedEntry } from "./processes.ts";
 
 export const KEY_PLACES = ["field", "value"] as const;

@@ -1,6 +1,6 @@
+import type { SkippedOperations } from "../../core/history/skipped.ts";
 import { NEMESIS, type Process } from "../../core/ids.ts";
-import { isJsonArray, type Json } from "../../core/json.ts";
-import type { SkippedOperations } from "../../core/skipped.ts";
+import { isJsonArray, type Json } from "../../core/values/json.ts";
 import type { NamedEntry } from "./processes.ts";
 
 const MISSING_INVOCATION = {

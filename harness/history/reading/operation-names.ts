@@ -1,7 +1,7 @@
 import { UsageError } from "../../core/errors.ts";
-import { wordOf } from "../../core/exact.ts";
 import { NEMESIS } from "../../core/ids.ts";
-import type { Json } from "../../core/json.ts";
+import { wordOf } from "../../core/values/exact.ts";
+import type { Json } from "../../core/values/json.ts";
 import type { Entry, EntrySink, SkipReason } from "./format.ts";
 
 /** Applies `--op increment=add` to operations, and to the micro-operations of transactions. */

@@ -1,6 +1,6 @@
+import { isOpType, type OpType } from "../../core/history/op.ts";
 import { NEMESIS } from "../../core/ids.ts";
-import type { Json } from "../../core/json.ts";
-import { isOpType, type OpType } from "../../core/op.ts";
+import type { Json } from "../../core/values/json.ts";
 import type { Entry } from "./format.ts";
 
 export const Code = {

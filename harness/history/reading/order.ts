@@ -1,5 +1,5 @@
+import type { SkippedOperations } from "../../core/history/skipped.ts";
 import { NEMESIS, NS_PER_MS, type Process, type TimeNs } from "../../core/ids.ts";
-import type { SkippedOperations } from "../../core/skipped.ts";
 import type { NamedEntry } from "./processes.ts";
 
 export interface TimedEntry {

@@ -1,6 +1,6 @@
+import { LineColumns, type StoredLine } from "../../core/history/line-columns.ts";
 import { NEMESIS, type Process } from "../../core/ids.ts";
-import { type Json, jsonEqual } from "../../core/json.ts";
-import { LineColumns, type StoredLine } from "../../core/line-columns.ts";
+import { type Json, jsonEqual } from "../../core/values/json.ts";
 import type { Entry } from "./format.ts";
 import { type KeyIn, KeySearch } from "./keys.ts";
 import type { NamedEntry } from "./processes.ts";

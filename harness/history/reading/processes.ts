@@ -1,8 +1,8 @@
 import { UsageError } from "../../core/errors.ts";
-import { longDigitsOf, wordOf } from "../../core/exact.ts";
+import type { SkippedOperations } from "../../core/history/skipped.ts";
 import { NEMESIS, type Process } from "../../core/ids.ts";
-import type { Json } from "../../core/json.ts";
-import type { SkippedOperations } from "../../core/skipped.ts";
+import { longDigitsOf, wordOf } from "../../core/values/exact.ts";
+import type { Json } from "../../core/values/json.ts";
 import type { Entry } from "./format.ts";
 
 /** An entry whose process is a number or `nemesis`. */

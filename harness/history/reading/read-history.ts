@@ -1,6 +1,6 @@
 import { FaultlineError, messageOf, UsageError } from "../../core/errors.ts";
-import type { History } from "../../core/history.ts";
-import type { SkippedItem } from "../../core/skipped.ts";
+import type { History } from "../../core/history/history.ts";
+import type { SkippedItem } from "../../core/history/skipped.ts";
 import { unknownName } from "../../core/unknown-name.ts";
 import { csv } from "../formats/csv.ts";
 import { FORMATS } from "../formats/index.ts";

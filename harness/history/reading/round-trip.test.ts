@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import type { Json } from "../../core/json.ts";
-import type { Op } from "../../core/op.ts";
+import type { Op } from "../../core/history/op.ts";
+import type { Json } from "../../core/values/json.ts";
 import { historyIn } from "./read-history.ts";
 import { ednValues, historyOf, plainValues } from "./testing/generated-histories.ts";
 import { asEdnText, asJsonText } from "./testing/write-values.ts";

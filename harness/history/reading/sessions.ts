@@ -1,4 +1,4 @@
-import type { Json } from "../../core/json.ts";
+import type { Json } from "../../core/values/json.ts";
 import type { EntrySink } from "./format.ts";
 
 /** A read or write of one key within a transaction. */

@@ -1,7 +1,7 @@
+import type { OpType } from "../../core/history/op.ts";
+import { SkippedOperations } from "../../core/history/skipped.ts";
 import { NEMESIS, type Process } from "../../core/ids.ts";
-import type { Json } from "../../core/json.ts";
-import type { OpType } from "../../core/op.ts";
-import { SkippedOperations } from "../../core/skipped.ts";
+import type { Json } from "../../core/values/json.ts";
 import type { Entry, EntrySink, SkipReason } from "./format.ts";
 import type { BuildOptions } from "./history-builder.ts";
 import { type KeyIn, KeySearch, keyAndValue } from "./keys.ts";

@@ -1,4 +1,4 @@
-import { isJsonArray, type Json } from "../../core/json.ts";
+import { isJsonArray, type Json } from "../../core/values/json.ts";
 import type { Entry } from "./format.ts";
 
 /**

@@ -1,6 +1,6 @@
+import type { Schedule, ScheduledOperation } from "../../core/faults/schedule.ts";
 import type { NodeId } from "../../core/ids.ts";
 import { random, type Seed } from "../../core/random.ts";
-import type { Schedule, ScheduledOperation } from "../../core/schedule.ts";
 
 export const NODES: readonly NodeId[] = ["n1", "n2", "n3", "n4", "n5"];
 export const LATENCY_MS = 10;

@@ -2,7 +2,7 @@ import { isAmbiguous } from "../../checkers/consistency/register-history/registe
 import { registerHistoryOf } from "../../checkers/consistency/register-history/register-history-of.ts";
 import { stalenessOfReads } from "../../checkers/consistency/staleness/staleness.ts";
 import { assert } from "../../core/assert.ts";
-import type { History } from "../../core/history.ts";
+import type { History } from "../../core/history/history.ts";
 import { type NodeId, NS_PER_MS } from "../../core/ids.ts";
 import {
   CALL_TIMEOUT_MS,

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { TimeNs } from "../../core/ids.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
-import type { VerdictDocument } from "../../core/verdict-document.ts";
+import type { VerdictDocument } from "../../core/verdicts/verdict-document.ts";
 import { readHistoryFile } from "../../history/history-file.ts";
 
 /**

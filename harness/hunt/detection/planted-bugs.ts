@@ -1,5 +1,5 @@
 import { dirname, join } from "node:path";
-import type { Plan } from "../../core/plan.ts";
+import type { Plan } from "../../core/plans/plan.ts";
 import { packageRoot } from "../../node/compiled-entry.ts";
 import type { PlantedBug } from "../../report/run-data.ts";
 import type { Case } from "../../run/case.ts";

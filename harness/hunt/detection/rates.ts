@@ -1,4 +1,4 @@
-import { type Interval, median, wilson } from "../../core/statistics.ts";
+import { type Interval, median, wilson } from "../../core/values/statistics.ts";
 import type { Conditions, Trial } from "./trials.ts";
 
 /** How often runs find a planted bug. */

@@ -1,4 +1,4 @@
-import type { Plan } from "../../core/plan.ts";
+import type { Plan } from "../../core/plans/plan.ts";
 import type { Driver } from "../../run/drivers/driver.ts";
 import { planOf } from "../../run/plan/plan.ts";
 import { runArguments } from "../../run/plan/run-arguments.ts";

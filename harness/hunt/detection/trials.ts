@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { z } from "zod";
-import { FAULT_NAMES } from "../../core/faults.ts";
-import type { Plan } from "../../core/plan.ts";
+import { FAULT_NAMES } from "../../core/faults/faults.ts";
+import type { Plan } from "../../core/plans/plan.ts";
 import { appendLine, type LineFormat, readLines } from "../../history/json-lines.ts";
 
 /** `found` means that clients saw a violation. `missed` means that the run was valid. */

@@ -1,10 +1,10 @@
 import { z } from "zod";
-import { faultRecords } from "../../core/faults.ts";
-import type { History } from "../../core/history.ts";
-import type { Json } from "../../core/json.ts";
-import type { Op } from "../../core/op.ts";
-import type { Plan } from "../../core/plan.ts";
-import type { ScheduledFault } from "../../core/schedule.ts";
+import { faultRecords } from "../../core/faults/faults.ts";
+import type { ScheduledFault } from "../../core/faults/schedule.ts";
+import type { History } from "../../core/history/history.ts";
+import type { Op } from "../../core/history/op.ts";
+import type { Plan } from "../../core/plans/plan.ts";
+import type { Json } from "../../core/values/json.ts";
 import { type FaultOptions, faultOptionsSchema } from "../../nemesis/fault-options.ts";
 import { faultNamed } from "../../nemesis/faults/registry.ts";
 import { needsLeader } from "../../nemesis/targets.ts";

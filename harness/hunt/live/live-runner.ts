@@ -1,11 +1,11 @@
 import { mkdtempSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { HarnessError, messageOf, UsageError } from "../../core/errors.ts";
-import type { History } from "../../core/history.ts";
+import type { History } from "../../core/history/history.ts";
+import { notedLines } from "../../core/history/notes.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
-import { notedLines } from "../../core/notes.ts";
-import type { Plan } from "../../core/plan.ts";
-import type { VerdictDocument } from "../../core/verdict-document.ts";
+import type { Plan } from "../../core/plans/plan.ts";
+import type { VerdictDocument } from "../../core/verdicts/verdict-document.ts";
 import { makeFolder } from "../../history/files.ts";
 import type { RunData } from "../../report/run-data.ts";
 import { analyze } from "../../run/analyze.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { History } from "../../core/history.ts";
+import { History } from "../../core/history/history.ts";
 import { random } from "../../core/random.ts";
 import { faultsIn, withFaults, withLeaderTargets, withoutIdleTime } from "./live-plans.ts";
 import { shrinkLive } from "./shrink-live.ts";

@@ -1,4 +1,4 @@
-import type { Plan } from "../../core/plan.ts";
+import type { Plan } from "../../core/plans/plan.ts";
 import { ddmin } from "../shrink/ddmin.ts";
 import { faultsIn, nearest, withFaults, withoutIdleTime } from "./live-plans.ts";
 import {

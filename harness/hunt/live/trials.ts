@@ -1,4 +1,4 @@
-import type { Plan } from "../../core/plan.ts";
+import type { Plan } from "../../core/plans/plan.ts";
 
 /** A run of a plan that showed the violation. */
 export interface Failure {

@@ -1,5 +1,5 @@
 import { join, relative } from "node:path";
-import type { Plan } from "../../core/plan.ts";
+import type { Plan } from "../../core/plans/plan.ts";
 import { runPath } from "../../run/folder/run-folder.ts";
 import { shellWord } from "../../run/plan/run-arguments.ts";
 

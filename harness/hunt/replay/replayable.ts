@@ -1,5 +1,5 @@
 import type { Capabilities } from "../../cluster/cluster.ts";
-import type { Plan } from "../../core/plan.ts";
+import type { Plan } from "../../core/plans/plan.ts";
 import type { Recording } from "./recording.ts";
 import { scheduleOf } from "./schedule-of.ts";
 

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { History } from "../../core/history.ts";
+import { History } from "../../core/history/history.ts";
+import type { Op } from "../../core/history/op.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
-import type { Op } from "../../core/op.ts";
-import type { Plan } from "../../core/plan.ts";
+import type { Plan } from "../../core/plans/plan.ts";
 import { scheduleOf } from "./schedule-of.ts";
 
 type Line = Omit<Op, "index" | "time">;

@@ -1,10 +1,10 @@
-import { type FaultRecord, faultRecord } from "../../core/faults.ts";
-import type { History } from "../../core/history.ts";
+import { type FaultRecord, faultRecord } from "../../core/faults/faults.ts";
+import type { Schedule, ScheduledFault, ScheduledOperation } from "../../core/faults/schedule.ts";
+import type { History } from "../../core/history/history.ts";
+import { harnessNote } from "../../core/history/notes.ts";
+import type { Op } from "../../core/history/op.ts";
 import { NEMESIS, NS_PER_MS, type TimeNs } from "../../core/ids.ts";
-import { harnessNote } from "../../core/notes.ts";
-import type { Op } from "../../core/op.ts";
-import type { Plan } from "../../core/plan.ts";
-import type { Schedule, ScheduledFault, ScheduledOperation } from "../../core/schedule.ts";
+import type { Plan } from "../../core/plans/plan.ts";
 import { explicitNodesSchema } from "../../nemesis/explicit-values.ts";
 import { FAULTS } from "../../nemesis/packages.ts";
 

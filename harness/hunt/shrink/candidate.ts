@@ -1,8 +1,8 @@
 import { z } from "zod";
 import { FaultlineError } from "../../core/errors.ts";
+import { harnessNote } from "../../core/history/notes.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
-import { harnessNote } from "../../core/notes.ts";
-import type { Plan } from "../../core/plan.ts";
+import type { Plan } from "../../core/plans/plan.ts";
 import { type SimulateOptions, simulate } from "../simulate.ts";
 import type { Simulate, Simulated } from "./simulated.ts";
 

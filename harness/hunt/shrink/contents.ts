@@ -1,6 +1,6 @@
-import { canonicalJson } from "../../core/json.ts";
-import type { Plan } from "../../core/plan.ts";
-import type { Schedule, ScheduledFault, ScheduledOperation } from "../../core/schedule.ts";
+import type { Schedule, ScheduledFault, ScheduledOperation } from "../../core/faults/schedule.ts";
+import type { Plan } from "../../core/plans/plan.ts";
+import { canonicalJson } from "../../core/values/json.ts";
 import { ddminInBatches } from "./ddmin.ts";
 import type { Search } from "./search.ts";
 

@@ -1,7 +1,7 @@
+import type { Schedule, ScheduledFault } from "../../core/faults/schedule.ts";
+import { type HarnessNote, harnessNote } from "../../core/history/notes.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
-import { type HarnessNote, harnessNote } from "../../core/notes.ts";
-import type { Plan } from "../../core/plan.ts";
-import type { Schedule, ScheduledFault } from "../../core/schedule.ts";
+import type { Plan } from "../../core/plans/plan.ts";
 import { operationsOf } from "../replay/schedule-of.ts";
 import type { Search } from "./search.ts";
 import type { Simulated } from "./simulated.ts";

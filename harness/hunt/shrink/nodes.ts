@@ -1,5 +1,5 @@
 import type { NodeId } from "../../core/ids.ts";
-import type { Plan } from "../../core/plan.ts";
+import type { Plan } from "../../core/plans/plan.ts";
 import type { Search } from "./search.ts";
 
 /** With fewer nodes, a majority is the whole cluster, which is not a realistic deployment. */

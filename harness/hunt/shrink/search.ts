@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
-import type { Plan } from "../../core/plan.ts";
+import type { Schedule } from "../../core/faults/schedule.ts";
+import type { Plan } from "../../core/plans/plan.ts";
 import { random } from "../../core/random.ts";
-import type { Schedule } from "../../core/schedule.ts";
 import { normalizePlan } from "../../run/normalize-schedule.ts";
 import type { CandidateResult, CandidateRunner } from "./candidate.ts";
 import type { Simulate, Simulated } from "./simulated.ts";

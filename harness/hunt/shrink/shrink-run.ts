@@ -1,7 +1,7 @@
-import type { Clock } from "../../core/clock.ts";
 import { FaultlineError, messageOf } from "../../core/errors.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
-import type { Plan } from "../../core/plan.ts";
+import type { Plan } from "../../core/plans/plan.ts";
+import type { Clock } from "../../core/time/clock.ts";
 import { traitsOf } from "../../run/drivers/node-traits.ts";
 import { keepPatches } from "../../run/drivers/sim.ts";
 import { commandToReplay } from "../replay/command-to-replay.ts";

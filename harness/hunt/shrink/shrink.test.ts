@@ -1,11 +1,11 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { UsageError } from "../../core/errors.ts";
-import { History } from "../../core/history.ts";
+import type { Schedule, ScheduledFault, ScheduledOperation } from "../../core/faults/schedule.ts";
+import { History } from "../../core/history/history.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
-import { canonicalJson } from "../../core/json.ts";
-import type { Plan } from "../../core/plan.ts";
-import type { Schedule, ScheduledFault, ScheduledOperation } from "../../core/schedule.ts";
+import type { Plan } from "../../core/plans/plan.ts";
+import { canonicalJson } from "../../core/values/json.ts";
 import { BASE_PLAN } from "../testing/base-plan.ts";
 import { runCandidate } from "./candidate.ts";
 import { type ShrinkProgress, type Simulate, shrink } from "./shrink.ts";

@@ -1,5 +1,5 @@
 import { HarnessError } from "../../core/errors.ts";
-import type { Plan } from "../../core/plan.ts";
+import type { Plan } from "../../core/plans/plan.ts";
 import { normalizePlan } from "../../run/normalize-schedule.ts";
 import { scheduleOf } from "../replay/schedule-of.ts";
 import { type CandidateRunner, resultOf, runCandidate } from "./candidate.ts";

@@ -1,6 +1,6 @@
-import { canonicalJson, type Json } from "../../core/json.ts";
-import type { Plan } from "../../core/plan.ts";
-import type { ScheduledOperation } from "../../core/schedule.ts";
+import type { ScheduledOperation } from "../../core/faults/schedule.ts";
+import type { Plan } from "../../core/plans/plan.ts";
+import { canonicalJson, type Json } from "../../core/values/json.ts";
 import { faultNamed } from "../../nemesis/faults/registry.ts";
 import type { Search } from "./search.ts";
 

@@ -1,6 +1,6 @@
-import type { History } from "../../core/history.ts";
-import type { Plan } from "../../core/plan.ts";
-import type { VerdictDocument } from "../../core/verdict-document.ts";
+import type { History } from "../../core/history/history.ts";
+import type { Plan } from "../../core/plans/plan.ts";
+import type { VerdictDocument } from "../../core/verdicts/verdict-document.ts";
 
 /** The parts of a simulated run that the shrinker needs. */
 export interface Simulated {

@@ -1,5 +1,5 @@
-import type { Plan } from "../../core/plan.ts";
-import type { Schedule } from "../../core/schedule.ts";
+import type { Schedule } from "../../core/faults/schedule.ts";
+import type { Plan } from "../../core/plans/plan.ts";
 import { faultNamed } from "../../nemesis/faults/registry.ts";
 
 /**

@@ -1,5 +1,5 @@
-import type { Plan } from "../../core/plan.ts";
-import type { Schedule, ScheduledFault } from "../../core/schedule.ts";
+import type { Schedule, ScheduledFault } from "../../core/faults/schedule.ts";
+import type { Plan } from "../../core/plans/plan.ts";
 import type { Search } from "./search.ts";
 
 /** Repeatedly halves each fault's duration, from either end, while the violation remains. */

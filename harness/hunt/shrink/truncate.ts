@@ -1,4 +1,4 @@
-import type { Plan } from "../../core/plan.ts";
+import type { Plan } from "../../core/plans/plan.ts";
 import type { Search } from "./search.ts";
 
 /** Margins to keep after the violation, so that operations can complete and nodes can restart. */

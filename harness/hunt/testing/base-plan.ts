@@ -1,4 +1,4 @@
-import type { Plan } from "../../core/plan.ts";
+import type { Plan } from "../../core/plans/plan.ts";
 
 /** What all runs of a hunt have in common. */
 export const BASE_PLAN: Plan = {

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { requestOf } from "../../api/run-options.ts";
 import { parseRunFlags } from "../../cli/run-flags.ts";
-import { faultWindows } from "../../core/faults.ts";
-import { planSchema } from "../../core/plan.ts";
+import { faultWindows } from "../../core/faults/faults.ts";
+import { planSchema } from "../../core/plans/plan.ts";
 import { ALL_CAPABILITIES, planOf } from "../../run/plan/plan.ts";
 import { parseConfig } from "../../system/config.ts";
 import { FakeCluster } from "../testing/fake-cluster.ts";

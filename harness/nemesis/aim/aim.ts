@@ -1,11 +1,11 @@
 import { z } from "zod";
 import { displayFaultName } from "../../api/compat/old-names.ts";
 import { UsageError } from "../../core/errors.ts";
-import type { FaultAim } from "../../core/faults.ts";
+import type { FaultAim } from "../../core/faults/faults.ts";
 import type { NodeId } from "../../core/ids.ts";
-import type { Json } from "../../core/json.ts";
-import type { Plan } from "../../core/plan.ts";
+import type { Plan } from "../../core/plans/plan.ts";
 import { unknownName } from "../../core/unknown-name.ts";
+import type { Json } from "../../core/values/json.ts";
 import type { Fault } from "../fault.ts";
 import { faultOptionsSchema } from "../fault-options.ts";
 import type { Nemesis } from "../package.ts";

@@ -1,9 +1,13 @@
 import { type AcceptedFaultName, storedFaultName } from "../../api/compat/old-names.ts";
 import type { CRASH_MOMENTS, FAILING_CALLS } from "../../cluster/cluster.ts";
 import { UsageError } from "../../core/errors.ts";
-import type { FaultAim } from "../../core/faults.ts";
-import { isPatternLiteral, PATTERN_LITERAL, whyNotLogPattern } from "../../core/log-lines.ts";
-import { durationMs } from "../../core/thresholds.ts";
+import type { FaultAim } from "../../core/faults/faults.ts";
+import {
+  isPatternLiteral,
+  PATTERN_LITERAL,
+  whyNotLogPattern,
+} from "../../core/history/log-lines.ts";
+import { durationMs } from "../../core/plans/thresholds.ts";
 import { meant } from "../../core/unknown-name.ts";
 
 /** A fault with a target, a duration or a trigger. On the command line: `partition:target=db:duration=3s`. */

@@ -1,6 +1,6 @@
 import type { Disturbance } from "../../cluster/cluster.ts";
 import type { NodeId } from "../../core/ids.ts";
-import type { Json } from "../../core/json.ts";
+import type { Json } from "../../core/values/json.ts";
 
 /** The explicit value of a start operation that injects these disturbances. */
 export function disturbancesAsJson(disturbed: readonly (readonly [NodeId, Disturbance])[]): Json {

@@ -1,9 +1,9 @@
 import type { Cluster, Disturbance } from "../../cluster/cluster.ts";
 import { HarnessError } from "../../core/errors.ts";
-import type { FaultRecord } from "../../core/faults.ts";
+import type { FaultRecord } from "../../core/faults/faults.ts";
 import type { NodeId } from "../../core/ids.ts";
-import type { Json } from "../../core/json.ts";
 import { type Random, random, type Seed } from "../../core/random.ts";
+import type { Json } from "../../core/values/json.ts";
 import { attempt, parseTargetSpec, type TargetSpec } from "../attempt.ts";
 import { type Effect, recordOfStart, recordOfStop } from "../effects.ts";
 import {

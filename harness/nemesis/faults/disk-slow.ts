@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { durationMs } from "../../core/thresholds.ts";
+import { durationMs } from "../../core/plans/thresholds.ts";
 import { disturbanceFault } from "../disturbances/disturbance-fault.ts";
 
 const MAX_DELAY_MS = 30_000;

@@ -1,5 +1,5 @@
 import { assert } from "../../core/assert.ts";
-import { FAULT_NAMES, type FaultName } from "../../core/faults.ts";
+import { FAULT_NAMES, type FaultName } from "../../core/faults/faults.ts";
 import type { Fault, FaultTraits } from "../fault.ts";
 import { bandwidth } from "./bandwidth.ts";
 import { byzantine } from "./byzantine.ts";

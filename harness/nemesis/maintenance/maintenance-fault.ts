@@ -1,4 +1,4 @@
-import type { MaintenanceOperation } from "../../core/administration.ts";
+import type { MaintenanceOperation } from "../../core/faults/administration.ts";
 import { administeredFor } from "../admin-requests.ts";
 import type { Fault } from "../fault.ts";
 import { NODE_SHRINKING } from "../shrinking.ts";

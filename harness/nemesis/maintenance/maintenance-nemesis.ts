@@ -1,10 +1,10 @@
 import type { Cluster } from "../../cluster/cluster.ts";
-import type { MaintenanceOperation } from "../../core/administration.ts";
 import { HarnessError } from "../../core/errors.ts";
-import type { FaultRecord } from "../../core/faults.ts";
+import type { MaintenanceOperation } from "../../core/faults/administration.ts";
+import type { FaultRecord } from "../../core/faults/faults.ts";
 import type { NodeId } from "../../core/ids.ts";
-import type { Json } from "../../core/json.ts";
 import { random, type Seed } from "../../core/random.ts";
+import type { Json } from "../../core/values/json.ts";
 import { type Administered, AdminRequests } from "../admin-requests.ts";
 import { parseTargetSpec, type TargetSpecFormat } from "../attempt.ts";
 import { EXPLICIT, explicitNodesSchema } from "../explicit-values.ts";

@@ -1,7 +1,7 @@
-import type { FaultAim } from "../../core/faults.ts";
+import type { FaultAim } from "../../core/faults/faults.ts";
 import { NS_PER_MS, type TimeNs } from "../../core/ids.ts";
-import type { Json } from "../../core/json.ts";
 import { type Random, random } from "../../core/random.ts";
+import type { Json } from "../../core/values/json.ts";
 import type { Fault } from "../fault.ts";
 import { inject, type Policy } from "../scheduler/policy.ts";
 import { type PolicyOptions, targetOf } from "./policy-options.ts";

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import type { FaultOutcome, FaultRecord } from "../../core/faults.ts";
+import type { FaultOutcome, FaultRecord } from "../../core/faults/faults.ts";
+import type { ScheduledFault } from "../../core/faults/schedule.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
-import type { ScheduledFault } from "../../core/schedule.ts";
 import { ThreadTable } from "../../generator/context.ts";
 import { createScheduledPackages } from "../packages.ts";
 import { faultScheduler } from "../scheduler/scheduler.ts";

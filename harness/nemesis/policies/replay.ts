@@ -1,5 +1,5 @@
+import type { ScheduledFault } from "../../core/faults/schedule.ts";
 import { NS_PER_MS, type TimeNs } from "../../core/ids.ts";
-import type { ScheduledFault } from "../../core/schedule.ts";
 import { inject, type Lane, type Policy } from "../scheduler/policy.ts";
 
 /**

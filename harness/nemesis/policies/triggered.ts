@@ -1,4 +1,4 @@
-import type { FaultAim } from "../../core/faults.ts";
+import type { FaultAim } from "../../core/faults/faults.ts";
 import { NS_PER_MS, type TimeNs } from "../../core/ids.ts";
 import { random } from "../../core/random.ts";
 import type { Fault } from "../fault.ts";

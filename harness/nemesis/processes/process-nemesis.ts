@@ -1,10 +1,10 @@
 import type { Cluster, Processes, ProcessState, Verification } from "../../cluster/cluster.ts";
-import type { Clock } from "../../core/clock.ts";
 import { HarnessError } from "../../core/errors.ts";
-import type { FaultName, FaultRecord } from "../../core/faults.ts";
+import type { FaultName, FaultRecord } from "../../core/faults/faults.ts";
 import type { NodeId } from "../../core/ids.ts";
-import type { Json, JsonObject } from "../../core/json.ts";
 import { deriveSeed, type Random, random, type Seed } from "../../core/random.ts";
+import type { Clock } from "../../core/time/clock.ts";
+import type { Json, JsonObject } from "../../core/values/json.ts";
 import { attempt, parseTargetSpec, type TargetSpec, type TargetSpecFormat } from "../attempt.ts";
 import { type Effect, nodesWith, recordOfStart, recordOfStop } from "../effects.ts";
 import { EXPLICIT, type ExplicitNodes, explicitNodesSchema } from "../explicit-values.ts";

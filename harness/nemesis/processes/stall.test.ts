@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { createRealClock } from "../../core/real-clock.ts";
+import { createRealClock } from "../../core/time/real-clock.ts";
 import { stallDisks } from "./stall.ts";
 
 /** The number of syncs that each disk completes before it stalls. n3 is down. */

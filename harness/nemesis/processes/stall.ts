@@ -1,8 +1,8 @@
 import type { Cluster } from "../../cluster/cluster.ts";
-import type { Clock } from "../../core/clock.ts";
 import type { NodeId } from "../../core/ids.ts";
 import type { Random } from "../../core/random.ts";
-import { sleep } from "../../core/waiting.ts";
+import type { Clock } from "../../core/time/clock.ts";
+import { sleep } from "../../core/time/waiting.ts";
 
 /** Long enough for dozens of requests to arrive, but too short for other nodes to declare this one dead. */
 const SHORTEST_MS = 60;

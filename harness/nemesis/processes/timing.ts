@@ -1,8 +1,8 @@
 import type { Cluster } from "../../cluster/cluster.ts";
-import type { Clock } from "../../core/clock.ts";
 import { type NodeId, NS_PER_MS } from "../../core/ids.ts";
 import type { Random } from "../../core/random.ts";
-import { sleep } from "../../core/waiting.ts";
+import type { Clock } from "../../core/time/clock.ts";
+import { sleep } from "../../core/time/waiting.ts";
 import { findLeaders } from "../targets.ts";
 
 /** Longer than an election timeout, because votes are the only writes while there is no leader. */

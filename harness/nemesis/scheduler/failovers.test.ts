@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { failovers, faultWindows } from "../../core/faults.ts";
+import { failovers, faultWindows } from "../../core/faults/faults.ts";
 import { FakeCluster } from "../testing/fake-cluster.ts";
 import { runFaults } from "../testing/run-faults.ts";
 

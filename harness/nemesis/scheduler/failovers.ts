@@ -1,10 +1,10 @@
 import { z } from "zod";
 import type { Cluster } from "../../cluster/cluster.ts";
-import type { Clock } from "../../core/clock.ts";
-import type { Failover, FaultRecord } from "../../core/faults.ts";
+import type { Failover, FaultRecord } from "../../core/faults/faults.ts";
 import { type NodeId, NS_PER_MS, type TimeNs } from "../../core/ids.ts";
-import type { Json, JsonObject } from "../../core/json.ts";
-import { sleep } from "../../core/waiting.ts";
+import type { Clock } from "../../core/time/clock.ts";
+import { sleep } from "../../core/time/waiting.ts";
+import type { Json, JsonObject } from "../../core/values/json.ts";
 import type { Fault } from "../fault.ts";
 import type { Nemesis } from "../package.ts";
 import { takesOutLeader } from "../targets.ts";

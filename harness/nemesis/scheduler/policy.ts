@@ -1,5 +1,5 @@
 import type { TimeNs } from "../../core/ids.ts";
-import type { Json } from "../../core/json.ts";
+import type { Json } from "../../core/values/json.ts";
 import type { GeneratorEvent } from "../../generator/generator.ts";
 import type { Fault } from "../fault.ts";
 

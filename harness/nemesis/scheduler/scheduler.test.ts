@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import type { FaultOutcome, FaultRecord } from "../../core/faults.ts";
+import type { FaultOutcome, FaultRecord } from "../../core/faults/faults.ts";
+import type { Op } from "../../core/history/op.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
-import type { Op } from "../../core/op.ts";
 import { concat } from "../../generator/index.ts";
 import { until } from "../../run/runner/until.ts";
 import { type FaultPlan, inRounds, roundOf } from "../policies/rounds.ts";

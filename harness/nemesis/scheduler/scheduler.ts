@@ -1,4 +1,4 @@
-import { isFaultRecord } from "../../core/faults.ts";
+import { isFaultRecord } from "../../core/faults/faults.ts";
 import { NS_PER_MS, type TimeNs } from "../../core/ids.ts";
 import type { Context, Generator, GeneratorEvent, Next } from "../../generator/generator.ts";
 import type { Failovers } from "./failovers.ts";

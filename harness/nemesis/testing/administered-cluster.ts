@@ -1,8 +1,8 @@
 import { CallTimeout, type Session } from "../../client/client.ts";
-import type { Administration } from "../../core/administration.ts";
-import type { Clock } from "../../core/clock.ts";
+import type { Administration } from "../../core/faults/administration.ts";
 import type { NodeId } from "../../core/ids.ts";
-import type { JsonObject } from "../../core/json.ts";
+import type { Clock } from "../../core/time/clock.ts";
+import type { JsonObject } from "../../core/values/json.ts";
 import type { Body } from "../../node/message.ts";
 import { FakeCluster } from "./fake-cluster.ts";
 

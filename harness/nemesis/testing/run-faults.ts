@@ -1,6 +1,6 @@
-import { faultRecord } from "../../core/faults.ts";
+import { faultRecord } from "../../core/faults/faults.ts";
+import type { LogFeed } from "../../core/history/log-lines.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
-import type { LogFeed } from "../../core/log-lines.ts";
 import { clients, emitEach, stagger } from "../../generator/index.ts";
 import { runPlan } from "../../run/runner/run.ts";
 import { VirtualClock } from "../../run/runner/testing/virtual-clock.ts";

@@ -1,7 +1,7 @@
-import type { FaultRecord } from "../../core/faults.ts";
+import type { FaultRecord } from "../../core/faults/faults.ts";
+import type { Op } from "../../core/history/op.ts";
 import { NEMESIS, NS_PER_MS, type TimeNs } from "../../core/ids.ts";
-import type { Json } from "../../core/json.ts";
-import type { Op } from "../../core/op.ts";
+import type { Json } from "../../core/values/json.ts";
 import { ThreadTable } from "../../generator/context.ts";
 import type { Generator, GeneratorEvent, NemesisLane } from "../../generator/generator.ts";
 

@@ -1,4 +1,4 @@
-import { templateOf } from "../../core/log-lines.ts";
+import { templateOf } from "../../core/history/log-lines.ts";
 
 /** A log whose lines differ in more than their numbers would otherwise fill the memory. */
 const MAX_TEMPLATES = 10_000;

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { requestOf } from "../../api/run-options.ts";
 import { parseRunFlags } from "../../cli/run-flags.ts";
-import { faultRecords } from "../../core/faults.ts";
-import { templateOf } from "../../core/log-lines.ts";
+import { faultRecords } from "../../core/faults/faults.ts";
+import { templateOf } from "../../core/history/log-lines.ts";
 import { scheduleOf } from "../../hunt/replay/schedule-of.ts";
 import { simulate } from "../../hunt/simulate.ts";
 import { EmittingFeed } from "../../run/logs/emitting-feed.ts";

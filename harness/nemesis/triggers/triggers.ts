@@ -1,11 +1,11 @@
 import { z } from "zod";
 import type { Cluster } from "../../cluster/cluster.ts";
-import type { Clock } from "../../core/clock.ts";
-import type { FaultRecord } from "../../core/faults.ts";
+import type { FaultRecord } from "../../core/faults/faults.ts";
+import { type LogFeed, logPattern } from "../../core/history/log-lines.ts";
 import { type NodeId, NS_PER_MS, type TimeNs } from "../../core/ids.ts";
-import type { Json } from "../../core/json.ts";
-import { type LogFeed, logPattern } from "../../core/log-lines.ts";
-import { sleep } from "../../core/waiting.ts";
+import type { Clock } from "../../core/time/clock.ts";
+import { sleep } from "../../core/time/waiting.ts";
+import type { Json } from "../../core/values/json.ts";
 import type { Fault } from "../fault.ts";
 import type { Nemesis } from "../package.ts";
 import { viewsOf } from "../views.ts";

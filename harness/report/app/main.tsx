@@ -1,5 +1,5 @@
 import { render } from "preact";
-import type { RunEntry } from "../../core/run-entry.ts";
+import type { RunEntry } from "../../core/verdicts/run-entry.ts";
 import { decodeTable } from "../page/decode-table.ts";
 import type { PageFacts } from "../page/page-facts.ts";
 import "./style.css";

@@ -1,6 +1,6 @@
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
-import { partitionPoint } from "../../core/binary-search.ts";
-import { lineOf } from "../../core/op.ts";
+import { lineOf } from "../../core/history/op.ts";
+import { partitionPoint } from "../../core/values/binary-search.ts";
 import { OUTCOME_NAMES } from "../page/operation-table.ts";
 import { durationText } from "../text/numbers.ts";
 import { select } from "./actions.ts";

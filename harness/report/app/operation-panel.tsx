@@ -1,4 +1,4 @@
-import { lineOf } from "../../core/op.ts";
+import { lineOf } from "../../core/history/op.ts";
 import { OUTCOME_NAMES } from "../page/operation-table.ts";
 import type { PageWindow } from "../page/page-facts.ts";
 import { letterOf } from "../text/letters.ts";

@@ -1,4 +1,4 @@
-import type { Trace, TraceEvent } from "../../core/trace.ts";
+import type { Trace, TraceEvent } from "../../core/history/trace.ts";
 import { oneLine } from "../text/visible.ts";
 import { type CausalFrame, causalFrame } from "./causal-frame.ts";
 import { ClientLane } from "./client-lane.tsx";

@@ -1,4 +1,4 @@
-import type { Trace, TraceEvent } from "../../core/trace.ts";
+import type { Trace, TraceEvent } from "../../core/history/trace.ts";
 import { oneLine } from "../text/visible.ts";
 import { EVENT_KEYWORDS, eventsById, eventText, exactSeconds } from "./event-text.ts";
 import { type LaneState, stateAfter, UNKNOWN_STATE } from "./lane-states.ts";

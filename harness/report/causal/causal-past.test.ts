@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { Trace } from "../../core/trace.ts";
+import type { Trace } from "../../core/history/trace.ts";
 import { staleRead } from "../testing/stale-read.ts";
 import { traceBuilder } from "../testing/trace-builder.ts";
 import { causalPast, directCauses } from "./causal-past.ts";

@@ -1,4 +1,4 @@
-import type { Trace, TraceEvent } from "../../core/trace.ts";
+import type { Trace, TraceEvent } from "../../core/history/trace.ts";
 
 /**
  * The IDs of `targets` and of all events that happened before them, in Lamport's sense ("Time, Clocks, and the Ordering

@@ -1,4 +1,4 @@
-import type { MessageLost, MessageReceived, Trace, TraceEvent } from "../../core/trace.ts";
+import type { MessageLost, MessageReceived, Trace, TraceEvent } from "../../core/history/trace.ts";
 import { causalPast, directCauses } from "./causal-past.ts";
 
 /**

@@ -1,5 +1,5 @@
-import type { Trace, TraceEvent } from "../../core/trace.ts";
-import type { VerdictDocument } from "../../core/verdict-document.ts";
+import type { Trace, TraceEvent } from "../../core/history/trace.ts";
+import type { VerdictDocument } from "../../core/verdicts/verdict-document.ts";
 
 /**
  * The events whose causes explain a verdict. In order of preference: the first invariant violation, the operations of

@@ -1,7 +1,7 @@
 import { renderToString } from "preact-render-to-string";
 import { describe, expect, it } from "vitest";
-import { History } from "../../core/history.ts";
-import type { Trace } from "../../core/trace.ts";
+import { History } from "../../core/history/history.ts";
+import type { Trace } from "../../core/history/trace.ts";
 import { renderHtmlReport } from "../html-report.tsx";
 import { HOSTILE_TEXTS, hostileRun } from "../testing/hostile.ts";
 import { assertNested, tagsOf } from "../testing/markup.ts";

@@ -1,5 +1,5 @@
 import { assertNever } from "../../core/assert.ts";
-import type { Trace, TraceEvent } from "../../core/trace.ts";
+import type { Trace, TraceEvent } from "../../core/history/trace.ts";
 import { callText, resultText } from "../text/operations.ts";
 import { oneLine } from "../text/visible.ts";
 

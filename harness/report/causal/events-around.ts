@@ -1,4 +1,4 @@
-import type { Trace, TraceEvent } from "../../core/trace.ts";
+import type { Trace, TraceEvent } from "../../core/history/trace.ts";
 
 /**
  * About `most` events nearest to `targets`. Each comes with its counterpart (send and receive, invocation and

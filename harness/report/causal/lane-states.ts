@@ -1,4 +1,4 @@
-import type { TraceEvent } from "../../core/trace.ts";
+import type { TraceEvent } from "../../core/history/trace.ts";
 
 /** A node's state between two events. */
 export interface LaneState {

@@ -1,4 +1,4 @@
-import type { MessageLost, MessageReceived, Trace, TraceEvent } from "../../core/trace.ts";
+import type { MessageLost, MessageReceived, Trace, TraceEvent } from "../../core/history/trace.ts";
 import { tenth } from "../html/svg/scale.ts";
 import type { CausalFrame } from "./causal-frame.ts";
 import { eventText } from "./event-text.ts";

@@ -1,4 +1,4 @@
-import type { Trace } from "../../core/trace.ts";
+import type { Trace } from "../../core/history/trace.ts";
 
 const MAX_NAME_CHARS = 18;
 

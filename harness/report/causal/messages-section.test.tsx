@@ -1,6 +1,6 @@
 import { renderToString } from "preact-render-to-string";
 import { describe, expect, it } from "vitest";
-import { History } from "../../core/history.ts";
+import { History } from "../../core/history/history.ts";
 import { renderHtmlReport } from "../html-report.tsx";
 import { HOSTILE_TEXTS, hostileRun } from "../testing/hostile.ts";
 import { assertNested, tagsOf } from "../testing/markup.ts";

@@ -1,4 +1,4 @@
-import type { Trace, TraceEvent } from "../../core/trace.ts";
+import type { Trace, TraceEvent } from "../../core/history/trace.ts";
 import { Notes, Section } from "../html/parts.tsx";
 import type { RunData } from "../run-data.ts";
 import { countOf } from "../text/numbers.ts";

@@ -1,4 +1,4 @@
-import type { Trace, TraceEvent } from "../../core/trace.ts";
+import type { Trace, TraceEvent } from "../../core/history/trace.ts";
 import { fitting } from "../html/svg/time-frame.tsx";
 import { oneLine } from "../text/visible.ts";
 import type { CausalFrame } from "./causal-frame.ts";

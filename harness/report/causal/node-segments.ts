@@ -1,4 +1,4 @@
-import type { Trace, TraceEvent } from "../../core/trace.ts";
+import type { Trace, TraceEvent } from "../../core/history/trace.ts";
 import { type LaneState, stateAfter, UNKNOWN_STATE } from "./lane-states.ts";
 
 /** An interval in which a node's state did not change. */

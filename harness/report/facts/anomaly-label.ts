@@ -1,4 +1,4 @@
-import { plainNameOf } from "../../core/anomaly-names.ts";
+import { plainNameOf } from "../../core/verdicts/anomaly-names.ts";
 import { oneLine } from "../text/visible.ts";
 import type { ReportFinding } from "./report-findings.ts";
 

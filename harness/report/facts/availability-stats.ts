@@ -1,6 +1,6 @@
 import { z } from "zod";
-import type { Json } from "../../core/json.ts";
-import type { OutcomeCounts, VerdictDocument } from "../../core/verdict-document.ts";
+import type { Json } from "../../core/values/json.ts";
+import type { OutcomeCounts, VerdictDocument } from "../../core/verdicts/verdict-document.ts";
 import { figureText } from "../text/labels.ts";
 import { shareText } from "../text/numbers.ts";
 

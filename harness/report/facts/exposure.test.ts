@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { faultWindows } from "../../core/faults.ts";
+import { faultWindows } from "../../core/faults/faults.ts";
 import type { RunData } from "../run-data.ts";
 import { PLAN, runData } from "../testing/run-fixture.ts";
 import { at, historyOf } from "../testing/synthetic-run.ts";

@@ -1,6 +1,6 @@
-import { faultCover, okDuring } from "../../core/fault-cover.ts";
-import type { FaultWindow } from "../../core/faults.ts";
-import type { FaultCounts } from "../../core/verdict-document.ts";
+import { faultCover, okDuring } from "../../core/faults/fault-cover.ts";
+import type { FaultWindow } from "../../core/faults/faults.ts";
+import type { FaultCounts } from "../../core/verdicts/verdict-document.ts";
 import type { RunData } from "../run-data.ts";
 
 /** Client activity while one fault type was active. */

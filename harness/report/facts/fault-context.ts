@@ -1,9 +1,9 @@
 import { displayFaultName } from "../../api/compat/old-names.ts";
-import type { FaultWindow } from "../../core/faults.ts";
-import type { History } from "../../core/history.ts";
+import type { FaultWindow } from "../../core/faults/faults.ts";
+import type { History } from "../../core/history/history.ts";
+import { positionText } from "../../core/history/op.ts";
 import type { TimeNs } from "../../core/ids.ts";
-import { positionText } from "../../core/op.ts";
-import type { Blame } from "../../core/verdict.ts";
+import type { Blame } from "../../core/verdicts/verdict.ts";
 import { durationText, momentText } from "../text/numbers.ts";
 import { oneLine } from "../text/visible.ts";
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { noteOp } from "../../core/notes.ts";
+import { noteOp } from "../../core/history/notes.ts";
 import { passingRun } from "../testing/fixtures.ts";
 import { at, historyOf } from "../testing/synthetic-run.ts";
 import { faultLog } from "./fault-log.ts";

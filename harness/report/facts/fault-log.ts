@@ -1,9 +1,9 @@
-import { type FaultOutcome, faultRecords } from "../../core/faults.ts";
-import type { History } from "../../core/history.ts";
+import { type FaultOutcome, faultRecords } from "../../core/faults/faults.ts";
+import type { History } from "../../core/history/history.ts";
+import { notedLines } from "../../core/history/notes.ts";
+import type { Op } from "../../core/history/op.ts";
 import type { TimeNs } from "../../core/ids.ts";
-import type { Json } from "../../core/json.ts";
-import { notedLines } from "../../core/notes.ts";
-import type { Op } from "../../core/op.ts";
+import type { Json } from "../../core/values/json.ts";
 import { errorText } from "../text/operations.ts";
 
 /** One nemesis action (injecting or healing a fault) and its outcome. */

@@ -1,6 +1,6 @@
 import { assertNever } from "../../core/assert.ts";
-import type { Validity } from "../../core/verdict.ts";
-import type { VerdictDocument } from "../../core/verdict-document.ts";
+import type { Validity } from "../../core/verdicts/verdict.ts";
+import type { VerdictDocument } from "../../core/verdicts/verdict-document.ts";
 import type { UncheckedState } from "../run-data.ts";
 
 export type Tone = "valid" | "invalid" | "unknown";

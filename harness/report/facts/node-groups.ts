@@ -1,4 +1,4 @@
-import type { Plan } from "../../core/plan.ts";
+import type { Plan } from "../../core/plans/plan.ts";
 
 export interface NodeGroup {
   /** Null if the system has no named roles, and for nodes that belong to none. */

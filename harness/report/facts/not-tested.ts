@@ -1,6 +1,6 @@
 import { displayFaultName } from "../../api/compat/old-names.ts";
-import type { NotTested } from "../../core/not-tested.ts";
-import type { VerdictDocument } from "../../core/verdict-document.ts";
+import type { NotTested } from "../../core/verdicts/not-tested.ts";
+import type { VerdictDocument } from "../../core/verdicts/verdict-document.ts";
 
 /** More skipped faults than this share one line in a summary. `--nemesis all` often skips ten. */
 const MAX_SKIPPED = 2;

@@ -1,18 +1,21 @@
-import { faultBands } from "../../core/fault-bands.ts";
-import { finalPhaseIndex } from "../../core/final-phase.ts";
-import type { Operation } from "../../core/history.ts";
+import { faultBands } from "../../core/faults/fault-bands.ts";
+import { finalPhaseIndex } from "../../core/history/final-phase.ts";
+import type { Operation } from "../../core/history/history.ts";
+import type { Op } from "../../core/history/op.ts";
 import type { TimeNs } from "../../core/ids.ts";
-import type { Json } from "../../core/json.ts";
-import type { Op } from "../../core/op.ts";
-import { plainText } from "../../core/render.ts";
-import { type TransactionProof, transactionProofsIn } from "../../core/transaction-proof.ts";
+import type { Json } from "../../core/values/json.ts";
+import { plainText } from "../../core/verdicts/render.ts";
+import {
+  type TransactionProof,
+  transactionProofsIn,
+} from "../../core/verdicts/transaction-proof.ts";
 import type {
   CheckerResult,
   Finding,
   MessagePart,
   Placement,
   Validity,
-} from "../../core/verdict.ts";
+} from "../../core/verdicts/verdict.ts";
 import type { RunData } from "../run-data.ts";
 import { blameText, timingText } from "./fault-context.ts";
 

@@ -1,5 +1,5 @@
-import { LADDER_CHECKER, type Ladder, ladderIn } from "../../core/ladder.ts";
-import type { VerdictDocument } from "../../core/verdict-document.ts";
+import { LADDER_CHECKER, type Ladder, ladderIn } from "../../core/verdicts/ladder.ts";
+import type { VerdictDocument } from "../../core/verdicts/verdict-document.ts";
 
 /**
  * The run's result for each consistency model, or null if the `ladder` checker did not run. A model with its own

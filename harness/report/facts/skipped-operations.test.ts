@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { History } from "../../core/history.ts";
+import { History } from "../../core/history/history.ts";
 import { renderGithubSummary } from "../github-summary.ts";
 import { renderHtmlReport } from "../html-report.tsx";
 import { renderJunit } from "../junit.ts";

@@ -1,4 +1,4 @@
-import { type SkippedItem, skippedItemText } from "../../core/skipped.ts";
+import { type SkippedItem, skippedItemText } from "../../core/history/skipped.ts";
 import type { RunData } from "../run-data.ts";
 
 /** One sentence for each group of operations that the history reader or a checker skipped. */

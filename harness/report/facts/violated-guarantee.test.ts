@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { MODEL_PROMISES } from "../../core/consistency.ts";
-import { ladderDetails } from "../../core/ladder.ts";
-import type { CheckerResult } from "../../core/verdict.ts";
+import { MODEL_PROMISES } from "../../core/verdicts/consistency.ts";
+import { ladderDetails } from "../../core/verdicts/ladder.ts";
+import type { CheckerResult } from "../../core/verdicts/verdict.ts";
 import { failingRun } from "../testing/fixtures.ts";
 import { violatedGuarantee } from "./violated-guarantee.ts";
 

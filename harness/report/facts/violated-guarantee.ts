@@ -1,7 +1,7 @@
-import { CONSISTENCY_MODELS, MODEL_PROMISES } from "../../core/consistency.ts";
-import { ladderIn } from "../../core/ladder.ts";
-import type { CheckerResult } from "../../core/verdict.ts";
-import type { VerdictDocument } from "../../core/verdict-document.ts";
+import { CONSISTENCY_MODELS, MODEL_PROMISES } from "../../core/verdicts/consistency.ts";
+import { ladderIn } from "../../core/verdicts/ladder.ts";
+import type { CheckerResult } from "../../core/verdicts/verdict.ts";
+import type { VerdictDocument } from "../../core/verdicts/verdict-document.ts";
 
 /** The guarantee that each checker tests, for checkers that are not named after a consistency model. */
 const CHECKER_GUARANTEES: Readonly<Record<string, string>> = {

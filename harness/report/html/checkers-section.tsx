@@ -1,8 +1,8 @@
-import { blockingIn } from "../../core/blocking.ts";
-import { LADDER_CHECKER, type Ladder, ladderIn } from "../../core/ladder.ts";
-import { partitionSidesIn } from "../../core/partition-sides.ts";
-import { SHARD_LOAD_CHECKER, shardLoadIn } from "../../core/shard-load.ts";
-import type { CheckerResult } from "../../core/verdict.ts";
+import { partitionSidesIn } from "../../core/faults/partition-sides.ts";
+import { blockingIn } from "../../core/verdicts/blocking.ts";
+import { LADDER_CHECKER, type Ladder, ladderIn } from "../../core/verdicts/ladder.ts";
+import { SHARD_LOAD_CHECKER, shardLoadIn } from "../../core/verdicts/shard-load.ts";
+import type { CheckerResult } from "../../core/verdicts/verdict.ts";
 import { ladderOfRun } from "../facts/run-ladder.ts";
 import type { RunData } from "../run-data.ts";
 import { oneLine } from "../text/visible.ts";

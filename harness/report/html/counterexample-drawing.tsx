@@ -1,7 +1,7 @@
-import type { FaultWindow } from "../../core/faults.ts";
-import type { Operation } from "../../core/history.ts";
+import type { FaultWindow } from "../../core/faults/faults.ts";
+import type { Operation } from "../../core/history/history.ts";
 import { NS_PER_MS, type TimeNs } from "../../core/ids.ts";
-import type { Placement } from "../../core/verdict.ts";
+import type { Placement } from "../../core/verdicts/verdict.ts";
 import { letterOf } from "../text/letters.ts";
 import { callText, resultText, whereText } from "../text/operations.ts";
 import { PlacementDrawing } from "./placement-drawing.tsx";

@@ -1,7 +1,7 @@
-import type { FaultWindow } from "../../core/faults.ts";
-import type { Operation } from "../../core/history.ts";
-import { lineOf } from "../../core/op.ts";
-import { plainText } from "../../core/render.ts";
+import type { FaultWindow } from "../../core/faults/faults.ts";
+import type { Operation } from "../../core/history/history.ts";
+import { lineOf } from "../../core/history/op.ts";
+import { plainText } from "../../core/verdicts/render.ts";
 import { anomalyLabelOf } from "../facts/anomaly-label.ts";
 import type { ReportFinding } from "../facts/report-findings.ts";
 import { lettered } from "../text/lettered.ts";

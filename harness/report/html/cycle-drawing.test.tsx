@@ -1,6 +1,6 @@
 import { renderToString } from "preact-render-to-string";
 import { describe, expect, it } from "vitest";
-import type { TransactionProof } from "../../core/transaction-proof.ts";
+import type { TransactionProof } from "../../core/verdicts/transaction-proof.ts";
 import { at, historyOf } from "../testing/synthetic-run.ts";
 import { CycleDrawing } from "./cycle-drawing.tsx";
 import { ringOf } from "./cycle-ring.ts";

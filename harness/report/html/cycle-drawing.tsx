@@ -1,5 +1,9 @@
-import type { Operation } from "../../core/history.ts";
-import type { ProofEdge, ProofNode, TransactionProof } from "../../core/transaction-proof.ts";
+import type { Operation } from "../../core/history/history.ts";
+import type {
+  ProofEdge,
+  ProofNode,
+  TransactionProof,
+} from "../../core/verdicts/transaction-proof.ts";
 import { letterOf } from "../text/letters.ts";
 import { microOperationsIn, microText } from "../text/micro-operations.ts";
 import { nameText, valueText } from "../text/operations.ts";

@@ -1,4 +1,4 @@
-import type { FaultCounts } from "../../core/verdict-document.ts";
+import type { FaultCounts } from "../../core/verdicts/verdict-document.ts";
 import type { FaultExposure } from "../facts/exposure.ts";
 import type { RunData } from "../run-data.ts";
 import { capitalized } from "../text/labels.ts";

@@ -1,4 +1,4 @@
-import type { Json, JsonObject } from "../../core/json.ts";
+import type { Json, JsonObject } from "../../core/values/json.ts";
 import { figureText, labelText } from "../text/labels.ts";
 import { indentedJson, valueText } from "../text/operations.ts";
 import { oneLine } from "../text/visible.ts";

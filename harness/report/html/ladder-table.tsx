@@ -1,5 +1,5 @@
-import { MODEL_PROMISES } from "../../core/consistency.ts";
-import type { Ladder } from "../../core/ladder.ts";
+import { MODEL_PROMISES } from "../../core/verdicts/consistency.ts";
+import type { Ladder } from "../../core/verdicts/ladder.ts";
 import { holdsText } from "../text/ladder.ts";
 import { LongText, ValidityBadge } from "./parts.tsx";
 import { Table } from "./table.tsx";

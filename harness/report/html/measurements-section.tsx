@@ -1,4 +1,4 @@
-import type { Measurement } from "../../core/verdict.ts";
+import type { Measurement } from "../../core/verdicts/verdict.ts";
 import type { RunData } from "../run-data.ts";
 import { oneLine } from "../text/visible.ts";
 import { Section } from "./parts.tsx";

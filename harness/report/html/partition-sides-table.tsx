@@ -1,6 +1,6 @@
+import type { PartitionSides } from "../../core/faults/partition-sides.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
-import type { Ladder } from "../../core/ladder.ts";
-import type { PartitionSides } from "../../core/partition-sides.ts";
+import type { Ladder } from "../../core/verdicts/ladder.ts";
 import { countOf, countText, momentText, shareText } from "../text/numbers.ts";
 import { partitionSidesText, unpartitionedLatencyText } from "../text/partition-sides.ts";
 import { oneLine } from "../text/visible.ts";

@@ -1,5 +1,5 @@
 import type { ComponentChildren } from "preact";
-import type { Validity } from "../../core/verdict.ts";
+import type { Validity } from "../../core/verdicts/verdict.ts";
 import { headlineOf } from "../facts/headline.ts";
 import { clip, oneLine, plainLines, splitPreview } from "../text/visible.ts";
 

@@ -1,6 +1,6 @@
-import type { Operation } from "../../core/history.ts";
+import type { Operation } from "../../core/history/history.ts";
 import type { TimeNs } from "../../core/ids.ts";
-import type { Placement } from "../../core/verdict.ts";
+import type { Placement } from "../../core/verdicts/verdict.ts";
 import type { Plot } from "./svg/time-frame.tsx";
 
 interface PlacementDrawingProps {

@@ -1,5 +1,5 @@
 import { NS_PER_MS } from "../../core/ids.ts";
-import type { ShardLoad } from "../../core/shard-load.ts";
+import type { ShardLoad } from "../../core/verdicts/shard-load.ts";
 import { countText, momentText } from "../text/numbers.ts";
 import { oneLine } from "../text/visible.ts";
 import { Notes } from "./parts.tsx";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { Json } from "../../core/json.ts";
+import type { Json } from "../../core/values/json.ts";
 import { failingRun } from "../testing/fixtures.ts";
 import { at, historyOf } from "../testing/synthetic-run.ts";
 import { boundsChartOf } from "./bounds-chart.ts";

@@ -1,13 +1,13 @@
-import { START_BALANCE } from "../../core/accounts.ts";
-import { partitionPoint } from "../../core/binary-search.ts";
 import { hasHeapFor } from "../../core/heap.ts";
 import {
   type History,
   OPERATION_HEAP_BYTES,
   type Operation,
   outcomeOf,
-} from "../../core/history.ts";
-import { canonicalJson, type Json } from "../../core/json.ts";
+} from "../../core/history/history.ts";
+import { partitionPoint } from "../../core/values/binary-search.ts";
+import { canonicalJson, type Json } from "../../core/values/json.ts";
+import { START_BALANCE } from "../../core/verdicts/accounts.ts";
 import { nameText } from "../text/operations.ts";
 import { microseconds } from "./encode-table.ts";
 import type { BoundsChart, BoundsPoint } from "./page-facts.ts";

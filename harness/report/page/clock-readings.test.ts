@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { NEMESIS } from "../../core/ids.ts";
-import type { Json } from "../../core/json.ts";
+import type { Json } from "../../core/values/json.ts";
 import { at, historyOf } from "../testing/synthetic-run.ts";
 import { clockReadings } from "./clock-readings.ts";
 

@@ -1,6 +1,6 @@
-import { faultRecords } from "../../core/faults.ts";
-import type { History } from "../../core/history.ts";
-import type { Json } from "../../core/json.ts";
+import { faultRecords } from "../../core/faults/faults.ts";
+import type { History } from "../../core/history/history.ts";
+import type { Json } from "../../core/values/json.ts";
 import { oneLine } from "../text/visible.ts";
 import { microseconds } from "./encode-table.ts";
 import type { ClockReading } from "./page-facts.ts";

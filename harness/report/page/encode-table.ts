@@ -1,6 +1,6 @@
-import type { History } from "../../core/history.ts";
+import type { History } from "../../core/history/history.ts";
 import type { TimeNs } from "../../core/ids.ts";
-import type { Json } from "../../core/json.ts";
+import type { Json } from "../../core/values/json.ts";
 import { invocationValueText, nameText, nodeOf, resultText } from "../text/operations.ts";
 import { NAME_COLUMNS, type NameColumn, OUTCOME_NAMES } from "./operation-table.ts";
 import { VarintWriter } from "./varints.ts";

@@ -1,4 +1,4 @@
-import type { FaultWindow } from "../../core/faults.ts";
+import type { FaultWindow } from "../../core/faults/faults.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
 import { nodeGroups } from "../facts/node-groups.ts";
 import type { ReportFinding } from "../facts/report-findings.ts";

@@ -1,4 +1,4 @@
-import type { Trace } from "../../core/trace.ts";
+import type { Trace } from "../../core/history/trace.ts";
 import type { MessageSeries } from "./page-facts.ts";
 
 const PARTS = 120;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { noteOp } from "../../core/notes.ts";
+import { noteOp } from "../../core/history/notes.ts";
 import { historyOf, type SyntheticFault, syntheticHistory } from "../testing/synthetic-run.ts";
 import { type RoleLogEntry, recordedMoments } from "./node-moments.ts";
 

@@ -1,7 +1,7 @@
-import { type FaultWindow, faultWindows } from "../../core/faults.ts";
-import type { History } from "../../core/history.ts";
-import { notedLines } from "../../core/notes.ts";
-import type { Trace } from "../../core/trace.ts";
+import { type FaultWindow, faultWindows } from "../../core/faults/faults.ts";
+import type { History } from "../../core/history/history.ts";
+import { notedLines } from "../../core/history/notes.ts";
+import type { Trace } from "../../core/history/trace.ts";
 import { type LaneState, stateAfter, UNKNOWN_STATE } from "../causal/lane-states.ts";
 import { oneLine } from "../text/visible.ts";
 import { microseconds } from "./encode-table.ts";

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { History } from "../../core/history.ts";
+import { History } from "../../core/history/history.ts";
 import { passingRun } from "../testing/fixtures.ts";
 import { HOSTILE_TEXTS } from "../testing/hostile.ts";
 import { at, historyOf } from "../testing/synthetic-run.ts";

@@ -1,5 +1,5 @@
-import type { FaultWindow } from "../../core/faults.ts";
-import type { History } from "../../core/history.ts";
+import type { FaultWindow } from "../../core/faults/faults.ts";
+import type { History } from "../../core/history/history.ts";
 import type { ReportFinding } from "../facts/report-findings.ts";
 import type { RunData } from "../run-data.ts";
 import { countOf, countText } from "../text/numbers.ts";

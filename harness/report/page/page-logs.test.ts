@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { History } from "../../core/history.ts";
-import { noteOp } from "../../core/notes.ts";
+import { History } from "../../core/history/history.ts";
+import { noteOp } from "../../core/history/notes.ts";
 import { runData } from "../testing/run-fixture.ts";
 import { traceBuilder } from "../testing/trace-builder.ts";
 import { pageLogs } from "./page-logs.ts";

@@ -1,7 +1,7 @@
 import { z } from "zod";
-import type { History } from "../../core/history.ts";
-import { harnessNotes } from "../../core/notes.ts";
-import type { Trace } from "../../core/trace.ts";
+import type { History } from "../../core/history/history.ts";
+import { harnessNotes } from "../../core/history/notes.ts";
+import type { Trace } from "../../core/history/trace.ts";
 import { eventsById, eventText } from "../causal/event-text.ts";
 import type { NodeLog, RunData, TimedLogLine } from "../run-data.ts";
 import { oneLine } from "../text/visible.ts";

@@ -1,6 +1,6 @@
-import { type Operation, outcomeOf } from "../../core/history.ts";
-import { canonicalJson, type Json } from "../../core/json.ts";
-import type { Op } from "../../core/op.ts";
+import { type Operation, outcomeOf } from "../../core/history/history.ts";
+import type { Op } from "../../core/history/op.ts";
+import { canonicalJson, type Json } from "../../core/values/json.ts";
 import { microseconds } from "./encode-table.ts";
 import type { BoundsChart, BoundsPoint } from "./page-facts.ts";
 

@@ -1,4 +1,4 @@
-import type { RunEntry } from "../../core/run-entry.ts";
+import type { RunEntry } from "../../core/verdicts/run-entry.ts";
 
 /** A run's status in one word, used by filters, badges and the trend view. */
 export type RunOutcome = "invalid" | "unknown" | "valid" | "running" | "stopped";

@@ -1,5 +1,5 @@
 import { renderToString } from "preact-render-to-string";
-import type { RunEntry } from "../../core/run-entry.ts";
+import type { RunEntry } from "../../core/verdicts/run-entry.ts";
 import { htmlDocument, type PageOptions } from "../html/document.ts";
 import { NumberCell, Table } from "../html/table.tsx";
 import { dataBlock } from "../page/data-block.ts";

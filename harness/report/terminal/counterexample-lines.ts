@@ -1,5 +1,5 @@
-import { positionText } from "../../core/op.ts";
-import type { TransactionProof } from "../../core/transaction-proof.ts";
+import { positionText } from "../../core/history/op.ts";
+import type { TransactionProof } from "../../core/verdicts/transaction-proof.ts";
 import type { ReportFinding } from "../facts/report-findings.ts";
 import type { RunData } from "../run-data.ts";
 import { countOf, momentText } from "../text/numbers.ts";

@@ -1,6 +1,6 @@
 import { displayFaultName } from "../../api/compat/old-names.ts";
-import { BLOCKING_CHECKER, blockingIn } from "../../core/blocking.ts";
-import { faultWindows } from "../../core/faults.ts";
+import { faultWindows } from "../../core/faults/faults.ts";
+import { BLOCKING_CHECKER, blockingIn } from "../../core/verdicts/blocking.ts";
 import {
   availabilityByType,
   availabilityFigures,

@@ -1,8 +1,8 @@
 import { stripVTControlCharacters } from "node:util";
 import { describe, expect, it } from "vitest";
-import { CONSISTENCY_MODELS } from "../../core/consistency.ts";
-import { LADDER_CHECKER, ladderDetails } from "../../core/ladder.ts";
-import type { Op } from "../../core/op.ts";
+import type { Op } from "../../core/history/op.ts";
+import { CONSISTENCY_MODELS } from "../../core/verdicts/consistency.ts";
+import { LADDER_CHECKER, ladderDetails } from "../../core/verdicts/ladder.ts";
 import type { RunData } from "../run-data.ts";
 import { bigRun, failingRun, interruptedRun, passingRun, unknownRun } from "../testing/fixtures.ts";
 import { HOSTILE_TEXTS, hostileRun } from "../testing/hostile.ts";

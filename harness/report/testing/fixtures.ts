@@ -1,6 +1,6 @@
-import { History } from "../../core/history.ts";
-import type { Op } from "../../core/op.ts";
-import type { CheckerResult } from "../../core/verdict.ts";
+import { History } from "../../core/history/history.ts";
+import type { Op } from "../../core/history/op.ts";
+import type { CheckerResult } from "../../core/verdicts/verdict.ts";
 import type { RunData } from "../run-data.ts";
 import { PLAN, runData } from "./run-fixture.ts";
 import { at, historyOf, type SyntheticFault, syntheticHistory } from "./synthetic-run.ts";

@@ -1,10 +1,10 @@
-import type { FaultName } from "../../core/faults.ts";
-import { History } from "../../core/history.ts";
+import type { FaultName } from "../../core/faults/faults.ts";
+import { History } from "../../core/history/history.ts";
+import type { Op } from "../../core/history/op.ts";
+import type { Trace } from "../../core/history/trace.ts";
 import { NEMESIS } from "../../core/ids.ts";
-import type { Json } from "../../core/json.ts";
-import type { Op } from "../../core/op.ts";
-import type { Trace } from "../../core/trace.ts";
-import type { VerdictDocument } from "../../core/verdict-document.ts";
+import type { Json } from "../../core/values/json.ts";
+import type { VerdictDocument } from "../../core/verdicts/verdict-document.ts";
 import type { RunData } from "../run-data.ts";
 import { PLAN } from "./run-fixture.ts";
 import { traceBuilder } from "./trace-builder.ts";

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";
 import { join, relative, sep } from "node:path";
-import { compareTexts } from "../../core/text-order.ts";
+import { compareTexts } from "../../core/values/text-order.ts";
 
 /** The sources that determine the screenshots: the browser app, the markup and the sample runs. */
 const SOURCES = [

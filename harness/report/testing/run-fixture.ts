@@ -1,8 +1,12 @@
-import { faultRecords } from "../../core/faults.ts";
-import { type History, type Operation, outcomeOf } from "../../core/history.ts";
+import { faultRecords } from "../../core/faults/faults.ts";
+import { type History, type Operation, outcomeOf } from "../../core/history/history.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
-import type { Plan } from "../../core/plan.ts";
-import type { FaultCounts, OutcomeCounts, VerdictDocument } from "../../core/verdict-document.ts";
+import type { Plan } from "../../core/plans/plan.ts";
+import type {
+  FaultCounts,
+  OutcomeCounts,
+  VerdictDocument,
+} from "../../core/verdicts/verdict-document.ts";
 import type { RunData } from "../run-data.ts";
 
 const NODES = ["n1", "n2", "n3", "n4", "n5"];

@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import type { RunEntry } from "../../core/run-entry.ts";
+import type { RunEntry } from "../../core/verdicts/run-entry.ts";
 import { renderHtmlReport } from "../html-report.tsx";
 import { renderRunsPage } from "../runs/runs-page.tsx";
 import { PageOpener, whyNoBrowser } from "./browser.ts";

@@ -1,6 +1,6 @@
+import type { Op } from "../../core/history/op.ts";
+import type { Trace } from "../../core/history/trace.ts";
 import { NEMESIS } from "../../core/ids.ts";
-import type { Op } from "../../core/op.ts";
-import type { Trace } from "../../core/trace.ts";
 import { type TraceBuilder, traceBuilder } from "./trace-builder.ts";
 
 /** History lines: p0 writes 1 through n2, and then p1 reads null from n1. */

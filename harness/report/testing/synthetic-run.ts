@@ -1,9 +1,9 @@
-import type { FaultOutcome } from "../../core/faults.ts";
-import { History } from "../../core/history.ts";
+import type { FaultOutcome } from "../../core/faults/faults.ts";
+import { History } from "../../core/history/history.ts";
+import type { Op } from "../../core/history/op.ts";
 import { NEMESIS, NS_PER_MS, NS_PER_S, type TimeNs } from "../../core/ids.ts";
-import type { Json } from "../../core/json.ts";
-import type { Op } from "../../core/op.ts";
 import { random } from "../../core/random.ts";
+import type { Json } from "../../core/values/json.ts";
 
 export interface SyntheticOptions {
   readonly seed: number;

@@ -1,4 +1,4 @@
-import type { Json } from "../../core/json.ts";
+import type { Json } from "../../core/values/json.ts";
 import { decodeTable } from "../page/decode-table.ts";
 import { encodeTable } from "../page/encode-table.ts";
 import type { OperationTable } from "../page/operation-table.ts";

@@ -1,5 +1,10 @@
-import type { Op } from "../../core/op.ts";
-import { clientLane, type StateChange, type Trace, type TraceEvent } from "../../core/trace.ts";
+import type { Op } from "../../core/history/op.ts";
+import {
+  clientLane,
+  type StateChange,
+  type Trace,
+  type TraceEvent,
+} from "../../core/history/trace.ts";
 
 type Unplaced<E> = E extends TraceEvent ? Omit<E, "id" | "atUs" | "cause"> : never;
 

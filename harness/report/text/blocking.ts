@@ -1,5 +1,5 @@
-import type { Blocking } from "../../core/blocking.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
+import type { Blocking } from "../../core/verdicts/blocking.ts";
 import { countOf, durationText } from "./numbers.ts";
 import { oneLine } from "./visible.ts";
 

@@ -1,5 +1,5 @@
 import { NS_PER_MS } from "../../core/ids.ts";
-import type { Json } from "../../core/json.ts";
+import type { Json } from "../../core/values/json.ts";
 import { countText, durationText, shareText } from "./numbers.ts";
 import { nameText } from "./operations.ts";
 import { oneLine } from "./visible.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { type Ladder, ladderDetails, ladderIn } from "../../core/ladder.ts";
+import { type Ladder, ladderDetails, ladderIn } from "../../core/verdicts/ladder.ts";
 import { ladderText, modelsThat } from "./ladder.ts";
 
 const proof = "session 1 wrote 1\nsession 1 read nothing";

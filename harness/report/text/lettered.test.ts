@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { renderFinding } from "../../core/render.ts";
-import { opRange, opRef, opRefs, text } from "../../core/text.ts";
+import { renderFinding } from "../../core/verdicts/render.ts";
+import { opRange, opRef, opRefs, text } from "../../core/verdicts/text.ts";
 import { at, historyOf } from "../testing/synthetic-run.ts";
 import { lettered } from "./lettered.ts";
 

@@ -1,5 +1,5 @@
-import type { Operation } from "../../core/history.ts";
-import type { MessagePart } from "../../core/verdict.ts";
+import type { Operation } from "../../core/history/history.ts";
+import type { MessagePart } from "../../core/verdicts/verdict.ts";
 import { letterOf } from "./letters.ts";
 
 /** A reference to an operation by its letter, inside an explanation step. */

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { Op } from "../../core/op.ts";
+import type { Op } from "../../core/history/op.ts";
 import { microOperationsIn } from "./micro-operations.ts";
 import { callText, resultText } from "./operations.ts";
 

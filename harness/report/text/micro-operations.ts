@@ -1,4 +1,4 @@
-import type { Json } from "../../core/json.ts";
+import type { Json } from "../../core/values/json.ts";
 import { oneLine, showHidden } from "./visible.ts";
 
 /** One step of a transaction: `["r", key, value]`, `["w", key, value]` or `["append", key, value]`. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { Operation } from "../../core/history.ts";
-import type { Op } from "../../core/op.ts";
+import type { Operation } from "../../core/history/history.ts";
+import type { Op } from "../../core/history/op.ts";
 import { callText, resultText, whereText } from "./operations.ts";
 
 const invoke: Op = {

@@ -1,6 +1,6 @@
-import { type Operation, outcomeOf } from "../../core/history.ts";
-import { isJsonArray, type Json, jsonEqual } from "../../core/json.ts";
-import type { Op } from "../../core/op.ts";
+import { type Operation, outcomeOf } from "../../core/history/history.ts";
+import type { Op } from "../../core/history/op.ts";
+import { isJsonArray, type Json, jsonEqual } from "../../core/values/json.ts";
 import { type MicroOperation, microOperationsIn, microText } from "./micro-operations.ts";
 import { clip, oneLine, showHidden } from "./visible.ts";
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { type PartitionSides, partitionSidesIn } from "../../core/partition-sides.ts";
+import { type PartitionSides, partitionSidesIn } from "../../core/faults/partition-sides.ts";
 import { partitionSidesText, unpartitionedLatencyText } from "./partition-sides.ts";
 
 const SIDES: PartitionSides = {

@@ -1,7 +1,7 @@
 import { assertNever } from "../../core/assert.ts";
+import type { PartitionSides } from "../../core/faults/partition-sides.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
-import type { Ladder } from "../../core/ladder.ts";
-import type { PartitionSides } from "../../core/partition-sides.ts";
+import type { Ladder } from "../../core/verdicts/ladder.ts";
 import { countText, durationText, shareText } from "./numbers.ts";
 import { oneLine } from "./visible.ts";
 

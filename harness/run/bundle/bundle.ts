@@ -15,7 +15,7 @@ import { pipeline } from "node:stream/promises";
 import { createGzip } from "node:zlib";
 import { readNodeCommand } from "../../cluster/server/command-file.ts";
 import { FaultlineError, HarnessError, messageOf, UsageError } from "../../core/errors.ts";
-import type { Plan } from "../../core/plan.ts";
+import type { Plan } from "../../core/plans/plan.ts";
 import { makeFolder, writeWhole } from "../../history/files.ts";
 import { readHistory } from "../../history/reading/read-history.ts";
 import { renderBugReport } from "../../report/bug-report.ts";

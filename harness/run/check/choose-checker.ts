@@ -5,7 +5,7 @@ import type { NamedChecker } from "../../checkers/named-checker.ts";
 import { CHECKERS, REGISTER_CHECKERS } from "../../checkers/registry.ts";
 import { UsageError } from "../../core/errors.ts";
 import { findNamed } from "../../core/find-named.ts";
-import type { History } from "../../core/history.ts";
+import type { History } from "../../core/history/history.ts";
 import { type DataType, dataTypeOf, REGISTERS } from "./data-type.ts";
 import type { GivenOptions } from "./given-options.ts";
 

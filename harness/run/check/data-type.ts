@@ -1,7 +1,7 @@
 import type { LinearizableModelName } from "../../checkers/linearizability/models.ts";
-import { elementsOf, wholeNumberOf } from "../../core/exact.ts";
-import type { History } from "../../core/history.ts";
-import type { Json } from "../../core/json.ts";
+import type { History } from "../../core/history/history.ts";
+import { elementsOf, wholeNumberOf } from "../../core/values/exact.ts";
+import type { Json } from "../../core/values/json.ts";
 import { type Disguised, isTransaction, RegisterShape } from "./register-shape.ts";
 
 /** What the operations of a history work on, and how to check them. */

@@ -2,10 +2,10 @@ import { type LinearizableModelName, MODELS } from "../../checkers/linearizabili
 import type { CheckerChoice, CheckerOption, NamedChecker } from "../../checkers/named-checker.ts";
 import { CHECKERS, REGISTER_CHECKERS } from "../../checkers/registry.ts";
 import type { RegisterAssumptions } from "../../checkers/transactions/versions/register-order.ts";
-import type { ConsistencyModel, TransactionModel } from "../../core/consistency.ts";
 import { UsageError } from "../../core/errors.ts";
 import { findNamed } from "../../core/find-named.ts";
-import { canonicalJson, type Json, jsonEqual } from "../../core/json.ts";
+import { canonicalJson, type Json, jsonEqual } from "../../core/values/json.ts";
+import type { ConsistencyModel, TransactionModel } from "../../core/verdicts/consistency.ts";
 
 /** The checker options that the user gave, without defaults. */
 export interface GivenOptions {

@@ -1,4 +1,4 @@
-import type { Position } from "../../core/op.ts";
+import type { Position } from "../../core/history/op.ts";
 
 /** Maps operation indexes to line numbers. It stores only the gaps, which are mostly blank lines. */
 export class LinePlaces {

@@ -1,6 +1,6 @@
-import { elementsOf } from "../../core/exact.ts";
 import { NEMESIS } from "../../core/ids.ts";
-import { canonicalJson, type Json, jsonEqual } from "../../core/json.ts";
+import { elementsOf } from "../../core/values/exact.ts";
+import { canonicalJson, type Json, jsonEqual } from "../../core/values/json.ts";
 import type { StreamedLine } from "../../history/reading/streaming-pass.ts";
 
 type Line = Pick<StreamedLine, "f" | "process" | "type" | "value">;
@@ -88,7 +88,7 @@ function isPair(value: Json): value is readonly [Json, Json] {
   return Array.isArray(value) && value.length === 2;
 }
 
-/** Long numbers and some strings are objects too: see `core/exact.ts`. */
+/** Long numbers and some strings are objects too: see `core/values/exact.ts`. */
 function isCollection(value: Json): boolean {
   if (typeof value !== "object" || value === null) return false;
   const [name = ""] = Array.isArray(value) ? [] : Object.keys(value);

@@ -1,7 +1,7 @@
-import { History } from "../../core/history.ts";
+import { History } from "../../core/history/history.ts";
+import type { Op, Position } from "../../core/history/op.ts";
 import { NEMESIS, type Process } from "../../core/ids.ts";
-import type { Json } from "../../core/json.ts";
-import type { Op, Position } from "../../core/op.ts";
+import type { Json } from "../../core/values/json.ts";
 import type { StreamedLine, StreamVisitor } from "../../history/reading/streaming-pass.ts";
 
 /** Collects the operations on selected keys, keeping their original indexes. */

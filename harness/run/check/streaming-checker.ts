@@ -1,9 +1,9 @@
 import { RegisterHistoriesStream } from "../../checkers/linearizability/register-stream.ts";
 import type { RegisterSurvey } from "../../checkers/linearizability/register-survey.ts";
-import type { Json } from "../../core/json.ts";
-import type { Op } from "../../core/op.ts";
-import { withLines } from "../../core/render.ts";
-import type { CheckerResult } from "../../core/verdict.ts";
+import type { Op } from "../../core/history/op.ts";
+import type { Json } from "../../core/values/json.ts";
+import { withLines } from "../../core/verdicts/render.ts";
+import type { CheckerResult } from "../../core/verdicts/verdict.ts";
 import type { StreamedLine, StreamVisitor } from "../../history/reading/streaming-pass.ts";
 import { LinePlaces } from "./line-places.ts";
 

@@ -6,8 +6,8 @@ import { afterAll, expect, test } from "vitest";
 import { withoutNilReads } from "../../checkers/consistency/register-history/nil-reads.ts";
 import { linearizable } from "../../checkers/linearizability/linearizable.ts";
 import { opsFromSteps, steps } from "../../checkers/linearizability/testing/random-steps.ts";
-import { withLines } from "../../core/render.ts";
-import { withSkipped } from "../../core/verdict.ts";
+import { withLines } from "../../core/verdicts/render.ts";
+import { withSkipped } from "../../core/verdicts/verdict.ts";
 import { historyIn } from "../../history/reading/read-history.ts";
 import { surveyFile } from "./survey-file.ts";
 

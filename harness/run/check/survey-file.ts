@@ -6,11 +6,11 @@ import {
 } from "../../checkers/linearizability/register-survey.ts";
 import { whyNothingIsProven } from "../../checkers/nothing-succeeded.ts";
 import { whyRealTimeIsUnknown } from "../../checkers/real-time.ts";
-import type { History } from "../../core/history.ts";
-import type { Json } from "../../core/json.ts";
-import { withLines } from "../../core/render.ts";
-import type { SkippedItem } from "../../core/skipped.ts";
-import { type CheckerResult, withSkipped } from "../../core/verdict.ts";
+import type { History } from "../../core/history/history.ts";
+import type { SkippedItem } from "../../core/history/skipped.ts";
+import type { Json } from "../../core/values/json.ts";
+import { withLines } from "../../core/verdicts/render.ts";
+import { type CheckerResult, withSkipped } from "../../core/verdicts/verdict.ts";
 import { fileBytes } from "../../history/reading/file-bytes.ts";
 import { passThrough, type ReadOptions } from "../../history/reading/read-history.ts";
 import { RegisterShape } from "./register-shape.ts";

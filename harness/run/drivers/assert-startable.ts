@@ -1,7 +1,7 @@
 import { SERVICES, SYSTEMS } from "../../../systems-under-test/registry.ts";
 import { rolesOf } from "../../cluster/server/roles.ts";
 import { UsageError } from "../../core/errors.ts";
-import type { Plan } from "../../core/plan.ts";
+import type { Plan } from "../../core/plans/plan.ts";
 import type { System } from "../../system/system.ts";
 
 /** @throws UsageError if the system does not define how to start it on this driver. */

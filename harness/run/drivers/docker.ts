@@ -12,10 +12,10 @@ import { inTrialRun } from "../../cluster/docker/trial-run.ts";
 import { inImages } from "../../cluster/server/in-images.ts";
 import { initTimeoutMsOf } from "../../cluster/server/server.ts";
 import { assert } from "../../core/assert.ts";
-import { serverDiskFaults } from "../../core/faults.ts";
-import type { Plan } from "../../core/plan.ts";
+import { serverDiskFaults } from "../../core/faults/faults.ts";
+import type { Plan } from "../../core/plans/plan.ts";
 import { deriveSeed } from "../../core/random.ts";
-import { createRealClock } from "../../core/real-clock.ts";
+import { createRealClock } from "../../core/time/real-clock.ts";
 import type { System } from "../../system/system.ts";
 import type { Driver } from "./driver.ts";
 

@@ -1,9 +1,9 @@
 import type { Capabilities, Cluster } from "../../cluster/cluster.ts";
 import type { MessageObserver } from "../../cluster/local/message-observer.ts";
-import type { Clock } from "../../core/clock.ts";
-import type { LogFeed } from "../../core/log-lines.ts";
-import type { Op } from "../../core/op.ts";
-import type { Trace } from "../../core/trace.ts";
+import type { LogFeed } from "../../core/history/log-lines.ts";
+import type { Op } from "../../core/history/op.ts";
+import type { Trace } from "../../core/history/trace.ts";
+import type { Clock } from "../../core/time/clock.ts";
 import type { Case } from "../case.ts";
 import type { RunFolder } from "../folder/run-folder.ts";
 import type { RunOptions } from "../runner/run.ts";

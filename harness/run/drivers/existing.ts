@@ -2,7 +2,7 @@ import { PROJECT_CAPABILITIES, projectNodes } from "../../cluster/docker/project
 import { ADDRESS_CAPABILITIES, nodesAt } from "../../cluster/existing/addresses.ts";
 import { ExistingCluster } from "../../cluster/existing/existing-cluster.ts";
 import type { ExistingServer, Server } from "../../cluster/server/server.ts";
-import { createRealClock } from "../../core/real-clock.ts";
+import { createRealClock } from "../../core/time/real-clock.ts";
 import { prepareEngine } from "./docker.ts";
 import type { Driver } from "./driver.ts";
 

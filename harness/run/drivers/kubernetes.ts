@@ -20,9 +20,9 @@ import { WorkloadNodes } from "../../cluster/kubernetes/workloads/workload-nodes
 import type { KubernetesWorkloads, Server } from "../../cluster/server/server.ts";
 import { assert } from "../../core/assert.ts";
 import { UsageError } from "../../core/errors.ts";
-import type { Plan } from "../../core/plan.ts";
+import type { Plan } from "../../core/plans/plan.ts";
 import { deriveSeed } from "../../core/random.ts";
-import { createRealClock } from "../../core/real-clock.ts";
+import { createRealClock } from "../../core/time/real-clock.ts";
 import type { System } from "../../system/system.ts";
 import type { Driver } from "./driver.ts";
 

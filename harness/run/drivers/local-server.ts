@@ -14,7 +14,7 @@ import { SERVER_VARIABLE, type ServerNodeSpec } from "../../cluster/server/serve
 import { assertVersions, folderOf } from "../../cluster/server/versions.ts";
 import { messageOf, UsageError } from "../../core/errors.ts";
 import type { NodeId } from "../../core/ids.ts";
-import type { Plan } from "../../core/plan.ts";
+import type { Plan } from "../../core/plans/plan.ts";
 import { compiledEntry } from "../../node/compiled-entry.ts";
 import type { System } from "../../system/system.ts";
 import { isOnlyHere } from "../../system/user-systems.ts";

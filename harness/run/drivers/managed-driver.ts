@@ -5,7 +5,7 @@ import type { Server, ServerEndpoint } from "../../cluster/server/server.ts";
 import { Supervisor } from "../../cluster/server/supervisor.ts";
 import { mapRoles, trackingEndpoints } from "../../cluster/server/tracked-endpoints.ts";
 import type { NodeId } from "../../core/ids.ts";
-import { sleep } from "../../core/waiting.ts";
+import { sleep } from "../../core/time/waiting.ts";
 import type { System } from "../../system/system.ts";
 import type { ClusterSetup, Driver } from "./driver.ts";
 

@@ -2,10 +2,10 @@ import { roleOf } from "../../cluster/server/roles.ts";
 import { initTimeoutMsOf, type Server } from "../../cluster/server/server.ts";
 import { serverAdministration } from "../../cluster/server/server-administration.ts";
 import { SERVICE_NAMES } from "../../cluster/services/service.ts";
-import type { Administration } from "../../core/administration.ts";
 import { assertNever } from "../../core/assert.ts";
+import type { Administration } from "../../core/faults/administration.ts";
 import type { NodeId } from "../../core/ids.ts";
-import type { Plan } from "../../core/plan.ts";
+import type { Plan } from "../../core/plans/plan.ts";
 import type { System } from "../../system/system.ts";
 
 /** What planning, running and checking need to know about a system's nodes. Only drivers look at `nodes.kind`. */

@@ -1,8 +1,8 @@
 import { rolesOf } from "../../cluster/server/roles.ts";
-import { outside } from "../../cluster/sim/nodejs/sim-process.ts";
 import { assertNever } from "../../core/assert.ts";
 import { UsageError } from "../../core/errors.ts";
-import type { Plan } from "../../core/plan.ts";
+import type { Plan } from "../../core/plans/plan.ts";
+import { outside } from "../../simulator/nodejs/sim-process.ts";
 import type { System } from "../../system/system.ts";
 import { assertPackages } from "./assert-packages.ts";
 import { assertStartable } from "./assert-startable.ts";

@@ -9,7 +9,7 @@ import {
   run,
   withCluster,
 } from "../../api/index.ts";
-import { harnessNotes } from "../../core/notes.ts";
+import { harnessNotes } from "../../core/history/notes.ts";
 import { packageRoot } from "../../node/compiled-entry.ts";
 
 const out = mkdtempSync(join(tmpdir(), "faultline-roles-"));

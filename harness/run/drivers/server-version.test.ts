@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { isAtLeast } from "../../core/version-order.ts";
+import { isAtLeast } from "../../core/values/version-order.ts";
 import { configurationsOn, serverVersionOf } from "./server-version.ts";
 
 const printing = (text, nodes = {}) => ({

@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { INSTALLED, versionOf } from "../../cluster/server/versions.ts";
-import type { Plan } from "../../core/plan.ts";
-import { isAtLeast } from "../../core/version-order.ts";
+import type { Plan } from "../../core/plans/plan.ts";
+import { isAtLeast } from "../../core/values/version-order.ts";
 import type { Configuration, Settings, System } from "../../system/system.ts";
 
 const TIMEOUT_MS = 10_000;

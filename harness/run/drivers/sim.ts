@@ -1,15 +1,16 @@
 import type { Capabilities } from "../../cluster/cluster.ts";
 import { rolesOf } from "../../cluster/server/roles.ts";
-import type { ServiceObserver } from "../../cluster/sim/nodejs/incarnation.ts";
-import { SERVICE_CAPABILITIES } from "../../cluster/sim/nodejs/service-faults.ts";
-import { guardRealWorld } from "../../cluster/sim/real-world.ts";
-import { createSimCluster, type SimObserver } from "../../cluster/sim/sim-cluster.ts";
+import { SERVICE_CAPABILITIES } from "../../cluster/sim/service-faults.ts";
+import { createSimCluster } from "../../cluster/sim/sim-cluster.ts";
 import { SIM_CAPABILITIES } from "../../cluster/sim/sim-disturbances.ts";
-import type { SimNode } from "../../cluster/sim/sim-node.ts";
-import { runInVirtualTime } from "../../cluster/sim/virtual-time.ts";
-import { World } from "../../cluster/sim/world.ts";
 import { UsageError } from "../../core/errors.ts";
 import { deriveSeed } from "../../core/random.ts";
+import { guardRealWorld } from "../../simulator/engine/real-world.ts";
+import { runInVirtualTime } from "../../simulator/engine/virtual-time.ts";
+import { World } from "../../simulator/engine/world.ts";
+import type { ServiceObserver } from "../../simulator/nodejs/incarnation.ts";
+import type { SimObserver } from "../../simulator/programs/observer.ts";
+import type { SimNode } from "../../simulator/programs/sim-node.ts";
 import type { Invariants, Program, System } from "../../system/system.ts";
 import type { Case } from "../case.ts";
 import { EmittingFeed } from "../logs/emitting-feed.ts";
@@ -52,7 +53,7 @@ export async function stageSim(testCase: Case, options: SimSetupOptions = {}): P
  */
 export async function keepPatches(system: System | undefined): Promise<() => void> {
   if (system?.nodes.kind !== "server") return () => {};
-  return (await import("../../cluster/sim/nodejs/event-loop.ts")).installPatches();
+  return (await import("../../simulator/nodejs/event-loop.ts")).installPatches();
 }
 
 /** The runtime for Node.js programs is loaded only when it is needed. */

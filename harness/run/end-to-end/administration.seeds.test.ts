@@ -3,7 +3,7 @@ import { parseHuntFlags } from "../../cli/hunt/hunt-flags.ts";
 import { parseRunFlags } from "../../cli/run-flags.ts";
 import { SIM_CAPABILITIES } from "../../cluster/sim/sim-disturbances.ts";
 import { UsageError } from "../../core/errors.ts";
-import type { Schedule } from "../../core/schedule.ts";
+import type { Schedule } from "../../core/faults/schedule.ts";
 import { huntPlans } from "../../hunt/hunt-plan.ts";
 import { scheduleOf } from "../../hunt/replay/schedule-of.ts";
 import { simulate } from "../../hunt/simulate.ts";

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { parseHuntFlags } from "../../cli/hunt/hunt-flags.ts";
-import { faultRecords } from "../../core/faults.ts";
-import type { History } from "../../core/history.ts";
-import { harnessNotes } from "../../core/notes.ts";
+import { faultRecords } from "../../core/faults/faults.ts";
+import type { History } from "../../core/history/history.ts";
+import { harnessNotes } from "../../core/history/notes.ts";
 import { huntPlans } from "../../hunt/hunt-plan.ts";
 import { scheduleOf } from "../../hunt/replay/schedule-of.ts";
 import { simulate } from "../../hunt/simulate.ts";

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { parseRunFlags } from "../../cli/run-flags.ts";
 import { SIM_CAPABILITIES } from "../../cluster/sim/sim-disturbances.ts";
-import { finalPhaseIndex } from "../../core/final-phase.ts";
+import { finalPhaseIndex } from "../../core/history/final-phase.ts";
 import { simulate } from "../../hunt/simulate.ts";
 import { planOf } from "../plan/plan.ts";
 import { RUN_DEFAULTS } from "../plan/run-defaults.ts";

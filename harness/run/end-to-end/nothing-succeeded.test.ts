@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { CHECKERS } from "../../checkers/registry.ts";
-import { History } from "../../core/history.ts";
-import type { Op } from "../../core/op.ts";
+import { History } from "../../core/history/history.ts";
+import type { Op } from "../../core/history/op.ts";
 
 /** An operation that each checker would check if it succeeded. */
 const OPERATIONS = new Map<string, Pick<Op, "f" | "value">>([

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { CHECKERS } from "../../checkers/registry.ts";
 import { BUDGET } from "../../checkers/testing/histories.ts";
-import { History } from "../../core/history.ts";
+import { History } from "../../core/history/history.ts";
 
 /** Operations that run one after the other, 10 seconds apart: `[process, f, invoked value, returned value, extra fields]`. */
 const serial = (...operations) =>

@@ -1,7 +1,7 @@
-import type { FaultWindow } from "../../core/faults.ts";
-import type { History, Operation } from "../../core/history.ts";
-import type { Op } from "../../core/op.ts";
-import type { Blame, Finding } from "../../core/verdict.ts";
+import type { FaultWindow } from "../../core/faults/faults.ts";
+import type { History, Operation } from "../../core/history/history.ts";
+import type { Op } from "../../core/history/op.ts";
+import type { Blame, Finding } from "../../core/verdicts/verdict.ts";
 import { counterObserver } from "./counters.ts";
 import { type Observer, observerOf } from "./observations.ts";
 

@@ -1,9 +1,9 @@
 import { isRead } from "../../checkers/final-reads.ts";
-import { countBelow } from "../../core/binary-search.ts";
-import { finalPhaseIndex } from "../../core/final-phase.ts";
-import type { History, Operation } from "../../core/history.ts";
-import { jsonEqual } from "../../core/json.ts";
-import type { LostWrites } from "../../core/verdict.ts";
+import { finalPhaseIndex } from "../../core/history/final-phase.ts";
+import type { History, Operation } from "../../core/history/history.ts";
+import { countBelow } from "../../core/values/binary-search.ts";
+import { jsonEqual } from "../../core/values/json.ts";
+import type { LostWrites } from "../../core/verdicts/verdict.ts";
 import type { Observer } from "./observations.ts";
 
 /**

@@ -1,8 +1,8 @@
 import { withLostWrites } from "../../checkers/findings.ts";
-import { faultBands } from "../../core/fault-bands.ts";
+import { faultBands } from "../../core/faults/fault-bands.ts";
 import { hasHeapFor } from "../../core/heap.ts";
-import { type History, OPERATION_HEAP_BYTES } from "../../core/history.ts";
-import type { CheckerResult } from "../../core/verdict.ts";
+import { type History, OPERATION_HEAP_BYTES } from "../../core/history/history.ts";
+import type { CheckerResult } from "../../core/verdicts/verdict.ts";
 import { blameFor } from "./blame.ts";
 import { lostAdds } from "./counters.ts";
 import { lostAppends } from "./lost-appends.ts";

@@ -1,7 +1,7 @@
-import { finalPhaseIndex } from "../../core/final-phase.ts";
-import type { History } from "../../core/history.ts";
-import { canonicalJson, type Json } from "../../core/json.ts";
-import type { LostWrites } from "../../core/verdict.ts";
+import { finalPhaseIndex } from "../../core/history/final-phase.ts";
+import type { History } from "../../core/history/history.ts";
+import { canonicalJson, type Json } from "../../core/values/json.ts";
+import type { LostWrites } from "../../core/verdicts/verdict.ts";
 import { microOperations } from "./observations.ts";
 
 /** Counts the acknowledged appends that are missing from every final read of their key. */

@@ -1,7 +1,7 @@
-import { finalPhaseIndex } from "../../core/final-phase.ts";
-import { type History, type Operation, outcomeOf } from "../../core/history.ts";
-import { canonicalJson } from "../../core/json.ts";
-import type { LostWrites } from "../../core/verdict.ts";
+import { finalPhaseIndex } from "../../core/history/final-phase.ts";
+import { type History, type Operation, outcomeOf } from "../../core/history/history.ts";
+import { canonicalJson } from "../../core/values/json.ts";
+import type { LostWrites } from "../../core/verdicts/verdict.ts";
 
 const REGISTER_OPERATIONS: readonly string[] = ["read", "write", "cas"];
 

@@ -1,5 +1,5 @@
-import type { Operation } from "../../core/history.ts";
-import { canonicalJson, type Json, jsonEqual } from "../../core/json.ts";
+import type { Operation } from "../../core/history/history.ts";
+import { canonicalJson, type Json, jsonEqual } from "../../core/values/json.ts";
 
 /** Whether an operation saw a write (true), missed it (false), or says nothing about it (null). */
 export type Observer = (operation: Operation) => boolean | null;

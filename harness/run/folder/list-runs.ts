@@ -2,8 +2,8 @@ import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { z } from "zod";
 import { messageOf, UsageError } from "../../core/errors.ts";
-import type { RunEntry } from "../../core/run-entry.ts";
-import { compareTexts } from "../../core/text-order.ts";
+import { compareTexts } from "../../core/values/text-order.ts";
+import type { RunEntry } from "../../core/verdicts/run-entry.ts";
 import { otherSchema } from "./plan-file.ts";
 import { openRunFolder, type RunFile, type RunFolder } from "./run-folder.ts";
 

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { messageOf, UsageError } from "../../core/errors.ts";
-import type { Trace } from "../../core/trace.ts";
+import type { Trace } from "../../core/history/trace.ts";
 import type { RunFolder } from "./run-folder.ts";
 
 /** Serializes the messages of a run for {@link readMessages}. They are stored because real runs cannot be replayed. */

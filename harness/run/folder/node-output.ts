@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { messageOf } from "../../core/errors.ts";
-import type { Trace } from "../../core/trace.ts";
+import type { Trace } from "../../core/history/trace.ts";
 import type { RunFolder } from "./run-folder.ts";
 
 /**

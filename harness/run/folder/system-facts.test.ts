@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { parseRunFlags } from "../../cli/run-flags.ts";
 import { writeNodeCommand } from "../../cluster/server/command-file.ts";
-import { History } from "../../core/history.ts";
+import { History } from "../../core/history/history.ts";
 import { commandsOf } from "../../report/facts/commands.ts";
 import { defineSystem } from "../../system/define-system.ts";
 import { caseOf } from "../case.ts";

@@ -1,6 +1,6 @@
+import { type LogFeed, type LogListener, noteLine } from "../../core/history/log-lines.ts";
 import type { NodeId } from "../../core/ids.ts";
-import type { Json } from "../../core/json.ts";
-import { type LogFeed, type LogListener, noteLine } from "../../core/log-lines.ts";
+import type { Json } from "../../core/values/json.ts";
 
 /** Longer lines are delivered in pieces. */
 const MAX_LINE_CHARS = 10_000;

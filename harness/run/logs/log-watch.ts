@@ -1,9 +1,14 @@
 import { crashIn } from "../../checkers/health/log-signatures.ts";
-import type { Clock } from "../../core/clock.ts";
+import {
+  type LogAnomaly,
+  type LogFeed,
+  logPattern,
+  templateOf,
+} from "../../core/history/log-lines.ts";
+import type { HarnessNote } from "../../core/history/notes.ts";
 import type { NodeId } from "../../core/ids.ts";
-import { type LogAnomaly, type LogFeed, logPattern, templateOf } from "../../core/log-lines.ts";
-import type { HarnessNote } from "../../core/notes.ts";
-import { sleep } from "../../core/waiting.ts";
+import type { Clock } from "../../core/time/clock.ts";
+import { sleep } from "../../core/time/waiting.ts";
 import type { Case } from "../case.ts";
 import { traitsOf } from "../drivers/node-traits.ts";
 import type { RunFolder } from "../folder/run-folder.ts";

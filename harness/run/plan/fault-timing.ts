@@ -1,6 +1,6 @@
 import { UsageError } from "../../core/errors.ts";
-import { timingWith } from "../../core/overload.ts";
-import type { Plan } from "../../core/plan.ts";
+import { timingWith } from "../../core/plans/overload.ts";
+import type { Plan } from "../../core/plans/plan.ts";
 import { targetsWithoutLeaders } from "../../nemesis/packages.ts";
 import type { System } from "../../system/system.ts";
 import { defaultsOf, type RunFlags } from "./run-request.ts";

@@ -4,8 +4,8 @@ import type { ExistingServer, Role, Server } from "../../cluster/server/server.t
 import { SERVICE_NAMES } from "../../cluster/services/service.ts";
 import { UsageError } from "../../core/errors.ts";
 import type { NodeId } from "../../core/ids.ts";
-import { MOST } from "../../core/limits.ts";
-import type { Plan } from "../../core/plan.ts";
+import { MOST } from "../../core/plans/limits.ts";
+import type { Plan } from "../../core/plans/plan.ts";
 import type { System } from "../../system/system.ts";
 import { traitsOf } from "../drivers/node-traits.ts";
 import type { RunFlags } from "./run-request.ts";

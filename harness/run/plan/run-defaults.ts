@@ -1,4 +1,4 @@
-import { DEFAULT_TRANSACTION_SHAPE } from "../../core/plan.ts";
+import { DEFAULT_TRANSACTION_SHAPE } from "../../core/plans/plan.ts";
 
 /** Every command loads these for its help and its hints, so this file must not import the systems. */
 export const RUN_DEFAULTS = {

@@ -1,16 +1,16 @@
 import { z } from "zod";
 import { SYSTEMS } from "../../../systems-under-test/registry.ts";
 import { currentBugNames } from "../../api/compat/old-names.ts";
-import { MOST } from "../../core/limits.ts";
-import { logPatternsSchema } from "../../core/log-lines.ts";
-import { KEY_DISTRIBUTIONS } from "../../core/plan.ts";
+import { logPatternsSchema } from "../../core/history/log-lines.ts";
+import { MOST } from "../../core/plans/limits.ts";
+import { KEY_DISTRIBUTIONS } from "../../core/plans/plan.ts";
 import {
   durationMs,
   THRESHOLD_NAMES,
   type ThresholdName,
   type Thresholds,
-} from "../../core/thresholds.ts";
-import { TOPOLOGY_NAMES } from "../../core/topology.ts";
+} from "../../core/plans/thresholds.ts";
+import { TOPOLOGY_NAMES } from "../../core/plans/topology.ts";
 import type { System } from "../../system/system.ts";
 import { RUN_DEFAULTS } from "./run-defaults.ts";
 

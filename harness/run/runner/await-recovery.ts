@@ -1,13 +1,13 @@
-import { faultRecords } from "../../core/faults.ts";
-import type { History } from "../../core/history.ts";
-import { NS_PER_MS, type TimeNs } from "../../core/ids.ts";
-import { OPEN } from "../../core/operation-columns.ts";
+import { faultRecords } from "../../core/faults/faults.ts";
+import type { History } from "../../core/history/history.ts";
+import { OPEN } from "../../core/history/operation-columns.ts";
 import {
   operationType,
   operationTypeAt,
   wasExecuted,
   wasExecutedAt,
-} from "../../core/operation-types.ts";
+} from "../../core/history/operation-types.ts";
+import { NS_PER_MS, type TimeNs } from "../../core/ids.ts";
 import type { Generator, GeneratorEvent } from "../../generator/generator.ts";
 
 /** A type that clients have not sent since the last heal may be rare, so the run waits only this long for it. */

@@ -1,5 +1,5 @@
+import { wasExecuted } from "../../core/history/operation-types.ts";
 import { NS_PER_MS, type TimeNs } from "../../core/ids.ts";
-import { wasExecuted } from "../../core/operation-types.ts";
 import { followedBy } from "../../generator/followed-by.ts";
 import type { Generator, GeneratorEvent } from "../../generator/generator.ts";
 import { restAfter, timeLimit } from "../../generator/index.ts";

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
+import type { Completion, Invocation, Op } from "../../core/history/op.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
-import type { Completion, Invocation, Op } from "../../core/op.ts";
-import { sleep } from "../../core/waiting.ts";
+import { sleep } from "../../core/time/waiting.ts";
 import type { Generator, ThreadId } from "../../generator/generator.ts";
 import {
   any,

@@ -1,8 +1,8 @@
 import { assertNever } from "../../core/assert.ts";
-import type { Cancel, Clock } from "../../core/clock.ts";
+import type { Completion, Invocation, Op } from "../../core/history/op.ts";
 import { NS_PER_MS, type Process, type TimeNs } from "../../core/ids.ts";
-import type { Completion, Invocation, Op } from "../../core/op.ts";
 import type { Seed } from "../../core/random.ts";
+import type { Cancel, Clock } from "../../core/time/clock.ts";
 import { ThreadTable } from "../../generator/context.ts";
 import type {
   Context,

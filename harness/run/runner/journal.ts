@@ -1,8 +1,8 @@
-import type { Clock } from "../../core/clock.ts";
-import { History } from "../../core/history.ts";
-import { LineColumns, opOf } from "../../core/line-columns.ts";
-import { type HarnessNote, noteOp } from "../../core/notes.ts";
-import type { Op } from "../../core/op.ts";
+import { History } from "../../core/history/history.ts";
+import { LineColumns, opOf } from "../../core/history/line-columns.ts";
+import { type HarnessNote, noteOp } from "../../core/history/notes.ts";
+import type { Op } from "../../core/history/op.ts";
+import type { Clock } from "../../core/time/clock.ts";
 
 /** Enough for most runs of a hunt. */
 const FIRST_CAPACITY = 1_024;

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
-import type { History } from "../../core/history.ts";
-import { type HarnessNote, harnessNotes } from "../../core/notes.ts";
-import type { Completion, Invocation } from "../../core/op.ts";
-import { sleep } from "../../core/waiting.ts";
+import type { History } from "../../core/history/history.ts";
+import { type HarnessNote, harnessNotes } from "../../core/history/notes.ts";
+import type { Completion, Invocation } from "../../core/history/op.ts";
+import { sleep } from "../../core/time/waiting.ts";
 import { clients, emitEach, type Generator, limit, nothing } from "../../generator/index.ts";
 import { FakeCluster } from "../../nemesis/testing/fake-cluster.ts";
 import { Interpreter } from "./interpreter.ts";

@@ -1,6 +1,6 @@
 import type { Cluster } from "../../cluster/cluster.ts";
 import type { NodeId } from "../../core/ids.ts";
-import { canonicalJson, type Json, type JsonObject } from "../../core/json.ts";
+import { canonicalJson, type Json, type JsonObject } from "../../core/values/json.ts";
 import type { Generator, OpTemplate } from "../../generator/generator.ts";
 import {
   any,

@@ -1,5 +1,5 @@
-import { isFaultRecord } from "../../core/faults.ts";
-import type { History } from "../../core/history.ts";
+import { isFaultRecord } from "../../core/faults/faults.ts";
+import type { History } from "../../core/history/history.ts";
 import type {
   Context,
   GeneratedOp,

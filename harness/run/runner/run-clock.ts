@@ -1,5 +1,5 @@
-import type { Cancel, Clock } from "../../core/clock.ts";
 import type { TimeNs } from "../../core/ids.ts";
+import type { Cancel, Clock } from "../../core/time/clock.ts";
 
 /**
  * A run's clock, which stays at zero until the cluster is up. Startup time differs between drivers, so excluding it

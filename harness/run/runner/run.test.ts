@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
 import type { Cluster, Incident } from "../../cluster/cluster.ts";
-import type { NodeNote } from "../../core/blocking.ts";
 import { HarnessError } from "../../core/errors.ts";
-import { type FaultRecord, faultRecords } from "../../core/faults.ts";
-import type { History } from "../../core/history.ts";
+import { type FaultRecord, faultRecords } from "../../core/faults/faults.ts";
+import type { History } from "../../core/history/history.ts";
+import { harnessNotes } from "../../core/history/notes.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
-import { harnessNotes } from "../../core/notes.ts";
-import { sleep } from "../../core/waiting.ts";
+import { sleep } from "../../core/time/waiting.ts";
+import type { NodeNote } from "../../core/verdicts/blocking.ts";
 import {
   clients,
   delay,

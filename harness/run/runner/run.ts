@@ -1,14 +1,14 @@
 import type { Cluster, MessageCounts } from "../../cluster/cluster.ts";
-import { blockedSpans } from "../../core/blocking.ts";
-import type { Clock } from "../../core/clock.ts";
 import { messageOf } from "../../core/errors.ts";
 import { largerHeapHint } from "../../core/heap.ts";
-import type { History } from "../../core/history.ts";
+import type { History } from "../../core/history/history.ts";
+import type { Op } from "../../core/history/op.ts";
 import { NEMESIS, type NodeId, NS_PER_MS } from "../../core/ids.ts";
-import type { Op } from "../../core/op.ts";
-import type { Overload } from "../../core/overload.ts";
+import type { Overload } from "../../core/plans/overload.ts";
 import type { Seed } from "../../core/random.ts";
-import { withDeadline } from "../../core/waiting.ts";
+import type { Clock } from "../../core/time/clock.ts";
+import { withDeadline } from "../../core/time/waiting.ts";
+import { blockedSpans } from "../../core/verdicts/blocking.ts";
 import type { Generator, ThreadId } from "../../generator/generator.ts";
 import {
   any,

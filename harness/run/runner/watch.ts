@@ -1,5 +1,5 @@
+import type { HarnessNote } from "../../core/history/notes.ts";
 import type { NodeId } from "../../core/ids.ts";
-import type { HarnessNote } from "../../core/notes.ts";
 
 /** A violation of an invariant on the system's internal state. */
 export interface Breach {

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { Client } from "../../client/client.ts";
-import type { FaultRecord } from "../../core/faults.ts";
-import type { Completion } from "../../core/op.ts";
+import type { FaultRecord } from "../../core/faults/faults.ts";
+import type { Completion } from "../../core/history/op.ts";
 import { VirtualClock } from "./testing/virtual-clock.ts";
 import { createClientWorker, createNemesisWorker } from "./workers.ts";
 

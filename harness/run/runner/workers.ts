@@ -1,10 +1,10 @@
 import type { Client } from "../../client/client.ts";
-import { Alarm } from "../../core/alarm.ts";
-import type { Clock } from "../../core/clock.ts";
 import { messageOf } from "../../core/errors.ts";
+import type { Completion, Invocation } from "../../core/history/op.ts";
 import { type NodeId, NS_PER_MS, type Process, type TimeNs } from "../../core/ids.ts";
-import type { Completion, Invocation } from "../../core/op.ts";
-import { withDeadline } from "../../core/waiting.ts";
+import { Alarm } from "../../core/time/alarm.ts";
+import type { Clock } from "../../core/time/clock.ts";
+import { withDeadline } from "../../core/time/waiting.ts";
 import type { Nemesis } from "../../nemesis/package.ts";
 
 /** Opens a client for a process on `node`. If it rejects, the operation fails, because it was never sent. */

@@ -1,7 +1,7 @@
 import { expect } from "vitest";
 import { parseRunFlags } from "../../cli/run-flags.ts";
-import { faultRecords } from "../../core/faults.ts";
-import type { History } from "../../core/history.ts";
+import { faultRecords } from "../../core/faults/faults.ts";
+import type { History } from "../../core/history/history.ts";
 import { caseOf } from "../case.ts";
 import type { Driver } from "../drivers/driver.ts";
 import { planOf } from "../plan/plan.ts";

@@ -1,6 +1,6 @@
 import { expect } from "vitest";
 import { parseRunFlags } from "../../cli/run-flags.ts";
-import { BLOCKING_CHECKER, blockingIn } from "../../core/blocking.ts";
+import { BLOCKING_CHECKER, blockingIn } from "../../core/verdicts/blocking.ts";
 import { renderHtmlReport } from "../../report/html-report.tsx";
 import type { RunData } from "../../report/run-data.ts";
 import { renderTerminalSummary } from "../../report/terminal/terminal-summary.ts";

@@ -1,7 +1,7 @@
 import { expect } from "vitest";
 import { pbftKv } from "../../../systems-under-test/consensus/pbft-kv/system.ts";
 import { parseRunFlags } from "../../cli/run-flags.ts";
-import { faultRecords } from "../../core/faults.ts";
+import { faultRecords } from "../../core/faults/faults.ts";
 import { analyze } from "../analyze.ts";
 import { caseOf } from "../case.ts";
 import type { Driver } from "../drivers/driver.ts";

@@ -1,4 +1,4 @@
-import { runsToBelieve } from "../../core/statistics.ts";
+import { runsToBelieve } from "../../core/values/statistics.ts";
 
 /** The result of testing one commit. `skip` means that it could not be built or run. */
 export type StepOutcome = "bad" | "good" | "skip";

@@ -1,7 +1,7 @@
-import type { Clock } from "../../core/clock.ts";
 import { messageOf } from "../../core/errors.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
-import { sleep, withDeadline } from "../../core/waiting.ts";
+import type { Clock } from "../../core/time/clock.ts";
+import { sleep, withDeadline } from "../../core/time/waiting.ts";
 import { type JobAttempt, type JobResult, type JobRunner, jobResultSchema } from "../job-result.ts";
 
 export type QueuedJobState =

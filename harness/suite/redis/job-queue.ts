@@ -3,8 +3,8 @@ import type { Redis } from "ioredis";
 import { z } from "zod";
 import { storedRunNameField, withRunName } from "../../api/compat/old-suite-keys.ts";
 import { HarnessError, messageOf, UsageError } from "../../core/errors.ts";
-import { createRealClock } from "../../core/real-clock.ts";
-import { withDeadline } from "../../core/waiting.ts";
+import { createRealClock } from "../../core/time/real-clock.ts";
+import { withDeadline } from "../../core/time/waiting.ts";
 import type { JobAttempt } from "../job-result.ts";
 import { redisLibraries } from "./libraries.ts";
 

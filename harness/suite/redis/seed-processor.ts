@@ -1,9 +1,9 @@
 import { z } from "zod";
-import type { Cancel, Clock } from "../../core/clock.ts";
 import { FaultlineError, HarnessError, messageOf } from "../../core/errors.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
-import { type Plan, planSchema } from "../../core/plan.ts";
-import { withDeadline } from "../../core/waiting.ts";
+import { type Plan, planSchema } from "../../core/plans/plan.ts";
+import type { Cancel, Clock } from "../../core/time/clock.ts";
+import { withDeadline } from "../../core/time/waiting.ts";
 import { RUN_TIMEOUT_MS } from "../../hunt/hunt.ts";
 import { errorResponse, startHuntWorker, type WorkerResponse } from "../../hunt/hunt-worker.ts";
 import { lostRun } from "../../hunt/run-summary.ts";

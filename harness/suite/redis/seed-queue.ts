@@ -1,9 +1,9 @@
 import { randomUUID } from "node:crypto";
 import type { Queue } from "bullmq";
-import type { Clock } from "../../core/clock.ts";
 import { HarnessError, messageOf } from "../../core/errors.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
-import { sleep, withDeadline } from "../../core/waiting.ts";
+import type { Clock } from "../../core/time/clock.ts";
+import { sleep, withDeadline } from "../../core/time/waiting.ts";
 import type { RemoteWorkers } from "../../hunt/hunt-request.ts";
 import { summaryIn } from "../../hunt/hunt-worker.ts";
 import { CLOSE_MS, connectRedis } from "./job-queue.ts";

@@ -1,4 +1,4 @@
-import type { Clock } from "../../core/clock.ts";
+import type { Clock } from "../../core/time/clock.ts";
 import type { JobAttempt, JobResult, JobRunner } from "../job-result.ts";
 
 /** The default result of a scripted job. */

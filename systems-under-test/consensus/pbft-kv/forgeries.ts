@@ -1,4 +1,4 @@
-import type { Json } from "../../../harness/core/json.ts";
+import type { Json } from "../../../harness/core/values/json.ts";
 import type { Body } from "../../../harness/node/message.ts";
 import type { StateRecord } from "../../kit/building-blocks/key-value/state-record.ts";
 import type { Execution } from "./execution.ts";

@@ -1,6 +1,6 @@
 import type { NodeId } from "../../../harness/core/ids.ts";
-import { canonicalJson, type Json } from "../../../harness/core/json.ts";
 import { deriveSeed } from "../../../harness/core/random.ts";
+import { canonicalJson, type Json } from "../../../harness/core/values/json.ts";
 
 /** Caches digests by object. This is safe because messages are never modified after they are sent. */
 const known = new WeakMap<object, number>();

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import type { Administration } from "../../../harness/core/administration.ts";
+import type { Administration } from "../../../harness/core/faults/administration.ts";
 import { initialConfiguration } from "./configuration.ts";
 import { RAFT_SETTINGS } from "./settings.ts";
 

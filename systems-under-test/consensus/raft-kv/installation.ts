@@ -1,5 +1,5 @@
 import type { NodeId } from "../../../harness/core/ids.ts";
-import type { Json } from "../../../harness/core/json.ts";
+import type { Json } from "../../../harness/core/values/json.ts";
 import type { PeerMessageOf } from "./messages.ts";
 import { parseSnapshot, type Snapshot } from "./snapshot.ts";
 import type { Raft } from "./state.ts";

@@ -1,5 +1,5 @@
 import type { NodeId } from "../../../harness/core/ids.ts";
-import { type Json, jsonEqual } from "../../../harness/core/json.ts";
+import { type Json, jsonEqual } from "../../../harness/core/values/json.ts";
 import type { Command, Entry } from "./entry.ts";
 import type { LogView } from "./log.ts";
 import type { RaftNode } from "./raft-node.ts";

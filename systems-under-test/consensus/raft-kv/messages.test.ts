@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import type { Json } from "../../../harness/core/json.ts";
+import type { Json } from "../../../harness/core/values/json.ts";
 import {
   isPlainStateRecord,
   stateRecordSchema,

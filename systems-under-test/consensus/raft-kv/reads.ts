@@ -1,4 +1,4 @@
-import type { Json } from "../../../harness/core/json.ts";
+import type { Json } from "../../../harness/core/values/json.ts";
 import type { Request } from "../../../harness/node/program.ts";
 import type { KeyValueStore } from "../../kit/building-blocks/key-value/key-value-store.ts";
 import type { Leadership } from "./leadership.ts";

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import type { NodeId } from "../../../harness/core/ids.ts";
-import type { Json } from "../../../harness/core/json.ts";
+import type { Json } from "../../../harness/core/values/json.ts";
 import type { DiskContents } from "../../../harness/node/program.ts";
 import { incompatibleDisk } from "../../kit/read-records.ts";
 import { entrySchema, naturalSchema } from "./entry.ts";

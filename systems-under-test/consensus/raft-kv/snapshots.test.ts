@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { Json } from "../../../harness/core/json.ts";
+import type { Json } from "../../../harness/core/values/json.ts";
 import type { Body } from "../../../harness/node/message.ts";
 import { TestCluster } from "../../kit/testing/test-cluster.ts";
 import { raftKv } from "./system.ts";

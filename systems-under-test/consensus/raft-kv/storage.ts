@@ -1,5 +1,5 @@
 import { assert } from "../../../harness/core/assert.ts";
-import type { Json } from "../../../harness/core/json.ts";
+import type { Json } from "../../../harness/core/values/json.ts";
 import type { DiskContents, Env } from "../../../harness/node/program.ts";
 import type { RaftBug } from "./bugs.ts";
 import type { Configuration } from "./configuration.ts";

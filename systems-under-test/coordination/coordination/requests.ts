@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { canonicalJson, type Json } from "../../../harness/core/json.ts";
+import { canonicalJson, type Json } from "../../../harness/core/values/json.ts";
 import type { Body } from "../../../harness/node/message.ts";
 import type { Request } from "../../../harness/node/program.ts";
 import { type Command, operationSchema } from "./command.ts";

@@ -1,4 +1,4 @@
-import type { Json } from "../../../harness/core/json.ts";
+import type { Json } from "../../../harness/core/values/json.ts";
 
 /**
  * One-shot watches on znodes. Notifications are attached to the client's next response, so the client learns of a

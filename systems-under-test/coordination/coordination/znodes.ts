@@ -1,5 +1,5 @@
 import { assertNever } from "../../../harness/core/assert.ts";
-import { type Json, jsonEqual } from "../../../harness/core/json.ts";
+import { type Json, jsonEqual } from "../../../harness/core/values/json.ts";
 import type { CoordinationBug } from "./bugs.ts";
 import type { Operation } from "./command.ts";
 import { INITIAL_STATE, type State } from "./state.ts";

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { canonicalJson, type Json } from "../../../harness/core/json.ts";
+import { canonicalJson, type Json } from "../../../harness/core/values/json.ts";
 import type { DiskContents, Env } from "../../../harness/node/program.ts";
 import type { Setup } from "../../kit/define-system.ts";
 import { readRecords } from "../../kit/read-records.ts";

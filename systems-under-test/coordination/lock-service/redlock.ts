@@ -1,6 +1,6 @@
 import { z } from "zod";
 import type { NodeId } from "../../../harness/core/ids.ts";
-import type { Json } from "../../../harness/core/json.ts";
+import type { Json } from "../../../harness/core/values/json.ts";
 import type { Env, Request } from "../../../harness/node/program.ts";
 import { jsonSchema } from "../../kit/building-blocks/json-schema.ts";
 import { Peers } from "../../kit/peers.ts";

@@ -1,7 +1,7 @@
 import { assert } from "../../../harness/core/assert.ts";
-import { partitionPoint } from "../../../harness/core/binary-search.ts";
 import type { NodeId } from "../../../harness/core/ids.ts";
 import { deriveSeed } from "../../../harness/core/random.ts";
+import { partitionPoint } from "../../../harness/core/values/binary-search.ts";
 import { keyPosition } from "./key-position.ts";
 
 interface Point {

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import type { Json } from "../../../harness/core/json.ts";
+import type { Json } from "../../../harness/core/values/json.ts";
 
 /** Accepts any JSON value. Inputs were already parsed from JSON, so only `undefined` has to be rejected. */
 export const jsonSchema: z.ZodType<Json> = z.custom<Json>(

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import type { NodeId } from "../../../harness/core/ids.ts";
-import type { Json } from "../../../harness/core/json.ts";
+import type { Json } from "../../../harness/core/values/json.ts";
 import {
   compareDots,
   type Dot,

@@ -1,6 +1,6 @@
 import { z } from "zod";
-import { START_BALANCE } from "../../../harness/core/accounts.ts";
-import { canonicalJson, type Json } from "../../../harness/core/json.ts";
+import { canonicalJson, type Json } from "../../../harness/core/values/json.ts";
+import { START_BALANCE } from "../../../harness/core/verdicts/accounts.ts";
 import type { Body } from "../../../harness/node/message.ts";
 
 /** The workloads for a store that supports `txn` requests. The first is the default. */

@@ -1,12 +1,12 @@
 import { type LinkConditions, PERFECT_LINKS } from "../../../harness/cluster/cluster.ts";
-import { SimNetwork } from "../../../harness/cluster/sim/sim-network.ts";
-import { SimNode } from "../../../harness/cluster/sim/sim-node.ts";
-import { eventLabel, World } from "../../../harness/cluster/sim/world.ts";
 import { assert } from "../../../harness/core/assert.ts";
 import type { NodeId } from "../../../harness/core/ids.ts";
 import { deriveSeed, random, type Seed } from "../../../harness/core/random.ts";
 import type { Body, Message } from "../../../harness/node/message.ts";
 import type { NodeProgram, NodeView } from "../../../harness/node/program.ts";
+import { eventLabel, World } from "../../../harness/simulator/engine/world.ts";
+import { SimNetwork } from "../../../harness/simulator/programs/sim-network.ts";
+import { SimNode } from "../../../harness/simulator/programs/sim-node.ts";
 import type { Settings } from "../../../harness/system/system.ts";
 import type { DefinedSystem } from "../define-system.ts";
 

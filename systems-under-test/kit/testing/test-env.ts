@@ -1,6 +1,6 @@
 import type { NodeId } from "../../../harness/core/ids.ts";
-import type { Json } from "../../../harness/core/json.ts";
 import { random } from "../../../harness/core/random.ts";
+import type { Json } from "../../../harness/core/values/json.ts";
 import type { Body } from "../../../harness/node/message.ts";
 import type { Disk, Env, Request, TimerName } from "../../../harness/node/program.ts";
 

@@ -1,4 +1,4 @@
-import type { Json } from "../../../harness/core/json.ts";
+import type { Json } from "../../../harness/core/values/json.ts";
 import type { Request } from "../../../harness/node/program.ts";
 import type { Produced } from "./messages.ts";
 import type { Broker, Replica } from "./replica.ts";

@@ -1,4 +1,4 @@
-import type { PromisedModel } from "../../../harness/core/consistency.ts";
+import type { PromisedModel } from "../../../harness/core/verdicts/consistency.ts";
 import { defineSystem } from "../../kit/define-system.ts";
 import { EVENT_LOG_BUGS } from "./bugs.ts";
 import { EVENT_LOG_CONFIGURATIONS } from "./configurations.ts";

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import type { Json } from "../../../harness/core/json.ts";
+import type { Json } from "../../../harness/core/values/json.ts";
 import { jsonSchema } from "../../kit/building-blocks/json-schema.ts";
 
 const key = z.string();

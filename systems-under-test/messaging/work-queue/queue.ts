@@ -1,5 +1,5 @@
 import { assertNever } from "../../../harness/core/assert.ts";
-import type { Json } from "../../../harness/core/json.ts";
+import type { Json } from "../../../harness/core/values/json.ts";
 import type { Body } from "../../../harness/node/message.ts";
 import type { Command, Receipt } from "./commands.ts";
 import type { WorkQueueSetup } from "./settings.ts";

@@ -1,5 +1,5 @@
 import { assertNever } from "../../../harness/core/assert.ts";
-import { canonicalJson, type Json, type JsonObject } from "../../../harness/core/json.ts";
+import { canonicalJson, type Json, type JsonObject } from "../../../harness/core/values/json.ts";
 import type { Body } from "../../../harness/node/message.ts";
 import type { Env } from "../../../harness/node/program.ts";
 import {

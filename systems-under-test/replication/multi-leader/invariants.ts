@@ -1,5 +1,5 @@
 import type { NodeId } from "../../../harness/core/ids.ts";
-import { canonicalJson } from "../../../harness/core/json.ts";
+import { canonicalJson } from "../../../harness/core/values/json.ts";
 import { covers } from "../../kit/building-blocks/version-vector.ts";
 import type { MultiLeaderNode } from "./multi-leader-node.ts";
 import { keepsCausalOrder } from "./settings.ts";

@@ -1,4 +1,4 @@
-import type { ConsistencyModel } from "../../../harness/core/consistency.ts";
+import type { ConsistencyModel } from "../../../harness/core/verdicts/consistency.ts";
 import { defineSystem } from "../../kit/define-system.ts";
 import { MULTI_LEADER_BUGS } from "./bugs.ts";
 import { MULTI_LEADER_CONFIGURATIONS } from "./configurations.ts";

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { assertNever } from "../../../harness/core/assert.ts";
-import { canonicalJson, type Json, jsonEqual } from "../../../harness/core/json.ts";
+import { canonicalJson, type Json, jsonEqual } from "../../../harness/core/values/json.ts";
 import type { Body } from "../../../harness/node/message.ts";
 import type { DiskContents, Env } from "../../../harness/node/program.ts";
 import { DurableWrites } from "../../kit/durable-writes.ts";

@@ -1,6 +1,6 @@
 import { assertNever } from "../../../harness/core/assert.ts";
 import type { NodeId } from "../../../harness/core/ids.ts";
-import { canonicalJson } from "../../../harness/core/json.ts";
+import { canonicalJson } from "../../../harness/core/values/json.ts";
 import { type MerkleLevel, MerkleTree } from "../../kit/building-blocks/merkle-tree.ts";
 import type { PeerMessageOf } from "./messages.ts";
 import type { Quorum } from "./node.ts";

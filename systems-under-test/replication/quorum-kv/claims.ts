@@ -1,4 +1,4 @@
-import type { ConsistencyModel } from "../../../harness/core/consistency.ts";
+import type { ConsistencyModel } from "../../../harness/core/verdicts/consistency.ts";
 import type { Claim } from "../../../harness/system/system.ts";
 import { DEFAULT_TOLERATED_FAULTS } from "../../kit/define-system.ts";
 import { isStrict, type QuorumSettings } from "./settings.ts";

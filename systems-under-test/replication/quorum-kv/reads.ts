@@ -1,5 +1,5 @@
 import type { NodeId } from "../../../harness/core/ids.ts";
-import { jsonEqual } from "../../../harness/core/json.ts";
+import { jsonEqual } from "../../../harness/core/values/json.ts";
 import type { Request } from "../../../harness/node/program.ts";
 import type { Quorum } from "./node.ts";
 import { type Copy, type FetchRounds, holdersOf, mergeOf, readQuorum } from "./read-quorum.ts";

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import type { NodeId } from "../../../harness/core/ids.ts";
-import { canonicalJson } from "../../../harness/core/json.ts";
+import { canonicalJson } from "../../../harness/core/values/json.ts";
 import type { Body } from "../../../harness/node/message.ts";
 import { errorReply } from "./replies.ts";
 import type { Key, Values } from "./values.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { HarnessError } from "../../../harness/core/errors.ts";
-import type { Json } from "../../../harness/core/json.ts";
+import type { Json } from "../../../harness/core/values/json.ts";
 import { DurableWrites } from "../../kit/durable-writes.ts";
 import { TestEnv } from "../../kit/testing/test-env.ts";
 import { Storage } from "./storage.ts";

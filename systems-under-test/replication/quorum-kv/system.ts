@@ -1,6 +1,6 @@
 import { z } from "zod";
-import type { Administration } from "../../../harness/core/administration.ts";
 import { assertNever } from "../../../harness/core/assert.ts";
+import type { Administration } from "../../../harness/core/faults/administration.ts";
 import { defineSystem } from "../../kit/define-system.ts";
 import { QUORUM_BUGS } from "./bugs.ts";
 import { claimOf } from "./claims.ts";

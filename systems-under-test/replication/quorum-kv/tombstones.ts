@@ -1,4 +1,4 @@
-import { jsonEqual } from "../../../harness/core/json.ts";
+import { jsonEqual } from "../../../harness/core/values/json.ts";
 import type { Quorum } from "./node.ts";
 import { type FetchRounds, readQuorum } from "./read-quorum.ts";
 import type { Key, State } from "./values.ts";

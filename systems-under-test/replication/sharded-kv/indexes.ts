@@ -1,5 +1,5 @@
 import type { NodeId } from "../../../harness/core/ids.ts";
-import type { Json } from "../../../harness/core/json.ts";
+import type { Json } from "../../../harness/core/values/json.ts";
 import type { Body } from "../../../harness/node/message.ts";
 import type { Env, Request } from "../../../harness/node/program.ts";
 import { HashRing } from "../../kit/building-blocks/hash-ring.ts";

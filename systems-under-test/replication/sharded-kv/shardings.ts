@@ -1,7 +1,7 @@
-import { groupBy } from "../../../harness/core/history.ts";
+import { groupBy } from "../../../harness/core/history/history.ts";
 import type { NodeId } from "../../../harness/core/ids.ts";
-import { canonicalJson, type Json } from "../../../harness/core/json.ts";
 import type { Random } from "../../../harness/core/random.ts";
+import { canonicalJson, type Json } from "../../../harness/core/values/json.ts";
 import { keyPosition, POSITION_COUNT } from "../../kit/building-blocks/key-position.ts";
 import type { Shard } from "./messages.ts";
 import type { ShardedSettings } from "./settings.ts";

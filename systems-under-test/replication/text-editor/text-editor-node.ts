@@ -1,5 +1,5 @@
 import type { NodeId } from "../../../harness/core/ids.ts";
-import { canonicalJson } from "../../../harness/core/json.ts";
+import { canonicalJson } from "../../../harness/core/values/json.ts";
 import type { Body } from "../../../harness/node/message.ts";
 import type {
   DiskContents,

@@ -1,5 +1,5 @@
 import type { ServerNode } from "../../../harness/cluster/server/server.ts";
-import { FAULT_NAMES } from "../../../harness/core/faults.ts";
+import { FAULT_NAMES } from "../../../harness/core/faults/faults.ts";
 import { type DefinedSystem, defineSystem } from "../../../harness/system/define-system.ts";
 import type { ClaimDefinition } from "../../../harness/system/definition.ts";
 import type { Settings } from "../../../harness/system/system.ts";

@@ -3,7 +3,7 @@ import {
   type ServerClient,
   type ServerEndpoint,
 } from "../../../harness/cluster/server/server.ts";
-import type { Json } from "../../../harness/core/json.ts";
+import type { Json } from "../../../harness/core/values/json.ts";
 import { rethrowFetchError } from "../fetch-error.ts";
 import { SETTINGS } from "./settings.ts";
 

@@ -5,7 +5,7 @@ import {
   type ServerClient,
   type ServerEndpoint,
 } from "../../../harness/cluster/server/server.ts";
-import type { Json } from "../../../harness/core/json.ts";
+import type { Json } from "../../../harness/core/values/json.ts";
 import { call } from "./call.ts";
 import { decoded, encoded, type KeyValue } from "./keys.ts";
 import { EtcdLocks } from "./locks.ts";

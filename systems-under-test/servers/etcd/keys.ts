@@ -1,4 +1,4 @@
-import type { Json } from "../../../harness/core/json.ts";
+import type { Json } from "../../../harness/core/values/json.ts";
 
 /** The gateway's format: 64-bit numbers are strings, and zero or empty fields are omitted. */
 export interface KeyValue {

@@ -1,4 +1,4 @@
-import type { Json } from "../../../harness/core/json.ts";
+import type { Json } from "../../../harness/core/values/json.ts";
 import { decoded, encoded, type KeyValue } from "./keys.ts";
 
 type Change = readonly [revision: number, value: Json];

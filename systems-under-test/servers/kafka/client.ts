@@ -4,7 +4,7 @@ import {
   type ServerClient,
   type ServerEndpoint,
 } from "../../../harness/cluster/server/server.ts";
-import type { Json } from "../../../harness/core/json.ts";
+import type { Json } from "../../../harness/core/values/json.ts";
 import { SETTINGS } from "./settings.ts";
 
 /** Shorter than the client's request timeout. */

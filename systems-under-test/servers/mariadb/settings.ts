@@ -1,5 +1,5 @@
 import { UsageError } from "../../../harness/core/errors.ts";
-import { isAtLeast } from "../../../harness/core/version-order.ts";
+import { isAtLeast } from "../../../harness/core/values/version-order.ts";
 import type { Settings } from "../../../harness/system/system.ts";
 import { choice } from "../../kit/settings.ts";
 import { defineServerSettings } from "../server-settings.ts";

@@ -1,6 +1,6 @@
 import type { NatsConnection } from "nats";
 import { DefiniteFailure } from "../../../harness/cluster/server/server.ts";
-import type { Json } from "../../../harness/core/json.ts";
+import type { Json } from "../../../harness/core/values/json.ts";
 import { TIMEOUT_MS } from "./connection.ts";
 
 /** An element that is not acknowledged within this time can be redelivered. */

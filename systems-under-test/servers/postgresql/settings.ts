@@ -1,4 +1,4 @@
-import type { PromisedModel } from "../../../harness/core/consistency.ts";
+import type { PromisedModel } from "../../../harness/core/verdicts/consistency.ts";
 import { choice } from "../../kit/settings.ts";
 import { defineServerSettings } from "../server-settings.ts";
 

@@ -1,5 +1,5 @@
 import { UsageError } from "../../../harness/core/errors.ts";
-import { isAtLeast } from "../../../harness/core/version-order.ts";
+import { isAtLeast } from "../../../harness/core/values/version-order.ts";
 import { type DefinedSystem, defineSystem } from "../../../harness/system/define-system.ts";
 import type { ClaimDefinition } from "../../../harness/system/definition.ts";
 import type { Settings } from "../../../harness/system/system.ts";

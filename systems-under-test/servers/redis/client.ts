@@ -5,7 +5,7 @@ import {
   type ServerClient,
   type ServerEndpoint,
 } from "../../../harness/cluster/server/server.ts";
-import type { Json } from "../../../harness/core/json.ts";
+import type { Json } from "../../../harness/core/values/json.ts";
 import { elementText, valueOfText } from "../text-values.ts";
 import { connectToPrimary, type Role } from "./role.ts";
 import { SETTINGS } from "./settings.ts";

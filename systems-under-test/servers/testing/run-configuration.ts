@@ -1,5 +1,5 @@
 import { execa } from "execa";
-import type { VerdictDocument } from "../../../harness/core/verdict-document.ts";
+import type { VerdictDocument } from "../../../harness/core/verdicts/verdict-document.ts";
 import { compiledEntry } from "../../../harness/node/compiled-entry.ts";
 import type { Configuration, System } from "../../../harness/system/system.ts";
 

@@ -5,7 +5,7 @@ import {
   type ServerClient,
   type ServerEndpoint,
 } from "../../../harness/cluster/server/server.ts";
-import type { Json } from "../../../harness/core/json.ts";
+import type { Json } from "../../../harness/core/values/json.ts";
 import { connect } from "../redis/connection.ts";
 
 /** During a failover, two nodes can redirect to each other. */

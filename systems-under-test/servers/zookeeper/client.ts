@@ -3,7 +3,7 @@ import {
   type ServerClient,
   type ServerEndpoint,
 } from "../../../harness/cluster/server/server.ts";
-import type { Json } from "../../../harness/core/json.ts";
+import type { Json } from "../../../harness/core/values/json.ts";
 import { ZookeeperConnection, ZookeeperError } from "./connection.ts";
 import type { JuteWriter } from "./jute.ts";
 import { SETTINGS } from "./settings.ts";

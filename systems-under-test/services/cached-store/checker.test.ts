@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { History } from "../../../harness/core/history.ts";
+import { History } from "../../../harness/core/history/history.ts";
 import { cacheChecker } from "./checker.ts";
 
 const FRESH = { maxStaleMs: 0, mayLoseInCrash: false };

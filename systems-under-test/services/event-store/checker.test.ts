@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { BUDGET } from "../../../harness/checkers/testing/histories.ts";
-import { History } from "../../../harness/core/history.ts";
+import { History } from "../../../harness/core/history/history.ts";
 import { replayChecker } from "./checker.ts";
 
 const wallet = "wallet1";

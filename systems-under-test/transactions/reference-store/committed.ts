@@ -1,5 +1,5 @@
 import { z } from "zod";
-import type { Json } from "../../../harness/core/json.ts";
+import type { Json } from "../../../harness/core/values/json.ts";
 import { applied, type Key, type Write } from "../../kit/building-blocks/transaction-operations.ts";
 
 /** A committed transaction. `number` is its position in the commit order, starting at 1. */

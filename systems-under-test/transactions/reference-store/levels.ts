@@ -1,4 +1,4 @@
-import type { TransactionModel } from "../../../harness/core/consistency.ts";
+import type { TransactionModel } from "../../../harness/core/verdicts/consistency.ts";
 
 /** Which transactions are visible to a transaction. */
 export type ReadVisibility =

@@ -1,5 +1,5 @@
-import type { Json } from "../../../harness/core/json.ts";
 import type { Random } from "../../../harness/core/random.ts";
+import type { Json } from "../../../harness/core/values/json.ts";
 import type { Request } from "../../../harness/node/program.ts";
 import {
   type Add,

@@ -1,4 +1,4 @@
-import type { Json } from "../../../harness/core/json.ts";
+import type { Json } from "../../../harness/core/values/json.ts";
 import type { Request } from "../../../harness/node/program.ts";
 import type { Key, Operation, Write } from "../../kit/building-blocks/transaction-operations.ts";
 import type { View } from "./committed.ts";

@@ -1,4 +1,4 @@
-import type { Json } from "../../../harness/core/json.ts";
+import type { Json } from "../../../harness/core/values/json.ts";
 import type { Body } from "../../../harness/node/message.ts";
 import type { Request } from "../../../harness/node/program.ts";
 import { keyPosition } from "../../kit/building-blocks/key-position.ts";

@@ -1,4 +1,4 @@
-import type { Json } from "../../../harness/core/json.ts";
+import type { Json } from "../../../harness/core/values/json.ts";
 import { balanceAfter } from "../../kit/building-blocks/transaction-operations.ts";
 import type { LogRecord, Prepare, Step } from "./messages.ts";
 import type { Shared } from "./shared.ts";

@@ -1,5 +1,5 @@
 import type { NodeId } from "../../../harness/core/ids.ts";
-import type { Json } from "../../../harness/core/json.ts";
+import type { Json } from "../../../harness/core/values/json.ts";
 import type { LogRecord, LogRecordOf } from "./log.ts";
 import type { Operation, Priority } from "./messages.ts";
 

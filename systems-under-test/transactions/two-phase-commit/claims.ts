@@ -1,4 +1,4 @@
-import type { FaultName } from "../../../harness/core/faults.ts";
+import type { FaultName } from "../../../harness/core/faults/faults.ts";
 import type { Claim } from "../../../harness/system/system.ts";
 import { DEFAULT_TOLERATED_FAULTS } from "../../kit/define-system.ts";
 import type { TwoPhaseSettings } from "./settings.ts";

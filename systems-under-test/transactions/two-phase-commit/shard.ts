@@ -1,4 +1,4 @@
-import type { Json } from "../../../harness/core/json.ts";
+import type { Json } from "../../../harness/core/values/json.ts";
 import { balanceAfter } from "../../kit/building-blocks/transaction-operations.ts";
 import { type Branch, type InDoubt, keysOf, recordsOf, recoveredBranch } from "./branch.ts";
 import { LockTable } from "./locks.ts";

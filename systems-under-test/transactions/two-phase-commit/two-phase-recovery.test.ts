@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { Json } from "../../../harness/core/json.ts";
+import type { Json } from "../../../harness/core/values/json.ts";
 import { TestEnv } from "../../kit/testing/test-env.ts";
 import { twoPhaseCommit } from "./system.ts";
 

@@ -1,7 +1,7 @@
-import { History } from "../../../harness/core/history.ts";
+import { History } from "../../../harness/core/history/history.ts";
+import type { Completion, Op } from "../../../harness/core/history/op.ts";
 import { NS_PER_MS } from "../../../harness/core/ids.ts";
-import type { Json } from "../../../harness/core/json.ts";
-import type { Completion, Op } from "../../../harness/core/op.ts";
+import type { Json } from "../../../harness/core/values/json.ts";
 import { FINAL_READ } from "../rounds.ts";
 
 /** The delay before the final reads, well beyond the settling period. */

@@ -1,5 +1,5 @@
 import { BUDGET } from "../../../harness/checkers/testing/histories.ts";
-import type { Json } from "../../../harness/core/json.ts";
+import type { Json } from "../../../harness/core/values/json.ts";
 import {
   LEVEL_NAMES,
   type LevelName,

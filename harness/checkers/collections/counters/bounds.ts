@@ -1,4 +1,4 @@
-import { countBelow } from "../../../core/binary-search.ts";
+import { countBelow } from "../../../core/values/binary-search.ts";
 import type { CounterAdd, CounterHistory, CounterRead } from "./counter-history.ts";
 
 /** The lowest and highest value that a read may return. Both are sums of adds. */

@@ -1,5 +1,5 @@
-import type { DraftFinding } from "../../../core/render.ts";
-import { joinText, opRef, type Text, text } from "../../../core/text.ts";
+import type { DraftFinding } from "../../../core/verdicts/render.ts";
+import { joinText, opRef, type Text, text } from "../../../core/verdicts/text.ts";
 import { type Bounds, finalBounds, isWithin, openBounds, reachableTotals } from "./bounds.ts";
 import type { CounterHistory, CounterRead } from "./counter-history.ts";
 

@@ -1,9 +1,9 @@
-import { wholeNumberOf } from "../../../core/exact.ts";
-import { type History, type Operation, outcomeOf } from "../../../core/history.ts";
+import { type History, type Operation, outcomeOf } from "../../../core/history/history.ts";
+import type { Op } from "../../../core/history/op.ts";
+import { unknownHere, wrongLine } from "../../../core/history/wrong-line.ts";
 import type { TimeNs } from "../../../core/ids.ts";
-import { canonicalJson, type Json } from "../../../core/json.ts";
-import type { Op } from "../../../core/op.ts";
-import { unknownHere, wrongLine } from "../../../core/wrong-line.ts";
+import { wholeNumberOf } from "../../../core/values/exact.ts";
+import { canonicalJson, type Json } from "../../../core/values/json.ts";
 import { isFinalRead, isRead } from "../../final-reads.ts";
 
 /** An add that succeeded or is indeterminate. */

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import type { ConsistencyModel } from "../../../core/consistency.ts";
-import { type History, type Operation, outcomeOf } from "../../../core/history.ts";
+import { type History, type Operation, outcomeOf } from "../../../core/history/history.ts";
+import type { ConsistencyModel } from "../../../core/verdicts/consistency.ts";
 import { linearizable } from "../../linearizability/linearizable.ts";
 import {
   interleaved,

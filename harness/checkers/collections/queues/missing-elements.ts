@@ -1,4 +1,4 @@
-import type { History } from "../../../core/history.ts";
+import type { History } from "../../../core/history/history.ts";
 import type { TimeNs } from "../../../core/ids.ts";
 import { healedAtNs, restOf, SETTLE_MS } from "../../consistency/convergence/settling.ts";
 import {

@@ -1,6 +1,6 @@
-import { canonicalJson } from "../../../core/json.ts";
-import type { DraftFinding } from "../../../core/render.ts";
-import { joinText, opRef, opRefs, type Text, text } from "../../../core/text.ts";
+import { canonicalJson } from "../../../core/values/json.ts";
+import type { DraftFinding } from "../../../core/verdicts/render.ts";
+import { joinText, opRef, opRefs, type Text, text } from "../../../core/verdicts/text.ts";
 import type { Missing, Shortage } from "./missing-elements.ts";
 import type { Dequeue, EndedDequeue, QueuedElement, QueueHistory } from "./queue-history.ts";
 

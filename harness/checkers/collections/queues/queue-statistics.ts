@@ -1,6 +1,6 @@
 import { NS_PER_MS } from "../../../core/ids.ts";
-import type { JsonObject } from "../../../core/json.ts";
-import type { Finding } from "../../../core/verdict.ts";
+import type { JsonObject } from "../../../core/values/json.ts";
+import type { Finding } from "../../../core/verdicts/verdict.ts";
 import { quantiles } from "../../consistency/staleness/quantiles.ts";
 import type { QueueSurvey } from "./missing-elements.ts";
 import type { QueuedElement } from "./queue-history.ts";

@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import type { ConsistencyModel } from "../../../core/consistency.ts";
-import { History, type Operation, outcomeOf } from "../../../core/history.ts";
-import type { Json } from "../../../core/json.ts";
+import { History, type Operation, outcomeOf } from "../../../core/history/history.ts";
+import type { Json } from "../../../core/values/json.ts";
+import type { ConsistencyModel } from "../../../core/verdicts/consistency.ts";
 import { linearizable } from "../../linearizability/linearizable.ts";
 import { historyOf } from "../../testing/histories.ts";
 import {

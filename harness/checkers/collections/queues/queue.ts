@@ -1,8 +1,8 @@
-import type { ConsistencyModel } from "../../../core/consistency.ts";
-import type { History } from "../../../core/history.ts";
-import { canonicalJson } from "../../../core/json.ts";
-import { type DraftFinding, renderFinding } from "../../../core/render.ts";
-import type { Finding } from "../../../core/verdict.ts";
+import type { History } from "../../../core/history/history.ts";
+import { canonicalJson } from "../../../core/values/json.ts";
+import type { ConsistencyModel } from "../../../core/verdicts/consistency.ts";
+import { type DraftFinding, renderFinding } from "../../../core/verdicts/render.ts";
+import type { Finding } from "../../../core/verdicts/verdict.ts";
 import type { CheckBudget, Checker } from "../../checker.ts";
 import { healedAtNs, SETTLE_MS, whyNotSettled } from "../../consistency/convergence/settling.ts";
 import { namedReason, verdictOn, withLostWrites } from "../../findings.ts";

@@ -1,6 +1,6 @@
-import { canonicalJson, type Json } from "../../../core/json.ts";
-import type { DraftFinding } from "../../../core/render.ts";
-import { joinText, opRef, type Text, text } from "../../../core/text.ts";
+import { canonicalJson, type Json } from "../../../core/values/json.ts";
+import type { DraftFinding } from "../../../core/verdicts/render.ts";
+import { joinText, opRef, type Text, text } from "../../../core/verdicts/text.ts";
 import type { ElementOutcome } from "./element-outcomes.ts";
 import type { Adding, Moment, SetHistory, SetRead } from "./set-history.ts";
 

@@ -1,8 +1,8 @@
-import type { ConsistencyModel } from "../../../core/consistency.ts";
-import type { History } from "../../../core/history.ts";
+import type { History } from "../../../core/history/history.ts";
 import { NS_PER_MS, type TimeNs } from "../../../core/ids.ts";
-import type { JsonObject } from "../../../core/json.ts";
-import { type DraftFinding, renderFinding } from "../../../core/render.ts";
+import type { JsonObject } from "../../../core/values/json.ts";
+import type { ConsistencyModel } from "../../../core/verdicts/consistency.ts";
+import { type DraftFinding, renderFinding } from "../../../core/verdicts/render.ts";
 import type { Checker } from "../../checker.ts";
 import {
   healedAtNs,

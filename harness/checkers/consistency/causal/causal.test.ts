@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import type { Validity } from "../../../core/verdict.ts";
+import type { Validity } from "../../../core/verdicts/verdict.ts";
 import { LADDER_CASES } from "../../testing/interleaved.ts";
 import type { RegisterHistory } from "../register-history/register-history.ts";
 import { causalTable, hasLegalOrder } from "../register-history/testing/orders.ts";

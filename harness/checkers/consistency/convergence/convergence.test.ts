@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { History } from "../../../core/history.ts";
+import { History } from "../../../core/history/history.ts";
 import { linearizable } from "../../linearizability/linearizable.ts";
 import { historyOf } from "../../testing/histories.ts";
 import { interleaved, LADDER_CASES, type PlannedOp, type Turn } from "../../testing/interleaved.ts";

@@ -1,7 +1,7 @@
-import { faultWindows } from "../../../core/faults.ts";
-import type { History } from "../../../core/history.ts";
+import { faultWindows } from "../../../core/faults/faults.ts";
+import type { History } from "../../../core/history/history.ts";
+import { harnessNote } from "../../../core/history/notes.ts";
 import { NS_PER_MS, type TimeNs } from "../../../core/ids.ts";
-import { harnessNote } from "../../../core/notes.ts";
 
 /**
  * The time that replicas get to converge after the last change. A bound is needed because no finite history can refute

@@ -1,6 +1,6 @@
-import { CONSISTENCY_MODELS, type ConsistencyModel } from "../../../core/consistency.ts";
-import type { History } from "../../../core/history.ts";
-import type { Json } from "../../../core/json.ts";
+import type { History } from "../../../core/history/history.ts";
+import type { Json } from "../../../core/values/json.ts";
+import { CONSISTENCY_MODELS, type ConsistencyModel } from "../../../core/verdicts/consistency.ts";
 import type { CheckBudget } from "../../checker.ts";
 import { linearizable } from "../../linearizability/linearizable.ts";
 import { causalModels } from "../causal/causal.ts";

@@ -1,5 +1,5 @@
-import { CONSISTENCY_MODELS, type ConsistencyModel } from "../../../core/consistency.ts";
-import type { Ladder, Rung } from "../../../core/ladder.ts";
+import { CONSISTENCY_MODELS, type ConsistencyModel } from "../../../core/verdicts/consistency.ts";
+import type { Ladder, Rung } from "../../../core/verdicts/ladder.ts";
 import type { ModelResult } from "../register-history/model-result.ts";
 import { IMPLICATIONS, weakerThan } from "./lattice.ts";
 

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { History } from "../../../core/history.ts";
-import { ladderIn } from "../../../core/ladder.ts";
+import { History } from "../../../core/history/history.ts";
+import { ladderIn } from "../../../core/verdicts/ladder.ts";
 import { checkSteps, fail, info, ok } from "../../linearizability/testing/steps.ts";
 import { BUDGET } from "../../testing/histories.ts";
 import { modelChecker } from "../register-history/model-checker.ts";

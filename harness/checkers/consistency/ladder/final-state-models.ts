@@ -1,6 +1,6 @@
 import { NEVER, REGISTER_KINDS } from "porcupine-ts";
-import type { ConsistencyModel } from "../../../core/consistency.ts";
-import type { History } from "../../../core/history.ts";
+import type { History } from "../../../core/history/history.ts";
+import type { ConsistencyModel } from "../../../core/verdicts/consistency.ts";
 import { whyUndecided } from "../convergence/convergence.ts";
 import type { SettledOptions } from "../convergence/settled-reads.ts";
 import { restOf } from "../convergence/settling.ts";

@@ -1,9 +1,9 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { CONSISTENCY_MODELS, type ConsistencyModel } from "../../../core/consistency.ts";
-import type { History } from "../../../core/history.ts";
-import { ladderIn } from "../../../core/ladder.ts";
-import type { Validity } from "../../../core/verdict.ts";
+import type { History } from "../../../core/history/history.ts";
+import { CONSISTENCY_MODELS, type ConsistencyModel } from "../../../core/verdicts/consistency.ts";
+import { ladderIn } from "../../../core/verdicts/ladder.ts";
+import type { Validity } from "../../../core/verdicts/verdict.ts";
 import { BUDGET } from "../../testing/histories.ts";
 import { LADDER_CASES } from "../../testing/interleaved.ts";
 import { randomRegisters, registersOf } from "../../testing/random-registers.ts";

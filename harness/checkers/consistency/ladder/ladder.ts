@@ -1,8 +1,13 @@
-import type { ConsistencyModel } from "../../../core/consistency.ts";
-import type { History } from "../../../core/history.ts";
-import type { Json } from "../../../core/json.ts";
-import { LADDER_CHECKER, type Ladder, ladderDetails, type Rung } from "../../../core/ladder.ts";
-import { type CheckerResult, type Finding, worst } from "../../../core/verdict.ts";
+import type { History } from "../../../core/history/history.ts";
+import type { Json } from "../../../core/values/json.ts";
+import type { ConsistencyModel } from "../../../core/verdicts/consistency.ts";
+import {
+  LADDER_CHECKER,
+  type Ladder,
+  ladderDetails,
+  type Rung,
+} from "../../../core/verdicts/ladder.ts";
+import { type CheckerResult, type Finding, worst } from "../../../core/verdicts/verdict.ts";
 import type { CheckBudget, Checker } from "../../checker.ts";
 import type { NamedChecker } from "../../named-checker.ts";
 import { whyNothingIsProven } from "../../nothing-succeeded.ts";

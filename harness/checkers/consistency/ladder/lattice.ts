@@ -1,4 +1,4 @@
-import type { ConsistencyModel } from "../../../core/consistency.ts";
+import type { ConsistencyModel } from "../../../core/verdicts/consistency.ts";
 
 /** Every history that satisfies `stronger` also satisfies `weaker`. */
 export interface Implication {

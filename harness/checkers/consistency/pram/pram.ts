@@ -1,4 +1,4 @@
-import type { Finding } from "../../../core/verdict.ts";
+import type { Finding } from "../../../core/verdicts/verdict.ts";
 import { columnsOf } from "../register-history/columns.ts";
 import { explainContradiction } from "../register-history/explanation.ts";
 import {

@@ -1,4 +1,4 @@
-import { firstIndexWhere } from "../../../core/binary-search.ts";
+import { firstIndexWhere } from "../../../core/values/binary-search.ts";
 import { INITIAL } from "../register-history/register-history.ts";
 import type { BaseOrder } from "./base-order.ts";
 

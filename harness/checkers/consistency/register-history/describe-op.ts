@@ -1,5 +1,5 @@
-import { canonicalJson, type Json } from "../../../core/json.ts";
-import { opRef, type Text, text } from "../../../core/text.ts";
+import { canonicalJson, type Json } from "../../../core/values/json.ts";
+import { opRef, type Text, text } from "../../../core/verdicts/text.ts";
 import type { RegisterHistory, RegisterOp } from "./register-history.ts";
 
 /** Describes an operation in a counterexample, with its invocation line: `session 3 wrote 5 to x (line 12)`. */

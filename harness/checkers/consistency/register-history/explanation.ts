@@ -1,4 +1,4 @@
-import { opRef, type Text, text } from "../../../core/text.ts";
+import { opRef, type Text, text } from "../../../core/verdicts/text.ts";
 import { describeOp } from "./describe-op.ts";
 import { INITIAL, type RegisterHistory, type RegisterOp } from "./register-history.ts";
 

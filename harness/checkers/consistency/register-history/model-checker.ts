@@ -1,6 +1,6 @@
-import type { ConsistencyModel } from "../../../core/consistency.ts";
-import type { Json } from "../../../core/json.ts";
-import type { CheckerResult } from "../../../core/verdict.ts";
+import type { Json } from "../../../core/values/json.ts";
+import type { ConsistencyModel } from "../../../core/verdicts/consistency.ts";
+import type { CheckerResult } from "../../../core/verdicts/verdict.ts";
 import type { Checker } from "../../checker.ts";
 import { whyNothingIsProven } from "../../nothing-succeeded.ts";
 import type { SettledOptions } from "../convergence/settled-reads.ts";

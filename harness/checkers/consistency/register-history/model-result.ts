@@ -1,7 +1,7 @@
-import type { ConsistencyModel } from "../../../core/consistency.ts";
-import { renderFinding } from "../../../core/render.ts";
-import { joinText, opRef, type Text, text } from "../../../core/text.ts";
-import type { Finding, Validity } from "../../../core/verdict.ts";
+import type { ConsistencyModel } from "../../../core/verdicts/consistency.ts";
+import { renderFinding } from "../../../core/verdicts/render.ts";
+import { joinText, opRef, type Text, text } from "../../../core/verdicts/text.ts";
+import type { Finding, Validity } from "../../../core/verdicts/verdict.ts";
 import { MOST_FINDINGS } from "../../findings.ts";
 import { describeOp } from "./describe-op.ts";
 import type { RegisterHistory, RegisterOp } from "./register-history.ts";

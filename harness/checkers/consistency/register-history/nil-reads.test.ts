@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { History } from "../../../core/history.ts";
+import { History } from "../../../core/history/history.ts";
 import { NEMESIS } from "../../../core/ids.ts";
 import { withoutNilReads } from "./nil-reads.ts";
 

@@ -1,7 +1,7 @@
-import { History, type Operation } from "../../../core/history.ts";
-import type { Json } from "../../../core/json.ts";
-import { lineOf, type Op } from "../../../core/op.ts";
-import { SkippedOperations } from "../../../core/skipped.ts";
+import { History, type Operation } from "../../../core/history/history.ts";
+import { lineOf, type Op } from "../../../core/history/op.ts";
+import { SkippedOperations } from "../../../core/history/skipped.ts";
+import type { Json } from "../../../core/values/json.ts";
 import { casValues } from "../../linearizability/translate.ts";
 
 const NIL_READ = {

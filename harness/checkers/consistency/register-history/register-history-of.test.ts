@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { History } from "../../../core/history.ts";
-import type { Op } from "../../../core/op.ts";
+import { History } from "../../../core/history/history.ts";
+import type { Op } from "../../../core/history/op.ts";
 import { INITIAL, isAmbiguous, THIN_AIR } from "./register-history.ts";
 import { registerHistoryOf } from "./register-history-of.ts";
 

@@ -1,7 +1,7 @@
 import { NEVER, REGISTER_KINDS } from "porcupine-ts";
 import { requireHeap } from "../../../core/heap.ts";
-import type { History } from "../../../core/history.ts";
-import { canonicalJson, type Json } from "../../../core/json.ts";
+import type { History } from "../../../core/history/history.ts";
+import { canonicalJson, type Json } from "../../../core/values/json.ts";
 import { type HistoryRows, viewForInitial } from "../../linearizability/register-rows.ts";
 import { NO_READ } from "./columns.ts";
 import {

@@ -1,6 +1,6 @@
 import type { NodeId, TimeNs } from "../../../core/ids.ts";
-import type { Json } from "../../../core/json.ts";
-import type { Positions } from "../../../core/render.ts";
+import type { Json } from "../../../core/values/json.ts";
+import type { Positions } from "../../../core/verdicts/render.ts";
 
 /** The id of the write that a read observed, or `INITIAL` or `THIN_AIR`. */
 export type WriterId = number;

@@ -1,9 +1,9 @@
 import { NEVER, REGISTER_KINDS } from "porcupine-ts";
-import type { History } from "../../../core/history.ts";
-import { canonicalJson, type Json } from "../../../core/json.ts";
-import { JsonNumbers } from "../../../core/json-numbers.ts";
-import { renderText } from "../../../core/render.ts";
-import { opRef, opRefs, text } from "../../../core/text.ts";
+import type { History } from "../../../core/history/history.ts";
+import { canonicalJson, type Json } from "../../../core/values/json.ts";
+import { JsonNumbers } from "../../../core/values/json-numbers.ts";
+import { renderText } from "../../../core/verdicts/render.ts";
+import { opRef, opRefs, text } from "../../../core/verdicts/text.ts";
 import {
   type HistoryRows,
   historyRows,

@@ -1,4 +1,4 @@
-import { firstIndexWhere } from "../../../core/binary-search.ts";
+import { firstIndexWhere } from "../../../core/values/binary-search.ts";
 import type { Columns } from "./columns.ts";
 import type { RegisterHistory } from "./register-history.ts";
 

@@ -1,4 +1,4 @@
-import { countBelow } from "../../../core/binary-search.ts";
+import { countBelow } from "../../../core/values/binary-search.ts";
 import {
   INITIAL,
   type RegisterHistory,

@@ -1,5 +1,5 @@
-import { opRef, text } from "../../../core/text.ts";
-import type { Finding } from "../../../core/verdict.ts";
+import { opRef, text } from "../../../core/verdicts/text.ts";
+import type { Finding } from "../../../core/verdicts/verdict.ts";
 import { MOST_FINDINGS } from "../../findings.ts";
 import { describeOp } from "../register-history/describe-op.ts";
 import {

@@ -1,6 +1,6 @@
 import { assertNever } from "../../../core/assert.ts";
-import { opRefs, type Text, text } from "../../../core/text.ts";
-import type { Finding } from "../../../core/verdict.ts";
+import { opRefs, type Text, text } from "../../../core/verdicts/text.ts";
+import type { Finding } from "../../../core/verdicts/verdict.ts";
 import { describeOp } from "../register-history/describe-op.ts";
 import { findingOf } from "../register-history/model-result.ts";
 import type { RegisterHistory, RegisterOp } from "../register-history/register-history.ts";

@@ -1,5 +1,5 @@
 import { assertNever } from "../../../core/assert.ts";
-import type { Finding } from "../../../core/verdict.ts";
+import type { Finding } from "../../../core/verdicts/verdict.ts";
 import { describeOp } from "../register-history/describe-op.ts";
 import {
   findingOf,

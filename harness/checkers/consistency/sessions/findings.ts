@@ -1,5 +1,5 @@
-import type { Text } from "../../../core/text.ts";
-import type { Finding } from "../../../core/verdict.ts";
+import type { Text } from "../../../core/verdicts/text.ts";
+import type { Finding } from "../../../core/verdicts/verdict.ts";
 import { findingOf } from "../register-history/model-result.ts";
 import type { RegisterHistory, RegisterOp } from "../register-history/register-history.ts";
 

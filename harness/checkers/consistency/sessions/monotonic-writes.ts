@@ -1,6 +1,6 @@
-import { firstIndexWhere } from "../../../core/binary-search.ts";
-import { text } from "../../../core/text.ts";
-import type { Finding } from "../../../core/verdict.ts";
+import { firstIndexWhere } from "../../../core/values/binary-search.ts";
+import { text } from "../../../core/verdicts/text.ts";
+import type { Finding } from "../../../core/verdicts/verdict.ts";
 import { takeMost } from "../../findings.ts";
 import { describeOp } from "../register-history/describe-op.ts";
 import {

@@ -1,5 +1,5 @@
-import { text } from "../../../core/text.ts";
-import type { Finding } from "../../../core/verdict.ts";
+import { text } from "../../../core/verdicts/text.ts";
+import type { Finding } from "../../../core/verdicts/verdict.ts";
 import { takeMost } from "../../findings.ts";
 import { type Columns, columnsOf } from "../register-history/columns.ts";
 import { describeOp } from "../register-history/describe-op.ts";

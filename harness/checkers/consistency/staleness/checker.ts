@@ -1,5 +1,5 @@
-import type { History } from "../../../core/history.ts";
-import type { Json } from "../../../core/json.ts";
+import type { History } from "../../../core/history/history.ts";
+import type { Json } from "../../../core/values/json.ts";
 import type { Checker } from "../../checker.ts";
 import { provenRegisters } from "../../linearizability/register-rows.ts";
 import type { NamedChecker } from "../../named-checker.ts";

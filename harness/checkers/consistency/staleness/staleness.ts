@@ -1,8 +1,8 @@
-import { countBelow } from "../../../core/binary-search.ts";
 import { NS_PER_MS } from "../../../core/ids.ts";
-import type { Json, JsonObject } from "../../../core/json.ts";
-import { text } from "../../../core/text.ts";
-import type { Finding } from "../../../core/verdict.ts";
+import { countBelow } from "../../../core/values/binary-search.ts";
+import type { Json, JsonObject } from "../../../core/values/json.ts";
+import { text } from "../../../core/verdicts/text.ts";
+import type { Finding } from "../../../core/verdicts/verdict.ts";
 import { describeOp } from "../register-history/describe-op.ts";
 import { findingOf } from "../register-history/model-result.ts";
 import {

@@ -1,5 +1,5 @@
 import fc from "fast-check";
-import type { Op } from "../../../core/op.ts";
+import type { Op } from "../../../core/history/op.ts";
 
 /** One event: `process` invokes `f`, or completes its pending operation. */
 interface Step {

@@ -1,7 +1,7 @@
-import { History } from "../../../core/history.ts";
-import type { Json } from "../../../core/json.ts";
-import type { Op } from "../../../core/op.ts";
-import type { CheckerResult } from "../../../core/verdict.ts";
+import { History } from "../../../core/history/history.ts";
+import type { Op } from "../../../core/history/op.ts";
+import type { Json } from "../../../core/values/json.ts";
+import type { CheckerResult } from "../../../core/verdicts/verdict.ts";
 import { linearizable } from "../linearizable.ts";
 import type { LinearizableModelName } from "../models.ts";
 

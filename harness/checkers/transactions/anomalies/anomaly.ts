@@ -1,5 +1,5 @@
-import type { Json } from "../../../core/json.ts";
-import type { Text } from "../../../core/text.ts";
+import type { Json } from "../../../core/values/json.ts";
+import type { Text } from "../../../core/verdicts/text.ts";
 import type { CycleName } from "../cycles/classify.ts";
 
 /**

@@ -1,5 +1,5 @@
-import type { Json } from "../../../core/json.ts";
-import { joinText, text } from "../../../core/text.ts";
+import type { Json } from "../../../core/values/json.ts";
+import { joinText, text } from "../../../core/verdicts/text.ts";
 import { shortestPath } from "../../graph/cycles.ts";
 import type { Graph } from "../graph/graph.ts";
 import { successorsOf } from "../graph/successors.ts";

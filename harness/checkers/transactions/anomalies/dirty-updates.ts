@@ -1,4 +1,4 @@
-import type { Json } from "../../../core/json.ts";
+import type { Json } from "../../../core/values/json.ts";
 import { showJson, showRead, showVersion } from "../input/show.ts";
 import { FAIL, NO_WRITE, OK, type TransactionHistory } from "../input/transaction-history.ts";
 import { type ListOrders, listOf } from "../versions/list-orders.ts";

@@ -1,4 +1,4 @@
-import type { Json } from "../../../core/json.ts";
+import type { Json } from "../../../core/values/json.ts";
 import { showJson, showRead, showVersion } from "../input/show.ts";
 import { FAIL, NIL, NO_WRITE, type TransactionHistory } from "../input/transaction-history.ts";
 import { forEachListRead, type ListOrders, listOf } from "../versions/list-orders.ts";

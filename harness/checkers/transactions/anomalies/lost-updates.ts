@@ -1,4 +1,4 @@
-import type { Json } from "../../../core/json.ts";
+import type { Json } from "../../../core/values/json.ts";
 import { showJson, showReturned } from "../input/show.ts";
 import { NO_WRITE, READ, type TransactionHistory } from "../input/transaction-history.ts";
 import { listOf } from "../versions/list-orders.ts";

@@ -1,5 +1,5 @@
 import { assertNever } from "../../../core/assert.ts";
-import type { Json } from "../../../core/json.ts";
+import type { Json } from "../../../core/values/json.ts";
 import { missingKeyText } from "../../never-written.ts";
 import { showJson, showReturned } from "../input/show.ts";
 import {

@@ -1,5 +1,5 @@
-import { TRANSACTION_MODELS, type TransactionModel } from "../../../core/consistency.ts";
-import type { Validity } from "../../../core/verdict.ts";
+import { TRANSACTION_MODELS, type TransactionModel } from "../../../core/verdicts/consistency.ts";
+import type { Validity } from "../../../core/verdicts/verdict.ts";
 import type { TransactionHistory } from "../input/transaction-history.ts";
 import { modelsImpliedBy } from "../models.ts";
 import type { Proven } from "../proof/prove.ts";

@@ -1,5 +1,5 @@
-import type { TransactionModel } from "../../../core/consistency.ts";
-import type { Json } from "../../../core/json.ts";
+import type { Json } from "../../../core/values/json.ts";
+import type { TransactionModel } from "../../../core/verdicts/consistency.ts";
 import type { ListAnalysis } from "../analyze-list-append.ts";
 import type { RegisterAnalysis } from "../analyze-registers.ts";
 import { findReorderedAppends } from "../anomalies/reordered-appends.ts";

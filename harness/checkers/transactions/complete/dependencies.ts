@@ -1,4 +1,4 @@
-import { partitionPoint } from "../../../core/binary-search.ts";
+import { partitionPoint } from "../../../core/values/binary-search.ts";
 import { RW, WR, WW } from "../graph/graph.ts";
 import { NO_WRITE, OK, READ, type TransactionHistory } from "../input/transaction-history.ts";
 import { BEGINNING, type Reads } from "../levels/resolve-reads.ts";

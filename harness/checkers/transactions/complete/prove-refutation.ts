@@ -1,5 +1,5 @@
-import type { TransactionModel } from "../../../core/consistency.ts";
-import { type Text, text } from "../../../core/text.ts";
+import type { TransactionModel } from "../../../core/verdicts/consistency.ts";
+import { type Text, text } from "../../../core/verdicts/text.ts";
 import { classify } from "../cycles/classify.ts";
 import { isTime, PROCESS, REALTIME, RW, WR, WW } from "../graph/graph.ts";
 import { showJson, showReturned } from "../input/show.ts";

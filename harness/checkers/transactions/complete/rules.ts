@@ -1,4 +1,4 @@
-import type { TransactionModel } from "../../../core/consistency.ts";
+import type { TransactionModel } from "../../../core/verdicts/consistency.ts";
 
 /** Forbids cycles in the dependency graph (Adya 1999; Cerone and Gotsman, JACM 2018). */
 export interface CycleRule {

@@ -1,7 +1,7 @@
-import { type History, type Operation, outcomeOf } from "../../../core/history.ts";
-import { canonicalJson, type Json } from "../../../core/json.ts";
-import { JsonNumbers } from "../../../core/json-numbers.ts";
-import type { SkippedItem } from "../../../core/skipped.ts";
+import { type History, type Operation, outcomeOf } from "../../../core/history/history.ts";
+import type { SkippedItem } from "../../../core/history/skipped.ts";
+import { canonicalJson, type Json } from "../../../core/values/json.ts";
+import { JsonNumbers } from "../../../core/values/json-numbers.ts";
 import { IntList } from "./int-list.ts";
 import { ListReads } from "./list-reads.ts";
 import type { MicroOperation } from "./micro-operation.ts";

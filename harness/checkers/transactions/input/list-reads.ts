@@ -1,4 +1,4 @@
-import type { Json } from "../../../core/json.ts";
+import type { Json } from "../../../core/values/json.ts";
 import { IntList } from "./int-list.ts";
 import type { Versions } from "./versions.ts";
 

@@ -1,7 +1,7 @@
 import type { UsageError } from "../../../core/errors.ts";
-import { canonicalJson, type Json, jsonEqual } from "../../../core/json.ts";
-import type { Op } from "../../../core/op.ts";
-import { wrongLine } from "../../../core/wrong-line.ts";
+import type { Op } from "../../../core/history/op.ts";
+import { wrongLine } from "../../../core/history/wrong-line.ts";
+import { canonicalJson, type Json, jsonEqual } from "../../../core/values/json.ts";
 import { APPEND, READ, type TransactionKind, WRITE } from "./transaction-history.ts";
 
 /** `["r", key, value]`, `["append", key, value]` or `["w", key, value]`. */

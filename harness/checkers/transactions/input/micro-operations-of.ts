@@ -1,4 +1,4 @@
-import type { Json } from "../../../core/json.ts";
+import type { Json } from "../../../core/values/json.ts";
 import { listOf } from "../versions/list-orders.ts";
 import { APPEND, NIL, READ, type TransactionHistory, UNKNOWN } from "./transaction-history.ts";
 

@@ -1,4 +1,4 @@
-import { canonicalJson, type Json } from "../../../core/json.ts";
+import { canonicalJson, type Json } from "../../../core/values/json.ts";
 import { APPEND, NIL, READ, type TransactionHistory, UNKNOWN } from "./transaction-history.ts";
 
 /** Only the end of a long list is shown, because all reads share its beginning. */

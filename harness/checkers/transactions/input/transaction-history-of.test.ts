@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { Json } from "../../../core/json.ts";
+import type { Json } from "../../../core/values/json.ts";
 import { type TxnLine, txnHistory } from "../testing/txn-lines.ts";
 import { FAIL, INFO, NIL, NO_WRITE, OK, UNKNOWN } from "./transaction-history.ts";
 import { transactionHistoryOf } from "./transaction-history-of.ts";

@@ -1,7 +1,7 @@
-import { type History, type Operation, outcomeOf } from "../../../core/history.ts";
-import type { Json } from "../../../core/json.ts";
-import { lineOf } from "../../../core/op.ts";
-import { SkippedOperations } from "../../../core/skipped.ts";
+import { type History, type Operation, outcomeOf } from "../../../core/history/history.ts";
+import { lineOf } from "../../../core/history/op.ts";
+import { SkippedOperations } from "../../../core/history/skipped.ts";
+import type { Json } from "../../../core/values/json.ts";
 import { Collector } from "./collector.ts";
 import { looksLikeTransaction } from "./micro-operation.ts";
 import type { TransactionHistory, TransactionKind } from "./transaction-history.ts";

@@ -1,7 +1,7 @@
-import type { History } from "../../../core/history.ts";
+import type { History } from "../../../core/history/history.ts";
+import type { SkippedItem } from "../../../core/history/skipped.ts";
 import type { Process } from "../../../core/ids.ts";
-import type { Json } from "../../../core/json.ts";
-import type { SkippedItem } from "../../../core/skipped.ts";
+import type { Json } from "../../../core/values/json.ts";
 
 /** What the keys hold: lists that grow (`append`), or registers (`w`). */
 export type TransactionKind = "list-append" | "rw-register";

@@ -1,4 +1,4 @@
-import { canonicalJson, type Json } from "../../../core/json.ts";
+import { canonicalJson, type Json } from "../../../core/values/json.ts";
 import { IntList } from "./int-list.ts";
 import { NO_WRITE } from "./transaction-history.ts";
 

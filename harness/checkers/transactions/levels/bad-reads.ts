@@ -1,7 +1,7 @@
 import { assertNever } from "../../../core/assert.ts";
-import { renderFinding } from "../../../core/render.ts";
-import { joinText } from "../../../core/text.ts";
-import type { Finding } from "../../../core/verdict.ts";
+import { renderFinding } from "../../../core/verdicts/render.ts";
+import { joinText } from "../../../core/verdicts/text.ts";
+import type { Finding } from "../../../core/verdicts/verdict.ts";
 import { MOST_FINDINGS } from "../../findings.ts";
 import { missingKeyText } from "../../never-written.ts";
 import { NO_WRITE, type TransactionHistory } from "../input/transaction-history.ts";

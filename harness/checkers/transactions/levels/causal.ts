@@ -1,5 +1,5 @@
 import { assert } from "../../../core/assert.ts";
-import { partitionPoint } from "../../../core/binary-search.ts";
+import { partitionPoint } from "../../../core/values/binary-search.ts";
 import { topological } from "../../graph/topological.ts";
 import { CommitOrder } from "./commit-order.ts";
 import { type Committed, INITIAL } from "./committed.ts";

@@ -1,4 +1,4 @@
-import type { Json } from "../../../core/json.ts";
+import type { Json } from "../../../core/values/json.ts";
 import { INFO, OK, READ, type TransactionHistory } from "../input/transaction-history.ts";
 import { type Committed, INITIAL } from "./committed.ts";
 import { type BadRead, BEGINNING, type Reads, resolveReads } from "./resolve-reads.ts";

@@ -1,4 +1,4 @@
-import { partitionPoint } from "../../../core/binary-search.ts";
+import { partitionPoint } from "../../../core/values/binary-search.ts";
 
 /** The transaction that wrote the initial state of every key. */
 export const INITIAL = 0;

@@ -1,4 +1,4 @@
-import type { TransactionModel } from "../../../core/consistency.ts";
+import type { TransactionModel } from "../../../core/verdicts/consistency.ts";
 import { STRONG_MODELS } from "../serial/strong-models.ts";
 
 /** Weakest first. Each level implies the ones before it. */

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { History } from "../../../core/history.ts";
-import { transactionProofsIn } from "../../../core/transaction-proof.ts";
+import { History } from "../../../core/history/history.ts";
+import { transactionProofsIn } from "../../../core/verdicts/transaction-proof.ts";
 import { isolation } from "./isolation.ts";
 import { historyOf, parseSession } from "./testing/sessions.ts";
 

@@ -1,8 +1,8 @@
-import type { TransactionModel } from "../../../core/consistency.ts";
 import { UsageError } from "../../../core/errors.ts";
-import type { Json } from "../../../core/json.ts";
-import { proofDetails } from "../../../core/transaction-proof.ts";
-import type { CheckerResult } from "../../../core/verdict.ts";
+import type { Json } from "../../../core/values/json.ts";
+import type { TransactionModel } from "../../../core/verdicts/consistency.ts";
+import { proofDetails } from "../../../core/verdicts/transaction-proof.ts";
+import type { CheckerResult } from "../../../core/verdicts/verdict.ts";
 import type { Checker } from "../../checker.ts";
 import type { NamedChecker } from "../../named-checker.ts";
 import { TRANSACTION_ANOMALIES } from "../anomalies/meanings.ts";

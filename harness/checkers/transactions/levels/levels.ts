@@ -1,6 +1,6 @@
-import type { Json } from "../../../core/json.ts";
-import type { TransactionProof } from "../../../core/transaction-proof.ts";
-import type { Finding } from "../../../core/verdict.ts";
+import type { Json } from "../../../core/values/json.ts";
+import type { TransactionProof } from "../../../core/verdicts/transaction-proof.ts";
+import type { Finding } from "../../../core/verdicts/verdict.ts";
 import type { TransactionHistory } from "../input/transaction-history.ts";
 import type { Proven } from "../proof/prove.ts";
 import { badReadFindings } from "./bad-reads.ts";

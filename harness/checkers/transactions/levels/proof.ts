@@ -1,7 +1,7 @@
 import { assertNever } from "../../../core/assert.ts";
-import { renderFinding } from "../../../core/render.ts";
-import { joinText } from "../../../core/text.ts";
-import type { ProofEdge, ProofNode } from "../../../core/transaction-proof.ts";
+import { renderFinding } from "../../../core/verdicts/render.ts";
+import { joinText } from "../../../core/verdicts/text.ts";
+import type { ProofEdge, ProofNode } from "../../../core/verdicts/transaction-proof.ts";
 import type { TransactionHistory } from "../input/transaction-history.ts";
 import { dotOf } from "../proof/dot.ts";
 import { nodeOf } from "../proof/names.ts";

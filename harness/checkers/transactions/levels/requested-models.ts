@@ -1,7 +1,12 @@
-import type { TransactionModel } from "../../../core/consistency.ts";
-import type { Json } from "../../../core/json.ts";
-import { proofDetails, type TransactionProof } from "../../../core/transaction-proof.ts";
-import { type CheckerResult, type Finding, type Validity, worst } from "../../../core/verdict.ts";
+import type { Json } from "../../../core/values/json.ts";
+import type { TransactionModel } from "../../../core/verdicts/consistency.ts";
+import { proofDetails, type TransactionProof } from "../../../core/verdicts/transaction-proof.ts";
+import {
+  type CheckerResult,
+  type Finding,
+  type Validity,
+  worst,
+} from "../../../core/verdicts/verdict.ts";
 import type { TransactionHistory } from "../input/transaction-history.ts";
 import { checkStrongModel } from "../serial/check-strong-model.ts";
 import { STRONG_MODELS } from "../serial/strong-models.ts";

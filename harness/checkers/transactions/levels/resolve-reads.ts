@@ -1,4 +1,4 @@
-import { type Json, jsonEqual } from "../../../core/json.ts";
+import { type Json, jsonEqual } from "../../../core/values/json.ts";
 import { ZERO_VALUES } from "../../never-written.ts";
 import {
   FAIL,

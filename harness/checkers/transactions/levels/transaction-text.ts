@@ -1,5 +1,5 @@
-import { canonicalJson } from "../../../core/json.ts";
-import { opRef, type Text, text } from "../../../core/text.ts";
+import { canonicalJson } from "../../../core/values/json.ts";
+import { opRef, type Text, text } from "../../../core/verdicts/text.ts";
 import { READ, type TransactionHistory, UNKNOWN } from "../input/transaction-history.ts";
 
 const LONGEST_VALUE = 60;

@@ -1,5 +1,5 @@
-import type { ProofEdge } from "../../../core/transaction-proof.ts";
-import type { Finding } from "../../../core/verdict.ts";
+import type { ProofEdge } from "../../../core/verdicts/transaction-proof.ts";
+import type { Finding } from "../../../core/verdicts/verdict.ts";
 
 type CloserName = Required<Pick<Finding, "called" | "meaning">>;
 

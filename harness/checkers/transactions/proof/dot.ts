@@ -1,10 +1,10 @@
-import { canonicalJson, type Json } from "../../../core/json.ts";
+import { canonicalJson, type Json } from "../../../core/values/json.ts";
 import type {
   ProofEdge,
   ProofNode,
   TransactionEdgeKind,
   TransactionProof,
-} from "../../../core/transaction-proof.ts";
+} from "../../../core/verdicts/transaction-proof.ts";
 
 /** Only the end of a long list is drawn, because all reads share its beginning. */
 const DRAWN_ELEMENTS = 8;

@@ -1,5 +1,5 @@
-import type { Json } from "../../../core/json.ts";
-import { opRef, type Text, text } from "../../../core/text.ts";
+import type { Json } from "../../../core/values/json.ts";
+import { opRef, type Text, text } from "../../../core/verdicts/text.ts";
 import { PROCESS, type REALTIME } from "../graph/graph.ts";
 import type { TransactionHistory } from "../input/transaction-history.ts";
 import type { Names } from "./names.ts";

@@ -1,6 +1,6 @@
 import type { ProcessId } from "../../../core/ids.ts";
-import { opRange, opRef, type Text, text } from "../../../core/text.ts";
-import type { ProofNode } from "../../../core/transaction-proof.ts";
+import { opRange, opRef, type Text, text } from "../../../core/verdicts/text.ts";
+import type { ProofNode } from "../../../core/verdicts/transaction-proof.ts";
 import { microOperationsOf } from "../input/micro-operations-of.ts";
 import { showTransaction } from "../input/show.ts";
 import { FAIL, OK, type TransactionHistory } from "../input/transaction-history.ts";

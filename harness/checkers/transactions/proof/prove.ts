@@ -1,11 +1,11 @@
-import { renderFinding, renderText } from "../../../core/render.ts";
-import { joinText, type Text, text } from "../../../core/text.ts";
+import { renderFinding, renderText } from "../../../core/verdicts/render.ts";
+import { joinText, type Text, text } from "../../../core/verdicts/text.ts";
 import type {
   ProofEdge,
   TransactionEdgeKind,
   TransactionProof,
-} from "../../../core/transaction-proof.ts";
-import type { Finding } from "../../../core/verdict.ts";
+} from "../../../core/verdicts/transaction-proof.ts";
+import type { Finding } from "../../../core/verdicts/verdict.ts";
 import type { PlainAnomaly } from "../anomalies/anomaly.ts";
 import type { Cycle } from "../cycles/find-cycles.ts";
 import { type Edge, type Graph, PROCESS, REALTIME, RW, WR, WW } from "../graph/graph.ts";

@@ -1,5 +1,5 @@
-import { partitionPoint } from "../../../core/binary-search.ts";
-import { opRef, type Text, text } from "../../../core/text.ts";
+import { partitionPoint } from "../../../core/values/binary-search.ts";
+import { opRef, type Text, text } from "../../../core/verdicts/text.ts";
 import { type Edge, type Graph, PROCESS, REALTIME, RW, WR } from "../graph/graph.ts";
 import { showJson, showReturned, showVersion } from "../input/show.ts";
 import { READ, type TransactionHistory } from "../input/transaction-history.ts";

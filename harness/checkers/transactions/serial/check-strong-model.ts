@@ -1,4 +1,4 @@
-import { canonicalJson, type Json } from "../../../core/json.ts";
+import { canonicalJson, type Json } from "../../../core/values/json.ts";
 import type { RegisterAnalysis } from "../analyze-registers.ts";
 import type { AnomalyName } from "../anomalies/anomaly.ts";
 import { bitOf, RW, WR, WW } from "../graph/graph.ts";

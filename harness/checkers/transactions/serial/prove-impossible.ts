@@ -1,7 +1,7 @@
 import { assertNever } from "../../../core/assert.ts";
-import type { Json } from "../../../core/json.ts";
-import { text } from "../../../core/text.ts";
-import type { TransactionEdgeKind } from "../../../core/transaction-proof.ts";
+import type { Json } from "../../../core/values/json.ts";
+import { text } from "../../../core/verdicts/text.ts";
+import type { TransactionEdgeKind } from "../../../core/verdicts/transaction-proof.ts";
 import { showJson } from "../input/show.ts";
 import { Names } from "../proof/names.ts";
 import { type DraftEdge, kindName, type Proven, provenBy, type Reasons } from "../proof/prove.ts";

@@ -1,4 +1,4 @@
-import { canonicalJson, type Json } from "../../../core/json.ts";
+import { canonicalJson, type Json } from "../../../core/values/json.ts";
 import { analyzeRegisters, type RegisterAnalysis } from "../analyze-registers.ts";
 import type { TransactionHistory } from "../input/transaction-history.ts";
 import type { RegisterAssumptions } from "../versions/register-order.ts";

@@ -1,4 +1,4 @@
-import type { TransactionModel } from "../../../core/consistency.ts";
+import type { TransactionModel } from "../../../core/verdicts/consistency.ts";
 import { bitOf, PROCESS, REALTIME } from "../graph/graph.ts";
 
 /** A model that holds if there is a total order of all transactions, or of all snapshots and commits. */

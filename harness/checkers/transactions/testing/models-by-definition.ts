@@ -1,5 +1,5 @@
-import { TRANSACTION_MODELS, type TransactionModel } from "../../../core/consistency.ts";
-import { type History, outcomeOf } from "../../../core/history.ts";
+import { type History, outcomeOf } from "../../../core/history/history.ts";
+import { TRANSACTION_MODELS, type TransactionModel } from "../../../core/verdicts/consistency.ts";
 
 type Value = number | readonly number[] | null;
 type Micro = readonly [f: "r" | "w" | "append", key: string, value: Value];

@@ -1,5 +1,5 @@
-import { type History, outcomeOf } from "../../../core/history.ts";
-import { jsonEqual } from "../../../core/json.ts";
+import { type History, outcomeOf } from "../../../core/history/history.ts";
+import { jsonEqual } from "../../../core/values/json.ts";
 
 type Micro = readonly [f: "r" | "append", key: string, value: unknown];
 

@@ -1,5 +1,5 @@
-import type { Json } from "../../../core/json.ts";
 import { type Random, random, type Seed } from "../../../core/random.ts";
+import type { Json } from "../../../core/values/json.ts";
 import { type Planned, schedule } from "./schedule.ts";
 import type { TxnLine } from "./txn-lines.ts";
 

@@ -1,5 +1,5 @@
-import type { Json } from "../../../core/json.ts";
 import { random, type Seed } from "../../../core/random.ts";
+import type { Json } from "../../../core/values/json.ts";
 import { schedule } from "./schedule.ts";
 import type { TxnLine } from "./txn-lines.ts";
 

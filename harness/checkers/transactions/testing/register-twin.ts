@@ -1,4 +1,4 @@
-import { type History, type Operation, outcomeOf } from "../../../core/history.ts";
+import { type History, type Operation, outcomeOf } from "../../../core/history/history.ts";
 import type { CycleName } from "../cycles/classify.ts";
 import type { RegisterAssumptions } from "../versions/register-order.ts";
 import {

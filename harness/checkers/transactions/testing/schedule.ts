@@ -1,5 +1,5 @@
-import type { Json } from "../../../core/json.ts";
 import type { Random } from "../../../core/random.ts";
+import type { Json } from "../../../core/values/json.ts";
 import type { TxnLine } from "./txn-lines.ts";
 
 const PROCESSES = 3;

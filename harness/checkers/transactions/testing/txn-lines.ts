@@ -1,6 +1,6 @@
-import { History } from "../../../core/history.ts";
-import type { Json } from "../../../core/json.ts";
-import type { Op, OpType } from "../../../core/op.ts";
+import { History } from "../../../core/history/history.ts";
+import type { Op, OpType } from "../../../core/history/op.ts";
+import type { Json } from "../../../core/values/json.ts";
 
 /** A line of a history of transactions. */
 export type TxnLine = readonly [process: number, type: OpType, value: Json];

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import type { Json } from "../../../core/json.ts";
+import type { Json } from "../../../core/values/json.ts";
 
 export const json = z.json().transform((value): Json => value);
 export const id = z.int();

@@ -1,6 +1,6 @@
 import type { z } from "zod";
 import { messageOf } from "../../../core/errors.ts";
-import type { Json } from "../../../core/json.ts";
+import type { Json } from "../../../core/values/json.ts";
 import { eachLine } from "../../../node/line-splitter.ts";
 import type { Reply } from "./reply.ts";
 

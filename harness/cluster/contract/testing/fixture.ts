@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, describe } from "vitest";
 import type { Session } from "../../../client/client.ts";
 import { assert } from "../../../core/assert.ts";
-import type { FaultName } from "../../../core/faults.ts";
+import type { FaultName } from "../../../core/faults/faults.ts";
 import type { NodeId } from "../../../core/ids.ts";
-import type { Json } from "../../../core/json.ts";
 import type { Seed } from "../../../core/random.ts";
+import type { Json } from "../../../core/values/json.ts";
 import type { Cluster } from "../../cluster.ts";
 import { expectBlockedLinks, waitUntil } from "./expectations.ts";
 import { PATIENT_MS } from "./timeouts.ts";

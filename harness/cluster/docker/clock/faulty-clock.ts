@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type Dockerode from "dockerode";
 import { messageOf } from "../../../core/errors.ts";
-import type { JsonObject } from "../../../core/json.ts";
+import type { JsonObject } from "../../../core/values/json.ts";
 import type { Disturbance, Verification } from "../../cluster.ts";
 
 /** The one-line file that a node's libfaketime rereads on every call. */

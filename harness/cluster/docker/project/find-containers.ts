@@ -1,7 +1,7 @@
 import type Dockerode from "dockerode";
 import { UsageError } from "../../../core/errors.ts";
 import type { NodeId } from "../../../core/ids.ts";
-import { compareTexts } from "../../../core/text-order.ts";
+import { compareTexts } from "../../../core/values/text-order.ts";
 import { roleNameOf } from "../../server/roles.ts";
 import type { Server } from "../../server/server.ts";
 import { dockerRequest } from "../docker-request.ts";

@@ -4,7 +4,7 @@ import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { assert } from "../../../core/assert.ts";
 import { messageOf } from "../../../core/errors.ts";
-import { ADMINISTRATIVE_FAULTS } from "../../../core/faults.ts";
+import { ADMINISTRATIVE_FAULTS } from "../../../core/faults/faults.ts";
 import type { NodeId } from "../../../core/ids.ts";
 import type { ProcessState, Verification } from "../../cluster.ts";
 import type { ExistingEvents, ExistingNodes } from "../../existing/existing-cluster.ts";

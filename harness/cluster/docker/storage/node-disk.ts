@@ -1,6 +1,6 @@
 import type Dockerode from "dockerode";
 import { HarnessError } from "../../../core/errors.ts";
-import type { JsonObject } from "../../../core/json.ts";
+import type { JsonObject } from "../../../core/values/json.ts";
 import type { CorruptionVerification, Verification } from "../../cluster.ts";
 import type { ClockFile } from "../clock/faulty-clock.ts";
 import { dockerRequest } from "../docker-request.ts";

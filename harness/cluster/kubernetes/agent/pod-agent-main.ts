@@ -4,7 +4,7 @@ import path from "node:path";
 import { PassThrough } from "node:stream";
 import { text } from "node:stream/consumers";
 import { z } from "zod";
-import type { Json } from "../../../core/json.ts";
+import type { Json } from "../../../core/values/json.ts";
 import { eachLine } from "../../../node/line-splitter.ts";
 import { serveRequests } from "../../common/requests/serve-requests.ts";
 import { createNetworkAgent } from "../../network/agent/network-agent.ts";

@@ -1,8 +1,8 @@
 import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { FAULT_NAMES } from "../../../core/faults.ts";
-import { createRealClock } from "../../../core/real-clock.ts";
+import { FAULT_NAMES } from "../../../core/faults/faults.ts";
+import { createRealClock } from "../../../core/time/real-clock.ts";
 import { describeCluster } from "../../cluster.contract.ts";
 import { OWNED_CAPABILITIES } from "../capabilities.ts";
 import { connectKubectl } from "../kubectl.ts";

@@ -2,8 +2,8 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import type { Session } from "../../../client/client.ts";
 import { assert } from "../../../core/assert.ts";
-import type { NodeNote } from "../../../core/blocking.ts";
 import type { NodeId } from "../../../core/ids.ts";
+import type { NodeNote } from "../../../core/verdicts/blocking.ts";
 import type { Message } from "../../../node/message.ts";
 import type { NodeView } from "../../../node/program.ts";
 import {

@@ -1,6 +1,6 @@
-import type { Clock } from "../../../core/clock.ts";
 import type { NodeId } from "../../../core/ids.ts";
 import type { Seed } from "../../../core/random.ts";
+import type { Clock } from "../../../core/time/clock.ts";
 import type { NodeSettings } from "../../../node/node-settings.ts";
 import type { LinkConditions } from "../../cluster.ts";
 import type { Server } from "../../server/server.ts";

@@ -3,7 +3,7 @@ import { isIPv4 } from "node:net";
 import { z } from "zod";
 import { UsageError } from "../../../core/errors.ts";
 import type { NodeId } from "../../../core/ids.ts";
-import { compareTexts } from "../../../core/text-order.ts";
+import { compareTexts } from "../../../core/values/text-order.ts";
 import { isNodeOf } from "../../server/roles.ts";
 import type { KubernetesWorkloads } from "../../server/server.ts";
 import { podsPath, withQuery } from "../api.ts";

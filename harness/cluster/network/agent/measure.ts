@@ -1,6 +1,6 @@
 import dgram from "node:dgram";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Json } from "../../../core/json.ts";
+import type { Json } from "../../../core/values/json.ts";
 import type { NodeNetwork } from "./node-network.ts";
 import { measureConnects, nextProbePort } from "./probe.ts";
 import type { Flood, Measurement } from "./protocol.ts";

@@ -1,14 +1,14 @@
 import type { Session } from "../../../client/client.ts";
 import type { NodeId } from "../../../core/ids.ts";
 import { type Random, random, type Seed } from "../../../core/random.ts";
-import { sleep } from "../../../core/waiting.ts";
+import { sleep } from "../../../core/time/waiting.ts";
 import { FixtureProgram } from "../../../node/fixtures/fixture-program.ts";
 import type { Body } from "../../../node/message.ts";
+import { guardRealWorld } from "../../../simulator/engine/real-world.ts";
+import { runInVirtualTime } from "../../../simulator/engine/virtual-time.ts";
+import { type EventListener, World } from "../../../simulator/engine/world.ts";
 import { type Cluster, PERFECT_LINKS } from "../../cluster.ts";
-import { guardRealWorld } from "../real-world.ts";
 import { createSimCluster } from "../sim-cluster.ts";
-import { runInVirtualTime } from "../virtual-time.ts";
-import { type EventListener, World } from "../world.ts";
 
 const NODES: readonly NodeId[] = ["n1", "n2", "n3", "n4", "n5"];
 const CLIENT_COUNT = 3;

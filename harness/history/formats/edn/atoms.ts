@@ -1,5 +1,5 @@
-import { exact, exactNumber } from "../../../core/exact.ts";
-import type { Json } from "../../../core/json.ts";
+import { exact, exactNumber } from "../../../core/values/exact.ts";
+import type { Json } from "../../../core/values/json.ts";
 
 /** `0x1F` and `017`. */
 const IN_BASE = /^(?<sign>[+-]?)0(?:[xX](?<hex>[\da-fA-F]+)|(?<octal>[0-7]+))N?$/;

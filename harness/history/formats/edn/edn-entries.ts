@@ -1,5 +1,10 @@
 import { UsageError } from "../../../core/errors.ts";
-import { canonicalJson, isJsonArray, type Json, type JsonObject } from "../../../core/json.ts";
+import {
+  canonicalJson,
+  isJsonArray,
+  type Json,
+  type JsonObject,
+} from "../../../core/values/json.ts";
 import type { EntrySink, Names, TextReader } from "../../reading/format.ts";
 import { RecordReader } from "../../reading/records/record-reader.ts";
 import { TORN_LINE } from "../../reading/torn-line.ts";

@@ -1,6 +1,6 @@
 import { UsageError } from "../../../core/errors.ts";
-import { exact, mapOf, setOf, textBesideKeywords } from "../../../core/exact.ts";
-import type { Json } from "../../../core/json.ts";
+import { exact, mapOf, setOf, textBesideKeywords } from "../../../core/values/exact.ts";
+import type { Json } from "../../../core/values/json.ts";
 import { atomOf, qualified } from "./atoms.ts";
 import { CharCode, closes, isBlank, isDelimiter } from "./characters.ts";
 import { tagged } from "./tags.ts";

@@ -1,5 +1,5 @@
-import { elementsOf, pairsOf, wordOf } from "../../../core/exact.ts";
-import { canonicalJson, type Json } from "../../../core/json.ts";
+import { elementsOf, pairsOf, wordOf } from "../../../core/values/exact.ts";
+import { canonicalJson, type Json } from "../../../core/values/json.ts";
 
 /**
  * Converts keywords to strings and sets to lists. Used for errors and nemesis values, which are displayed but never

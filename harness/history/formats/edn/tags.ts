@@ -1,4 +1,4 @@
-import type { Json } from "../../../core/json.ts";
+import type { Json } from "../../../core/values/json.ts";
 
 /** Encodes a tagged value. `#inst` and `#uuid` are normalized, so that equal values compare equal. */
 export function tagged(tag: string, value: Json): Json {

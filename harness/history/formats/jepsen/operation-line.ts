@@ -1,6 +1,6 @@
 import { UsageError } from "../../../core/errors.ts";
-import type { Json } from "../../../core/json.ts";
-import type { OpType } from "../../../core/op.ts";
+import type { OpType } from "../../../core/history/op.ts";
+import type { Json } from "../../../core/values/json.ts";
 import { EdnParser, INCOMPLETE } from "../edn/parser.ts";
 
 /** An operation line of a Jepsen log or `history.txt`. */

@@ -1,4 +1,4 @@
-import type { Json } from "../../../core/json.ts";
+import type { Json } from "../../../core/values/json.ts";
 import { splitValue } from "../../formats/jepsen/operation-line.ts";
 import { jsonIn } from "../json-entry.ts";
 

@@ -1,6 +1,6 @@
 import { UsageError } from "../../../core/errors.ts";
-import { wordOf } from "../../../core/exact.ts";
-import type { Json, JsonObject } from "../../../core/json.ts";
+import { wordOf } from "../../../core/values/exact.ts";
+import type { Json, JsonObject } from "../../../core/values/json.ts";
 import { type Field, fieldNamed, type Mapping, plainName } from "./field-names.ts";
 import { typeNamed } from "./outcomes.ts";
 

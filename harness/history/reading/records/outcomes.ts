@@ -1,6 +1,6 @@
-import { wordOf } from "../../../core/exact.ts";
-import type { Json } from "../../../core/json.ts";
-import { isOpType, type OpType } from "../../../core/op.ts";
+import { isOpType, type OpType } from "../../../core/history/op.ts";
+import { wordOf } from "../../../core/values/exact.ts";
+import type { Json } from "../../../core/values/json.ts";
 import { plainName } from "./field-names.ts";
 
 /** A completion whose word does not say how the operation ended. */

@@ -1,6 +1,6 @@
 import { UsageError } from "../../../core/errors.ts";
-import { wordOf } from "../../../core/exact.ts";
-import { isJsonArray, type Json, type JsonObject } from "../../../core/json.ts";
+import { wordOf } from "../../../core/values/exact.ts";
+import { isJsonArray, type Json, type JsonObject } from "../../../core/values/json.ts";
 import { fieldNamed } from "./field-names.ts";
 import type { Layout, Layouts } from "./layout.ts";
 

@@ -1,7 +1,7 @@
-import { wordOf } from "../../../core/exact.ts";
+import type { OpType } from "../../../core/history/op.ts";
 import { NEMESIS } from "../../../core/ids.ts";
-import { canonicalJson, type Json } from "../../../core/json.ts";
-import type { OpType } from "../../../core/op.ts";
+import { wordOf } from "../../../core/values/exact.ts";
+import { canonicalJson, type Json } from "../../../core/values/json.ts";
 import { plainWords, withPlainNames } from "../../formats/edn/plain-words.ts";
 import type { Entry, EntrySink } from "../format.ts";
 import { errorMeaning, isRead, RETURNED, typeNamed } from "./outcomes.ts";

@@ -1,6 +1,6 @@
-import { longDigitsOf } from "../../../core/exact.ts";
 import { NEMESIS } from "../../../core/ids.ts";
-import type { Json, JsonObject } from "../../../core/json.ts";
+import { longDigitsOf } from "../../../core/values/exact.ts";
+import type { Json, JsonObject } from "../../../core/values/json.ts";
 import type { Entry, EntrySink, Names } from "../format.ts";
 import { IndexOrder } from "../index-order.ts";
 import { requestFromResult } from "../missing-invocations.ts";

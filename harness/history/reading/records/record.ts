@@ -1,7 +1,7 @@
 import { UsageError } from "../../../core/errors.ts";
-import { wordOf } from "../../../core/exact.ts";
-import { canonicalJson, type Json, type JsonObject } from "../../../core/json.ts";
-import type { OpType } from "../../../core/op.ts";
+import type { OpType } from "../../../core/history/op.ts";
+import { wordOf } from "../../../core/values/exact.ts";
+import { canonicalJson, type Json, type JsonObject } from "../../../core/values/json.ts";
 import type { Field } from "./field-names.ts";
 import type { Layout } from "./layout.ts";
 import { errorMeaning, isRead, RETURNED, typeNamed } from "./outcomes.ts";

@@ -1,6 +1,6 @@
 import { UsageError } from "../../../core/errors.ts";
-import { longDigitsOf, wordOf } from "../../../core/exact.ts";
-import { canonicalJson, type Json, type JsonObject } from "../../../core/json.ts";
+import { longDigitsOf, wordOf } from "../../../core/values/exact.ts";
+import { canonicalJson, type Json, type JsonObject } from "../../../core/values/json.ts";
 import type { Entry, EntrySink, SkipReason } from "../format.ts";
 import { NO_PROCESS } from "../processes.ts";
 import { dateOf } from "../times.ts";

@@ -1,7 +1,7 @@
 import fc from "fast-check";
-import { exactNumber, mapOf, setOf, textBesideKeywords } from "../../../core/exact.ts";
-import type { Json } from "../../../core/json.ts";
-import type { Op } from "../../../core/op.ts";
+import type { Op } from "../../../core/history/op.ts";
+import { exactNumber, mapOf, setOf, textBesideKeywords } from "../../../core/values/exact.ts";
+import type { Json } from "../../../core/values/json.ts";
 
 /** Integers of all sizes, including neighbors that round to the same double. */
 const numbers = fc

@@ -1,5 +1,5 @@
-import { elementsOf, pairsOf } from "../../../core/exact.ts";
-import { isJsonArray, type Json } from "../../../core/json.ts";
+import { elementsOf, pairsOf } from "../../../core/values/exact.ts";
+import { isJsonArray, type Json } from "../../../core/values/json.ts";
 
 /** Serializes a value as other programs do, with long integers as plain JSON numbers. */
 export function asJsonText(value: Json): string {

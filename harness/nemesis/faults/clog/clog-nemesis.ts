@@ -1,9 +1,9 @@
 import type { Clog, Cluster } from "../../../cluster/cluster.ts";
 import { HarnessError } from "../../../core/errors.ts";
-import type { FaultRecord } from "../../../core/faults.ts";
+import type { FaultRecord } from "../../../core/faults/faults.ts";
 import type { NodeId } from "../../../core/ids.ts";
-import type { Json } from "../../../core/json.ts";
 import { random, type Seed } from "../../../core/random.ts";
+import type { Json } from "../../../core/values/json.ts";
 import { attempt, parseTargetSpec, type TargetSpecFormat } from "../../attempt.ts";
 import { EXPLICIT, type ExplicitClogs, explicitClogsSchema } from "../../explicit-values.ts";
 import type { Nemesis } from "../../package.ts";

@@ -1,10 +1,10 @@
 import { z } from "zod";
 import type { Cluster } from "../../../cluster/cluster.ts";
 import { HarnessError } from "../../../core/errors.ts";
-import type { FaultRecord } from "../../../core/faults.ts";
+import type { FaultRecord } from "../../../core/faults/faults.ts";
 import type { NodeId } from "../../../core/ids.ts";
-import type { Json } from "../../../core/json.ts";
 import { random, type Seed } from "../../../core/random.ts";
+import type { Json } from "../../../core/values/json.ts";
 import { type Administered, AdminRequests } from "../../admin-requests.ts";
 import { parseTargetSpec, type TargetSpecFormat } from "../../attempt.ts";
 import { EXPLICIT } from "../../explicit-values.ts";

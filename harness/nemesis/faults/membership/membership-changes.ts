@@ -1,8 +1,8 @@
 import { z } from "zod";
 import { assertNever } from "../../../core/assert.ts";
 import type { NodeId } from "../../../core/ids.ts";
-import type { Json } from "../../../core/json.ts";
 import type { Random } from "../../../core/random.ts";
+import type { Json } from "../../../core/values/json.ts";
 import { majorityOf } from "../partition/grudges.ts";
 
 /**

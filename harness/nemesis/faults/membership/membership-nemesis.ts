@@ -1,9 +1,9 @@
 import type { Cluster } from "../../../cluster/cluster.ts";
 import { HarnessError } from "../../../core/errors.ts";
-import type { FaultRecord } from "../../../core/faults.ts";
+import type { FaultRecord } from "../../../core/faults/faults.ts";
 import { type NodeId, NS_PER_MS, type TimeNs } from "../../../core/ids.ts";
-import type { Json } from "../../../core/json.ts";
 import { random, type Seed } from "../../../core/random.ts";
+import type { Json } from "../../../core/values/json.ts";
 import type { NodeView } from "../../../node/program.ts";
 import type { Administered } from "../../admin-requests.ts";
 import { parseTargetSpec, type TargetSpecFormat } from "../../attempt.ts";

@@ -1,4 +1,4 @@
-import type { FaultRecord } from "../../../core/faults.ts";
+import type { FaultRecord } from "../../../core/faults/faults.ts";
 import { changesAsJson } from "./membership-changes.ts";
 import {
   type ChangeAttempt,

@@ -1,6 +1,6 @@
 import type { Cluster } from "../../../cluster/cluster.ts";
 import type { NodeId } from "../../../core/ids.ts";
-import { sleep } from "../../../core/waiting.ts";
+import { sleep } from "../../../core/time/waiting.ts";
 import type { NodeView } from "../../../node/program.ts";
 import { type Administered, AdminRequests, type AdminResponse } from "../../admin-requests.ts";
 import { viewsOf } from "../../views.ts";

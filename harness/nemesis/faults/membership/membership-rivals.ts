@@ -1,8 +1,8 @@
 import type { Cluster } from "../../../cluster/cluster.ts";
-import type { Clock } from "../../../core/clock.ts";
 import { type NodeId, NS_PER_MS } from "../../../core/ids.ts";
 import type { Random } from "../../../core/random.ts";
-import { sleep } from "../../../core/waiting.ts";
+import type { Clock } from "../../../core/time/clock.ts";
+import { sleep } from "../../../core/time/waiting.ts";
 import type { NodeView } from "../../../node/program.ts";
 import { findLeaders } from "../../targets.ts";
 import { viewsOf } from "../../views.ts";

@@ -1,10 +1,10 @@
 import type { Cluster, Grudge } from "../../../cluster/cluster.ts";
-import type { Clock } from "../../../core/clock.ts";
 import { HarnessError } from "../../../core/errors.ts";
-import type { FaultRecord } from "../../../core/faults.ts";
+import type { FaultRecord } from "../../../core/faults/faults.ts";
 import type { NodeId } from "../../../core/ids.ts";
-import type { Json } from "../../../core/json.ts";
 import { type Random, random, type Seed } from "../../../core/random.ts";
+import type { Clock } from "../../../core/time/clock.ts";
+import type { Json } from "../../../core/values/json.ts";
 import { attempt, parseTargetSpec, type TargetSpec, type TargetSpecFormat } from "../../attempt.ts";
 import {
   EXPLICIT,

@@ -1,5 +1,5 @@
 import type { NodeId } from "../../../core/ids.ts";
-import type { Json } from "../../../core/json.ts";
+import type { Json } from "../../../core/values/json.ts";
 import { type ExplicitPartition, explicitPartitionSchema } from "../../explicit-values.ts";
 import { shrinkingOf } from "../../shrinking.ts";
 

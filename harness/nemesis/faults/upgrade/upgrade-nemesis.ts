@@ -1,9 +1,9 @@
 import type { Cluster, Verification } from "../../../cluster/cluster.ts";
 import { HarnessError } from "../../../core/errors.ts";
-import type { FaultRecord } from "../../../core/faults.ts";
+import type { FaultRecord } from "../../../core/faults/faults.ts";
 import type { NodeId } from "../../../core/ids.ts";
-import type { Json } from "../../../core/json.ts";
 import { random } from "../../../core/random.ts";
+import type { Json } from "../../../core/values/json.ts";
 import { attempt, parseTargetSpec, type TargetSpecFormat } from "../../attempt.ts";
 import { EXPLICIT, type ExplicitNodes, explicitNodesSchema } from "../../explicit-values.ts";
 import type { NemesisContext } from "../../fault.ts";

@@ -1,4 +1,4 @@
-import type { FaultName } from "../../../core/faults.ts";
+import type { FaultName } from "../../../core/faults/faults.ts";
 
 /** The faults that suspend a node, in order of preference. */
 export const PAUSE: readonly FaultName[] = ["pause", "freeze"];

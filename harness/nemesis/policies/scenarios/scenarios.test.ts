@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { FaultName, FaultOutcome } from "../../../core/faults.ts";
+import type { FaultName, FaultOutcome } from "../../../core/faults/faults.ts";
 import { NS_PER_MS } from "../../../core/ids.ts";
 import { ThreadTable } from "../../../generator/context.ts";
 import type { GeneratorEvent } from "../../../generator/generator.ts";

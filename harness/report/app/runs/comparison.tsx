@@ -1,5 +1,5 @@
 import { useEffect, useRef } from "preact/hooks";
-import type { RunEntry } from "../../../core/run-entry.ts";
+import type { RunEntry } from "../../../core/verdicts/run-entry.ts";
 import { outcomeOfRun } from "../../runs/run-outcome.ts";
 import { countText, durationText, shareText } from "../../text/numbers.ts";
 import { hrefOf } from "./run-href.ts";

@@ -1,4 +1,4 @@
-import type { RunEntry } from "../../../core/run-entry.ts";
+import type { RunEntry } from "../../../core/verdicts/run-entry.ts";
 import { outcomeOfRun, type RunOutcome } from "../../runs/run-outcome.ts";
 
 export interface Filter {

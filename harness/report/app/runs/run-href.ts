@@ -1,4 +1,4 @@
-import type { RunEntry } from "../../../core/run-entry.ts";
+import type { RunEntry } from "../../../core/verdicts/run-entry.ts";
 
 /** The URL of a run's report, or of its live view if the index is served. Null if there is neither. */
 export function hrefOf({ path, state, hasReport }: RunEntry): string | null {

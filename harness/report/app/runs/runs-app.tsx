@@ -1,5 +1,5 @@
 import { useMemo, useState } from "preact/hooks";
-import type { RunEntry } from "../../../core/run-entry.ts";
+import type { RunEntry } from "../../../core/verdicts/run-entry.ts";
 import {
   OUTCOME_SIGNS,
   outcomeOfRun,

@@ -1,5 +1,5 @@
 import { useMemo, useState } from "preact/hooks";
-import type { RunEntry } from "../../../core/run-entry.ts";
+import type { RunEntry } from "../../../core/verdicts/run-entry.ts";
 import { NumberCell } from "../../html/table.tsx";
 import { OUTCOME_SIGNS, outcomeOfRun } from "../../runs/run-outcome.ts";
 import { countText, durationText, shareText } from "../../text/numbers.ts";

@@ -1,5 +1,5 @@
-import type { RunEntry } from "../../../core/run-entry.ts";
-import { median } from "../../../core/statistics.ts";
+import { median } from "../../../core/values/statistics.ts";
+import type { RunEntry } from "../../../core/verdicts/run-entry.ts";
 import { NumberCell, Table } from "../../html/table.tsx";
 import { OUTCOME_SIGNS, outcomeOfRun } from "../../runs/run-outcome.ts";
 import { countText, shareText } from "../../text/numbers.ts";

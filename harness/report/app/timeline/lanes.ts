@@ -1,4 +1,4 @@
-import { partitionPoint } from "../../../core/binary-search.ts";
+import { partitionPoint } from "../../../core/values/binary-search.ts";
 import { type OperationTable, OUTCOME_NAMES } from "../../page/operation-table.ts";
 
 export const LANE_MODES = ["process", "node", "key"] as const;

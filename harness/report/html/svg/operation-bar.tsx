@@ -1,6 +1,6 @@
-import { type Operation, outcomeOf } from "../../../core/history.ts";
+import { type Operation, outcomeOf } from "../../../core/history/history.ts";
+import { positionText } from "../../../core/history/op.ts";
 import type { TimeNs } from "../../../core/ids.ts";
-import { positionText } from "../../../core/op.ts";
 import { durationText, momentText } from "../../text/numbers.ts";
 import { callText, resultText, whereText } from "../../text/operations.ts";
 import type { Plot } from "./time-frame.tsx";

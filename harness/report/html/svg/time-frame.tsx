@@ -1,5 +1,5 @@
 import type { ComponentChildren } from "preact";
-import type { FaultWindow } from "../../../core/faults.ts";
+import type { FaultWindow } from "../../../core/faults/faults.ts";
 import { NS_PER_S, type TimeNs } from "../../../core/ids.ts";
 import { durationText, momentText } from "../../text/numbers.ts";
 import { clip, oneLine } from "../../text/visible.ts";

@@ -1,5 +1,5 @@
 import type { NodeId } from "../../../../harness/core/ids.ts";
-import type { Json } from "../../../../harness/core/json.ts";
+import type { Json } from "../../../../harness/core/values/json.ts";
 import type { Body } from "../../../../harness/node/message.ts";
 import { TestEnv } from "../../../kit/testing/test-env.ts";
 import type { RaftBug } from "../bugs.ts";

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { partitionPoint } from "../../../../harness/core/binary-search.ts";
+import { partitionPoint } from "../../../../harness/core/values/binary-search.ts";
 import type { DiskContents, Env } from "../../../../harness/node/program.ts";
 import { DurableWrites } from "../../../kit/durable-writes.ts";
 import { readRecords } from "../../../kit/read-records.ts";

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { canonicalJson, type Json } from "../../../../harness/core/json.ts";
+import { canonicalJson, type Json } from "../../../../harness/core/values/json.ts";
 import { compareTimestamps } from "../hybrid-clock.ts";
 import type { Crdt } from "./crdt.ts";
 import { gCounter } from "./g-counter.ts";

@@ -1,6 +1,6 @@
 import type { z } from "zod";
 import type { NodeId } from "../../../../harness/core/ids.ts";
-import type { Json } from "../../../../harness/core/json.ts";
+import type { Json } from "../../../../harness/core/values/json.ts";
 
 /**
  * A state-based CRDT (Shapiro et al., "Conflict-free replicated data types", 2011). Replicas converge however often and

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { canonicalJson, type Json } from "../../../../harness/core/json.ts";
+import { canonicalJson, type Json } from "../../../../harness/core/values/json.ts";
 import { compareTimestamps, type HybridTimestamp, hybridTimestampSchema } from "../hybrid-clock.ts";
 import { jsonSchema } from "../json-schema.ts";
 import type { Crdt } from "./crdt.ts";

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { canonicalJson, type Json } from "../../../../harness/core/json.ts";
+import { canonicalJson, type Json } from "../../../../harness/core/values/json.ts";
 import {
   compareDots,
   type Dot,

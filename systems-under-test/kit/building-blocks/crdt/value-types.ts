@@ -1,5 +1,5 @@
 import type { NodeId } from "../../../../harness/core/ids.ts";
-import type { Json } from "../../../../harness/core/json.ts";
+import type { Json } from "../../../../harness/core/values/json.ts";
 import type { Crdt } from "./crdt.ts";
 import { gCounter } from "./g-counter.ts";
 import { gSet } from "./g-set.ts";

@@ -1,4 +1,4 @@
-import { canonicalJson, type Json, jsonEqual } from "../../../../harness/core/json.ts";
+import { canonicalJson, type Json, jsonEqual } from "../../../../harness/core/values/json.ts";
 import type { Body } from "../../../../harness/node/message.ts";
 import type { StoreCommand } from "./command.ts";
 import { Sessions } from "./sessions.ts";

@@ -1,5 +1,5 @@
 import type { NodeId } from "../../../../harness/core/ids.ts";
-import { canonicalJson } from "../../../../harness/core/json.ts";
+import { canonicalJson } from "../../../../harness/core/values/json.ts";
 import type { OrSetState } from "../../../kit/building-blocks/crdt/or-set.ts";
 import type { PnCounterState } from "../../../kit/building-blocks/crdt/pn-counter.ts";
 import type { Dot, DotContext } from "../../../kit/building-blocks/dot-context.ts";

@@ -1,4 +1,4 @@
-import { type Json, jsonEqual } from "../../../../harness/core/json.ts";
+import { type Json, jsonEqual } from "../../../../harness/core/values/json.ts";
 import type { LwwRegisterState } from "../../../kit/building-blocks/crdt/lww-register.ts";
 import type { OrSetState } from "../../../kit/building-blocks/crdt/or-set.ts";
 import { VALUE_TYPES, type ValueTypeName } from "../../../kit/building-blocks/crdt/value-types.ts";

@@ -1,4 +1,4 @@
-import { type Json, jsonEqual } from "../../../../harness/core/json.ts";
+import { type Json, jsonEqual } from "../../../../harness/core/values/json.ts";
 import {
   dotContextSchema,
   EMPTY_CONTEXT,

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import type { Json } from "../../../../harness/core/json.ts";
+import type { Json } from "../../../../harness/core/values/json.ts";
 import { NO_SUCH_KEY } from "../replies.ts";
 import { compareStamps, type Stamp, stampSchema } from "../stamps.ts";
 import type { StampedValues, State } from "../values.ts";

@@ -1,7 +1,7 @@
-import { History } from "../../../../harness/core/history.ts";
-import type { Json } from "../../../../harness/core/json.ts";
-import type { Op, OpType } from "../../../../harness/core/op.ts";
+import { History } from "../../../../harness/core/history/history.ts";
+import type { Op, OpType } from "../../../../harness/core/history/op.ts";
 import { type Random, random, type Seed } from "../../../../harness/core/random.ts";
+import type { Json } from "../../../../harness/core/values/json.ts";
 import { parseTransaction } from "../../../kit/building-blocks/transaction-operations.ts";
 import type { ReferenceBug } from "../bugs.ts";
 import { REFERENCE_SETTINGS } from "../settings.ts";

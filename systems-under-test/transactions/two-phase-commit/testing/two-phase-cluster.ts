@@ -1,5 +1,5 @@
 import type { NodeId } from "../../../../harness/core/ids.ts";
-import { canonicalJson, type Json } from "../../../../harness/core/json.ts";
+import { canonicalJson, type Json } from "../../../../harness/core/values/json.ts";
 import type { Settings } from "../../../../harness/system/system.ts";
 import { TestCluster } from "../../../kit/testing/test-cluster.ts";
 import type { TwoPhaseBug } from "../bugs.ts";

@@ -1,7 +1,7 @@
 import fc from "fast-check";
-import { History } from "../../../../core/history.ts";
-import type { Json } from "../../../../core/json.ts";
-import type { Op } from "../../../../core/op.ts";
+import { History } from "../../../../core/history/history.ts";
+import type { Op } from "../../../../core/history/op.ts";
+import type { Json } from "../../../../core/values/json.ts";
 import { isAmbiguous, type RegisterHistory } from "../register-history.ts";
 import { registerHistoryOf } from "../register-history-of.ts";
 

@@ -1,6 +1,6 @@
-import { History } from "../../../../core/history.ts";
-import type { Json } from "../../../../core/json.ts";
-import type { Op } from "../../../../core/op.ts";
+import { History } from "../../../../core/history/history.ts";
+import type { Op } from "../../../../core/history/op.ts";
+import type { Json } from "../../../../core/values/json.ts";
 
 /** One operation of a transaction. Every key's initial value is 0. */
 export interface Micro {

@@ -1,5 +1,5 @@
-import type { TransactionModel } from "../../../../core/consistency.ts";
-import type { History } from "../../../../core/history.ts";
+import type { History } from "../../../../core/history/history.ts";
+import type { TransactionModel } from "../../../../core/verdicts/consistency.ts";
 import { finalWrite, keysOf, registerTxns, type Txn } from "../../testing/register-twin.ts";
 
 /** The order that commits must respect: none, process order or real-time order. */

@@ -1,7 +1,7 @@
 import { mkdirSync, renameSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { assert, assertNever } from "../../../../core/assert.ts";
-import type { Json } from "../../../../core/json.ts";
+import type { Json } from "../../../../core/values/json.ts";
 import { recordFiles } from "../../../../node/durable-length.ts";
 import { canCorruptFiles, corruptRecordFiles } from "../../../common/file-corruption.ts";
 import { serveRequests } from "../../../common/requests/serve-requests.ts";

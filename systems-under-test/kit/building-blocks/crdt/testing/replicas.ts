@@ -1,5 +1,5 @@
 import fc from "fast-check";
-import type { Json } from "../../../../../harness/core/json.ts";
+import type { Json } from "../../../../../harness/core/values/json.ts";
 import type { Crdt } from "../crdt.ts";
 
 const REPLICAS = ["n1", "n2", "n3"] as const;

@@ -1,0 +1,283 @@
+import type { Session } from "../../client/client.ts";
+import { assert } from "../../core/assert.ts";
+import { HarnessError } from "../../core/errors.ts";
+import type { NodeId } from "../../core/ids.ts";
+import { deriveSeed, type Seed } from "../../core/random.ts";
+import type { NodeNote } from "../../core/verdicts/blocking.ts";
+import type { Message } from "../../node/message.ts";
+import type { NodeView } from "../../node/program.ts";
+import { SimClock } from "../../simulator/engine/sim-clock.ts";
+import type { World } from "../../simulator/engine/world.ts";
+import { EventLoop } from "../../simulator/nodejs/event-loop.ts";
+import { useNetwork } from "../../simulator/nodejs/hosts.ts";
+import type { ServiceObserver } from "../../simulator/nodejs/incarnation.ts";
+import { DATA_FOLDER, ServiceNode } from "../../simulator/nodejs/service-node.ts";
+import { CLIENT, type Ending, outside, SimProcess } from "../../simulator/nodejs/sim-process.ts";
+import { destroySockets } from "../../simulator/nodejs/sockets.ts";
+import { Tcp } from "../../simulator/nodejs/tcp.ts";
+import type {
+  Cluster,
+  Disturbances,
+  Incident,
+  LinkConditions,
+  MessageCounts,
+  Network,
+  Processes,
+} from "../cluster.ts";
+import { IncidentLog } from "../common/incident-log.ts";
+import { askView } from "../common/node-requests.ts";
+import { Sessions } from "../common/sessions.ts";
+import { launchOf, portsOf, roleOf, startInOrder } from "../server/roles.ts";
+import { addressOf, type PlacedEndpoint, reachedAt, type Server } from "../server/server.ts";
+import { ServerAdapter } from "../server/server-adapter.ts";
+import { serviceDisturbances, serviceNetwork, serviceProcesses } from "./service-faults.ts";
+
+export interface ServiceClusterOptions {
+  readonly world: World;
+  readonly server: Server;
+  readonly nodes: readonly NodeId[];
+  readonly settings: Readonly<Record<string, string>>;
+  /** The enabled planted bugs. Default: none. */
+  readonly bugs?: readonly string[];
+  /** The working directory of the nodes. */
+  readonly folder: string;
+  readonly seed: Seed;
+  readonly linkConditions: LinkConditions;
+  readonly observer: ServiceObserver;
+}
+
+interface Member {
+  readonly node: ServiceNode;
+  readonly endpoint: PlacedEndpoint;
+  /** Null while the node is down. */
+  adapter: ServerAdapter | null;
+  isReady: boolean;
+  /** Set while a fault is stopping the node, whose exit is then no incident. */
+  isStopping: boolean;
+  /** Whether the node exited while its disk was full. */
+  isDownForDisk: boolean;
+  ended: Promise<Ending>;
+  onEnded: (ending: Ending) => void;
+}
+
+/** Runs the roles of a system as simulated Node.js processes. The clients run in one more, which no fault affects. */
+export class ServiceCluster implements Cluster {
+  readonly driver = "sim";
+  readonly nodes: readonly NodeId[];
+  readonly network: Network;
+  readonly processes: Processes;
+  readonly disturbances: Disturbances;
+  readonly #options: ServiceClusterOptions;
+  readonly #loop: EventLoop;
+  readonly #tcp: Tcp;
+  readonly #client: SimProcess;
+  readonly #members: ReadonlyMap<NodeId, Member>;
+  readonly #sessions: Sessions;
+  readonly #control: Session;
+  readonly #incidents = new IncidentLog();
+  #isStopped = false;
+
+  constructor(options: ServiceClusterOptions) {
+    const { linkConditions: conditions, nodes, observer, seed, server, world } = options;
+    this.#options = options;
+    this.nodes = nodes;
+    this.#loop = new EventLoop(world);
+    const hosts = new Map(nodes.map((name) => [name, Object.values(portsOf(server, name))]));
+    hosts.set(CLIENT, []);
+    this.#tcp = new Tcp({ world, seed: deriveSeed(seed, "network"), conditions, observer, hosts });
+    useNetwork(this.#loop, this.#tcp);
+    this.#client = this.#createClient();
+    this.#members = new Map(nodes.map((name) => [name, this.#createMember(name)]));
+    this.#sessions = new Sessions(world.clock, (node, message) => this.#submit(node, message));
+    this.#control = this.#sessions.open();
+    const faults = {
+      clock: world.clock,
+      tcp: this.#tcp,
+      nodes,
+      node: (name: NodeId) => this.#member(name).node,
+      start: (name: NodeId) => this.#start(name),
+      isDownForDisk: (name: NodeId) => this.#member(name).isDownForDisk,
+      expectEnd: (name: NodeId) => {
+        const member = this.#member(name);
+        member.isStopping = true;
+        member.isDownForDisk = false;
+        return member.ended;
+      },
+    };
+    this.network = serviceNetwork(faults);
+    this.processes = serviceProcesses(faults);
+    this.disturbances = serviceDisturbances(faults);
+  }
+
+  /** Runs `work` in virtual time, as the clients' process. @throws UsageError if a program cannot be simulated. */
+  async play<T>(work: () => Promise<T>): Promise<T> {
+    const nodes = [...this.#members.values()].map(({ node }) => node);
+    try {
+      for (const node of nodes) await node.prepare();
+      return await this.#loop.run(work, {
+        client: this.#client,
+        afterEvent: () => this.#tcp.flush(),
+        tearDown: () => {
+          void this.stop();
+          destroySockets(this.#client);
+        },
+      });
+    } finally {
+      for (const node of nodes) await node.dispose();
+    }
+  }
+
+  async start(): Promise<void> {
+    await startInOrder(this.#options.server, this.nodes, async (name) => {
+      const problem = await this.#start(name);
+      if (problem === null) return;
+      throw new HarnessError(`${name} did not start: ${problem}`, {
+        hint: "Check the command, the port and `ready` of its definition. A simulated node gets only the variables in `env`.",
+      });
+    });
+  }
+
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    for (const { node } of this.#members.values()) node.end({ by: "power", how: "was stopped" });
+    this.#sessions.closeAll();
+  }
+
+  openSession(): Session {
+    return this.#sessions.open();
+  }
+
+  inspect(node: NodeId): Promise<NodeView | null> {
+    return askView(this.#control, node);
+  }
+
+  incidents(): readonly Incident[] {
+    return this.#incidents.list();
+  }
+
+  onIncident(listener: (incident: Incident) => void): void {
+    this.#incidents.listen(listener);
+  }
+
+  nodeNotes(): readonly NodeNote[] {
+    return [];
+  }
+
+  messageCounts(): MessageCounts {
+    return { ...this.#tcp.counts };
+  }
+
+  /** Starts a node and waits until it is ready. Returns null, or what went wrong. */
+  async #start(name: NodeId): Promise<string | null> {
+    if (this.#isStopped) return "the run has ended";
+    const { server, world } = this.#options;
+    const member = this.#member(name);
+    const adapter = new ServerAdapter(world.clock, server, member.endpoint);
+    const ended = new Promise<Ending>((resolve) => {
+      member.onEnded = resolve;
+    });
+    Object.assign(member, { adapter, ended, isStopping: false, isDownForDisk: false });
+    member.node.start();
+    const init = adapter.answer({ src: CLIENT, dest: name, body: { type: "init" } });
+    const outcome = await Promise.race([init, ended]);
+    if ("how" in outcome) return `it ${outcome.how}.\n${member.node.lastOutput()}`;
+    member.isReady = member.adapter === adapter;
+    return outcome.body.type === "init_ok"
+      ? null
+      : `${outcome.body.text}.\n${member.node.lastOutput()}`;
+  }
+
+  /** This runs in the event of the node, so everything that involves the clients gets an event of its own. */
+  #onEnd(member: Member, ending: Ending): void {
+    const { adapter, isReady, isStopping, node, onEnded } = member;
+    const isUnplanned = ending.by === "itself" && !isStopping;
+    member.isDownForDisk = isUnplanned && node.disk.isFull;
+    const cause = member.isDownForDisk ? "disk-full" : null;
+    const output = node.lastOutput();
+    Object.assign(member, { adapter: null, isReady: false });
+    const notify = (): void => {
+      adapter?.close();
+      this.#sessions.nodeGone(node.name);
+      onEnded(ending);
+      if (isUnplanned && isReady) this.#incidents.exited(node.name, ending.how, output, cause);
+    };
+    if (ending.by === "itself") this.#client.schedule(0, "exit", notify);
+    else notify();
+  }
+
+  #submit(node: NodeId, message: Message): boolean {
+    const { adapter, isReady } = this.#member(node);
+    if (adapter === null || !isReady) return false;
+    void adapter.answer(message).then((reply) => this.#sessions.deliver(asSent(reply)));
+    return true;
+  }
+
+  #member(name: NodeId): Member {
+    const member = this.#members.get(name);
+    assert(member !== undefined, () => `'${name}' is not a node of this cluster`);
+    return member;
+  }
+
+  #createMember(name: NodeId): Member {
+    const { bugs = [], folder, nodes, observer, seed, server, settings } = this.#options;
+    const addressAt = (node: NodeId) => addressOf(node, node, portsOf(server, node));
+    const reached = (node: NodeId) => reachedAt(addressAt(node), node, addressAt(node).port);
+    const placed = {
+      ...addressAt(name),
+      nodes: nodes.map(addressAt),
+      settings,
+      bugs,
+      dataFolder: DATA_FOLDER,
+    };
+    const member: Member = {
+      node: new ServiceNode({
+        simulation: this.#loop,
+        name,
+        port: placed.port,
+        isPostgres: roleOf(server, name).origin?.system === "postgresql",
+        seed,
+        folder,
+        observer,
+        launch: () => {
+          const launch = outside(() => launchOf(server, placed));
+          return { ...launch, command: launch.command ?? [] };
+        },
+        onEnd: (ending) => this.#onEnd(member, ending),
+      }),
+      endpoint: { ...reached(name), nodes: nodes.map(reached), settings },
+      adapter: null,
+      isReady: false,
+      isStopping: false,
+      isDownForDisk: false,
+      ended: new Promise(() => {}),
+      onEnded: () => {},
+    };
+    return member;
+  }
+
+  #createClient(): SimProcess {
+    const { observer, seed, world } = this.#options;
+    const clock = new SimClock(world, 0);
+    return new SimProcess({
+      simulation: this.#loop,
+      machine: {
+        node: CLIENT,
+        seed: deriveSeed(seed, CLIENT),
+        dataFolder: DATA_FOLDER,
+        observer,
+        nowUs: () => world.nowUs,
+        wallClockMs: () => clock.realtime(),
+      },
+      number: 1,
+      env: process.env,
+      cwd: process.cwd(),
+      argv: process.argv,
+      onEnd: () => {},
+    });
+  }
+}
+
+/** On the other drivers a reply travels as JSON, which also converts values such as dates. */
+function asSent(reply: Message): Message {
+  return JSON.parse(JSON.stringify(reply));
+}

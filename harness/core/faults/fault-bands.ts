@@ -1,0 +1,28 @@
+import type { History } from "../history/history.ts";
+import type { TimeNs } from "../ids.ts";
+import { type FaultWindow, faultRecord, faultWindows } from "./faults.ts";
+
+/**
+ * The periods in which each fault may have affected the system: from the request to inject it, which can be seconds
+ * before it is verified, until it is healed. The simulator injects at the moment of verification, and any time before
+ * that was spent waiting for the right moment.
+ */
+export function faultBands(history: History, driver: string): readonly FaultWindow[] {
+  const windows = faultWindows(history);
+  if (driver === "sim") return windows;
+  const injections = injectionTimes(history);
+  return windows.map((window, at) => ({ ...window, fromNs: injections[at] ?? window.fromNs }));
+}
+
+/** The time of the request for each verified injection, in order. Requests and records are paired by `f`. */
+function injectionTimes({ nemesisOps }: History): readonly TimeNs[] {
+  const requestedAt = new Map<string, TimeNs>();
+  const times: TimeNs[] = [];
+  for (const op of nemesisOps) {
+    const record = faultRecord(op);
+    if (record?.outcome === "installed") times.push(requestedAt.get(op.f) ?? op.time);
+    if (record === null && op.error === undefined) requestedAt.set(op.f, op.time);
+    else requestedAt.delete(op.f);
+  }
+  return times;
+}

@@ -1,0 +1,43 @@
+import { z } from "zod";
+import type { Json } from "../values/json.ts";
+import { FAULT_NAMES } from "./faults.ts";
+
+const jsonSchema: z.ZodType<Json> = z.json();
+
+const operationSchema = z
+  .object({
+    /**
+     * Milliseconds since the start of the run. If the client is busy then, the operation starts as soon as it is free.
+     */
+    atMs: z.number().nonnegative(),
+    /** The generator thread, which identifies the client. */
+    thread: z.number().int().nonnegative(),
+    f: z.string(),
+    key: jsonSchema.exactOptional(),
+    value: jsonSchema,
+  })
+  .readonly();
+
+const faultSchema = z
+  .object({
+    fault: z.enum(FAULT_NAMES),
+    startAtMs: z.number().nonnegative(),
+    stopAtMs: z.number().nonnegative(),
+    /** The value of the nemesis start operation, with all random choices resolved. */
+    value: jsonSchema,
+  })
+  .readonly();
+
+/** All operations and faults of a run, with their times. */
+export const scheduleSchema = z
+  .object({
+    operations: z.array(operationSchema).readonly(),
+    faults: z.array(faultSchema).readonly(),
+    /** Whether only the faults are fixed. The workload then generates the operations as in any run. Default: false. */
+    generatesOperations: z.boolean().exactOptional(),
+  })
+  .readonly();
+
+export type Schedule = z.infer<typeof scheduleSchema>;
+export type ScheduledOperation = z.infer<typeof operationSchema>;
+export type ScheduledFault = z.infer<typeof faultSchema>;

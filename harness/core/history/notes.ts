@@ -1,0 +1,130 @@
+import { z } from "zod";
+import { NEMESIS, NS_PER_MS, type TimeNs } from "../ids.ts";
+import { type Overload, overloadSchema } from "../plans/overload.ts";
+import type { JsonObject } from "../values/json.ts";
+import type { History } from "./history.ts";
+import { LOG_ANOMALIES } from "./log-lines.ts";
+import type { Op } from "./op.ts";
+
+const noteSchema = z.discriminatedUnion("note", [
+  /** The start of the run in Unix milliseconds, used to align node logs with the history. */
+  z.object({ note: z.literal("began"), realtimeMs: z.number() }),
+  /** The clients will overload the system. The note comes first, so that it does not affect the timing of the run. */
+  overloadSchema.extend({ note: z.literal("overload") }),
+  /** A node did something unexpected, such as crashing. */
+  z.object({
+    note: z.literal("incident"),
+    node: z.string(),
+    kind: z.string(),
+    message: z.string(),
+    /** The fault that caused the incident, if known. */
+    cause: z.string().exactOptional(),
+  }),
+  /** A node logged a crash, or a line that matches one of the user's patterns. */
+  z.object({
+    note: z.literal("log"),
+    node: z.string(),
+    anomaly: z.enum(LOG_ANOMALIES),
+    line: z.string(),
+    /** The next lines of the same log. */
+    following: z.array(z.string()),
+    /** The user's pattern that matched. */
+    pattern: z.string().exactOptional(),
+    /** True if the log was read only after the run, so that the time of the line is unknown. */
+    isLate: z.boolean().exactOptional(),
+  }),
+  /** An error in the harness itself. */
+  z.object({ note: z.literal("problem"), message: z.string() }),
+  /** An invariant of the system was violated after an event on `node`. */
+  z.object({
+    note: z.literal("invariant"),
+    name: z.string(),
+    message: z.string(),
+    node: z.string(),
+  }),
+  /** The liveness phase starts: the `core` nodes are healed and must make progress, while the others stay faulty. */
+  z.object({ note: z.literal("liveness"), core: z.array(z.string()) }),
+  /** Progress is not required, because too many nodes are permanently corrupted. */
+  z.object({ note: z.literal("liveness-not-owed"), damaged: z.array(z.string()) }),
+  /** The healed nodes made no progress. `waitingFor` describes what is missing and the state of each node. */
+  z.object({ note: z.literal("stall"), waitingFor: z.string() }),
+  /** A transaction held keys on `node` while it waited for its outcome from another node. See `core/verdicts/blocking.ts`. */
+  z.object({
+    note: z.literal("blocked"),
+    node: z.string(),
+    id: z.string(),
+    keys: z.array(z.string()).readonly(),
+    waitingFor: z.string(),
+    fromNs: z.number(),
+    /** Null if the wait lasted until the end of the run. */
+    toNs: z.number().nullable(),
+  }),
+  /** Healing was not enough, so the system's `recover` hook ran. `why` says what was wrong. */
+  z.object({ note: z.literal("recover-hook"), why: z.string() }),
+  /** The final reads start. All earlier operations have completed. */
+  z.object({ note: z.literal("final-phase") }),
+  /** The workload stopped before the time limit, because a longer history could not have been checked. */
+  z.object({ note: z.literal("memory-short"), hint: z.string() }),
+  /** The user stopped the run. Only cleanup follows. */
+  z.object({ note: z.literal("interrupted") }),
+  /** The last line of every completed run. If it is missing, the controller crashed. */
+  z.object({
+    note: z.literal("finished"),
+    messages: z
+      .object({
+        sent: z.number(),
+        delivered: z.number(),
+        dropped: z.number(),
+        /** The sent messages that were neither from nor to a client. */
+        betweenServers: z.number().exactOptional(),
+      })
+      .nullable(),
+    /** How much of the nodes' logs was checked. Present if the user gave patterns, or if a part was skipped. */
+    logs: z.object({ lines: z.number(), skippedBytes: z.number() }).exactOptional(),
+    /** A hash of all events of the run, if the driver is deterministic. */
+    hash: z.string().exactOptional(),
+  }),
+]);
+
+/**
+ * An event of the run that is not an operation. It is stored in the history as a nemesis line whose `f` is the kind of
+ * note, so it survives a crash and is available when the file is checked again.
+ */
+export type HarnessNote = z.infer<typeof noteSchema>;
+
+/** The history line for a note, without index and time. */
+export function noteOp(note: HarnessNote): Omit<Op, "index" | "time"> {
+  return { process: NEMESIS, type: "info", f: note.note, value: note as JsonObject };
+}
+
+export function harnessNotes(history: History): readonly HarnessNote[] {
+  return notedLines(history).map(({ note }) => note);
+}
+
+/** The overload of a history, with its start and end. Null if there is none. */
+export function overloadIn(
+  history: History,
+): (Overload & { readonly fromNs: TimeNs; readonly toNs: TimeNs }) | null {
+  const overload = harnessNotes(history).find((it) => it.note === "overload");
+  if (overload === undefined) return null;
+  const fromNs = overload.windowMs * NS_PER_MS;
+  return { ...overload, fromNs, toNs: fromNs + overload.durationMs * NS_PER_MS };
+}
+
+/** The notes of a history, each with its line. */
+export function notedLines(history: History): readonly { op: Op; note: HarnessNote }[] {
+  return history.view(notesIn);
+}
+
+function notesIn({ nemesisOps }: History): readonly { op: Op; note: HarnessNote }[] {
+  return nemesisOps.flatMap((op) => {
+    const note = harnessNote(op);
+    return note ? [{ op, note }] : [];
+  });
+}
+
+export function harnessNote({ value }: Op): HarnessNote | null {
+  if (typeof value !== "object" || value === null || !("note" in value)) return null;
+  const parsed = noteSchema.safeParse(value);
+  return parsed.success ? parsed.data : null;
+}

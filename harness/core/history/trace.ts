@@ -1,0 +1,121 @@
+import type { NodeId, ProcessId } from "../ids.ts";
+import type { Op } from "./op.ts";
+
+/** The events inside a cluster, in order. */
+export interface Trace {
+  readonly nodes: readonly NodeId[];
+  /** In ascending ID order. */
+  readonly events: readonly TraceEvent[];
+  /** The number of earlier events that were dropped. */
+  readonly droppedCount: number;
+  /** The number of messages that were not recorded because too many arrived at once. Default: 0. */
+  readonly unwrittenCount?: number;
+  /** Set if the nodes are simulated Node.js programs, whose events have no known causes. */
+  readonly isOfServices?: true;
+}
+
+interface BaseEvent {
+  /** Increases in event order, even among events with the same time. */
+  readonly id: number;
+  /** Microseconds since the run began. */
+  readonly atUs: number;
+  /** A node ID, a client's {@link clientLane}, or `nemesis`. */
+  readonly lane: string;
+  /**
+   * The direct cause in the same lane: the message being handled, or the invocation behind a client's message. Null for
+   * a timer, a completed sync, an external action, or a dropped event.
+   */
+  readonly cause: number | null;
+}
+
+interface MessageFacts {
+  /** The `type` of its body. */
+  readonly type: string;
+  /** A short summary of the rest of its body. */
+  readonly detail: string;
+}
+
+export interface MessageSent extends BaseEvent, MessageFacts {
+  readonly kind: "sent";
+  readonly to: string;
+}
+
+/** A node or a client receives a message. */
+export interface MessageReceived extends BaseEvent, MessageFacts {
+  readonly kind: "received";
+  readonly from: string;
+  /** The ID of the send event, or null if it was dropped. Duplicates of a message share it. */
+  readonly sent: number | null;
+  /** Whether the node's reported state changed as a result. */
+  readonly changed: boolean;
+}
+
+/** A lost message. It appears in the sender's lane, although the sender is unaware of the loss. */
+export interface MessageLost extends BaseEvent, MessageFacts {
+  readonly kind: "lost";
+  readonly to: string;
+  readonly sent: number | null;
+  readonly why: string;
+  /** The number of consecutive messages on the same link that this event represents. */
+  readonly times: number;
+  /** When the last of them was lost. */
+  readonly untilUs: number;
+}
+
+export interface StateChanged extends BaseEvent {
+  readonly kind: "state";
+  readonly role: string;
+  readonly leader: boolean;
+  /** Null for systems without terms. */
+  readonly term: number | null;
+  /** The changes since the previous state, with values as truncated JSON. */
+  readonly changes: readonly StateChange[];
+}
+
+export interface StateChange {
+  readonly name: string;
+  /** Null if the node has just started. */
+  readonly from: string | null;
+  readonly to: string;
+}
+
+/** A lifecycle event of a node's process. */
+export type ProcessEvent =
+  | (BaseEvent & { readonly kind: "started"; readonly incarnation: number })
+  /** `why` is null if the harness stopped the process. */
+  | (BaseEvent & { readonly kind: "ended"; readonly why: string | null })
+  | (BaseEvent & { readonly kind: "paused" })
+  | (BaseEvent & { readonly kind: "resumed" })
+  /** The numbers of unsynced writes that were lost and kept. */
+  | (BaseEvent & { readonly kind: "power-lost"; readonly lost: number; readonly kept: number });
+
+export type TraceEvent =
+  | MessageSent
+  | MessageReceived
+  | MessageLost
+  | StateChanged
+  | ProcessEvent
+  | (BaseEvent & { readonly kind: "synced" })
+  /** A line of the console output of a node. */
+  | (BaseEvent & {
+      readonly kind: "output";
+      readonly stream: "stdout" | "stderr";
+      readonly text: string;
+    })
+  | (BaseEvent & { readonly kind: "called"; readonly op: Op })
+  | (BaseEvent & { readonly kind: "returned"; readonly op: Op; readonly called: number | null })
+  | (BaseEvent & {
+      readonly kind: "fault";
+      readonly fault: string;
+      readonly phase: "start" | "stop";
+      readonly outcome: string;
+      readonly nodes: readonly NodeId[];
+      readonly description: string;
+    })
+  /** An invariant violation, in the lane of the node that caused it, or a lack of progress in the cluster. */
+  | (BaseEvent & { readonly kind: "violation"; readonly name: string; readonly message: string });
+
+/** The lane of a client: `p3`. */
+export function clientLane(process: ProcessId): string {
+  return `p${process}`;
+}

@@ -1,0 +1,175 @@
+import { z } from "zod";
+import { FAULT_NAMES, faultAimSchema } from "../faults/faults.ts";
+import { scheduleSchema } from "../faults/schedule.ts";
+import { logPatternSchema } from "../history/log-lines.ts";
+import { CONSISTENCY_MODELS, TRANSACTION_MODELS } from "../verdicts/consistency.ts";
+import { overloadSchema } from "./overload.ts";
+import { thresholdsSchema } from "./thresholds.ts";
+import { TOPOLOGY_NAMES } from "./topology.ts";
+
+const latencySchema = z
+  .object({
+    kind: z.enum(["none", "constant", "uniform", "exponential"]),
+    meanMs: z.number().nonnegative(),
+  })
+  .readonly();
+
+export const KEY_DISTRIBUTIONS = ["exponential", "uniform"] as const;
+
+const transactionShapeSchema = z
+  .object({
+    minLength: z.number().int().positive(),
+    maxLength: z.number().int().positive(),
+    /** After at most this many writes, a key is retired and replaced by a new one. */
+    maxWritesPerKey: z.number().int().positive(),
+    /** Zipf: most keys are retired after a few writes. Default: every key gets `maxWritesPerKey`. */
+    writesPerKey: z.literal("zipf").exactOptional(),
+    /** Exponential: each key is used twice as often as the one before it. */
+    keyDistribution: z.enum(KEY_DISTRIBUTIONS),
+  })
+  .readonly();
+/** The number of micro-operations per transaction, and how their keys are chosen. */
+export type TransactionShape = z.infer<typeof transactionShapeSchema>;
+
+export const DEFAULT_TRANSACTION_SHAPE: TransactionShape = {
+  minLength: 1,
+  maxLength: 4,
+  maxWritesPerKey: 64,
+  writesPerKey: "zipf",
+  keyDistribution: "exponential",
+};
+
+/** The command that starts a node of a third-party system. */
+const binarySchema = z
+  .object({ path: z.string(), args: z.array(z.string()).readonly() })
+  .readonly();
+
+/** Everything that determines a run: plan.json. */
+export const planSchema = z
+  .object({
+    schema: z.literal(1),
+    system: z.string(),
+    /** Null for a built-in system. */
+    binary: binarySchema.nullable(),
+    /** The configuration file that defines the system, for a user's own service. */
+    service: z.object({ config: z.string() }).readonly().exactOptional(),
+    bugs: z.array(z.string()).readonly(),
+    settings: z.record(z.string(), z.string()).readonly(),
+    /** The version of the third-party server, on which its claims can depend. Absent if it is unknown. */
+    serverVersion: z.string().exactOptional(),
+    workload: z.string(),
+    keyCount: z.number().int().positive(),
+    /** Written values range from 0 up to this number. Null: every written value is unique. */
+    valueCount: z.number().int().positive().nullable(),
+    /** Default: `DEFAULT_TRANSACTION_SHAPE`. */
+    transactions: transactionShapeSchema.exactOptional(),
+    /** The neighbor topology, for workloads that send one to the nodes. Default: a grid. */
+    topology: z.enum(TOPOLOGY_NAMES).exactOptional(),
+    /** The minimum fraction of operations that must succeed. Default: no minimum. */
+    availability: z.number().min(0).max(1).exactOptional(),
+    /** Limits on outages, recovery time and latency. Default: no limits. */
+    thresholds: thresholdsSchema.exactOptional(),
+    /** Default: the rate is constant. */
+    overload: overloadSchema.exactOptional(),
+    /** The system defines the workload, so a built-in workload with the same name must not check the run. */
+    hasOwnWorkload: z.literal(true).exactOptional(),
+    /** Patterns for log lines that are violations, as `logPattern` parses them. Default: none. */
+    failOnLog: z.array(logPatternSchema).readonly().exactOptional(),
+    /** Patterns for log lines that are never violations. Default: none. */
+    ignoreLog: z.array(logPatternSchema).readonly().exactOptional(),
+    /** The models that the user requires. Default: the system's claims. */
+    consistencyModels: z
+      .array(z.enum([...CONSISTENCY_MODELS, ...TRANSACTION_MODELS]))
+      .readonly()
+      .exactOptional(),
+    /** Operations per second over all workers. 0 means no operations. */
+    rate: z.number().nonnegative(),
+    concurrency: z.number().int().positive(),
+    timeLimitMs: z.number().int().nonnegative(),
+    callTimeoutMs: z.number().int().positive(),
+    /** How long a third-party program has to respond to `init`. Default: the same as in Maelstrom. */
+    initTimeoutMs: z.number().int().positive().exactOptional(),
+    driver: z.enum(["local", "docker", "kubernetes", "sim"]),
+    nodes: z.array(z.string()).readonly(),
+    /** The nodes of each role, in dependency order. Absent if the system has no named roles. */
+    roles: z.record(z.string(), z.array(z.string()).readonly()).readonly().exactOptional(),
+    latency: latencySchema,
+    lossPpm: z.number().int().nonnegative(),
+    duplicatePpm: z.number().int().nonnegative(),
+    reorderPpm: z.number().int().nonnegative(),
+    faults: z.array(z.enum(FAULT_NAMES)).readonly(),
+    /**
+     * The subset of `faults` that came with the defaults or with `all`. The run can be VALID although some of them had
+     * no effect. Default: none, so all faults count as requested by name.
+     */
+    optionalFaults: z.array(z.enum(FAULT_NAMES)).readonly().exactOptional(),
+    /** The entries of the fault list for each fault that has a target or a duration. Default: none. */
+    aimedFaults: z
+      .array(faultAimSchema.extend({ fault: z.enum(FAULT_NAMES) }).readonly())
+      .readonly()
+      .exactOptional(),
+    /** How long a fault that is aimed at the leader waits for another node to lead. Default: it does not wait. */
+    failoverTimeoutMs: z.number().int().nonnegative().exactOptional(),
+    /** Whether such waits extend `timeLimitMs`, by at most `failoverTimeoutMs` in all. Default: false. */
+    extendsForFailover: z.boolean().exactOptional(),
+    /** Faults omitted from the defaults or from `all` because the driver, the machine or the system's claims exclude them. */
+    leftOutFaults: z.array(z.object({ fault: z.enum(FAULT_NAMES), why: z.string() })).readonly(),
+    /** The subset of `faults` that the system does not claim to tolerate. Default: none. */
+    faultsBeyondClaim: z.array(z.enum(FAULT_NAMES)).readonly().exactOptional(),
+    /** The node ports that partitions block. Empty: all ports and protocols. */
+    partitionPorts: z.array(z.number().int().positive()).readonly(),
+    nemesisIntervalMs: z.number().int().positive(),
+    /** A fixed schedule of operations and faults. Null: they are generated from the seed during the run. */
+    schedule: scheduleSchema.nullable(),
+    /** Seeds the simulator's network, disk and timing randomness. Other drivers ignore it. */
+    noiseSeed: z.number().int().nonnegative(),
+    /**
+     * Simulator only: the time that a random majority has at the end to make progress while the other nodes stay
+     * faulty. 0 disables the check.
+     */
+    livenessMs: z.number().int().nonnegative(),
+    /** The maximum wait between healing and the final operations. */
+    recoveryMs: z.number().int().nonnegative(),
+    checkerTimeoutMs: z.number().int().positive(),
+    /** The allowed targets of each fault. Default: all targets. */
+    faultTargets: z
+      .partialRecord(z.enum(FAULT_NAMES), z.array(z.string()).readonly())
+      .readonly()
+      .exactOptional(),
+    /**
+     * Whether faults run as scenarios designed to expose bugs, each starting as soon as the previous one heals.
+     * Default: fault types take turns in rounds.
+     */
+    scenes: z.boolean().exactOptional(),
+    /** Whether each fault starts and stops at independent random times, as in Jepsen. Default: `scenes` decides. */
+    flipFlops: z.boolean().exactOptional(),
+    /** Whether every second crashed node restarts within milliseconds. Default: false. */
+    quickRestarts: z.boolean().exactOptional(),
+    /**
+     * Whether corruption can hit any data on any number of nodes, which no system is guaranteed to survive. Default:
+     * only corruption that the host detects, on a minority of nodes.
+     */
+    unboundedDamage: z.boolean().exactOptional(),
+    /** Whether every second client only reads. Default: false. */
+    readers: z.boolean().exactOptional(),
+    /**
+     * Whether to skip invariant checks and rely on the history alone. Default: the simulator checks after every event.
+     */
+    ignoresInvariants: z.boolean().exactOptional(),
+    /** How many times a client sends an unanswered request with the same `msg_id`. Default: 1. */
+    requestCopies: z.number().int().positive().exactOptional(),
+    /**
+     * Whether the run is part of a hunt. Fault coverage is then required of the hunt as a whole instead of each run.
+     * Default: false.
+     */
+    isOneOfMany: z.boolean().exactOptional(),
+    seed: z.number().int().nonnegative(),
+    /** ISO 8601, UTC. */
+    startedAt: z.string(),
+    /** The command that repeats this run. */
+    reproduce: z.string(),
+    versions: z.object({ faultline: z.string(), node: z.string() }).readonly(),
+  })
+  .readonly();
+
+export type Plan = z.infer<typeof planSchema>;

@@ -1,0 +1,66 @@
+import type { Json } from "../values/json.ts";
+import type { NotTested } from "./not-tested.ts";
+import type { CheckerResult, Validity } from "./verdict.ts";
+
+/** Operation counts by outcome. Operations that never completed count only in `invoked`. */
+export interface OutcomeCounts {
+  readonly invoked: number;
+  readonly ok: number;
+  readonly fail: number;
+  readonly info: number;
+}
+
+/** Outcome counts for one fault type. */
+export interface FaultCounts {
+  /** Attempts, whatever their outcome. */
+  readonly planned: number;
+  /** Injections. */
+  readonly installed: number;
+  /** Injections that evidence confirmed. */
+  readonly verified: number;
+  /** Heals that evidence confirmed. */
+  readonly healed: number;
+  readonly skipped: number;
+  readonly failed: number;
+}
+
+/** verdict.json: the results of a run and how to reproduce it. */
+export interface VerdictDocument {
+  readonly schema: 1;
+  readonly valid: Validity;
+  /** The verdict in one plain sentence. */
+  readonly reason: string;
+  /** What the run did not exercise. Absent in files of older versions. */
+  readonly notTested?: readonly NotTested[];
+  readonly seed: number;
+  readonly system: string;
+  readonly workload: string;
+  readonly driver: string;
+  readonly bugs: readonly string[];
+  readonly startedAt: string;
+  /** From the first to the last line of the history. */
+  readonly durationMs: number;
+  readonly checkers: Readonly<Record<string, CheckerResult>>;
+  readonly ops: {
+    readonly total: OutcomeCounts;
+    readonly byF: Readonly<Record<string, OutcomeCounts>>;
+  };
+  readonly nemesis: Readonly<Record<string, FaultCounts>>;
+  /** Message counts by outcome, if the driver tracks them. */
+  readonly messages: Json;
+  /** Unexpected node behavior, such as crashes or invalid output. */
+  readonly incidents: readonly {
+    readonly node: string;
+    readonly kind: string;
+    readonly message: string;
+  }[];
+  /** Harness errors that did not prevent the analysis. */
+  readonly problems: readonly string[];
+  readonly interrupted: boolean;
+  /**
+   * A hash of all events of a simulated run. The same plan gives the same hash on any machine. Null for other drivers.
+   */
+  readonly hash: string | null;
+  /** The command that repeats the run. */
+  readonly reproduce: string;
+}

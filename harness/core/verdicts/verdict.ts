@@ -1,0 +1,113 @@
+import type { FaultWindow } from "../faults/faults.ts";
+import { type SkippedItem, skippedItemText } from "../history/skipped.ts";
+import type { Json, JsonObject } from "../values/json.ts";
+import type { NotTested } from "./not-tested.ts";
+
+/** `"unknown"`: the checker could not decide, or the run tested too little to count as valid. */
+export type Validity = true | false | "unknown";
+
+/** False is worse than unknown, which is worse than true. Returns true for no input. */
+export function worst(validities: Iterable<Validity>): Validity {
+  let result: Validity = true;
+  for (const valid of validities) {
+    if (valid === false) return false;
+    if (valid === "unknown") result = "unknown";
+  }
+  return result;
+}
+
+/** One thing that a checker found, with the history lines that show it. */
+export interface Finding {
+  /** The standard name: `nonlinearizable`, `stale-read`, `lost-write`, `G1c`, ... */
+  readonly anomaly: string;
+  /** A more specific common name, such as `lost update` for some `G-single` anomalies. */
+  readonly called?: string;
+  /** A short definition of the anomaly. Absent for system-specific anomalies. */
+  readonly meaning?: string;
+  /** The explanation, one step per line. */
+  readonly message: string;
+  /** `message` in pieces, so that a report can link the operations that it names. Absent for a message written as a plain string. */
+  readonly messageParts?: readonly MessagePart[];
+  /** Indexes of the history lines involved, ascending. */
+  readonly ops: readonly number[];
+  /** The same operations as 1-based lines of the checked file. */
+  readonly lines?: readonly number[];
+  readonly key?: Json;
+  /** A partial linearization, which reports show next to the operation that cannot be placed. */
+  readonly placement?: Placement;
+  /** Present if the finding is about an acknowledged write that a later operation missed, in a run with faults. */
+  readonly blame?: Blame;
+}
+
+/** When a write went missing, as history indexes, and the faults that were active during that time. */
+export interface Blame {
+  /** The completion of the write. */
+  readonly acknowledged: number;
+  /** The invocation of the last operation that still saw the write, if there was one. */
+  readonly lastSeen?: number;
+  /** The invocation of the first operation after that which missed the write. */
+  readonly contradicted: number;
+  readonly faults: readonly Omit<FaultWindow, "target">[];
+  /**
+   * True for a counter, whose reads do not show which add is missing. `acknowledged` is then the first add, and the
+   * other operations are reads that counted enough or too little.
+   */
+  readonly isCounter?: true;
+}
+
+/** How many of the acknowledged writes are missing at the end of a history. */
+export interface LostWrites {
+  readonly lost: number;
+  readonly acknowledged: number;
+  /** True if more writes may be lost than the final reads can show, as in a register or a counter. */
+  readonly isLowerBound?: true;
+}
+
+/** Literal text, or the position of some operations (`line 7`) together with their `Op.index`. */
+export type MessagePart = string | { readonly text: string; readonly ops: readonly number[] };
+
+/** Invocation indexes of operations. */
+export interface Placement {
+  /** A legal order of the other operations. */
+  readonly order: readonly number[];
+  /** The operation that fits nowhere in that order. */
+  readonly stuck: number;
+}
+
+/** A figure that the terminal summary and the HTML report show, whatever the verdict. */
+export interface Measurement {
+  /** What was measured. The terminal shows up to 15 characters. */
+  readonly name: string;
+  /** The result with its units, such as `3 of 120 reads, by up to 40 ms`. */
+  readonly text: string;
+}
+
+/** The result of one checker on one history. */
+export interface CheckerResult {
+  readonly valid: Validity;
+  /** One sentence; present whenever `valid` is not true. */
+  readonly reason?: string;
+  readonly findings?: readonly Finding[];
+  /** The parts of the history that were not checked. See `withSkipped` for the effect on the verdict. */
+  readonly setAside?: readonly SkippedItem[];
+  /** Present in an invalid result if writes were lost. */
+  readonly lostWrites?: LostWrites;
+  /** What the run did not exercise. */
+  readonly notTested?: readonly NotTested[];
+  readonly measurements?: readonly Measurement[];
+  /** Checker-specific data. */
+  readonly details?: JsonObject;
+}
+
+/**
+ * Adds the items that were skipped before the checker ran to its result. A valid result becomes unknown if a skipped
+ * item could hide a violation.
+ */
+export function withSkipped(result: CheckerResult, before: readonly SkippedItem[]): CheckerResult {
+  const all = [...before, ...(result.setAside ?? [])];
+  if (all.length === 0) return result;
+  const hiding = all.find(({ mayHide }) => mayHide);
+  if (result.valid !== true || hiding === undefined) return { ...result, setAside: all };
+  const reason = `Part of the history was not checked and could hide a violation: ${skippedItemText(hiding)}`;
+  return { ...result, valid: "unknown", reason, setAside: all };
+}

@@ -1,0 +1,86 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterEach, expect, it, vi } from "vitest";
+import { displayFaultName } from "../../api/compat/old-names.ts";
+import { localCapabilities } from "../../cluster/local/capabilities.ts";
+import { FAULT_NAMES } from "../../core/faults/faults.ts";
+import { condaServers, examineCondaServers } from "./conda-servers.ts";
+import { examineDocker } from "./docker.ts";
+import { faultsOn, localFaults } from "./faults.ts";
+import { asText } from "./finding.ts";
+import { examineServers, packagedServers } from "./servers.ts";
+
+afterEach(() => vi.unstubAllEnvs());
+
+it("tutorial: one line per finding, with its fix below", () => {
+  const text = asText([
+    { name: "node", state: "ok", message: "Node.js 22.1.0" },
+    { name: "build", state: "missing", message: "not compiled: raft-kv", fix: "npm run build" },
+  ]);
+  expect(text).toBe(
+    [
+      "ok       node           Node.js 22.1.0",
+      "MISSING  build          not compiled: raft-kv",
+      "                        npm run build",
+      "",
+    ].join("\n"),
+  );
+});
+
+it("lists every fault of a driver, and gives each reason once", () => {
+  const able = localCapabilities("program");
+  const faults = { ...able, cpu: "no cgroups", memory: "no cgroups", clock: "no libfaketime" };
+  const finding = faultsOn("docker", faults);
+  expect(finding.state).toBe("limited");
+  const text = asText([finding]);
+  expect(text).toContain("no cpu, memory: no cgroups\n");
+  expect(text).toContain("no clock: no libfaketime\n");
+  for (const fault of FAULT_NAMES.map(displayFaultName))
+    expect(text).toMatch(new RegExp(`[ ,]${fault}[,:\\n]`));
+});
+
+it("reports the local driver as ok although it lacks some faults", () => {
+  expect(localFaults()).toMatchObject({ name: "faults, local", state: "ok" });
+  expect(localFaults().message).toMatch(
+    new RegExp(`^\\d+ of ${FAULT_NAMES.length}: partition, kill, pause`),
+  );
+});
+
+it("works without a Docker daemon, and says how to start one", async () => {
+  const folder = mkdtempSync(join(tmpdir(), "faultline-doctor-"));
+  const endpoint = `unix://${folder}/docker.sock`;
+  vi.stubEnv("DOCKER_HOST", endpoint);
+  expect(await examineDocker()).toEqual([
+    {
+      name: "docker",
+      state: "limited",
+      message: expect.stringMatching(/docker\.sock.*DOCKER_HOST.*only --on docker needs it$/),
+      fix: expect.stringContaining("sudo systemctl start docker"),
+    },
+  ]);
+  rmSync(folder, { recursive: true });
+});
+
+it("checks only the named servers, or all if none is named", () => {
+  expect(packagedServers(["redis", "raft-kv"]).map(({ name }) => name)).toEqual(["redis"]);
+  expect(packagedServers([]).length).toBeGreaterThan(5);
+  expect(() => packagedServers(["redsi"])).toThrow("Unknown system 'redsi'");
+  expect(examineServers(packagedServers(["raft-kv"]))).toMatchObject({ state: "ok" });
+});
+
+it("takes other versions of a conda-forge server, also of one that Debian has", () => {
+  expect(condaServers(["seaweedfs"], ["4.09", "4.18"]).map(({ spec }) => spec)).toEqual([
+    "seaweedfs=4.09",
+    "seaweedfs=4.18",
+  ]);
+  expect(condaServers(["etcd"], ["3.4.16"])).toMatchObject([{ spec: "etcd=3.4.16" }]);
+});
+
+it("reports a missing conda-forge server, with the command that installs it", () => {
+  const servers = condaServers(["seaweedfs", "redis"]);
+  expect(servers).toMatchObject([{ name: "seaweedfs", spec: "seaweedfs=4.18" }]);
+  expect(examineCondaServers([{ ...servers[0], folder: "/no/such/folder" }])).toMatchObject([
+    { state: "limited", fix: expect.stringContaining("faultline doctor seaweedfs --fix") },
+  ]);
+});

@@ -1,0 +1,23 @@
+import { displayFaultName } from "../../api/compat/old-names.ts";
+import type { Capabilities } from "../../cluster/cluster.ts";
+import { localCapabilities } from "../../cluster/local/capabilities.ts";
+import { FAULT_NAMES } from "../../core/faults/faults.ts";
+import type { Finding } from "./finding.ts";
+
+/** Reports which faults a driver can inject on this machine. */
+export function faultsOn(driver: "local" | "docker", faults: Capabilities): Finding {
+  const able = FAULT_NAMES.filter((fault) => faults[fault] === null);
+  const count = FAULT_NAMES.length;
+  const message = able.length === count ? `all ${count}` : `${able.length} of ${count}`;
+  return {
+    name: `faults, ${driver}`,
+    // The local driver lacks some faults by design, which is not a problem with this machine.
+    state: driver === "local" || able.length === count ? "ok" : "limited",
+    message: `${message}: ${able.map(displayFaultName).join(", ")}`,
+    faults,
+  };
+}
+
+export function localFaults(): Finding {
+  return faultsOn("local", localCapabilities("program"));
+}

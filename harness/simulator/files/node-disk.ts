@@ -1,0 +1,49 @@
+import { deriveSeed, drawBelow } from "../../core/random.ts";
+import type { Incarnation, Machine, NodeDisk } from "../nodejs/incarnation.ts";
+import { SyncTimes } from "../programs/sync-times.ts";
+import type { FileHost } from "./file-host.ts";
+import { createFs } from "./simulated-fs.ts";
+import { Volume } from "./volume.ts";
+
+/** The time of a system call on cached data. It varies, so that concurrent operations complete in any order. */
+const IO_US = { least: 20, spread: 200 } as const;
+const REFUSAL_HINT =
+  "docs/simulation.md lists the supported file operations. Otherwise use --on local.";
+
+/** Creates a node's disk. @param projectFolder stays readable even if it is in the temporary folder. */
+export function createDisk(machine: Machine, projectFolder: string): NodeDisk {
+  const volume = new Volume({ visible: [projectFolder], folders: [machine.dataFolder] });
+  const syncTimes = new SyncTimes(machine.seed, machine.node);
+  return Object.assign(volume, {
+    substitutes(incarnation: Incarnation) {
+      syncTimes.restart(deriveSeed(incarnation.seed, "syncs"));
+      let fs: ReturnType<typeof createFs> | undefined;
+      const module = () => (fs ??= createFs(volume, hostOf(incarnation, syncTimes)));
+      return { fs: module, "fs/promises": () => module().promises };
+    },
+  });
+}
+
+function hostOf(incarnation: Incarnation, syncTimes: SyncTimes): FileHost {
+  const { machine } = incarnation;
+  const seed = deriveSeed(incarnation.seed, "io");
+  let count = 0;
+  return {
+    cwd: () => incarnation.cwd,
+    nowMs: () => machine.wallClockMs(),
+    isAlive: () => incarnation.isAlive,
+    later(wait, run) {
+      if (wait === "io") {
+        incarnation.schedule(IO_US.least + drawBelow(seed, count++, IO_US.spread), "io", run);
+        return;
+      }
+      incarnation.schedule(syncTimes.nextUs(), "fsync", () => {
+        machine.observer.onSynced?.(machine.node);
+        run();
+      });
+    },
+    refuse: (name) => incarnation.refuse(name, REFUSAL_HINT),
+    print: (fd, text) =>
+      machine.observer.onOutput?.(machine.node, fd === 1 ? "stdout" : "stderr", text),
+  };
+}

@@ -1,0 +1,104 @@
+import dns from "node:dns";
+import os from "node:os";
+import { assert } from "../../core/assert.ts";
+import { type Patch, patchFunction } from "./patches.ts";
+import type { SimProcess, Simulation } from "./sim-process.ts";
+import type { Port, Tcp } from "./tcp.ts";
+
+export const LOOPBACK = /^(localhost|127\.\d+\.\d+\.\d+|\[?::1\]?)$/;
+export const ANY = /^(0\.0\.0\.0|\[?::\]?|)$/;
+const LOOKUP_US = 100;
+
+const networks = new WeakMap<Simulation, Tcp>();
+
+/** Connects the sockets of a simulation's processes to `tcp`. */
+export function useNetwork(simulation: Simulation, tcp: Tcp): void {
+  networks.set(simulation, tcp);
+}
+
+export function tcpOf({ simulation }: SimProcess): Tcp {
+  const tcp = networks.get(simulation);
+  assert(tcp !== undefined, () => "the simulation has no network");
+  return tcp;
+}
+
+/** Hosts are numbered in the order of the plan: 10.0.0.1, 10.0.0.2, and so on. */
+export function ipOf(tcp: Tcp, host: string): string {
+  return `10.0.0.${[...tcp.options.hosts.keys()].indexOf(host) + 1}`;
+}
+
+/** The node that a name or an IP address stands for. Refuses every other host. */
+export function hostNamed(process: SimProcess, name: string, port?: Port): string {
+  const tcp = tcpOf(process);
+  if (tcp.options.hosts.has(name)) return name;
+  const lower = name.toLowerCase();
+  if (LOOPBACK.test(lower) || ANY.test(lower)) return process.machine.node;
+  const hosts = [...tcp.options.hosts.keys()];
+  const found = hosts.find((host) => host.toLowerCase() === lower || ipOf(tcp, host) === name);
+  return found ?? refuseHost(process, port === undefined ? name : `${name}:${port}`);
+}
+
+function refuseHost(process: SimProcess, address: string): never {
+  const hosts = [...tcpOf(process).options.hosts.keys()].slice(0, -1).join(", ");
+  return process.refuse(
+    `a real socket, to ${address}`,
+    `Only the nodes exist in the simulator: ${hosts}. Take their addresses from the definition, and add a role for each service that they need.`,
+  );
+}
+
+/** Returns the node at this address. An undeclared local port without a listener can only mean a real server. */
+export function assertReachable(process: SimProcess, name: string, port: Port): string {
+  const tcp = tcpOf(process);
+  const host = hostNamed(process, name, port);
+  const isKnown = (): boolean =>
+    tcp.options.hosts.get(host)?.includes(Number(port)) || process.local(usedPorts).has(port);
+  if (host !== process.machine.node || isKnown()) return host;
+  return refuseHost(process, typeof port === "string" ? port : `${name}:${port}`);
+}
+
+/** The ports on which the process listens or has listened. */
+export function usedPorts(): Set<Port> {
+  return new Set();
+}
+
+function addressOf(process: SimProcess, name: string): dns.LookupAddress {
+  const host = hostNamed(process, name);
+  return { address: LOOPBACK.test(name) ? "127.0.0.1" : ipOf(tcpOf(process), host), family: 4 };
+}
+
+function answer<T>(process: SimProcess, value: T): Promise<T> {
+  return new Promise((resolve) => process.schedule(LOOKUP_US, "dns", () => resolve(value)));
+}
+
+function interfacesOf(process: SimProcess): NodeJS.Dict<os.NetworkInterfaceInfo[]> {
+  const at = (address: string, internal: boolean): os.NetworkInterfaceInfo[] => [
+    {
+      address,
+      internal,
+      family: "IPv4",
+      netmask: "255.0.0.0",
+      mac: "00:00:00:00:00:00",
+      cidr: `${address}/8`,
+    },
+  ];
+  return { lo: at("127.0.0.1", true), eth0: at(ipOf(tcpOf(process), process.machine.node), false) };
+}
+
+export const HOST_PATCHES: readonly Patch[] = [
+  patchFunction(os, "networkInterfaces", interfacesOf),
+  patchFunction(dns, "lookup", (process, [name, options, done = options]) => {
+    const found = addressOf(process, name);
+    const result = options?.all ? [[found]] : [found.address, found.family];
+    process.schedule(LOOKUP_US, "dns", () => done(null, ...result));
+  }),
+  patchFunction(dns, "resolve4", (process, [name, options, done = options]) => {
+    const { address } = addressOf(process, name);
+    process.schedule(LOOKUP_US, "dns", () => done(null, [address]));
+  }),
+  patchFunction(dns.promises, "lookup", async (process, [name, options]) =>
+    answer(process, options?.all ? [addressOf(process, name)] : addressOf(process, name)),
+  ),
+  patchFunction(dns.promises, "resolve4", async (process, [name]) =>
+    answer(process, [addressOf(process, name).address]),
+  ),
+];

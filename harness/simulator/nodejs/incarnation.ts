@@ -1,0 +1,110 @@
+import type { NodeId } from "../../core/ids.ts";
+import type { Seed } from "../../core/random.ts";
+import type { Cancel } from "../../core/time/clock.ts";
+
+/** What a node keeps across restarts. */
+export interface Machine {
+  readonly node: NodeId;
+  /** Derived from the run's seed and the node. Derive further seeds from it by purpose. */
+  readonly seed: Seed;
+  /** The path that the definition receives as `dataFolder`. It does not exist on the real disk. */
+  readonly dataFolder: string;
+  readonly observer: ServiceObserver;
+  /** Virtual time since the start of the simulation. */
+  nowUs(): number;
+  /** The node's wall clock in milliseconds since 1970, including any skew. */
+  wallClockMs(): number;
+}
+
+/** One simulated Node.js process, from its start to its exit. All clients share one more, named `client`. */
+export interface Incarnation {
+  readonly machine: Machine;
+  /** 1 for the first start of the node. */
+  readonly number: number;
+  /** Derived from the machine's seed and `number`. */
+  readonly seed: Seed;
+  /** False after the exit. Microtasks that were already queued still run then, and must have no effect. */
+  readonly isAlive: boolean;
+  readonly env: Readonly<Record<string, string | undefined>>;
+  /** The working directory, which starts as a real folder. */
+  readonly cwd: string;
+  /**
+   * Runs `run` in this process as an event of its own, in the caller's `AsyncLocalStorage` context. The event keeps the
+   * process alive, waits while the process is paused, and is dropped if the process exits. An exception is uncaught.
+   * @param delayUs an integer.
+   * @param what a short constant such as `fsync`, which goes into the run's hash.
+   */
+  schedule(delayUs: number, what: string, run: () => void): Cancel;
+  /**
+   * Ends the run with an error that names `what` and the line of user code that called it, even if that code catches
+   * the exception.
+   */
+  refuse(what: string, hint?: string): never;
+  /** Registers a function that releases resources at the exit. It must not run user code. */
+  onExit(release: () => void): void;
+}
+
+/** Creates the exports that replace a module, by its name without `node:`. Each is called at most once. */
+export type Substitutes = Readonly<Record<string, () => unknown>>;
+
+/** The files of one node. */
+export interface NodeDisk {
+  /** The replacements of `fs` and `fs/promises` for one process. */
+  substitutes(incarnation: Incarnation): Substitutes;
+  /** Keeps a real path readable even if it is in the temporary folder. Call this before the first start. */
+  reveal(path: string): void;
+  /** Creates a durable file before the first start. */
+  install(path: string, content: string): void;
+  /** Called after the process has exited. Returns the numbers of unsynced writes that were discarded and kept. */
+  losePower(seed: Seed): { readonly lost: number; readonly kept: number };
+  /** While set, writes fail with ENOSPC. */
+  isFull: boolean;
+  /** Reports each write that is not yet synced. Returns a function that removes the listener. */
+  onWritten(listener: (write: { readonly replaces: boolean }) => void): () => void;
+}
+
+/**
+ * Runs in place of a role's program. It is Faultline's own code, and uses `node:net` and timers like any program: both
+ * are simulated while it runs.
+ */
+export interface StandIn {
+  /** Called before each run, outside the simulation. It may do real I/O. */
+  prepare(): Promise<void>;
+  /** The program, called at each start. A rejection crashes the node. */
+  main(incarnation: Incarnation): void | Promise<void>;
+  /** Called after each run, outside the simulation. */
+  dispose(): Promise<void>;
+}
+
+/** Bytes that one process wrote to one TCP connection in one event. */
+export interface Segment {
+  /** Identifies the connection within the run. Both directions have the same number. */
+  readonly connection: number;
+  /** A node, or `client`. */
+  readonly from: string;
+  readonly to: string;
+  /** Whether `from` opened the connection. */
+  readonly isFromOpener: boolean;
+  /** The port that accepted the connection. */
+  readonly port: number;
+  readonly data: Buffer;
+}
+
+export type ProcessEvent =
+  | { readonly kind: "started"; readonly incarnation: number }
+  | { readonly kind: "ended"; readonly why: string }
+  | { readonly kind: "paused" | "resumed" };
+
+/** Observes simulated Node.js processes. It must not modify anything. */
+export interface ServiceObserver {
+  onProcess?(node: NodeId, event: ProcessEvent): void;
+  /** Text written to the console, stdout or stderr, including its line breaks. */
+  onOutput?(node: string, stream: "stdout" | "stderr", text: string): void;
+  onSent?(segment: Segment): void;
+  /** The receiver is about to read the end of the segment. It is the same object as in `onSent`. */
+  onReceived?(segment: Segment): void;
+  /** The segment will never be read, because its connection was reset or its receiver exited. */
+  onLost?(segment: Segment): void;
+  onSynced?(node: NodeId): void;
+  onPowerLost?(node: NodeId, lostWrites: number, keptWrites: number): void;
+}

@@ -1,0 +1,214 @@
+import { AsyncResource } from "node:async_hooks";
+import { UsageError } from "../../core/errors.ts";
+import { deriveSeed, drawBelow, type Seed } from "../../core/random.ts";
+import type { Cancel } from "../../core/time/clock.ts";
+import { type EventLabel, eventLabel, type World } from "../engine/world.ts";
+import type { Incarnation, Machine } from "./incarnation.ts";
+import { callerOf } from "./stacks.ts";
+
+/**
+ * The simulated process whose code is running. Each event belongs to one process, and all its ticks and microtasks run
+ * before the next event, so a variable is enough. Patched functions behave as before while it is null.
+ */
+export let running: SimProcess | null = null;
+
+export function enter(process: SimProcess | null): void {
+  running = process;
+}
+
+/** Runs synchronous `work` with real timers, clocks and I/O. */
+export function outside<T>(work: () => T): T {
+  const before = running;
+  running = null;
+  try {
+    return work();
+  } finally {
+    running = before;
+  }
+}
+
+/** What all processes of a run share. */
+export interface Simulation {
+  readonly world: World;
+  /** Ends the run with an error. Only the first call counts. */
+  fail(error: unknown): void;
+  /** Calls `work` outside the simulation after the current event. Virtual time stands still until it settles. */
+  suspendFor(work: () => Promise<void>): void;
+}
+
+export interface ProcessOptions {
+  readonly simulation: Simulation;
+  readonly machine: Machine;
+  readonly number: number;
+  readonly env: Record<string, string | undefined>;
+  readonly cwd: string;
+  readonly argv: readonly string[];
+  /** Called once, after the resources have been released. */
+  readonly onEnd: (ending: Ending) => void;
+}
+
+export interface Ending {
+  /** `power`: the machine is gone too, so the peers of its connections notice nothing. */
+  readonly by: "itself" | "signal" | "power";
+  /** Completes the sentence "The node ...": `exited with status 1`. */
+  readonly how: string;
+}
+
+/** The name of the process that runs the clients, the probes and the workload. */
+export const CLIENT = "client";
+
+interface Waiting {
+  readonly label: EventLabel;
+  readonly run: () => void;
+}
+
+/** One simulated Node.js process: its events, and the state that the patched functions keep for it. */
+export class SimProcess implements Incarnation {
+  readonly simulation: Simulation;
+  readonly machine: Machine;
+  readonly number: number;
+  readonly seed: Seed;
+  readonly env: Record<string, string | undefined>;
+  readonly argv: readonly string[];
+  readonly startedUs: number;
+  readonly isClient: boolean;
+  cwd: string;
+  isAlive = true;
+  isPaused = false;
+  /** The number of timers, sockets and pending operations that keep the process alive. */
+  holds = 0;
+  readonly #onEnd: ProcessOptions["onEnd"];
+  readonly #releases: ((ending: Ending) => void)[] = [];
+  readonly #labels = new Map<string, EventLabel>();
+  readonly #locals = new Map<unknown, unknown>();
+  /** Events that became ready during a pause. Later events queue behind them. */
+  #backlog: Waiting[] = [];
+  #isCatchingUp = false;
+
+  constructor({ simulation, machine, number, env, cwd, argv, onEnd }: ProcessOptions) {
+    this.simulation = simulation;
+    this.machine = machine;
+    this.number = number;
+    this.seed = deriveSeed(machine.seed, "incarnation", number);
+    this.env = env;
+    this.cwd = cwd;
+    this.argv = argv;
+    this.startedUs = simulation.world.nowUs;
+    this.isClient = machine.node === CLIENT;
+    this.#onEnd = onEnd;
+  }
+
+  /** This process's instance of some state, which `create` makes on first use and also identifies. */
+  local<T>(create: (process: SimProcess) => T): T {
+    let value = this.#locals.get(create) as T | undefined;
+    if (value === undefined) {
+      value = create(this);
+      this.#locals.set(create, value);
+    }
+    return value;
+  }
+
+  labelOf(kind: EventLabel["kind"], what: string): EventLabel {
+    let label = this.#labels.get(what);
+    if (label === undefined) {
+      label = eventLabel(kind, this.machine.node, what);
+      this.#labels.set(what, label);
+    }
+    return label;
+  }
+
+  schedule(delayUs: number, what: string, run: () => void): Cancel {
+    const context = new AsyncResource("SimulatedOperation");
+    let isPending = true;
+    const settle = (): boolean => {
+      if (!isPending) return false;
+      isPending = false;
+      this.holds--;
+      return true;
+    };
+    this.holds++;
+    const cancel = this.at(
+      this.simulation.world.nowUs + delayUs,
+      this.labelOf("disk", what),
+      () => {
+        if (settle()) context.runInAsyncScope(run);
+      },
+    );
+    return () => {
+      if (settle()) cancel();
+    };
+  }
+
+  /** Schedules an event that does not keep the process alive. Canceling it has no effect once it waits in a pause. */
+  at(atUs: number, label: EventLabel, run: () => void): Cancel {
+    if (!this.isAlive) return () => {};
+    return this.simulation.world.at(atUs, label, () => this.handle(label, run));
+  }
+
+  /** Runs `run` in this process as the rest of the current event, or later if the process is paused. */
+  handle(label: EventLabel, run: () => void): void {
+    if (!this.isAlive) return;
+    if (this.isPaused || this.#backlog.length > 0) {
+      this.#backlog.push({ label, run });
+      return;
+    }
+    running = this;
+    run();
+  }
+
+  /** Whether events are waiting for their turn after a pause. */
+  get isBehind(): boolean {
+    return this.#backlog.length > 0;
+  }
+
+  /** Whether overdue timers or waiting I/O come first depends on where the pause stopped the event loop. */
+  resume(): void {
+    this.isPaused = false;
+    const first = drawBelow(deriveSeed(this.seed, "resume"), this.simulation.world.nowUs, 3);
+    const rank = ({ label }: Waiting): number => (label.kind === "timer" ? first : 1);
+    this.#backlog.sort((a, b) => rank(a) - rank(b));
+    if (!this.#isCatchingUp) this.#catchUp();
+  }
+
+  #catchUp(): void {
+    const [next] = this.#backlog;
+    this.#isCatchingUp = next !== undefined && !this.isPaused;
+    if (next === undefined || this.isPaused) return;
+    this.simulation.world.after(1, next.label, () => {
+      const due = this.isPaused ? undefined : this.#backlog.shift();
+      this.#catchUp();
+      if (due === undefined) return;
+      running = this;
+      due.run();
+    });
+  }
+
+  refuse(what: string, hint = "Remove the call, or run this system with --on local."): never {
+    throw this.reportEscape(what, hint);
+  }
+
+  /** Like {@link SimProcess.refuse}, but returns the error instead of throwing it. */
+  reportEscape(what: string, hint: string): Error {
+    const who = this.isClient ? "The client" : this.machine.node;
+    const line = outside(callerOf);
+    const place = line === null ? "" : ` at ${line}`;
+    const error = new UsageError(`${who} used ${what}${place}, which the simulator cannot run`, {
+      hint,
+    });
+    if (this.isAlive) this.simulation.fail(error);
+    return error;
+  }
+
+  onExit(release: (ending: Ending) => void): void {
+    this.#releases.push(release);
+  }
+
+  /** Drops all events, as SIGKILL does. No user code runs: promises never settle, and no `finally` block runs. */
+  end(ending: Ending): void {
+    if (!this.isAlive) return;
+    this.isAlive = false;
+    this.#backlog = [];
+    for (const release of this.#releases.splice(0)) release(ending);
+    this.#onEnd(ending);
+  }
+}
