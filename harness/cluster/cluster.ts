@@ -47,9 +47,15 @@ export interface Incident {
   readonly node: NodeId;
   /**
    * `unheard`: the node responds, but no client can read its responses. `infrastructure`: the Docker daemon or the
-   * network failed, through no fault of the node.
+   * network failed, through no fault of the node. `departure`: the simulator did something that the real system cannot do.
    */
-  readonly kind: "exited" | "bad-output" | "unheard" | "unknown-destination" | "infrastructure";
+  readonly kind:
+    | "exited"
+    | "bad-output"
+    | "unheard"
+    | "unknown-destination"
+    | "infrastructure"
+    | "departure";
   /** What happened, with the offending line or the exit status and the last output. */
   readonly message: string;
   /** The active fault that evidently caused it, such as a full disk or an OOM kill. Absent if unknown. */

@@ -44,10 +44,17 @@ export async function analyze(history: History, testCase: Case): Promise<Verdict
     timeoutMs: plan.checkerTimeoutMs,
     memoryMb: CHECKER_MEMORY_MB,
   });
+  const departure = notesOf(harnessNotes(history), "incident").find(
+    (it) => it.kind === "departure",
+  );
+  const inconclusive = departure && ({ valid: "unknown", reason: departure.message } as const);
+  // The simulator's departure from reality may have caused any violation.
   const results = Object.fromEntries(
     Object.entries(checked).map(([name, it]) => [
       name,
-      explainViolation(name, it, history, plan.driver),
+      inconclusive && (it.valid === false || name === "nodes")
+        ? inconclusive
+        : explainViolation(name, it, history, plan.driver),
     ]),
   );
   const valid = overall(results);

@@ -10,6 +10,7 @@ import { NS_PER_S } from "../core/ids.ts";
 import type { Plan } from "../core/plans/plan.ts";
 import type { NotTested } from "../core/verdicts/not-tested.ts";
 import type { CheckerResult } from "../core/verdicts/verdict.ts";
+import { engineLimits } from "./drivers/sim-engines.ts";
 
 /** Everything that a run did not exercise: what its checkers noticed, and then what its plan left out. */
 export function notTestedIn(
@@ -31,6 +32,7 @@ export function notTestedIn(
     ...unfinishedFinalReads(history, plan),
     ...[...unsupportedKinds(history)].map(unsupported),
     ...plan.leftOutFaults.map(unavailable),
+    ...engineLimits(plan),
   ];
 }
 

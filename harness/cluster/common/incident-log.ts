@@ -60,6 +60,10 @@ export class IncidentLog {
     this.#add({ node, kind: "infrastructure", message: `${node} ${how}. ${hint}` });
   }
 
+  departure(node: NodeId, message: string): void {
+    this.#add({ node, kind: "departure", message });
+  }
+
   /** Reported once per destination, regardless of the number of messages. */
   unknownDestination(node: NodeId, destination: string): void {
     const key = `${node} ${destination}`;

@@ -15,6 +15,7 @@ import { DATA_FOLDER, ServiceNode } from "../../simulator/nodejs/service-node.ts
 import { CLIENT, type Ending, outside, SimProcess } from "../../simulator/nodejs/sim-process.ts";
 import { destroySockets } from "../../simulator/nodejs/sockets.ts";
 import { Tcp } from "../../simulator/nodejs/tcp.ts";
+import type { Engine, EngineOptions } from "../../simulator/servers/server.ts";
 import type {
   Cluster,
   Disturbances,
@@ -28,9 +29,21 @@ import { IncidentLog } from "../common/incident-log.ts";
 import { askView } from "../common/node-requests.ts";
 import { Sessions } from "../common/sessions.ts";
 import { launchOf, portsOf, roleOf, startInOrder } from "../server/roles.ts";
-import { addressOf, type PlacedEndpoint, reachedAt, type Server } from "../server/server.ts";
+import {
+  addressOf,
+  type PlacedEndpoint,
+  type Role,
+  reachedAt,
+  type Server,
+} from "../server/server.ts";
 import { ServerAdapter } from "../server/server-adapter.ts";
 import { serviceDisturbances, serviceNetwork, serviceProcesses } from "./service-faults.ts";
+
+/** How the simulator runs a role that is a third-party server. */
+export interface RoleEngine {
+  readonly engine: Engine;
+  readonly options: EngineOptions;
+}
 
 export interface ServiceClusterOptions {
   readonly world: World;
@@ -39,6 +52,8 @@ export interface ServiceClusterOptions {
   readonly settings: Readonly<Record<string, string>>;
   /** The enabled planted bugs. Default: none. */
   readonly bugs?: readonly string[];
+  /** Default: all roles are Node.js programs. */
+  readonly engines?: ReadonlyMap<Role, RoleEngine>;
   /** The working directory of the nodes. */
   readonly folder: string;
   readonly seed: Seed;
@@ -229,12 +244,22 @@ export class ServiceCluster implements Cluster {
       bugs,
       dataFolder: DATA_FOLDER,
     };
+    const used = this.#options.engines?.get(roleOf(server, name));
+    // Incidents involve the clients, so each gets an event of its own.
+    const reportDeparture = (message: string): void =>
+      void this.#client.schedule(0, "departure", () => this.#incidents.departure(name, message));
     const member: Member = {
       node: new ServiceNode({
         simulation: this.#loop,
         name,
-        port: placed.port,
-        isPostgres: roleOf(server, name).origin?.system === "postgresql",
+        openServer:
+          used &&
+          (async (machine) =>
+            (await used.engine.load()).open(used.options, {
+              machine,
+              port: placed.port,
+              reportDeparture,
+            })),
         seed,
         folder,
         observer,

@@ -150,7 +150,7 @@ export function serviceDisturbances(targets: FaultTargets): Disturbances {
             return {
               holds: false,
               evidence: null,
-              leftOut: `${name} runs as PGlite, which has no disk`,
+              leftOut: `${name} is a server, whose files are not on the simulated disk`,
             };
           disk.isFull = true;
           return { holds: true, evidence: { full: true } };

@@ -57,6 +57,11 @@ export const planSchema = z
     settings: z.record(z.string(), z.string()).readonly(),
     /** The version of the third-party server, on which its claims can depend. Absent if it is unknown. */
     serverVersion: z.string().exactOptional(),
+    /** What ran each third-party server in the simulator, by role. Plans of earlier releases have none, and use PGlite. */
+    engines: z
+      .record(z.string(), z.object({ name: z.string(), version: z.string() }).readonly())
+      .readonly()
+      .exactOptional(),
     workload: z.string(),
     keyCount: z.number().int().positive(),
     /** Written values range from 0 up to this number. Null: every written value is unique. */

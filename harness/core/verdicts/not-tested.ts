@@ -14,6 +14,7 @@
  * - `time-limit`: the run stopped early because memory ran short.
  * - `operation`: the system does not support an operation type of the workload.
  * - `logs`: the nodes' logs were empty, or were not checked completely.
+ * - `simulator-limit`: the simulator cannot show some behavior of this system.
  */
 export type NotTestedKind =
   | "no-faults"
@@ -29,7 +30,8 @@ export type NotTestedKind =
   | "final-reads"
   | "time-limit"
   | "operation"
-  | "logs";
+  | "logs"
+  | "simulator-limit";
 
 /** Something that a run did not exercise, so that its verdict says nothing about it. */
 export interface NotTested {

@@ -1,8 +1,11 @@
 import { SERVICES, SYSTEMS } from "../../../systems-under-test/registry.ts";
 import { rolesOf } from "../../cluster/server/roles.ts";
+import type { Server } from "../../cluster/server/server.ts";
 import { UsageError } from "../../core/errors.ts";
 import type { Plan } from "../../core/plans/plan.ts";
+import { SERVER_ENGINES } from "../../simulator/servers/registry.ts";
 import type { System } from "../../system/system.ts";
+import { serverNameOf } from "./sim-engines.ts";
 
 /** @throws UsageError if the system does not define how to start it on this driver. */
 export function assertStartable({ config, name, nodes }: System, on: Plan["driver"]): void {
@@ -19,14 +22,10 @@ export function assertStartable({ config, name, nodes }: System, on: Plan["drive
   const isInContainers = (nodes.image ?? nodes.packages ?? nodes.versionedPackage) !== undefined;
   if (on === "sim") {
     if (SERVICES.some((it) => it.nodes === nodes)) return;
-    // The simulator checks each command when it knows the settings. A packaged server is never a Node.js program.
-    const hasCommand =
-      nodes.command !== undefined && (nodes.packages ?? nodes.versionedPackage) === undefined;
-    if (
-      !nodes.existing &&
-      (nodes.roles !== undefined || hasCommand) &&
-      !SYSTEMS.some((it) => it.nodes === nodes)
-    )
+    if (!nodes.existing) assertSimulatedServers(name, nodes);
+    // The simulator checks each command when it knows the settings.
+    const hasCommand = nodes.command !== undefined && !SYSTEMS.some((it) => it.nodes === nodes);
+    if (!nodes.existing && (nodes.roles !== undefined || hasCommand || name in SERVER_ENGINES))
       return;
     const isLocal = nodes.command !== undefined || nodes.existing !== undefined;
     const drivers = [...(isLocal ? ["local"] : []), ...(isInContainers ? ["docker"] : [])];
@@ -46,4 +45,14 @@ export function assertStartable({ config, name, nodes }: System, on: Plan["drive
   throw new UsageError(`${subject} has no command, which --on local needs`, {
     hint: "Add it (see docs/configuration.md), or run with --on docker.",
   });
+}
+
+function assertSimulatedServers(system: string, server: Server): void {
+  for (const role of rolesOf(server)) {
+    const name = serverNameOf(server, role, system);
+    if (name === null || name in SERVER_ENGINES) continue;
+    throw new UsageError(`The simulator cannot run the server ${name}`, {
+      hint: `It runs Node.js programs and these servers: ${Object.keys(SERVER_ENGINES).join(", ")}. Run ${system} with --on ${role.command ? "local" : "docker"}.`,
+    });
+  }
 }

@@ -10,6 +10,7 @@ import { outside } from "../../simulator/nodejs/sim-process.ts";
 import { EmittingFeed } from "../logs/emitting-feed.ts";
 import type { Watch } from "../runner/watch.ts";
 import type { ClusterSetup } from "./driver.ts";
+import { enginesOf } from "./sim-engines.ts";
 
 /** Sets up a simulated cluster whose nodes are Node.js programs. */
 export function setUpServices(
@@ -32,6 +33,7 @@ export function setUpServices(
     nodes,
     settings,
     bugs,
+    engines: enginesOf(server, plan, plan.engines ?? {}),
     observer: allOf(observers),
     folder: server.folder ?? process.cwd(),
     seed: deriveSeed(plan.noiseSeed, "cluster"),

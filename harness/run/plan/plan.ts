@@ -17,6 +17,7 @@ import { builtInOrGiven } from "../../system/find-system.ts";
 import type { System } from "../../system/system.ts";
 import { traitsOf } from "../drivers/node-traits.ts";
 import { serverVersionOf } from "../drivers/server-version.ts";
+import { plannedEngines } from "../drivers/sim-engines.ts";
 import { faultTimingOf } from "./fault-timing.ts";
 import { faultsOf } from "./faults-of.ts";
 import { layoutOf } from "./node-names.ts";
@@ -65,6 +66,7 @@ export function planOf(
     bugs: checkedBugs(flags.bug, system),
     settings,
     ...(serverVersion === undefined ? {} : { serverVersion }),
+    ...(flags.on === "sim" && plannedEngines(system, settings)),
     workload,
     ...(system.ownWorkloads?.some(({ name }) => name === workload) && { hasOwnWorkload: true }),
     keyCount: flags.keyCount,

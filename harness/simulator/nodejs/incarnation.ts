@@ -63,19 +63,6 @@ export interface NodeDisk {
   onWritten(listener: (write: { readonly replaces: boolean }) => void): () => void;
 }
 
-/**
- * Runs in place of a role's program. It is Faultline's own code, and uses `node:net` and timers like any program: both
- * are simulated while it runs.
- */
-export interface StandIn {
-  /** Called before each run, outside the simulation. It may do real I/O. */
-  prepare(): Promise<void>;
-  /** The program, called at each start. A rejection crashes the node. */
-  main(incarnation: Incarnation): void | Promise<void>;
-  /** Called after each run, outside the simulation. */
-  dispose(): Promise<void>;
-}
-
 /** Bytes that one process wrote to one TCP connection in one event. */
 export interface Segment {
   /** Identifies the connection within the run. Both directions have the same number. */

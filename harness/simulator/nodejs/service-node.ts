@@ -9,11 +9,11 @@ import * as assertions from "../../node/assert.ts";
 import { onAssertImported } from "../engine/assertions.ts";
 import { SimClock } from "../engine/sim-clock.ts";
 import { createDisk } from "../files/node-disk.ts";
-import { postgresStandIn } from "../servers/postgres/stand-in.ts";
+import type { SimulatedServer } from "../servers/server.ts";
 import { CommonJsModules } from "./commonjs.ts";
 import { resolved } from "./compiled-files.ts";
 import { ADDON_HINT } from "./escapes.ts";
-import type { Machine, NodeDisk, ServiceObserver, StandIn } from "./incarnation.ts";
+import type { Machine, NodeDisk, ServiceObserver } from "./incarnation.ts";
 import { parseNodeCommand } from "./node-command.ts";
 import { consoleObject, onUncaught, processObject, signal } from "./process-object.ts";
 import { compileProgram, type Program } from "./program.ts";
@@ -40,9 +40,8 @@ export interface Launch {
 export interface ServiceNodeOptions {
   readonly simulation: Simulation;
   readonly name: NodeId;
-  readonly port: number;
-  /** Whether the role is `postgresql.role()`, for which PGlite stands in. */
-  readonly isPostgres: boolean;
+  /** Set if the node is a third-party server, which then runs in place of the command. */
+  readonly openServer: ((machine: Machine) => Promise<SimulatedServer>) | undefined;
   readonly seed: Seed;
   /** The working directory, from which relative paths in the command start. */
   readonly folder: string;
@@ -59,14 +58,14 @@ export class ServiceNode {
   readonly machine: Machine;
   readonly disk: NodeDisk;
   readonly #options: ServiceNodeOptions;
-  #standIn: StandIn | null = null;
+  #server: SimulatedServer | null = null;
   #program: { readonly file: string; readonly run: Program } | null = null;
   #process: SimProcess | null = null;
   #output = "";
 
-  /** PGlite keeps its data in memory, not on the simulated disk. */
+  /** A server does not keep its data on the simulated disk. */
   get usesDisk(): boolean {
-    return !this.#options.isPostgres;
+    return this.#options.openServer === undefined;
   }
 
   constructor(options: ServiceNodeOptions) {
@@ -111,10 +110,10 @@ export class ServiceNode {
 
   /** Compiles the program. Call this before virtual time starts. @throws UsageError if it cannot be simulated. */
   async prepare(): Promise<void> {
-    const { folder, launch, port } = this.#options;
+    const { folder, launch, openServer } = this.#options;
+    this.#server = (await openServer?.(this.machine)) ?? null;
+    if (this.#server) return;
     const { command, files } = launch();
-    this.#standIn = this.#options.isPostgres ? postgresStandIn(this.machine, port) : null;
-    if (this.#standIn) return this.#standIn.prepare();
     const parsed = parseNodeCommand(command);
     if (typeof parsed === "string")
       throw new UsageError(`The simulator cannot run ${this.name}: ${parsed}`, {
@@ -141,7 +140,7 @@ export class ServiceNode {
   }
 
   async dispose(): Promise<void> {
-    await this.#standIn?.dispose();
+    await this.#server?.close();
   }
 
   start(): void {
@@ -175,7 +174,7 @@ export class ServiceNode {
   }
 
   #main(started: SimProcess): void | Promise<void> {
-    if (this.#standIn) return this.#standIn.main(started);
+    if (this.#server) return this.#server.main(started);
     const modules = new CommonJsModules({
       refuseAddon: (file) => started.refuse(`the native addon ${file}`, ADDON_HINT),
       substitutes: {

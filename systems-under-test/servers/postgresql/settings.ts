@@ -8,6 +8,11 @@ export const SETTINGS = defineServerSettings("postgresql", {
     "serializable",
     "transaction isolation level: serializable, repeatable-read or read-committed",
   ),
+  engine: choice(
+    ["auto", "postgres", "pglite"],
+    "auto",
+    "what the simulator runs: postgres (the real server), pglite, or auto for the first that is installed",
+  ),
 });
 
 type Isolation = ReturnType<typeof SETTINGS.read>["isolation"];

@@ -6,10 +6,9 @@ import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { gunzip, gzip } from "node:zlib";
 import type { Extension, PGlite } from "@electric-sql/pglite";
-import { UsageError } from "../../../core/errors.ts";
-import { deriveSeed, drawBelow, type Seed } from "../../../core/random.ts";
+import { deriveSeed, drawBelow, type Seed } from "../../../../core/random.ts";
+import { type Message, message, splitMessages } from "../wire.ts";
 import { hookSystemCalls, type SystemCalls, snapshotOf } from "./emscripten.ts";
-import { type Message, message, splitMessages } from "./wire.ts";
 
 const PACKAGE = "@electric-sql/pglite";
 const START_TIME_MS = Date.UTC(2020, 0, 1);
@@ -39,10 +38,7 @@ export class Backend {
   /** A library that was loaded after the snapshot cannot be unloaded. */
   #hasNewLibrary = false;
 
-  /**
-   * Returns a backend with an empty database. Call {@link Backend.release} after the run.
-   * @throws UsageError with the install command if PGlite is missing.
-   */
+  /** Returns a backend with an empty database. Call {@link Backend.release} after the run. */
   static async acquire(seed: Seed, nowMs: () => number): Promise<Backend> {
     const backend = idle.pop() ?? (await new Backend().#start());
     backend.#restore();
@@ -75,7 +71,7 @@ export class Backend {
   }
 
   async #start(): Promise<this> {
-    const { PGlite } = await importPGlite();
+    const { PGlite } = await import("@electric-sql/pglite");
     const calls: SystemCalls = {
       nowMs: () => this.#nowMs(),
       randomByte: () => drawBelow(this.#seed, this.#drawnCount++, 256),
@@ -100,18 +96,6 @@ export class Backend {
     this.#hasNewLibrary = false;
     this.#restore = snapshotOf(database.Module);
     return this;
-  }
-}
-
-async function importPGlite(): Promise<{ PGlite: typeof PGlite }> {
-  try {
-    return await import("@electric-sql/pglite");
-  } catch (cause) {
-    if ((cause as { code?: unknown }).code !== "ERR_MODULE_NOT_FOUND") throw cause;
-    throw new UsageError(
-      `PostgreSQL in the simulator needs the package ${PACKAGE}, which is not installed`,
-      { hint: `Install it in the same project as Faultline: npm install -D ${PACKAGE}@0.6`, cause },
-    );
   }
 }
 

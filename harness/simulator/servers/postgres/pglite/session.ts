@@ -1,16 +1,11 @@
 import { createHash } from "node:crypto";
-import { fatalError, type Message, message, splitMessages, stringIn } from "./wire.ts";
+import type { Connection } from "../../connections.ts";
+import { fatalError, type Message, message, splitMessages, stringIn } from "../wire.ts";
 
 const PROTOCOL_MAJOR = 3;
 /** The codes of SSLRequest and GSSENCRequest. */
 const ENCRYPTION_REQUESTS = [80_877_103, 80_877_104];
 const NOT_SETTINGS = new Set(["user", "database", "options", "replication", "client_encoding"]);
-
-/** The server's end of a connection. */
-export interface Connection {
-  send(bytes: Buffer): void;
-  close(): void;
-}
 
 /** What a real server keeps in each connection's own process. */
 export class Session {

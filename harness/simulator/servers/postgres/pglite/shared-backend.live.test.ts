@@ -2,9 +2,9 @@ import { once } from "node:events";
 import { createServer } from "node:net";
 import pg from "pg";
 import { expect, onTestFinished, test } from "vitest";
+import { message } from "../wire.ts";
 import { Backend } from "./backend.ts";
 import { SharedBackend } from "./shared-backend.ts";
-import { message } from "./wire.ts";
 
 /** Serves a backend on a real loopback port, so that these tests do not depend on the simulated network. */
 async function serve(seed = 1) {
@@ -12,7 +12,7 @@ async function serve(seed = 1) {
   const [timers, refused, clients] = [new Set(), [], []];
   const host = {
     after: (_, run) => timers.add(run) && (() => timers.delete(run)),
-    log: () => {},
+    onEvicted: () => {},
     refuse: (what) => refused.push(what),
   };
   let shared = new SharedBackend(backend, host);

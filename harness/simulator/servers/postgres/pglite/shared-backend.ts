@@ -1,6 +1,5 @@
-import type { Cancel } from "../../../core/time/clock.ts";
-import type { Backend } from "./backend.ts";
-import { type Connection, Session } from "./session.ts";
+import type { Cancel } from "../../../../core/time/clock.ts";
+import type { Connection } from "../../connections.ts";
 import {
   bodyOf,
   fatalError,
@@ -11,7 +10,9 @@ import {
   typeOf,
   valuesOf,
   withStatementName,
-} from "./wire.ts";
+} from "../wire.ts";
+import type { Backend } from "./backend.ts";
+import { Session } from "./session.ts";
 
 /**
  * How long an open transaction may keep other connections waiting. On a real server they would not wait at all, so without
@@ -37,9 +38,9 @@ const CUSTOM_SETTING = /\b(?:set\s+(?:session\s+)?"?|set_config\s*\(\s*')(\w+\.\
 
 type Executor = Pick<Backend, "execute" | "parameters">;
 
-export interface ServerHost {
+interface BackendHost {
   after(delayMs: number, run: () => void): Cancel;
-  log(line: string): void;
+  onEvicted(why: string): void;
   refuse(what: string): never;
 }
 
@@ -50,7 +51,7 @@ export interface ServerHost {
  */
 export class SharedBackend {
   readonly #backend: Executor;
-  readonly #host: ServerHost;
+  readonly #host: BackendHost;
   readonly #sessions = new Set<Session>();
   /** In order of arrival. */
   readonly #waiting = new Set<Session>();
@@ -64,7 +65,7 @@ export class SharedBackend {
   readonly #orphans: string[] = [];
   #sessionCount = 0;
 
-  constructor(backend: Executor, host: ServerHost) {
+  constructor(backend: Executor, host: BackendHost) {
     this.#backend = backend;
     this.#host = host;
   }
@@ -188,8 +189,8 @@ export class SharedBackend {
 
   #evict(owner: Session): void {
     const text = "terminating connection due to idle-in-transaction timeout";
-    this.#host.log(
-      `${text}: connection ${owner.id} kept others waiting for ${BLOCKING_LIMIT_MS} ms, and the simulator runs one transaction at a time`,
+    this.#host.onEvicted(
+      `PGlite terminated connection ${owner.id}, whose transaction kept others waiting for ${BLOCKING_LIMIT_MS} ms`,
     );
     owner.connection.send(fatalError("25P03", text));
     this.#disconnect(owner);
