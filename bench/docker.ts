@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import type { Session } from "../harness/client/client.ts";
 import type { Cluster, Grudge, Verification } from "../harness/cluster/cluster.ts";
+import { connectDaemon, type Daemon } from "../harness/cluster/docker/daemon.ts";
 import { createDockerCluster } from "../harness/cluster/docker/docker-cluster.ts";
-import { connectEngine, type Engine } from "../harness/cluster/docker/engine.ts";
 import { ensureImages } from "../harness/cluster/docker/images/images.ts";
 import { createRealClock } from "../harness/core/time/real-clock.ts";
 import { sleep } from "../harness/core/time/waiting.ts";
@@ -25,10 +25,10 @@ const RETRY_MS = 20;
 
 const clock = createRealClock();
 const figures = new Map<string, number[]>();
-const engine = await connectEngine();
-const { image } = await ensureImages({ engine, onProgress: (line) => console.error(line) });
+const daemon = await connectDaemon();
+const { image } = await ensureImages({ daemon, onProgress: (line) => console.error(line) });
 for (let round = 0; round < ROUNDS; round++) {
-  await timed("bare container (baseline)", () => bareContainer(engine));
+  await timed("bare container (baseline)", () => bareContainer(daemon));
   await oneCluster(round);
 }
 for (const [what, values] of figures) {
@@ -42,7 +42,7 @@ async function oneCluster(round: number): Promise<void> {
   const dataRoot = mkdtempSync(`${tmpdir()}/faultline-bench-`);
   const entry = "systems-under-test/consensus/raft-kv/main.js";
   const cluster = createDockerCluster({
-    engine,
+    daemon,
     image,
     nodes: NODES,
     entry,
@@ -55,7 +55,9 @@ async function oneCluster(round: number): Promise<void> {
       await timed("start, all nodes ready", () => cluster.start());
       await firstWrite(cluster.openSession());
     });
-    await timeFault("partition, verified on every link", () => cluster.network.cut(PARTITION));
+    await timeFault("partition, verified on every link", () =>
+      cluster.network.partition(PARTITION),
+    );
     await timeFault("heal, verified on every link", () => cluster.network.heal());
     await timeFault("kill", () => cluster.processes.kill("n1"));
     await timeFault("restart", () => cluster.processes.restart("n1"));
@@ -70,10 +72,10 @@ async function oneCluster(round: number): Promise<void> {
   }
 }
 
-async function clockJump({ disturbances }: Cluster): Promise<void> {
+async function clockJump({ nodeFaults }: Cluster): Promise<void> {
   const jump = { kind: "clock", offsetMs: 60_000, driftPpm: 0 } as const;
-  await timeFault("clock jump", () => disturbances.impose("n4", jump));
-  await disturbances.lift("n4", "clock");
+  await timeFault("clock jump", () => nodeFaults.inject("n4", jump));
+  await nodeFaults.heal("n4", "clock");
 }
 
 /** Retries a write on each node in turn, until a leader is elected and commits it. */
@@ -93,7 +95,7 @@ async function timeFault(what: string, work: () => Promise<Verification>): Promi
   if (!holds) throw new Error(`${what}: the fault was not verified: ${JSON.stringify(evidence)}`);
 }
 
-async function bareContainer({ docker }: Engine): Promise<void> {
+async function bareContainer({ docker }: Daemon): Promise<void> {
   const container = await docker.createContainer({ Image: image, Cmd: ["true"] });
   await container.start();
   await container.wait();

@@ -67,18 +67,18 @@ async function measure(build: string, args: readonly string[], until?: RegExp) {
     if (!child.killed) cpuMs = readCpuMs();
   };
   const timer = setInterval(poll, POLL_MS);
-  let said = "";
+  let printed = "";
   child.stderr.on("data", (chunk) => {
-    said += chunk;
-    if (!until?.test(said)) return;
+    printed += chunk;
+    if (!until?.test(printed)) return;
     poll();
     child.kill("SIGKILL");
   });
   const { durationMs, exitCode, stdout } = await child;
   clearInterval(timer);
   rmSync(out, { recursive: true, force: true });
-  const isAsExpected = until ? until.test(said) : exitCode === (mode === "speed" ? 0 : 1);
-  if (!isAsExpected) throw new Error(`${command.join(" ")} ended with ${exitCode}:\n${said}`);
+  const isAsExpected = until ? until.test(printed) : exitCode === (mode === "speed" ? 0 : 1);
+  if (!isAsExpected) throw new Error(`${command.join(" ")} ended with ${exitCode}:\n${printed}`);
   return { cpuMs, wallMs: Math.round(durationMs), stdout };
 }
 

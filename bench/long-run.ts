@@ -95,7 +95,7 @@ async function record(operations: number, out: string): Promise<void> {
     timeLimit: operations / RATE,
   });
   const simulator = await openSimDriver(system);
-  const planned = planOf(flags, 1, new Date(), simulator.abilities, system, workload);
+  const planned = planOf(flags, 1, new Date(), simulator.capabilities, system, workload);
   // These registers do not detect duplicates, so clients must not resend requests.
   const plan = { ...planned, requestCopies: 1 };
   const driver: Driver = {

@@ -42,9 +42,9 @@ const more = {
 
 const setups = (await Promise.all(names.map(setupsOf))).flat();
 const wanted = Array.from({ length: Number(values.runs) }, (_, run) => {
-  const { abilities, flags } = setups[run % setups.length] as (typeof setups)[number];
+  const { capabilities, flags } = setups[run % setups.length] as (typeof setups)[number];
   const seed = 1 + run;
-  const plan = planOf(flags, seed, new Date(), abilities);
+  const plan = planOf(flags, seed, new Date(), capabilities);
   return {
     bug: NOTHING,
     seed,
@@ -82,16 +82,16 @@ async function setupsOf(name: string) {
   if (system === undefined)
     throw new Error(`Unknown system ${name}. Run "faultline list systems" to see the names.`);
   const common = parseRunFlags({ system: name, json: false, on: values.on, ...more });
-  const { abilities } = await openDriver(system, {
+  const { capabilities } = await openDriver(system, {
     on: common.on,
     settings: {},
     nodeCount: common.nodeCount ?? 5,
-    say: (message) => process.stderr.write(`${message}\n`),
+    printStatus: (message) => process.stderr.write(`${message}\n`),
   });
   const found = new Map(
     system.bugs.map((bug) => {
       const flags = withBugConditions(common, bug);
-      return [JSON.stringify([flags.workload, flags.set]), { abilities, flags }] as const;
+      return [JSON.stringify([flags.workload, flags.set]), { capabilities, flags }] as const;
     }),
   );
   return [...found.values()];

@@ -24,7 +24,7 @@ const BANNED = [
   },
   {
     pattern: /\bprocess\.std(?:out|err)\.write\(|\bconsole\./,
-    instead: "print and say of cli/output.ts",
+    instead: "print and printStatus of cli/output.ts",
     allowed:
       /^harness\/(?:cli\/output\.ts|api\/run\.ts|cluster\/common\/requests\/|node\/|porcupine-ts\/)|-main\.ts$|^bench\//,
   },

@@ -2,7 +2,7 @@ import { namedReason, verdictOn } from "../harness/checkers/findings.ts";
 import { modelsImpliedBy } from "../harness/checkers/transactions/models.ts";
 import { groupBy, type History } from "../harness/core/history/history.ts";
 import type { JsonObject } from "../harness/core/values/json.ts";
-import { type PromisedModel, transactionModelsIn } from "../harness/core/verdicts/consistency.ts";
+import { type ClaimedModel, transactionModelsIn } from "../harness/core/verdicts/consistency.ts";
 import { type DraftFinding, renderFinding } from "../harness/core/verdicts/render.ts";
 import type { CheckerResult } from "../harness/core/verdicts/verdict.ts";
 
@@ -27,7 +27,7 @@ export interface BrokerSurvey {
 const MAX_PER_ANOMALY = 3;
 
 /** @param claimed null requires every model. */
-export function isClaimed(model: BrokerModel, claimed: readonly PromisedModel[] | null): boolean {
+export function isClaimed(model: BrokerModel, claimed: readonly ClaimedModel[] | null): boolean {
   if (claimed === null || claimed.includes(model)) return true;
   if (model !== "read-committed") return claimed.includes("linearizable");
   const levels = transactionModelsIn(claimed) ?? [];
@@ -37,7 +37,7 @@ export function isClaimed(model: BrokerModel, claimed: readonly PromisedModel[] 
 /** Only findings that violate a claimed model make the result invalid. The others show in `details.models`. */
 export function resultByClaim(
   survey: BrokerSurvey,
-  claimed: readonly PromisedModel[] | null,
+  claimed: readonly ClaimedModel[] | null,
   history: History,
 ): CheckerResult {
   const { findings, measurements, whyInconclusive } = survey;

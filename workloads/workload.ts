@@ -5,7 +5,7 @@ import type { NodeId } from "../harness/core/ids.ts";
 import type { Plan, TransactionShape } from "../harness/core/plans/plan.ts";
 import type { TopologyName } from "../harness/core/plans/topology.ts";
 import type { Seed } from "../harness/core/random.ts";
-import type { PromisedModel } from "../harness/core/verdicts/consistency.ts";
+import type { ClaimedModel } from "../harness/core/verdicts/consistency.ts";
 import type { Generator, OpTemplate } from "../harness/generator/generator.ts";
 import type { Body } from "../harness/node/message.ts";
 
@@ -68,12 +68,9 @@ export interface Workload {
    * @param claimed the models that the system claims in this configuration. Null: use the workload's default.
    * @param settings see {@link WorkloadOptions.settings}.
    */
-  checkers(
-    claimed: readonly PromisedModel[] | null,
-    settings: Plan["settings"],
-  ): readonly Checker[];
+  checkers(claimed: readonly ClaimedModel[] | null, settings: Plan["settings"]): readonly Checker[];
   /** Operation types that touch data on all nodes, and so may all fail while a node is down. Default: none. */
   readonly wantsAllNodes?: readonly string[];
   /** Informational checkers for a single run. They never make it invalid. Default: none. */
-  remarks?(claimed: readonly PromisedModel[] | null): readonly Checker[];
+  remarks?(claimed: readonly ClaimedModel[] | null): readonly Checker[];
 }

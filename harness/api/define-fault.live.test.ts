@@ -56,8 +56,8 @@ test("a fault that never takes effect makes the run inconclusive", async () => {
 
 test("a custom fault can be injected manually, and is healed at the end of the test", async () => {
   const seen = [];
-  const asked = { system: ids, nodeCount: 2, timeLimit: undefined, out };
-  const { summary } = await withCluster(asked, async ({ inject, kill, nodes }) => {
+  const requested = { system: ids, nodeCount: 2, timeLimit: undefined, out };
+  const { summary } = await withCluster(requested, async ({ inject, kill, nodes }) => {
     await expect(kill("n1", "n3")).rejects.toThrow("There is no node 'n3'");
     await inject(forgetful, { nodes: ["n2"] });
     seen.push(await isForgetful(nodes[0]), await isForgetful(nodes[1]));

@@ -19,8 +19,8 @@ const containers = [];
 
 /** Creates what `docker compose up` would create from the page's file, using a local image. */
 beforeAll(async () => {
-  const { engine, image } = await dockerForTests();
-  docker = engine.docker;
+  const { daemon, image } = await dockerForTests();
+  docker = daemon.docker;
   install(project, { faultline: packageRoot() });
   for (const [file, text] of files)
     writeFileSync(join(project, file), text.replace('project: "shop"', `project: "${name}"`));

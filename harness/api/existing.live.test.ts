@@ -51,8 +51,8 @@ test("nodes given by address are tested without faults", async () => {
 });
 
 test("faults on nodes given by address are rejected before the run starts", async () => {
-  const asked = { ...options, system: idsAt("/"), nemesis: ["kill"] };
-  await expect(run(asked)).rejects.toThrow(/'kill' is not supported here: .*addresses/);
+  const requested = { ...options, system: idsAt("/"), nemesis: ["kill"] };
+  await expect(run(requested)).rejects.toThrow(/'kill' is not supported here: .*addresses/);
 });
 
 test("an invalid address is rejected with a hint", async () => {

@@ -1,4 +1,4 @@
-import type { Clog, Cluster, Disturbance } from "../cluster/cluster.ts";
+import type { Clog, Cluster, NodeFault } from "../cluster/cluster.ts";
 import type { ServerEndpoint } from "../cluster/server/server.ts";
 import { HarnessError } from "../core/errors.ts";
 import { NEMESIS } from "../core/ids.ts";
@@ -22,10 +22,10 @@ export type FaultValue<Name> =
       ? { readonly between: Names } | { readonly grudge: Readonly<Record<string, Names>> }
       : Name extends "clog"
         ? { readonly clogs: readonly Clog[] }
-        : Name extends Disturbance["kind"]
+        : Name extends NodeFault["kind"]
           ? {
               readonly disturbances: Readonly<
-                Record<string, Extract<Disturbance, { readonly kind: Name }>>
+                Record<string, Extract<NodeFault, { readonly kind: Name }>>
               >;
             }
           : { readonly nodes: Names; readonly seeds?: Readonly<Record<string, number>> });

@@ -74,7 +74,7 @@ export async function hunt(options: HuntOptions): Promise<HuntResult> {
   const interrupt = signal ?? new AbortController().signal;
   const { catches, result } = await huntForSmallest(
     { ...huntFlagsOf(limits, flags), subject, commandFor },
-    (each, workers) => searchSeeds(each, workers, { interrupt, say: log }, saveAndShrink),
+    (each, workers) => searchSeeds(each, workers, { interrupt, printStatus: log }, saveAndShrink),
   );
   return {
     valid: catches.length > 0 ? false : result.tally.isInconclusive ? "unknown" : true,

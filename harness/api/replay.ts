@@ -56,9 +56,9 @@ export async function replay(recorded: string, options: ReplayOptions = {}): Pro
     registry: options.registry,
     nodeCount: nodes.length,
     settings,
-    say: log,
+    printStatus: log,
   });
-  const { plan, remarks } = replayable(recording, on, driver.abilities);
+  const { plan, remarks } = replayable(recording, on, driver.capabilities);
   for (const remark of remarks) log(remark);
   const reproduce = isInTest ? recording.plan.reproduce : commandToReplay(plan, out);
   const again = { ...testCase, plan: { ...plan, startedAt, reproduce } };

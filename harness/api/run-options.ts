@@ -5,7 +5,7 @@ import type { TransactionShape } from "../core/plans/plan.ts";
 import type { ThresholdName } from "../core/plans/thresholds.ts";
 import type { TopologyName } from "../core/plans/topology.ts";
 import { unknownName } from "../core/unknown-name.ts";
-import type { PromisedModel } from "../core/verdicts/consistency.ts";
+import type { ClaimedModel } from "../core/verdicts/consistency.ts";
 import { type AimedFault, faultText, parseFaultList } from "../nemesis/aim/fault-list.ts";
 import { type CustomFault, faultOf } from "../nemesis/defined-fault.ts";
 import type { Fault } from "../nemesis/fault.ts";
@@ -72,7 +72,7 @@ export interface RunOptions {
   /** The percentage of messages between nodes that may arrive out of order. */
   readonly reorder?: number;
   /** The models to check. Default: those that the system claims. */
-  readonly consistencyModels?: string | readonly PromisedModel[];
+  readonly consistencyModels?: string | readonly ClaimedModel[];
   readonly checkerTimeout?: number;
   /** The number of runs, with consecutive seeds. They stop at the first violation. Default: 1. */
   readonly testCount?: number;

@@ -32,11 +32,11 @@ export async function run(options: RunOptions): Promise<RunResult> {
     context: flags.context,
     registry: flags.registry,
     nodeCount: nodeCountOf(flags, system),
-    say: options.log ?? (() => {}),
+    printStatus: options.log ?? (() => {}),
   });
   const isInTest = workload !== null || isOnlyHere(system);
   const runSeed = async (seed: number): Promise<RunResult> => {
-    const planned = planOf(flags, seed, new Date(), driver.abilities, system, workload);
+    const planned = planOf(flags, seed, new Date(), driver.capabilities, system, workload);
     const plan = isInTest ? { ...planned, reproduce: testCommand(seed) } : planned;
     if (flags.checkDeterminism) {
       const message = await assertDeterministic(plan, simulate, {

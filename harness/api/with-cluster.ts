@@ -47,7 +47,7 @@ export async function withCluster(
   const { flags } = given;
   const { endpointOf, system } = trackEndpoints(given.system);
   const { context, on, registry } = flags;
-  const say = options.log ?? (() => {});
+  const printStatus = options.log ?? (() => {});
   const { nodes, settings } = planOf(flags, 0, new Date(), ALL_CAPABILITIES, system, workload);
   const driver = await openDriver(system, {
     on,
@@ -55,10 +55,10 @@ export async function withCluster(
     registry,
     nodeCount: nodes.length,
     settings,
-    say,
+    printStatus,
   });
   const seed = firstSeed(flags);
-  const planned = planOf(flags, seed, new Date(), driver.abilities, system, workload);
+  const planned = planOf(flags, seed, new Date(), driver.capabilities, system, workload);
   const plan = { ...planned, reproduce: testCommand(seed) };
   const folder = createRunFolder(flags.out, plan);
   const testCase = caseOf(plan, system, workload);

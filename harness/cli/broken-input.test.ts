@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 import fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
 import { BROKEN_INPUTS, brokenTexts } from "../../tools/testing/broken-texts.ts";
-import { engineAddress } from "../cluster/docker/engine-address.ts";
+import { daemonAddress } from "../cluster/docker/daemon-address.ts";
 import { FaultlineError, UsageError } from "../core/errors.ts";
 import { readHistoryFile } from "../history/history-file.ts";
 import { parseHistoryLine } from "../history/history-line.ts";
@@ -123,13 +123,13 @@ const PARSERS = {
   },
   DOCKER_HOST: {
     samples: ["unix:///var/run/docker.sock", "tcp://127.0.0.1:2375", "ssh://me@host:22", "host:1"],
-    parse: (text) => engineAddress({ DOCKER_HOST: text, HOME: folder }),
+    parse: (text) => daemonAddress({ DOCKER_HOST: text, HOME: folder }),
     names: /\(from DOCKER_HOST\)/,
   },
   "a context of docker": {
     samples: ['{"currentContext":"default","auths":{}}', '{"currentContext":"lab"}'],
     parse: (text) =>
-      engineAddress({ DOCKER_CONFIG: dirname(written("docker/config.json", text)), HOME: folder }),
+      daemonAddress({ DOCKER_CONFIG: dirname(written("docker/config.json", text)), HOME: folder }),
     names: /context ".*"|config\.json/s,
   },
   "--nemesis": {

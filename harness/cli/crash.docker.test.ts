@@ -1,13 +1,13 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { connectEngine } from "../cluster/docker/engine.ts";
+import { connectDaemon } from "../cluster/docker/daemon.ts";
 import { crash, expectNothingLost, hasOkOperation, REAPED_MS } from "./testing/crash.ts";
 import { waitUntil } from "./testing/wait-until.ts";
 
 /** Total number of kills, shared with crash.live.test.ts. Use 50 for a thorough search. */
 const CRASHES = Number(process.env.FAULTLINE_CRASHES ?? 7);
 
-const { docker } = await connectEngine();
+const { docker } = await connectDaemon();
 
 /** The containers, networks and volumes of the controller with this process ID, with their labels. */
 async function resourcesOf(pid) {

@@ -1,4 +1,4 @@
-import { say } from "./output.ts";
+import { printStatus } from "./output.ts";
 
 let isExpected = false;
 
@@ -15,17 +15,17 @@ export function forbidEarlyExit(): () => void {
   process.once("exit", (code) => {
     if (isExpected) return;
     if (isStalled) {
-      say(
+      printStatus(
         "faultline: The command ended without a result, because it was waiting for a promise that can never settle.",
       );
-      say(
+      printStatus(
         "Hint: Check that your configuration, clients and hooks resolve or reject every promise. If they do, this is a bug in Faultline.",
       );
     } else {
-      say(
+      printStatus(
         `faultline: The command ended without a result, because process.exit(${code}) was called.`,
       );
-      say(
+      printStatus(
         "Hint: Throw an error instead of calling process.exit in your configuration, clients and hooks.",
       );
     }

@@ -2,7 +2,7 @@ import type { Locator, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it, test } from "vitest";
 import { BUILT_IN } from "../../systems-under-test/registry.ts";
 import { CHECKERS } from "../checkers/registry.ts";
-import { SIM_CAPABILITIES } from "../cluster/sim/sim-disturbances.ts";
+import { SIM_CAPABILITIES } from "../cluster/sim/sim-node-faults.ts";
 import { renderHtmlReport } from "../report/html-report.tsx";
 import { PageOpener, whyNoBrowser } from "../report/testing/browser.ts";
 import { checkersOf } from "../run/analyze.ts";

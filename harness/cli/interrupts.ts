@@ -14,13 +14,13 @@ const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
  * so no fault needs healing.
  */
 export function listenForInterrupts(
-  say: (message: string) => void,
+  printStatus: (message: string) => void,
   notice = "Stopping: healing faults, then checking the history so far.",
 ): Interrupts {
   const controller = new AbortController();
   const onSignal = (): void => {
     if (controller.signal.aborted) exitNow(130);
-    say(`${notice} Press Ctrl-C again to exit immediately.`);
+    printStatus(`${notice} Press Ctrl-C again to exit immediately.`);
     controller.abort();
   };
   for (const name of SIGNALS) process.on(name, onSignal);

@@ -5,7 +5,7 @@ import { FaultlineError, UsageError } from "../core/errors.ts";
 import { packageVersion } from "../node/compiled-entry.ts";
 import { command } from "./command.ts";
 import { exitNow, forbidEarlyExit } from "./early-exit.ts";
-import { outputWritten, say, watchOutput } from "./output.ts";
+import { outputWritten, printStatus, watchOutput } from "./output.ts";
 import { explainUnknownFlags } from "./unknown-flags.ts";
 
 /** Commands are loaded on demand, so that `--help` and `list` start quickly. */
@@ -148,15 +148,15 @@ function usageOf(name = ""): string {
 /** Prints the error and returns its exit code. */
 function reportFailure(thrown: unknown): number {
   if (thrown instanceof FaultlineError) {
-    say(`faultline: ${thrown.message}`);
-    if (thrown.hint) say(`Hint: ${thrown.hint}`);
+    printStatus(`faultline: ${thrown.message}`);
+    if (thrown.hint) printStatus(`Hint: ${thrown.hint}`);
     return thrown.exitCode;
   }
   if (isSystemError(thrown)) {
-    say(`faultline: ${thrown.message}`);
+    printStatus(`faultline: ${thrown.message}`);
     return 255;
   }
-  say(`faultline: internal error\n${thrown instanceof Error ? thrown.stack : thrown}`);
+  printStatus(`faultline: internal error\n${thrown instanceof Error ? thrown.stack : thrown}`);
   return 255;
 }
 

@@ -12,7 +12,7 @@ export function printStyled(text: string): void {
 }
 
 /** Prints a progress or error line on stderr. */
-export function say(message: string): void {
+export function printStatus(message: string): void {
   process.stderr.write(`${harmless(message)}\n`);
 }
 

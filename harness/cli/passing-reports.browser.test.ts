@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { BUILT_IN } from "../../systems-under-test/registry.ts";
 import { WORKLOADS } from "../../workloads/registry.ts";
-import { SIM_CAPABILITIES } from "../cluster/sim/sim-disturbances.ts";
+import { SIM_CAPABILITIES } from "../cluster/sim/sim-node-faults.ts";
 import { simulate } from "../hunt/simulate.ts";
 import { renderHtmlReport } from "../report/html-report.tsx";
 import type { RunData } from "../report/run-data.ts";

@@ -4,7 +4,7 @@ import type { VerdictDocument } from "../core/verdicts/verdict-document.ts";
 import type { RunData } from "../report/run-data.ts";
 import { renderTerminalSummary } from "../report/terminal/terminal-summary.ts";
 import type { RunFolder } from "../run/folder/run-folder.ts";
-import { printStyled, say } from "./output.ts";
+import { printStatus, printStyled } from "./output.ts";
 
 /** Prints the human-readable verdict on stdout. */
 export function printSummary(data: RunData, folder: RunFolder): void {
@@ -16,8 +16,8 @@ export function printSummary(data: RunData, folder: RunFolder): void {
 }
 
 /** Prints in one line why a run exits with 255, for example because its files could not be written. */
-export function sayProblems({ problems }: Pick<VerdictDocument, "problems">): void {
+export function printProblems({ problems }: Pick<VerdictDocument, "problems">): void {
   if (problems.length === 0) return;
   const more = problems.length === 1 ? "" : ` (and ${problems.length - 1} more: see verdict.json)`;
-  say(`faultline: ${problems[0]}${more}`);
+  printStatus(`faultline: ${problems[0]}${more}`);
 }

@@ -15,7 +15,7 @@ export interface Progress {
   onOp(op: Op): void;
   onPhase(phase: RunPhase | "checking"): void;
   /** Prints a permanent line above the progress line. */
-  say(message: string): void;
+  printStatus(message: string): void;
   stop(): void;
 }
 
@@ -42,7 +42,7 @@ export function startProgress(stream: NodeJS.WriteStream): Progress {
     const text = line();
     stream.write(isLive ? `\r\x1b[2K${text.slice(0, (stream.columns ?? 80) - 1)}` : `${text}\n`);
   };
-  const say = (message: string): void => {
+  const printStatus = (message: string): void => {
     clear();
     stream.write(`${harmless(message)}\n`);
   };
@@ -50,12 +50,12 @@ export function startProgress(stream: NodeJS.WriteStream): Progress {
   timer.unref();
 
   return {
-    say,
+    printStatus,
     onOp(op) {
       lastTime = op.time;
       if (op.process !== NEMESIS) {
         if (op.type !== "invoke") counts[op.type]++;
-      } else if (!isBadOutput(op) || badLines++ === 0) onNemesisOp(op, active, say);
+      } else if (!isBadOutput(op) || badLines++ === 0) onNemesisOp(op, active, printStatus);
     },
     onPhase(next) {
       // Runs without faults also have the `faults` phase, so show a neutral name.
@@ -67,7 +67,8 @@ export function startProgress(stream: NodeJS.WriteStream): Progress {
       isStopped = true;
       clearInterval(timer);
       clear();
-      if (badLines > 1) say(`${badLines - 1} more incidents of this kind are in the history.`);
+      if (badLines > 1)
+        printStatus(`${badLines - 1} more incidents of this kind are in the history.`);
     },
   };
 }
@@ -79,14 +80,19 @@ function isBadOutput(op: Op): boolean {
 }
 
 /** Tracks the active faults, and immediately prints node incidents, failed faults and harness errors. */
-function onNemesisOp(op: Op, active: Map<string, string>, say: (message: string) => void): void {
+function onNemesisOp(
+  op: Op,
+  active: Map<string, string>,
+  printStatus: (message: string) => void,
+): void {
   const record = faultRecord(op);
   if (record?.outcome === "installed") active.set(record.fault, record.description);
   if (record?.outcome === "healed") active.delete(record.fault);
-  if (record?.outcome === "failed") say(`fault failed: ${record.fault}: ${record.description}`);
+  if (record?.outcome === "failed")
+    printStatus(`fault failed: ${record.fault}: ${record.description}`);
   const note = harnessNote(op);
-  if (note?.note === "incident") say(abbreviate(note.message));
-  if (note?.note === "problem") say(`problem: ${note.message}`);
+  if (note?.note === "incident") printStatus(abbreviate(note.message));
+  if (note?.note === "problem") printStatus(`problem: ${note.message}`);
 }
 
 /** Ruby, JavaScript and Go print a long stack trace after the error message, which would hide the message. */

@@ -18,7 +18,7 @@ import type { RunFlags } from "../run/plan/run-request.ts";
 import { serverNotes } from "../run/server-notes.ts";
 import { type ExitCode, exitCodeOf, worstExitCode } from "./exit-code.ts";
 import { listenForInterrupts } from "./interrupts.ts";
-import { printSummary, sayProblems } from "./print-summary.ts";
+import { printProblems, printSummary } from "./print-summary.ts";
 import { startProgress } from "./progress.ts";
 
 export interface Run {
@@ -36,17 +36,17 @@ export async function runOnce(
   const { plan } = testCase;
   const folder = createRunFolder(flags.out, plan);
   const progress = startProgress(process.stderr);
-  const interrupts = listenForInterrupts(progress.say);
+  const interrupts = listenForInterrupts(progress.printStatus);
   const unfollow = flags.logStderr
-    ? followStderr(folder.nodesPath, plan.nodes, progress.say)
+    ? followStderr(folder.nodesPath, plan.nodes, progress.printStatus)
     : () => {};
-  const messageLog = logMessages(flags, process.stderr, progress.say);
+  const messageLog = logMessages(flags, process.stderr, progress.printStatus);
   const telemetry = flags.telemetry ? await openTelemetry(plan) : null;
   try {
-    progress.say(introduction(plan));
-    for (const note of serverNotes(testCase)) progress.say(note);
-    if (telemetry) progress.say(`Trace ${telemetry.traceId}`);
-    saySkippedFaults(plan, progress.say);
+    progress.printStatus(introduction(plan));
+    for (const note of serverNotes(testCase)) progress.printStatus(note);
+    if (telemetry) progress.printStatus(`Trace ${telemetry.traceId}`);
+    printSkippedFaults(plan, progress.printStatus);
     const { history, messages, problems } = await execute({
       testCase,
       driver,
@@ -54,7 +54,7 @@ export async function runOnce(
       interrupt: interrupts.signal,
       onOp: progress.onOp,
       onPhase: progress.onPhase,
-      log: progress.say,
+      log: progress.printStatus,
       messageObserver: messageLog?.messageObserver,
       telemetry,
     }).finally(unfollow);
@@ -63,10 +63,10 @@ export async function runOnce(
     const rates = plantedBugDetection(folder, testCase);
     const data = await finish(folder, testCase, history, { problems, messages }, rates);
     const unsent = await telemetry?.end(data.verdict, history);
-    if (unsent) progress.say(`Could not send telemetry: ${unsent}`);
+    if (unsent) progress.printStatus(`Could not send telemetry: ${unsent}`);
     progress.stop();
     if (!flags.json) printSummary(data, folder);
-    sayProblems(data.verdict);
+    printProblems(data.verdict);
     const code = exitCodeOf(data.verdict);
     const { aborted } = interrupts.signal;
     return { verdict: data.verdict, history, code: aborted ? worstExitCode([130, code]) : code };
@@ -80,12 +80,12 @@ export async function runOnce(
   }
 }
 
-export function saySkippedFaults(
+export function printSkippedFaults(
   { leftOutFaults }: Pick<Plan, "leftOutFaults">,
-  say: (message: string) => void,
+  printStatus: (message: string) => void,
 ): void {
   for (const { fault, why } of leftOutFaults)
-    say(`Skipped fault: ${displayFaultName(fault)} (${why}).`);
+    printStatus(`Skipped fault: ${displayFaultName(fault)} (${why}).`);
 }
 
 /** The faults as the user would write them, with their targets and durations. */

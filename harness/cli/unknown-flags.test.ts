@@ -7,4 +7,4 @@ test.each([
   ["Unknown argument: something-else", "Unknown argument: something-else"],
   ["Unknown argument: fault", "Unknown argument: fault. Did you mean --faults?"],
   ["No command given", "No command given"],
-])("%s", (said, explained) => expect(explainUnknownFlags(said)).toBe(explained));
+])("%s", (printed, explained) => expect(explainUnknownFlags(printed)).toBe(explained));

@@ -6,16 +6,16 @@ const NODES = ["n1", "n2", "n3", "n4"];
 const refusal = { type: "error", code: 11 };
 
 /** The client's result when the nodes respond like this, in this order. */
-async function ask(wanted, ...answers) {
+async function ask(wanted, ...responses) {
   const ids = new Set();
   const session = {
     id: "c1",
     close() {},
     async call(node, _body, _timeoutMs, id, own) {
       ids.add(`${id} ${own}`);
-      const answer = answers[NODES.indexOf(node)];
-      if (answer instanceof Error) throw answer;
-      return answer;
+      const response = responses[NODES.indexOf(node)];
+      if (response instanceof Error) throw response;
+      return response;
     },
   };
   const outcome = await broadcastSession(session, { nodes: NODES, wanted })

@@ -22,17 +22,17 @@ export function broadcastSession(session: Session, { nodes, wanted }: BroadcastQ
     call: (node, body, timeoutMs, id = nextId++) =>
       new Promise((resolve, reject) => {
         const counts = new Map<string, number>();
-        const answers: (Body | Error)[] = [];
-        const take = (answer: Body | Error): void => {
-          answers.push(answer);
-          if (!(answer instanceof Error) && settlesRequest(answer)) {
-            const text = canonicalJson({ ...answer, msg_id: null });
+        const responses: (Body | Error)[] = [];
+        const take = (response: Body | Error): void => {
+          responses.push(response);
+          if (!(response instanceof Error) && settlesRequest(response)) {
+            const text = canonicalJson({ ...response, msg_id: null });
             const count = (counts.get(text) ?? 0) + 1;
             counts.set(text, count);
-            if (count === wanted) resolve(answer);
+            if (count === wanted) resolve(response);
           }
-          if (answers.length < nodes.length) return;
-          const refusal = refusalOf(answers);
+          if (responses.length < nodes.length) return;
+          const refusal = refusalOf(responses);
           if (refusal === null) reject(new CallTimeout(node, body.type, timeoutMs));
           else if (refusal instanceof Error) reject(refusal);
           else resolve(refusal);
@@ -44,11 +44,11 @@ export function broadcastSession(session: Session, { nodes, wanted }: BroadcastQ
 }
 
 /** Returns a refusal if every node refused or was unreachable, or null if a node may have executed the request. */
-function refusalOf(answers: readonly (Body | Error)[]): Body | Error | null {
-  const isRefusal = (answer: Body | Error): boolean =>
-    answer instanceof Error
-      ? answer instanceof NodeUnreachable
-      : answer.type === "error" && answer.code === TEMPORARILY_UNAVAILABLE;
-  if (!answers.every(isRefusal)) return null;
-  return answers.find((answer) => !(answer instanceof Error)) ?? answers[0] ?? null;
+function refusalOf(responses: readonly (Body | Error)[]): Body | Error | null {
+  const isRefusal = (response: Body | Error): boolean =>
+    response instanceof Error
+      ? response instanceof NodeUnreachable
+      : response.type === "error" && response.code === TEMPORARILY_UNAVAILABLE;
+  if (!responses.every(isRefusal)) return null;
+  return responses.find((response) => !(response instanceof Error)) ?? responses[0] ?? null;
 }

@@ -48,8 +48,10 @@ export class LeaderSeeker {
   }
 }
 
-function leaderHint(reply: Body, asked: NodeId, nodes: readonly NodeId[]): NodeId | null {
+function leaderHint(reply: Body, requested: NodeId, nodes: readonly NodeId[]): NodeId | null {
   if (reply.type !== "error" || !errorMeaning(reply.code).definite) return null;
   const { leader } = reply;
-  return typeof leader === "string" && leader !== asked && nodes.includes(leader) ? leader : null;
+  return typeof leader === "string" && leader !== requested && nodes.includes(leader)
+    ? leader
+    : null;
 }

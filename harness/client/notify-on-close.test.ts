@@ -4,9 +4,9 @@ import { createRealClock } from "../core/time/real-clock.ts";
 import { notifyingOnClose } from "./notify-on-close.ts";
 
 test("tutorial: each contacted node is notified once when the client closes, even if another node is down", async () => {
-  const heard = [];
+  const received = [];
   const sessions = new Sessions(createRealClock(), (node, { body, src }) => {
-    if (node !== "n1") heard.push(`${src} to ${node}: ${body.type}`);
+    if (node !== "n1") received.push(`${src} to ${node}: ${body.type}`);
     return node !== "n1";
   });
   const session = notifyingOnClose(sessions.open());
@@ -16,5 +16,5 @@ test("tutorial: each contacted node is notified once when the client closes, eve
   const ends = await Promise.allSettled(calls);
   sessions.closeAll();
   expect(ends.map(({ status }) => status)).toEqual(["rejected", "rejected", "rejected"]);
-  expect(heard).toEqual(["c0 to n2: read", "c0 to n2: read", "c0 to n2: faultline.goodbye"]);
+  expect(received).toEqual(["c0 to n2: read", "c0 to n2: read", "c0 to n2: faultline.goodbye"]);
 });

@@ -23,7 +23,7 @@ export class Repeater {
   readonly #clock: Clock;
   /** Recent updates, oldest first. */
   #kept: Call[] = [];
-  #answers = 0;
+  #responses = 0;
   #isAfterOutage = false;
 
   constructor(session: Session, clock: Clock) {
@@ -31,11 +31,11 @@ export class Repeater {
     this.#clock = clock;
   }
 
-  onAnswered(call: Call): void {
+  onResponded(call: Call): void {
     if (this.#isAfterOutage)
       for (const old of this.#kept.splice(0)) this.#send({ ...old, node: call.node });
     this.#isAfterOutage = false;
-    if (++this.#answers % REPEATED_EACH === 0)
+    if (++this.#responses % REPEATED_EACH === 0)
       void sleep(this.#clock, call.attemptTimeoutMs).then(() => this.#send(call));
     else if (call.body.type !== "read") this.#kept = [...this.#kept, call].slice(-KEPT);
   }

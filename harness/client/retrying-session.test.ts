@@ -18,21 +18,21 @@ const silence = new CallTimeout("n1", "write", 200);
 const refused: Body = { type: "error", code: 11 };
 
 /** Calls n1 of three nodes that respond in the given order, and records each attempt's node and ID. */
-function call(...answers: readonly Answer[]) {
-  return callWith({}, ...answers);
+function call(...responses: readonly Answer[]) {
+  return callWith({}, ...responses);
 }
 
-async function callWith(more: { readonly repeats?: boolean }, ...answers: readonly Answer[]) {
+async function callWith(more: { readonly repeats?: boolean }, ...responses: readonly Answer[]) {
   const asked: string[] = [];
   const session: Session = {
     id: "c1",
     close() {},
     async call(node, _body, _timeoutMs, id) {
-      const answer = answers[asked.length];
+      const response = responses[asked.length];
       asked.push(`${node} ${id}`);
-      if (answer === undefined) throw new Error(`no answer prepared for ${node}`);
-      if (answer instanceof Error) throw answer;
-      return answer;
+      if (response === undefined) throw new Error(`no answer prepared for ${node}`);
+      if (response instanceof Error) throw response;
+      return response;
     },
   };
   const nodes = ["n1", "n2", "n3"];
@@ -92,8 +92,8 @@ test("every second completed request is resent in the background", async () => {
 
 test("after an outage, an earlier write is resent to the node that responds", async () => {
   const done: Body = { type: "write_ok" };
-  const answers = [done, silence, done, done, done, done];
-  const { asked, persistent } = await callWith({ repeats: true }, ...answers);
+  const responses = [done, silence, done, done, done, done];
+  const { asked, persistent } = await callWith({ repeats: true }, ...responses);
   await persistent.call("n1", { type: "read" }, 1_000);
   await persistent.call("n3", { type: "read" }, 1_000);
   expect(asked.slice(0, 5)).toEqual(["n1 1", "n1 2", "n2 2", "n3 3", "n3 1"]);

@@ -36,9 +36,9 @@ export function retryingSession(session: Session, options: RetryOptions): Sessio
       const call = { node, body, id: nextId++, attemptTimeoutMs: Math.ceil(fraction * timeoutMs) };
       // Most calls get a reply on the first attempt and skip the retry logic.
       return session.call(node, body, call.attemptTimeoutMs, call.id).then(
-        (answer) => {
-          if (settlesRequest(answer)) repeater?.onAnswered(call);
-          return answer;
+        (response) => {
+          if (settlesRequest(response)) repeater?.onResponded(call);
+          return response;
         },
         (thrown: unknown) => {
           repeater?.onOutage();
@@ -60,17 +60,17 @@ async function retryOnOtherNodes(
   if (failure instanceof NodeUnreachable) throw failure;
   let timeout = failure;
   let node = first;
-  let answer: Body | CallTimeout | NodeUnreachable = failure;
+  let response: Body | CallTimeout | NodeUnreachable = failure;
   for (let copy = 2; copy <= copies; copy++) {
     await sleep(clock, PAUSE_MS);
-    node = leaderIn(answer, nodes) ?? next(node, nodes);
+    node = leaderIn(response, nodes) ?? next(node, nodes);
     try {
-      answer = await session.call(node, body, attemptTimeoutMs, id);
+      response = await session.call(node, body, attemptTimeoutMs, id);
     } catch (thrown) {
-      answer = failureOf(thrown);
+      response = failureOf(thrown);
     }
-    if (answer instanceof CallTimeout) timeout = answer;
-    else if (!(answer instanceof NodeUnreachable) && settlesRequest(answer)) return answer;
+    if (response instanceof CallTimeout) timeout = response;
+    else if (!(response instanceof NodeUnreachable) && settlesRequest(response)) return response;
   }
   throw timeout;
 }
@@ -81,8 +81,8 @@ function failureOf(thrown: unknown): CallTimeout | NodeUnreachable {
   throw thrown;
 }
 
-function leaderIn(answer: Body | Error, nodes: readonly NodeId[]): NodeId | null {
-  const leader = answer instanceof Error ? null : answer.leader;
+function leaderIn(response: Body | Error, nodes: readonly NodeId[]): NodeId | null {
+  const leader = response instanceof Error ? null : response.leader;
   return nodes.find((node) => node === leader) ?? null;
 }
 

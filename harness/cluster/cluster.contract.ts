@@ -1,7 +1,7 @@
 import { afterEach, describe } from "vitest";
 import { describeDisks } from "./contract/disks.contract.ts";
-import { describeDisturbances } from "./contract/disturbances.contract.ts";
 import { describeNetwork } from "./contract/network.contract.ts";
+import { describeNodeFaults } from "./contract/node-faults.contract.ts";
 import { describeProcesses } from "./contract/processes.contract.ts";
 import { describeService } from "./contract/service.contract.ts";
 import { type ClusterUnderTest, createContractFixture } from "./contract/testing/fixture.ts";
@@ -16,7 +16,7 @@ export function describeCluster(driver: ClusterUnderTest): void {
     describeNetwork(stage);
     describeProcesses(stage);
     describeDisks(stage);
-    describeDisturbances(stage);
+    describeNodeFaults(stage);
     describeUnsupportedFaults(stage);
   });
 }

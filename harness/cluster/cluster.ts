@@ -16,7 +16,7 @@ export interface Cluster {
   readonly nodes: readonly NodeId[];
   readonly network: Network;
   readonly processes: Processes;
-  readonly disturbances: Disturbances;
+  readonly nodeFaults: NodeFaults;
 
   /**
    * Starts all nodes and waits until each is ready for clients.
@@ -82,7 +82,7 @@ export interface Verification {
   readonly holds: boolean;
   readonly evidence: Json;
   /** Why verification did not hold, if that is not a failure: the machine or the node lacks some or all of the support. */
-  readonly leftOut?: string;
+  readonly unsupported?: string;
   /** What the fault does not cover although it holds, such as a route around a partition. */
   readonly gaps?: readonly string[];
   /**
@@ -94,7 +94,7 @@ export interface Verification {
 
 export interface Network {
   /** Replaces the current partition with `grudge` and reopens all other links. Verified by probing every link. */
-  cut(grudge: Grudge): Promise<Verification>;
+  partition(grudge: Grudge): Promise<Verification>;
   /** Reopens every link. Idempotent. Verified by probing every link between running nodes. */
   heal(): Promise<Verification>;
   /**
@@ -170,9 +170,9 @@ export interface Processes {
    * Kills the node and permanently corrupts its disk. Verified by reading the files back. Returns null, and leaves the
    * node running, if the disk has no data that this kind of corruption applies to.
    */
-  corrupt(node: NodeId, damage: FileCorruption): Promise<Verification | null>;
+  corrupt(node: NodeId, corruption: FileCorruption): Promise<Verification | null>;
   /** Whether {@link corrupt} left corruption that the node's host detects, so that the node refuses to start. */
-  isDamaged(node: NodeId): boolean;
+  isCorrupted(node: NodeId): boolean;
   /** Restarts a stopped node on its existing data and waits until it is ready. Verified by its response. */
   restart(node: NodeId): Promise<Verification>;
   /**
@@ -220,7 +220,7 @@ export interface WriteWait {
 
 export type ProcessState = "running" | "paused" | "frozen" | "down";
 
-export const DAMAGE_KINDS = ["bit-flip", "misdirected", "truncate", "wipe"] as const;
+export const FILE_CORRUPTION_KINDS = ["bit-flip", "misdirected", "truncate", "wipe"] as const;
 
 /** A corruption to inject. `seed` determines the file and the offset. */
 export interface FileCorruption {
@@ -229,7 +229,7 @@ export interface FileCorruption {
    * file is lost, which looks like a crash to the host. `wipe`: all files are emptied, so the node restarts with its
    * old identity and no state. The last two are undetectable, so they require the bound `none`.
    */
-  readonly kind: (typeof DAMAGE_KINDS)[number];
+  readonly kind: (typeof FILE_CORRUPTION_KINDS)[number];
   readonly bound: CorruptionBound;
   readonly seed: Seed;
 }
@@ -244,21 +244,21 @@ export interface FileCorruption {
 export type CorruptionBound = "found-out" | "none";
 
 export interface CorruptionVerification extends Verification {
-  readonly isFoundOut: boolean;
+  readonly isDetected: boolean;
 }
 
 /** Faults that stay active on a single node. A node has at most one of each kind. */
-export interface Disturbances {
+export interface NodeFaults {
   /** Injects the fault, replacing any of the same kind. Verified by reading settings back and by probing. */
-  impose(node: NodeId, disturbance: Disturbance): Promise<Verification>;
+  inject(node: NodeId, nodeFault: NodeFault): Promise<Verification>;
   /**
    * Heals the fault and restarts the node if the fault crashed it. Idempotent. Verified by reading settings back and,
    * after a restart, by the node's response.
    */
-  lift(node: NodeId, kind: Disturbance["kind"]): Promise<Verification>;
+  heal(node: NodeId, kind: NodeFault["kind"]): Promise<Verification>;
 }
 
-export type Disturbance =
+export type NodeFault =
   /** Delays, drops, duplicates or reorders what the node sends to other nodes. */
   | { readonly kind: "packet"; readonly conditions: LinkConditions }
   /** Limits the total rate of the node's traffic to other nodes. */
@@ -282,7 +282,7 @@ export type Disturbance =
 
 export const FAILING_CALLS = ["fsync", "write"] as const;
 
-export const DISTURBANCES = [
+export const NODE_FAULTS = [
   "packet",
   "bandwidth",
   "reset",
@@ -293,7 +293,7 @@ export const DISTURBANCES = [
   "disk-error",
   "disk-slow",
   "byzantine",
-] as const satisfies readonly Disturbance["kind"][];
+] as const satisfies readonly NodeFault["kind"][];
 
 /** For each fault: null if the driver can inject it on this machine, otherwise the reason why it cannot. */
 export type Capabilities = Readonly<Record<FaultName, string | null>>;

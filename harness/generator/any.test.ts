@@ -95,11 +95,11 @@ test("nemesis lanes do not affect client operations", () => {
 });
 
 test("idle lanes are not polled again because of client events", () => {
-  let asked = 0;
+  let requested = 0;
   const waiting = (untilMs: number): Generator => {
     const self: Generator = {
       next(context) {
-        asked++;
+        requested++;
         const until = untilMs * NS_PER_MS;
         if (context.time >= until) return emit({ f: "start" }).next(context);
         return { kind: "pending", rest: self, standsUntil: until };
@@ -117,5 +117,5 @@ test("idle lanes are not polled again because of client events", () => {
     "7ms pause info start",
     "7.00001ms pause info start",
   ]);
-  expect(asked).toBeLessThan(20);
+  expect(requested).toBeLessThan(20);
 });

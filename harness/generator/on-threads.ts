@@ -103,9 +103,9 @@ class Restricted implements Generator {
 function isValidFor(
   { view, free, from, until }: CachedResult,
   context: Context,
-  asked: ThreadView,
+  requested: ThreadView,
 ): boolean {
-  if (view !== asked || context.time < from || context.time >= until) return false;
+  if (view !== requested || context.time < from || context.time >= until) return false;
   return agreeOn(view.bits, free, context.freeBits);
 }
 

@@ -54,18 +54,18 @@ test("unrestricted operations go to client workers, never to the nemesis", () =>
 });
 
 test("a restricted generator does not see the events of other threads", () => {
-  const heard = new Set<unknown>();
+  const received = new Set<unknown>();
   const listener: Generator = {
     next: () => ({ kind: "pending", rest: listener }),
     update(context, { thread }) {
-      heard.add(thread);
+      received.add(thread);
       expect(context.threads).toEqual(["kill"]);
       return listener;
     },
   };
   const work = any(clients(limit(3, numbers("a"))), onLane("kill", limit(2, numbers("cut"))));
   simulate(timeLimit(1, any(onLane("kill", listener), work)), five);
-  expect([...heard]).toEqual(["kill"]);
+  expect([...received]).toEqual(["kill"]);
 
   const g = phases(onLane("kill", emit({ f: "cut" })), clients(untilOk(emit({ f: "read" }))));
   expect(brief(perfect(g, { threads: [0, "kill"] }))).toEqual(["0 kill info cut", "10 w0 read"]);

@@ -4,8 +4,8 @@ import { type AnomalyName, PLAIN_ANOMALIES } from "../checkers/transactions/anom
 import { CYCLE_NAMES } from "../checkers/transactions/cycles/classify.ts";
 import { modelsBrokenBy, modelsImpliedBy } from "../checkers/transactions/models.ts";
 import {
+  type ClaimedModel,
   CONSISTENCY_MODELS,
-  type PromisedModel,
   TRANSACTION_MODELS,
 } from "../core/verdicts/consistency.ts";
 import { LADDER_CHECKER, ladderIn } from "../core/verdicts/ladder.ts";
@@ -69,7 +69,7 @@ export function modelOutcomesOf(
 }
 
 /** A model and all that imply it. */
-function withStronger(broken: string): readonly PromisedModel[] {
+function withStronger(broken: string): readonly ClaimedModel[] {
   const isBroken = (model: string, implied: Iterable<string>): boolean =>
     model === broken || [...implied].includes(broken);
   return [

@@ -35,7 +35,7 @@ export type SaveViolation = (
 export interface HuntObservers {
   /** Stops the hunt after the runs in progress. Shrinking ends with the smallest run so far. */
   readonly interrupt: AbortSignal;
-  readonly say: (message: string) => void;
+  readonly printStatus: (message: string) => void;
   readonly onStart?: (tally: Tally) => void;
   readonly onEnd?: (result: HuntResult) => void;
   readonly onShrinking?: (progress: ShrinkProgress) => void;
@@ -48,7 +48,7 @@ export async function searchSeeds(
   observers: HuntObservers,
   bring?: SaveViolation,
 ): Promise<HuntOutcome> {
-  const { interrupt, onEnd, onStart, say } = observers;
+  const { interrupt, onEnd, onStart, printStatus } = observers;
   if (bring) assertWritable(flags.run.out);
   const clock = createRealClock();
   const planOf = huntPlans(flags, new Date());
@@ -56,7 +56,7 @@ export async function searchSeeds(
   const isHere = isInThisProcess(subject);
   const searchers = flags.remote ?? workers;
   const jobs = searchers.size;
-  say(huntIntroduction({ ...flags, jobs }));
+  printStatus(huntIntroduction({ ...flags, jobs }));
   const removePatches = await keepPatches(isHere ? subject.system : undefined);
   const result = await hunt({
     ...flags,
@@ -67,7 +67,7 @@ export async function searchSeeds(
     // A simpler run is only worth searching for as the starting point of shrinking.
     ...(!flags.shrink && { extraSeeds: 0 }),
     startWorker: () => searchers.take(),
-    onFind: bring && ((find) => say(foundText(find))),
+    onFind: bring && ((find) => printStatus(foundText(find))),
     interrupt,
     ...(onStart && { onStart }),
   }).finally(removePatches);
@@ -79,7 +79,7 @@ export async function searchSeeds(
     try {
       catches.push(await bring(find, { ...flags, shrink }, workers, observers));
     } catch (thrown) {
-      say(
+      printStatus(
         `Found ${find.run.fingerprint}, but could not save the run. To repeat it: ${find.plan.reproduce}`,
       );
       throw thrown;
@@ -93,10 +93,11 @@ export const saveAndShrink: SaveViolation = async (
   { plan, run: { hash } },
   { run: { out }, shrink, subject },
   workers,
-  { interrupt, onShrinking: onProgress, say },
+  { interrupt, onShrinking: onProgress, printStatus },
 ) => {
   const run = await saveRun(plan, out, subject);
-  for (const problem of run.problems.slice(0, 1)) say(`Could not save the whole run: ${problem}`);
+  for (const problem of run.problems.slice(0, 1))
+    printStatus(`Could not save the whole run: ${problem}`);
   if (run.hash !== hash) {
     throw new HarnessError(
       `Seed ${plan.seed} is not deterministic: its hash was ${hash} in the first run and ${run.hash} in the second`,
@@ -106,7 +107,7 @@ export const saveAndShrink: SaveViolation = async (
     );
   }
   if (!shrink) return { run, shrunk: null };
-  say(`Shrinking seed ${plan.seed}, which is saved in ${run.folder} ...`);
+  printStatus(`Shrinking seed ${plan.seed}, which is saved in ${run.folder} ...`);
   const options = { out, subject, interrupt, onProgress, candidates: workers };
   return { run, shrunk: await shrinkRun(run, { ...options, clock: createRealClock() }) };
 };

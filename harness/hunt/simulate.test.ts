@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { parseRunFlags } from "../cli/run-flags.ts";
 import { wasNotServed } from "../client/outcomes.ts";
-import { SIM_CAPABILITIES } from "../cluster/sim/sim-disturbances.ts";
+import { SIM_CAPABILITIES } from "../cluster/sim/sim-node-faults.ts";
 import { harnessNotes } from "../core/history/notes.ts";
 import { NS_PER_MS } from "../core/ids.ts";
 import type { Plan } from "../core/plans/plan.ts";

@@ -11,7 +11,7 @@ export interface Effect {
   readonly result: "verified" | "superseded" | "refused" | "spared" | "unverified";
   readonly evidence: Json;
   /** Why the driver cannot apply the fault to this node. */
-  readonly leftOut?: string;
+  readonly unsupported?: string;
 }
 
 /** Labels for each result in a record's description. Each label is followed by the node names. */
@@ -47,7 +47,7 @@ function recordOf(
   effects: readonly Effect[],
   { fault, target, labels, remark = null }: RecordDetails,
 ): FaultRecord {
-  const gaps = effects.flatMap(({ leftOut }) => leftOut ?? []);
+  const gaps = effects.flatMap(({ unsupported }) => unsupported ?? []);
   return {
     fault,
     phase,

@@ -42,10 +42,10 @@ test.each(["one", "majorities-ring", "bridge", "one-way"])(
 test("unknown nodes are ignored, and the start is skipped if none remain", async () => {
   const cluster = new FakeCluster(3);
   const partition = new PartitionNemesis(cluster, 1);
-  const cut = await partition.invoke("start-partition", {
+  const partitioned = await partition.invoke("start-partition", {
     grudge: { n1: ["n2", "n5"], n4: ["n1"] },
   });
-  expect(cut).toMatchObject({
+  expect(partitioned).toMatchObject({
     effect: { grudge: { n1: ["n2"] } },
     description: "n1 drops messages from n2",
   });
@@ -64,7 +64,7 @@ test("permanent damage is determined by the seeds in the value", async () => {
   const second = new FakeCluster(5);
   const again = corruption.create({ cluster: second, seed: 2, holds: new NodeHolds() });
   const repeated = await again.invoke("corruption", drawn.effect ?? null);
-  expect(second.damages).toEqual(first.damages);
+  expect(second.corruptions).toEqual(first.corruptions);
   expect(repeated.nodes).toEqual(drawn.nodes);
 });
 
@@ -78,8 +78,8 @@ test.each([packet, clock, diskFull])(
     const second = new FakeCluster(5);
     const again = create({ cluster: second, seed: 6, holds: new NodeHolds() });
     await again.invoke(start, drawn.effect ?? null);
-    expect(second.imposed).toEqual(first.imposed);
-    expect(second.imposed.size).toBe(2);
+    expect(second.injected).toEqual(first.injected);
+    expect(second.injected.size).toBe(2);
   },
 );
 

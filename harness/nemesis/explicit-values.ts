@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { type Disturbance, FAILING_CALLS } from "../cluster/cluster.ts";
+import { FAILING_CALLS, type NodeFault } from "../cluster/cluster.ts";
 import type { NodeId } from "../core/ids.ts";
 import { faultOptionsSchema } from "./fault-options.ts";
 
@@ -34,7 +34,7 @@ const latencySchema = z.discriminatedUnion("kind", [
 
 const ppmSchema = z.number().int().min(0).max(1_000_000);
 
-const disturbanceSchema: z.ZodType<Disturbance> = z.discriminatedUnion("kind", [
+const nodeFaultSchema: z.ZodType<NodeFault> = z.discriminatedUnion("kind", [
   z.object({
     kind: z.literal("packet"),
     conditions: z.object({
@@ -55,9 +55,9 @@ const disturbanceSchema: z.ZodType<Disturbance> = z.discriminatedUnion("kind", [
   z.object({ kind: z.literal("byzantine") }),
 ]);
 
-/** The disturbance for each node: `{"disturbances":{"n1":{"kind":"cpu","percent":20}}}`. */
-export const explicitDisturbancesSchema = z
-  .object({ disturbances: z.record(z.string(), disturbanceSchema).readonly() })
+/** The node fault for each node: `{"disturbances":{"n1":{"kind":"cpu","percent":20}}}`. */
+export const explicitNodeFaultsSchema = z
+  .object({ disturbances: z.record(z.string(), nodeFaultSchema).readonly() })
   .readonly();
 
 const clogSchema = z
@@ -77,7 +77,7 @@ export const explicitClogsSchema = z.object({ clogs: z.array(clogSchema).readonl
 export type ExplicitClogs = z.infer<typeof explicitClogsSchema>;
 export type ExplicitPartition = z.infer<typeof explicitPartitionSchema>;
 export type ExplicitNodes = z.infer<typeof explicitNodesSchema>;
-export type ExplicitDisturbances = z.infer<typeof explicitDisturbancesSchema>;
+export type ExplicitNodeFaults = z.infer<typeof explicitNodeFaultsSchema>;
 
 /** The entries of `named` whose keys are in `nodes`, in the order of `nodes`. */
 export function ofNodes<T>(

@@ -124,7 +124,7 @@ test.each([
     expect(faults.filter((name) => !seen.has(name))).toEqual([]);
     expect(faultRecords(history).filter(({ record }) => record.outcome === "failed")).toEqual([]);
     expect([...cluster.states.values()].every((state) => state === "running")).toBe(true);
-    expect(cluster.imposed.size).toBe(0);
+    expect(cluster.injected.size).toBe(0);
     expect(cluster.grudge.size).toBe(0);
   }
 });

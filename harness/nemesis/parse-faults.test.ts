@@ -18,7 +18,7 @@ const usageErrorOf = (act: () => unknown): UsageError => {
 test("faults are named one by one, or with all or none; order and repetition do not matter", () => {
   expect(parseFaults(" pause,partition,pause")).toEqual({
     faults: ["partition", "pause"],
-    leftOut: [],
+    skipped: [],
   });
   expect(parseFaults("none").faults).toEqual([]);
   expect(parseFaults("all").faults).toEqual(FAULT_NAMES);
@@ -27,10 +27,10 @@ test("faults are named one by one, or with all or none; order and repetition do 
 
 test("all means the faults that the driver supports and the system tolerates; the rest are reported", () => {
   const parsed = parseFaults("all", {
-    abilities: { ...ABLE, cpu: "needs cgroups", corruption: "no files" },
+    capabilities: { ...ABLE, cpu: "needs cgroups", corruption: "no files" },
     tolerated: FAULT_NAMES.filter((fault) => fault !== "corruption" && fault !== "clock"),
   });
-  expect(parsed.leftOut).toEqual([
+  expect(parsed.skipped).toEqual([
     { fault: "corruption", why: "no files" },
     { fault: "cpu", why: "needs cgroups" },
     { fault: "clock", why: "the system does not claim to tolerate it" },
@@ -39,10 +39,10 @@ test("all means the faults that the driver supports and the system tolerates; th
 });
 
 test("a fault given by name must be supported, but need not be tolerated", () => {
-  const limits = { abilities: { ...ABLE, cpu: "needs cgroups" }, tolerated: [] };
+  const limits = { capabilities: { ...ABLE, cpu: "needs cgroups" }, tolerated: [] };
   expect(parseFaults("corruption,kill", limits)).toEqual({
     faults: ["kill", "corruption"],
-    leftOut: [],
+    skipped: [],
   });
   const error = usageErrorOf(() => parseFaults("kill,cpu", limits));
   expect(error.message).toBe("The fault 'cpu' is not supported here: needs cgroups");

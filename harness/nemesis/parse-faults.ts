@@ -22,7 +22,7 @@ export const DEFAULT_FAULTS: readonly FaultName[] = [
 
 export interface FaultLimits {
   /** The driver's capabilities. Default: it supports every fault. */
-  readonly abilities?: Capabilities;
+  readonly capabilities?: Capabilities;
   /** The faults that the system claims to tolerate. Default: all faults. */
   readonly tolerated?: readonly FaultName[];
 }
@@ -31,10 +31,10 @@ export interface ParsedFaults {
   /** In the order of `FAULT_NAMES`, without duplicates. */
   readonly faults: readonly FaultName[];
   /** The faults that `all` skipped, with reasons. */
-  readonly leftOut: readonly LeftOutFault[];
+  readonly skipped: readonly SkippedFault[];
 }
 
-export interface LeftOutFault {
+export interface SkippedFault {
   readonly fault: FaultName;
   readonly why: string;
 }
@@ -56,11 +56,11 @@ export function parseFaults(text: string, limits: FaultLimits = {}): ParsedFault
       hint: "List the faults by name, or use all or none on its own.",
     });
   }
-  if (names[0] === "none") return { faults: [], leftOut: [] };
+  if (names[0] === "none") return { faults: [], skipped: [] };
   if (names[0] === "all") return allWithin(limits);
   const faults = faultsNamed(names);
   for (const fault of faults) {
-    const why = limits.abilities?.[fault] ?? null;
+    const why = limits.capabilities?.[fault] ?? null;
     if (why !== null) {
       const typed = names.find((name) => storedFaultName(name) === fault);
       throw new UsageError(`The fault '${typed}' is not supported here: ${why}`, {
@@ -68,7 +68,7 @@ export function parseFaults(text: string, limits: FaultLimits = {}): ParsedFault
       });
     }
   }
-  return { faults, leftOut: [] };
+  return { faults, skipped: [] };
 }
 
 /** The named faults in the order of `FAULT_NAMES`, without duplicates. @throws UsageError for an unknown name. */
@@ -82,14 +82,14 @@ export function faultsNamed(names: readonly string[]): readonly FaultName[] {
 
 /** Restricts the driver's capabilities to the admin operations that the system supports, if it has any. */
 export function withAdministration(
-  abilities: Capabilities,
+  capabilities: Capabilities,
   administration: Administration | undefined,
 ): Capabilities {
   const admin = ADMINISTRATIVE_FAULTS.map((fault) => [
     fault,
-    abilities[fault] ?? whyNotAdministrable(fault, administration),
+    capabilities[fault] ?? whyNotAdministrable(fault, administration),
   ]);
-  return { ...abilities, ...Object.fromEntries(admin) };
+  return { ...capabilities, ...Object.fromEntries(admin) };
 }
 
 /** Why the system does not support this admin operation, or null if it does. */
@@ -109,13 +109,13 @@ function isMaintenance(fault: FaultName): fault is MaintenanceOperation {
   return MAINTENANCE_OPERATIONS.some((operation) => operation === fault);
 }
 
-function allWithin({ abilities, tolerated = FAULT_NAMES }: FaultLimits): ParsedFaults {
-  const leftOut = FAULT_NAMES.flatMap((fault): readonly LeftOutFault[] => {
-    const reason = abilities?.[fault] ?? null;
+function allWithin({ capabilities, tolerated = FAULT_NAMES }: FaultLimits): ParsedFaults {
+  const skipped = FAULT_NAMES.flatMap((fault): readonly SkippedFault[] => {
+    const reason = capabilities?.[fault] ?? null;
     if (reason !== null) return [{ fault, why: reason }];
     if (tolerated.includes(fault)) return [];
     return [{ fault, why: "the system does not claim to tolerate it" }];
   });
-  const faults = FAULT_NAMES.filter((name) => leftOut.every(({ fault }) => fault !== name));
-  return { faults, leftOut };
+  const faults = FAULT_NAMES.filter((name) => skipped.every(({ fault }) => fault !== name));
+  return { faults, skipped };
 }

@@ -37,16 +37,16 @@ test("a corrupted record file decodes to an earlier state, or reports the corrup
   const held = journal
     .split("\n")
     .map((_, count, lines) => read(`${lines.slice(0, count).join("\n")}\n`).records);
-  let damaged = 0;
+  let corrupted = 0;
   fc.assert(
     fc.property(brokenTexts([journal]), (text) => {
-      const { damage, records } = read(text);
-      if (damage === null) expect(held).toContainEqual(records);
-      else damaged++;
+      const { corruption, records } = read(text);
+      if (corruption === null) expect(held).toContainEqual(records);
+      else corrupted++;
     }),
     { numRuns: BROKEN_INPUTS },
   );
-  expect(damaged).toBeGreaterThan(BROKEN_INPUTS / 10);
+  expect(corrupted).toBeGreaterThan(BROKEN_INPUTS / 10);
 });
 
 test("mutated node settings are parsed, or rejected with the variable's name", () => {

@@ -37,7 +37,7 @@ it("tutorial: records are decoded in order, starting from the last overwrite", (
     liveFrom: 101,
     goodBytes: bytes.length,
     tail: null,
-    damage: null,
+    corruption: null,
   });
 });
 
@@ -48,7 +48,7 @@ describe("a tail that a crash can leave is truncated", () => {
     ["a last line whose bytes never came", unwritten, "nothing was written here"],
   ])("%s", (_, change, tail) => {
     const decoded = decodeRecords("log", withLine(fileOf("log", 1, 2, 3), 3, change));
-    expect(decoded).toMatchObject({ records: [1, 2], goodBytes: 101, tail, damage: null });
+    expect(decoded).toMatchObject({ records: [1, 2], goodBytes: 101, tail, corruption: null });
   });
 
   it.each([
@@ -58,13 +58,13 @@ describe("a tail that a crash can leave is truncated", () => {
   ])("an overwrite that is not complete: %s", (_, change, tail) => {
     const whole = fileOf("log", [1], [2, 3]);
     const bytes = tail === null ? whole.subarray(0, 104) : withLine(whole, 5, change);
-    expect(decodeRecords("log", bytes)).toMatchObject({ records: [1], damage: null, tail });
+    expect(decodeRecords("log", bytes)).toMatchObject({ records: [1], corruption: null, tail });
   });
 
   it("an overwrite with whole lines missing", () => {
     const bytes = withLine(fileOf("log", [1], [2, 3]), 5, gone);
     const tail = "the last overwrite is torn";
-    expect(decodeRecords("log", bytes)).toMatchObject({ records: [1], damage: null, tail });
+    expect(decodeRecords("log", bytes)).toMatchObject({ records: [1], corruption: null, tail });
   });
 });
 
@@ -73,25 +73,25 @@ describe("anything that a crash cannot leave is corruption", () => {
     ["a flipped bit", flipped, "the line does not match its checksum"],
     ["a hole", unwritten, "nothing was written here"],
   ])("%s before a good line", (_, change, problem) => {
-    const { damage } = decodeRecords("log", withLine(fileOf("log", 1, 2, 3), 2, change));
-    expect(damage).toEqual({ line: 2, atByte: 50, problem });
+    const { corruption } = decodeRecords("log", withLine(fileOf("log", 1, 2, 3), 2, change));
+    expect(corruption).toEqual({ line: 2, atByte: 50, problem });
   });
 
   it("a line that has moved because an earlier line is missing", () => {
-    const { damage } = decodeRecords("log", withLine(fileOf("log", 1, 2), 1, gone));
-    expect(damage?.problem).toBe("the line belongs to byte 50 of 'log'");
+    const { corruption } = decodeRecords("log", withLine(fileOf("log", 1, 2), 1, gone));
+    expect(corruption?.problem).toBe("the line belongs to byte 50 of 'log'");
   });
 
   it("a line of another file, even at the end", () => {
     const bytes = withLine(fileOf("log", 1, 2), 2, () => fileOf("vote", 8, 9).subarray(51));
     expect(decodeRecords("log", bytes)).toMatchObject({
-      damage: { line: 2, atByte: 50, problem: "the line belongs to byte 51 of 'vote'" },
+      corruption: { line: 2, atByte: 50, problem: "the line belongs to byte 51 of 'vote'" },
     });
   });
 
   it.each([1, 2, 3])("line %i of an overwrite with good lines after it", (line) => {
     const bytes = fileOf("log", [1, 2, 3]);
-    expect(decodeRecords("log", withLine(bytes, line, flipped)).damage).toMatchObject({ line });
+    expect(decodeRecords("log", withLine(bytes, line, flipped)).corruption).toMatchObject({ line });
   });
 
   it("corruption that a later overwrite has made obsolete is ignored", () => {
@@ -99,7 +99,7 @@ describe("anything that a crash cannot leave is corruption", () => {
       expect(decodeRecords("log", withLine(fileOf("log", 1, 2, [3]), 1, change))).toMatchObject({
         records: [3],
         tail: null,
-        damage: null,
+        corruption: null,
       });
   });
 });

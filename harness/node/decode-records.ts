@@ -10,10 +10,10 @@ export interface DecodedFile {
   /** Describes a torn tail after `goodBytes`, as a crash can leave. Null if there is none. */
   readonly tail: string | null;
   /** Corruption that a crash cannot explain. If this is set, do not use the other fields. */
-  readonly damage: LineDamage | null;
+  readonly corruption: LineCorruption | null;
 }
 
-export interface LineDamage {
+export interface LineCorruption {
   /** One-based. */
   readonly line: number;
   readonly atByte: number;
@@ -44,9 +44,9 @@ interface Overwrite {
   missing: number;
 }
 
-interface Flaw extends LineDamage {
+interface Flaw extends LineCorruption {
   /** True if a crash cannot explain the flaw. */
-  isDamage: boolean;
+  isCorruption: boolean;
 }
 
 class Decoder {
@@ -64,10 +64,10 @@ class Decoder {
     if (line.kind === "bad" || line.kind === "misplaced") {
       this.#overwrite = null;
       this.#flaw ??= this.#flawIn(line);
-      if (line.kind === "misplaced") this.#flaw.isDamage = true;
+      if (line.kind === "misplaced") this.#flaw.isCorruption = true;
       return;
     }
-    if (this.#flaw) this.#flaw.isDamage = true;
+    if (this.#flaw) this.#flaw.isCorruption = true;
     if (line.kind === "overwrite")
       this.#overwrite = { start: line.start, records: [], missing: line.count };
     else this.#takeRecord(recordOf(line.text), line.end);
@@ -82,11 +82,15 @@ class Decoder {
     };
     const flaw = this.#flaw;
     if (!flaw)
-      return { ...good, tail: this.#overwrite ? "the last overwrite is torn" : null, damage: null };
-    const { isDamage, ...damage } = flaw;
-    return isDamage
-      ? { ...good, tail: null, damage }
-      : { ...good, tail: flaw.problem, damage: null };
+      return {
+        ...good,
+        tail: this.#overwrite ? "the last overwrite is torn" : null,
+        corruption: null,
+      };
+    const { isCorruption, ...corruption } = flaw;
+    return isCorruption
+      ? { ...good, tail: null, corruption }
+      : { ...good, tail: flaw.problem, corruption: null };
   }
 
   #takeRecord(record: Json, end: number): void {
@@ -112,6 +116,6 @@ class Decoder {
       line.kind === "bad"
         ? line.problem
         : `the line belongs to byte ${line.home.at} of '${line.home.file}'`;
-    return { line: this.#lines, atByte: line.start, problem, isDamage: false };
+    return { line: this.#lines, atByte: line.start, problem, isCorruption: false };
   }
 }

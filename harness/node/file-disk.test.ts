@@ -50,7 +50,7 @@ describe("file disk", () => {
         ["vote", [8, 9]],
       ]),
     );
-    expect(open(folder).damage).toEqual([]);
+    expect(open(folder).corruption).toEqual([]);
   });
 
   it("syncs the data that it recovers, because the program would not sync it again", () => {
@@ -102,11 +102,11 @@ describe("file disk", () => {
 
     const second = open(folder);
     expect(second.recovered).toEqual(new Map([["log", [1]]]));
-    expect(second.damage).toMatchObject([{ file: "log", problem: "the line is torn" }]);
+    expect(second.corruption).toMatchObject([{ file: "log", problem: "the line is torn" }]);
     expect(existsSync(`${file}.tmp`)).toBe(false);
     second.store.append("log", "3");
     const third = open(folder);
-    expect([third.recovered.get("log"), third.damage]).toEqual([[1, 3], []]);
+    expect([third.recovered.get("log"), third.corruption]).toEqual([[1, 3], []]);
   });
 
   it("refuses to open a file that is corrupted in the middle, and changes nothing", () => {
@@ -200,7 +200,7 @@ describe("a crash at any byte", () => {
         for (const name of ["log", "term"])
           expect(recovered.get(name) ?? []).toEqual(twin.possibleStates(name).at(-1) ?? []);
         const again = openFileDisk(io.afterCrash(), fail);
-        expect([again.recovered, again.damage]).toEqual([recovered, []]);
+        expect([again.recovered, again.corruption]).toEqual([recovered, []]);
       }),
       { numRuns: 300 },
     );
@@ -214,7 +214,7 @@ describe("a crash at any byte", () => {
         for (const name of ["log", "term"])
           expect(twin.possibleStates(name).map(orEmpty)).toContainEqual(recovered.get(name) ?? []);
         const again = openFileDisk(io.afterCrash(), fail);
-        expect([again.recovered, again.damage]).toEqual([recovered, []]);
+        expect([again.recovered, again.corruption]).toEqual([recovered, []]);
       }),
       { numRuns: 300 },
     );
@@ -240,9 +240,9 @@ describe("a crash at any byte", () => {
             expect(() => openFileDisk(io, fail)).toThrow(`the log, line ${firstHit + 1}, byte`);
             return;
           }
-          const { recovered, damage } = openFileDisk(io, fail);
+          const { recovered, corruption } = openFileDisk(io, fail);
           expect(recovered.get("log")).toEqual(records.slice(0, firstHit));
-          expect(damage).toHaveLength(1);
+          expect(corruption).toHaveLength(1);
         },
       ),
     );

@@ -1,9 +1,9 @@
 import { HarnessError, messageOf } from "../core/errors.ts";
 import type { Json } from "../core/values/json.ts";
-import { decodeRecords, type LineDamage } from "./decode-records.ts";
+import { decodeRecords, type LineCorruption } from "./decode-records.ts";
 import type { DiskIo } from "./disk-io.ts";
 import { encodeOverwrite, encodeRecord, rebase } from "./record-line.ts";
-import type { Damage, OpenedStore, RecordStore } from "./record-store.ts";
+import type { DiskCorruption, OpenedStore, RecordStore } from "./record-store.ts";
 
 const FILE_NAME = /^[A-Za-z0-9][A-Za-z0-9_-]*$/;
 /** A file is compacted when more than this many bytes precede its last overwrite. */
@@ -32,12 +32,12 @@ export class DiskFailure extends Error {
  */
 export function openFileDisk(io: DiskIo, onFailure: (failure: DiskFailure) => void): OpenedStore {
   const recovered = new Map<string, readonly Json[]>();
-  const lost: Damage[] = [];
+  const lost: DiskCorruption[] = [];
   const sizes = new Map<string, FileSize>();
   const files = io.files().map((file) => ({ file, bytes: io.read(file) }));
   const decoded = files.map(({ file, bytes }) => ({ file, bytes, ...decodeRecords(file, bytes) }));
-  for (const { file, damage } of decoded)
-    if (damage) throw corruptionError(io.placeOf(file), damage);
+  for (const { file, corruption } of decoded)
+    if (corruption) throw corruptionError(io.placeOf(file), corruption);
   for (const { file, bytes, goodBytes, liveFrom, records, tail } of decoded) {
     attempt(`recover '${file}'`, () => io.settle(file, goodBytes));
     if (tail !== null)
@@ -45,10 +45,10 @@ export function openFileDisk(io: DiskIo, onFailure: (failure: DiskFailure) => vo
     recovered.set(file, records);
     sizes.set(file, { bytes: goodBytes, liveFrom });
   }
-  return { store: new GroupCommitStore(io, sizes, onFailure), recovered, damage: lost };
+  return { store: new GroupCommitStore(io, sizes, onFailure), recovered, corruption: lost };
 }
 
-function corruptionError(place: string, { line, atByte, problem }: LineDamage): HarnessError {
+function corruptionError(place: string, { line, atByte, problem }: LineCorruption): HarnessError {
   return new HarnessError(
     `This node's disk is corrupted: ${place}, line ${line}, byte ${atByte}: ${problem}. A crash cannot cause this. ` +
       "Durable records are lost, so the node refuses to start.",

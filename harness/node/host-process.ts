@@ -59,7 +59,7 @@ export function startProgram(
   flush: (outputs: readonly Output[]) => void,
 ): NodeRuntime {
   const disk = openOrCrash(settings);
-  for (const { file, ...facts } of disk.damage) note("disk-truncated", { file, ...facts });
+  for (const { file, ...facts } of disk.corruption) note("disk-truncated", { file, ...facts });
   const clock = new SkewedClock(processClock, settings.clock);
   const runtime = new NodeRuntime(
     { self, peers: nodes.filter((node) => node !== self) },

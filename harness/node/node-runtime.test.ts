@@ -108,11 +108,11 @@ describe("node runtime", () => {
     const runtime = start((env) => {
       kept = env;
     });
-    const asked = { client: "c1", id: 4, body: { type: "work" } };
-    request(runtime, { ...asked.body, msg_id: asked.id });
+    const requested = { client: "c1", id: 4, body: { type: "work" } };
+    request(runtime, { ...requested.body, msg_id: requested.id });
     const calls: Readonly<Record<string, (env: Env) => void>> = {
       send: (env) => env.send("n2", { type: "late" }),
-      reply: (env) => env.reply(asked, { type: "late" }),
+      reply: (env) => env.reply(requested, { type: "late" }),
       setTimer: (env) => env.setTimer("late", 1),
       clearTimer: (env) => env.clearTimer("late"),
       note: (env) => env.note("late"),

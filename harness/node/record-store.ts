@@ -22,10 +22,10 @@ export interface OpenedStore {
   readonly store: RecordStore<string>;
   readonly recovered: DiskContents;
   /** The torn tails that were discarded, at most one per file. */
-  readonly damage: readonly Damage[];
+  readonly corruption: readonly DiskCorruption[];
 }
 
-export interface Damage {
+export interface DiskCorruption {
   readonly file: string;
   /** The offset of the first bad record. Everything from there on was discarded. */
   readonly atByte: number;
@@ -44,6 +44,6 @@ export function openMemoryStore(space = new DiskSpace(false)): OpenedStore {
       sync: (done) => setImmediate(done),
     },
     recovered: new Map(),
-    damage: [],
+    corruption: [],
   };
 }

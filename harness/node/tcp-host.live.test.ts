@@ -103,8 +103,8 @@ describe.runIf(onLinux)("tcp host as a process", () => {
     const other = await connectTo(clientPort);
     await other.call({ type: "heard" }, "c2");
     await client.call({ type: "tell", to: "c9", token: "x" });
-    const told = { src: "n1", dest: "c9", body: { type: "told", token: "x" } };
-    expect(await other.inbox.next()).toEqual(told);
+    const reported = { src: "n1", dest: "c9", body: { type: "told", token: "x" } };
+    expect(await other.inbox.next()).toEqual(reported);
   });
 
   it("reports an unknown destination once, on all client connections", async () => {

@@ -86,7 +86,7 @@ describe.runIf(process.platform === "linux")("connections between nodes over tcp
 
     const link = await connectTo(peerPort);
     link.send({ hello: "n2" });
-    link.send(toldBy("n2", large));
+    link.send(reportedBy("n2", large));
     await expect.poll(heard).toHaveLength(1);
   });
 
@@ -118,11 +118,11 @@ describe.runIf(process.platform === "linux")("connections between nodes over tcp
   it.each([
     ["garbage", ["garbage"], "no hello", "garbage"],
     ["a stranger", [{ hello: "n9" }], "a hello from 'n9'", '{"hello":"n9"}'],
-    ["a message without a hello", [toldBy("n2", "x")], "no hello", '{"src":"n2"'],
+    ["a message without a hello", [reportedBy("n2", "x")], "no hello", '{"src":"n2"'],
     ["garbage after the hello", [{ hello: "n2" }, "garbage"], "not JSON", "garbage"],
     [
       "a message under another name",
-      [{ hello: "n2" }, toldBy("n3", "x"), toldBy("n2", "y")],
+      [{ hello: "n2" }, reportedBy("n3", "x"), reportedBy("n2", "y")],
       "a message from 'n3' on the connection from n2",
       '{"src":"n3"',
     ],
@@ -142,7 +142,7 @@ describe.runIf(process.platform === "linux")("connections between nodes over tcp
     const { peerPort, noted } = await start();
     const link = await connectTo(peerPort);
     link.send({ hello: "n2" });
-    link.send(toldBy("n2", "x".repeat(17 * 1024 * 1024)));
+    link.send(reportedBy("n2", "x".repeat(17 * 1024 * 1024)));
     await link.closed;
     expect(String((await noted("bad-input")).line).length).toBeLessThan(300);
   });
@@ -151,17 +151,17 @@ describe.runIf(process.platform === "linux")("connections between nodes over tcp
     const { peerPort, heard } = await start();
     const old = await connectTo(peerPort);
     old.send({ hello: "n2" });
-    old.send(toldBy("n2", "old"));
+    old.send(reportedBy("n2", "old"));
     await expect.poll(heard).toEqual(["old"]);
     const fresh = await connectTo(peerPort);
     fresh.send({ hello: "n2" });
     await old.closed;
-    fresh.send(toldBy("n2", "fresh"));
+    fresh.send(reportedBy("n2", "fresh"));
     await expect.poll(heard).toEqual(["old", "fresh"]);
   });
 });
 
-function toldBy(src: string, token: string): Message {
+function reportedBy(src: string, token: string): Message {
   return { src, dest: "n1", body: { type: "told", token } };
 }
 

@@ -2,10 +2,10 @@ import { existsSync } from "node:fs";
 import { basename, dirname } from "node:path";
 import { unknownName } from "../core/unknown-name.ts";
 import {
+  type ClaimedModel,
   CONSISTENCY_MODELS,
   type ConsistencyModel,
   objectModelsIn,
-  type PromisedModel,
 } from "../core/verdicts/consistency.ts";
 import type { Case } from "./case.ts";
 import { openRunFolder, readPlan } from "./folder/run-folder.ts";
@@ -39,7 +39,7 @@ export async function claimsOn(file: string | null, named: string | undefined): 
 export function claimedBy({
   plan,
   system,
-}: Pick<Case, "plan" | "system">): readonly PromisedModel[] | null {
+}: Pick<Case, "plan" | "system">): readonly ClaimedModel[] | null {
   const { consistencyModels, serverVersion, settings, workload } = plan;
   return consistencyModels ?? system.claimOf(settings, workload, serverVersion).models;
 }

@@ -4,13 +4,13 @@ import { logMessages } from "./log-messages.ts";
 const LINE = '{"src":"n0","dest":"n1","body":{"type":"gossip"}}';
 
 function passed(flags, stream = { writableLength: 0 }) {
-  const said = [];
-  const log = logMessages(flags, stream, (line) => said.push(line));
+  const printed = [];
+  const log = logMessages(flags, stream, (line) => printed.push(line));
   const sent = log.messageObserver.onSent("n0", "n1", LINE);
   log.messageObserver.onReceived(sent, "n0", "n1", LINE);
   log.messageObserver.onLost(sent, "n0", "n1", LINE, "cut");
   log.end();
-  return said;
+  return printed;
 }
 
 test("tutorial: messages are logged when sent, when received, or both", () => {

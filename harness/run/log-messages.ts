@@ -16,18 +16,18 @@ interface MessageLog {
 
 /**
  * Logs each message when it is sent, received, or both, as Maelstrom does. Returns null if neither flag is set.
- * @param stream the stream that `say` writes to.
+ * @param stream the stream that `printStatus` writes to.
  */
 export function logMessages(
   { logNetRecv, logNetSend }: Partial<Pick<RunFlags, "logNetRecv" | "logNetSend">>,
   stream: Pick<NodeJS.WriteStream, "writableLength">,
-  say: (line: string) => void,
+  printStatus: (line: string) => void,
 ): MessageLog | null {
   if (!logNetSend && !logNetRecv) return null;
   let dropped = 0;
   const log = (what: string, line: string): void => {
     if (stream.writableLength > MAX_BACKLOG_BYTES) dropped++;
-    else say(`${what} ${clip(line, MAX_LINE_CHARS)}`);
+    else printStatus(`${what} ${clip(line, MAX_LINE_CHARS)}`);
   };
   return {
     messageObserver: {
@@ -44,7 +44,7 @@ export function logMessages(
     },
     end() {
       if (dropped > 0)
-        say(
+        printStatus(
           `${countOf(dropped, "message")} not shown: they arrived faster than stderr could be written.`,
         );
     },

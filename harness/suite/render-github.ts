@@ -52,7 +52,7 @@ export function renderSuiteSummary(
     .toSorted((left, right) => weightOf(left) - weightOf(right))
     .map(
       (job) =>
-        `| ${cellText(job.task.id)} | ${outcomeLabel(job)} | ${cellText(job.line?.reason ?? "")} |`,
+        `| ${jobText(job.task.id)} | ${outcomeLabel(job)} | ${jobText(job.line?.reason ?? "")} |`,
     );
   return fitted([...head], rows, ["", ...tail], roomBytes);
 }
@@ -62,9 +62,9 @@ function gridLines({ cells }: SuiteRunResult): readonly string[] {
   if (grid === null) return [];
   const row = (texts: readonly string[]) => `| ${texts.join(" | ")} |`;
   return [
-    row(["", ...grid.columns.map(cellText)]),
+    row(["", ...grid.columns.map(jobText)]),
     row(["---", ...grid.columns.map(() => "---")]),
-    ...grid.rows.map((each) => row([cellText(each.name), ...each.cells])),
+    ...grid.rows.map((each) => row([jobText(each.name), ...each.cells])),
     "",
   ];
 }
@@ -110,7 +110,7 @@ function weightOf({ line, standing }: TaskResult): number {
 }
 
 /** In a Markdown table, a pipe ends the cell even inside a code span. */
-function cellText(text: string): string {
+function jobText(text: string): string {
   return text === "" ? "" : code(text).replaceAll("|", "\\|");
 }
 

@@ -9,7 +9,7 @@ import type {
   ServerEndpoint,
   ServerNode,
 } from "../cluster/server/server.ts";
-import type { PromisedModel } from "../core/verdicts/consistency.ts";
+import type { ClaimedModel } from "../core/verdicts/consistency.ts";
 import type { Configuration, PlantedBug, Setting, Settings, System } from "./system.ts";
 
 /**
@@ -119,7 +119,7 @@ export interface SettingDefinition {
 /** A guarantee: the consistency models that hold, the faults under which they hold, and a note for the reader. */
 export interface ClaimDefinition {
   /** Null: the workload's default model. */
-  readonly models: readonly PromisedModel[] | null;
+  readonly models: readonly ClaimedModel[] | null;
   readonly tolerates?: readonly AcceptedFaultName[];
   readonly assumptions?: string;
   /** Links to the documentation that gives the guarantee. */
@@ -172,12 +172,12 @@ export interface SystemDefinition<Methods extends object = object, Name extends 
   readonly workloads?: readonly (string | Workload)[] | ((settings: Settings) => readonly string[]);
   /** The consistency models that the system guarantees, such as `linearizable`. Default: the workload's model. */
   readonly claims?:
-    | readonly PromisedModel[]
+    | readonly ClaimedModel[]
     | ((
         settings: Settings,
         workload?: string,
         version?: string,
-      ) => readonly PromisedModel[] | ClaimDefinition);
+      ) => readonly ClaimedModel[] | ClaimDefinition);
   /** A command that prints the installed version, which `claims` and `checkSettings` then receive. */
   readonly versionCommand?: readonly string[];
   /** The faults under which those guarantees hold. Default: all faults. */

@@ -6,7 +6,7 @@ import type { NodeId } from "../core/ids.ts";
 import type { Overload } from "../core/plans/overload.ts";
 import type { Plan } from "../core/plans/plan.ts";
 import type { Random } from "../core/random.ts";
-import type { PromisedModel } from "../core/verdicts/consistency.ts";
+import type { ClaimedModel } from "../core/verdicts/consistency.ts";
 import type { NodeProgram, ProgramFactory } from "../node/program.ts";
 
 /** A run's settings (`--set key=value`), as unparsed text. */
@@ -58,7 +58,7 @@ export interface Setting {
 /** A system's guarantee in one configuration. Runs are checked against it. Stronger models are only reported. */
 export interface Claim {
   /** The guaranteed consistency models. Implied models need not be listed. Null: unspecified. */
-  readonly models: readonly PromisedModel[] | null;
+  readonly models: readonly ClaimedModel[] | null;
   /** The assumptions behind the guarantee, as text for users. */
   readonly assumptions: string;
   /** The faults under which the guarantee holds. */
@@ -75,7 +75,7 @@ export interface Configuration {
   readonly settings: Settings;
   readonly workload: string;
   /** The models that at least one run must violate. No run may violate the guaranteed models. */
-  readonly breaks: readonly PromisedModel[];
+  readonly breaks: readonly ClaimedModel[];
   /**
    * An anomaly that is known to occur despite the guarantee, which makes most runs invalid. Default: none, the
    * guarantee holds.

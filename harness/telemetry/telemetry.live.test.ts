@@ -20,7 +20,7 @@ const SERVICE = `
     response.end(JSON.stringify({ id: process.pid + "-" + ++last, traceparent: headers.traceparent }));
   }).listen(process.env.PORT);`;
 /** The trace context that the service received with its requests. */
-const told = new Map();
+const reported = new Map();
 const ids = defineSystem({
   name: "ids",
   command: [process.execPath, "--eval", SERVICE],
@@ -32,7 +32,7 @@ const ids = defineSystem({
     }
     async generate() {
       const { id, traceparent } = await (await fetch(this.node.url)).json();
-      told.set(JSON.stringify(id), traceparent);
+      reported.set(JSON.stringify(id), traceparent);
       return id;
     }
   },
@@ -73,12 +73,12 @@ test("a collector receives one span per operation, with its outcome and the acti
   expect(spans.every((span) => span.traceId === traceId)).toBe(true);
   expect(logged).toContain(`Trace ${traceId}`);
 
-  const answered = operations.filter((span) => valuesOf(span)["faultline.outcome"] === "ok");
+  const responded = operations.filter((span) => valuesOf(span)["faultline.outcome"] === "ok");
   const succeeded = history.operations.filter((operation) => outcomeOf(operation) === "ok");
-  expect(answered).toHaveLength(succeeded.length);
-  expect(answered.length).toBeGreaterThan(0);
-  for (const span of answered) {
-    const carried = told.get(valuesOf(span)["faultline.result"]);
+  expect(responded).toHaveLength(succeeded.length);
+  expect(responded.length).toBeGreaterThan(0);
+  for (const span of responded) {
+    const carried = reported.get(valuesOf(span)["faultline.result"]);
     expect(carried).toBe(`00-${traceId}-${span.spanId}-01`);
   }
   const inPlace = operations.filter((span) =>
@@ -112,6 +112,6 @@ test("an unresponsive collector is reported and does not prevent a verdict", asy
 });
 
 test("rejects telemetry for simulated runs, which have no wall-clock times", async () => {
-  const asked = run({ system: "raft-kv", on: "sim", telemetry: true, out });
-  await expect(asked).rejects.toThrow("does not work with --on sim");
+  const requested = run({ system: "raft-kv", on: "sim", telemetry: true, out });
+  await expect(requested).rejects.toThrow("does not work with --on sim");
 });

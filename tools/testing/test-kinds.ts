@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
-import { connectEngine } from "../../harness/cluster/docker/engine.ts";
+import { connectDaemon } from "../../harness/cluster/docker/daemon.ts";
 import { localBase } from "../../harness/cluster/docker/images/base-image.ts";
 import {
   CLUSTER_PROGRAMS,
@@ -119,7 +119,7 @@ export const PROJECTS: Readonly<Record<string, readonly string[]>> = {
 /** Container tests need both a Docker daemon and a base image. */
 async function whyNoContainers(): Promise<string | null> {
   try {
-    const base = await localBase(await connectEngine());
+    const base = await localBase(await connectDaemon());
     return base === null ? "no base image: create one with `npx faultline doctor --fix`" : null;
   } catch (thrown) {
     return messageOf(thrown);

@@ -24,15 +24,15 @@ test.each([
   ["g-counter", gCounter, 0],
   ["pn-counter", pnCounter, -5],
 ])("tutorial: a %s has the sum of all adds", async (_, workload, least) => {
-  const asked = new Set();
+  const requested = new Set();
   const deltas = [];
-  const answer = nodes();
+  const response = nodes();
   const { results } = await runOnFakeNodes(workload, (node, body) => {
-    asked.add(Object.keys(body).join());
+    requested.add(Object.keys(body).join());
     if (body.type === "add") deltas.push(body.delta);
-    return answer(node, body);
+    return response(node, body);
   });
-  expect([...asked].sort()).toEqual(["type", "type,delta"]);
+  expect([...requested].sort()).toEqual(["type", "type,delta"]);
   expect([Math.min(...deltas), Math.max(...deltas)]).toEqual([least, 4]);
   expect(results).toMatchObject([{ valid: true }]);
 });

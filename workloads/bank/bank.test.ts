@@ -104,17 +104,17 @@ test("negative balances and malformed reads", async () => {
 });
 
 test("the client sends transactions, and fills in the initial balance of untouched accounts", async () => {
-  const asked: Json[] = [];
+  const requested: Json[] = [];
   const session: Session = {
     id: "c1",
     close() {},
     async call(_node, { txn = null }) {
-      asked.push(txn);
-      if (asked.length === 3) return { type: "error", code: 22, text: "too little" };
+      requested.push(txn);
+      if (requested.length === 3) return { type: "error", code: 22, text: "too little" };
       return {
         type: "txn_ok",
         txn:
-          asked.length === 1
+          requested.length === 1
             ? txn
             : [
                 ["r", 0, 7],
@@ -131,7 +131,7 @@ test("the client sends transactions, and fills in the initial balance of untouch
     value: { 0: 7, 1: 10 },
   });
   expect(await client.invoke(transfer)).toMatchObject({ type: "fail" });
-  expect(asked).toEqual([
+  expect(requested).toEqual([
     [
       ["add", 0, -3],
       ["add", 1, 3],
@@ -164,7 +164,7 @@ test("totals hold from repeatable read and snapshot isolation up, and nowhere be
 
 test.each<[ReferenceBug, string]>([
   ["lost-update", "snapshot-isolation"],
-  ["aborted-writes-stay", "snapshot-isolation"],
+  ["no-rollback", "snapshot-isolation"],
   ["dirty-read", "strict-serializable"],
 ])("%s is found at %s", async (bug, isolation) => {
   expect(await anomaliesAt({ isolation }, [bug])).toContain("wrong-total");
@@ -195,7 +195,7 @@ async function bankRun(
   const actions: { f: string; value: Json; txn: Json }[] = [];
   for (let n = 0; n < 80; n++) {
     const { f, value = null } = bankOp(seed, n, 3);
-    actions.push({ f, value, txn: await asked({ f, value }) });
+    actions.push({ f, value, txn: await requested({ f, value }) });
   }
   const run = randomRun({ seed, settings, bugs, txn: (n) => actions[n]?.txn ?? null });
   return new History(
@@ -217,7 +217,13 @@ async function bankRun(
   );
 }
 
-async function asked({ f, value }: { readonly f: string; readonly value: Json }): Promise<Json> {
+async function requested({
+  f,
+  value,
+}: {
+  readonly f: string;
+  readonly value: Json;
+}): Promise<Json> {
   let txn: Json = null;
   const session: Session = {
     id: "c1",

@@ -32,7 +32,7 @@ export const bank: Workload = {
   wantsAllNodes: [READ.f],
   openClient: (session, home, { callTimeoutMs, keyCount }) =>
     openBankClient({ session, home, callTimeoutMs, accountCount: accountCount(keyCount) }),
-  checkers: (promised) => [bankChecker(promised)],
+  checkers: (claimed) => [bankChecker(claimed)],
 };
 
 /** Half transfers, half reads of all accounts. */

@@ -6,10 +6,7 @@ import type { History, Operation } from "../../harness/core/history/history.ts";
 import { wrongLine } from "../../harness/core/history/wrong-line.ts";
 import { canonicalJson } from "../../harness/core/values/json.ts";
 import { START_BALANCE } from "../../harness/core/verdicts/accounts.ts";
-import {
-  type PromisedModel,
-  transactionModelsIn,
-} from "../../harness/core/verdicts/consistency.ts";
+import { type ClaimedModel, transactionModelsIn } from "../../harness/core/verdicts/consistency.ts";
 import { type DraftFinding, renderFinding } from "../../harness/core/verdicts/render.ts";
 import { opRef, text } from "../../harness/core/verdicts/text.ts";
 import { amountText } from "./amounts.ts";
@@ -70,7 +67,7 @@ const KEEPS_TOTALS_ONLY_WITHOUT = ["G-single", "lost-update"] as const;
  * succeeded. Each key is a separate bank.
  */
 export function bankChecker(
-  claimed: readonly PromisedModel[] | null,
+  claimed: readonly ClaimedModel[] | null,
   rules: BankRules = WORKLOAD_RULES,
 ): Checker {
   const models = transactionModelsIn(claimed) ?? ["strict-serializable"];
@@ -157,7 +154,7 @@ function refuseUnknownReads(history: History): void {
   );
 }
 
-function keepsTotals(model: PromisedModel): boolean {
+function keepsTotals(model: ClaimedModel): boolean {
   return KEEPS_TOTALS_ONLY_WITHOUT.every((anomaly) =>
     [...modelsBrokenBy([anomaly])].some((ruledOut) => ruledOut === model),
   );

@@ -21,9 +21,9 @@ export function openBankClient({ accountCount, ...options }: BankClientOptions):
     async invoke(op) {
       const value = transactionOf(op, accountCount);
       const completion = await client.invoke({ ...op, f: "txn", value });
-      const { value: answer, ...rest } = completion;
+      const { value: response, ...rest } = completion;
       if (op.f === "transfer" || completion.type !== "ok") return rest;
-      return { ...rest, value: balancesIn(answer ?? null) } satisfies Completion;
+      return { ...rest, value: balancesIn(response ?? null) } satisfies Completion;
     },
     close: () => client.close(),
   };
@@ -46,9 +46,9 @@ function transactionOf({ f, value }: Invocation, accountCount: number): Json {
 const readSchema = z.array(z.tuple([z.literal("r"), z.union([z.number(), z.string()]), z.json()]));
 
 /** The balances by account. A malformed result is passed through for the checker to report. */
-function balancesIn(answer: Json): Json {
-  const reads = readSchema.safeParse(answer);
-  if (!reads.success) return answer;
+function balancesIn(response: Json): Json {
+  const reads = readSchema.safeParse(response);
+  if (!reads.success) return response;
   return Object.fromEntries(
     reads.data.map(([, account, balance]) => [String(account), balance ?? START_BALANCE]),
   );

@@ -25,13 +25,13 @@ function nodes(bug = "none") {
 }
 
 test("tutorial: a message eventually reaches every node", async () => {
-  const asked = new Set();
-  const answer = nodes();
+  const requested = new Set();
+  const response = nodes();
   const { history, results } = await runOnFakeNodes(broadcast, (node, body) => {
-    asked.add(Object.keys(body).join());
-    return answer(node, body);
+    requested.add(Object.keys(body).join());
+    return response(node, body);
   });
-  expect([...asked].sort()).toEqual(["type", "type,message"]);
+  expect([...requested].sort()).toEqual(["type", "type,message"]);
   expect(results[0]).toMatchObject({ valid: true, details: { lost: 0, stale: 0, neverRead: 0 } });
   expect(history.operations.slice(-3).map(({ invoke }) => invoke.f)).toEqual(Array(3).fill("read"));
 });
@@ -47,10 +47,10 @@ test.each([
 });
 
 test("counts stale and never-read messages", async () => {
-  const answer = nodes();
+  const response = nodes();
   let reads = 0;
   const late = (node, body) => {
-    const reply = answer(node, body);
+    const reply = response(node, body);
     // The final reads contain every message.
     const isLate = body.type === "read" && ++reads < 100;
     return isLate ? { ...reply, messages: reply.messages.slice(0, -1) } : reply;
@@ -61,7 +61,7 @@ test("counts stale and never-read messages", async () => {
   expect(details.stableLatencyMs.max).toBeGreaterThan(0);
 
   const mute = (node, body) =>
-    body.type === "read" ? { type: "error", code: 11 } : answer(node, body);
+    body.type === "read" ? { type: "error", code: 11 } : response(node, body);
   const [unread] = (await runOnFakeNodes(broadcast, mute)).results;
   expect(unread.valid).toBe("unknown");
   expect(unread.details.neverRead).toBe(unread.details.acknowledged);

@@ -1,7 +1,7 @@
 import type { Checker } from "../../harness/checkers/checker.ts";
 import { withLostWrites } from "../../harness/checkers/findings.ts";
 import type { NamedChecker } from "../../harness/checkers/named-checker.ts";
-import type { PromisedModel } from "../../harness/core/verdicts/consistency.ts";
+import type { ClaimedModel } from "../../harness/core/verdicts/consistency.ts";
 import { opRef, text } from "../../harness/core/verdicts/text.ts";
 import { type BrokerModel, isClaimed, type ModelFinding, resultByClaim } from "../by-claim.ts";
 import { findingsIn, LOG_ANOMALIES } from "../kafka/findings.ts";
@@ -37,7 +37,7 @@ const MODEL_OF: Readonly<Record<string, BrokerModel>> = {
  * (`no-lost-writes`), duplicated or reordered messages (`sequential`) and messages of aborted transactions
  * (`read-committed`) are violations or are only counted.
  */
-export function groupChecker(claimed: readonly PromisedModel[] | null): Checker {
+export function groupChecker(claimed: readonly ClaimedModel[] | null): Checker {
   const isDurable = isClaimed("no-lost-writes", claimed);
   return {
     name: "consumer-group",

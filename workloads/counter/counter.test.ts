@@ -15,14 +15,18 @@ const OPTIONS = {
 };
 
 test("tutorial: adds carry a delta, reads give a number, and a key that does not exist is 0", async () => {
-  const asked: unknown[] = [];
-  const answers = [{ type: "add_ok" }, { type: "read_ok", value: 4 }, { type: "error", code: 20 }];
+  const requested: unknown[] = [];
+  const responses = [
+    { type: "add_ok" },
+    { type: "read_ok", value: 4 },
+    { type: "error", code: 20 },
+  ];
   const session: Session = {
     id: "c1",
     close() {},
     async call(_node, body) {
-      asked.push(body);
-      return answers[asked.length - 1] ?? { type: "error", code: 10 };
+      requested.push(body);
+      return responses[requested.length - 1] ?? { type: "error", code: 10 };
     },
   };
   const client = counter.openClient(session, "n1", OPTIONS);
@@ -30,7 +34,7 @@ test("tutorial: adds carry a delta, reads give a number, and a key that does not
   expect(await client.invoke({ ...op, f: "add", value: 4 })).toMatchObject({ type: "ok" });
   expect(await client.invoke({ ...op, f: "read" })).toMatchObject({ type: "ok", value: 4 });
   expect(await client.invoke({ ...op, f: "read" })).toMatchObject({ type: "ok", value: 0 });
-  expect(asked[0]).toEqual({ type: "add", key: 1, delta: 4 });
+  expect(requested[0]).toEqual({ type: "add", key: 1, delta: 4 });
 });
 
 test("only pn-counter gets negative deltas", () => {

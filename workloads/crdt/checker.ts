@@ -33,7 +33,7 @@ export function crdtChecker(type: CrdtType, claimed: readonly ConsistencyModel[]
       const details = {
         type,
         keys: keys.length,
-        keysJudgedAtEnd: end.byKey.size,
+        keysCheckedAtEnd: end.byKey.size,
         agreedAfterMs: end.agreedAfterMs,
       };
       const [first] = findings;

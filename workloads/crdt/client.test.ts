@@ -5,7 +5,7 @@ import type { Body } from "../../harness/node/message.ts";
 import { openCrdtClient } from "./client.ts";
 import { type CrdtType, crdtTypeOf } from "./value-type.ts";
 
-type Call = readonly [f: string, value: Json, answer: Body | Error];
+type Call = readonly [f: string, value: Json, response: Body | Error];
 
 /** The requests and completions of one client. */
 async function invoke(type: CrdtType, ...calls: readonly Call[]) {
@@ -14,9 +14,9 @@ async function invoke(type: CrdtType, ...calls: readonly Call[]) {
     id: "c1",
     close() {},
     async call(_, body) {
-      const answer = calls[asked.push(body) - 1]?.[2];
-      if (answer === undefined || answer instanceof Error) throw answer;
-      return answer;
+      const response = calls[asked.push(body) - 1]?.[2];
+      if (response === undefined || response instanceof Error) throw response;
+      return response;
     },
   };
   const client = openCrdtClient({ session, home: "n1", type, callTimeoutMs: 1_000 });

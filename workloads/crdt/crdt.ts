@@ -4,7 +4,7 @@ import { finalRounds } from "../final-reads/rounds.ts";
 import type { Workload } from "../workload.ts";
 import { crdtChecker } from "./checker.ts";
 import { openCrdtClient } from "./client.ts";
-import { crdtDemands, crdtOps } from "./generator.ts";
+import { crdtOps, crdtRequirements } from "./generator.ts";
 import { crdtTypeOf } from "./value-type.ts";
 
 export const crdt: Workload = {
@@ -16,7 +16,8 @@ export const crdt: Workload = {
   generator: ({ seed, keyCount, settings }) =>
     clients(crdtOps({ seed, keyCount, type: crdtTypeOf(settings) })),
   finalGenerator: ({ concurrency, keyCount }) => finalRounds(concurrency, keyCount),
-  demands: (client, { keyCount, settings }) => crdtDemands(crdtTypeOf(settings), client, keyCount),
+  demands: (client, { keyCount, settings }) =>
+    crdtRequirements(crdtTypeOf(settings), client, keyCount),
   openClient: (session, home, { callTimeoutMs, settings }) =>
     openCrdtClient({ session, home, type: crdtTypeOf(settings), callTimeoutMs }),
   checkers: (claimed, settings) => [crdtChecker(crdtTypeOf(settings), objectModelsIn(claimed))],

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { perfect } from "../../harness/generator/testing/simulate.ts";
-import { crdtDemands, crdtOps } from "./generator.ts";
+import { crdtOps, crdtRequirements } from "./generator.ts";
 import { CRDT_TYPES, type CrdtType } from "./value-type.ts";
 
 const take = (type: CrdtType, seed = 7) =>
@@ -36,6 +36,6 @@ test("values of a register are written once", () => {
 test.each(CRDT_TYPES)("a seed always gives the same operations of a %s", (type) => {
   expect(take(type)).toEqual(take(type));
   expect(take(type)).not.toEqual(take(type, 8));
-  const demanded = crdtDemands(type, 0, 1).map(({ f }) => f);
-  expect(new Set(demanded)).toEqual(new Set(take(type).map(({ f }) => f)));
+  const required = crdtRequirements(type, 0, 1).map(({ f }) => f);
+  expect(new Set(required)).toEqual(new Set(take(type).map(({ f }) => f)));
 });

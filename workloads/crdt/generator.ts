@@ -73,7 +73,7 @@ function changeOf(type: CrdtType, rng: Random, count: number, seen: readonly Jso
 }
 
 /** The liveness operations of one client: each operation type, with values unique to the client. */
-export function crdtDemands(
+export function crdtRequirements(
   type: CrdtType,
   client: number,
   keyCount: number,

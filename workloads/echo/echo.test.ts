@@ -17,8 +17,8 @@ const OPTIONS = {
 const BUDGET = { timeoutMs: 1_000, memoryMb: 10 };
 
 /** The history of one echo of "hi" with the given reply. */
-async function historyOf(answer: () => Body): Promise<History> {
-  const session: Session = { id: "c1", close() {}, call: async () => answer() };
+async function historyOf(response: () => Body): Promise<History> {
+  const session: Session = { id: "c1", close() {}, call: async () => response() };
   const invocation = { process: 0, f: "echo", value: "hi" };
   const completion = await echo.openClient(session, "n1", OPTIONS).invoke(invocation);
   return new History([

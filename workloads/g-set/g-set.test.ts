@@ -20,13 +20,13 @@ function nodes(bug = "none") {
 }
 
 test("tutorial: every added element reaches every node", async () => {
-  const asked = new Set();
-  const answer = nodes();
+  const requested = new Set();
+  const response = nodes();
   const { results } = await runOnFakeNodes(gSet, (node, body) => {
-    asked.add(Object.keys(body).join());
-    return answer(node, body);
+    requested.add(Object.keys(body).join());
+    return response(node, body);
   });
-  expect([...asked].sort()).toEqual(["type", "type,element"]);
+  expect([...requested].sort()).toEqual(["type", "type,element"]);
   expect(results).toMatchObject([{ valid: true }]);
 });
 

@@ -2,7 +2,7 @@ import type { Checker } from "../../harness/checkers/checker.ts";
 import { healedAtNs } from "../../harness/checkers/consistency/convergence/settling.ts";
 import { withLostWrites } from "../../harness/checkers/findings.ts";
 import type { NamedChecker } from "../../harness/checkers/named-checker.ts";
-import type { PromisedModel } from "../../harness/core/verdicts/consistency.ts";
+import type { ClaimedModel } from "../../harness/core/verdicts/consistency.ts";
 import { isClaimed, resultByClaim } from "../by-claim.ts";
 import { findingsIn, JOB_ANOMALIES } from "./findings.ts";
 import { acksOf, confirmationOf, type JobQueue, queuesOf } from "./queues.ts";
@@ -19,7 +19,7 @@ export const JOBS: NamedChecker = {
  * (`no-lost-writes`) and reordered jobs (`sequential`) are violations or are only counted. Redeliveries are counted.
  * @param claims null means `no-lost-writes`.
  */
-export function jobsChecker(claims: readonly PromisedModel[] | null): Checker {
+export function jobsChecker(claims: readonly ClaimedModel[] | null): Checker {
   const claimed = claims ?? ["no-lost-writes"];
   const isDurable = isClaimed("no-lost-writes", claimed);
   return {

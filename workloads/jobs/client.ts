@@ -41,9 +41,9 @@ export function openJobsClient(options: LeaderSeekerOptions): Client {
     schema: z.ZodType<Reply>,
     resultOf: (reply: Reply) => Json,
   ): Promise<Completion> {
-    const answer = await routes.call("leader", { ...fields, type }, schema, type !== "list");
-    if ("failure" in answer) return answer.failure;
-    return { type: "ok", value: resultOf(answer.reply), node: answer.node };
+    const response = await routes.call("leader", { ...fields, type }, schema, type !== "list");
+    if ("failure" in response) return response.failure;
+    return { type: "ok", value: resultOf(response.reply), node: response.node };
   }
 
   return {

@@ -46,13 +46,13 @@ function nodes(bug = "none") {
 }
 
 test("tutorial: clients send, poll, and commit what they have seen", async () => {
-  const asked = new Map();
-  const answer = nodes();
+  const requested = new Map();
+  const response = nodes();
   const { results } = await runOnFakeNodes(kafka, (node, body) => {
-    if (!asked.has(body.type)) asked.set(body.type, Object.keys(body).join());
-    return answer(node, body);
+    if (!requested.has(body.type)) requested.set(body.type, Object.keys(body).join());
+    return response(node, body);
   });
-  expect(Object.fromEntries(asked)).toEqual({
+  expect(Object.fromEntries(requested)).toEqual({
     send: "type,key,msg",
     poll: "type,offsets",
     commit_offsets: "type,offsets",

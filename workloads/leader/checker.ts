@@ -16,7 +16,7 @@ import { renderFinding } from "../../harness/core/verdicts/render.ts";
 import { joinText, opRef, type Text, text } from "../../harness/core/verdicts/text.ts";
 import { mustConverge } from "../final-reads/must-converge.ts";
 import { overlapsIn } from "../lock/overlaps.ts";
-import { type Answer, answersIn, type Leadership, leadershipsIn } from "./leaderships.ts";
+import { type Answer, type Leadership, leadershipsIn, responsesIn } from "./leaderships.ts";
 import { vacanciesIn } from "./vacancies.ts";
 
 export const LEADER: NamedChecker = {
@@ -49,14 +49,14 @@ export function leaderChecker({
       "no-agreement": "After the settling period, the nodes did not agree on a leader.",
     },
     async check(history) {
-      const answers = answersIn(history);
-      const leaderships = leadershipsIn(answers);
+      const responses = responsesIn(history);
+      const leaderships = leadershipsIn(responses);
       const atOnce = overlapsIn(
         leaderships,
         ({ first }) => first.index,
         ({ last }) => last.index,
       );
-      const end = endOf(history, answers);
+      const end = endOf(history, responses);
       const isStrict = claimed === null || isClaimed("linearizable");
       const render = (draft: DraftFinding) => renderFinding(draft, history);
       const findings = {
@@ -71,7 +71,7 @@ export function leaderChecker({
       ];
       const details = {
         offices: leaderships.length,
-        ...vacanciesIn(leaderships, answers),
+        ...vacanciesIn(leaderships, responses),
         ...outcomesOf(findings),
       };
       const unknownReason =
@@ -125,11 +125,12 @@ interface End {
 }
 
 /** Checks that the nodes agree on a leader after the settling period. */
-function endOf(history: History, answers: readonly Answer[]): End {
+function endOf(history: History, responses: readonly Answer[]): End {
   const healedNs = healedAtNs(history);
   const { settledNs } = restOf(healedNs, 0, SETTLE_MS);
   const last = new Map<string, Answer>();
-  for (const answer of answers) if (answer.invoke.time >= settledNs) last.set(answer.node, answer);
+  for (const response of responses)
+    if (response.invoke.time >= settledNs) last.set(response.node, response);
   const [first, ...others] = last.values();
   if (first === undefined || others.length === 0)
     return { findings: [], undecided: whyNotSettled(healedNs, SETTLE_MS, "response") };

@@ -9,9 +9,9 @@ const says = (who, office, term) => ({ type: "leader_ok", leader: who, office, t
 const NO_LEADER = { type: "error", code: 11, text: "no known leader" };
 
 test("tutorial: nodes name their leader, which may change", async () => {
-  let asked = 0;
+  let requested = 0;
   const { history, results } = await runOnFakeNodes(leader, (node) => {
-    const [who, term] = ++asked < 150 ? [1, 1] : [2, 2];
+    const [who, term] = ++requested < 150 ? [1, 1] : [2, 2];
     return says(`n${who}`, node === who ? term : null, term);
   });
   expect(history.ops[1].value).toMatchObject({ leader: "n1", term: 1 });
@@ -34,8 +34,8 @@ test.each([
     ["two-leaders", "no-agreement"],
   ],
   ["no leader at the end", () => NO_LEADER, ["no-agreement"]],
-])("detects: %s", async (_, answer, anomalies) => {
-  expect(await verdictOn(leader, answer)).toEqual({ valid: false, anomalies });
+])("detects: %s", async (_, response, anomalies) => {
+  expect(await verdictOn(leader, response)).toEqual({ valid: false, anomalies });
 });
 
 test("the result is unknown if no node replies", async () => {
@@ -44,9 +44,9 @@ test("the result is unknown if no node replies", async () => {
 });
 
 /** Builds a history from responses of the form `[node, leader, term]`, with two events each. */
-function told(...answers) {
+function reported(...responses) {
   return new History(
-    answers.flatMap(([node, who, term], at) => {
+    responses.flatMap(([node, who, term], at) => {
       const op = { process: node, f: "leader", node: `n${node}` };
       const value = { leader: `n${who}`, office: null, term };
       const end = who ? { type: "ok", value } : { type: "fail", error: "temporarily-unavailable" };
@@ -58,7 +58,8 @@ function told(...answers) {
   );
 }
 
-const check = (claimed, ...answers) => leaderChecker({ claimed }).check(told(...answers), BUDGET);
+const check = (claimed, ...responses) =>
+  leaderChecker({ claimed }).check(reported(...responses), BUDGET);
 
 test("a term must increase only if the leader is known to be later", async () => {
   const lingers = [
@@ -94,10 +95,10 @@ test("violations of unclaimed models are reported but valid", async () => {
 });
 
 test("time without requests does not count as time without a leader", async () => {
-  const asked = await check([], [1, 1, 1], [1, null, null], [2, 2, 2]);
-  expect(asked.details).toMatchObject({ longestWithoutLeaderMs: 200 });
-  const answers = [...told([1, 1, 1]).ops, ...told([2, 2, 2]).ops.map(later)];
-  const { details } = await leaderChecker({ claimed: [] }).check(new History(answers), BUDGET);
+  const requested = await check([], [1, 1, 1], [1, null, null], [2, 2, 2]);
+  expect(requested.details).toMatchObject({ longestWithoutLeaderMs: 200 });
+  const responses = [...reported([1, 1, 1]).ops, ...reported([2, 2, 2]).ops.map(later)];
+  const { details } = await leaderChecker({ claimed: [] }).check(new History(responses), BUDGET);
   expect(details).toMatchObject({ longestWithoutLeaderMs: 0 });
 });
 

@@ -1,10 +1,10 @@
-import { objectModelsIn, type PromisedModel } from "../../harness/core/verdicts/consistency.ts";
+import { type ClaimedModel, objectModelsIn } from "../../harness/core/verdicts/consistency.ts";
 import { emit, untilOk } from "../../harness/generator/index.ts";
 import { defineWorkload } from "../define-workload.ts";
 import { settled } from "../final-reads/settled-reads.ts";
 import type { Workload } from "../workload.ts";
 import { leaderChecker } from "./checker.ts";
-import { answerSchema } from "./leaderships.ts";
+import { responseSchema } from "./leaderships.ts";
 
 export const leader: Workload = {
   ...defineWorkload({
@@ -14,10 +14,10 @@ export const leader: Workload = {
       leader: {
         isRead: true,
         fields: () => ({}),
-        answer: (reply) => answerSchema.safeParse(reply).data,
+        answer: (reply) => responseSchema.safeParse(reply).data,
       },
     },
-    checkers: (claimed: readonly PromisedModel[] | null) => [
+    checkers: (claimed: readonly ClaimedModel[] | null) => [
       leaderChecker({ claimed: objectModelsIn(claimed) }),
     ],
   }),

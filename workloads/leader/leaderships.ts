@@ -4,7 +4,7 @@ import { errorName, type Op } from "../../harness/core/history/op.ts";
 import type { NodeId } from "../../harness/core/ids.ts";
 
 /** A node's view of the leader. A node that knows of no leader replies with `temporarily-unavailable`. */
-export const answerSchema = z.object({
+export const responseSchema = z.object({
   leader: z.string(),
   /** Sent by the leader: identifies this period of leadership uniquely across all nodes. */
   office: z.number().nullable().default(null),
@@ -12,7 +12,7 @@ export const answerSchema = z.object({
   term: z.number().int().nullable().default(null),
 });
 
-interface LeaderView extends Omit<z.infer<typeof answerSchema>, "leader"> {
+interface LeaderView extends Omit<z.infer<typeof responseSchema>, "leader"> {
   /** Null if the node knows of no leader. */
   readonly leader: NodeId | null;
 }
@@ -35,35 +35,37 @@ export interface Leadership {
 }
 
 /** All responses, in invocation order. */
-export function answersIn(history: History): readonly Answer[] {
-  return history.view(readAnswers);
+export function responsesIn(history: History): readonly Answer[] {
+  return history.view(readResponses);
 }
 
-function readAnswers({ operations }: History): readonly Answer[] {
+function readResponses({ operations }: History): readonly Answer[] {
   return operations.flatMap(({ completion, invoke }) => {
     const node = completion?.node;
     if (invoke.f !== "leader" || !completion || node === undefined) return [];
-    const answer = answerIn(completion);
-    return answer === null ? [] : [{ ...answer, node, invoke, completion }];
+    const response = responseIn(completion);
+    return response === null ? [] : [{ ...response, node, invoke, completion }];
   });
 }
 
 /** Null if the completion is not a valid response. */
-function answerIn(completion: Op): LeaderView | null {
+function responseIn(completion: Op): LeaderView | null {
   if (errorName(completion) === "temporarily-unavailable")
     return { leader: null, office: null, term: null };
-  return completion.type === "ok" ? (answerSchema.safeParse(completion.value).data ?? null) : null;
+  return completion.type === "ok"
+    ? (responseSchema.safeParse(completion.value).data ?? null)
+    : null;
 }
 
 /** All observed leaderships, ordered by their first response. */
-export function leadershipsIn(answers: readonly Answer[]): readonly Leadership[] {
+export function leadershipsIn(responses: readonly Answer[]): readonly Leadership[] {
   const leaderships = new Map<string, { -readonly [K in keyof Leadership]: Leadership[K] }>();
-  const denials = answers
+  const denials = responses
     .filter(({ leader, node }) => leader !== node)
     .sort((a, b) => a.completion.index - b.completion.index);
   const denied = new Map<NodeId, Op>();
   let seen = 0;
-  for (const { completion, invoke, leader, node, office, term } of answers) {
+  for (const { completion, invoke, leader, node, office, term } of responses) {
     if (leader !== node) continue;
     // Record the "not the leader" responses that completed before this invocation.
     for (; (denials[seen]?.completion.index ?? Infinity) < invoke.index; seen++) {

@@ -14,7 +14,7 @@ const LONGEST_PAUSE_NS = 1_000 * NS_PER_MS;
 /** @param leaderships ordered by their start. */
 export function vacanciesIn(
   leaderships: readonly Leadership[],
-  answers: readonly Answer[],
+  responses: readonly Answer[],
 ): Vacancies {
   let longestNs = 0;
   let withoutNs = 0;
@@ -22,7 +22,7 @@ export function vacanciesIn(
   let untilNs = leaderships[0]?.first.time ?? 0;
   for (const { first, last } of leaderships) {
     const endNs = Math.max(first.time, last.time);
-    const gapNs = Math.max(0, first.time - untilNs) - unobservedNs(untilNs, first.time, answers);
+    const gapNs = Math.max(0, first.time - untilNs) - unobservedNs(untilNs, first.time, responses);
     longestNs = Math.max(longestNs, gapNs);
     withoutNs += gapNs;
     twoNs += Math.max(0, Math.min(untilNs, endNs) - first.time);
@@ -36,10 +36,10 @@ export function vacanciesIn(
 }
 
 /** The part of this interval in which clients sent no requests. */
-function unobservedNs(fromNs: TimeNs, toNs: TimeNs, answers: readonly Answer[]): number {
+function unobservedNs(fromNs: TimeNs, toNs: TimeNs, responses: readonly Answer[]): number {
   let lastNs = fromNs;
   let unobserved = 0;
-  for (const { invoke } of answers) {
+  for (const { invoke } of responses) {
     if (invoke.time <= fromNs || invoke.time > toNs) continue;
     const pauseNs = invoke.time - lastNs;
     if (pauseNs > LONGEST_PAUSE_NS) unobserved += pauseNs;

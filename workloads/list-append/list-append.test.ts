@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { BUDGET } from "../../harness/checkers/testing/histories.ts";
 import { txnHistory } from "../../harness/checkers/transactions/testing/txn-lines.ts";
 import { WRITE_SKEW } from "../../harness/checkers/transactions/testing/write-skew.ts";
-import type { PromisedModel } from "../../harness/core/verdicts/consistency.ts";
+import type { ClaimedModel } from "../../harness/core/verdicts/consistency.ts";
 import { listAppend } from "./list-append.ts";
 
 /** With a read that shows both appends. */
@@ -34,7 +34,7 @@ test.each([
 ] as const)(
   "tutorial: a system that claims %j is checked against that claim",
   async (claimed, valid) => {
-    const [checker] = listAppend.checkers(claimed as readonly PromisedModel[] | null, {});
+    const [checker] = listAppend.checkers(claimed as readonly ClaimedModel[] | null, {});
     expect(await checker?.check(SKEWED, BUDGET)).toMatchObject({
       valid,
       details: { anomalies: { "G2-item": 1 } },

@@ -49,7 +49,7 @@ test.each([
 });
 
 /** Builds a history of clients `a` and `b`, with one event every 100 ms. */
-function told(...lines) {
+function reported(...lines) {
   return new History(
     lines.map(([process, type, f, value = null], index) => ({
       index,
@@ -63,7 +63,7 @@ function told(...lines) {
   );
 }
 
-const TOO_LATE = told(
+const TOO_LATE = reported(
   [0, "invoke", "acquire"],
   [0, "ok", "acquire", { token: 1, leaseMs: 250 }],
   [1, "invoke", "acquire"],
@@ -97,7 +97,7 @@ test("granting a lock before the lease expires violates every model that respect
 });
 
 test("a claim about tokens needs tokens in the history", async () => {
-  const history = told([0, "invoke", "acquire"], [0, "ok", "acquire", { token: null }]);
+  const history = reported([0, "invoke", "acquire"], [0, "ok", "acquire", { token: null }]);
   const check = (claimed) => lockChecker({ claimed }).check(history, BUDGET);
   expect((await check(["sequential"])).valid).toBe("unknown");
   expect((await check(null)).valid).toBe(true);
@@ -115,7 +115,7 @@ const anyHistory = fc
       const [type, f] = (shapes[phase] ?? "ok release").split(" ");
       return [process, type, f, { token, count: 1 }];
     });
-    return told(...lines);
+    return reported(...lines);
   });
 
 test("both searches match their definitions", () => {

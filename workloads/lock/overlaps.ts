@@ -29,12 +29,12 @@ export function overlapsIn<Span>(
 /** Finds tokens that repeat, or that do not exceed every token granted before the acquire was invoked. */
 export function tokensGoingBack(holdings: readonly Holding[]): readonly Overlap[] {
   const withTokens = holdings.filter(({ token }) => token !== null);
-  const asked = withTokens.toSorted((a, b) => a.acquire.index - b.acquire.index);
+  const requested = withTokens.toSorted((a, b) => a.acquire.index - b.acquire.index);
   const found: Overlap[] = [];
   const owners = new Map<bigint | number, Holding>();
   let highest: Holding | null = null;
   let given = 0;
-  for (const later of asked) {
+  for (const later of requested) {
     for (; isBefore(withTokens[given], later); given++) {
       const one = withTokens[given] as Holding;
       if (highest === null || tokenOf(one) > tokenOf(highest)) highest = one;

@@ -4,15 +4,15 @@ import { messages } from "./messages.ts";
 
 const OPTIONS = { callTimeoutMs: 1_000 };
 
-async function invoke(op, answer) {
+async function invoke(op, response) {
   const asked = [];
   const session = {
     id: "c1",
     close() {},
     async call(node, body) {
       asked.push([node, body]);
-      if (answer instanceof Error) throw answer;
-      return answer;
+      if (response instanceof Error) throw response;
+      return response;
     },
   };
   const client = messages.openClient(session, "n2", OPTIONS);
@@ -33,6 +33,6 @@ test.each([
   ["who waited in vain may have taken something", new CallTimeout("n2", "dequeue", 1), "info"],
   ["so may who got an answer without an element", { type: "dequeue_ok" }, "info"],
   ["a refusal took nothing", { type: "error", code: 11 }, "fail"],
-])("%s", async (_, answer, type) => {
-  expect((await invoke({ f: "dequeue" }, answer)).completion.type).toBe(type);
+])("%s", async (_, response, type) => {
+  expect((await invoke({ f: "dequeue" }, response)).completion.type).toBe(type);
 });

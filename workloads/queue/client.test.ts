@@ -8,17 +8,17 @@ import { Creations } from "./creations.ts";
 type Answer = Body | Error;
 
 /** A client of n1 in a two-node cluster that sends these replies in order. */
-async function invoke(op: Partial<Invocation>, ...answers: readonly Answer[]) {
+async function invoke(op: Partial<Invocation>, ...responses: readonly Answer[]) {
   const asked: string[] = [];
   const session: Session = {
     id: "c1",
     close() {},
     async call(node, body) {
-      const answer = answers[asked.length];
+      const response = responses[asked.length];
       asked.push(`${node} ${JSON.stringify(body)}`);
-      if (answer === undefined) throw new Error(`no answer prepared for ${node}`);
-      if (answer instanceof Error) throw answer;
-      return answer;
+      if (response === undefined) throw new Error(`no answer prepared for ${node}`);
+      if (response instanceof Error) throw response;
+      return response;
     },
   };
   const options = { session, home: "n1", nodes: ["n1", "n2"], callTimeoutMs: 1_000 };
@@ -102,8 +102,8 @@ test.each([
   ["a crash leaves it open", {}, [list(5), error(13)], "info"],
   ["an answer that makes no sense leaves it open", enqueue, [list(), { type: "banana" }], "info"],
   ["a read that gives no list says nothing", {}, [{ type: "read_ok", value: 5 }], "fail"],
-] as const)("%s", async (_, op, answers, type) => {
-  expect((await invoke(op, ...(answers as readonly Answer[]))).completion.type).toBe(type);
+] as const)("%s", async (_, op, responses, type) => {
+  expect((await invoke(op, ...(responses as readonly Answer[]))).completion.type).toBe(type);
 });
 
 test("an indeterminate dequeue records its element, and an enqueue does not", async () => {

@@ -26,16 +26,16 @@ test("each element is enqueued once, a seed always gives the same operations", (
 });
 
 test("a drain continues through failures until the queue is empty", () => {
-  const answers = [
+  const responses = [
     { type: "ok", value: 5 },
     { type: "fail", value: null },
     { type: "info", value: null },
     { type: "ok", value: 6 },
     { type: "ok", value: null },
   ] as const;
-  const outcome = (_: unknown, nth: number) => answers[nth] ?? { type: "ok", value: null };
+  const outcome = (_: unknown, nth: number) => responses[nth] ?? { type: "ok", value: null };
   const dequeues = untilEmpty({ f: "dequeue", key: "k", value: null }, (taken) => taken !== null);
-  expect(quick(dequeues, { threads: [0], outcome })).toHaveLength(answers.length);
+  expect(quick(dequeues, { threads: [0], outcome })).toHaveLength(responses.length);
 });
 
 test("every client drains every queue after the settling period", () => {

@@ -7,17 +7,17 @@ import { openRegisterClient } from "./client.ts";
 type Answer = Body | Error;
 
 /** A client of n1 in a three-node cluster that sends these replies in order. */
-async function invoke(op: Partial<Invocation>, ...answers: readonly Answer[]) {
+async function invoke(op: Partial<Invocation>, ...responses: readonly Answer[]) {
   const asked: string[] = [];
   const session: Session = {
     id: "c1",
     close() {},
     async call(node, body) {
-      const answer = answers[asked.length];
+      const response = responses[asked.length];
       asked.push(`${node} ${JSON.stringify(body)}`);
-      if (answer === undefined) throw new Error(`no answer prepared for ${node}`);
-      if (answer instanceof Error) throw answer;
-      return answer;
+      if (response === undefined) throw new Error(`no answer prepared for ${node}`);
+      if (response instanceof Error) throw response;
+      return response;
     },
   };
   const client = openRegisterClient({
@@ -60,8 +60,8 @@ test("a key that does not exist reads as null", async () => {
 });
 
 test("a failed cas counts as a read if the error includes the value", async () => {
-  const told = await invoke(cas, error(22, { observed: 9 }));
-  expect(told.completion).toMatchObject({
+  const reported = await invoke(cas, error(22, { observed: 9 }));
+  expect(reported.completion).toMatchObject({
     type: "fail",
     error: "precondition-failed",
     observed: 9,
@@ -101,6 +101,6 @@ test.each([
   ["a crash leaves a write open", write, error(13), "info"],
   ["an answer that makes no sense leaves a write open", write, { type: "banana" }, "info"],
   ["a read without a value says nothing", {}, { type: "read_ok" }, "fail"],
-])("%s", async (_, op, answer, type) => {
-  expect((await invoke(op, answer)).completion.type).toBe(type);
+])("%s", async (_, op, response, type) => {
+  expect((await invoke(op, response)).completion.type).toBe(type);
 });

@@ -9,7 +9,7 @@ const MIX = { seed: 7, keyCount: 3, valueCount: null };
 function take(
   generator: Generator,
   count: number,
-  answer?: (f: string, value: unknown) => unknown,
+  response?: (f: string, value: unknown) => unknown,
 ) {
   const context = new ThreadTable([0, 1, 2]).context(0);
   const ops: { f: string; key: unknown; value: unknown }[] = [];
@@ -20,8 +20,8 @@ function take(
     const { f, key, value, thread } = next.op;
     ops.push({ f, key, value });
     current = next.rest;
-    if (!answer) continue;
-    const seen = answer(f, value) as null;
+    if (!response) continue;
+    const seen = response(f, value) as null;
     current = current.update(context, {
       thread,
       time: 0,

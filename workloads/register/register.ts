@@ -1,7 +1,7 @@
 import { ladder } from "../../harness/checkers/consistency/ladder/ladder.ts";
 import { staleness } from "../../harness/checkers/consistency/staleness/checker.ts";
 import { linearizable } from "../../harness/checkers/linearizability/linearizable.ts";
-import { objectModelsIn, type PromisedModel } from "../../harness/core/verdicts/consistency.ts";
+import { type ClaimedModel, objectModelsIn } from "../../harness/core/verdicts/consistency.ts";
 import {
   clients,
   delay,
@@ -52,7 +52,7 @@ export const register: Workload = {
 };
 
 /** Linearizability is the default, unless the system claims only weaker models. */
-function mustBeLinearizable(claimed: readonly PromisedModel[] | null): boolean {
+function mustBeLinearizable(claimed: readonly ClaimedModel[] | null): boolean {
   const models = objectModelsIn(claimed) ?? [];
   return models.length === 0 || models.includes("linearizable");
 }

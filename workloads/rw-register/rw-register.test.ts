@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { BUDGET } from "../../harness/checkers/testing/histories.ts";
 import { txnHistory } from "../../harness/checkers/transactions/testing/txn-lines.ts";
-import type { PromisedModel } from "../../harness/core/verdicts/consistency.ts";
+import type { ClaimedModel } from "../../harness/core/verdicts/consistency.ts";
 import type { ReferenceBug } from "../../systems-under-test/transactions/reference-store/bugs.ts";
 import { LEVEL_NAMES } from "../../systems-under-test/transactions/reference-store/levels.ts";
 import { referenceStore } from "../../systems-under-test/transactions/reference-store/system.ts";
@@ -63,7 +63,7 @@ test.each(LEVEL_NAMES)("no false alarm at %s", async (isolation) => {
 });
 
 test("fractured reads and causality violations are invalid if claimed, and otherwise only reported", async () => {
-  const isBroken = async (isolation: string, claim: PromisedModel, bugs: ReferenceBug[] = []) => {
+  const isBroken = async (isolation: string, claim: ClaimedModel, bugs: ReferenceBug[] = []) => {
     const [, checker] = rwRegister.checkers([claim], {});
     for (let seed = 0; seed < 100; seed++) {
       const history = randomRun({ seed, settings: { isolation }, bugs, writer: "w" });
@@ -72,7 +72,7 @@ test("fractured reads and causality violations are invalid if claimed, and other
     return false;
   };
   expect(await isBroken("read-atomic", "read-atomic")).toBe(false);
-  expect(await isBroken("read-atomic", "read-atomic", ["commit-in-parts"])).toBe(true);
+  expect(await isBroken("read-atomic", "read-atomic", ["non-atomic-commit"])).toBe(true);
   expect(await isBroken("causal", "causal-cerone")).toBe(false);
   expect(await isBroken("causal", "causal-cerone", ["forgotten-reads"])).toBe(true);
   expect(await isBroken("read-atomic", "causal-cerone")).toBe(true);

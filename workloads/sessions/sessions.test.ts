@@ -27,15 +27,15 @@ function take(count: number, seed = 7) {
 }
 
 /** A client of n1, and the nodes that it contacted. */
-function open(id: string, answer: Body | Error) {
+function open(id: string, response: Body | Error) {
   const asked: string[] = [];
   const session: Session = {
     id,
     close() {},
     async call(node, body) {
       asked.push(`${node} ${JSON.stringify(body)}`);
-      if (answer instanceof Error) throw answer;
-      return answer;
+      if (response instanceof Error) throw response;
+      return response;
     },
   };
   const client = openSessionsClient({
@@ -105,8 +105,8 @@ describe("the client", () => {
 
   test("records a write without a reply as indeterminate", async () => {
     const write = { process: 0, f: "write", key: 1, value: 5 };
-    const outcome = async (answer: Body | Error) =>
-      (await open("c1", answer).client.invoke(write)).type;
+    const outcome = async (response: Body | Error) =>
+      (await open("c1", response).client.invoke(write)).type;
     expect(await outcome(new CallTimeout("n1", "write", 5))).toBe("info");
     expect(await outcome(new NodeUnreachable("n1", "down"))).toBe("fail");
     expect(await outcome({ type: "read_ok" } as Body)).toBe("info");

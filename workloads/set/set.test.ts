@@ -18,15 +18,15 @@ const OPTIONS = {
   settings: {},
 };
 
-async function invoke(op: Partial<Invocation>, answer: Body | Error) {
+async function invoke(op: Partial<Invocation>, response: Body | Error) {
   const asked: string[] = [];
   const session: Session = {
     id: "c1",
     close() {},
     async call(node, body) {
       asked.push(`${node} ${JSON.stringify(body)}`);
-      if (answer instanceof Error) throw answer;
-      return answer;
+      if (response instanceof Error) throw response;
+      return response;
     },
   };
   const client = set.openClient(session, "n1", OPTIONS);
@@ -53,8 +53,8 @@ test.each([
   ["a refusal is definite", add, { type: "error", code: 11 }, "fail"],
   ["an answer that makes no sense leaves an add open", add, { type: "banana" }, "info"],
   ["a read that gives no list says nothing", {}, { type: "read_ok", value: 7 }, "fail"],
-] as const)("%s", async (_, op, answer, type) => {
-  expect((await invoke(op, answer as Body)).completion.type).toBe(type);
+] as const)("%s", async (_, op, response, type) => {
+  expect((await invoke(op, response as Body)).completion.type).toBe(type);
 });
 
 test("each element is added once, a seed always gives the same operations", () => {

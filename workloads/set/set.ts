@@ -30,8 +30,8 @@ export const set: Workload = {
       value: z.array(z.json()),
       empty: [],
     }),
-  checkers: (promised) => {
-    const claimed = objectModelsIn(promised);
+  checkers: (claims) => {
+    const claimed = objectModelsIn(claims);
     return claimed?.includes("linearizable")
       ? [setFull({ claimed }), linearizable({ model: "set", initial: null })]
       : [setFull({ claimed })];

@@ -22,7 +22,7 @@ export function siblingsChecker(claimed: readonly ConsistencyModel[] | null): Ch
       const keys = siblingKeys(history);
       const details = {
         keys: keys.length,
-        keysJudgedAtEnd: end.byKey.size,
+        keysCheckedAtEnd: end.byKey.size,
         agreedAfterMs: end.agreedAfterMs,
         mostSiblings: keys
           .flatMap(({ reads }) => reads)

@@ -4,7 +4,7 @@ import type { Json } from "../../harness/core/values/json.ts";
 import type { Body } from "../../harness/node/message.ts";
 import { openSiblingsClient } from "./client.ts";
 
-type Call = readonly [f: string, value: Json, answer: Body | Error];
+type Call = readonly [f: string, value: Json, response: Body | Error];
 
 /** The requests and completions of one client. */
 async function invoke(...calls: readonly Call[]) {
@@ -13,9 +13,9 @@ async function invoke(...calls: readonly Call[]) {
     id: "c1",
     close() {},
     async call(_, body) {
-      const answer = calls[asked.push(body) - 1]?.[2];
-      if (answer === undefined || answer instanceof Error) throw answer;
-      return answer;
+      const response = calls[asked.push(body) - 1]?.[2];
+      if (response === undefined || response instanceof Error) throw response;
+      return response;
     },
   };
   const client = openSiblingsClient({ session, home: "n1", callTimeoutMs: 1_000 });
@@ -70,10 +70,10 @@ test.each([
   ["read", { type: "read_ok", value: 1, context: "a" }, "fail"],
   ["write", { type: "write_ok" }, "info"],
   ["write", { type: "write_ok", context: null }, "info"],
-] as const)("%s answered by %j ends as %s", async (f, answer, type, value: Json = null) => {
-  const { completions } = await invoke([f, value, answer]);
+] as const)("%s answered by %j ends as %s", async (f, response, type, value: Json = null) => {
+  const { completions } = await invoke([f, value, response]);
   expect(completions[0]).toMatchObject({
     type,
-    error: ["malformed-reply", JSON.stringify(answer)],
+    error: ["malformed-reply", JSON.stringify(response)],
   });
 });

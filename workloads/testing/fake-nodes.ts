@@ -30,7 +30,7 @@ type Answer = (node: number, request: Body) => Body;
 /** Runs a workload sequentially against three fake nodes, and checks the history. */
 export async function runOnFakeNodes(
   workload: Workload,
-  answer: Answer,
+  response: Answer,
   count = 300,
 ): Promise<{ readonly history: History; readonly results: readonly CheckerResult[] }> {
   const clients = new Map<number, { readonly process: number; readonly client: Client }>();
@@ -40,7 +40,7 @@ export async function runOnFakeNodes(
     lines.push({ index: lines.length, time: atMs++ * NS_PER_MS, ...line });
   };
   const open = (thread: number, process: number) => {
-    const call = async (node: string, body: Body) => answer(NODES.indexOf(node), body);
+    const call = async (node: string, body: Body) => response(NODES.indexOf(node), body);
     const session = { id: `c${process}`, call, close() {} };
     const client = workload.openClient(session, NODES[thread] as string, OPTIONS);
     clients.set(thread, { process, client });
@@ -70,8 +70,8 @@ export async function runOnFakeNodes(
 }
 
 /** The result of the workload's first checker, and the anomalies that it found. */
-export async function verdictOn(workload: Workload, answer: Answer, count?: number) {
-  const { results } = await runOnFakeNodes(workload, answer, count);
+export async function verdictOn(workload: Workload, response: Answer, count?: number) {
+  const { results } = await runOnFakeNodes(workload, response, count);
   const [{ findings = [], valid } = { valid: "unknown" }] = results;
   return { valid, anomalies: [...new Set(findings.map(({ anomaly }) => anomaly))] };
 }

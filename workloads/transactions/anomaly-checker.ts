@@ -9,7 +9,7 @@ import {
 } from "../../harness/checkers/transactions/models.ts";
 import { type History, outcomeOf } from "../../harness/core/history/history.ts";
 import {
-  type PromisedModel,
+  type ClaimedModel,
   TRANSACTION_MODELS,
   type TransactionModel,
   transactionModelsIn,
@@ -35,7 +35,7 @@ const MAX_SHOWN = 8;
  */
 export function anomalyChecker(
   name: string,
-  claimed: readonly PromisedModel[] | null,
+  claimed: readonly ClaimedModel[] | null,
   find: (transactions: readonly Transaction[]) => readonly FoundAnomaly[],
 ): Checker {
   const models = transactionModelsIn(claimed) ?? ["strict-serializable"];

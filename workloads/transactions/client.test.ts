@@ -10,15 +10,15 @@ const WRITES: Json = [
 ];
 const READS: Json = [["r", 1, null]];
 
-async function invoke(value: Json, answer: Body | Error) {
+async function invoke(value: Json, response: Body | Error) {
   const asked: string[] = [];
   const session: Session = {
     id: "c1",
     close() {},
     async call(node, body) {
       asked.push(`${node} ${JSON.stringify(body)}`);
-      if (answer instanceof Error) throw answer;
-      return answer;
+      if (response instanceof Error) throw response;
+      return response;
     },
   };
   const client = openTransactionClient({ session, home: "n1", callTimeoutMs: 1_000 });
@@ -42,6 +42,6 @@ test.each([
   ["no answer leaves writes open", WRITES, new CallTimeout("n1", "txn", 1), "info"],
   ["what never left did not happen", WRITES, new NodeUnreachable("n1", "down"), "fail"],
   ["an answer of no known shape leaves writes open", WRITES, { type: "txn_ok", txn: 7 }, "info"],
-])("%s", async (_, value, answer, type) => {
-  expect((await invoke(value, answer as Body | Error)).completion.type).toBe(type);
+])("%s", async (_, value, response, type) => {
+  expect((await invoke(value, response as Body | Error)).completion.type).toBe(type);
 });

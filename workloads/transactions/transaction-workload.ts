@@ -1,5 +1,5 @@
 import type { Seed } from "../../harness/core/random.ts";
-import type { PromisedModel } from "../../harness/core/verdicts/consistency.ts";
+import type { ClaimedModel } from "../../harness/core/verdicts/consistency.ts";
 import { clients, emitEach, type OpTemplate } from "../../harness/generator/index.ts";
 import type { Workload, WorkloadOptions } from "../workload.ts";
 import { anomalyChecker, type FoundAnomaly } from "./anomaly-checker.ts";
@@ -40,6 +40,6 @@ export function transactionWorkload({
     ...(looks ? { lookInstead: readsInstead } : {}),
     openClient: (session, home, { callTimeoutMs }) =>
       openTransactionClient({ session, home, callTimeoutMs }),
-    checkers: (claimed: readonly PromisedModel[] | null) => [anomalyChecker(name, claimed, find)],
+    checkers: (claimed: readonly ClaimedModel[] | null) => [anomalyChecker(name, claimed, find)],
   };
 }

@@ -4,12 +4,12 @@ import { uniqueIds } from "./unique-ids.ts";
 
 test("tutorial: ids may be anything, but no two are equal", async () => {
   let last = 0;
-  const asked = [];
+  const requested = [];
   const { results } = await runOnFakeNodes(uniqueIds, (node, body) => {
-    asked.push(body);
+    requested.push(body);
     return { type: "generate_ok", id: { node, last: last++ } };
   });
-  expect(asked[0]).toEqual({ type: "generate" });
+  expect(requested[0]).toEqual({ type: "generate" });
   expect(results).toEqual([
     { valid: true, details: { attempted: 300, acknowledged: 300, duplicated: 0 } },
   ]);

@@ -6,7 +6,7 @@ import { type NodeId, NS_PER_MS, type TimeNs } from "../../core/ids.ts";
 import type { JsonObject } from "../../core/values/json.ts";
 import { nthSmallest } from "../../core/values/statistics.ts";
 import type { Checker } from "../checker.ts";
-import { type CutLinks, sidesOf } from "./sides.ts";
+import { type BlockedLinks, sidesOf } from "./sides.ts";
 
 export interface PartitionSidesOptions {
   readonly nodes: readonly NodeId[];
@@ -86,7 +86,7 @@ function partitionsOf(history: History, nodes: readonly NodeId[]): readonly Part
   });
 }
 
-function sidesWithin(nodes: readonly NodeId[], links: CutLinks): readonly Side[] {
+function sidesWithin(nodes: readonly NodeId[], links: BlockedLinks): readonly Side[] {
   return sidesOf(nodes, links).map((side) => ({
     nodes: side,
     hasMajority: side.length * 2 > nodes.length,
@@ -110,12 +110,12 @@ function note(latenciesMs: Record<string, number[]>, f: string, latencyNs: numbe
   latenciesMs[f].push(latencyNs / NS_PER_MS);
 }
 
-type WithoutCut = PartitionSides["withoutCut"];
+type WithoutPartition = PartitionSides["withoutCut"];
 
 function withoutCut(
   healthyMs: Readonly<Record<string, number[]>>,
   roundTripMs: number | null,
-): WithoutCut {
+): WithoutPartition {
   const medianMs = Object.fromEntries(
     Object.entries(healthyMs).map(([f, latencies]) => [f, upperMedian(latencies)]),
   );
@@ -126,14 +126,14 @@ function withoutCut(
   return { stand: classifyLatency(Object.values(roundTrips)), medianMs, roundTrips };
 }
 
-function classifyLatency(roundTrips: readonly number[]): WithoutCut["stand"] {
+function classifyLatency(roundTrips: readonly number[]): WithoutPartition["stand"] {
   const waited = roundTrips.filter((count) => count >= WAITED_ROUND_TRIPS).length;
   if (roundTrips.length === 0) return "not measured";
   if (waited === 0) return "low latency";
   return waited === roundTrips.length ? "consistent" : "partly low latency";
 }
 
-function detailsOf(partitions: readonly Partition[], healthy: WithoutCut): JsonObject {
+function detailsOf(partitions: readonly Partition[], healthy: WithoutPartition): JsonObject {
   const sides = partitions.flatMap((partition) => partition.sides);
   const majority = sumOf(sides.filter(({ hasMajority }) => hasMajority));
   const minority = sumOf(sides.filter(({ hasMajority }) => !hasMajority));

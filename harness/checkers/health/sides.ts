@@ -1,7 +1,7 @@
 import type { NodeId } from "../../core/ids.ts";
 
 /** For each node, the nodes whose messages it does not receive. */
-export type CutLinks = Readonly<Record<NodeId, readonly NodeId[]>>;
+export type BlockedLinks = Readonly<Record<NodeId, readonly NodeId[]>>;
 
 /**
  * Returns the sides of a partition, in the order of `nodes`: groups that are connected in both directions, directly or
@@ -9,7 +9,7 @@ export type CutLinks = Readonly<Record<NodeId, readonly NodeId[]>>;
  */
 export function sidesOf(
   nodes: readonly NodeId[],
-  grudge: CutLinks,
+  grudge: BlockedLinks,
 ): readonly (readonly NodeId[])[] {
   const receives = (to: NodeId, from: NodeId): boolean => !(grudge[to]?.includes(from) ?? false);
   const sides: NodeId[][] = [];

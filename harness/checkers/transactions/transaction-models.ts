@@ -1,8 +1,8 @@
 import { UsageError } from "../../core/errors.ts";
 import { unknownName } from "../../core/unknown-name.ts";
 import {
+  type ClaimedModel,
   CONSISTENCY_MODELS,
-  type PromisedModel,
   TRANSACTION_MODELS,
   type TransactionModel,
 } from "../../core/verdicts/consistency.ts";
@@ -32,7 +32,7 @@ export function transactionModelsNamed(text: string): readonly TransactionModel[
  * Parses the transaction or single-object models of `run --consistency-models`.
  * @throws UsageError with the closest match and the list of all names.
  */
-export function promisedModelsNamed(text: string): readonly PromisedModel[] {
+export function claimedModelsNamed(text: string): readonly ClaimedModel[] {
   return namesIn(text).map((name) => {
     const model = modelNamed(name) ?? CONSISTENCY_MODELS.find((each) => each === name);
     if (model !== undefined) return model;

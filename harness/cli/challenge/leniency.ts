@@ -64,22 +64,22 @@ export async function checkLeniently(
 /** If the response lacks only reads, removes those reads from the invocation too. */
 function withoutMissingReads({ completion, invoke }: Operation): readonly Op[] {
   const requested = microsOf(invoke);
-  const answered = completion?.type === "ok" ? microsOf(completion) : [];
-  if (answered.length >= requested.length) return [];
-  const left = [...answered];
+  const responded = completion?.type === "ok" ? microsOf(completion) : [];
+  if (responded.length >= requested.length) return [];
+  const left = [...responded];
   const kept = requested.filter((micro) => {
-    const isAnswered = left[0] !== undefined && isResponseTo(left[0], micro);
-    if (isAnswered) left.shift();
-    return isAnswered || micro[0] !== "r";
+    const hasResponse = left[0] !== undefined && isResponseTo(left[0], micro);
+    if (hasResponse) left.shift();
+    return hasResponse || micro[0] !== "r";
   });
-  return left.length === 0 && kept.length === answered.length ? [{ ...invoke, value: kept }] : [];
+  return left.length === 0 && kept.length === responded.length ? [{ ...invoke, value: kept }] : [];
 }
 
 type Micro = readonly Json[];
 
-function isResponseTo(answer: Micro, requested: Micro): boolean {
+function isResponseTo(response: Micro, requested: Micro): boolean {
   const shown = (micro: Micro): Json => (micro[0] === "r" ? micro.slice(0, 2) : micro);
-  return jsonEqual(shown(answer), shown(requested));
+  return jsonEqual(shown(response), shown(requested));
 }
 
 function withNullForZero({ completion }: Operation): readonly Op[] {

@@ -32,7 +32,7 @@ import {
 import { type CheckedHistory, surveyFile, surveyFor } from "../../run/check/survey-file.ts";
 import { claimsOn, parseClaims } from "../../run/claims.ts";
 import type { ExitCode } from "../exit-code.ts";
-import { say } from "../output.ts";
+import { printStatus } from "../output.ts";
 import type { CheckFlags } from "./check-flags.ts";
 import { printReport, type Report } from "./check-report.ts";
 
@@ -74,7 +74,7 @@ export async function checkHistory(flags: CheckFlags, file: string | null): Prom
         initial,
         checkFile,
         reading,
-        say,
+        printStatus,
         survey: streams && isOfLines ? surveyFor(how, initial, timeoutMs) : null,
       })
     : checkFile(file));

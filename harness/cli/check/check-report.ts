@@ -8,7 +8,7 @@ import { type Chosen, chosenText } from "../../run/check/choose-checker.ts";
 import type { CheckedHistory } from "../../run/check/survey-file.ts";
 import type { Claims } from "../../run/claims.ts";
 import type { ExitCode } from "../exit-code.ts";
-import { print, say } from "../output.ts";
+import { print, printStatus } from "../output.ts";
 import type { CheckFlags } from "./check-flags.ts";
 
 /** The result of one checker on one history. */
@@ -26,7 +26,7 @@ export interface Report extends CheckedHistory {
 export function printReport(flags: CheckFlags, history: string, found: Report): ExitCode {
   const { checker, claims, operationCount, warnings } = found;
   const chosen = operationCount === 0 ? null : found.chosen;
-  for (const warning of warnings) say(`Warning: ${warning}`);
+  for (const warning of warnings) printStatus(`Warning: ${warning}`);
   const result = operationCount === 0 ? EMPTY_HISTORY : found.result;
   const { valid } = result;
   const document = { schema: 1, valid, history, operations: operationCount };

@@ -8,8 +8,8 @@ import { finish } from "../../run/finish.ts";
 import { openRunFolder, readPlan } from "../../run/folder/run-folder.ts";
 import { updatedReproduceCommand } from "../../run/plan/updated-command.ts";
 import { type ExitCode, exitCodeOf } from "../exit-code.ts";
-import { print, say } from "../output.ts";
-import { printSummary, sayProblems } from "../print-summary.ts";
+import { print, printStatus } from "../output.ts";
+import { printProblems, printSummary } from "../print-summary.ts";
 import type { CheckFlags } from "./check-flags.ts";
 
 /** Reruns all checkers of a run, and regenerates the files derived from its history. */
@@ -29,13 +29,14 @@ export async function checkRun(path: string, flags: CheckFlags): Promise<ExitCod
     format: "jsonl",
     keyIn: "field",
   });
-  for (const skipped of history.facts.setAside) say(`Not checked: ${skippedItemText(skipped)}`);
+  for (const skipped of history.facts.setAside)
+    printStatus(`Not checked: ${skippedItemText(skipped)}`);
   const testCase = await recordedCase(plan);
   const rates = plantedBugDetection(folder, testCase);
   const data = await finish(folder, testCase, history, null, rates);
   if (flags.json) print(asJson(data.verdict));
   else printSummary(data, folder);
-  sayProblems(data.verdict);
+  printProblems(data.verdict);
   return exitCodeOf(data.verdict);
 }
 

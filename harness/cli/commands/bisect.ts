@@ -3,7 +3,7 @@ import { parseBisectFlags } from "../../suite/bisect/bisect-flags.ts";
 import { type Bisected, bisectJob } from "../../suite/bisect/bisect-run.ts";
 import type { Command } from "../command.ts";
 import { listenForInterrupts } from "../interrupts.ts";
-import { print, say } from "../output.ts";
+import { print, printStatus } from "../output.ts";
 
 export const bisectCommand: Command = {
   builder: (yargs) =>
@@ -34,9 +34,9 @@ export const bisectCommand: Command = {
       ),
   handler: async (argv) => {
     const flags = parseBisectFlags(argv);
-    const interrupts = listenForInterrupts(say, "Stopping.");
+    const interrupts = listenForInterrupts(printStatus, "Stopping.");
     try {
-      const found = await bisectJob(flags, interrupts.signal, say);
+      const found = await bisectJob(flags, interrupts.signal, printStatus);
       print(flags.json ? asJson(found) : bisectText(found));
     } finally {
       interrupts.stop();

@@ -13,7 +13,7 @@ import { type Grade, gradeLines, gradesOf } from "../challenge/grade.ts";
 import { checkLeniently } from "../challenge/leniency.ts";
 import type { Command } from "../command.ts";
 import { type ExitCode, exitCodeOf, worstExitCode } from "../exit-code.ts";
-import { print, say } from "../output.ts";
+import { print, printStatus } from "../output.ts";
 import { declareLogFlags, parseRunFlags } from "../run-flags.ts";
 import { runOnce } from "../run-once.ts";
 
@@ -96,8 +96,8 @@ async function runChallenge(
 async function run(flags: RunFlags, limits: Limits): Promise<Result> {
   const system = builtInOrGiven(flags);
   const nodeCount = nodeCountOf(flags, system);
-  const driver = await openDriver(system, { on: flags.on, nodeCount, settings: {}, say });
-  const plan = planOf(flags, firstSeed(flags), new Date(), driver.abilities, system);
+  const driver = await openDriver(system, { on: flags.on, nodeCount, settings: {}, printStatus });
+  const plan = planOf(flags, firstSeed(flags), new Date(), driver.capabilities, system);
   const testCase = caseOf(plan, system);
   const { code, history, verdict } = await runOnce(testCase, driver, flags);
   const lenient = code === 1 ? await checkLeniently(verdict, history, testCase) : null;

@@ -5,7 +5,7 @@ import { type Candidate, candidatesOf, compare } from "../../hunt/comparison/com
 import type { Measurement, Share } from "../../hunt/comparison/measure.ts";
 import { asJson } from "../../report/text/as-json.ts";
 import type { Command } from "../command.ts";
-import { print, say } from "../output.ts";
+import { print, printStatus } from "../output.ts";
 
 const MAX_SEEDS = 100;
 
@@ -51,7 +51,7 @@ export const compareCommand: Command = {
       );
     const rows = [];
     for (const candidate of comparable) {
-      say(`${rows.length + 1} of ${comparable.length}: ${labelOf(candidate)}`);
+      printStatus(`${rows.length + 1} of ${comparable.length}: ${labelOf(candidate)}`);
       const { settings, system } = candidate;
       const measured = await compare(candidate, seedCount);
       rows.push({ system: system.name, settings, label: labelOf(candidate), ...measured });

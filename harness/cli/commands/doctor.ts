@@ -1,4 +1,4 @@
-import { connectEngine } from "../../cluster/docker/engine.ts";
+import { connectDaemon } from "../../cluster/docker/daemon.ts";
 import { repairImages } from "../../cluster/docker/images/repair-images.ts";
 import { ensureServerImage } from "../../cluster/docker/images/server-image.ts";
 import { installPackages } from "../../cluster/local/install-packages.ts";
@@ -27,7 +27,7 @@ import {
   packagedServers,
 } from "../../setup/doctor/servers.ts";
 import type { Command } from "../command.ts";
-import { print, say } from "../output.ts";
+import { print, printStatus } from "../output.ts";
 
 export const doctorCommand: Command = {
   builder: (yargs) =>
@@ -102,9 +102,9 @@ async function installMissing(
 ): Promise<void> {
   const forPartitions = hasServers && isProgramHere("apt-get") ? missingNetworkPackages() : [];
   await installPackages([...missingPackages(servers), ...forPartitions]);
-  const engine = await connectEngine().catch(() => null);
-  if (engine === null) return;
-  const building = { engine, onProgress: say };
+  const daemon = await connectDaemon().catch(() => null);
+  if (daemon === null) return;
+  const building = { daemon, onProgress: printStatus };
   const { base } = await repairImages(building);
   for (const { packages } of servers) await ensureServerImage(building, base, packages);
 }

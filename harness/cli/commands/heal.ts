@@ -1,6 +1,6 @@
-import { connectEngine } from "../../cluster/docker/engine.ts";
+import { connectDaemon } from "../../cluster/docker/daemon.ts";
 import { removeImages } from "../../cluster/docker/images/images.ts";
-import { type HealReport, healEngine } from "../../cluster/docker/sweep.ts";
+import { type HealReport, healDaemon } from "../../cluster/docker/sweep.ts";
 import { healNamespaces, healPods } from "../../cluster/kubernetes/heal.ts";
 import { connectKubectl } from "../../cluster/kubernetes/kubectl.ts";
 import { UsageError } from "../../core/errors.ts";
@@ -44,9 +44,9 @@ export const healCommand: Command = {
   handler: async (argv) => {
     if (argv.context !== undefined || argv.namespace !== undefined || argv.dryRun)
       return healKubernetes(argv);
-    const engine = await connectEngine();
-    const healed = await healEngine(engine, { all: argv.all === true });
-    const images = argv.images ? await removeImages(engine) : [];
+    const daemon = await connectDaemon();
+    const healed = await healDaemon(daemon, { all: argv.all === true });
+    const images = argv.images ? await removeImages(daemon) : [];
     print(argv.json ? asJson({ ...healed, images }) : asText(healed, images));
     if (healed.problems.length > 0) process.exitCode = 255;
   },

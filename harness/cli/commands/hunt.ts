@@ -15,14 +15,14 @@ import type { Command } from "../command.ts";
 import { type ExitCode, worstExitCode } from "../exit-code.ts";
 import { type BugRow, bugDocument, bugTable, isAsDeclared } from "../hunt/hunt-bugs.ts";
 import {
-  agreesWithTheory,
   type ConfigurationRow,
   configurationDocument,
   configurationTable,
+  matchesPrediction,
 } from "../hunt/hunt-configurations.ts";
 import { declareHuntFlags, parseHuntFlags } from "../hunt/hunt-flags.ts";
 import { huntWithProgress } from "../hunt/hunt-search.ts";
-import { print, say } from "../output.ts";
+import { print, printStatus } from "../output.ts";
 
 export const huntCommand: Command = {
   builder: (yargs) => buildHunt(yargs),
@@ -59,7 +59,7 @@ async function withRedis(flags: HuntFlags, run: typeof huntOnce): Promise<ExitCo
   // Report bad flags before waiting for workers.
   huntPlans(flags, new Date());
   const { withRemoteWorkers } = await import("../../suite/redis/seed-queue.ts");
-  const options = { url: flags.redis, clock: createRealClock(), say };
+  const options = { url: flags.redis, clock: createRealClock(), printStatus };
   return withRemoteWorkers(options, (remote) => run({ ...flags, remote }));
 }
 
@@ -138,7 +138,7 @@ async function compareConfigurations(flags: HuntFlags): Promise<ExitCode> {
   }
   print(run.json ? configurationDocument(rows) : configurationTable(rows));
   if (isInterrupted) return 130;
-  const agreed = worst(rows.map(agreesWithTheory));
+  const agreed = worst(rows.map(matchesPrediction));
   return agreed === true ? 0 : agreed === false ? 1 : 2;
 }
 

@@ -6,7 +6,7 @@ import { asJson } from "../../report/text/as-json.ts";
 import { countOf } from "../../report/text/numbers.ts";
 import { listRuns } from "../../run/folder/list-runs.ts";
 import type { Command } from "../command.ts";
-import { print, say } from "../output.ts";
+import { print, printStatus } from "../output.ts";
 
 export const indexCommand: Command = {
   builder: (yargs) =>
@@ -26,7 +26,7 @@ export const indexCommand: Command = {
     const results = String(argv.results);
     const runs = listRuns(results, Date.now());
     for (const { path, reason, state } of runs)
-      if (state === "unreadable") say(`Cannot read ${join(results, path)}: ${reason}`);
+      if (state === "unreadable") printStatus(`Cannot read ${join(results, path)}: ${reason}`);
     if (argv.json) {
       print(asJson({ schema: 1, runs }));
       return;

@@ -6,7 +6,7 @@ import { configurationFor, MARK } from "../../setup/init/configuration.ts";
 import { type DetectedProject, detectProject } from "../../setup/init/detect-project.ts";
 import { CONFIG_FILE } from "../../system/load-config.ts";
 import type { Command } from "../command.ts";
-import { print, say } from "../output.ts";
+import { print, printStatus } from "../output.ts";
 
 export const initCommand: Command = {
   builder: (yargs) =>
@@ -15,7 +15,10 @@ export const initCommand: Command = {
       "write a configuration for the Compose project, package or program in this folder",
     ),
   handler: () => {
-    const found = detectProject(".", { env: process.env, warn: (text) => say(`Warning: ${text}`) });
+    const found = detectProject(".", {
+      env: process.env,
+      warn: (text) => printStatus(`Warning: ${text}`),
+    });
     if (found.kind === "maelstrom") {
       print(
         `${found.file} uses the Maelstrom protocol and needs no configuration. Run:\n    npx faultline run --bin ./${shellWord(found.file)} -w broadcast\n`,

@@ -10,7 +10,7 @@ import { FAULTS } from "../../nemesis/packages.ts";
 import { CONFIG_FILE, loadConfig } from "../../system/load-config.ts";
 import { CHALLENGES } from "../challenge/challenges.ts";
 import type { Command } from "../command.ts";
-import { print, say } from "../output.ts";
+import { print, printStatus } from "../output.ts";
 
 interface Entry {
   readonly name: string;
@@ -103,7 +103,7 @@ async function ownSystems(): Promise<readonly Entry[]> {
       };
     });
   } catch (thrown) {
-    say(messageOf(thrown));
+    printStatus(messageOf(thrown));
     return [];
   }
 }

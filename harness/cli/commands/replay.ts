@@ -21,11 +21,11 @@ import type { Command } from "../command.ts";
 import { type ExitCode, exitCodeOf, worstExitCode } from "../exit-code.ts";
 import { SHRINK_INTERVAL_S, shrinkLine, startHuntProgress } from "../hunt/hunt-progress.ts";
 import { listenForInterrupts } from "../interrupts.ts";
-import { print, say } from "../output.ts";
-import { sayProblems } from "../print-summary.ts";
+import { print, printStatus } from "../output.ts";
+import { printProblems } from "../print-summary.ts";
 import { declareReplayFlags, parseReplayFlags, type ReplayFlags } from "../replay/replay-flags.ts";
 import { assertShrinkable, shrinkOnNodes } from "../replay/shrink-on-nodes.ts";
-import { runOnce, saySkippedFaults } from "../run-once.ts";
+import { printSkippedFaults, runOnce } from "../run-once.ts";
 
 export const replayCommand: Command = {
   builder: (yargs) => declareReplayFlags(yargs),
@@ -48,13 +48,13 @@ async function replay(flags: ReplayFlags): Promise<ExitCode> {
     registry: flags.registry,
     nodeCount: recorded.nodes.length,
     settings: recorded.settings,
-    say: (message) => void (isQuiet || say(message)),
+    printStatus: (message) => void (isQuiet || printStatus(message)),
   });
   // Each of the many runs of a shrink would report how its nodes start.
   isQuiet = flags.shrink;
-  const { plan, remarks } = replayable(recording, flags.on, driver.abilities);
+  const { plan, remarks } = replayable(recording, flags.on, driver.capabilities);
   if (flags.shrink) return shrinkOnNodes(recording, plan, { driver, subject }, flags);
-  for (const remark of remarks) say(remark);
+  for (const remark of remarks) printStatus(remark);
   const { code, verdict } = await runOnce(
     caseFor(asNewRun(plan, flags.out), subject),
     driver,
@@ -80,8 +80,8 @@ async function replayInSimulator(
   const { system } = caseFor(recording.plan, subject);
   assertStartable(system, "sim");
   const { plan, remarks } = replayable(recording, "sim", simCapabilities(system));
-  for (const remark of remarks) say(remark);
-  saySkippedFaults(plan, say);
+  for (const remark of remarks) printStatus(remark);
+  printSkippedFaults(plan, printStatus);
   const run = await simulate(plan, { subject });
   const shrunk = flags.shrink ? await shrinkTo(plan, run, subject, flags) : null;
   const kept = await saveRun(asNewRun(shrunk?.plan ?? plan, flags.out), flags.out, subject);
@@ -91,7 +91,7 @@ async function replayInSimulator(
       ? asJson(documentOf(recording, run, comparison, kept, shrunk))
       : textOf(run, comparison, kept, shrunk),
   );
-  sayProblems(kept);
+  printProblems(kept);
   return worstExitCode([exitCodeOf(run.verdict), kept.problems.length > 0 ? 255 : 0]);
 }
 
@@ -115,14 +115,14 @@ async function shrinkTo(
   const removePatches = await keepPatches(subject.system);
   const progress = startHuntProgress(process.stderr, createRealClock());
   const { signal: interrupt, stop } = listenForInterrupts(
-    progress.say,
+    progress.printStatus,
     "Stopping with the smallest run so far.",
   );
   const onProgress = (state: ShrinkProgress): void =>
     progress.show((seconds) => shrinkLine(state, seconds), SHRINK_INTERVAL_S);
   const { fingerprint } = run;
   const { jobs = availableParallelism() } = flags;
-  progress.say(`Reproduced ${fingerprint}. Shrinking ...`);
+  progress.printStatus(`Reproduced ${fingerprint}. Shrinking ...`);
   try {
     return await withWorkers({ jobs, subject }, (candidates) =>
       shrink(plan, fingerprint, simulateOne, budget, { candidates, interrupt, onProgress }),

@@ -21,9 +21,9 @@ import {
   parseMeasureFlags,
 } from "../every-bug/measure-flags.ts";
 import { type ExitCode, worstExitCode } from "../exit-code.ts";
-import { print, say } from "../output.ts";
+import { print, printStatus } from "../output.ts";
 import { declareRunFlags, parseRunFlags } from "../run-flags.ts";
-import { type Run, runOnce, saySkippedFaults } from "../run-once.ts";
+import { printSkippedFaults, type Run, runOnce } from "../run-once.ts";
 
 export const runCommand: Command = {
   builder: (yargs) => buildRun(yargs),
@@ -80,16 +80,16 @@ async function runTests(
     context: flags.context,
     registry: flags.registry,
     nodeCount: nodeCountOf(flags, system),
-    say,
+    printStatus,
   });
   if (flags.dryRun)
-    return dryRun(planOf(flags, 0, new Date(), driver.abilities, system), driver, flags);
+    return dryRun(planOf(flags, 0, new Date(), driver.capabilities, system), driver, flags);
   if (measure) return measureDetection(flags, { system, driver }, measure);
   const seed = firstSeed(flags);
   const runs: Run[] = [];
   for (let test = 0; test < flags.testCount; test++) {
-    const plan = planOf(flags, seed + test, new Date(), driver.abilities, system);
-    if (flags.checkDeterminism) say(await assertDeterministic(plan, simulate, { system }));
+    const plan = planOf(flags, seed + test, new Date(), driver.capabilities, system);
+    if (flags.checkDeterminism) printStatus(await assertDeterministic(plan, simulate, { system }));
     const run = await runOnce(caseOf(plan, system), driver, flags);
     runs.push(run);
     if (run.code === 1 || run.code === 130) break;
@@ -106,7 +106,7 @@ function dryRun(
 ): ExitCode {
   const { faults, nodes } = plan;
   const lines = driver.describe?.(plan) ?? [];
-  saySkippedFaults(plan, say);
+  printSkippedFaults(plan, printStatus);
   const text = [...lines, "This was a dry run. Nothing in the cluster was changed.", ""].join("\n");
   print(json ? asJson({ dryRun: true, nodes, faults, description: lines }) : text);
   return 0;

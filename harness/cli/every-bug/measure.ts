@@ -12,7 +12,7 @@ import type { RunFlags } from "../../run/plan/run-request.ts";
 import type { System } from "../../system/system.ts";
 import type { ExitCode } from "../exit-code.ts";
 import { listenForInterrupts } from "../interrupts.ts";
-import { print, say } from "../output.ts";
+import { print, printStatus } from "../output.ts";
 import type { MeasureFlags } from "./measure-flags.ts";
 import { liveTrials, simulatedTrials, type TrialResult, type TrialRunner } from "./trial-runner.ts";
 
@@ -40,8 +40,8 @@ export async function measureDetection(
   const queue = [...trialQueue(flags, flags.seed ?? FIRST_SEED, bugs, driver, trials)];
   const total = trials.length + queue.length;
   const jobs = measure.jobs ?? availableParallelism();
-  say(`${system}: ${bugs.length} bugs, ${total} runs, ${jobs} at a time`);
-  const interrupts = listenForInterrupts(say, "Stopping. Use --resume to continue.");
+  printStatus(`${system}: ${bugs.length} bugs, ${total} runs, ${jobs} at a time`);
+  const interrupts = listenForInterrupts(printStatus, "Stopping. Use --resume to continue.");
   const runnerOf = (): TrialRunner =>
     flags.on === "sim"
       ? simulatedTrials()
@@ -53,7 +53,7 @@ export async function measureDetection(
   const work = async (runner: TrialRunner): Promise<void> => {
     while (!isOver()) {
       // The simulator uses virtual time, so machine load does not affect it.
-      if (flags.on !== "sim") await untilQuiet({ isOver, say });
+      if (flags.on !== "sim") await untilQuiet({ isOver, printStatus });
       const task = isOver() ? undefined : queue.shift();
       if (task === undefined) return;
       const result = await runner.run(task, interrupts.signal);
@@ -61,7 +61,7 @@ export async function measureDetection(
       const trial = trialOf(task, result, { series, system });
       appendTrial(file, trial);
       trials.push(trial);
-      say(`  ${trials.length}/${total} ${trial.outcome}: ${task.bug}, seed ${task.seed}`);
+      printStatus(`  ${trials.length}/${total} ${trial.outcome}: ${task.bug}, seed ${task.seed}`);
     }
   };
   const runners = Array.from({ length: jobs }, runnerOf);
@@ -74,7 +74,7 @@ export async function measureDetection(
   const order = bugs.map(({ name }) => name);
   const rates = ratesOf(trials.toSorted((a, b) => order.indexOf(a.bug) - order.indexOf(b.bug)));
   print(flags.json ? asJson(rates) : detectionTable(rates));
-  if (queue.length > 0) say(`${queue.length} runs remain. Use --resume to continue.`);
+  if (queue.length > 0) printStatus(`${queue.length} runs remain. Use --resume to continue.`);
   return interrupts.signal.aborted ? 130 : 0;
 }
 

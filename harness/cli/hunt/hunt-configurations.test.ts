@@ -5,10 +5,10 @@ import type { RunSummary } from "../../hunt/run-summary.ts";
 import { Tally } from "../../hunt/tally.ts";
 import type { Configuration } from "../../system/system.ts";
 import {
-  agreesWithTheory,
   type ConfigurationRow,
   configurationDocument,
   configurationTable,
+  matchesPrediction,
 } from "./hunt-configurations.ts";
 
 const EVENTUAL: Configuration = {
@@ -29,7 +29,7 @@ test("a row shows the models that held, the number of violations, and the theory
     "| R=W=1 | `r=1,w=1` | sessions | 3 | regular | linearizable 2 | 0 | eventual |",
   );
   expect(configurationTable([row])).toContain("| R=W=1 | linearizable | 1 | stale | 2 of 3 |");
-  expect(agreesWithTheory(row)).toBe(true);
+  expect(matchesPrediction(row)).toBe(true);
   expect(JSON.parse(configurationDocument([row]))).toMatchObject([
     { seeds: 3, models: { linearizable: { held: 1, broken: 2, undecided: 0 } }, differences: [] },
   ]);
@@ -37,12 +37,12 @@ test("a row shows the models that held, the number of violations, and the theory
 
 test("a predicted violation that did not occur is unknown, and a violated claim is false", () => {
   const tame = rowOf([{ linearizable: true }]);
-  expect(agreesWithTheory(tame)).toBe("unknown");
+  expect(matchesPrediction(tame)).toBe("unknown");
   expect(configurationTable([tame])).toContain(
     "R=W=1: theory allows violations of linearizable, but no run found one",
   );
   const broken = rowOf([{ linearizable: false }], false);
-  expect(agreesWithTheory(broken)).toBe(false);
+  expect(matchesPrediction(broken)).toBe(false);
   expect(configurationTable([broken])).toContain("R=W=1: 1 runs violated a claimed model");
 });
 
@@ -61,7 +61,7 @@ test("with faults that are not tolerated, violations agree with theory", () => {
   const broken = rowOf([{ linearizable: false }], false);
   const configuration = { ...EVENTUAL, faults: ["partition"] } as const;
   const row = { ...broken, configuration, claimed: [] };
-  expect(agreesWithTheory(row)).toBe(true);
+  expect(matchesPrediction(row)).toBe(true);
   expect(configurationTable([row])).not.toContain("differ from theory");
 });
 

@@ -1,8 +1,8 @@
 import { weakerThan } from "../../checkers/consistency/ladder/lattice.ts";
 import { modelsImpliedBy } from "../../checkers/transactions/models.ts";
 import {
+  type ClaimedModel,
   type ConsistencyModel,
-  type PromisedModel,
   TRANSACTION_MODELS,
 } from "../../core/verdicts/consistency.ts";
 import type { Validity } from "../../core/verdicts/verdict.ts";
@@ -15,7 +15,7 @@ import type { Configuration } from "../../system/system.ts";
 export interface ConfigurationRow {
   readonly configuration: Configuration;
   /** Empty if the configuration injects faults that the system does not tolerate. */
-  readonly claimed: readonly PromisedModel[];
+  readonly claimed: readonly ClaimedModel[];
   readonly tally: Tally;
   /** One invalid run per fingerprint. */
   readonly finds: readonly Find[];
@@ -60,7 +60,7 @@ export function configurationDocument(rows: readonly ConfigurationRow[]): string
 }
 
 /** False if a claimed model was violated. Unknown if a violation that theory predicts did not occur. */
-export function agreesWithTheory(row: ConfigurationRow): Validity {
+export function matchesPrediction(row: ConfigurationRow): Validity {
   if (claimViolations(row) > 0) return false;
   return differences(row).length === 0 ? true : "unknown";
 }
@@ -124,12 +124,12 @@ function heldIn({ claimed, tally }: ConfigurationRow): readonly string[] {
   if (tally.models.size === 0) return tally.violations === 0 ? claimed : [];
   const held = [...tally.models]
     .filter(([, count]) => isHeld(count))
-    .map(([model]) => model as PromisedModel);
+    .map(([model]) => model as ClaimedModel);
   const implied = new Set(held.flatMap((model) => [...impliedBy(model)]));
   return held.filter((model) => !implied.has(model));
 }
 
-function impliedBy(model: string): Iterable<PromisedModel> {
+function impliedBy(model: string): Iterable<ClaimedModel> {
   const ofTransactions = TRANSACTION_MODELS.find((each) => each === model);
   return ofTransactions === undefined
     ? weakerThan(model as ConsistencyModel)

@@ -94,7 +94,7 @@ test("a permanent line replaces the progress line", () => {
   const { progress, written } = setUp(true);
   progress.show((seconds) => huntLine(tallyOf({}), seconds));
   vi.advanceTimersByTime(1_000);
-  progress.say("Stopping");
+  progress.printStatus("Stopping");
   expect(written.slice(1)).toEqual(["\r\x1b[2K", "Stopping\n"]);
   progress.stop();
 });

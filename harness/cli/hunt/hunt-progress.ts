@@ -17,7 +17,7 @@ export interface HuntProgress {
    */
   show(line: ((seconds: number) => string) | null, intervalS?: number): void;
   /** Prints a permanent line above the progress line. */
-  say(message: string): void;
+  printStatus(message: string): void;
   stop(): void;
 }
 
@@ -46,7 +46,7 @@ export function startHuntProgress(stream: NodeJS.WriteStream, clock: Clock): Hun
       line = next;
       intervalS = nextIntervalS;
     },
-    say(message) {
+    printStatus(message) {
       clear();
       stream.write(`${harmless(message)}\n`);
     },

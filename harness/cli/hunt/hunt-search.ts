@@ -18,18 +18,18 @@ export async function huntWithProgress(
 ): Promise<HuntOutcome> {
   const progress = startHuntProgress(process.stderr, createRealClock());
   const { signal: interrupt, stop } = listenForInterrupts(
-    progress.say,
+    progress.printStatus,
     "Stopping after the runs in progress. The smallest failing run so far is kept.",
   );
   const observers: HuntObservers = {
     interrupt,
-    say: progress.say,
+    printStatus: progress.printStatus,
     onStart: (tally) => progress.show((seconds) => huntLine(tally, seconds)),
     onShrinking: (state) =>
       progress.show((seconds) => shrinkLine(state, seconds), SHRINK_INTERVAL_S),
     onEnd({ elapsedMs, tally }) {
       progress.show(null);
-      progress.say(huntLine(tally, elapsedMs / 1_000));
+      progress.printStatus(huntLine(tally, elapsedMs / 1_000));
     },
   };
   try {

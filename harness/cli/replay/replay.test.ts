@@ -137,12 +137,12 @@ describe("reading a recorded run", () => {
 test("on real nodes, faults that the driver cannot inject are skipped and listed", async () => {
   const plan: Plan = { ...PLAN, faults: ["kill", "power-loss"] };
   const { history } = await simulate(plan);
-  const abilities = { kill: null, "power-loss": "processes have no power" } as never;
+  const capabilities = { kill: null, "power-loss": "processes have no power" } as never;
   const recording = { planFile: "plan.json", plan, found: null, history };
-  const { plan: tried, remarks } = replayable(recording, "local", abilities);
+  const { plan: tried, remarks } = replayable(recording, "local", capabilities);
   expect(tried).toMatchObject({ driver: "local", faults: ["kill"] });
   expect(new Set(tried.schedule?.faults.map(({ fault }) => fault))).toEqual(new Set(["kill"]));
   expect(tried.leftOutFaults).toEqual([{ fault: "power-loss", why: "processes have no power" }]);
   expect(remarks).toHaveLength(1);
-  expect(replayable(recording, "sim", abilities)).toEqual({ plan, remarks: [] });
+  expect(replayable(recording, "sim", capabilities)).toEqual({ plan, remarks: [] });
 });

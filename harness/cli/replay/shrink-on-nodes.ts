@@ -14,8 +14,8 @@ import { countOf } from "../../report/text/numbers.ts";
 import type { Driver } from "../../run/drivers/driver.ts";
 import type { ExitCode } from "../exit-code.ts";
 import { listenForInterrupts } from "../interrupts.ts";
-import { print, say } from "../output.ts";
-import { sayProblems } from "../print-summary.ts";
+import { print, printStatus } from "../output.ts";
+import { printProblems } from "../print-summary.ts";
 import { LIVE_SHRINK_SECONDS, type ReplayFlags } from "./replay-flags.ts";
 
 type Tried = Candidate<LiveFailure>;
@@ -52,14 +52,17 @@ export async function shrinkOnNodes(
   // Invariants are checked only in the simulator, so real nodes show the same bug as another violation.
   const fingerprint =
     recording.plan.driver === "sim" ? null : (recording.found?.fingerprint ?? null);
-  const runner = new LiveRunner({ driver, subject, out, fingerprint, say });
-  const interrupts = listenForInterrupts(say, "Stopping, and keeping the smallest run so far.");
+  const runner = new LiveRunner({ driver, subject, out, fingerprint, printStatus });
+  const interrupts = listenForInterrupts(
+    printStatus,
+    "Stopping, and keeping the smallest run so far.",
+  );
   const usesKeys = hasKeys(recording);
   const sizeOf = (it: Plan): string => sizeText(it, usesKeys);
   const startMs = performance.now();
   const elapsedMs = (): number => performance.now() - startMs;
   try {
-    say(`Shrinking for up to ${seconds(budgetMs)}, from ${sizeOf(plan)}.`);
+    printStatus(`Shrinking for up to ${seconds(budgetMs)}, from ${sizeOf(plan)}.`);
     const shrunk = await shrinkLive({
       originals: [withLeaderTargets(plan, recording), plan],
       usesKeys,
@@ -69,16 +72,16 @@ export async function shrinkOnNodes(
       maxRuns: shrinkRuns,
       onRun({ plan: tried }, hasFailed) {
         const outcome = hasFailed ? "fails" : "does not fail";
-        say(`${seconds(elapsedMs()).padStart(6)}  ${sizeOf(tried)}: ${outcome}`);
+        printStatus(`${seconds(elapsedMs()).padStart(6)}  ${sizeOf(tried)}: ${outcome}`);
       },
-      onSmallest: (it) => say(`Smallest so far: ${sizeOf(it.plan)}; ${rateText(it)}.`),
+      onSmallest: (it) => printStatus(`Smallest so far: ${sizeOf(it.plan)}; ${rateText(it)}.`),
     });
     const end = interrupts.signal.aborted ? "interrupt" : shrunk.isComplete ? "complete" : "budget";
     const failure = shrunk.smallest?.failure;
     const kept = failure ? await runner.keep(failure) : null;
     const result = { ...shrunk, end, kept, runner, tookMs: elapsedMs() } as const;
     print(json ? asJson(documentOf(recording, result)) : textOf(result, sizeOf));
-    if (kept) sayProblems(kept.verdict);
+    if (kept) printProblems(kept.verdict);
     return kept ? 1 : end === "interrupt" ? 130 : 2;
   } finally {
     interrupts.stop();

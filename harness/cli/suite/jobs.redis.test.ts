@@ -56,9 +56,9 @@ describe("jobs through Redis", () => {
 
   test("with one of two workers killed mid-job, each job has one result and no process is left", async () => {
     const doomed = faultline("work", "--out", "results/doomed");
-    await saysLine(doomed, "waiting for jobs");
+    await printsLine(doomed, "waiting for jobs");
     const run = faultline("run", "small", "--engine", "bullmq", "--night", "2026-11-20", "--json");
-    const lost = /started: (\S+)/.exec(await saysLine(doomed, "started: "))?.[1] ?? "";
+    const lost = /started: (\S+)/.exec(await printsLine(doomed, "started: "))?.[1] ?? "";
     await waitUntil(() => marked(mark).length >= 3);
     doomed.kill("SIGKILL");
     await doomed;
@@ -70,8 +70,8 @@ describe("jobs through Redis", () => {
     expect(end.exitCode).toBe(130);
     expect(end.stderr).toContain(`started: ${lost} `);
 
-    const ledger = readFileSync(join(cwd, "results/suites/small/ledger.jsonl"), "utf8");
-    const lines = ledger
+    const resultsLog = readFileSync(join(cwd, "results/suites/small/ledger.jsonl"), "utf8");
+    const lines = resultsLog
       .trim()
       .split("\n")
       .map((line) => JSON.parse(line));
@@ -96,7 +96,7 @@ describe("jobs through Redis", () => {
 
   test("jobs are queued again if Redis restarts empty during a suite run", async () => {
     const worker = faultline("work", "--out", "results/again");
-    await saysLine(worker, "waiting for jobs");
+    await printsLine(worker, "waiting for jobs");
     const run = faultline(
       "run",
       "small",
@@ -106,7 +106,7 @@ describe("jobs through Redis", () => {
       "results/emptied",
       "--json",
     );
-    await saysLine(worker, "started: ");
+    await printsLine(worker, "started: ");
     const redis = new Redis(port, "127.0.0.1");
     await redis.flushall();
     redis.disconnect();
@@ -124,9 +124,9 @@ describe("jobs through Redis", () => {
       return execa(process.execPath, args, { cwd, reject: false, stdin: "ignore" });
     };
     const remote = hunt("--redis", `redis://127.0.0.1:${port}`);
-    await saysLine(remote, "No workers are connected");
+    await printsLine(remote, "No workers are connected");
     const doomed = faultline("work", "--jobs", "2");
-    await Promise.all([saysLine(doomed, "started: seeds"), saysLine(remote, "2 processes on")]);
+    await Promise.all([printsLine(doomed, "started: seeds"), printsLine(remote, "2 processes on")]);
     doomed.kill("SIGKILL");
     const survivor = faultline("work");
     const [{ exitCode, stderr, stdout }, alone] = await Promise.all([remote, hunt()]);
@@ -141,7 +141,7 @@ describe("jobs through Redis", () => {
 
   test("a worker can be stopped while Redis is down", async () => {
     const worker = faultline("work");
-    await saysLine(worker, "waiting for jobs");
+    await printsLine(worker, "waiting for jobs");
     server.kill("SIGKILL");
     await server;
     worker.kill("SIGINT");
@@ -179,7 +179,7 @@ interface Started {
 }
 
 /** Resolves with the first line on stderr that contains `text`. */
-function saysLine({ stderr }: Started, text: string): Promise<string> {
+function printsLine({ stderr }: Started, text: string): Promise<string> {
   return new Promise((resolve, reject) => {
     let all = "";
     stderr.on("data", (chunk: Buffer) => {

@@ -22,7 +22,7 @@ async function runShard(config: string, out: string, shard: string): Promise<voi
   const flags = { name: "small", config, out, json: true, shard, runName: "2026-11-20" };
   const { folder, plan } = await prepareSuiteRun(parseSuiteFlags(flags), new Date());
   folder.writePlan(plan);
-  const { clock, runCell } = scriptedClock((job) => passing(job));
+  const { clock, runJobProcess } = scriptedClock((job) => passing(job));
   await runSuiteTasks({
     suite: "small",
     runName: plan.runName,
@@ -32,7 +32,7 @@ async function runShard(config: string, out: string, shard: string): Promise<voi
     jobs: 1,
     remeasure: 0,
     commit: null,
-    runJob: runCell,
+    runJob: runJobProcess,
     clock,
     timestamp: () => "2026-11-20T03:00:00Z",
     interrupt: new AbortController().signal,
@@ -66,14 +66,14 @@ test("merging two shards gives each job once, and a missing shard fails the suit
   expect(part.objections[0].message).toContain("shard 2/2 is missing");
   expect(part.counts).toMatchObject({ passed: 3, notRun: 0 });
   expect(whole.counts).toMatchObject({ passed: 6, notRun: 0 });
-  const ledger = join(top, "all", "small", "ledger.jsonl");
-  expect(readFileSync(ledger, "utf8").trim().split("\n")).toHaveLength(6);
+  const resultsLog = join(top, "all", "small", "ledger.jsonl");
+  expect(readFileSync(resultsLog, "utf8").trim().split("\n")).toHaveLength(6);
   // Concatenated logs form a valid results log, even with duplicate lines.
   const files = [first, second, first].map((out) =>
     readFileSync(join(out, "small", "ledger.jsonl")),
   );
-  writeFileSync(ledger, Buffer.concat(files));
-  expect(readResultsLog(ledger)).toHaveLength(6);
+  writeFileSync(resultsLog, Buffer.concat(files));
+  expect(readResultsLog(resultsLog)).toHaveLength(6);
 });
 
 test("merges the partial output of failed shards and reports what is missing", async () => {
@@ -82,24 +82,24 @@ test("merges the partial output of failed shards and reports what is missing", a
   writeFileSync(config, CONFIG);
   const shards = [1, 2, 3, 4].map((index) => join(top, `shard${index}`));
   for (const [at, out] of shards.entries()) await runShard(config, out, `${at + 1}/4`);
-  const [whole, noLedger, noNights, half] = shards;
-  rmSync(join(noLedger, "small", "ledger.jsonl"));
-  rmSync(join(noNights, "small", "nights"), { recursive: true });
-  const ledger = join(half, "small", "ledger.jsonl");
-  writeFileSync(ledger, readFileSync(ledger, "utf8").slice(0, -40));
+  const [whole, noResultsLog, noSuiteRuns, half] = shards;
+  rmSync(join(noResultsLog, "small", "ledger.jsonl"));
+  rmSync(join(noSuiteRuns, "small", "nights"), { recursive: true });
+  const resultsLog = join(half, "small", "ledger.jsonl");
+  writeFileSync(resultsLog, readFileSync(resultsLog, "utf8").slice(0, -40));
   const printed = vi.spyOn(process.stdout, "write").mockReturnValue(true);
-  const told = vi.spyOn(process.stderr, "write").mockReturnValue(true);
+  const reported = vi.spyOn(process.stderr, "write").mockReturnValue(true);
   const merge = (...from) =>
     mergeSuites(
       parseSuiteFlags({ name: "small", config, out: join(top, "all"), json: true }),
       from,
     );
   const lost = join(top, "lost");
-  const code = await merge(whole, lost, noLedger, noNights, half);
+  const code = await merge(whole, lost, noResultsLog, noSuiteRuns, half);
   const suiteRun = JSON.parse(printed.mock.calls.map(([text]) => text).join(""));
-  const said = told.mock.calls.map(([text]) => text).join("");
+  const said = reported.mock.calls.map(([text]) => text).join("");
   printed.mockRestore();
-  told.mockRestore();
+  reported.mockRestore();
   expect(code).toBe(255);
   expect(said).toBe(`${lost} has no results for small: that shard failed before it started\n`);
   expect(suiteRun.objections.map(({ message }) => message).join()).toContain(

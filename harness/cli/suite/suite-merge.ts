@@ -7,7 +7,7 @@ import { appendToResultsLog, readResultsLog } from "../../suite/results-log.ts";
 import { SuiteFolder } from "../../suite/suite-folder.ts";
 import { loadConfig, suiteNamed } from "../../system/load-config.ts";
 import type { ExitCode } from "../exit-code.ts";
-import { say } from "../output.ts";
+import { printStatus } from "../output.ts";
 import type { SuiteFlags } from "./suite-flags.ts";
 import { exitCodeOf, report } from "./suite-run.ts";
 
@@ -22,7 +22,7 @@ export async function mergeSuites(flags: SuiteFlags, from: readonly string[]): P
   const found = from.filter((out) => {
     const isThere = mergeOne(new SuiteFolder(out, flags.name), folder);
     if (!isThere)
-      say(`${out} has no results for ${flags.name}: that shard failed before it started`);
+      printStatus(`${out} has no results for ${flags.name}: that shard failed before it started`);
     return isThere;
   });
   const runName = flags.runName ?? folder.runNames().at(-1);

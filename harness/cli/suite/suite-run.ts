@@ -4,7 +4,7 @@ import { assertNever } from "../../core/assert.ts";
 import { createRealClock } from "../../core/time/real-clock.ts";
 import { appendTo } from "../../history/files.ts";
 import { asJson } from "../../report/text/as-json.ts";
-import { prepareEngine } from "../../run/drivers/docker.ts";
+import { prepareDaemon } from "../../run/drivers/docker.ts";
 import { concludeSuite } from "../../suite/conclude-suite.ts";
 import type { SuiteRunResult } from "../../suite/evaluate-suite-run.ts";
 import type { JobRunner } from "../../suite/job-result.ts";
@@ -16,7 +16,7 @@ import { childProcessRunner } from "../../suite/run-job.ts";
 import { runSuiteTasks } from "../../suite/run-tasks.ts";
 import { type ExitCode, worstExitCode } from "../exit-code.ts";
 import { listenForInterrupts } from "../interrupts.ts";
-import { annotate, print, say } from "../output.ts";
+import { annotate, print, printStatus } from "../output.ts";
 import { type PreparedSuiteRun, prepareSuiteRun } from "./prepare-suite-run.ts";
 import type { SuiteFlags } from "./suite-flags.ts";
 
@@ -29,14 +29,14 @@ export async function runSuite(flags: SuiteFlags): Promise<ExitCode> {
   const { folder, plan, suite } = prepared;
   folder.writePlan(plan);
   const interrupts = listenForInterrupts(
-    say,
+    printStatus,
     "Stopping. Running jobs are aborted, and will run again when you resume the suite run.",
   );
   try {
-    if (flags.engine === "local" && needsDocker(prepared)) await prepareEngine(say);
-    const engine = await openExecutor(flags, prepared, say);
+    if (flags.engine === "local" && needsDocker(prepared)) await prepareDaemon(printStatus);
+    const engine = await openExecutor(flags, prepared, printStatus);
     try {
-      await runJobs(prepared, engine.runJob, interrupts.signal, say);
+      await runJobs(prepared, engine.runJob, interrupts.signal, printStatus);
     } finally {
       await engine.close();
     }
@@ -74,14 +74,14 @@ async function runJobs(
   { budgetMs, folder, isResumed, jobs, plan, suite }: PreparedSuiteRun,
   runJob: JobRunner,
   interrupt: AbortSignal,
-  say: (message: string) => void,
+  printStatus: (message: string) => void,
 ): Promise<void> {
   const { runName, tasks } = plan;
   const finished = readResultsLog(folder.log).filter(
     (line) => line.runName === runName && tasks.some(({ id }) => id === line.task),
   );
   const resumed = isResumed ? `, resuming after ${finished.length} finished jobs` : "";
-  say(`${plan.suite}, run ${runName}: ${tasks.length} jobs, ${jobs} at a time${resumed}`);
+  printStatus(`${plan.suite}, run ${runName}: ${tasks.length} jobs, ${jobs} at a time${resumed}`);
   let count = finished.length;
   await runSuiteTasks({
     suite: plan.suite,
@@ -96,11 +96,11 @@ async function runJobs(
     runJob: runJob,
     clock: createRealClock(),
     timestamp: () => new Date().toISOString(),
-    onStart: ({ id, why }) => say(`  started: ${id} (${why})`),
+    onStart: ({ id, why }) => printStatus(`  started: ${id} (${why})`),
     onLine: (line) => {
       appendToResultsLog(folder.log, line);
       const seconds = (line.result.durationMs / 1_000).toFixed(1);
-      say(`  ${++count}/${tasks.length} ${line.outcome}: ${line.task} in ${seconds} s`);
+      printStatus(`  ${++count}/${tasks.length} ${line.outcome}: ${line.task} in ${seconds} s`);
     },
   });
 }
@@ -108,13 +108,13 @@ async function runJobs(
 async function openExecutor(
   { config, engine, redis }: SuiteFlags,
   { budgetMs, folder }: PreparedSuiteRun,
-  say: (message: string) => void,
+  printStatus: (message: string) => void,
 ): Promise<JobExecutor> {
   switch (engine) {
     case "local":
       return { runJob: childProcessRunner(folder.path, config), close: async () => {} };
     case "bullmq":
-      return redisJobExecutor(redis, budgetMs, say);
+      return redisJobExecutor(redis, budgetMs, printStatus);
     default:
       return assertNever(engine);
   }

@@ -20,7 +20,7 @@ import { childProcessRunner } from "../../suite/run-job.ts";
 import { CONFIG_FILE } from "../../system/load-config.ts";
 import type { ExitCode } from "../exit-code.ts";
 import { listenForInterrupts } from "../interrupts.ts";
-import { say } from "../output.ts";
+import { printStatus } from "../output.ts";
 
 export interface WorkFlags {
   readonly redis: string | undefined;
@@ -41,16 +41,19 @@ export async function runSuiteWorker({ jobs, out, redis: url }: WorkFlags): Prom
   const connection = await connectRedis(url);
   const store = await connectRedis(url);
   const { Worker } = await redisLibraries();
-  const interrupts = listenForInterrupts(say, "Stopping. Running jobs return to the queue.");
+  const interrupts = listenForInterrupts(
+    printStatus,
+    "Stopping. Running jobs return to the queue.",
+  );
   const processor = async (job: Job): Promise<JobResult> => {
     const attempt = jobAttemptSchema.parse(job.data);
-    say(`started: ${attempt.cell} (attempt ${attempt.attempt})`);
+    printStatus(`started: ${attempt.cell} (attempt ${attempt.attempt})`);
     const result = await childProcessRunner(join(out, attempt.suite), CONFIG_FILE)(
       attempt,
       interrupts.signal,
     );
     if (interrupts.signal.aborted) throw new Error("the worker was stopped");
-    say(`${result.outcome}: ${attempt.cell}`);
+    printStatus(`${result.outcome}: ${attempt.cell}`);
     return firstOf(store, job.id ?? "", result);
   };
   const settings = {
@@ -60,7 +63,7 @@ export async function runSuiteWorker({ jobs, out, redis: url }: WorkFlags): Prom
     stalledInterval: STALLED_CHECK_MS,
     maxStalledCount: MAX_STALLS,
   };
-  const seeds = new SeedProcessor(createRealClock(), say);
+  const seeds = new SeedProcessor(createRealClock(), printStatus);
   const workers = [
     new Worker(QUEUE, processor, settings),
     new Worker(SEED_QUEUE, ({ data }) => seeds.run(data), {
@@ -68,9 +71,10 @@ export async function runSuiteWorker({ jobs, out, redis: url }: WorkFlags): Prom
       name: seedWorkerName(jobs),
     }),
   ];
-  for (const worker of workers) worker.on("error", (error) => say(`Redis error: ${error.message}`));
+  for (const worker of workers)
+    worker.on("error", (error) => printStatus(`Redis error: ${error.message}`));
   await Promise.all(workers.map((worker) => worker.waitUntilReady()));
-  say(`waiting for jobs, ${jobs} at a time`);
+  printStatus(`waiting for jobs, ${jobs} at a time`);
   await new Promise<void>((resolve) => {
     interrupts.signal.addEventListener("abort", () => resolve(), { once: true });
   });

@@ -48,7 +48,7 @@ function faultline(cwd: string, ...args: readonly string[]) {
   });
 }
 
-const ledgerOf = (cwd: string) => join(cwd, "results", "suites", "small", "ledger.jsonl");
+const resultsLogOf = (cwd: string) => join(cwd, "results", "suites", "small", "ledger.jsonl");
 
 test("tutorial: plan a suite, run it, and inspect its output", async () => {
   const cwd = project();
@@ -72,7 +72,7 @@ test("tutorial: plan a suite, run it, and inspect its output", async () => {
   const folder = join(cwd, "results", "suites", "small");
   expect(readFileSync(join(folder, "junit.xml"), "utf8")).toContain('tests="4" failures="0"');
   expect(readFileSync(join(folder, "index.html"), "utf8")).toContain("PASS: small, run ");
-  for (const { result } of readResultsLog(ledgerOf(cwd)))
+  for (const { result } of readResultsLog(resultsLogOf(cwd)))
     expect(existsSync(join(folder, result.folder ?? "", "report.html"))).toBe(true);
 });
 
@@ -80,23 +80,23 @@ test("resumes after kill -9 or Ctrl-C without rerunning finished jobs", async ()
   const cwd = project();
   const night = ["run", "small", "--night", "2026-11-20"] as const;
   const folder = join(cwd, "results", "suites", "small");
-  const isFinished = (count: number) => () => readResultsLog(ledgerOf(cwd)).length >= count;
+  const isFinished = (count: number) => () => readResultsLog(resultsLogOf(cwd)).length >= count;
   // Interrupt during the first job, and again after some jobs have finished.
   await endWhen(() => existsSync(join(folder, "nights")), "SIGKILL", faultline(cwd, ...night));
-  expect(readResultsLog(ledgerOf(cwd))).toEqual([]);
+  expect(readResultsLog(resultsLogOf(cwd))).toEqual([]);
   const stopped = await endWhen(isFinished(1), "SIGINT", faultline(cwd, ...night));
   expect(stopped).toMatchObject({ exitCode: 130, stderr: expect.stringContaining("Stopping") });
   await endWhen(isFinished(2), "SIGKILL", faultline(cwd, ...night));
-  const before = readResultsLog(ledgerOf(cwd));
+  const before = readResultsLog(resultsLogOf(cwd));
   expect(before.length).toBeGreaterThanOrEqual(2);
   expect(before.length).toBeLessThan(4);
 
   const last = await faultline(cwd, ...night);
   expect(last.exitCode, last.stderr).toBe(0);
   expect(last.stderr).toContain(`resuming after ${before.length} finished jobs`);
-  const lines = readFileSync(ledgerOf(cwd), "utf8").trim().split("\n");
+  const lines = readFileSync(resultsLogOf(cwd), "utf8").trim().split("\n");
   expect(lines).toHaveLength(4);
-  expect(readResultsLog(ledgerOf(cwd)).slice(0, before.length)).toEqual(before);
+  expect(readResultsLog(resultsLogOf(cwd)).slice(0, before.length)).toEqual(before);
   // A job that ran again would have a second folder.
   const cells = join(folder, "nights", "2026-11-20", "cells");
   for (const { cell } of before.slice(1))

@@ -1,5 +1,6 @@
 import yargs from "yargs";
 import { SYSTEMS } from "../../../systems-under-test/registry.ts";
+import { currentBugNames } from "../../api/compat/old-names.ts";
 import { nodesByRole } from "../../cluster/server/roles.ts";
 import { FaultlineError, UsageError } from "../../core/errors.ts";
 import { findNamed } from "../../core/find-named.ts";
@@ -41,7 +42,9 @@ export function validatedJobs(
 
 const CATALOG: SystemCatalog = {
   whereItShows: (system, bug) =>
-    SYSTEMS.find(({ name }) => name === system)?.bugs.find(({ name }) => name === bug) ?? null,
+    SYSTEMS.find(({ name }) => name === system)?.bugs.find(({ name }) =>
+      currentBugNames([bug]).includes(name),
+    ) ?? null,
   configurationsOf(name, driver) {
     const system = findNamed("system", name, SYSTEMS);
     const { nodeCount = 5, runDefaults } = system;

@@ -22,34 +22,34 @@ function start(lies) {
     processes: { kill: record("kill"), restart: record("restart"), state: () => "running" },
     inspect: async () => ({ role: "liar", leader: false, lies: lies.shift() ?? 0 }),
   });
-  const others = { impose: record("impose"), lift: record("lift") };
-  return { disturbances: byzantine.addTo(others), done };
+  const others = { inject: record("inject"), heal: record("heal") };
+  return { nodeFaults: byzantine.addTo(others), done };
 }
 
 test("tutorial: a Byzantine program replaces the node until the fault is healed", async () => {
-  const { disturbances, done } = start([0, 3, 9]);
-  expect(await disturbances.impose("n1", { kind: "byzantine" })).toMatchObject({
+  const { nodeFaults, done } = start([0, 3, 9]);
+  expect(await nodeFaults.inject("n1", { kind: "byzantine" })).toMatchObject({
     holds: true,
     evidence: { lies: 3 },
   });
-  expect(await disturbances.lift("n1", "byzantine")).toMatchObject({ evidence: { lies: 9 } });
+  expect(await nodeFaults.heal("n1", "byzantine")).toMatchObject({ evidence: { lies: 9 } });
   expect(done).toEqual([
     "kill n1 as Byzantine",
     "restart n1 as Byzantine",
     "kill n1",
     "restart n1",
   ]);
-  expect(await disturbances.lift("n1", "byzantine")).toEqual({ holds: true, evidence: null });
+  expect(await nodeFaults.heal("n1", "byzantine")).toEqual({ holds: true, evidence: null });
 });
 
 test("verification fails if the Byzantine node sends no false message", async () => {
-  const { disturbances } = start([]);
-  expect((await disturbances.impose("n1", { kind: "byzantine" })).holds).toBe(false);
+  const { nodeFaults } = start([]);
+  expect((await nodeFaults.inject("n1", { kind: "byzantine" })).holds).toBe(false);
 });
 
 test("passes all other faults on to the driver", async () => {
-  const { disturbances, done } = start([]);
-  await disturbances.impose("n1", { kind: "disk-full" });
-  await disturbances.lift("n1", "disk-full");
-  expect(done).toEqual(["impose n1", "lift n1"]);
+  const { nodeFaults, done } = start([]);
+  await nodeFaults.inject("n1", { kind: "disk-full" });
+  await nodeFaults.heal("n1", "disk-full");
+  expect(done).toEqual(["inject n1", "heal n1"]);
 });

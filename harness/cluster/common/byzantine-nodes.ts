@@ -2,7 +2,7 @@ import type { NodeId } from "../../core/ids.ts";
 import type { Clock } from "../../core/time/clock.ts";
 import { sleep } from "../../core/time/waiting.ts";
 import type { NodeView } from "../../node/program.ts";
-import type { Disturbances, Processes, Verification } from "../cluster.ts";
+import type { NodeFaults, Processes, Verification } from "../cluster.ts";
 
 export interface ByzantineNodesOptions {
   readonly clock: Clock;
@@ -28,16 +28,16 @@ export class ByzantineNodes {
   }
 
   /** Adds the Byzantine fault to a driver's other faults. */
-  addTo(others: Disturbances): Disturbances {
+  addTo(others: NodeFaults): NodeFaults {
     return {
-      impose: (node, disturbance) =>
-        disturbance.kind === "byzantine" ? this.#impose(node) : others.impose(node, disturbance),
-      lift: (node, kind) => (kind === "byzantine" ? this.#lift(node) : others.lift(node, kind)),
+      inject: (node, nodeFault) =>
+        nodeFault.kind === "byzantine" ? this.#inject(node) : others.inject(node, nodeFault),
+      heal: (node, kind) => (kind === "byzantine" ? this.#heal(node) : others.heal(node, kind)),
     };
   }
 
   /** Verified by the number of false messages that the Byzantine program reports having sent. */
-  async #impose(node: NodeId): Promise<Verification> {
+  async #inject(node: NodeId): Promise<Verification> {
     const { clock } = this.#options;
     this.#nodes.add(node);
     const start = await this.#killAndRestart(node);
@@ -51,7 +51,7 @@ export class ByzantineNodes {
   }
 
   /** Restarts the node with the correct program, on whatever data the Byzantine program left. */
-  async #lift(node: NodeId): Promise<Verification> {
+  async #heal(node: NodeId): Promise<Verification> {
     if (!this.#nodes.has(node)) return { holds: true, evidence: null };
     const lies = await this.#liesOf(node);
     this.#nodes.delete(node);

@@ -12,7 +12,7 @@ export interface RecordFile {
 
 /** The new contents of the files that a corruption affects. */
 export interface CorruptionPlan {
-  readonly damaged: readonly RecordFile[];
+  readonly corrupted: readonly RecordFile[];
   readonly evidence: JsonObject;
 }
 
@@ -63,22 +63,22 @@ function draftFlip(spot: Spot | null, rng: Random): CorruptionPlan | null {
   const { file, offset, bytes } = spot;
   const before = bytes.readUInt8(offset);
   const after = before ^ (1 << rng.below(8));
-  const damaged = [{ file, bytes: overlaid(bytes, offset, Buffer.of(after)) }];
-  return { damaged, evidence: { file, offset, before, after } };
+  const corrupted = [{ file, bytes: overlaid(bytes, offset, Buffer.of(after)) }];
+  return { corrupted, evidence: { file, offset, before, after } };
 }
 
 function draftTruncation(spot: Spot | null): CorruptionPlan | null {
   if (!spot) return null;
   const { file, offset, bytes } = spot;
-  const damaged = [{ file, bytes: bytes.subarray(0, offset) }];
-  return { damaged, evidence: { file, before: bytes.length, after: offset } };
+  const corrupted = [{ file, bytes: bytes.subarray(0, offset) }];
+  return { corrupted, evidence: { file, before: bytes.length, after: offset } };
 }
 
 function draftWipe(files: readonly RecordFile[]): CorruptionPlan | null {
   const held = files.filter(({ bytes }) => bytes.length > 0);
   if (held.length === 0) return null;
-  const damaged = held.map(({ file }) => ({ file, bytes: Buffer.alloc(0) }));
-  return { damaged, evidence: { files: held.map(({ file }) => file) } };
+  const corrupted = held.map(({ file }) => ({ file, bytes: Buffer.alloc(0) }));
+  return { corrupted, evidence: { files: held.map(({ file }) => file) } };
 }
 
 /**
@@ -98,7 +98,7 @@ function draftMisdirected(files: readonly RecordFile[], rng: Random): Corruption
   const target = hit.file === file ? without : hit.bytes;
   const landed = overlaid(target, hit.start, bytes.subarray(start, end));
   return {
-    damaged: [
+    corrupted: [
       ...(hit.file === file ? [] : [{ file, bytes: without }]),
       { file: hit.file, bytes: landed },
     ],
@@ -108,8 +108,8 @@ function draftMisdirected(files: readonly RecordFile[], rng: Random): Corruption
 
 /** The lines that a host loads on startup. Empty if the file is already corrupt enough to prevent startup. */
 function liveLines({ file, bytes }: RecordFile): readonly ScannedLine[] {
-  const { damage, goodBytes, liveFrom } = decodeRecords(file, bytes);
-  if (damage) return [];
+  const { corruption, goodBytes, liveFrom } = decodeRecords(file, bytes);
+  if (corruption) return [];
   const lines = [...scanLines(file, bytes)];
   return lines.filter(({ start, end }) => start >= liveFrom && end <= goodBytes);
 }

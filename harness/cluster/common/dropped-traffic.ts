@@ -20,7 +20,7 @@ export class DroppedMessages {
    * @returns the number of messages that the previous partition dropped. Null if `grudge` starts a partition and
    * replaces none.
    */
-  onCut(grudge: Grudge, total: number): number | null {
+  onPartition(grudge: Grudge, total: number): number | null {
     const isFirst = grudge.size > 0 && !this.#isPartitioned;
     const dropped = total - this.#totalBefore;
     this.#isPartitioned = grudge.size > 0;

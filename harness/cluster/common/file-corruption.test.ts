@@ -25,8 +25,11 @@ it.each(KINDS)("corruption with the bound found-out is always detected by the ho
   fc.assert(
     fc.property(seed, (drawn) => {
       restore(log, vote);
-      const damage = { kind, bound: "found-out", seed: drawn } as const;
-      expect(corruptRecordFiles(folder, damage)).toMatchObject({ holds: true, isFoundOut: true });
+      const corruption = { kind, bound: "found-out", seed: drawn } as const;
+      expect(corruptRecordFiles(folder, corruption)).toMatchObject({
+        holds: true,
+        isDetected: true,
+      });
       expect(open).toThrow(/^This node's disk is corrupted/);
     }),
   );
@@ -72,8 +75,11 @@ it("truncates only with the bound none, and the host does not detect it", () => 
   const logs = new Set<string>();
   for (let seed = 0; seed < 60; seed++) {
     restore(log, vote);
-    const damage = { kind: "truncate", bound: "none", seed } as const;
-    expect(corruptRecordFiles(folder, damage)).toMatchObject({ holds: true, isFoundOut: false });
+    const corruption = { kind: "truncate", bound: "none", seed } as const;
+    expect(corruptRecordFiles(folder, corruption)).toMatchObject({
+      holds: true,
+      isDetected: false,
+    });
     logs.add(JSON.stringify(open().recovered.get("log")));
   }
   expect(logs).toEqual(new Set(["[]", "[0]", "[0,1]", "[0,1,2]", "[0,1,2,3]"]));
@@ -81,32 +87,35 @@ it("truncates only with the bound none, and the host does not detect it", () => 
 
 it("wipes all files only with the bound none, and the host starts empty", () => {
   expect(canCorruptFiles(folder, { kind: "wipe", bound: "found-out", seed: 1 })).toBe(false);
-  const damage = { kind: "wipe", bound: "none", seed: 1 } as const;
-  expect(corruptRecordFiles(folder, damage)).toMatchObject({ holds: true, isFoundOut: false });
+  const corruption = { kind: "wipe", bound: "none", seed: 1 } as const;
+  expect(corruptRecordFiles(folder, corruption)).toMatchObject({ holds: true, isDetected: false });
   expect([...open().recovered.values()].flat()).toEqual([]);
-  expect(canCorruptFiles(folder, damage)).toBe(false);
+  expect(canCorruptFiles(folder, corruption)).toBe(false);
 });
 
 it("applies the same corruption for the same seed", () => {
   const [log, vote] = [contentOf("log"), contentOf("vote")];
   for (const kind of KINDS) {
-    const damage = { kind, bound: "none", seed: 3 } as const;
+    const corruption = { kind, bound: "none", seed: 3 } as const;
     restore(log, vote);
-    const { evidence } = corruptRecordFiles(folder, damage);
-    const damaged = [contentOf("log"), contentOf("vote")];
+    const { evidence } = corruptRecordFiles(folder, corruption);
+    const corrupted = [contentOf("log"), contentOf("vote")];
     restore(log, vote);
-    expect(corruptRecordFiles(folder, damage).evidence).toEqual(evidence);
-    expect([contentOf("log"), contentOf("vote")]).toEqual(damaged);
+    expect(corruptRecordFiles(folder, corruption).evidence).toEqual(evidence);
+    expect([contentOf("log"), contentOf("vote")]).toEqual(corrupted);
   }
 });
 
 it("reports failure if the disk has too little data to corrupt", () => {
   restore(contentOf("log").subarray(0, contentOf("log").indexOf("\n") + 1), Buffer.alloc(0));
   for (const kind of KINDS) {
-    const damage = { kind, bound: "found-out", seed: 1 } as const;
+    const corruption = { kind, bound: "found-out", seed: 1 } as const;
     for (const place of [folder, path.join(folder, "never written")]) {
-      expect(canCorruptFiles(place, damage)).toBe(false);
-      expect(corruptRecordFiles(place, damage)).toMatchObject({ holds: false, isFoundOut: false });
+      expect(canCorruptFiles(place, corruption)).toBe(false);
+      expect(corruptRecordFiles(place, corruption)).toMatchObject({
+        holds: false,
+        isDetected: false,
+      });
     }
   }
 });

@@ -14,32 +14,35 @@ import type { CorruptionVerification, FileCorruption } from "../cluster.ts";
 import { planCorruption, type RecordFile } from "./corruption-plan.ts";
 
 /** Whether the folder has any data that this kind of corruption applies to. */
-export function canCorruptFiles(folder: string, damage: FileCorruption): boolean {
-  return planCorruption(filesIn(folder), damage) !== null;
+export function canCorruptFiles(folder: string, corruption: FileCorruption): boolean {
+  return planCorruption(filesIn(folder), corruption) !== null;
 }
 
 /** Permanently corrupts the disk of a stopped node. Verified by reading it back as the node's host will. */
-export function corruptRecordFiles(folder: string, damage: FileCorruption): CorruptionVerification {
-  const { bound, kind } = damage;
-  const draft = planCorruption(filesIn(folder), damage);
+export function corruptRecordFiles(
+  folder: string,
+  corruption: FileCorruption,
+): CorruptionVerification {
+  const { bound, kind } = corruption;
+  const draft = planCorruption(filesIn(folder), corruption);
   if (draft === null) {
     const error = "the disk has no data that this kind of corruption applies to";
-    return { holds: false, isFoundOut: false, evidence: { kind, error } };
+    return { holds: false, isDetected: false, evidence: { kind, error } };
   }
-  for (const file of draft.damaged) write(folder, file);
+  for (const file of draft.corrupted) write(folder, file);
   const after = filesIn(folder);
-  const isDone = draft.damaged.every(({ file, bytes }) =>
+  const isDone = draft.corrupted.every(({ file, bytes }) =>
     after.some((each) => each.file === file && each.bytes.equals(bytes)),
   );
-  const foundOut = after.flatMap(({ file, bytes }) => {
-    const { damage: found } = decodeRecords(file, bytes);
+  const detected = after.flatMap(({ file, bytes }) => {
+    const { corruption: found } = decodeRecords(file, bytes);
     return found ? [{ file, ...found }] : [];
   });
-  const isFoundOut = foundOut.length > 0;
+  const isDetected = detected.length > 0;
   return {
-    holds: isDone && (isFoundOut || bound === "none"),
-    isFoundOut,
-    evidence: { kind, ...draft.evidence, foundOut },
+    holds: isDone && (isDetected || bound === "none"),
+    isDetected,
+    evidence: { kind, ...draft.evidence, detected },
   };
 }
 

@@ -20,7 +20,7 @@ test("tutorial: flips one bit of a server's data, never of its preallocated spac
     const path = folder();
     const before = contentOf(path);
     const proof = corruptServerFiles(path, { kind: "bit-flip", bound: "none", seed });
-    expect(proof).toMatchObject({ holds: true, isFoundOut: false });
+    expect(proof).toMatchObject({ holds: true, isDetected: false });
     const after = contentOf(path);
     const changed = [...before.keys()].filter((at) => before[at] !== after[at]);
     expect(changed).toHaveLength(1);
@@ -37,8 +37,8 @@ test("truncates a file in the middle of its data", () => {
 
 test("cannot corrupt an empty folder, and does not support misdirected writes for servers", () => {
   const empty = mkdtempSync(join(tmpdir(), "faultline-foreign-"));
-  const damage = { kind: "bit-flip", bound: "none", seed: 1 };
-  expect(canCorruptServerFiles(empty, damage)).toBe(false);
-  expect(canCorruptServerFiles(folder(), damage)).toBe(true);
-  expect(canCorruptServerFiles(folder(), { ...damage, kind: "misdirected" })).toBe(false);
+  const corruption = { kind: "bit-flip", bound: "none", seed: 1 };
+  expect(canCorruptServerFiles(empty, corruption)).toBe(false);
+  expect(canCorruptServerFiles(folder(), corruption)).toBe(true);
+  expect(canCorruptServerFiles(folder(), { ...corruption, kind: "misdirected" })).toBe(false);
 });

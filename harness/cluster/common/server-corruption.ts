@@ -46,7 +46,7 @@ export function corruptServerFiles(
     const { size } = fstatSync(fd);
     const holds = kind === "truncate" ? size === offset : read(fd, offset, 1)[0] === after;
     const evidence = kind === "truncate" ? { size } : { before, after };
-    return { holds, isFoundOut: false, evidence: { kind, file: block.file, offset, ...evidence } };
+    return { holds, isDetected: false, evidence: { kind, file: block.file, offset, ...evidence } };
   } finally {
     closeSync(fd);
   }

@@ -21,7 +21,7 @@ export class TraceLog {
   readonly #lanes = new Map<string, string>();
   readonly #openCalls = new Map<string, number>();
   /** For each client lane, the last message received since its invocation. */
-  readonly #answers = new Map<string, number>();
+  readonly #responses = new Map<string, number>();
 
   constructor(options: TraceLogOptions) {
     this.#options = options;
@@ -47,8 +47,8 @@ export class TraceLog {
   }
 
   /** Records that a client received event `id` while its operation was pending. */
-  onAnswer(lane: string, id: number): void {
-    if (this.#openCalls.has(lane)) this.#answers.set(lane, id);
+  onResponse(lane: string, id: number): void {
+    if (this.#openCalls.has(lane)) this.#responses.set(lane, id);
   }
 
   /** Adds a history entry to the trace. */
@@ -59,13 +59,13 @@ export class TraceLog {
     }
     const lane = clientLane(op.process);
     if (op.type === "invoke") {
-      this.#answers.delete(lane);
+      this.#responses.delete(lane);
       this.#openCalls.set(lane, this.add({ kind: "called", lane, op }));
       return;
     }
     const called = this.#openCalls.get(lane) ?? null;
     this.#openCalls.delete(lane);
-    this.add({ kind: "returned", lane, op, called }, this.#answers.get(lane) ?? called);
+    this.add({ kind: "returned", lane, op, called }, this.#responses.get(lane) ?? called);
   }
 
   /** Adds the event and returns its id. Mutates the event, because copying it takes ten times as long. */

@@ -66,9 +66,9 @@ export function describeDisks(stage: ContractFixture): void {
         play(async () => {
           await saved();
           const { processes } = stage.cluster;
-          expect(processes.isDamaged("n1")).toBe(false);
+          expect(processes.isCorrupted("n1")).toBe(false);
           expectToHold(await processes.corrupt("n1", { kind, bound: "found-out", seed: 7 }));
-          expect([processes.state("n1"), processes.isDamaged("n1")]).toEqual(["down", true]);
+          expect([processes.state("n1"), processes.isCorrupted("n1")]).toEqual(["down", true]);
           for (let attempt = 0; attempt < 2; attempt++)
             expect(await processes.restart("n1")).toMatchObject({ holds: false });
           expect(processes.state("n1")).toBe("down");
@@ -81,7 +81,7 @@ export function describeDisks(stage: ContractFixture): void {
         const session = await saved();
         const { processes } = stage.cluster;
         expectToHold(await processes.corrupt("n1", { kind: "truncate", bound: "none", seed: 7 }));
-        expect([processes.state("n1"), processes.isDamaged("n1")]).toEqual(["down", false]);
+        expect([processes.state("n1"), processes.isCorrupted("n1")]).toEqual(["down", false]);
         expectToHold(await processes.restart("n1"));
         const { log, term } = (await recovered(session, "n1")) as Record<string, Json>;
         expect([[], [1], [1, 2], [1, 2, 3]]).toContainEqual(log);
@@ -93,7 +93,7 @@ export function describeDisks(stage: ContractFixture): void {
         const session = await saved();
         const { processes } = stage.cluster;
         expectToHold(await processes.corrupt("n1", { kind: "wipe", bound: "none", seed: 7 }));
-        expect([processes.state("n1"), processes.isDamaged("n1")]).toEqual(["down", false]);
+        expect([processes.state("n1"), processes.isCorrupted("n1")]).toEqual(["down", false]);
         expectToHold(await processes.restart("n1"));
         const files = Object.values((await recovered(session, "n1")) as Record<string, Json>);
         expect(files.flat()).toEqual([]);
@@ -107,9 +107,9 @@ export function describeDisks(stage: ContractFixture): void {
       play(async () => {
         await start(["n1"]);
         const { processes } = stage.cluster;
-        const damage = { kind: "bit-flip", bound: "found-out", seed: 7 } as const;
-        expect(await processes.corrupt("n1", damage)).toBeNull();
-        expect([processes.state("n1"), processes.isDamaged("n1")]).toEqual(["running", false]);
+        const corruption = { kind: "bit-flip", bound: "found-out", seed: 7 } as const;
+        expect(await processes.corrupt("n1", corruption)).toBeNull();
+        expect([processes.state("n1"), processes.isCorrupted("n1")]).toEqual(["running", false]);
       }));
   });
 
@@ -118,9 +118,9 @@ export function describeDisks(stage: ContractFixture): void {
       "crashes a node that writes, and healing restarts it",
       played(async () => {
         const session = await start(["n1"]);
-        const { processes, disturbances } = stage.cluster;
+        const { processes, nodeFaults } = stage.cluster;
         await session.call("n1", { type: "save", file: "log", record: 1 }, PATIENT_MS);
-        expectToHold(await disturbances.impose("n1", { kind: "disk-full" }));
+        expectToHold(await nodeFaults.inject("n1", { kind: "disk-full" }));
         expect((await session.call("n1", { type: "echo" }, PATIENT_MS)).type).toBe("echo_ok");
         // Larger than the free space in the file's last block.
         const record = "x".repeat(1_000_000);
@@ -130,7 +130,7 @@ export function describeDisks(stage: ContractFixture): void {
         expect(stage.cluster.incidents()).toMatchObject([{ node: "n1", cause: "disk-full" }]);
         expect(processes.state("n1")).toBe("down");
 
-        expectToHold(await disturbances.lift("n1", "disk-full"));
+        expectToHold(await nodeFaults.heal("n1", "disk-full"));
         expect(processes.state("n1")).toBe("running");
         expect(await recovered(session, "n1")).toEqual({ log: [1] });
         await session.call("n1", { type: "save", file: "log", record: 2 }, PATIENT_MS);
@@ -142,8 +142,8 @@ export function describeDisks(stage: ContractFixture): void {
       "stays full across a restart, and does not affect a node that does not write",
       played(async () => {
         const session = await start(["n1"]);
-        const { processes, disturbances } = stage.cluster;
-        expectToHold(await disturbances.impose("n1", { kind: "disk-full" }));
+        const { processes, nodeFaults } = stage.cluster;
+        expectToHold(await nodeFaults.inject("n1", { kind: "disk-full" }));
         await processes.kill("n1");
         expectToHold(await processes.restart("n1"));
         const record = "x".repeat(1_000_000);
@@ -152,10 +152,10 @@ export function describeDisks(stage: ContractFixture): void {
         await eventually(() => stage.cluster.incidents().length > 0);
         // After an explicit kill, healing must not restart the node.
         await processes.kill("n1");
-        expectToHold(await disturbances.lift("n1", "disk-full"));
+        expectToHold(await nodeFaults.heal("n1", "disk-full"));
         expect(processes.state("n1")).toBe("down");
         expectToHold(await processes.restart("n1"));
-        expectToHold(await disturbances.lift("n1", "disk-full"));
+        expectToHold(await nodeFaults.heal("n1", "disk-full"));
         await session.call("n1", { type: "save", file: "log", record: 2 }, PATIENT_MS);
       }),
     );

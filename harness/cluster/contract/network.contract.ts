@@ -33,10 +33,10 @@ export function describeNetwork(stage: ContractFixture): void {
       played(async () => {
         const session = await start(NODES);
         await expectBlocked(session, []);
-        for (const [cut, refusals] of Object.entries(PARTITIONS)) {
+        for (const [partition, refusals] of Object.entries(PARTITIONS)) {
           const grudge = grudgeOf(refusals);
-          expect((await stage.cluster.network.cut(grudge)).holds, cut).toBe(true);
-          await expectBlocked(session, linksOf(grudge), cut);
+          expect((await stage.cluster.network.partition(grudge)).holds, partition).toBe(true);
+          await expectBlocked(session, linksOf(grudge), partition);
         }
         for (let times = 0; times < 2; times++) {
           expect((await stage.cluster.network.heal()).holds).toBe(true);
@@ -51,9 +51,9 @@ export function describeNetwork(stage: ContractFixture): void {
         const session = await start(NODES);
         const { network } = stage.cluster;
         const grudge = grudgeOf(isolate(["n1"], ["n2"]));
-        expect(await network.cut(grudge)).not.toHaveProperty("droppedTraffic");
+        expect(await network.partition(grudge)).not.toHaveProperty("droppedTraffic");
         await expectBlocked(session, linksOf(grudge));
-        const replaced = await network.cut(grudgeOf(isolate(["n4"], ["n5"])));
+        const replaced = await network.partition(grudgeOf(isolate(["n4"], ["n5"])));
         expect(replaced.droppedTraffic).toBeGreaterThan(0);
         expect(replaced.evidence).toMatchObject({ droppedTraffic: replaced.droppedTraffic });
         expect(await network.heal()).toMatchObject({
@@ -67,7 +67,7 @@ export function describeNetwork(stage: ContractFixture): void {
       "keeps client connections working when a node is isolated",
       played(async () => {
         const session = await start(NODES);
-        await stage.cluster.network.cut(grudgeOf(isolate(["n1"], NODES.slice(1))));
+        await stage.cluster.network.partition(grudgeOf(isolate(["n1"], NODES.slice(1))));
         const reply = await session.call("n1", { type: "echo", value: 1 }, PATIENT_MS);
         expect(reply.value).toBe(1);
         await stage.cluster.network.heal();
@@ -80,23 +80,23 @@ export function describeNetwork(stage: ContractFixture): void {
     played(async () => {
       const session = await start();
       const { cluster } = stage;
-      const tell = (to: NodeId, token: string) =>
+      const notify = (to: NodeId, token: string) =>
         session.call("n1", { type: "tell", to, token }, PATIENT_MS);
-      const heardBy = async (node: NodeId) =>
+      const receivedBy = async (node: NodeId) =>
         (await session.call(node, { type: "heard" }, PATIENT_MS)).tokens;
       expect((await cluster.network.clog?.([{ from: "n1", to: "n2" }]))?.holds).toBe(true);
-      for (const token of ["a", "b", "c"]) await tell("n2", token);
-      await tell("n3", "d");
-      await stage.eventually(async () => `${await heardBy("n3")}` === "d");
-      expect(await heardBy("n2")).toEqual([]);
+      for (const token of ["a", "b", "c"]) await notify("n2", token);
+      await notify("n3", "d");
+      await stage.eventually(async () => `${await receivedBy("n3")}` === "d");
+      expect(await receivedBy("n2")).toEqual([]);
       expect(await cluster.network.clog?.([])).toEqual({
         holds: true,
         evidence: { clogged: [], waited: { "n1->n2": 3 } },
       });
-      await stage.eventually(async () => `${await heardBy("n2")}` === "a,b,c");
+      await stage.eventually(async () => `${await receivedBy("n2")}` === "a,b,c");
       await cluster.network.clog?.([{ from: "n1", to: "n2", afterMs: 0, forMs: 20 }]);
-      await tell("n2", "e");
-      await stage.eventually(async () => `${await heardBy("n2")}` === "a,b,c,e");
+      await notify("n2", "e");
+      await stage.eventually(async () => `${await receivedBy("n2")}` === "a,b,c,e");
     }),
   );
 }

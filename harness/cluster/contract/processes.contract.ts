@@ -49,7 +49,9 @@ export function describeProcesses(stage: ContractFixture): void {
       played(async () => {
         await start();
         await stage.cluster.processes.kill("n3");
-        expect((await stage.cluster.network.cut(grudgeOf({ n1: ["n2", "n3"] }))).holds).toBe(true);
+        expect((await stage.cluster.network.partition(grudgeOf({ n1: ["n2", "n3"] }))).holds).toBe(
+          true,
+        );
         expect((await stage.cluster.network.heal()).holds).toBe(true);
       }),
     );

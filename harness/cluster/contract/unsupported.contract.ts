@@ -23,12 +23,12 @@ export function describeUnsupportedFaults(stage: ContractFixture): void {
 
 /** Tries a fault on n1. */
 function attempt(
-  { processes, disturbances, network }: Cluster,
+  { processes, nodeFaults, network }: Cluster,
   fault: FaultName,
 ): Promise<Verification | null> {
   switch (fault) {
     case "partition":
-      return network.cut(new Map());
+      return network.partition(new Map());
     case "clog":
       return network.clog?.([]) ?? Promise.reject(new HarnessError("links cannot be clogged"));
     case "kill":
@@ -44,19 +44,19 @@ function attempt(
     case "freeze":
       return processes.freeze("n1");
     case "packet":
-      return disturbances.impose("n1", { kind: fault, conditions: PERFECT_LINKS });
+      return nodeFaults.inject("n1", { kind: fault, conditions: PERFECT_LINKS });
     case "bandwidth":
-      return disturbances.impose("n1", { kind: fault, kbitPerSecond: 100 });
+      return nodeFaults.inject("n1", { kind: fault, kbitPerSecond: 100 });
     case "cpu":
-      return disturbances.impose("n1", { kind: fault, percent: 50 });
+      return nodeFaults.inject("n1", { kind: fault, percent: 50 });
     case "memory":
-      return disturbances.impose("n1", { kind: fault, megabytes: 100 });
+      return nodeFaults.inject("n1", { kind: fault, megabytes: 100 });
     case "clock":
-      return disturbances.impose("n1", { kind: fault, offsetMs: 1, driftPpm: 0 });
+      return nodeFaults.inject("n1", { kind: fault, offsetMs: 1, driftPpm: 0 });
     case "disk-error":
-      return disturbances.impose("n1", { kind: fault, call: "fsync" });
+      return nodeFaults.inject("n1", { kind: fault, call: "fsync" });
     case "disk-slow":
-      return disturbances.impose("n1", { kind: fault, delayMs: 1 });
+      return nodeFaults.inject("n1", { kind: fault, delayMs: 1 });
     case "crash-point":
       return processes.crashAt?.("n1", [], 1) ?? Promise.reject(new HarnessError("not a server"));
     case "stale-chunk":
@@ -66,7 +66,7 @@ function attempt(
     case "reset":
     case "disk-full":
     case "byzantine":
-      return disturbances.impose("n1", { kind: fault });
+      return nodeFaults.inject("n1", { kind: fault });
     case "upgrade":
       return processes.upgrade?.("n1") ?? Promise.reject(new HarnessError("no other versions"));
     case "membership":

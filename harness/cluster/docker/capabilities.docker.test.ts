@@ -4,15 +4,15 @@ import { RUN_LABEL } from "./labels.ts";
 import { dockerForTests } from "./testing/docker-for-tests.ts";
 
 it("finds out which faults Docker supports, and leaves no container behind", async () => {
-  const { engine, image } = await dockerForTests();
+  const { daemon, image } = await dockerForTests();
   const startedMs = performance.now();
-  const abilities = await probeDockerCapabilities(engine, image);
+  const capabilities = await probeDockerCapabilities(daemon, image);
   if (process.env.FAULTLINE_FIGURES)
-    console.info("probing took ms", Math.round(performance.now() - startedMs), abilities);
+    console.info("probing took ms", Math.round(performance.now() - startedMs), capabilities);
   // These faults work on every machine that can run a pod.
-  expect(abilities).toMatchObject({ partition: null, reset: null, packet: null });
+  expect(capabilities).toMatchObject({ partition: null, reset: null, packet: null });
   const own = `${RUN_LABEL}=probe-${process.pid}`;
-  const containers = await engine.docker.listContainers({ all: true });
+  const containers = await daemon.docker.listContainers({ all: true });
   const left = containers.filter(({ Labels }) =>
     `${RUN_LABEL}=${Labels[RUN_LABEL]}`.startsWith(own),
   );

@@ -15,9 +15,9 @@ const STORAGE = { powerLoss: null, diskFull: null, corruption: null };
 const LIMITS = { cpu: true, memory: true, freezer: true };
 
 it("supports every fault if all mechanisms are available, even without netem", () => {
-  const abilities = dockerCapabilitiesOf(NETWORK, STORAGE, LIMITS);
-  expect(Object.keys(abilities).sort()).toEqual([...FAULT_NAMES].sort());
-  const missing = Object.entries(abilities).filter(([, reason]) => reason !== null);
+  const capabilities = dockerCapabilitiesOf(NETWORK, STORAGE, LIMITS);
+  expect(Object.keys(capabilities).sort()).toEqual([...FAULT_NAMES].sort());
+  const missing = Object.entries(capabilities).filter(([, reason]) => reason !== null);
   // On TCP, a partition does what a clog would.
   expect(missing.map(([fault]) => fault)).toEqual(["clog"]);
 });

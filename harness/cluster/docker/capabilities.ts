@@ -4,8 +4,8 @@ import type { Capabilities } from "../cluster.ts";
 import type { AgentCapabilities } from "../network/agent/protocol.ts";
 import { trafficCapabilities } from "../network/traffic-capabilities.ts";
 import { startAgent } from "./agent-container.ts";
+import { reportsRootless } from "./daemon-facts.ts";
 import { dockerRequest } from "./docker-request.ts";
-import { reportsRootless } from "./engine-facts.ts";
 import { labelsOf } from "./labels.ts";
 import type { StorageCapabilities } from "./storage/node-disk.ts";
 import { probeStorage } from "./storage/probe-storage.ts";
@@ -18,15 +18,15 @@ import { inTrialRun } from "./trial-run.ts";
  * @throws HarnessError if the daemon cannot run the probe containers.
  */
 export function probeDockerCapabilities(
-  engine: { readonly docker: Dockerode },
+  daemon: { readonly docker: Dockerode },
   image: string,
 ): Promise<Capabilities> {
   return inTrialRun(async (runId) => {
-    const network = probeNetwork(engine.docker, image, runId);
-    const storage = probeStorage(engine, image, runId);
+    const network = probeNetwork(daemon.docker, image, runId);
+    const storage = probeStorage(daemon, image, runId);
     // Wait for both, so that a failed probe cannot exit the process before the other has cleaned up.
     await Promise.allSettled([network, storage]);
-    return dockerCapabilitiesOf(await network, await storage, await findLimits(engine.docker));
+    return dockerCapabilitiesOf(await network, await storage, await findLimits(daemon.docker));
   });
 }
 
@@ -101,7 +101,7 @@ async function probeNetwork(
     HostConfig: { NetworkMode: "none" },
   });
   try {
-    return await agent.abilities();
+    return await agent.capabilities();
   } finally {
     await remove();
   }

@@ -15,11 +15,11 @@ afterAll(() => rmSync(root, { recursive: true }));
 const docker = await dockerForTests();
 let clusters = 0;
 
-const abilities = await probeDockerCapabilities(docker.engine, docker.image);
+const capabilities = await probeDockerCapabilities(docker.daemon, docker.image);
 
 describeCluster({
   name: "docker",
-  skip: FAULT_NAMES.filter((fault) => abilities[fault] !== null),
+  skip: FAULT_NAMES.filter((fault) => capabilities[fault] !== null),
   createCluster: ({ nodes, seed }) =>
     createDockerCluster({
       ...docker,

@@ -8,10 +8,10 @@ import type { Message } from "../../node/message.ts";
 import type { NodeView } from "../../node/program.ts";
 import type {
   Cluster,
-  Disturbances,
   Grudge,
   Incident,
   Network,
+  NodeFaults,
   Processes,
   Verification,
 } from "../cluster.ts";
@@ -44,7 +44,7 @@ class DockerCluster implements Cluster {
   readonly nodes: readonly NodeId[];
   readonly network: Network;
   readonly processes: Processes;
-  readonly disturbances: Disturbances;
+  readonly nodeFaults: NodeFaults;
   readonly #runId = randomUUID().replaceAll("-", "").slice(0, RUN_ID_CHARS);
   readonly #options: DockerClusterOptions;
   readonly #sessions: Sessions;
@@ -79,8 +79,8 @@ class DockerCluster implements Cluster {
     const of = (node: NodeId): Member => this.#members.get(node);
     const noDisk = (node: NodeId) => withoutDisk(options.server, node);
     this.network = {
-      cut: (grudge) => this.#cut(grudge),
-      heal: () => this.#cut(new Map()),
+      partition: (grudge) => this.#partition(grudge),
+      heal: () => this.#partition(new Map()),
     };
     this.processes = {
       kill: async (node) => of(node).node.kill(),
@@ -89,13 +89,13 @@ class DockerCluster implements Cluster {
       ...(options.server
         ? {
             crashAt: async (node, points, withinMs) =>
-              noDisk(node) ?? of(node).disturbances.serverDisk.crashAt(points, withinMs),
+              noDisk(node) ?? of(node).nodeFaults.serverDisk.crashAt(points, withinMs),
             restoreStaleChunk: async (node, seed) =>
-              noDisk(node) ?? of(node).disturbances.serverDisk.restoreStaleChunk(seed),
+              noDisk(node) ?? of(node).nodeFaults.serverDisk.restoreStaleChunk(seed),
           }
         : { stallDisk: (node, afterSyncs) => askToStallDisk(this.#control, node, afterSyncs) }),
-      corrupt: async (node, damage) => noDisk(node) ?? of(node).node.corrupt(damage),
-      isDamaged: (node) => of(node).node.isDamaged,
+      corrupt: async (node, corruption) => noDisk(node) ?? of(node).node.corrupt(corruption),
+      isCorrupted: (node) => of(node).node.isCorrupted,
       restart: async (node) => of(node).node.restart(),
       upgrade: (node) => this.#members.upgrade(node),
       pause: async (node) => of(node).node.pause(),
@@ -104,11 +104,11 @@ class DockerCluster implements Cluster {
       thaw: async (node) => of(node).node.thaw(),
       state: (node) => this.#members.state(node),
     };
-    this.disturbances = byzantine.addTo({
-      impose: async (node, disturbance) =>
-        (disturbance.kind.startsWith("disk-") ? noDisk(node) : null) ??
-        of(node).disturbances.impose(disturbance),
-      lift: async (node, kind) => of(node).disturbances.lift(kind),
+    this.nodeFaults = byzantine.addTo({
+      inject: async (node, nodeFault) =>
+        (nodeFault.kind.startsWith("disk-") ? noDisk(node) : null) ??
+        of(node).nodeFaults.inject(nodeFault),
+      heal: async (node, kind) => of(node).nodeFaults.heal(kind),
     });
   }
 
@@ -184,14 +184,14 @@ class DockerCluster implements Cluster {
 
   /** @returns whether a second check confirms that nothing is left. */
   async #remove(): Promise<boolean> {
-    const { docker } = this.#options.engine;
+    const { docker } = this.#options.daemon;
     const traces = await listRunObjects(docker, this.#runId);
     await Promise.all(traces.map((each) => removeRunObjects(docker, each)));
     return (await listRunObjects(docker, this.#runId)).length === 0;
   }
 
-  #cut(grudge: Grudge): Promise<Verification> {
-    return partitionLinks(this.#members.list(), grudge, this.#members.cutPorts);
+  #partition(grudge: Grudge): Promise<Verification> {
+    return partitionLinks(this.#members.list(), grudge, this.#members.blockedPorts);
   }
 
   #memberEvents(): Omit<MemberEvents, "isByzantine"> {

@@ -16,7 +16,7 @@ import { labelsOf } from "./labels.ts";
 import { createNetwork } from "./network.ts";
 import type { ProgramsInContainers } from "./options.ts";
 import { listRunObjects, removeRunObjects } from "./removal.ts";
-import { healEngine, sweepDeadRuns } from "./sweep.ts";
+import { healDaemon, sweepDeadRuns } from "./sweep.ts";
 import { type DockerForTests, dockerForTests } from "./testing/docker-for-tests.ts";
 
 const PATIENT_MS = 60_000;
@@ -35,13 +35,13 @@ describe("docker failures", () => {
   it("keeps a CPU limit while Docker refuses memory limits, and reports a node that exits as down", async () => {
     const cluster = create();
     await cluster.start();
-    const { disturbances, processes } = cluster;
+    const { nodeFaults, processes } = cluster;
     const cpu = { kind: "cpu", percent: 20 };
     const [, limited, , racing] = await Promise.all([
-      disturbances.impose("n1", { kind: "memory", megabytes: 16 }),
-      disturbances.impose("n1", cpu),
+      nodeFaults.inject("n1", { kind: "memory", megabytes: 16 }),
+      nodeFaults.inject("n1", cpu),
       processes.kill("n2"),
-      disturbances.impose("n2", cpu),
+      nodeFaults.inject("n2", cpu),
     ]);
     for (const { evidence, holds } of [limited, racing])
       expect(holds || evidence.state === "down", JSON.stringify(evidence)).toBe(true);
@@ -50,19 +50,19 @@ describe("docker failures", () => {
   describeStarts(docker);
   describeConcurrentRuns(docker);
   describeDeadControllers(docker);
-  describeLostEngine(docker);
+  describeLostDaemon(docker);
   describeNetworks(docker);
 });
 
-function describeStarts({ engine }: DockerForTests): void {
+function describeStarts({ daemon }: DockerForTests): void {
   it("leaves no Docker resources after a run", async () => {
     const cluster = create();
     await cluster.start();
-    const [run] = await ownRuns(engine.docker);
+    const [run] = await ownRuns(daemon.docker);
     expect(run?.containers.length).toBeGreaterThanOrEqual(4);
     expect(run?.networks).toHaveLength(1);
     await cluster.stop();
-    await expectNothingLeft(engine.docker);
+    await expectNothingLeft(daemon.docker);
   });
 
   it("reports a missing image with the command that fixes it, and leaves nothing behind", async () => {
@@ -70,7 +70,7 @@ function describeStarts({ engine }: DockerForTests): void {
     expect(error.exitCode).toBe(255);
     expect(error.message).toContain("No such image: faultline-no-such-image:1");
     expect(error.hint).toContain("faultline doctor --fix");
-    await expectNothingLeft(engine.docker);
+    await expectNothingLeft(daemon.docker);
   });
 
   it("reports a node that exits during startup, and keeps its output", async () => {
@@ -81,13 +81,13 @@ function describeStarts({ engine }: DockerForTests): void {
     expect(error.message).toContain("Cannot find module");
     const log = readFileSync(path.join(root, `${created}`, "n1", "stderr.log"), "utf8");
     expect(log).toContain("Cannot find module");
-    await expectNothingLeft(engine.docker);
+    await expectNothingLeft(daemon.docker);
   });
 
   it("reports a node that does not respond to init in time", async () => {
     const error = await failureOf(create({ initTimeoutMs: 1 }).start());
     expect(error.message).toContain("did not respond to 'init' within 1 ms");
-    await expectNothingLeft(engine.docker);
+    await expectNothingLeft(daemon.docker);
   });
 
   it("can be stopped while it starts", async () => {
@@ -95,7 +95,7 @@ function describeStarts({ engine }: DockerForTests): void {
     const start = failureOf(cluster.start());
     await cluster.stop();
     expect((await start).message).toContain("cluster was stopped");
-    await expectNothingLeft(engine.docker);
+    await expectNothingLeft(daemon.docker);
   });
 
   it("reports a container that was removed externally, and can restart the node", async () => {
@@ -103,27 +103,27 @@ function describeStarts({ engine }: DockerForTests): void {
     await cluster.start();
     const reported = new Promise((resolve) => cluster.onIncident(resolve));
     const filters = { name: ["-n1$"] };
-    const own = (await ownRuns(engine.docker)).flatMap(({ containers }) => containers);
-    const [victim] = (await engine.docker.listContainers({ filters })).filter(({ Id }) =>
+    const own = (await ownRuns(daemon.docker)).flatMap(({ containers }) => containers);
+    const [victim] = (await daemon.docker.listContainers({ filters })).filter(({ Id }) =>
       own.includes(Id),
     );
-    await engine.docker.getContainer(victim?.Id ?? "").remove({ force: true });
+    await daemon.docker.getContainer(victim?.Id ?? "").remove({ force: true });
     expect(await reported).toMatchObject({ node: "n1", kind: "exited" });
     expect((await cluster.processes.restart("n1")).holds).toBe(true);
   });
 }
 
-function describeConcurrentRuns({ engine }: DockerForTests): void {
+function describeConcurrentRuns({ daemon }: DockerForTests): void {
   it("runs alongside another cluster, and a sweep touches neither", async () => {
     const [left, right] = [create(), create()];
     await Promise.all([left.start(), right.start()]);
-    await left.network.cut(new Map([["n1", new Set(["n2"])]]));
+    await left.network.partition(new Map([["n1", new Set(["n2"])]]));
     const session = right.openSession();
-    const asked = await session.call("n2", { type: "ask", to: "n1" }, PATIENT_MS);
-    expect(asked.type).toBe("ask_ok");
-    const runs = (await ownRuns(engine.docker)).map(({ runId }) => runId);
+    const requested = await session.call("n2", { type: "ask", to: "n1" }, PATIENT_MS);
+    expect(requested.type).toBe("ask_ok");
+    const runs = (await ownRuns(daemon.docker)).map(({ runId }) => runId);
     expect(runs).toHaveLength(2);
-    const { runs: swept, spared } = await sweepDeadRuns(engine);
+    const { runs: swept, spared } = await sweepDeadRuns(daemon);
     expect(swept.filter((run) => runs.includes(run))).toEqual([]);
     expect(spared).toEqual(expect.arrayContaining(runs));
     await left.stop();
@@ -131,7 +131,7 @@ function describeConcurrentRuns({ engine }: DockerForTests): void {
   });
 }
 
-function describeDeadControllers({ engine, image }: DockerForTests): void {
+function describeDeadControllers({ daemon, image }: DockerForTests): void {
   it.each([
     ["while its nodes are running, paused and frozen", []],
     ["while its nodes start", ["early"]],
@@ -142,41 +142,41 @@ function describeDeadControllers({ engine, image }: DockerForTests): void {
     });
     const pid = controller.pid ?? 0;
     await new Promise((resolve) => controller.stdout.once("data", resolve));
-    await until(PATIENT_MS, async () => (await ownRuns(engine.docker, pid)).length > 0);
+    await until(PATIENT_MS, async () => (await ownRuns(daemon.docker, pid)).length > 0);
     controller.kill("SIGKILL");
-    expect(await until(REAPED_MS, () => isQuiet(engine.docker, pid))).toBe(true);
+    expect(await until(REAPED_MS, () => isQuiet(daemon.docker, pid))).toBe(true);
   });
 
   it("sweeps up after a dead controller whose reaper also died", async () => {
     const runId = `dead${process.pid}`;
     const Labels = { ...labelsOf(runId), "faultline.started": "1" };
-    await engine.docker.createNetwork({ Name: `faultline-${runId}`, Labels });
-    await engine.docker.createVolume({ Name: `faultline-${runId}-data`, Labels });
-    await engine.docker.createContainer({ Image: image, Labels });
-    const report = await healEngine(engine);
+    await daemon.docker.createNetwork({ Name: `faultline-${runId}`, Labels });
+    await daemon.docker.createVolume({ Name: `faultline-${runId}-data`, Labels });
+    await daemon.docker.createContainer({ Image: image, Labels });
+    const report = await healDaemon(daemon);
     expect(report.runs).toContain(runId);
     expect(report.problems).toEqual([]);
-    expect(await listRunObjects(engine.docker, runId)).toEqual([]);
+    expect(await listRunObjects(daemon.docker, runId)).toEqual([]);
   });
 }
 
-function describeLostEngine({ engine }: DockerForTests): void {
+function describeLostDaemon({ daemon }: DockerForTests): void {
   it("does not hang if the daemon disappears during a run, and says how to clean up", async () => {
-    const { client, lose } = losableClient(engine);
-    const cluster = create({ engine: { ...engine, docker: client } });
+    const { client, lose } = losableClient(daemon);
+    const cluster = create({ daemon: { ...daemon, docker: client } });
     await cluster.start();
     const lost = new Promise((resolve) => cluster.onIncident(resolve));
     lose();
     expect(await lost).toMatchObject({ kind: "infrastructure" });
     const errors = await Promise.all([
       failureOf(cluster.processes.kill("n1")),
-      failureOf(cluster.network.cut(new Map([["n1", new Set(["n2"])]]))),
+      failureOf(cluster.network.partition(new Map([["n1", new Set(["n2"])]]))),
     ]);
     expect(errors.map(({ exitCode }) => exitCode)).toEqual([255, 255]);
     expect(errors[0]?.hint).toContain("faultline heal");
     await cluster.stop();
     // The reaper has its own connection to the daemon, which is still running.
-    expect(await until(REAPED_MS, () => isQuiet(engine.docker, process.pid))).toBe(true);
+    expect(await until(REAPED_MS, () => isQuiet(daemon.docker, process.pid))).toBe(true);
   });
 }
 
@@ -199,10 +199,10 @@ function losableClient({ endpoint }) {
   return { client: new Dockerode({ socketPath, agent }), lose };
 }
 
-function describeNetworks({ engine }: DockerForTests): void {
+function describeNetworks({ daemon }: DockerForTests): void {
   it("tries the next address range if one is in use, and reports when all are", async () => {
     const runId = `net${process.pid}`;
-    const spec = { engine, nodes: ["n1"], labels: labelsOf(runId) };
+    const spec = { daemon, nodes: ["n1"], labels: labelsOf(runId) };
     const prefixes = ["10.251.77", "10.251.78"];
     try {
       const first = await createNetwork({ ...spec, name: `faultline-${runId}-a`, prefixes });
@@ -214,8 +214,8 @@ function describeNetworks({ engine }: DockerForTests): void {
       expect(error.message).toContain("in use");
       expect(error.hint).toContain("docker network prune");
     } finally {
-      for (const traces of await listRunObjects(engine.docker, runId))
-        await removeRunObjects(engine.docker, traces);
+      for (const traces of await listRunObjects(daemon.docker, runId))
+        await removeRunObjects(daemon.docker, traces);
     }
   });
 }
@@ -237,20 +237,20 @@ function create(options: Partial<ProgramsInContainers> = {}): Cluster {
 }
 
 /** The Docker resources of this process, or of controller `pid`. Other tests may share the daemon. */
-async function ownRuns(engine: Dockerode, pid = process.pid) {
-  const runs = await listRunObjects(engine);
+async function ownRuns(daemon: Dockerode, pid = process.pid) {
+  const runs = await listRunObjects(daemon);
   return runs.filter(({ labels }) => labels["faultline.pid"] === String(pid));
 }
 
 /** `stop` waits only a few seconds for a slow daemon, and leaves the rest of the cleanup to the reaper. */
-function expectNothingLeft(engine: Dockerode): Promise<void> {
-  return expect.poll(() => ownRuns(engine), { interval: 250, timeout: REAPED_MS }).toEqual([]);
+function expectNothingLeft(daemon: Dockerode): Promise<void> {
+  return expect.poll(() => ownRuns(daemon), { interval: 250, timeout: REAPED_MS }).toEqual([]);
 }
 
 /** Whether several consecutive checks find no resources. */
-async function isQuiet(engine: Dockerode, pid: number): Promise<boolean> {
+async function isQuiet(daemon: Dockerode, pid: number): Promise<boolean> {
   for (let look = 0; look < 5; look++) {
-    if ((await ownRuns(engine, pid)).length > 0) return false;
+    if ((await ownRuns(daemon, pid)).length > 0) return false;
     await sleep(200);
   }
   return true;

@@ -10,7 +10,7 @@ import { Incarnation } from "./incarnation.ts";
 import { type Ended, NodeContainer, type NodeContainerSpec } from "./node-container.ts";
 import { freezeContainer, pauseContainer, resumeContainer, thawContainer } from "./pausing.ts";
 import type { ServerLink } from "./server-link.ts";
-import type { Damage } from "./storage/disk-helper/protocol.ts";
+import type { DiskCorruption } from "./storage/disk-helper/protocol.ts";
 import type { NodeDisk } from "./storage/node-disk.ts";
 
 const TERMINATE_GRACE_MS = 3_000;
@@ -58,7 +58,7 @@ export class DockerNode {
   #abandonStart: (() => void) | null = null;
   /** The fault that caused the last exit. Cleared when the node runs again. */
   #endedBy: FaultName | null = null;
-  #isDamaged = false;
+  #isCorrupted = false;
   /** The fault that left corruption that the node may not detect, as with a third-party server. */
   #corruptedBy: FaultName | null = null;
 
@@ -85,8 +85,8 @@ export class DockerNode {
   }
 
   /** Whether the disk has corruption that the node's host detects. */
-  get isDamaged(): boolean {
-    return this.#isDamaged;
+  get isCorrupted(): boolean {
+    return this.#isCorrupted;
   }
 
   /** Returns false if the line definitely will not reach the node. */
@@ -123,17 +123,17 @@ export class DockerNode {
   }
 
   /** Returns null if the disk has no data that this kind of corruption applies to. */
-  corrupt(damage: Damage): Promise<Verification | null> {
+  corrupt(corruption: DiskCorruption): Promise<Verification | null> {
     const { disk } = this.#options;
     return this.#queue.take(async () => {
-      if (!(await disk.canCorrupt(damage))) return null;
+      if (!(await disk.canCorrupt(corruption))) return null;
       const incarnation = this.#current;
       const end = incarnation ? await this.#killNow(incarnation, "SIGKILL", 0) : this.#stayDown();
       if (!end.holds) return end;
-      const damaged = await disk.corrupt(damage);
-      if (damaged.isFoundOut) this.#isDamaged = true;
-      else this.#corruptedBy = damage.kind === "stale" ? "stale-chunk" : "corruption";
-      return both(end, damaged);
+      const corrupted = await disk.corrupt(corruption);
+      if (corrupted.isDetected) this.#isCorrupted = true;
+      else this.#corruptedBy = corruption.kind === "stale" ? "stale-chunk" : "corruption";
+      return both(end, corrupted);
     });
   }
 

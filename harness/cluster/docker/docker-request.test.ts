@@ -17,10 +17,10 @@ it.each([
   ["write /x: no space left on device", "docker system prune"],
   ["Bind for 127.0.0.1:1 failed: port is already allocated", "Try again"],
   ["something else", "faultline heal"],
-])("turns the refusal '%s' into an error with a hint", async (said, hint) => {
-  const refusal = Object.assign(new Error(said), { statusCode: 404 });
+])("turns the refusal '%s' into an error with a hint", async (printed, hint) => {
+  const refusal = Object.assign(new Error(printed), { statusCode: 404 });
   const error = await failureOf(dockerRequest("do it", Promise.reject(refusal)));
-  expect(error.message).toContain(said);
+  expect(error.message).toContain(printed);
   expect(error.hint).toContain(hint);
   expect(statusOf(error)).toBe(404);
 });

@@ -2,7 +2,7 @@ import { HarnessError, messageOf } from "../../core/errors.ts";
 import { within } from "../common/within.ts";
 
 /** Far longer than any of Faultline's requests takes on a healthy machine. */
-const ENGINE_TIMEOUT_MS = 20_000;
+const DAEMON_TIMEOUT_MS = 20_000;
 
 const CLEAN_UP = "Once Docker is back, run `faultline heal` to remove what this run left behind.";
 
@@ -14,7 +14,7 @@ const CLEAN_UP = "Once Docker is back, run `faultline heal` to remove what this 
 export async function dockerRequest<T>(
   what: string,
   request: Promise<T>,
-  timeoutMs: number = ENGINE_TIMEOUT_MS,
+  timeoutMs: number = DAEMON_TIMEOUT_MS,
 ): Promise<T> {
   try {
     return await within(timeoutMs, request, () => {

@@ -26,10 +26,10 @@ export function labelsOf(runId: string): Labels {
  * Whether a run's controller is still running. `unknown` means it was started on another machine that uses this daemon.
  * @param engineIsLocal no other machine can use the daemon, so a controller from an earlier boot is dead.
  */
-export function controllerOf(labels: Labels, engineIsLocal: boolean): "alive" | "dead" | "unknown" {
+export function controllerOf(labels: Labels, daemonIsLocal: boolean): "alive" | "dead" | "unknown" {
   const host = labels[HOST_LABEL];
   if (host === undefined) return "unknown";
-  if (host !== hostId()) return engineIsLocal && isEarlierBoot(host) ? "dead" : "unknown";
+  if (host !== hostId()) return daemonIsLocal && isEarlierBoot(host) ? "dead" : "unknown";
   const pid = Number(labels[PID_LABEL]);
   if (!Number.isSafeInteger(pid) || pid <= 0 || !processExists(pid)) return "dead";
   return (processStartTicks(pid) ?? "") === labels[STARTED_LABEL] ? "alive" : "dead";

@@ -9,13 +9,13 @@ import { PERFECT_LINKS, type ProcessState, type Verification } from "../cluster.
 import { askRealtime } from "../common/node-requests.ts";
 import type { Probed } from "../network/link-probes.ts";
 import { Traffic } from "../network/traffic.ts";
-import { TrafficDisturbances } from "../network/traffic-disturbances.ts";
+import { TrafficNodeFaults } from "../network/traffic-faults.ts";
 import { portsOf, startInOrder } from "../server/roles.ts";
 import { addressOf } from "../server/server.ts";
 import { createFaultyClock, type FaultyClock } from "./clock/faulty-clock.ts";
 import { ServerClock } from "./clock/server-clock.ts";
-import { NodeDisturbances } from "./disturbances.ts";
 import { DockerNode } from "./docker-node.ts";
+import { NodeNodeFaults } from "./node-faults.ts";
 import { NodeStarts } from "./node-starts.ts";
 import { type DockerClusterOptions, PEER_PORT, type ServerInImage } from "./options.ts";
 import type { Pod } from "./pod.ts";
@@ -28,7 +28,7 @@ import { ServerDisk } from "./syscalls/server-disk.ts";
 export interface Member extends Probed {
   readonly node: DockerNode;
   readonly traffic: Traffic;
-  readonly disturbances: NodeDisturbances;
+  readonly nodeFaults: NodeNodeFaults;
 }
 
 export interface MemberEvents {
@@ -76,7 +76,7 @@ export class Members {
   }
 
   /** The ports that a partition blocks. Empty if it blocks all traffic. */
-  get cutPorts(): readonly number[] {
+  get blockedPorts(): readonly number[] {
     return this.#options.partitionPorts ?? [];
   }
 
@@ -154,7 +154,7 @@ export class Members {
     const traffic = new Traffic({
       agent,
       linkConditions,
-      cutPorts: this.cutPorts,
+      blockedPorts: this.blockedPorts,
       peerPort: this.#peerPortOf(id),
       peers: peers.map((peer) => peer.address),
     });
@@ -180,8 +180,8 @@ export class Members {
             this.#starts.endpointOf(id, server, resources),
             link,
           )),
-      onReady: () => this.get(id).disturbances.onReady(),
-      causeOf: (ended, lastOutput) => this.get(id).disturbances.causeOf(ended, lastOutput),
+      onReady: () => this.get(id).nodeFaults.onReady(),
+      causeOf: (ended, lastOutput) => this.get(id).nodeFaults.causeOf(ended, lastOutput),
       events: {
         onMessage: (message) => this.#events.onMessage(id, message),
         onBadOutput: (...facts) => this.#events.onBadOutput(id, ...facts),
@@ -190,20 +190,20 @@ export class Members {
         onGone: () => this.#events.onGone(id),
       },
     });
-    const disturbances = new NodeDisturbances({
+    const nodeFaults = new NodeNodeFaults({
       node,
       disk,
       clock: clock ?? (server ? this.#clockOfServer(node, resources) : null),
       serverDisk: server ? this.#diskOfServer(node, server, resources) : null,
-      docker: this.#options.engine.docker,
-      traffic: new TrafficDisturbances({
+      docker: this.#options.daemon.docker,
+      traffic: new TrafficNodeFaults({
         traffic,
         agent,
         peerPort: traffic.peerPort,
         peers: peers.map((peer) => peer.address),
       }),
     });
-    return { id, address, agent, node, traffic, disturbances };
+    return { id, address, agent, node, traffic, nodeFaults };
   }
 
   #createClock(id: NodeId, { disks, libfaketime }: RunResources): FaultyClock | null {
@@ -217,7 +217,7 @@ export class Members {
 
   #clockOfServer(node: DockerNode, { labels }: RunResources): ServerClock {
     return new ServerClock({
-      docker: this.#options.engine.docker,
+      docker: this.#options.daemon.docker,
       image: this.#options.image,
       labels,
       name: `faultline-${this.#runId}-${node.id}-clock`,
@@ -230,10 +230,10 @@ export class Members {
     server: ServerInImage,
     { disks, labels }: RunResources,
   ): ServerDisk {
-    const { engine, image } = this.#options;
+    const { daemon, image } = this.#options;
     const name = `faultline-${this.#runId}-${node.id}-strace`;
     const dataFolder = dataFolderOf(roleInImage(server, node.id)) ?? "";
-    const strace = { docker: engine.docker, image, labels, name };
+    const strace = { docker: daemon.docker, image, labels, name };
     return new ServerDisk(strace, node, disks.of(node.id), dataFolder);
   }
 

@@ -3,8 +3,8 @@ import { networkInterfaces } from "node:os";
 import { HarnessError, messageOf } from "../../core/errors.ts";
 import type { NodeId } from "../../core/ids.ts";
 import { random } from "../../core/random.ts";
+import type { Daemon } from "./daemon.ts";
 import { dockerRequest } from "./docker-request.ts";
-import type { Engine } from "./engine.ts";
 import type { Labels } from "./labels.ts";
 
 /** The bridge network of one run. Each node has a fixed address, which it keeps while it is down. */
@@ -16,7 +16,7 @@ export interface PrivateNetwork {
 }
 
 export interface NetworkSpec {
-  readonly engine: Engine;
+  readonly daemon: Daemon;
   readonly name: string;
   readonly labels: Labels;
   readonly nodes: readonly NodeId[];
@@ -35,7 +35,7 @@ export async function createNetwork(spec: NetworkSpec): Promise<PrivateNetwork> 
     throw new HarnessError(`A network of ${nodes.length} nodes is too large.`, {
       hint: `The docker driver runs up to ${MAX_NODES} nodes.`,
     });
-  const taken = spec.engine.isLocal ? localRanges() : new BlockList();
+  const taken = spec.daemon.isLocal ? localRanges() : new BlockList();
   let lastRefusal = "this machine's own interfaces use them";
   for (const prefix of prefixes) {
     if (taken.check(`${prefix}.1`)) continue;
@@ -56,8 +56,8 @@ export async function createNetwork(spec: NetworkSpec): Promise<PrivateNetwork> 
   );
 }
 
-async function create({ engine, name, labels }: NetworkSpec, subnet: string): Promise<string> {
-  const request = engine.docker.createNetwork({
+async function create({ daemon, name, labels }: NetworkSpec, subnet: string): Promise<string> {
+  const request = daemon.docker.createNetwork({
     Name: name,
     CheckDuplicate: true,
     Driver: "bridge",

@@ -64,7 +64,7 @@ const UNPRIVILEGED_USER = "1000:1000";
 const KILL_TIMEOUT_MS = 5_000;
 const RETRY_MS = 250;
 /** A daemon that is unresponsive for this long is considered dead, along with its containers. */
-const ENGINE_LOST_MS = 5_000;
+const DAEMON_LOST_MS = 5_000;
 const MAX_LOG_FILES = { "max-size": "16m", "max-file": "2" };
 
 /** One incarnation of a node: a container in the network of its pod. */
@@ -213,7 +213,7 @@ export class NodeContainer {
       } catch (thrown) {
         if (statusOf(thrown) === 404) return { ...NO_STATUS, how: "was removed externally" };
         silentSinceMs ??= performance.now();
-        if (performance.now() - silentSinceMs > ENGINE_LOST_MS)
+        if (performance.now() - silentSinceMs > DAEMON_LOST_MS)
           return { ...NO_STATUS, isLost: true, how: "was lost: Docker is unreachable" };
       }
       await sleep(RETRY_MS);

@@ -67,11 +67,11 @@ export class NodeStarts {
     clock: FaultyClock | null,
     incarnation: number,
   ): NodeContainerSpec {
-    const { engine, image, entry, server } = this.#options;
+    const { daemon, image, entry, server } = this.#options;
     const { labels, disks, network } = resources;
     const { mount } = disks.of(id);
     const common = {
-      docker: engine.docker,
+      docker: daemon.docker,
       node: id,
       labels,
       name: `faultline-${this.#runId}-${id}`,

@@ -4,7 +4,7 @@ import type { Clock } from "../../core/time/clock.ts";
 import type { NodeSettings } from "../../node/node-settings.ts";
 import type { LinkConditions } from "../cluster.ts";
 import type { Role, Server, ServerNode } from "../server/server.ts";
-import type { Engine } from "./engine.ts";
+import type { Daemon } from "./daemon.ts";
 
 export type DockerClusterOptions = ProgramsInContainers | ServersInContainers;
 export type ProgramsInContainers = ClusterOfContainers & OfPrograms;
@@ -44,7 +44,7 @@ export interface ServerVersion {
 }
 
 interface ClusterOfContainers {
-  readonly engine: Engine;
+  readonly daemon: Daemon;
   /** The image for all containers, with the tools and the compiled programs in `/faultline`. */
   readonly image: string;
   readonly nodes: readonly NodeId[];

@@ -4,8 +4,8 @@ import type { NodeId } from "../../core/ids.ts";
 import type { AgentClient } from "../network/agent/agent-client.ts";
 import { CONNECTION_SYSCTLS } from "../network/long-lived-connections.ts";
 import { startAgent } from "./agent-container.ts";
+import type { Daemon } from "./daemon.ts";
 import { dockerRequest } from "./docker-request.ts";
-import type { Engine } from "./engine.ts";
 import type { Labels } from "./labels.ts";
 import type { PrivateNetwork } from "./network.ts";
 
@@ -13,7 +13,7 @@ const LOOPBACK = "127.0.0.1";
 const RTO_SYSCTL_SINCE = [6, 15] as const;
 
 export interface PodSpec {
-  readonly engine: Engine;
+  readonly daemon: Daemon;
   readonly node: NodeId;
   /** The name of the network container. */
   readonly name: string;
@@ -40,10 +40,10 @@ export interface Pod {
 
 /** @throws HarnessError if Docker fails to start the container. */
 export async function startPod(spec: PodSpec): Promise<Pod> {
-  const { engine, node, name, image, labels, network, networkName } = spec;
+  const { daemon, node, name, image, labels, network, networkName } = spec;
   const published = spec.clientPort === null ? [] : [portKeyOf(spec)];
   const address = network.addresses.get(node) ?? "";
-  const { agent, container } = await startAgent(engine.docker, name, node, {
+  const { agent, container } = await startAgent(daemon.docker, name, node, {
     Image: image,
     Hostname: node,
     Labels: labels,
@@ -51,9 +51,9 @@ export async function startPod(spec: PodSpec): Promise<Pod> {
     HostConfig: {
       NetworkMode: networkName,
       PortBindings: Object.fromEntries(
-        published.map((port) => [port, [{ HostIp: publishedAt(engine), HostPort: "" }]]),
+        published.map((port) => [port, [{ HostIp: publishedAt(daemon), HostPort: "" }]]),
       ),
-      Sysctls: knowsRtoSysctl(engine.kernel) ? CONNECTION_SYSCTLS : {},
+      Sysctls: knowsRtoSysctl(daemon.kernel) ? CONNECTION_SYSCTLS : {},
     },
     NetworkingConfig: {
       EndpointsConfig: { [networkName]: { IPAMConfig: { IPv4Address: address } } },
@@ -63,7 +63,7 @@ export async function startPod(spec: PodSpec): Promise<Pod> {
     containerId: container.id,
     address,
     agent,
-    client: { host: publishedHost(engine), port: await publishedPort(container, spec) },
+    client: { host: publishedHost(daemon), port: await publishedPort(container, spec) },
   };
 }
 
@@ -86,11 +86,11 @@ function portKeyOf({ clientPort }: PodSpec): string {
  * Publishes client ports on loopback only, unless the daemon is remote. A daemon in a local virtual machine, such as
  * Docker Desktop, also forwards to this machine's loopback.
  */
-export function publishedAt({ host }: Pick<Engine, "host">): string {
+export function publishedAt({ host }: Pick<Daemon, "host">): string {
   return isLoopback(host) ? LOOPBACK : "0.0.0.0";
 }
 
-function publishedHost({ host }: Engine): string {
+function publishedHost({ host }: Daemon): string {
   return isLoopback(host) ? LOOPBACK : host;
 }
 

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { assert } from "../../core/assert.ts";
-import { connectEngine } from "./engine.ts";
+import { connectDaemon } from "./daemon.ts";
 import { STOPPED } from "./reaper.ts";
 import { listRunObjects, removeRunObjects } from "./removal.ts";
 
@@ -34,7 +34,7 @@ async function reap(run: string, emptyChecks: number): Promise<void> {
 /** Returns true if there was nothing to remove. */
 async function removeOnce(run: string): Promise<boolean> {
   try {
-    const { docker } = await connectEngine();
+    const { docker } = await connectDaemon();
     const traces = await listRunObjects(docker, run);
     await Promise.all(traces.map((each) => removeRunObjects(docker, each)));
     return traces.length === 0;

@@ -2,7 +2,7 @@ import { mkdirSync } from "node:fs";
 import path from "node:path";
 import type { NodeId } from "../../core/ids.ts";
 import { portsOf, roleOf } from "../server/roles.ts";
-import type { Engine } from "./engine.ts";
+import type { Daemon } from "./daemon.ts";
 import { type Labels, labelsOf } from "./labels.ts";
 import { createNetwork, type PrivateNetwork } from "./network.ts";
 import { CLIENT_PORT, type DockerClusterOptions } from "./options.ts";
@@ -28,7 +28,7 @@ export async function createResources(
   options: DockerClusterOptions,
   runId: string,
 ): Promise<RunResources> {
-  const { engine, image, nodes, server } = options;
+  const { daemon, image, nodes, server } = options;
   const clientPortOf = (node: NodeId): number | null =>
     server ? (Object.values(portsOf(server, node))[0] ?? null) : CLIENT_PORT;
   const megabytesOf = (node: NodeId) => server && roleOf(server, node).diskMegabytes;
@@ -36,12 +36,12 @@ export async function createResources(
     mkdirSync(path.dirname(stderrFileOf(options, node)), { recursive: true });
   const labels = labelsOf(runId);
   const made = await settled([
-    createDisks({ engine, image, labels, nodes, runId, megabytesOf }),
-    createPods({ engine, image, nodes, labels, runId, clientPortOf }),
+    createDisks({ daemon, image, labels, nodes, runId, megabytesOf }),
+    createPods({ daemon, image, nodes, labels, runId, clientPortOf }),
   ] as const);
   const [disks, { network, pods }] = made;
   const [first] = pods.values();
-  const libfaketime = first ? (await first.agent.abilities()).libfaketime : null;
+  const libfaketime = first ? (await first.agent.capabilities()).libfaketime : null;
   return { labels, network, disks, pods, libfaketime };
 }
 
@@ -50,7 +50,7 @@ export function stderrFileOf({ dataRoot }: DockerClusterOptions, node: NodeId): 
 }
 
 interface PodsSpec {
-  readonly engine: Engine;
+  readonly daemon: Daemon;
   readonly image: string;
   readonly nodes: readonly NodeId[];
   readonly labels: Labels;
@@ -59,9 +59,9 @@ interface PodsSpec {
 }
 
 async function createPods(spec: PodsSpec): Promise<Pick<RunResources, "network" | "pods">> {
-  const { nodes, runId, engine, labels } = spec;
+  const { nodes, runId, daemon, labels } = spec;
   const networkName = `faultline-${runId}`;
-  const network = await createNetwork({ engine, name: networkName, labels, nodes });
+  const network = await createNetwork({ daemon, name: networkName, labels, nodes });
   const pods = await settled(
     nodes.map(async (node) => {
       const name = `${networkName}-${node}-net`;

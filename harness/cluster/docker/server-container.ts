@@ -68,7 +68,11 @@ export function dataFolderOf({ dataFolder, source }: RoleInImage): string | unde
 /** The result of any disk fault on a node that does not mount its disk. Null if the node has a data folder. */
 export function withoutDisk(server: ServerInImage | undefined, node: NodeId): Verification | null {
   if (server === undefined || dataFolderOf(roleInImage(server, node)) !== undefined) return null;
-  return { holds: false, evidence: { dataFolder: null }, leftOut: `${node} has no data folder` };
+  return {
+    holds: false,
+    evidence: { dataFolder: null },
+    unsupported: `${node} has no data folder`,
+  };
 }
 
 export function roleInImage(server: ServerInImage, node: NodeId): RoleInImage {

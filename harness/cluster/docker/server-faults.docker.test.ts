@@ -31,7 +31,7 @@ let url = "";
 const ask = async (path) => (await fetch(url + path)).text();
 
 beforeAll(async () => {
-  const { engine, image } = await dockerForTests();
+  const { daemon, image } = await dockerForTests();
   const client = { open: () => ({}) };
   const ready = async (endpoint) => {
     url = `${endpoint.url}/`;
@@ -40,7 +40,7 @@ beforeAll(async () => {
   const command = () => ["node", "-e", PROGRAM];
   const ports = { client: 8080 };
   cluster = createDockerCluster({
-    engine,
+    daemon,
     image,
     nodes: ["n1"],
     dataRoot: mkdtempSync(join(tmpdir(), "faultline-server-")),
@@ -63,21 +63,21 @@ it("power loss discards unsynced writes, and is verified without the server's he
 });
 
 it("fills and frees the server's disk", async () => {
-  expect((await cluster.disturbances.impose("n1", { kind: "disk-full" })).holds).toBe(true);
+  expect((await cluster.nodeFaults.inject("n1", { kind: "disk-full" })).holds).toBe(true);
   expect(await ask(`sync/${"x".repeat(5_000)}`)).toBe("ENOSPC");
-  expect((await cluster.disturbances.lift("n1", "disk-full")).holds).toBe(true);
+  expect((await cluster.nodeFaults.heal("n1", "disk-full")).holds).toBe(true);
   expect(await ask("sync/whole")).toBe("ok");
 });
 
 it("skews the server's clock, and the skew survives a restart", async () => {
   const aheadMs = async () => (await ask("time")) - Date.now();
   const clock = { kind: "clock", offsetMs: 3_600_000, driftPpm: 0 };
-  expect((await cluster.disturbances.impose("n1", clock)).holds).toBe(true);
+  expect((await cluster.nodeFaults.inject("n1", clock)).holds).toBe(true);
   expect((await aheadMs()) / 3_600_000).toBeCloseTo(1, 2);
   await cluster.processes.kill("n1");
   await cluster.processes.restart("n1");
   expect((await aheadMs()) / 3_600_000).toBeCloseTo(1, 2);
-  expect((await cluster.disturbances.lift("n1", "clock")).holds).toBe(true);
+  expect((await cluster.nodeFaults.heal("n1", "clock")).holds).toBe(true);
   expect(Math.abs(await aheadMs())).toBeLessThan(60_000);
 });
 
@@ -109,30 +109,30 @@ it.each([
 
 it("leaves a server running that does not reach its crash point", async () => {
   const crash = await cluster.processes.crashAt("n1", [{ at: "after-fsync", nth: 2 }], 1);
-  expect(crash).toMatchObject({ holds: false, leftOut: expect.stringContaining("fsync call") });
+  expect(crash).toMatchObject({ holds: false, unsupported: expect.stringContaining("fsync call") });
   expect(await ask("traced")).toBe("false");
 });
 
 it.each([
   [{ kind: "disk-error", call: "fsync" }, "EIO"],
   [{ kind: "disk-slow", delayMs: 10 }, "ok"],
-])("injects and heals %o", async (disturbance, answer) => {
-  const { impose, lift } = cluster.disturbances;
-  expect(await during(impose("n1", disturbance), "sync/text")).toMatchObject({
+])("injects and heals %o", async (nodeFault, response) => {
+  const { inject, heal } = cluster.nodeFaults;
+  expect(await during(inject("n1", nodeFault), "sync/text")).toMatchObject({
     holds: true,
     evidence: { call: expect.stringContaining("</data/file>") },
   });
-  expect(await ask("sync/text")).toBe(answer);
-  const { evidence, holds } = await lift("n1", disturbance.kind);
-  expect([holds, (evidence.lifted ?? evidence).calls >= 2]).toEqual([true, true]);
-  expect("restart" in evidence).toBe(answer === "EIO");
+  expect(await ask("sync/text")).toBe(response);
+  const { evidence, holds } = await heal("n1", nodeFault.kind);
+  expect([holds, (evidence.healed ?? evidence).calls >= 2]).toEqual([true, true]);
+  expect("restart" in evidence).toBe(response === "EIO");
   expect([await ask("traced"), await ask("sync/text")]).toEqual(["false", "ok"]);
 });
 
 it("corrupts the server's files", async () => {
   await ask("sync/whole");
-  const damage = { kind: "bit-flip", bound: "found-out", seed: 1 };
-  expect((await cluster.processes.corrupt("n1", damage)).holds).toBe(true);
+  const corruption = { kind: "bit-flip", bound: "found-out", seed: 1 };
+  expect((await cluster.processes.corrupt("n1", corruption)).holds).toBe(true);
   await cluster.processes.restart("n1");
   expect(await ask("read")).not.toBe("whole");
 });

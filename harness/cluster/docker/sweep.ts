@@ -1,4 +1,4 @@
-import type { Engine } from "./engine.ts";
+import type { Daemon } from "./daemon.ts";
 import { controllerOf } from "./labels.ts";
 import { listRunObjects, type Removed, type RunObjects, removeRunObjects } from "./removal.ts";
 
@@ -13,23 +13,23 @@ export interface HealReport extends Removed {
  * Removes the Docker resources of this machine's runs whose controller is dead. Active runs are not touched.
  * @throws HarnessError if Docker fails to list its resources.
  */
-export function sweepDeadRuns(engine: Engine): Promise<HealReport> {
-  return healEngine(engine);
+export function sweepDeadRuns(daemon: Daemon): Promise<HealReport> {
+  return healDaemon(daemon);
 }
 
 /**
  * Like {@link sweepDeadRuns}. With `all`, removes the resources of every run, including active ones.
  * @throws HarnessError if Docker fails to list its resources.
  */
-export async function healEngine(
-  engine: Engine,
+export async function healDaemon(
+  daemon: Daemon,
   { all = false }: { readonly all?: boolean } = {},
 ): Promise<HealReport> {
-  const runs = await listRunObjects(engine.docker);
+  const runs = await listRunObjects(daemon.docker);
   const shouldRemove = ({ labels }: RunObjects): boolean =>
-    all || controllerOf(labels, engine.isLocal) === "dead";
+    all || controllerOf(labels, daemon.isLocal) === "dead";
   const selected = runs.filter(shouldRemove);
-  const removed = await Promise.all(selected.map((run) => removeRunObjects(engine.docker, run)));
+  const removed = await Promise.all(selected.map((run) => removeRunObjects(daemon.docker, run)));
   const total = (kind: "containers" | "networks" | "volumes"): number =>
     removed.reduce((sum, { [kind]: count }) => sum + count, 0);
   return {

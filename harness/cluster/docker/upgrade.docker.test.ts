@@ -11,12 +11,12 @@ import { dockerForTests } from "./testing/docker-for-tests.ts";
 const cache = join(homedir(), ".cache", "faultline");
 mkdirSync(cache, { recursive: true });
 const folder = mkdtempSync(join(cache, "test-"));
-const { engine, image } = await dockerForTests();
+const { daemon, image } = await dockerForTests();
 const images = [];
 let cluster = null;
 afterAll(async () => {
   await cluster?.stop();
-  for (const name of images) await engine.docker.getImage(name).remove();
+  for (const name of images) await daemon.docker.getImage(name).remove();
   rmSync(folder, { recursive: true });
 });
 
@@ -36,7 +36,7 @@ it("nodes run the programs from one folder, and from another after an upgrade", 
   const version = async () => (await fetch(url)).text();
   const [first, second] = [await imageOf("1"), await imageOf("2")];
   cluster = createDockerCluster({
-    engine,
+    daemon,
     image,
     nodes: ["n1"],
     dataRoot: mkdtempSync(join(tmpdir(), "faultline-upgrade-")),
@@ -61,7 +61,7 @@ async function imageOf(version) {
     require("node:http").createServer((_, response) => response.end("${version}")).listen(8080);`;
   const script = `#!/bin/sh\nexec node -e '${program}'\n`;
   writeFileSync(join(bin, "tells-version"), script, { mode: 0o755 });
-  const building = { engine, onProgress: () => {} };
+  const building = { daemon, onProgress: () => {} };
   images.push(await ensureImageWithFolder(building, image, join(folder, version)));
   return images.at(-1);
 }

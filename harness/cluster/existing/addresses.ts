@@ -24,7 +24,7 @@ export function nodesAt(
   return {
     driver: "local",
     nodes,
-    network: { cut: () => unable(WHY), heal: async () => ({ holds: true, evidence: null }) },
+    network: { partition: () => unable(WHY), heal: async () => ({ holds: true, evidence: null }) },
     ...unsupportedFaults(WHY, () => "running"),
     open: async () => {},
     dependenciesOf: () => [],

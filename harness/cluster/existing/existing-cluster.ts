@@ -6,9 +6,9 @@ import type { Message } from "../../node/message.ts";
 import type { NodeView } from "../../node/program.ts";
 import type {
   Cluster,
-  Disturbances,
   Incident,
   Network,
+  NodeFaults,
   Processes,
   Verification,
 } from "../cluster.ts";
@@ -25,7 +25,7 @@ export interface ExistingNodes {
   readonly nodes: readonly NodeId[];
   readonly network: Network;
   readonly processes: Processes;
-  readonly disturbances: Disturbances;
+  readonly nodeFaults: NodeFaults;
   /** Attaches to the nodes. @throws HarnessError if a node is missing. */
   open(events: ExistingEvents): Promise<void>;
   /** The nodes that must be ready before this node restarts. */
@@ -59,7 +59,7 @@ export class ExistingCluster implements Cluster {
   readonly nodes: readonly NodeId[];
   readonly network: Network;
   readonly processes: Processes;
-  readonly disturbances: Disturbances;
+  readonly nodeFaults: NodeFaults;
   readonly #options: ExistingOptions;
   readonly #sessions: Sessions;
   readonly #control: Session;
@@ -74,7 +74,7 @@ export class ExistingCluster implements Cluster {
     this.driver = existing.driver;
     this.nodes = existing.nodes;
     this.network = existing.network;
-    this.disturbances = existing.disturbances;
+    this.nodeFaults = existing.nodeFaults;
     this.#sessions = new Sessions(clock, (node, message) => this.#send(node, message));
     this.#control = this.#sessions.open();
     const { processes } = existing;

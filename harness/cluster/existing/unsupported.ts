@@ -1,6 +1,6 @@
 import { HarnessError } from "../../core/errors.ts";
 import { FAULT_NAMES, type FaultName } from "../../core/faults/faults.ts";
-import type { Capabilities, Disturbances, Processes, ProcessState } from "../cluster.ts";
+import type { Capabilities, NodeFaults, Processes, ProcessState } from "../cluster.ts";
 
 /** Marks the faults in `possible` as supported, and all others as unsupported for the reason `why`. */
 export function capabilitiesOf(possible: readonly FaultName[], why: string): Capabilities {
@@ -21,7 +21,7 @@ export async function unable(why: string): Promise<never> {
 export function unsupportedFaults(
   why: string,
   state: Processes["state"] & (() => ProcessState),
-): { readonly processes: Processes; readonly disturbances: Disturbances } {
+): { readonly processes: Processes; readonly nodeFaults: NodeFaults } {
   const no = () => unable(why);
   return {
     processes: {
@@ -29,7 +29,7 @@ export function unsupportedFaults(
       terminate: no,
       losePower: no,
       corrupt: no,
-      isDamaged: () => false,
+      isCorrupted: () => false,
       restart: no,
       pause: no,
       resume: no,
@@ -37,6 +37,6 @@ export function unsupportedFaults(
       thaw: no,
       state,
     },
-    disturbances: { impose: no, lift: no },
+    nodeFaults: { inject: no, heal: no },
   };
 }

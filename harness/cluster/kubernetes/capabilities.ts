@@ -3,9 +3,9 @@ import {
   type FaultName,
   serverDiskFaults,
 } from "../../core/faults/faults.ts";
-import type { Capabilities, Disturbance, Disturbances, Processes } from "../cluster.ts";
+import type { Capabilities, NodeFault, NodeFaults, Processes } from "../cluster.ts";
 import { capabilitiesOf, unable } from "../existing/unsupported.ts";
-import type { TrafficDisturbance } from "../network/traffic-disturbances.ts";
+import type { TrafficNodeFault } from "../network/traffic-faults.ts";
 import type { PodNetwork } from "./pod-network.ts";
 
 const NO_DISK = "it needs a block device of its own, and a pod has only a folder; use --on docker";
@@ -50,7 +50,7 @@ export function refusedProcessFaults(
   return {
     losePower: refuse("power-loss"),
     corrupt: refuse("corruption"),
-    isDamaged: () => false,
+    isCorrupted: () => false,
     pause: refuse("pause"),
     resume: refuse("pause"),
     freeze: refuse("freeze"),
@@ -59,15 +59,15 @@ export function refusedProcessFaults(
 }
 
 /** Passes the supported traffic faults to `network`, and rejects all others. */
-export function disturbancesOf(network: PodNetwork, capabilities: Capabilities): Disturbances {
-  const isSupported = (kind: Disturbance["kind"]): kind is TrafficDisturbance["kind"] =>
+export function nodeFaultsOf(network: PodNetwork, capabilities: Capabilities): NodeFaults {
+  const isSupported = (kind: NodeFault["kind"]): kind is TrafficNodeFault["kind"] =>
     kind !== "byzantine" && capabilities[kind] === null;
-  const refuse = (kind: Disturbance["kind"]) => unable(capabilities[kind] ?? kind);
+  const refuse = (kind: NodeFault["kind"]) => unable(capabilities[kind] ?? kind);
   return {
-    impose: (node, disturbance) =>
-      isSupported(disturbance.kind)
-        ? network.impose(node, disturbance as TrafficDisturbance)
-        : refuse(disturbance.kind),
-    lift: (node, kind) => (isSupported(kind) ? network.lift(node, kind) : refuse(kind)),
+    inject: (node, nodeFault) =>
+      isSupported(nodeFault.kind)
+        ? network.inject(node, nodeFault as TrafficNodeFault)
+        : refuse(nodeFault.kind),
+    heal: (node, kind) => (isSupported(kind) ? network.heal(node, kind) : refuse(kind)),
   };
 }

@@ -1,6 +1,6 @@
 import { HarnessError, messageOf, UsageError } from "../../core/errors.ts";
 import type { NodeId } from "../../core/ids.ts";
-import { connectEngine } from "../docker/engine.ts";
+import { connectDaemon } from "../docker/daemon.ts";
 import { ensureImages } from "../docker/images/images.ts";
 import { inImages } from "../server/in-images.ts";
 import { roleOf, rolesOf } from "../server/roles.ts";
@@ -14,14 +14,14 @@ const IMAGE_VARIABLE = "FAULTLINE_IMAGE";
 /** The images of a run: Faultline's own, and those of the servers. */
 export class RunImages {
   readonly #registry: string | undefined;
-  readonly #say: (message: string) => void;
+  readonly #printStatus: (message: string) => void;
   /** The images that were built with this machine's Docker daemon, by their names in the cluster. */
   readonly #built = new Map<string, string>();
 
   /** @param registry the repository prefix to push to. Default: the cluster's machines already have the images. */
-  constructor(registry: string | undefined, say: (message: string) => void) {
+  constructor(registry: string | undefined, printStatus: (message: string) => void) {
     this.#registry = registry?.replace(/\/$/, "");
-    this.#say = say;
+    this.#printStatus = printStatus;
   }
 
   /** The image with the agent and the built-in programs. @throws HarnessError if it cannot be built. */
@@ -58,7 +58,7 @@ export class RunImages {
     const { execa } = await import("execa");
     for (const [name, local] of this.#built)
       try {
-        this.#say(`Pushing ${name}.`);
+        this.#printStatus(`Pushing ${name}.`);
         await execa("docker", ["tag", local, name]);
         const untag = () => execa("docker", ["rmi", name], { reject: false });
         await execa("docker", ["push", name]).finally(untag);
@@ -82,13 +82,13 @@ export class RunImages {
   }
 
   async #build() {
-    const engine = await connectEngine().catch((cause: unknown) => {
+    const daemon = await connectDaemon().catch((cause: unknown) => {
       throw new HarnessError(`Faultline builds its images with Docker: ${messageOf(cause)}`, {
         hint: `Start Docker, or set ${IMAGE_VARIABLE} to an image that you pushed earlier. See docs/kubernetes.md.`,
         cause,
       });
     });
-    const building = { engine, onProgress: this.#say };
+    const building = { daemon, onProgress: this.#printStatus };
     return { building, ...(await ensureImages(building)) };
   }
 

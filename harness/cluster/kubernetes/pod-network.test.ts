@@ -26,7 +26,7 @@ function setUp() {
   };
   const network = new PodNetwork({
     nodes: ["a", "b"],
-    cutPorts: [],
+    blockedPorts: [],
     linkConditions: PERFECT_LINKS,
     portOf: () => 80,
     stateOf: () => "running",
@@ -46,8 +46,8 @@ test("applies a partition and a packet fault to a node's new pod", async () => {
   const a = place("a", "10.0.0.1");
   place("b", "10.0.0.2");
   const conditions = { ...PERFECT_LINKS, lossPpm: 1_000 };
-  await network.cut(APART);
-  await network.impose("b", { kind: "packet", conditions });
+  await network.partition(APART);
+  await network.inject("b", { kind: "packet", conditions });
 
   places.set("b", { addresses: ["10.0.0.3"], leaving: ["10.0.0.2"], agent: null });
   await network.reapply("b");
@@ -63,12 +63,12 @@ test("reports at the heal that the partition did not hold on a new pod", async (
   const { network, place } = setUp();
   place("a", "10.0.0.1");
   place("b", "10.0.0.2");
-  await network.cut(APART);
+  await network.partition(APART);
   place("b", "10.0.0.3", { ignoresRules: true });
   expect((await network.reapply("b")).holds).toBe(false);
   place("b", "10.0.0.4");
-  expect((await network.cut(new Map())).holds).toBe(false);
-  expect((await network.cut(new Map())).holds).toBe(true);
+  expect((await network.partition(new Map())).holds).toBe(false);
+  expect((await network.partition(new Map())).holds).toBe(true);
 });
 
 test("partitions the other pods when an agent ends during the change", async () => {
@@ -79,6 +79,6 @@ test("partitions the other pods when an agent ends during the change", async () 
     b.isAlive = () => false;
     throw new Error("exited");
   };
-  expect(await network.cut(APART)).toMatchObject({ holds: true, evidence: { down: ["b"] } });
+  expect(await network.partition(APART)).toMatchObject({ holds: true, evidence: { down: ["b"] } });
   expect(droppedBy(a)).toEqual(["10.0.0.2"]);
 });

@@ -7,15 +7,15 @@ import { within } from "../common/within.ts";
 import type { AgentClient } from "../network/agent/agent-client.ts";
 import { type Partitionable, partitionLinks } from "../network/partition.ts";
 import { Traffic } from "../network/traffic.ts";
-import { type TrafficDisturbance, TrafficDisturbances } from "../network/traffic-disturbances.ts";
+import { type TrafficNodeFault, TrafficNodeFaults } from "../network/traffic-faults.ts";
 
 type Agent = AgentClient & { isAlive(): boolean };
-type Kind = TrafficDisturbance["kind"];
+type Kind = TrafficNodeFault["kind"];
 
 export interface PodNetworkOptions {
   readonly nodes: readonly NodeId[];
   /** The ports that a partition blocks. If empty, it blocks all traffic. */
-  readonly cutPorts: readonly number[];
+  readonly blockedPorts: readonly number[];
   readonly linkConditions: LinkConditions;
   /** The port on which to probe a node, or 0. */
   readonly portOf: (node: NodeId) => number;
@@ -40,7 +40,7 @@ const EXIT_DELAY_MS = 2_000;
 export class PodNetwork {
   readonly #options: PodNetworkOptions;
   readonly #traffic = new WeakMap<AgentClient, Traffic>();
-  readonly #disturbances = new Map<NodeId, Map<Kind, TrafficDisturbance>>();
+  readonly #nodeFaults = new Map<NodeId, Map<Kind, TrafficNodeFault>>();
   readonly #changes = new SerialQueue();
   #grudge: Grudge = new Map();
   #droppedPackets = 0;
@@ -52,7 +52,7 @@ export class PodNetwork {
   }
 
   /** The result also covers the previous partition: it does not hold if that failed on a new pod. */
-  cut(grudge: Grudge): Promise<Verification> {
+  partition(grudge: Grudge): Promise<Verification> {
     return this.#changes.take(async () => {
       const isFirst = grudge.size > 0 && this.#grudge.size === 0;
       this.#grudge = grudge;
@@ -64,17 +64,17 @@ export class PodNetwork {
     });
   }
 
-  async impose(node: NodeId, disturbance: TrafficDisturbance): Promise<Verification> {
-    const active = this.#disturbances.get(node) ?? new Map();
-    this.#disturbances.set(node, active.set(disturbance.kind, disturbance));
-    const leftOut = `the pod of ${node} is being replaced`;
-    const verification = await this.#disturb(node, (it) => it.impose(disturbance));
-    return verification ?? { holds: false, evidence: { state: "down" }, leftOut };
+  async inject(node: NodeId, nodeFault: TrafficNodeFault): Promise<Verification> {
+    const active = this.#nodeFaults.get(node) ?? new Map();
+    this.#nodeFaults.set(node, active.set(nodeFault.kind, nodeFault));
+    const unsupported = `the pod of ${node} is being replaced`;
+    const verification = await this.#applyNodeFault(node, (it) => it.inject(nodeFault));
+    return verification ?? { holds: false, evidence: { state: "down" }, unsupported };
   }
 
-  async lift(node: NodeId, kind: Kind): Promise<Verification> {
-    this.#disturbances.get(node)?.delete(kind);
-    const verification = await this.#disturb(node, (it) => it.lift(kind));
+  async heal(node: NodeId, kind: Kind): Promise<Verification> {
+    this.#nodeFaults.get(node)?.delete(kind);
+    const verification = await this.#applyNodeFault(node, (it) => it.heal(kind));
     return verification ?? { holds: true, evidence: { state: "down" } };
   }
 
@@ -87,8 +87,8 @@ export class PodNetwork {
       const links = await this.#partition();
       const verifications = [links];
       const evidence: Record<string, Json> = { node, links: links.evidence };
-      for (const [kind, disturbance] of this.#disturbances.get(node) ?? []) {
-        const verification = await this.#disturb(node, (it) => it.impose(disturbance));
+      for (const [kind, nodeFault] of this.#nodeFaults.get(node) ?? []) {
+        const verification = await this.#applyNodeFault(node, (it) => it.inject(nodeFault));
         if (verification) verifications.push(verification);
         evidence[kind] = verification?.evidence ?? null;
       }
@@ -108,28 +108,32 @@ export class PodNetwork {
   }
 
   async #partition(): Promise<Verification> {
-    const { cutPorts, nodes } = this.#options;
+    const { blockedPorts, nodes } = this.#options;
     for (;;) {
       const agents = nodes.flatMap((node) => this.#agentOf(node) ?? []);
       const members = nodes.map((node) => this.#memberOf(node));
-      const result = await unlessLost(agents, partitionLinks(members, this.#grudge, cutPorts));
+      const result = await unlessLost(agents, partitionLinks(members, this.#grudge, blockedPorts));
       if (result === null) continue;
       const { droppedTraffic: _, ...evidence } = Object(result.evidence);
       this.#droppedPackets += Number(evidence.droppedPackets ?? 0);
-      return { holds: result.holds, evidence, ...(result.leftOut && { leftOut: result.leftOut }) };
+      return {
+        holds: result.holds,
+        evidence,
+        ...(result.unsupported && { unsupported: result.unsupported }),
+      };
     }
   }
 
   /** Null if the node has no agent, or loses it meanwhile. */
-  async #disturb(
+  async #applyNodeFault(
     node: NodeId,
-    action: (disturbances: TrafficDisturbances) => Promise<Verification>,
+    action: (nodeFaults: TrafficNodeFaults) => Promise<Verification>,
   ): Promise<Verification | null> {
     const agent = this.#agentOf(node);
     if (agent === null) return null;
     const traffic = this.#trafficOf(node, agent);
     const options = { agent, traffic, peers: this.#peersOf(node), peerPort: traffic.peerPort };
-    return unlessLost([agent], action(new TrafficDisturbances(options)));
+    return unlessLost([agent], action(new TrafficNodeFaults(options)));
   }
 
   /** A pod without an agent gets no rules and no probes, but the other pods already drop its packets. */
@@ -163,13 +167,13 @@ export class PodNetwork {
   }
 
   #trafficOf(node: NodeId, agent: AgentClient): Traffic {
-    const { cutPorts, linkConditions, portOf } = this.#options;
+    const { blockedPorts, linkConditions, portOf } = this.#options;
     const peersOf = () => this.#peersOf(node);
     const traffic =
       this.#traffic.get(agent) ??
       new Traffic({
         agent,
-        cutPorts,
+        blockedPorts,
         linkConditions,
         peerPort: portOf(node),
         get peers() {
@@ -208,7 +212,7 @@ function absentAgent(): AgentClient {
     connects: absent,
     flood: absent,
     counters: absent,
-    abilities: absent,
+    capabilities: absent,
     close: () => {},
     ended: Promise.resolve(),
   };

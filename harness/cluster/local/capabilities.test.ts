@@ -5,8 +5,8 @@ import { localCapabilities } from "./capabilities.ts";
 it("reports which faults are supported, with a reason for the others", () => {
   const builtIn = localCapabilities("program");
   const foreign = localCapabilities("binary");
-  const able = (abilities: typeof builtIn) =>
-    FAULT_NAMES.filter((fault) => abilities[fault] === null);
+  const able = (capabilities: typeof builtIn) =>
+    FAULT_NAMES.filter((fault) => capabilities[fault] === null);
   expect(able(foreign)).toEqual([
     "partition",
     "kill",

@@ -8,7 +8,7 @@ import type { OutputDiagnosis } from "./output-diagnosis.ts";
 import type { Inlet, Router } from "./router.ts";
 
 export interface LocalMessageCounts extends MessageCounts {
-  readonly droppedByCut: number;
+  readonly droppedByPartition: number;
   readonly droppedByLoss: number;
   /** The receiver was down or its input buffer was full. */
   readonly refused: number;
@@ -44,7 +44,7 @@ export class Dispatch {
     if (inlets.has(dest)) router.carry(from, dest, line, body.in_reply_to !== undefined);
     else if (sessions.deliver(message, line)) {
       this.#toClientsCount++;
-      hearing?.onAnswer(from, body.type, sessions.unmatchedCount === unmatched);
+      hearing?.onResponse(from, body.type, sessions.unmatchedCount === unmatched);
       this.passBy(from, dest, line);
     } else {
       this.#unknownDestinationCount++;
@@ -60,13 +60,13 @@ export class Dispatch {
 
   counts(): LocalMessageCounts {
     const { router, sessions } = this.#receivers;
-    const { betweenServers, sent, delivered, droppedByCut, lost, refused } = router.counts;
+    const { betweenServers, sent, delivered, droppedByPartition, lost, refused } = router.counts;
     return {
       sent: sent + this.#toClientsCount + this.#unknownDestinationCount,
       delivered: delivered + this.#toClientsCount,
-      dropped: droppedByCut + lost + refused + this.#unknownDestinationCount,
+      dropped: droppedByPartition + lost + refused + this.#unknownDestinationCount,
       betweenServers,
-      droppedByCut,
+      droppedByPartition,
       droppedByLoss: lost,
       refused,
       unmatchedReplies: sessions.unmatchedCount,

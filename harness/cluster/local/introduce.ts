@@ -13,10 +13,12 @@ export async function introduce(
   stateNow: () => ProcessState,
 ): Promise<void> {
   const { type } = introduction;
-  const answer = await session.call(node, introduction, timeoutMs).then(JSON.stringify, messageOf);
+  const response = await session
+    .call(node, introduction, timeoutMs)
+    .then(JSON.stringify, messageOf);
   session.close();
-  if (answer.includes(`"type":"${type}_ok"`)) return;
-  const what = stateNow() === "down" ? "it exited" : answer;
+  if (response.includes(`"type":"${type}_ok"`)) return;
+  const what = stateNow() === "down" ? "it exited" : response;
   throw new HarnessError(`${node} did not accept the '${type}' message: ${what}.`, {
     hint: `Before clients start, each node receives one '${type}' message and must respond with '${type}_ok'.`,
   });

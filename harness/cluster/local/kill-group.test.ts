@@ -8,13 +8,13 @@ afterEach(() => {
 });
 
 it("continues with the next group if signaling one is not permitted", () => {
-  const asked: number[] = [];
+  const requested: number[] = [];
   vi.spyOn(process, "kill").mockImplementation((pid) => {
-    asked.push(pid);
+    requested.push(pid);
     throw Object.assign(new Error("kill EPERM"), { code: "EPERM" });
   });
   for (const group of [71, 72]) killGroup(group);
-  expect(asked).toEqual([-71, -72]);
+  expect(requested).toEqual([-71, -72]);
 });
 
 it.each([

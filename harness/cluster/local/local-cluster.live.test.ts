@@ -14,11 +14,11 @@ afterAll(() => rmSync(root, { recursive: true }));
 
 let clusters = 0;
 
-const abilities = localCapabilities("program");
+const capabilities = localCapabilities("program");
 
 describeCluster({
   name: "local",
-  skip: FAULT_NAMES.filter((fault) => abilities[fault] !== null),
+  skip: FAULT_NAMES.filter((fault) => capabilities[fault] !== null),
   createCluster: ({ nodes, seed }) =>
     createLocalCluster({
       nodes,

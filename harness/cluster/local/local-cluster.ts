@@ -5,7 +5,7 @@ import type { NodeId } from "../../core/ids.ts";
 import { sleep } from "../../core/time/waiting.ts";
 import type { NodeNote } from "../../core/verdicts/blocking.ts";
 import type { NodeView } from "../../node/program.ts";
-import type { Cluster, Disturbances, Incident, Network, Processes } from "../cluster.ts";
+import type { Cluster, Incident, Network, NodeFaults, Processes } from "../cluster.ts";
 import { PERFECT_LINKS } from "../cluster.ts";
 import { ByzantineNodes } from "../common/byzantine-nodes.ts";
 import { IncidentLog } from "../common/incident-log.ts";
@@ -13,10 +13,10 @@ import { readNodeNotes } from "../common/node-notes.ts";
 import { askView } from "../common/node-requests.ts";
 import { Sessions } from "../common/sessions.ts";
 import { Dispatch, type LocalMessageCounts } from "./dispatch.ts";
-import { LocalDisturbances } from "./disturbances.ts";
 import { introduce } from "./introduce.ts";
 import { localNetwork } from "./local-network.ts";
 import { LocalNode } from "./local-node.ts";
+import { LocalNodeFaults } from "./node-faults.ts";
 import { type LocalClusterOptions, processSpec, stderrFileOf } from "./options.ts";
 import { OutputDiagnosis } from "./output-diagnosis.ts";
 import { OwnNetworks } from "./own-networks.ts";
@@ -41,14 +41,14 @@ class LocalCluster implements Cluster {
   readonly nodes: readonly NodeId[];
   readonly network: Network;
   readonly processes: Processes;
-  readonly disturbances: Disturbances;
+  readonly nodeFaults: NodeFaults;
   readonly #runId = randomUUID();
   readonly #options: LocalClusterOptions;
   readonly #members: ReadonlyMap<NodeId, LocalNode>;
   readonly #router: Router;
   readonly #dispatch: Dispatch;
   readonly #sessions: Sessions;
-  readonly #disturbances: LocalDisturbances;
+  readonly #nodeFaults: LocalNodeFaults;
   /** The session that sends `init`. */
   readonly #initSession: Session;
   /** The session for the cluster's own requests to node hosts. */
@@ -111,15 +111,15 @@ class LocalCluster implements Cluster {
       isUp: (node) => this.#member(node).state !== "down",
       ownNetworks: () => this.#networks,
     });
-    this.#disturbances = new LocalDisturbances({
+    this.#nodeFaults = new LocalNodeFaults({
       nodes: options.nodes,
       clock: options.clock,
       router: this.#router,
       member: (node) => this.#member(node),
       ask: (node, request, timeoutMs) => this.#control.call(node, request, timeoutMs),
-      trafficOf: (node) => this.#networks?.disturbancesOf(node) ?? null,
+      trafficOf: (node) => this.#networks?.nodeFaultsOf(node) ?? null,
     });
-    this.disturbances = this.#byzantine.addTo(this.#disturbances);
+    this.nodeFaults = this.#byzantine.addTo(this.#nodeFaults);
     this.processes = localProcesses(options, {
       member: (node) => this.#member(node),
       introduce: (node) => this.#introduce(node),
@@ -224,12 +224,12 @@ class LocalCluster implements Cluster {
         dest === this.#initSession.id && body.in_reply_to === INIT_ID,
       processSpec: (incarnation) => {
         const isUpgraded = this.#upgraded.has(id);
-        const disturbed = {
-          ...this.#disturbances.settingsOf(id),
+        const faulty = {
+          ...this.#nodeFaults.settingsOf(id),
           ...(isUpgraded && { isUpgraded }),
           ...(this.#byzantine.has(id) && { isByzantine: true }),
         };
-        const spec = processSpec(this.#options, this.#runId, id, incarnation, disturbed);
+        const spec = processSpec(this.#options, this.#runId, id, incarnation, faulty);
         return this.#networks
           ? { ...spec, command: this.#networks.entered(id, spec.command) }
           : spec;
@@ -237,14 +237,14 @@ class LocalCluster implements Cluster {
       events: {
         onMessage: (message, line) => this.#dispatch.route(id, message, line),
         onGreeted: () => this.#dispatch.passBy(this.#initSession.id, id, initLine),
-        onGreetingAnswered: (line) => this.#dispatch.passBy(id, this.#initSession.id, line),
+        onInitResponse: (line) => this.#dispatch.passBy(id, this.#initSession.id, line),
         onBadOutput: (lineNumber, problem, line) =>
           this.#incidents.badOutput(id, lineNumber, problem, line),
         onExited: (how, lastOutput, cause) => {
           const newTypes = this.#diagnosis?.unhandledTypes(id, this.#sessions.openTypes(id));
           this.#incidents.exited(id, how, lastOutput, cause, cause === null ? newTypes : []);
         },
-        causeOf: (lastOutput) => this.#disturbances.causeOf(id, lastOutput),
+        causeOf: (lastOutput) => this.#nodeFaults.causeOf(id, lastOutput),
         onSpawned: (pid) => this.#reaper?.watch(pid),
         onGone: (pid) => {
           this.#reaper?.forget(pid);

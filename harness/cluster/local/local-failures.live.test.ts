@@ -224,7 +224,7 @@ describe("links with latency", () => {
     await cluster.start();
     const session = cluster.openSession();
     await session.call("n1", { type: "tell", to: "n2", token: "under way" }, PATIENT_MS);
-    expect((await cluster.network.cut(new Map([["n2", new Set(["n1"])]]))).holds).toBe(true);
+    expect((await cluster.network.partition(new Map([["n2", new Set(["n1"])]]))).holds).toBe(true);
     const { holds, evidence } = await cluster.network.heal();
     expect({ holds, evidence }).toMatchObject({ holds: true, evidence: { droppedMessages: 1 } });
     expect((await session.call("n2", { type: "heard" }, PATIENT_MS)).tokens).toEqual([]);
@@ -234,7 +234,7 @@ describe("links with latency", () => {
     const linkConditions = { ...PERFECT_LINKS, lossPpm: 500_000 };
     createFixture({ nodes: ["n1", "n2", "n3"], linkConditions });
     await cluster.start();
-    const cut = await cluster.network.cut(new Map([["n1", new Set(["n2", "n3"])]]));
+    const cut = await cluster.network.partition(new Map([["n1", new Set(["n2", "n3"])]]));
     expect(cut).toMatchObject({ holds: true, evidence: { blocked: 2, open: 4 } });
     expect((await cluster.network.heal()).holds).toBe(true);
   });

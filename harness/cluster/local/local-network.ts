@@ -16,16 +16,16 @@ export interface LocalNetworkOptions {
 /** Partitions the network that the nodes use, and verifies the result with probes. */
 export function localNetwork({ isUp, nodes, ownNetworks, router }: LocalNetworkOptions): Network {
   const droppedMessages = new DroppedMessages();
-  const cut = async (grudge: Grudge): Promise<Verification> => {
+  const partition = async (grudge: Grudge): Promise<Verification> => {
     const own = ownNetworks();
-    if (own) return own.cut(grudge);
-    router.cut(grudge);
-    const dropped = droppedMessages.onCut(grudge, router.counts.droppedByCut);
+    if (own) return own.partition(grudge);
+    router.partition(grudge);
+    const dropped = droppedMessages.onPartition(grudge, router.counts.droppedByPartition);
     const up = nodes.filter(isUp);
     const down = nodes.filter((node) => !up.includes(node));
     if (dropped === null) return probeLinks(router, up, { down });
     const verification = await probeLinks(router, up, { down, droppedMessages: dropped });
     return withDroppedTraffic(verification, dropped);
   };
-  return { cut, heal: () => cut(new Map()), clog: async (clogs) => router.clog(clogs) };
+  return { partition, heal: () => partition(new Map()), clog: async (clogs) => router.clog(clogs) };
 }

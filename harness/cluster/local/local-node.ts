@@ -21,7 +21,7 @@ interface NodeEvents {
   onMessage(message: Message, line: string): void;
   /** Called when `init` is sent. The next method is called when the node responds to it. */
   onGreeted(): void;
-  onGreetingAnswered(line: string): void;
+  onInitResponse(line: string): void;
   onBadOutput(lineNumber: number, problem: string, line: string): void;
   /** The node exited unexpectedly. `cause` is the result of {@link NodeEvents.causeOf}. */
   onExited(how: string, lastOutput: string, cause: FaultName | null): void;
@@ -105,8 +105,8 @@ export class LocalNode implements Inlet {
     return this.state === "running" ? ((await this.#process?.flushOutput()) ?? 0) : 0;
   }
 
-  accept(line: string, isAnswer: boolean): boolean {
-    return this.#process?.write(line, isAnswer) ?? false;
+  accept(line: string, isResponse: boolean): boolean {
+    return this.#process?.write(line, isResponse) ?? false;
   }
 
   /** @throws UsageError if the node cannot be started, HarnessError if it does not become ready. */
@@ -274,7 +274,7 @@ export class LocalNode implements Inlet {
     const { message } = parsed;
     if (this.#pendingInit && isInitReply(message)) {
       const { body } = message;
-      events.onGreetingAnswered(line);
+      events.onInitResponse(line);
       if (body.type === "init_ok") this.#pendingInit.succeed(null);
       else if (this.#incarnation > 1 && body.code === TEMPORARILY_UNAVAILABLE)
         this.#pendingInit.succeed(String(body.text));

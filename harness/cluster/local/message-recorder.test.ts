@@ -18,21 +18,21 @@ function recording(options = {}) {
     const sent = recorder.onSent(from, to, line(type));
     recorder.onReceived(sent, from, to, line(type));
   };
-  return { begin, clock, recorder, say: send };
+  return { begin, clock, recorder, printStatus: send };
 }
 
 const received = ({ events }) =>
   events.flatMap((e) => (e.kind === "received" ? [`${e.atUs} ${e.from}>${e.lane} ${e.type}`] : []));
 
 test("tutorial: records messages of clients, nodes and services from the start of the run", () => {
-  const { begin, clock, recorder, say } = recording();
-  say("n0", "n1", "too early");
+  const { begin, clock, recorder, printStatus } = recording();
+  printStatus("n0", "n1", "too early");
   begin();
   recorder.onSession(3, "c7");
   clock.nowNs += 2_000;
-  say("c7", "n0", "read");
-  say("n0", "lin-kv", "read");
-  say("c0", "n0", "init");
+  printStatus("c7", "n0", "read");
+  printStatus("n0", "lin-kv", "read");
+  printStatus("c0", "n0", "init");
   const trace = recorder.trace();
   expect(received(trace)).toEqual(["2 p3>n0 read", "2 n0>lin-kv read"]);
   expect(trace.nodes).toEqual(["n0", "n1", "lin-kv"]);
@@ -57,11 +57,11 @@ test("records why a message was lost, and a node's exit and restart", () => {
 });
 
 test("samples heavy traffic and counts the unrecorded messages", () => {
-  const { begin, clock, recorder, say } = recording({ maxPerWindow: 10 });
+  const { begin, clock, recorder, printStatus } = recording({ maxPerWindow: 10 });
   begin();
-  for (let at = 0; at < 1_000; at++) say("n0", "n1", "flood");
+  for (let at = 0; at < 1_000; at++) printStatus("n0", "n1", "flood");
   clock.nowNs += 200_000_000;
-  for (let at = 0; at < 1_000; at++) say("n0", "n1", "flood");
+  for (let at = 0; at < 1_000; at++) printStatus("n0", "n1", "flood");
   const trace = recorder.trace();
   expect(received(trace)).toHaveLength(20);
   expect(trace.unwrittenCount).toBe(1_980);

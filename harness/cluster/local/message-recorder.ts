@@ -97,7 +97,7 @@ export class MessageRecorder implements MessageObserver {
     if (sent === UNRECORDED) return;
     const ends = { lane: this.#log.laneOf(to), from: this.#log.laneOf(from) };
     const id = this.#log.add({ kind: "received", ...ends, sent, changed: false, ...AS_SENT });
-    this.#log.onAnswer(ends.lane, id);
+    this.#log.onResponse(ends.lane, id);
   }
 
   onLost(sent: number, from: string, to: string, _line: string, why: string): void {

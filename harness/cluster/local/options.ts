@@ -48,7 +48,7 @@ export function processSpec(
   runId: string,
   node: NodeId,
   incarnation: number,
-  disturbed: Pick<NodeSettings, "clock" | "diskFull" | "isUpgraded">,
+  faulty: Pick<NodeSettings, "clock" | "diskFull" | "isUpgraded">,
 ): ProcessSpec {
   const { command, program, nodeEnv, seed } = options;
   const dataFolder = dataFolderOf(options, node);
@@ -59,7 +59,7 @@ export function processSpec(
     seed: deriveSeed(seed, "node", node, incarnation),
     durableMarks: true,
     tcp: null,
-    ...disturbed,
+    ...faulty,
   };
   const env = {
     ...nodeEnv,

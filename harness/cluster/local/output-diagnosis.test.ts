@@ -33,7 +33,7 @@ test("does not report a newline that is only delayed", async () => {
   lateAt(2_000, LINE);
   lateAt(4_000, null);
   lateAt(6_000, LINE);
-  hearing.onAnswer("n1", "read_ok", true);
+  hearing.onResponse("n1", "read_ok", true);
   await hearing.flushOutput();
   expect(told).toEqual([]);
 });
@@ -41,20 +41,20 @@ test("does not report a newline that is only delayed", async () => {
 test("flushes only the nodes that never responded in time", async () => {
   const silent = listen(3);
   silent.lateAt(0, null);
-  silent.hearing.onAnswer("n1", "read_ok", false);
+  silent.hearing.onResponse("n1", "read_ok", false);
   await silent.hearing.flushOutput();
   expect(silent.told).toEqual([expect.stringContaining("n1 buffers its responses")]);
 
   const served = listen(3);
   served.lateAt(0, null);
-  served.hearing.onAnswer("n1", "read_ok", true);
+  served.hearing.onResponse("n1", "read_ok", true);
   await served.hearing.flushOutput();
   expect(served.told).toEqual([]);
 });
 
 test("lists the request types that the node has never responded to", () => {
   const { hearing } = listen(0);
-  hearing.onAnswer("n1", "read_ok", true);
-  hearing.onAnswer("n1", "error", true);
+  hearing.onResponse("n1", "read_ok", true);
+  hearing.onResponse("n1", "error", true);
   expect(hearing.unhandledTypes("n1", new Set(["read", "cas"]))).toEqual(["cas"]);
 });

@@ -43,7 +43,7 @@ export class OutputDiagnosis {
     this.#options = options;
   }
 
-  onAnswer(node: NodeId, type: string, isInTime: boolean): void {
+  onResponse(node: NodeId, type: string, isInTime: boolean): void {
     if (isInTime) this.#responsive.add(node);
     const types = this.#responseTypes.get(node);
     if (types) types.add(type);

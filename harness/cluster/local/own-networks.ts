@@ -4,13 +4,13 @@ import type { Grudge, LinkConditions, ProcessState, Verification } from "../clus
 import { type Namespaces, openNamespaces } from "../network/namespaces.ts";
 import { type Partitionable, partitionLinks } from "../network/partition.ts";
 import { Traffic } from "../network/traffic.ts";
-import { TrafficDisturbances } from "../network/traffic-disturbances.ts";
+import { TrafficNodeFaults } from "../network/traffic-faults.ts";
 import type { Command } from "./launch.ts";
 
 /** The ports of nodes that connect to each other directly instead of through the router. */
 export interface ListeningPorts {
   /** The ports that a partition blocks. */
-  readonly cutPorts: readonly number[];
+  readonly blockedPorts: readonly number[];
   /** The port for connections from other nodes. */
   readonly peerPort: number;
 }
@@ -22,7 +22,7 @@ export interface OwnNetworksOptions extends ListeningPorts {
 }
 
 interface Member extends Partitionable {
-  readonly disturbances: TrafficDisturbances;
+  readonly nodeFaults: TrafficNodeFaults;
 }
 
 /** One network namespace per node. It outlives the node's processes, so a partition survives a restart. */
@@ -51,14 +51,14 @@ export class OwnNetworks {
     return { ...command, file, args: [...enter, command.file, ...command.args] };
   }
 
-  cut(grudge: Grudge): Promise<Verification> {
-    return partitionLinks(this.#members, grudge, this.#options.cutPorts);
+  partition(grudge: Grudge): Promise<Verification> {
+    return partitionLinks(this.#members, grudge, this.#options.blockedPorts);
   }
 
-  disturbancesOf(node: NodeId): TrafficDisturbances {
+  nodeFaultsOf(node: NodeId): TrafficNodeFaults {
     const member = this.#members.find(({ id }) => id === node);
     assert(member !== undefined, () => `'${node}' has no network namespace`);
-    return member.disturbances;
+    return member.nodeFaults;
   }
 
   close(): Promise<void> {
@@ -66,7 +66,7 @@ export class OwnNetworks {
   }
 
   #create(id: NodeId): Member {
-    const { cutPorts, linkConditions, peerPort, stateOf } = this.#options;
+    const { blockedPorts, linkConditions, peerPort, stateOf } = this.#options;
     const own = this.#namespaces.all.get(id);
     assert(own !== undefined, () => `${id} has a namespace`);
     const { address, agent } = own;
@@ -75,7 +75,7 @@ export class OwnNetworks {
       .map((peer) => peer.address);
     const traffic = new Traffic({
       agent,
-      cutPorts,
+      blockedPorts,
       peerPort,
       peers,
       linkConditions,
@@ -90,7 +90,7 @@ export class OwnNetworks {
           return stateOf(id);
         },
       },
-      disturbances: new TrafficDisturbances({ traffic, agent, peers, peerPort }),
+      nodeFaults: new TrafficNodeFaults({ traffic, agent, peers, peerPort }),
     };
   }
 }

@@ -18,7 +18,7 @@ export async function probeNetworks(): Promise<TrafficCapabilities> {
   try {
     const { all, close } = await openNamespaces({ nodes: ["n1"] });
     try {
-      const found = await all.get("n1")?.agent.abilities();
+      const found = await all.get("n1")?.agent.capabilities();
       return found ? trafficCapabilities({ ...found, queue: found.queue && NO_QUEUE }) : unable("");
     } finally {
       await close();

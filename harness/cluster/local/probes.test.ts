@@ -1,27 +1,27 @@
 import { expect, test } from "vitest";
 import { NS_PER_MS } from "../../core/ids.ts";
 import { PERFECT_LINKS } from "../cluster.ts";
-import { probeDisturbance } from "./probes.ts";
+import { probeNodeFault } from "./probes.ts";
 
 const SLOW = { ...PERFECT_LINKS, latency: { kind: "constant", meanMs: 100 } };
 
 test("ignores probes lost on a link that was partitioned in the meantime", async () => {
   let now = 0;
-  const cut = new Set();
+  const partitioned = new Set();
   const router = {
-    disturbanceOf: () => SLOW,
-    isCut: (_, to) => cut.has(to),
+    nodeFaultOf: () => SLOW,
+    isBlocked: (_, to) => partitioned.has(to),
     probe(_, to, onEnd) {
       if (to === "n2") {
-        onEnd(!cut.has(to));
-        cut.add(to);
+        onEnd(!partitioned.has(to));
+        partitioned.add(to);
         return;
       }
       now += 100 * NS_PER_MS;
       onEnd(true);
     },
   };
-  const { holds, evidence } = await probeDisturbance(router, { now: () => now }, "n1", [
+  const { holds, evidence } = await probeNodeFault(router, { now: () => now }, "n1", [
     "n1",
     "n2",
     "n3",

@@ -17,21 +17,23 @@ export async function probeLinks(
   facts: JsonObject,
 ): Promise<Verification> {
   const links = nodes.flatMap((from) =>
-    nodes.filter((to) => to !== from).map((to) => ({ from, to, cut: router.isCut(from, to) })),
+    nodes
+      .filter((to) => to !== from)
+      .map((to) => ({ from, to, isBlocked: router.isBlocked(from, to) })),
   );
-  const answers = await Promise.all(
+  const responses = await Promise.all(
     links.map(async (link) => ({
       ...link,
-      passed: await passes(router, link.from, link.to, link.cut ? 1 : TRIES),
+      passed: await passes(router, link.from, link.to, link.isBlocked ? 1 : TRIES),
     })),
   );
-  const wrong = answers.filter(({ cut, passed }) => cut === passed);
+  const wrong = responses.filter(({ isBlocked, passed }) => isBlocked === passed);
   const evidence = {
     linksProbed: links.length,
-    blocked: answers.filter(({ passed }) => !passed).length,
-    open: answers.filter(({ passed }) => passed).length,
+    blocked: responses.filter(({ passed }) => !passed).length,
+    open: responses.filter(({ passed }) => passed).length,
     disagreeing: wrong.map(
-      ({ from, to, cut }) => `${from}->${to} ${cut ? "is open" : "is blocked"}`,
+      ({ from, to, isBlocked }) => `${from}->${to} ${isBlocked ? "is open" : "is blocked"}`,
     ),
     ...facts,
   };
@@ -51,14 +53,14 @@ const PROBES_PER_LINK = 25;
 const CERTAIN_LOSSES = 10;
 
 /** Sends probes from a node over its open links to verify that its packet fault is in effect. */
-export async function probeDisturbance(
+export async function probeNodeFault(
   router: Router,
   clock: Clock,
   from: NodeId,
   nodes: readonly NodeId[],
 ): Promise<Verification> {
-  const conditions = router.disturbanceOf(from) ?? PERFECT_LINKS;
-  const others = nodes.filter((to) => to !== from && !router.isCut(from, to));
+  const conditions = router.nodeFaultOf(from) ?? PERFECT_LINKS;
+  const others = nodes.filter((to) => to !== from && !router.isBlocked(from, to));
   const delaysByLink = await Promise.all(
     others.map(async (to) => {
       const probes = Array.from({ length: PROBES_PER_LINK }, () =>
@@ -66,7 +68,7 @@ export async function probeDisturbance(
       );
       const delaysMs = await Promise.all(probes);
       // Ignore a link that was partitioned in the meantime, because it lost probes for that reason.
-      return router.isCut(from, to) ? [] : delaysMs;
+      return router.isBlocked(from, to) ? [] : delaysMs;
     }),
   );
   const delaysMs = delaysByLink.flat();

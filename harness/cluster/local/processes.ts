@@ -26,7 +26,7 @@ export function localProcesses(
 ): Processes {
   const diskOf = (node: NodeId): string => dataFolderOf(options, node);
   const isBuiltIn = !options.isForeign && !options.isServer;
-  const damaged = new Set<NodeId>();
+  const corrupted = new Set<NodeId>();
   const restart = async (node: NodeId): Promise<Verification> => {
     const proof = await member(node).restart();
     // If the node exits again, that is reported as an incident.
@@ -40,15 +40,15 @@ export function localProcesses(
     ...(isBuiltIn
       ? { stallDisk: (node, afterSyncs) => askToStallDisk(control, node, afterSyncs) }
       : {}),
-    corrupt: async (node, damage) => {
-      if (!canCorruptFiles(diskOf(node), damage)) return null;
+    corrupt: async (node, corruption) => {
+      if (!canCorruptFiles(diskOf(node), corruption)) return null;
       return member(node).kill(() => {
-        const proof = corruptRecordFiles(diskOf(node), damage);
-        if (proof.isFoundOut) damaged.add(node);
+        const proof = corruptRecordFiles(diskOf(node), corruption);
+        if (proof.isDetected) corrupted.add(node);
         return proof;
       });
     },
-    isDamaged: (node) => damaged.has(node),
+    isCorrupted: (node) => corrupted.has(node),
     restart,
     upgrade: async (node) => {
       if (!options.isServer) throw unable("upgrade");

@@ -30,14 +30,14 @@ describe("router", () => {
   it("drops messages that arrive during a partition, regardless of when they were sent", () => {
     const { router, arrived, clock } = network({ ...PERFECT_LINKS, latency: MS_100 });
     router.carry("n1", "n2", "before");
-    router.cut(new Map([["n2", new Set(["n1"])]]));
+    router.partition(new Map([["n2", new Set(["n1"])]]));
     router.carry("n2", "n1", "other way");
     clock.advance(100);
     router.carry("n1", "n2", "late enough");
-    router.cut(new Map());
+    router.partition(new Map());
     clock.advance(100);
     expect(arrived).toEqual(["n1: other way", "n2: late enough"]);
-    expect(router.counts).toMatchObject({ sent: 3, delivered: 2, droppedByCut: 1 });
+    expect(router.counts).toMatchObject({ sent: 3, delivered: 2, droppedByPartition: 1 });
   });
 
   it("keeps the order of a link when its latency falls", () => {
@@ -78,7 +78,7 @@ describe("router", () => {
     router.clog([{ from: "n1", to: "n2" }]);
     router.carry("n1", "n2", "late");
     router.clog([]);
-    router.cut(new Map([["n3", new Set(["n1"])]]));
+    router.partition(new Map([["n3", new Set(["n1"])]]));
     router.carry("n1", "n3", "cut");
     down.add("n2");
     router.carry("n1", "n2", "down");
@@ -116,14 +116,14 @@ describe("router", () => {
 
   it("applies a node's packet fault in addition to the network-wide conditions", () => {
     const { router, arrived, clock } = network({ ...PERFECT_LINKS, latency: MS_100 });
-    router.disturb("n1", { ...PERFECT_LINKS, latency: MS_100 });
+    router.applyNodeFault("n1", { ...PERFECT_LINKS, latency: MS_100 });
     router.carry("n1", "n2", "disturbed");
     router.carry("n1", "n1", "own");
     router.carry("n2", "n1", "other way");
     clock.advance(100);
     expect(arrived).toEqual(["n1: own", "n1: other way"]);
-    router.disturb("n1", null);
-    expect(router.disturbanceOf("n1")).toBeNull();
+    router.applyNodeFault("n1", null);
+    expect(router.nodeFaultOf("n1")).toBeNull();
     router.carry("n1", "n2", "in order");
     clock.advance(100);
     expect(arrived.slice(2)).toEqual(["n2: disturbed", "n2: in order"]);
@@ -132,7 +132,7 @@ describe("router", () => {
   it("applies loss and duplication from both sets of conditions", () => {
     const count = 20_000;
     const { router, arrived, clock } = network({ ...PERFECT_LINKS, lossPpm: 500_000 });
-    router.disturb("n1", { ...PERFECT_LINKS, lossPpm: 500_000, duplicatePpm: 1_000_000 });
+    router.applyNodeFault("n1", { ...PERFECT_LINKS, lossPpm: 500_000, duplicatePpm: 1_000_000 });
     for (let nth = 0; nth < count; nth++) router.carry("n1", "n2", String(nth));
     clock.advance(1000);
     expect(router.counts.lost / count).toBeCloseTo(0.75, 1.5);
@@ -142,7 +142,7 @@ describe("router", () => {
   it("routes probes like messages, and drops everything when closed", () => {
     const { router, arrived, clock } = network({ ...PERFECT_LINKS, latency: MS_100 });
     const ends: string[] = [];
-    router.cut(new Map([["n2", new Set(["n1"])]]));
+    router.partition(new Map([["n2", new Set(["n1"])]]));
     router.probe("n1", "n2", (passed) => ends.push(`n1->n2 ${passed}`));
     router.probe("n2", "n1", (passed) => ends.push(`n2->n1 ${passed}`));
     clock.advance(100);
@@ -159,7 +159,7 @@ describe("router", () => {
 
   it("rejects a partition that names an unknown node", () => {
     const { router } = network(PERFECT_LINKS);
-    expect(() => router.cut(new Map([["n1", new Set(["n9"])]]))).toThrow("n9");
+    expect(() => router.partition(new Map([["n1", new Set(["n9"])]]))).toThrow("n9");
   });
 });
 
@@ -200,11 +200,11 @@ describe("router compared with a reference model", () => {
               model.advance(step.ms);
               break;
             case "cut":
-              router.cut(new Map([[step.to, new Set([step.from])]]));
+              router.partition(new Map([[step.to, new Set([step.from])]]));
               model.cut = step;
               break;
             case "heal":
-              router.cut(new Map());
+              router.partition(new Map());
               model.cut = null;
               break;
             case "shape":
@@ -223,7 +223,7 @@ describe("router compared with a reference model", () => {
           expect(inOrder(arrived)).toEqual(inOrder(model.arrived));
         }
         const { counts } = router;
-        expect(counts.delivered + counts.droppedByCut).toBe(sent);
+        expect(counts.delivered + counts.droppedByPartition).toBe(sent);
       }),
       { numRuns: 300 },
     );
@@ -260,8 +260,8 @@ class Model {
 
   #deliverDue(): void {
     for (const { from, to, line } of this.#underWay.filter(({ dueMs }) => dueMs <= this.#nowMs)) {
-      const isCut = this.cut?.from === from && this.cut.to === to;
-      if (!isCut || from === to) this.arrived.push(`${to}: ${line}`);
+      const isBlocked = this.cut?.from === from && this.cut.to === to;
+      if (!isBlocked || from === to) this.arrived.push(`${to}: ${line}`);
     }
     this.#underWay = this.#underWay.filter(({ dueMs }) => dueMs > this.#nowMs);
   }

@@ -21,7 +21,7 @@ export interface Inlet {
    * Delivers a line. Returns false if the node is down or its queue is full.
    * @param isAnswer whether the line is a response, which the node may need before it can become ready.
    */
-  accept(line: string, isAnswer: boolean): boolean;
+  accept(line: string, isResponse: boolean): boolean;
   /** Whether this is a Maelstrom service. Its messages are subject to latency but to no other fault. */
   readonly isService?: boolean;
 }
@@ -32,7 +32,7 @@ export type ProbeEnd = (arrived: boolean) => void;
 interface RoutedMessage {
   readonly kind: "message";
   readonly line: string;
-  readonly isAnswer: boolean;
+  readonly isResponse: boolean;
   /** The id that the observer assigned to the message. */
   readonly sent: number;
 }
@@ -47,7 +47,7 @@ interface Link extends Cloggable<RoutedMessage> {
   /** Together with a message's index, determines its outcome. */
   readonly seed: Seed;
   count: number;
-  cut: boolean;
+  isBlocked: boolean;
   /** The due time of the last in-order message. */
   lastDueNs: number;
   /** The number of in-order messages in flight. */
@@ -77,13 +77,13 @@ export class Router {
   #perfect = true;
   #closed = false;
   /** Per-sender conditions, applied in addition to the network-wide conditions. */
-  readonly #disturbances = new Map<NodeId, LinkConditions>();
+  readonly #nodeFaults = new Map<NodeId, LinkConditions>();
   readonly #clogs: Clogs<RoutedMessage, Link>;
   readonly #observer: MessageObserver | null;
   readonly counts = {
     sent: 0,
     delivered: 0,
-    droppedByCut: 0,
+    droppedByPartition: 0,
     lost: 0,
     refused: 0,
     betweenServers: 0,
@@ -131,24 +131,25 @@ export class Router {
   }
 
   /** Sets additional conditions for the messages that `from` sends to others from now on. Null removes them. */
-  disturb(from: NodeId, conditions: LinkConditions | null): void {
-    if (conditions) this.#disturbances.set(from, conditions);
-    else this.#disturbances.delete(from);
+  applyNodeFault(from: NodeId, conditions: LinkConditions | null): void {
+    if (conditions) this.#nodeFaults.set(from, conditions);
+    else this.#nodeFaults.delete(from);
   }
 
-  disturbanceOf(from: NodeId): LinkConditions | null {
-    return this.#disturbances.get(from) ?? null;
+  nodeFaultOf(from: NodeId): LinkConditions | null {
+    return this.#nodeFaults.get(from) ?? null;
   }
 
   /** Replaces the current partition with `grudge`. A node's messages to itself are never blocked. */
-  cut(grudge: Grudge): void {
+  partition(grudge: Grudge): void {
     for (const node of [...grudge.keys(), ...[...grudge.values()].flatMap((set) => [...set])])
       assert(
         this.#links.has(node),
         `a partition names '${node}', which is not a node of this cluster`,
       );
     for (const [from, links] of this.#links)
-      for (const [to, link] of links) link.cut = !link.loop && (grudge.get(to)?.has(from) ?? false);
+      for (const [to, link] of links)
+        link.isBlocked = !link.loop && (grudge.get(to)?.has(from) ?? false);
   }
 
   /** Replaces the set of clogged links with `clogs`. */
@@ -156,16 +157,16 @@ export class Router {
     return this.#clogs.replace(clogs);
   }
 
-  isCut(from: NodeId, to: NodeId): boolean {
-    return this.#link(from, to).cut;
+  isBlocked(from: NodeId, to: NodeId): boolean {
+    return this.#link(from, to).isBlocked;
   }
 
   /** Routes a line from one node to another. */
-  carry(from: NodeId, to: NodeId, line: string, isAnswer = false): void {
+  carry(from: NodeId, to: NodeId, line: string, isResponse = false): void {
     this.counts.sent++;
     this.counts.betweenServers++;
     const sent = this.#observer?.onSent(from, to, line) ?? 0;
-    this.#dispatch(this.#link(from, to), { kind: "message", line, isAnswer, sent });
+    this.#dispatch(this.#link(from, to), { kind: "message", line, isResponse, sent });
   }
 
   /** Sends a probe along the same path as a message. */
@@ -177,7 +178,7 @@ export class Router {
   handOver(from: string, to: NodeId, line: string): boolean {
     this.counts.sent++;
     const sent = this.#observer?.onSent(from, to, line) ?? 0;
-    return this.#deliver(from, to, { kind: "message", line, isAnswer: false, sent });
+    return this.#deliver(from, to, { kind: "message", line, isResponse: false, sent });
   }
 
   /** Drops all in-flight messages, and all messages sent from now on. */
@@ -198,13 +199,13 @@ export class Router {
       this.#lose(link, cargo);
       return;
     }
-    const disturbance = link.isService ? undefined : this.#disturbances.get(link.from);
-    if (link.loop || (this.#perfect && !disturbance && link.inOrderCount === 0)) {
+    const nodeFault = link.isService ? undefined : this.#nodeFaults.get(link.from);
+    if (link.loop || (this.#perfect && !nodeFault && link.inOrderCount === 0)) {
       this.#arrive(link, cargo);
       return;
     }
     const general = link.isService ? this.#serviceConditions : this.#conditions;
-    const conditions = disturbance ? [general, disturbance] : [general];
+    const conditions = nodeFault ? [general, nodeFault] : [general];
     const { delayUs, overtaken, secondUs } = messageOutcomeOf(
       link.seed,
       link.count++,
@@ -238,12 +239,12 @@ export class Router {
 
   #arrive(link: Link, cargo: Payload): void {
     if (cargo.kind === "probe") {
-      cargo.end(!link.cut);
+      cargo.end(!link.isBlocked);
       return;
     }
     const { from, to } = link;
-    if (link.cut) {
-      this.counts.droppedByCut++;
+    if (link.isBlocked) {
+      this.counts.droppedByPartition++;
       this.#observer?.onLost(cargo.sent, from, to, cargo.line, "cut");
     } else if (link.waiting === null) this.#deliver(from, to, cargo);
     else if (!this.#clogs.hold(link, cargo)) {
@@ -252,11 +253,11 @@ export class Router {
     }
   }
 
-  #deliver(from: string, to: NodeId, { isAnswer, line, sent }: RoutedMessage): boolean {
+  #deliver(from: string, to: NodeId, { isResponse, line, sent }: RoutedMessage): boolean {
     const inlet = this.#inlets.get(to);
     // A service responds inside `accept`, so report the request first to keep the events in order.
     if (inlet?.isService) this.#observer?.onReceived(sent, from, to, line);
-    const accepted = inlet?.accept(line, isAnswer) ?? false;
+    const accepted = inlet?.accept(line, isResponse) ?? false;
     if (accepted) {
       this.counts.delivered++;
       if (!inlet?.isService) this.#observer?.onReceived(sent, from, to, line);
@@ -270,6 +271,6 @@ export class Router {
 
 function createLink(seed: Seed, ends: Pick<Link, "from" | "to" | "isService">): Link {
   const { from, to } = ends;
-  const state = { count: 0, cut: false, waiting: null, lastDueNs: 0, inOrderCount: 0 };
+  const state = { count: 0, isBlocked: false, waiting: null, lastDueNs: 0, inOrderCount: 0 };
   return { ...ends, loop: from === to, seed: deriveSeed(seed, "link", `${from}>${to}`), ...state };
 }

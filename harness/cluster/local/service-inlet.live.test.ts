@@ -29,7 +29,7 @@ test("nodes reach Maelstrom's services before they are ready and during a partit
     const { answer } = await session.call(node, { type: "ask", service, request }, PATIENT_MS);
     return answer;
   };
-  await cluster.network.cut(
+  await cluster.network.partition(
     new Map([
       ["n0", new Set(["n1"])],
       ["n1", new Set(["n0"])],

@@ -7,7 +7,7 @@ import { Traffic } from "./traffic.ts";
 const n1 = node("n1", "10.0.0.1");
 const n2 = node("n2", "10.0.0.2");
 /** n2 drops messages from n1. */
-const isCut = (from: string, to: string): boolean => from === "n1" && to === "n2";
+const isBlocked = (from: string, to: string): boolean => from === "n1" && to === "n2";
 
 it("verifies a one-way partition: one direction is silent and the other responds", async () => {
   n1.fake.probes = () => "silent";
@@ -56,18 +56,18 @@ it("does not retry the links of a node whose network is gone", async () => {
     return "silent";
   };
   const nodes = [{ ...n1, isGone: async () => true }, n2];
-  const { holds } = await probeLinks({ nodes, isCut, ports: [7000], facts: {} });
+  const { holds } = await probeLinks({ nodes, isBlocked, ports: [7000], facts: {} });
   expect({ holds, probes }).toEqual({ holds: true, probes: 1 });
 });
 
 function probe() {
-  return probeLinks({ nodes: [n1, n2], isCut, ports: [7000], facts: {} });
+  return probeLinks({ nodes: [n1, n2], isBlocked, ports: [7000], facts: {} });
 }
 
 function node(id: string, address: string): Probed & { readonly fake: FakeAgent } {
   const fake = new FakeAgent();
   const agent = fake.client;
-  const facts = { peers: ["10.0.0.9"], peerPort: 7000, cutPorts: [7000] };
+  const facts = { peers: ["10.0.0.9"], peerPort: 7000, blockedPorts: [7000] };
   const traffic = new Traffic({ agent, ...facts, linkConditions: PERFECT_LINKS });
   return { id, address, agent, fake, traffic };
 }

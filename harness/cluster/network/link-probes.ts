@@ -21,7 +21,7 @@ export interface Probed {
 export interface ProbePlan {
   /** The nodes between which links are probed. */
   readonly nodes: readonly Probed[];
-  readonly isCut: (from: NodeId, to: NodeId) => boolean;
+  readonly isBlocked: (from: NodeId, to: NodeId) => boolean;
   /** If empty, each node is probed on its peer port. */
   readonly ports: readonly number[];
   /** Additional fields for the evidence. */
@@ -59,17 +59,17 @@ export async function probeLinks(plan: ProbePlan): Promise<Verification> {
   let open = links;
   for (let attempt = 0; attempt < TRIES && open.length > 0; attempt++) {
     const timeoutMs = Math.round((TIMEOUT_MS + 8 * slowestMs) * 2 ** attempt);
-    const answers = await withoutGone(await probeOnce(open, timeoutMs), plan.nodes);
+    const responses = await withoutGone(await probeOnce(open, timeoutMs), plan.nodes);
     const needsRetry = ({ link, outcome }: Answer): boolean =>
       outcome === "silent" && link.expected === "open" && attempt < TRIES - 1;
-    settled.push(...answers.filter((answer) => !needsRetry(answer)));
-    open = answers.filter(needsRetry).map(({ link }) => link);
+    settled.push(...responses.filter((response) => !needsRetry(response)));
+    open = responses.filter(needsRetry).map(({ link }) => link);
   }
   const wrong = settled.filter(({ link, outcome }) => !agrees(link, outcome));
   const evidence = {
     linksProbed: settled.length,
     blocked: settled.filter(({ outcome }) => outcome === "silent" || outcome === "unheard").length,
-    open: settled.filter(({ link, outcome }) => link.expected !== "reset" && isAnswer(outcome))
+    open: settled.filter(({ link, outcome }) => link.expected !== "reset" && isResponse(outcome))
       .length,
     reset: settled.filter(({ link }) => link.expected === "reset").length,
     disagreeing: wrong.map(describe),
@@ -91,7 +91,7 @@ export async function isListening(
   return probed.some(({ outcome }) => outcome === "open");
 }
 
-function linksOf({ nodes, ports, isCut }: ProbePlan): readonly Link[] {
+function linksOf({ nodes, ports, isBlocked }: ProbePlan): readonly Link[] {
   return nodes.flatMap((from) =>
     nodes
       .filter((to) => to !== from)
@@ -102,7 +102,7 @@ function linksOf({ nodes, ports, isCut }: ProbePlan): readonly Link[] {
             to,
             address,
             port,
-            expected: expectation(from, to, isCut),
+            expected: expectation(from, to, isBlocked),
           })),
         ),
       ),
@@ -117,33 +117,37 @@ function addressesOf(node: Probed, other: Probed): readonly string[] {
   );
 }
 
-function expectation(from: Probed, to: Probed, isCut: ProbePlan["isCut"]): Link["expected"] {
+function expectation(
+  from: Probed,
+  to: Probed,
+  isBlocked: ProbePlan["isBlocked"],
+): Link["expected"] {
   if (from.traffic.isReset || to.traffic.isReset) return "reset";
-  if (!isCut(from.id, to.id)) return "open";
-  return isCut(to.id, from.id) ? "blocked" : "unheard";
+  if (!isBlocked(from.id, to.id)) return "open";
+  return isBlocked(to.id, from.id) ? "blocked" : "unheard";
 }
 
 async function probeOnce(links: readonly Link[], timeoutMs: number): Promise<readonly Answer[]> {
   const senders = [...new Set(links.map(({ from }) => from))];
-  const answers = await Promise.all(
+  const responses = await Promise.all(
     senders.map(async (from) => {
       const own = links.filter((link) => link.from === from);
       const outcomes = await from.agent.probe(own.map(targetOf), timeoutMs);
       return own.map((link, index) => ({ link, outcome: outcomes[index]?.outcome ?? "silent" }));
     }),
   );
-  return answers.flat();
+  return responses.flat();
 }
 
 /** A node that was killed during the probes is silent, which says nothing about its links. */
 async function withoutGone(
-  answers: readonly Answer[],
+  responses: readonly Answer[],
   nodes: readonly Probed[],
 ): Promise<readonly Answer[]> {
-  if (answers.every(({ link, outcome }) => agrees(link, outcome))) return answers;
+  if (responses.every(({ link, outcome }) => agrees(link, outcome))) return responses;
   const isGone = await Promise.all(nodes.map((node) => node.isGone?.()));
   const gone = nodes.filter((_, at) => isGone[at]);
-  return answers.filter(({ link }) => !gone.includes(link.from) && !gone.includes(link.to));
+  return responses.filter(({ link }) => !gone.includes(link.from) && !gone.includes(link.to));
 }
 
 function targetOf({ address, expected, to, port }: Link): ProbeTarget {
@@ -154,7 +158,7 @@ function targetOf({ address, expected, to, port }: Link): ProbeTarget {
 function agrees({ expected }: Link, outcome: ProbeOutcome): boolean {
   switch (expected) {
     case "open":
-      return isAnswer(outcome);
+      return isResponse(outcome);
     case "blocked":
       return outcome === "silent";
     case "unheard":
@@ -163,7 +167,7 @@ function agrees({ expected }: Link, outcome: ProbeOutcome): boolean {
   }
 }
 
-function isAnswer(outcome: ProbeOutcome): boolean {
+function isResponse(outcome: ProbeOutcome): boolean {
   return outcome === "open" || outcome === "refused";
 }
 

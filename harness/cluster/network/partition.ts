@@ -26,10 +26,10 @@ export async function partitionLinks(
     ]),
   );
   const isFirst = grudge.size > 0 && !members.some(({ traffic }) => traffic.isPartitioned);
-  const isCut = (from: NodeId, to: NodeId): boolean => grudge.get(to)?.has(from) ?? false;
+  const isBlocked = (from: NodeId, to: NodeId): boolean => grudge.get(to)?.has(from) ?? false;
   const unheardBy = (node: NodeId): readonly Unheard[] =>
     [...(grudge.get(node) ?? [])].flatMap((from) =>
-      (addresses.get(from) ?? []).map((address) => ({ address, hears: !isCut(node, from) })),
+      (addresses.get(from) ?? []).map((address) => ({ address, hears: !isBlocked(node, from) })),
     );
   const startMs = performance.now();
   const applied = await Promise.all(
@@ -48,9 +48,9 @@ export async function partitionLinks(
     droppedPackets,
     down: members.filter((member) => !up.includes(member)).map(({ id }) => id),
   };
-  const leftOut = applied.find(({ evidence }) => evidence.leftOut)?.evidence.leftOut;
-  if (leftOut) return { holds: false, evidence: facts, leftOut: String(leftOut) };
-  const { holds, evidence } = await probeLinks({ nodes: up, isCut, ports, facts });
+  const unsupported = applied.find(({ evidence }) => evidence.leftOut)?.evidence.leftOut;
+  if (unsupported) return { holds: false, evidence: facts, unsupported: String(unsupported) };
+  const { holds, evidence } = await probeLinks({ nodes: up, isBlocked, ports, facts });
   const verification = { holds: holds && facts.readBack, evidence };
   return isFirst ? verification : withDroppedTraffic(verification, droppedPackets);
 }

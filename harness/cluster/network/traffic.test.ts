@@ -21,7 +21,7 @@ it("gives the agent the whole state, whichever fault changes", async () => {
 });
 
 it("blocks the configured ports", async () => {
-  const { agent, traffic } = create({ cutPorts: [1, 2] });
+  const { agent, traffic } = create({ blockedPorts: [1, 2] });
   await traffic.change({ unheard: [{ address: "10.0.0.2", hears: false }] });
   expect(agent.states[0]?.drops.map(({ port }) => port)).toEqual([1, 2]);
 });
@@ -51,13 +51,13 @@ it("keeps working after an agent error", async () => {
   expect(agent.states).toHaveLength(1);
 });
 
-function create(options: { cutPorts?: number[]; linkConditions?: LinkConditions } = {}) {
+function create(options: { blockedPorts?: number[]; linkConditions?: LinkConditions } = {}) {
   const agent = new FakeAgent();
   const traffic = new Traffic({
     agent: agent.client,
     peers: ["10.0.0.2"],
     peerPort: 7000,
-    cutPorts: [7000],
+    blockedPorts: [7000],
     linkConditions: PERFECT_LINKS,
     ...options,
   });

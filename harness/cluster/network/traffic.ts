@@ -26,7 +26,7 @@ export interface TrafficOptions {
   readonly peers: readonly string[];
   readonly peerPort: number;
   /** The TCP ports that a partition blocks. If empty, it blocks all ports and protocols. */
-  readonly cutPorts: readonly number[];
+  readonly blockedPorts: readonly number[];
   /** Baseline conditions of all links, for the whole run. */
   readonly linkConditions: LinkConditions;
 }
@@ -84,8 +84,8 @@ export class Traffic {
   }
 
   #desiredState(): DesiredState {
-    const { peers, cutPorts } = this.#options;
-    const ports = cutPorts.length > 0 ? cutPorts : [null];
+    const { peers, blockedPorts } = this.#options;
+    const ports = blockedPorts.length > 0 ? blockedPorts : [null];
     const { unheard, bandwidthKbit, reset } = this.#faults;
     const { conditions, peerPort } = this;
     return {

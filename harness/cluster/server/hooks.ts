@@ -19,7 +19,7 @@ export interface HooksOptions {
   readonly settings: ServerNode["settings"];
   /** Filled by `trackingEndpoints`. */
   readonly endpoints: ReadonlyMap<NodeId, ServerEndpoint>;
-  readonly say: (message: string) => void;
+  readonly printStatus: (message: string) => void;
 }
 
 export function hasHooks(server: Server): boolean {
@@ -102,12 +102,12 @@ export class Hooks {
   }
 
   async #call(name: "setup" | "recover", role: string | null): Promise<void> {
-    const { clock, cluster, endpoints, say, server, settings } = this.#options;
+    const { clock, cluster, endpoints, printStatus, server, settings } = this.#options;
     const definition = this.#definitionOf(role);
     const hook = definition[name];
     if (hook === undefined) return;
     const title = role === null ? `${name} hook` : `${name} hook of the role ${role}`;
-    say(`Running the ${title}.`);
+    printStatus(`Running the ${title}.`);
     const all = () => cluster.nodes.flatMap((node) => endpoints.get(node) ?? []);
     const ended = new AbortController();
     const timeoutMs = HOOK_TIMEOUT_MS + initTimeoutMsOf(server);

@@ -1,5 +1,5 @@
 import { UsageError } from "../../core/errors.ts";
-import type { Engine } from "../docker/engine.ts";
+import type { Daemon } from "../docker/daemon.ts";
 import { type ImageOptions, imageId } from "../docker/images/build-image.ts";
 import { ensureImageWithFolder, ensureServerImage } from "../docker/images/server-image.ts";
 import type { RoleInImage, ServerInImage, ServersInImages } from "../docker/options.ts";
@@ -63,7 +63,7 @@ async function imageOf(
 ): Promise<string> {
   const { image, packages, versionedPackage } = inVersion(role, settings);
   if (image !== undefined) {
-    await assertImage(building.engine, image);
+    await assertImage(building.daemon, image);
     return image;
   }
   const folder = folderOf(role, settings);
@@ -75,7 +75,7 @@ async function imageOf(
   return folder === null ? installed : ensureImageWithFolder(building, installed, folder);
 }
 
-async function assertImage({ docker }: Engine, image: string): Promise<void> {
+async function assertImage({ docker }: Daemon, image: string): Promise<void> {
   if ((await imageId(docker, image)) !== null) return;
   throw new UsageError(`Docker has no image '${image}'.`, {
     hint: `Run \`docker build -t ${image} .\` or \`docker pull ${image}\`.`,

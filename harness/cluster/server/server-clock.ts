@@ -11,13 +11,13 @@ import { descendantsOf } from "../common/vdso/descendants.ts";
  */
 export function handleClockRequest(request: Body): Body {
   try {
-    return answer(request);
+    return response(request);
   } catch (thrown) {
     return { type: "error", code: 11, text: messageOf(thrown) };
   }
 }
 
-function answer({ driftPpm = 0, offsetMs }: Body): Body {
+function response({ driftPpm = 0, offsetMs }: Body): Body {
   if (offsetMs !== undefined)
     skewProcesses({ offsetMs: Number(offsetMs), driftPpm: Number(driftPpm) });
   const wantedMs = Number(offsetMs ?? 0);

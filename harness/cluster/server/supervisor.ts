@@ -33,7 +33,12 @@ export class Supervisor {
   readonly #exits = new Map<NodeId, Exits>();
   readonly #stopped = new AbortController();
 
-  constructor(cluster: Cluster, server: Server, clock: Clock, say: (message: string) => void) {
+  constructor(
+    cluster: Cluster,
+    server: Server,
+    clock: Clock,
+    printStatus: (message: string) => void,
+  ) {
     this.#cluster = cluster;
     this.#server = server;
     this.#clock = clock;
@@ -66,7 +71,8 @@ export class Supervisor {
       const { cause, kind, node } = incident;
       if (kind !== "exited" || cause || !roleOf(server, node).restartOnExit)
         return this.#report(incident);
-      if (this.#countExit(incident) === 1) say(`${node} exited. Restarting it (restartOnExit).`);
+      if (this.#countExit(incident) === 1)
+        printStatus(`${node} exited. Restarting it (restartOnExit).`);
       void this.#keepStarting(node);
     });
   }

@@ -2,7 +2,7 @@ import { canonicalJson, type Json, jsonEqual } from "../../core/values/json.ts";
 import type { Body } from "../../node/message.ts";
 import { notSupported } from "./service.ts";
 
-export interface KeyValueAnswer {
+export interface KeyValueResponse {
   readonly reply: Body;
   /** The key's new value. Absent if it is unchanged. */
   readonly written?: Json;
@@ -14,11 +14,11 @@ export interface KeyValueOptions {
 }
 
 /** Evaluates a `read`, `write` or `cas` on a key with the value `current`, which is undefined for a missing key. */
-export function answerKeyValue(
+export function handleKeyValue(
   request: Body,
   current: Json | undefined,
   { canCreate }: KeyValueOptions,
-): KeyValueAnswer {
+): KeyValueResponse {
   const { type, value = null, from = null, to = null } = request;
   const isMissing = current === undefined;
   switch (type) {
@@ -39,7 +39,7 @@ export function answerKeyValue(
   }
 }
 
-const NO_KEY: KeyValueAnswer = {
+const NO_KEY: KeyValueResponse = {
   reply: { type: "error", code: 20, text: "key does not exist" },
 };
 

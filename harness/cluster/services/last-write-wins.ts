@@ -1,6 +1,6 @@
 import { random, type Seed } from "../../core/random.ts";
 import type { Json } from "../../core/values/json.ts";
-import { answerKeyValue, keyOf } from "./key-value.ts";
+import { handleKeyValue, keyOf } from "./key-value.ts";
 import type { Service } from "./service.ts";
 
 /** The same number as in Maelstrom. */
@@ -35,7 +35,7 @@ export function lastWriteWinsKeyValue(seed: Seed): Service {
       const replica = rng.pick(replicas);
       const key = keyOf(request);
       const current = replica.values.get(key)?.value;
-      const { reply, written } = answerKeyValue(request, current, { canCreate: false });
+      const { reply, written } = handleKeyValue(request, current, { canCreate: false });
       if (written !== undefined) {
         replica.values.set(key, { stamp: replica.clock++, value: written });
         for (const other of replicas) if (other !== replica) other.unheard.add(key);

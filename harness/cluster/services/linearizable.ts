@@ -1,5 +1,5 @@
 import type { Json } from "../../core/values/json.ts";
-import { answerKeyValue, keyOf } from "./key-value.ts";
+import { handleKeyValue, keyOf } from "./key-value.ts";
 import { notSupported, type Service } from "./service.ts";
 
 /** `lin-kv`: a single map that handles one request at a time. */
@@ -8,7 +8,7 @@ export function linearizableKeyValue(): Service {
   return {
     answer(_client, request) {
       const key = keyOf(request);
-      const { reply, written } = answerKeyValue(request, values.get(key), { canCreate: true });
+      const { reply, written } = handleKeyValue(request, values.get(key), { canCreate: true });
       if (written !== undefined) values.set(key, written);
       return reply;
     },

@@ -1,6 +1,6 @@
 import { random, type Seed } from "../../core/random.ts";
 import { type Json, jsonEqual } from "../../core/values/json.ts";
-import { answerKeyValue, keyOf } from "./key-value.ts";
+import { handleKeyValue, keyOf } from "./key-value.ts";
 import type { Service } from "./service.ts";
 
 /** The number of recent states to keep, including the newest. */
@@ -24,7 +24,7 @@ export function sequentialKeyValue(seed: Seed): Service {
   let newest = 0;
   const answerAt = (state: number, request: Parameters<Service["answer"]>[1]) => {
     const current = versions.get(keyOf(request))?.findLast(({ since }) => since <= state)?.value;
-    const { reply, written } = answerKeyValue(request, current, { canCreate: true });
+    const { reply, written } = handleKeyValue(request, current, { canCreate: true });
     const isChange =
       written !== undefined && (current === undefined || !jsonEqual(written, current));
     return { reply, written: isChange ? written : undefined };

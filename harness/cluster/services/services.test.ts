@@ -14,7 +14,7 @@ const cas = (key, from, to, more = {}) => ({ type: "cas", key, from, to, ...more
 
 test("tutorial: a key-value store that is always up to date", () => {
   const { "lin-kv": service } = createServices(1);
-  const answers = [
+  const responses = [
     read("x"),
     cas("x", 0, 1),
     cas("x", 0, { a: [1] }, { create_if_not_exists: true }),
@@ -23,7 +23,7 @@ test("tutorial: a key-value store that is always up to date", () => {
     read("x"),
     { type: "delete", key: "x" },
   ].map((request) => service.answer("n1", request));
-  expect(answers).toEqual([
+  expect(responses).toEqual([
     { type: "error", code: 20, text: "key does not exist" },
     { type: "error", code: 20, text: "key does not exist" },
     { type: "cas_ok" },

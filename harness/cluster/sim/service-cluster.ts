@@ -18,11 +18,11 @@ import { Tcp } from "../../simulator/nodejs/tcp.ts";
 import type { Engine, EngineOptions } from "../../simulator/servers/server.ts";
 import type {
   Cluster,
-  Disturbances,
   Incident,
   LinkConditions,
   MessageCounts,
   Network,
+  NodeFaults,
   Processes,
 } from "../cluster.ts";
 import { IncidentLog } from "../common/incident-log.ts";
@@ -37,7 +37,7 @@ import {
   type Server,
 } from "../server/server.ts";
 import { ServerAdapter } from "../server/server-adapter.ts";
-import { serviceDisturbances, serviceNetwork, serviceProcesses } from "./service-faults.ts";
+import { serviceNetwork, serviceNodeFaults, serviceProcesses } from "./service-faults.ts";
 
 /** How the simulator runs a role that is a third-party server. */
 export interface RoleEngine {
@@ -81,7 +81,7 @@ export class ServiceCluster implements Cluster {
   readonly nodes: readonly NodeId[];
   readonly network: Network;
   readonly processes: Processes;
-  readonly disturbances: Disturbances;
+  readonly nodeFaults: NodeFaults;
   readonly #options: ServiceClusterOptions;
   readonly #loop: EventLoop;
   readonly #tcp: Tcp;
@@ -121,7 +121,7 @@ export class ServiceCluster implements Cluster {
     };
     this.network = serviceNetwork(faults);
     this.processes = serviceProcesses(faults);
-    this.disturbances = serviceDisturbances(faults);
+    this.nodeFaults = serviceNodeFaults(faults);
   }
 
   /** Runs `work` in virtual time, as the clients' process. @throws UsageError if a program cannot be simulated. */

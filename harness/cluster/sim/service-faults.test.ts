@@ -38,7 +38,7 @@ const HELD = ["n1 got 2 at 4", "n1 got 3 at 4", "n1 got 4 at 4"];
 test("a partition holds data back, in one direction, and loses none", async () => {
   const cut = (deaf: string, unheard: string) =>
     during(
-      ({ network }) => network.cut(new Map([[deaf, new Set([unheard])]])),
+      ({ network }) => network.partition(new Map([[deaf, new Set([unheard])]])),
       ({ network }) => network.heal(),
     );
   expect(await cut("n1", "n2")).toEqual(HELD);
@@ -52,7 +52,7 @@ test("a partition counts only the packets that it holds back", async () => {
     ["n2", "n1"],
   ])
     await during(
-      ({ network }) => network.cut(new Map([[deaf, new Set([unheard])]])),
+      ({ network }) => network.partition(new Map([[deaf, new Set([unheard])]])),
       async ({ network }) => counts.push((await network.heal()).droppedTraffic),
     );
   expect(counts).toEqual([1, 0]);
@@ -75,24 +75,23 @@ test("peers see a kill at once, and a power loss when they next write", async ()
 });
 
 test("reset breaks both ends of a connection", async () => {
-  const lines = await during(({ disturbances }) => disturbances.impose("n1", { kind: "reset" }));
+  const lines = await during(({ nodeFaults }) => nodeFaults.inject("n1", { kind: "reset" }));
   expect(lines.toSorted()).toEqual(["n1 ECONNRESET at 2", "n2 ECONNRESET at 2"]);
 });
 
 test("packet delays what a node sends, and keeps its order", async () => {
   const conditions = { ...PERFECT_LINKS, latency: { kind: "constant", meanMs: 1_000 } };
   const lines = await during(
-    ({ disturbances }) => disturbances.impose("n2", { kind: "packet", conditions }),
-    ({ disturbances }) => disturbances.lift("n2", "packet"),
+    ({ nodeFaults }) => nodeFaults.inject("n2", { kind: "packet", conditions }),
+    ({ nodeFaults }) => nodeFaults.heal("n2", "packet"),
   );
   expect(lines).toEqual(["n1 got 2 at 3", "n1 got 3 at 4", "n1 got 4 at 4"]);
 });
 
 test("clock moves the wall clock of one node, but not its timers", async () => {
   const lines = await during(
-    ({ disturbances }) =>
-      disturbances.impose("n1", { kind: "clock", offsetMs: 30_000, driftPpm: 0 }),
-    ({ disturbances }) => disturbances.lift("n1", "clock"),
+    ({ nodeFaults }) => nodeFaults.inject("n1", { kind: "clock", offsetMs: 30_000, driftPpm: 0 }),
+    ({ nodeFaults }) => nodeFaults.heal("n1", "clock"),
   );
   expect(lines).toEqual(["n1 got 2 at 32", "n1 got 3 at 33", "n1 got 4 at 4"]);
 });

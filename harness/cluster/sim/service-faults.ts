@@ -10,9 +10,9 @@ import type { Tcp } from "../../simulator/nodejs/tcp.ts";
 import { untilWriting } from "../../simulator/programs/sim-processes.ts";
 import type {
   Capabilities,
-  Disturbances,
   Grudge,
   Network,
+  NodeFaults,
   Processes,
   ProcessState,
   Verification,
@@ -53,16 +53,16 @@ export interface FaultTargets {
 
 export function serviceNetwork({ nodes, tcp: { links } }: FaultTargets): Network {
   const held = new DroppedMessages();
-  const cut = async (grudge: Grudge): Promise<Verification> => {
-    links.cut(grudge);
+  const partition = async (grudge: Grudge): Promise<Verification> => {
+    links.partition(grudge);
     const cutLinks = nodes.flatMap((from) =>
-      nodes.filter((to) => links.between(from, to).isCut).map((to) => `${from}->${to}`),
+      nodes.filter((to) => links.between(from, to).isBlocked).map((to) => `${from}->${to}`),
     );
     const verification = { holds: true, evidence: { cutLinks } };
-    const count = held.onCut(grudge, links.heldPackets);
+    const count = held.onPartition(grudge, links.heldPackets);
     return count === null ? verification : withDroppedTraffic(verification, count);
   };
-  return { cut, heal: () => cut(new Map()) };
+  return { partition, heal: () => partition(new Map()) };
 }
 
 export function serviceProcesses(targets: FaultTargets): Processes {
@@ -95,7 +95,7 @@ export function serviceProcesses(targets: FaultTargets): Processes {
       return { holds, evidence: { state: "down", lostWrites: lost, keptWrites: kept } };
     },
     corrupt: () => unsupported("corruption"),
-    isDamaged: () => false,
+    isCorrupted: () => false,
     restart: (name) => restart(targets, name),
     async pause(name) {
       node(name).pause();
@@ -128,19 +128,19 @@ async function restart({ node, start }: FaultTargets, name: NodeId): Promise<Ver
   return { holds: false, evidence: { error: `${name} did not start: ${problem}` } };
 }
 
-export function serviceDisturbances(targets: FaultTargets): Disturbances {
+export function serviceNodeFaults(targets: FaultTargets): NodeFaults {
   const { node, tcp } = targets;
   return {
-    async impose(name, disturbance) {
+    async inject(name, nodeFault) {
       const { clock, disk, usesDisk } = node(name);
-      switch (disturbance.kind) {
+      switch (nodeFault.kind) {
         case "packet":
-          tcp.links.shape(name, disturbance.conditions);
-          return { holds: true, evidence: { ...disturbance.conditions } };
+          tcp.links.shape(name, nodeFault.conditions);
+          return { holds: true, evidence: { ...nodeFault.conditions } };
         case "reset":
           return { holds: true, evidence: { resetConnections: tcp.reset(name) } };
         case "clock": {
-          const { driftPpm, offsetMs } = disturbance;
+          const { driftPpm, offsetMs } = nodeFault;
           const beforeMs = clock.realtime();
           clock.skew(offsetMs, driftPpm);
           return { holds: true, evidence: { jumpedMs: clock.realtime() - beforeMs, driftPpm } };
@@ -150,15 +150,15 @@ export function serviceDisturbances(targets: FaultTargets): Disturbances {
             return {
               holds: false,
               evidence: null,
-              leftOut: `${name} is a server, whose files are not on the simulated disk`,
+              unsupported: `${name} is a server, whose files are not on the simulated disk`,
             };
           disk.isFull = true;
           return { holds: true, evidence: { full: true } };
         default:
-          return unsupported(disturbance.kind);
+          return unsupported(nodeFault.kind);
       }
     },
-    async lift(name, kind) {
+    async heal(name, kind) {
       const { clock, disk } = node(name);
       if (kind === "packet") tcp.links.shape(name, null);
       if (kind === "reset") tcp.resetting.delete(name);

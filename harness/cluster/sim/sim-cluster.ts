@@ -9,17 +9,17 @@ import type { NodeView, ProgramFactory, ProgramOptions } from "../../node/progra
 import type { World } from "../../simulator/engine/world.ts";
 import { ClientRoute } from "../../simulator/programs/client-route.ts";
 import type { SimObserver } from "../../simulator/programs/observer.ts";
-import { type Parcel, SimNetwork } from "../../simulator/programs/sim-network.ts";
+import { type Envelope, SimNetwork } from "../../simulator/programs/sim-network.ts";
 import { SimNode } from "../../simulator/programs/sim-node.ts";
 import { simProcesses } from "../../simulator/programs/sim-processes.ts";
 import {
   type Cluster,
-  type Disturbances,
   type Grudge,
   type Incident,
   type LinkConditions,
   type MessageCounts,
   type Network,
+  type NodeFaults,
   PERFECT_LINKS,
   type Processes,
   type Verification,
@@ -28,7 +28,7 @@ import { ByzantineNodes } from "../common/byzantine-nodes.ts";
 import { DroppedMessages, withDroppedTraffic } from "../common/dropped-traffic.ts";
 import { IncidentLog } from "../common/incident-log.ts";
 import { Sessions } from "../common/sessions.ts";
-import { simDisturbances } from "./sim-disturbances.ts";
+import { simNodeFaults } from "./sim-node-faults.ts";
 
 export interface SimClusterOptions {
   readonly world: World;
@@ -55,7 +55,7 @@ class SimCluster implements Cluster {
   readonly nodes: readonly NodeId[];
   readonly network: Network;
   readonly processes: Processes;
-  readonly disturbances: Disturbances;
+  readonly nodeFaults: NodeFaults;
   readonly #options: SimClusterOptions;
   readonly #members: ReadonlyMap<NodeId, SimNode>;
   readonly #network: SimNetwork;
@@ -88,13 +88,13 @@ class SimCluster implements Cluster {
     this.#members = new Map(nodes.map((id) => [id, this.#createNode(id)]));
     this.#network = new SimNetwork(world, deriveSeed(seed, "network"), nodes, linkConditions, {
       deliver: ({ to, message }) => this.#member(to).deliver(message),
-      onSent: (parcel) => observer.onSent?.(parcel),
-      onCopied: (parcel, copy) => observer.onCopied?.(parcel, copy),
-      onLost: (parcel, why) => observer.onLost?.(parcel, why),
+      onSent: (envelope) => observer.onSent?.(envelope),
+      onCopied: (envelope, copy) => observer.onCopied?.(envelope, copy),
+      onLost: (envelope, why) => observer.onLost?.(envelope, why),
     });
     this.network = {
-      cut: async (grudge) => this.#cut(grudge),
-      heal: async () => this.#cut(new Map()),
+      partition: async (grudge) => this.#partition(grudge),
+      heal: async () => this.#partition(new Map()),
       clog: async (clogs) => this.#network.clog(clogs),
     };
     const shared = { seed, clock: world.clock, member: (id: NodeId) => this.#member(id) };
@@ -103,9 +103,7 @@ class SimCluster implements Cluster {
       onGone: (id) => this.#onGone(id),
       onPowerLost: (id, lost, kept) => observer.onPowerLost?.(id, lost, kept),
     });
-    this.disturbances = this.#byzantine.addTo(
-      simDisturbances({ ...shared, network: this.#network }),
-    );
+    this.nodeFaults = this.#byzantine.addTo(simNodeFaults({ ...shared, network: this.#network }));
   }
 
   async start(): Promise<void> {
@@ -138,23 +136,23 @@ class SimCluster implements Cluster {
   }
 
   messageCounts(): MessageCounts {
-    const { sent, delivered, cut, lost, refused } = this.#network.counts;
+    const { sent, delivered, blocked, lost, refused } = this.#network.counts;
     return {
       sent: sent + this.#toClientsCount + this.#unknownDestinationCount,
       delivered: delivered + this.#toClientsCount,
-      dropped: cut + lost + refused + this.#unknownDestinationCount,
+      dropped: blocked + lost + refused + this.#unknownDestinationCount,
     };
   }
 
-  #cut(grudge: Grudge): Verification {
-    this.#network.cut(grudge);
+  #partition(grudge: Grudge): Verification {
+    this.#network.partition(grudge);
     const cutLinks = this.nodes.flatMap((from) =>
       this.nodes
-        .filter((to) => to !== from && this.#network.isCut(from, to))
+        .filter((to) => to !== from && this.#network.isBlocked(from, to))
         .map((to) => `${from}->${to}`),
     );
     const verification = { holds: true, evidence: { cutLinks } };
-    const dropped = this.#dropped.onCut(grudge, this.#network.counts.cut);
+    const dropped = this.#dropped.onPartition(grudge, this.#network.counts.blocked);
     return dropped === null ? verification : withDroppedTraffic(verification, dropped);
   }
 
@@ -163,19 +161,19 @@ class SimCluster implements Cluster {
     if (member.state === "down") return false;
     const { src, body } = message;
     const { observer } = this.#options;
-    const parcel = { from: src, to: node, incarnation: 0, message };
-    observer?.onSent?.(parcel);
+    const envelope = { from: src, to: node, incarnation: 0, message };
+    observer?.onSent?.(envelope);
     const route = this.#routeOf(src, node);
     const label = route.labelOf("deliver", body.type);
     const dueUs = this.#options.world.nowUs + route.nextDelayUs();
-    this.#options.world.post(dueUs, label, this.#arriveAtNode, parcel);
+    this.#options.world.post(dueUs, label, this.#arriveAtNode, envelope);
     return true;
   }
 
-  readonly #arriveAtNode = (parcel: Parcel): void => {
-    if (this.#member(parcel.to).deliver(parcel.message)) return;
-    this.#options.observer?.onLost?.(parcel, "receiver-down");
-    this.#onGone(parcel.to);
+  readonly #arriveAtNode = (envelope: Envelope): void => {
+    if (this.#member(envelope.to).deliver(envelope.message)) return;
+    this.#options.observer?.onLost?.(envelope, "receiver-down");
+    this.#onGone(envelope.to);
   };
 
   #send(node: SimNode, { message }: Output): void {
@@ -186,15 +184,15 @@ class SimCluster implements Cluster {
     }
     // Drop the response to `init`, which the node generated for itself.
     if (dest === "c0" && body.in_reply_to === 0) return;
-    const parcel = { from: node.id, to: dest, incarnation: node.incarnation, message };
-    this.#options.observer?.onSent?.(parcel);
+    const envelope = { from: node.id, to: dest, incarnation: node.incarnation, message };
+    this.#options.observer?.onSent?.(envelope);
     const route = this.#routeOf(node.id, dest);
     const dueUs = this.#options.world.nowUs + route.nextDelayUs();
     const label = route.labelOf("client", body.type);
-    this.#options.world.post(dueUs, label, this.#arriveAtClient, parcel);
+    this.#options.world.post(dueUs, label, this.#arriveAtClient, envelope);
   }
 
-  readonly #arriveAtClient = ({ from, to, message }: Parcel): void => {
+  readonly #arriveAtClient = ({ from, to, message }: Envelope): void => {
     this.#options.observer?.onReceived?.(message);
     if (this.#sessions.deliver(message)) this.#toClientsCount++;
     else {

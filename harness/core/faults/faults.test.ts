@@ -4,14 +4,14 @@ import { NEMESIS } from "../ids.ts";
 import type { Json } from "../values/json.ts";
 import { FAULT_NAMES, type FaultRecord, faultRecords, faultWindows } from "./faults.ts";
 
-type Told = Pick<FaultRecord, "fault" | "outcome"> & Partial<FaultRecord>;
+type Reported = Pick<FaultRecord, "fault" | "outcome"> & Partial<FaultRecord>;
 
 /** A history of nemesis records, one per nanosecond. */
-const historyOf = (...told: readonly (Told | Json)[]): History =>
+const historyOf = (...reported: readonly (Reported | Json)[]): History =>
   new History(
-    told.map((each, index) => {
-      const isTold = typeof each === "object" && each !== null && "fault" in each;
-      const value: Json = isTold ? { ...RECORD, ...(each as Told) } : (each as Json);
+    reported.map((each, index) => {
+      const isReported = typeof each === "object" && each !== null && "fault" in each;
+      const value: Json = isReported ? { ...RECORD, ...(each as Reported) } : (each as Json);
       return { index, time: index, process: NEMESIS, type: "info", f: "fault", value };
     }),
   );

@@ -67,18 +67,18 @@ export const TRANSACTION_MODELS = [
 export type TransactionModel = (typeof TRANSACTION_MODELS)[number];
 
 /** Any model that a system can claim. */
-export type PromisedModel = ConsistencyModel | TransactionModel;
+export type ClaimedModel = ConsistencyModel | TransactionModel;
 
 /** The single-object models among the claims. Null if the claims are unspecified. */
 export function objectModelsIn(
-  promised: readonly PromisedModel[] | null,
+  claimed: readonly ClaimedModel[] | null,
 ): readonly ConsistencyModel[] | null {
-  return promised && CONSISTENCY_MODELS.filter((model) => promised.includes(model));
+  return claimed && CONSISTENCY_MODELS.filter((model) => claimed.includes(model));
 }
 
 /** The transaction models among the claims. Null if the claims are unspecified. */
 export function transactionModelsIn(
-  promised: readonly PromisedModel[] | null,
+  claimed: readonly ClaimedModel[] | null,
 ): readonly TransactionModel[] | null {
-  return promised && TRANSACTION_MODELS.filter((model) => promised.includes(model));
+  return claimed && TRANSACTION_MODELS.filter((model) => claimed.includes(model));
 }

@@ -71,9 +71,9 @@ function invocations(lines: readonly SimulatedLine[]): SimulatedLine[] {
   const isBeginning = new Map<ThreadId, boolean>();
   return lines.filter(({ thread, type }) => {
     if (type === "sleep" || type === "log") return false;
-    const answer = isBeginning.get(thread) ?? true;
-    isBeginning.set(thread, !answer);
-    return answer;
+    const response = isBeginning.get(thread) ?? true;
+    isBeginning.set(thread, !response);
+    return response;
   });
 }
 

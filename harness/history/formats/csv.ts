@@ -2,7 +2,7 @@ import { CsvError, parse } from "csv-parse/sync";
 import { UsageError } from "../../core/errors.ts";
 import { wordOf } from "../../core/values/exact.ts";
 import type { Json } from "../../core/values/json.ts";
-import { damageTo, hasDecimalComma, isLocalNumber, valueOfCell } from "../reading/csv/cells.ts";
+import { corruptionOf, hasDecimalComma, isLocalNumber, valueOfCell } from "../reading/csv/cells.ts";
 import { findHeader, type Header } from "../reading/csv/header.ts";
 import type { EntrySink, Format, Names } from "../reading/format.ts";
 import { type Field, fieldNamed, mappingsOf, plainName } from "../reading/records/field-names.ts";
@@ -83,9 +83,9 @@ function readTable(text: string, sink: EntrySink, names: Names): void {
           },
         );
       const field = fields[at];
-      const damage = field === undefined || field === "ignore" ? null : damageTo(cell);
-      if (damage !== null)
-        throw new UsageError(`${file}:${line}: ${cell} in column "${column}" is ${damage}`, {
+      const corruption = field === undefined || field === "ignore" ? null : corruptionOf(cell);
+      if (corruption !== null)
+        throw new UsageError(`${file}:${line}: ${cell} in column "${column}" is ${corruption}`, {
           hint: "Use the original file, or format the column as text before the spreadsheet imports it.",
         });
       const isDecimal = header.delimiter === ";" && TIMES.includes(field) && hasDecimalComma(cell);

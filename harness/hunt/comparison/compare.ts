@@ -2,7 +2,7 @@ import { BUILT_IN, CATALOGUE } from "../../../systems-under-test/registry.ts";
 import { register } from "../../../workloads/register/register.ts";
 import type { Workload } from "../../../workloads/workload.ts";
 import type { Session } from "../../client/client.ts";
-import { SIM_CAPABILITIES } from "../../cluster/sim/sim-disturbances.ts";
+import { SIM_CAPABILITIES } from "../../cluster/sim/sim-node-faults.ts";
 import type { History } from "../../core/history/history.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import type { Seed } from "../../core/random.ts";

@@ -12,7 +12,7 @@ export interface QuietOptions {
   readonly pollMs?: number;
   /** The wait ends early once this returns true. */
   readonly isOver: () => boolean;
-  readonly say: (message: string) => void;
+  readonly printStatus: (message: string) => void;
 }
 
 /** Waits until the machine's load is low enough for a measurement. Prints a message if it has to wait. */
@@ -21,10 +21,12 @@ export async function untilQuiet({
   isOver,
   load = () => loadavg()[0] ?? 0,
   pollMs = POLL_MS,
-  say,
+  printStatus,
 }: QuietOptions): Promise<void> {
   const maxLoad = MAX_LOAD_PER_CORE * cores;
   if (load() <= maxLoad) return;
-  say(`  Waiting: the load is ${load().toFixed(1)}, and above ${maxLoad} it distorts results.`);
+  printStatus(
+    `  Waiting: the load is ${load().toFixed(1)}, and above ${maxLoad} it distorts results.`,
+  );
   while (load() > maxLoad && !isOver()) await sleep(pollMs);
 }

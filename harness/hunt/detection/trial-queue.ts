@@ -24,14 +24,14 @@ export function trialQueue(
   flags: RunFlags,
   firstSeed: number,
   bugs: readonly PlantedBug[],
-  { abilities }: Pick<Driver, "abilities">,
+  { capabilities }: Pick<Driver, "capabilities">,
   done: readonly Trial[],
 ): readonly TrialTask[] {
   const seeds = Array.from({ length: flags.testCount }, (_, test) => firstSeed + test);
   const tasks = seeds.flatMap((seed) =>
     bugs.map((bug): TrialTask => {
       const run = { ...withBugConditions(flags, bug), bug: [...flags.bug, bug.name], testCount: 1 };
-      const plan = planOf(run, seed, new Date(), abilities);
+      const plan = planOf(run, seed, new Date(), capabilities);
       const args = runArguments(run, seed);
       return { bug: bug.name, seed, conditions: conditionsOf(plan), args, plan };
     }),

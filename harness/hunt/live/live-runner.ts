@@ -32,7 +32,7 @@ export interface LiveRunnerOptions {
   readonly out: string;
   /** The violation to look for. Null: the first one that a run shows. */
   readonly fingerprint: string | null;
-  readonly say: (message: string) => void;
+  readonly printStatus: (message: string) => void;
 }
 
 /** Runs plans on real nodes, in a temporary folder, and looks for one violation. */
@@ -55,7 +55,7 @@ export class LiveRunner {
 
   /** @throws if the first run cannot start. Later, such a run counts as one that did not fail. */
   async run(given: Plan, interrupt: AbortSignal): Promise<LiveFailure | null> {
-    const { driver, out, say, subject } = this.#options;
+    const { driver, out, printStatus, subject } = this.#options;
     const started = { ...given, startedAt: new Date().toISOString() };
     const plan = { ...started, reproduce: `${commandToReplay(started, out)} --on ${given.driver}` };
     const folder = createRunFolder(this.#scratch, plan);
@@ -70,7 +70,7 @@ export class LiveRunner {
     } catch (thrown) {
       const isExpected = thrown instanceof HarnessError || thrown instanceof UsageError;
       if (!isExpected || !(this.#hasRun || interrupt.aborted)) throw thrown;
-      say(`A run did not start: ${messageOf(thrown).split("\n")[0]}`);
+      printStatus(`A run did not start: ${messageOf(thrown).split("\n")[0]}`);
     }
     rmSync(folder.path, { recursive: true, force: true });
     return null;

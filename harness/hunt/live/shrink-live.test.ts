@@ -154,7 +154,7 @@ test("a fault that hit the leader is aimed at the leader again", () => {
 
 test("a fault that is aimed again keeps its options", () => {
   const effect = { disturbances: { n2: { kind: "disk-error", call: "write" } } };
-  const asked = { target: "leader", options: { call: "write" } };
+  const requested = { target: "leader", options: { call: "write" } };
   const record = {
     fault: "disk-error",
     phase: "start",
@@ -166,11 +166,11 @@ test("a fault that is aimed again keeps its options", () => {
   };
   const line = { process: "nemesis", type: "info", f: "start-disk-error" };
   const history = new History(
-    [asked, record].map((value, index) => ({ ...line, index, time: index, value })),
+    [requested, record].map((value, index) => ({ ...line, index, time: index, value })),
   );
   const exact = withFaults(BASE, [{ ...FAULTS[0], fault: "disk-error", value: effect }]);
   const plan = withLeaderTargets(exact, { history, plan: { schedule: null } });
-  expect(faultsIn(plan).map(({ value }) => value)).toEqual([asked]);
+  expect(faultsIn(plan).map(({ value }) => value)).toEqual([requested]);
 });
 
 test("a plan that fails in five of eight runs is accepted", async () => {

@@ -16,7 +16,7 @@ export interface Replayable {
 export function replayable(
   { plan, history }: Recording,
   driver: Plan["driver"],
-  abilities: Capabilities,
+  capabilities: Capabilities,
 ): Replayable {
   const isExact = driver === "sim" && plan.driver === "sim";
   if (isExact) return { plan, remarks: [] };
@@ -27,10 +27,10 @@ export function replayable(
     );
   const schedule = plan.schedule ?? (history === null ? null : scheduleOf(history, plan));
   const unable = plan.faults.flatMap((fault) => {
-    const why = abilities[fault];
+    const why = capabilities[fault];
     return why === null ? [] : [{ fault, why }];
   });
-  const isAble = (fault: Plan["faults"][number]): boolean => abilities[fault] === null;
+  const isAble = (fault: Plan["faults"][number]): boolean => capabilities[fault] === null;
   remarks.push(
     `Recorded on ${plan.driver}, replaying on ${driver}: the faults and operations are the same but the timing differs, so the verdict may differ too.`,
   );

@@ -126,11 +126,11 @@ describe("liveness", () => {
       value: null,
     },
   ]);
-  const asked = { ...PLAN, livenessMs: 15_000 };
+  const requested = { ...PLAN, livenessMs: 15_000 };
 
   test("is removed if the violation appears without it", async () => {
     const { plan } = await shrink(
-      asked,
+      requested,
       stale,
       planted(() => true),
       budget(),
@@ -146,7 +146,7 @@ describe("liveness", () => {
           faults.some(({ fault, startAtMs }) => fault === "partition" && startAtMs <= 2_500));
       return { ...(await planted(isWrong)(plan)), history: phase };
     };
-    const { plan, faults, operations } = await shrink(asked, stale, simulate, budget());
+    const { plan, faults, operations } = await shrink(requested, stale, simulate, budget());
     expect({ faults, operations, livenessMs: plan.livenessMs }).toEqual({
       faults: 1,
       operations: 1,

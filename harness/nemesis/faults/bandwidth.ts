@@ -1,6 +1,6 @@
-import { disturbanceFault } from "../disturbances/disturbance-fault.ts";
+import { defineNodeFault } from "../node-faults/define-node-fault.ts";
 
-export const bandwidth = disturbanceFault({
+export const bandwidth = defineNodeFault({
   name: "bandwidth",
   summary: "Limits the bandwidth between nodes.",
   onlyDegrades: true,

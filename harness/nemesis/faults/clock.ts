@@ -1,9 +1,9 @@
 import type { Random } from "../../core/random.ts";
-import { type DisturbanceFault, disturbanceFault } from "../disturbances/disturbance-fault.ts";
-import { drawPpm, percentText } from "../disturbances/ppm.ts";
 import type { Fault } from "../fault.ts";
+import { defineNodeFault, type NodeFaultType } from "../node-faults/define-node-fault.ts";
+import { drawPpm, percentText } from "../node-faults/ppm.ts";
 
-const anySkew = disturbanceFault({
+const anySkew = defineNodeFault({
   name: "clock",
   summary: "Shifts the wall clocks of nodes by up to an hour and makes them run fast or slow.",
   onlyDegrades: true,
@@ -13,12 +13,12 @@ const anySkew = disturbanceFault({
 });
 
 /** If the system's guarantee assumes a bound on clock error, the fault stays within that bound. */
-export const clock: DisturbanceFault<"clock"> & Fault = {
+export const clock: NodeFaultType<"clock"> & Fault = {
   ...anySkew,
   create(context) {
     const { maxClockErrorMs } = context;
     if (maxClockErrorMs === undefined) return anySkew.create(context);
-    return disturbanceFault({
+    return defineNodeFault({
       ...anySkew,
       draw: (_, random) => ({ kind: "clock", ...boundedSkew(maxClockErrorMs, random) }),
     }).create(context);

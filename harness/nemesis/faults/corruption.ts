@@ -1,6 +1,6 @@
 import {
   type CorruptionBound,
-  DAMAGE_KINDS,
+  FILE_CORRUPTION_KINDS,
   type FileCorruption,
   type Processes,
   type Verification,
@@ -12,7 +12,7 @@ import { KILLING_FAULT, type ProcessFault, processFault } from "../processes/pro
 
 const CORRUPTION_KINDS: Readonly<Record<CorruptionBound, readonly FileCorruption["kind"][]>> = {
   "found-out": ["bit-flip", "misdirected"],
-  none: DAMAGE_KINDS,
+  none: FILE_CORRUPTION_KINDS,
 };
 
 /**

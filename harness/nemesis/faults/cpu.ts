@@ -1,6 +1,6 @@
-import { disturbanceFault } from "../disturbances/disturbance-fault.ts";
+import { defineNodeFault } from "../node-faults/define-node-fault.ts";
 
-export const cpu = disturbanceFault({
+export const cpu = defineNodeFault({
   name: "cpu",
   summary: "Limits nodes to a small fraction of a CPU core.",
   onlyDegrades: true,

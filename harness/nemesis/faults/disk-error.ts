@@ -1,11 +1,11 @@
 import { z } from "zod";
 import { FAILING_CALLS } from "../../cluster/cluster.ts";
-import { AT_MOST_A_MINORITY, disturbanceFault } from "../disturbances/disturbance-fault.ts";
 import { wordOption } from "../fault-options.ts";
+import { AT_MOST_A_MINORITY, defineNodeFault } from "../node-faults/define-node-fault.ts";
 
 const optionsSchema = z.strictObject({ call: wordOption(FAILING_CALLS).optional() });
 
-export const diskError = disturbanceFault({
+export const diskError = defineNodeFault({
   name: "disk-error",
   summary: "Makes the syncs or the writes of servers fail with EIO.",
   targets: AT_MOST_A_MINORITY,

@@ -1,6 +1,6 @@
-import { AT_MOST_A_MINORITY, disturbanceFault } from "../disturbances/disturbance-fault.ts";
+import { AT_MOST_A_MINORITY, defineNodeFault } from "../node-faults/define-node-fault.ts";
 
-export const diskFull = disturbanceFault({
+export const diskFull = defineNodeFault({
   name: "disk-full",
   summary: "Fills the disks of nodes.",
   targets: AT_MOST_A_MINORITY,

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { durationMs } from "../../core/plans/thresholds.ts";
-import { disturbanceFault } from "../disturbances/disturbance-fault.ts";
+import { defineNodeFault } from "../node-faults/define-node-fault.ts";
 
 const MAX_DELAY_MS = 30_000;
 const error = "Use a time from 1ms to 30s.";
@@ -12,7 +12,7 @@ const optionsSchema = z.strictObject({
     .optional(),
 });
 
-export const diskSlow = disturbanceFault({
+export const diskSlow = defineNodeFault({
   name: "disk-slow",
   summary: "Delays every sync of servers, as a slow disk does.",
   onlyDegrades: true,

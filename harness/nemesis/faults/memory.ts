@@ -1,6 +1,6 @@
-import { AT_MOST_A_MINORITY, disturbanceFault } from "../disturbances/disturbance-fault.ts";
+import { AT_MOST_A_MINORITY, defineNodeFault } from "../node-faults/define-node-fault.ts";
 
-export const memory = disturbanceFault({
+export const memory = defineNodeFault({
   name: "memory",
   summary: "Limits the memory of nodes until the kernel kills them, then restarts them.",
   targets: AT_MOST_A_MINORITY,

@@ -1,10 +1,10 @@
 import { type Latency, type LinkConditions, PERFECT_LINKS } from "../../cluster/cluster.ts";
 import { assertNever } from "../../core/assert.ts";
 import type { Random } from "../../core/random.ts";
-import { disturbanceFault } from "../disturbances/disturbance-fault.ts";
-import { drawPpm, percentText } from "../disturbances/ppm.ts";
+import { defineNodeFault } from "../node-faults/define-node-fault.ts";
+import { drawPpm, percentText } from "../node-faults/ppm.ts";
 
-export const packet = disturbanceFault({
+export const packet = defineNodeFault({
   name: "packet",
   summary: "Delays, drops, duplicates and reorders packets between nodes.",
   needsLinks: true,

@@ -1,6 +1,6 @@
-import { disturbanceFault, NOT_ALL } from "../disturbances/disturbance-fault.ts";
+import { defineNodeFault, NOT_ALL } from "../node-faults/define-node-fault.ts";
 
-export const reset = disturbanceFault({
+export const reset = defineNodeFault({
   name: "reset",
   summary: "Resets connections between nodes and refuses new ones.",
   targets: NOT_ALL,

@@ -3,7 +3,7 @@ import { compaction } from "../faults/compaction.ts";
 import { FakeCluster } from "../testing/fake-cluster.ts";
 
 /** A cluster whose nodes respond with the result of `answer`. */
-function start(answer = () => ({ type: "compact_ok" })) {
+function start(response = () => ({ type: "compact_ok" })) {
   const cluster = new FakeCluster(3);
   const asked = [];
   cluster.openSession = () => ({
@@ -11,7 +11,7 @@ function start(answer = () => ({ type: "compact_ok" })) {
     close() {},
     async call(node, body) {
       asked.push(`${node} ${body.type}`);
-      return answer(node);
+      return response(node);
     },
   });
   const administration = { maintenance: { compaction: { type: "compact" } } };

@@ -69,7 +69,7 @@ export class MaintenanceNemesis implements Nemesis {
 
   async #request(target: string, nodes: readonly NodeId[]): Promise<FaultRecord> {
     const request = this.#administered.administration.maintenance?.[this.#name];
-    const answers = await Promise.all(
+    const responses = await Promise.all(
       request === undefined
         ? []
         : nodes.map(async (node) => ({
@@ -77,8 +77,8 @@ export class MaintenanceNemesis implements Nemesis {
             ...(await this.#requests.ask(node, request, TIMEOUT_MS)),
           })),
     );
-    const done = answers.flatMap(({ kind, node }) => (kind === "done" ? [node] : []));
-    const others = answers.filter(({ kind }) => kind !== "done").map(({ text }) => text);
+    const done = responses.flatMap(({ kind, node }) => (kind === "done" ? [node] : []));
+    const others = responses.filter(({ kind }) => kind !== "done").map(({ text }) => text);
     const summary = done.length > 0 ? [`${this.#name} of ${done.join(" ")}`] : [];
     return {
       fault: this.#name,
@@ -87,7 +87,7 @@ export class MaintenanceNemesis implements Nemesis {
       target,
       nodes: done,
       description: [...summary, ...others].join("; ") || "no node was available",
-      evidence: Object.fromEntries(answers.map(({ kind, node, text }) => [node, { kind, text }])),
+      evidence: Object.fromEntries(responses.map(({ kind, node, text }) => [node, { kind, text }])),
       ...(nodes.length > 0 && { effect: { nodes: [...nodes] } }),
     };
   }

@@ -25,7 +25,7 @@ interface Given {
 
 /** The operations that the lane invoked, with their times. */
 async function run({ faults, endMs, outcomes = [], latencyMs = 1 }: Given) {
-  const asked: string[] = [];
+  const requested: string[] = [];
   const end = endMs ?? Number.POSITIVE_INFINITY;
   const lane: VirtualLane = {
     name: "kill",
@@ -35,20 +35,20 @@ async function run({ faults, endMs, outcomes = [], latencyMs = 1 }: Given) {
     latencyMs: () => latencyMs,
     invoke: async (f, _, timeMs): Promise<FaultRecord> => {
       const isStart = f === "kill";
-      const outcome = outcomes[asked.length] ?? (isStart ? "installed" : "healed");
-      asked.push(`${timeMs} ${f}`);
+      const outcome = outcomes[requested.length] ?? (isStart ? "installed" : "healed");
+      requested.push(`${timeMs} ${f}`);
       const phase = isStart ? "start" : "stop";
       const facts = { fault: "kill", phase, outcome, target: "explicit", nodes: [] } as const;
       return { ...facts, description: "", evidence: null };
     },
   };
   await driveLanes([lane], 10_000);
-  return asked;
+  return requested;
 }
 
 test("tutorial: faults start and stop at their scheduled times", async () => {
-  const asked = await run({ faults: [kill(500.5, 800), kill(100, 200)] });
-  expect(asked).toEqual(["100 kill", "200 restart", "500.5 kill", "800 restart"]);
+  const requested = await run({ faults: [kill(500.5, 800), kill(100, 200)] });
+  expect(requested).toEqual(["100 kill", "200 restart", "500.5 kill", "800 restart"]);
 });
 
 test("a fault is offered in advance, so that a waiting client generator cannot delay it", () => {
@@ -59,14 +59,14 @@ test("a fault is offered in advance, so that a waiting client generator cannot d
 
 test("a slow driver runs late, and a fault whose stop time has passed is skipped", async () => {
   const faults = [kill(100, 200), kill(300, 400), kill(900, 1_000)];
-  const asked = await run({ faults, latencyMs: 250 });
-  expect(asked).toEqual(["100 kill", "350 restart", "900 kill", "1150 restart"]);
+  const requested = await run({ faults, latencyMs: 250 });
+  expect(requested).toEqual(["100 kill", "350 restart", "900 kill", "1150 restart"]);
 });
 
 test("a start that was skipped needs no stop; a stop that failed is tried again", async () => {
   const faults = [kill(100, 200), kill(300, 400)];
-  const asked = await run({ faults, outcomes: ["skipped", "installed", "failed"] });
-  expect(asked).toEqual(["100 kill", "300 kill", "400 restart", "901 restart"]);
+  const requested = await run({ faults, outcomes: ["skipped", "installed", "failed"] });
+  expect(requested).toEqual(["100 kill", "300 kill", "400 restart", "901 restart"]);
 });
 
 test("a fault that lasts until the end is left active", async () => {

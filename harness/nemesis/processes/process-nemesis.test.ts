@@ -136,19 +136,21 @@ async function hitBy(target: "one" | "minority", seed: number): Promise<readonly
 
 describe("corruption", () => {
   test("both kinds of corruption occur, each with its own deterministic seed", async () => {
-    const damagesOf = async (seed: number) => {
+    const corruptionsOf = async (seed: number) => {
       const { cluster, corruption } = lanes(5, seed);
       for (let n = 0; n < 20; n++) {
         await corruption.invoke("corruption", { target: "one" });
         await corruption.invoke("start-corrupted", null);
       }
-      return cluster.damages;
+      return cluster.corruptions;
     };
-    const damages = await damagesOf(3);
-    expect(await damagesOf(3)).toEqual(damages);
-    expect(new Set(damages.map(({ kind }) => kind))).toEqual(new Set(["bit-flip", "misdirected"]));
-    expect(new Set(damages.map(({ bound }) => bound))).toEqual(new Set(["found-out"]));
-    expect(new Set(damages.map(({ seed }) => seed)).size).toBe(20);
+    const corruptions = await corruptionsOf(3);
+    expect(await corruptionsOf(3)).toEqual(corruptions);
+    expect(new Set(corruptions.map(({ kind }) => kind))).toEqual(
+      new Set(["bit-flip", "misdirected"]),
+    );
+    expect(new Set(corruptions.map(({ bound }) => bound))).toEqual(new Set(["found-out"]));
+    expect(new Set(corruptions.map(({ seed }) => seed)).size).toBe(20);
   });
 
   test("only one fixed minority ever loses data, chosen by the seed", async () => {
@@ -187,10 +189,10 @@ describe("corruption", () => {
       await unbounded.invoke("start-corrupted", null);
     }
     expect(hit.size).toBe(3);
-    expect(new Set(cluster.damages.map(({ kind }) => kind))).toEqual(
+    expect(new Set(cluster.corruptions.map(({ kind }) => kind))).toEqual(
       new Set(["bit-flip", "misdirected", "truncate", "wipe"]),
     );
-    expect(new Set(cluster.damages.map(({ bound }) => bound))).toEqual(new Set(["none"]));
+    expect(new Set(cluster.corruptions.map(({ bound }) => bound))).toEqual(new Set(["none"]));
   });
 
   test("a node with nothing to corrupt is replaced by another from the minority", async () => {

@@ -247,10 +247,10 @@ export class ProcessNemesis implements Nemesis {
       this.#forget(node);
       return { node, result: "spared", evidence: { state: processes.state(node) } };
     }
-    const { holds, evidence, leftOut } = verification;
-    if (leftOut !== undefined) {
+    const { holds, evidence, unsupported } = verification;
+    if (unsupported !== undefined) {
       this.#forget(node);
-      return { node, result: "spared", evidence, leftOut };
+      return { node, result: "spared", evidence, unsupported };
     }
     if (holds) return { node, result: "verified", evidence };
     const isGone = leaves !== "down" && processes.state(node) === "down";

@@ -44,7 +44,7 @@ export class AdministeredCluster extends FakeCluster {
   override openSession(): Session {
     return {
       id: "c1",
-      call: async (node, body) => this.#answer(node, body),
+      call: async (node, body) => this.#response(node, body),
       close() {},
     };
   }
@@ -59,11 +59,11 @@ export class AdministeredCluster extends FakeCluster {
     return FAKE_ADMINISTRATION.membersIn(this.views.get(node) ?? {}) ?? [];
   }
 
-  #answer(node: NodeId, body: Body): Body {
+  #response(node: NodeId, body: Body): Body {
     this.asked.push(node);
-    const answer = this.answers.get(node);
-    if (answer === "never") throw new CallTimeout(node, body.type, 1);
-    if (answer !== undefined) return { type: "error", code: answer, text: "not now" };
+    const response = this.answers.get(node);
+    if (response === "never") throw new CallTimeout(node, body.type, 1);
+    if (response !== undefined) return { type: "error", code: response, text: "not now" };
     if (!this.views.get(node)?.leader) return { type: "error", code: 11, text: "no leader" };
     if (body.type === "transfer") this.#transferLeadership(node, String(body.to));
     else this.#change(node, body);

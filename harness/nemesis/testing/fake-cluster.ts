@@ -3,9 +3,9 @@ import type {
   Clog,
   Cluster,
   CrashPoint,
-  Disturbance,
   FileCorruption,
   Grudge,
+  NodeFault,
   ProcessState,
   Verification,
 } from "../../cluster/cluster.ts";
@@ -15,7 +15,7 @@ import type { NodeView } from "../../node/program.ts";
 /** Ways in which a driver, or its machine, can fail to do what was requested. */
 export interface DriverFailures {
   /** Partitioning or healing has no effect, which verification detects. */
-  cut?: boolean;
+  partition?: boolean;
   heal?: boolean;
   /** Clogging has no effect. */
   clog?: boolean;
@@ -29,13 +29,13 @@ export interface DriverFailures {
   refuse?: readonly NodeId[];
   /** Nodes whose disks have no data to corrupt. */
   empty?: readonly NodeId[];
-  impose?: readonly NodeId[];
-  lift?: readonly NodeId[];
+  inject?: readonly NodeId[];
+  healNode?: readonly NodeId[];
   /** Nodes on which every action throws. */
   throws?: readonly NodeId[];
 }
 
-/** A fake cluster for nemesis tests. It models only process states, partitions and disturbances. */
+/** A fake cluster for nemesis tests. It models only process states, partitions and node faults. */
 export class FakeCluster implements Cluster {
   readonly driver = "sim" as const;
   readonly nodes: readonly NodeId[];
@@ -48,11 +48,11 @@ export class FakeCluster implements Cluster {
   failures: DriverFailures = {};
   grudge: Grudge = new Map();
   clogs: readonly Clog[] = [];
-  readonly damages: FileCorruption[] = [];
+  readonly corruptions: FileCorruption[] = [];
   /** Keyed by node and kind, such as `n1 packet`. */
-  readonly imposed = new Map<string, Disturbance>();
-  /** Nodes that a disturbance has crashed. */
-  readonly endedBy = new Map<NodeId, Disturbance["kind"]>();
+  readonly injected = new Map<string, NodeFault>();
+  /** Nodes that a node fault has crashed. */
+  readonly endedBy = new Map<NodeId, NodeFault["kind"]>();
 
   constructor(nodeCount: number) {
     this.nodes = Array.from({ length: nodeCount }, (_, i) => `n${i + 1}`);
@@ -60,9 +60,9 @@ export class FakeCluster implements Cluster {
   }
 
   readonly network = {
-    cut: async (grudge: Grudge): Promise<Verification> => {
-      this.acts.push("cut");
-      if (!this.failures.cut) this.grudge = grudge;
+    partition: async (grudge: Grudge): Promise<Verification> => {
+      this.acts.push("partition");
+      if (!this.failures.partition) this.grudge = grudge;
       return { holds: this.grudge === grudge, evidence: { lost: this.grudge.size } };
     },
     clog: async (clogs: readonly Clog[]): Promise<Verification> => {
@@ -81,19 +81,19 @@ export class FakeCluster implements Cluster {
     kill: (node: NodeId) => this.#perform("kill", node, "down"),
     terminate: (node: NodeId) => this.#perform("terminate", node, "down"),
     losePower: (node: NodeId) => this.#perform("lose-power", node, "down"),
-    corrupt: async (node: NodeId, damage: FileCorruption): Promise<Verification | null> => {
+    corrupt: async (node: NodeId, corruption: FileCorruption): Promise<Verification | null> => {
       if (this.failures.empty?.includes(node)) return null;
-      this.damages.push(damage);
+      this.corruptions.push(corruption);
       return this.#perform("corrupt", node, "down");
     },
     crashAt: async (node: NodeId, [point]: readonly CrashPoint[]): Promise<Verification> => {
       if (this.failures.empty?.includes(node))
-        return { holds: false, evidence: null, leftOut: `${node} made no call` };
+        return { holds: false, evidence: null, unsupported: `${node} made no call` };
       const { holds } = await this.#perform("crash-at", node, "down");
       return { holds, evidence: { ...point, call: `call ${point?.nth}` } };
     },
     restoreStaleChunk: (node: NodeId) => this.#perform("restore-stale-chunk", node, "down"),
-    isDamaged: (node: NodeId): boolean => this.failures.refuse?.includes(node) === true,
+    isCorrupted: (node: NodeId): boolean => this.failures.refuse?.includes(node) === true,
     restart: async (node: NodeId): Promise<Verification> => {
       const refuses = this.failures.refuse?.includes(node) === true;
       const { evidence } = await this.#perform("restart", node, refuses ? "down" : "running");
@@ -106,19 +106,19 @@ export class FakeCluster implements Cluster {
     state: (node: NodeId): ProcessState => this.states.get(node) ?? "down",
   };
 
-  readonly disturbances = {
-    impose: async (node: NodeId, disturbance: Disturbance): Promise<Verification> => {
-      const key = `${node} ${disturbance.kind}`;
-      await this.#begin("impose", key, node);
-      if (!this.failures.impose?.includes(node)) this.imposed.set(key, disturbance);
-      return this.#isImposed(key, true);
+  readonly nodeFaults = {
+    inject: async (node: NodeId, nodeFault: NodeFault): Promise<Verification> => {
+      const key = `${node} ${nodeFault.kind}`;
+      await this.#begin("inject", key, node);
+      if (!this.failures.inject?.includes(node)) this.injected.set(key, nodeFault);
+      return this.#isInjected(key, true);
     },
-    lift: async (node: NodeId, kind: Disturbance["kind"]): Promise<Verification> => {
+    heal: async (node: NodeId, kind: NodeFault["kind"]): Promise<Verification> => {
       const key = `${node} ${kind}`;
-      await this.#begin("lift", key, node);
-      if (!this.failures.lift?.includes(node)) this.imposed.delete(key);
+      await this.#begin("healNode", key, node);
+      if (!this.failures.healNode?.includes(node)) this.injected.delete(key);
       if (this.endedBy.get(node) === kind) this.states.set(node, "running");
-      return this.#isImposed(key, false);
+      return this.#isInjected(key, false);
     },
   };
 
@@ -178,8 +178,8 @@ export class FakeCluster implements Cluster {
     this.meanwhile();
   }
 
-  #isImposed(key: string, expected: boolean): Verification {
-    const isImposed = this.imposed.has(key);
-    return { holds: isImposed === expected, evidence: { isImposed } };
+  #isInjected(key: string, expected: boolean): Verification {
+    const isInjected = this.injected.has(key);
+    return { holds: isInjected === expected, evidence: { isInjected } };
   }
 }

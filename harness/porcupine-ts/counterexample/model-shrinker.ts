@@ -127,8 +127,8 @@ export class ModelShrinker<State, Input, Output> {
       init: model.init,
       step: (state, { input, member }, output) => {
         const next = model.step(state, input, output);
-        const mayBeLeftOut = !this.#kept.has(member) && returnAt[member] !== NEVER;
-        return [...(mayBeLeftOut ? [state] : []), ...(next === null ? [] : [next])];
+        const mayBeOmitted = !this.#kept.has(member) && returnAt[member] !== NEVER;
+        return [...(mayBeOmitted ? [state] : []), ...(next === null ? [] : [next])];
       },
       stateKey: (state) => {
         const key = model.stateKey(state);

@@ -7,7 +7,7 @@ import { renderTerminalSummary } from "../terminal/terminal-summary.ts";
 import { runData } from "../testing/run-fixture.ts";
 import { skippedOperationTexts } from "./skipped-operations.ts";
 
-const ASIDE = {
+const SKIPPED = {
   what: "read of nil",
   why: "it shows nothing",
   count: 3,
@@ -17,8 +17,10 @@ const ASIDE = {
 
 it("lists skipped operations once, next to the verdict, in every format", () => {
   const read = new History([]);
-  const history = new History([], { ...read.facts, setAside: [ASIDE] });
-  const data = runData(history, { checkers: { linearizable: { valid: true, setAside: [ASIDE] } } });
+  const history = new History([], { ...read.facts, setAside: [SKIPPED] });
+  const data = runData(history, {
+    checkers: { linearizable: { valid: true, setAside: [SKIPPED] } },
+  });
   const text = "read of nil (3 times, first on line 4): it shows nothing";
   expect(skippedOperationTexts(data)).toEqual([text]);
   for (const shown of [

@@ -5,7 +5,7 @@ import type { RunData } from "../run-data.ts";
 export function skippedOperationTexts({ history, verdict }: RunData): readonly string[] {
   const byCheckers = Object.values(verdict.checkers).flatMap(({ setAside = [] }) => setAside);
   const byWhat = new Map<string, SkippedItem>();
-  for (const aside of [...history.facts.setAside, ...byCheckers])
-    byWhat.set(aside.what, byWhat.get(aside.what) ?? aside);
+  for (const skippedItem of [...history.facts.setAside, ...byCheckers])
+    byWhat.set(skippedItem.what, byWhat.get(skippedItem.what) ?? skippedItem);
   return [...byWhat.values()].map(skippedItemText);
 }

@@ -19,7 +19,7 @@ export interface StreamCheckOptions<Whole> {
   readonly survey: ShapedSurvey | null;
   readonly initial: Json;
   readonly reading: ReadOptions;
-  readonly say: (message: string) => void;
+  readonly printStatus: (message: string) => void;
   /** The fallback for histories that the streaming check cannot decide. */
   readonly checkFile: (path: string, name: string) => Promise<Whole>;
 }
@@ -63,13 +63,13 @@ async function* copiedTo(path: string, input: Readable): AsyncGenerator<Uint8Arr
 async function follow(
   chunks: AsyncIterator<Uint8Array>,
   survey: ShapedSurvey,
-  { initial, reading, say }: StreamCheckOptions<unknown>,
+  { initial, reading, printStatus }: StreamCheckOptions<unknown>,
 ): Promise<CheckedHistory | null> {
   const beginning = await firstLineIn(chunks);
   if (!IS_OPERATION.test(beginning.toString("latin1"))) return null;
   rejectMissingStart(beginning.toString("latin1"));
   const checker = new StreamingChecker(survey, initial);
-  const timer = setInterval(() => say(checker.progress), PROGRESS_INTERVAL_MS);
+  const timer = setInterval(() => printStatus(checker.progress), PROGRESS_INTERVAL_MS);
   try {
     const bytes = prepended(beginning, chunks);
     const skipped = await passThrough(bytes, NAME, { ...reading, format: jsonl.name }, checker);
@@ -80,7 +80,7 @@ async function follow(
       return { result: withSkipped(violation, skipped), operationCount };
     const whole = isSure && violation === null ? surveyed(survey, skipped) : null;
     if (whole === null)
-      say(
+      printStatus(
         `The streaming check is inconclusive: ${checker.inconclusiveReason}. The history will be checked when the input ends.`,
       );
     return whole;

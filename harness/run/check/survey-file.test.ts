@@ -31,7 +31,7 @@ const habits = fc.record({
 });
 
 /** The same operations, with results from a register that applies each at its completion. */
-function answered(ops, initial) {
+function responded(ops, initial) {
   const values = new Map();
   return ops.map((op) => {
     const { f, key, type, value } = op;
@@ -67,7 +67,7 @@ test("the streaming passes agree with the in-memory checker or return null", asy
   await fc.assert(
     fc.asyncProperty(steps, habits, async (all, how) => {
       const text = textOf(
-        how.isMadeUp ? opsFromSteps(all) : answered(opsFromSteps(all), how.initial),
+        how.isMadeUp ? opsFromSteps(all) : responded(opsFromSteps(all), how.initial),
         how,
       );
       writeFileSync(path, text);

@@ -1,8 +1,8 @@
 import type { Capabilities } from "../../cluster/cluster.ts";
 import { probeDockerCapabilities } from "../../cluster/docker/capabilities.ts";
 import { whyNoServerClocks } from "../../cluster/docker/clock/server-clock.ts";
+import { connectDaemon, type Daemon } from "../../cluster/docker/daemon.ts";
 import { createDockerCluster } from "../../cluster/docker/docker-cluster.ts";
-import { connectEngine, type Engine } from "../../cluster/docker/engine.ts";
 import { ensureImages, type ImageNames } from "../../cluster/docker/images/images.ts";
 import type { ServerInImage } from "../../cluster/docker/options.ts";
 import { dataFolderOf } from "../../cluster/docker/server-container.ts";
@@ -28,29 +28,29 @@ import type { Driver } from "./driver.ts";
 export async function openDockerDriver(
   { nodes }: Pick<System, "nodes">,
   settings: Plan["settings"],
-  say: (message: string) => void,
+  printStatus: (message: string) => void,
 ): Promise<Driver> {
-  const { base, engine, image } = await prepareEngine(say);
+  const { base, daemon, image } = await prepareDaemon(printStatus);
   const servers =
     nodes.kind === "server"
-      ? await inImages({ engine, onProgress: say }, base, nodes, settings)
+      ? await inImages({ daemon, onProgress: printStatus }, base, nodes, settings)
       : null;
-  const [abilities, clock, strace] = await Promise.all([
-    probeDockerCapabilities(engine, image),
-    servers && inTrialRun((runId) => whyNoServerClocks(engine, image, runId)),
-    servers && inTrialRun((runId) => whyNoStrace(engine, image, runId)),
+  const [capabilities, clock, strace] = await Promise.all([
+    probeDockerCapabilities(daemon, image),
+    servers && inTrialRun((runId) => whyNoServerClocks(daemon, image, runId)),
+    servers && inTrialRun((runId) => whyNoStrace(daemon, image, runId)),
   ]);
   const traced =
     strace === null ? {} : { "crash-point": strace, "disk-error": strace, "disk-slow": strace };
   return {
-    abilities: servers
-      ? { ...abilities, ...traced, ...disksOf(servers.server), clock }
-      : { ...abilities, ...serverDiskFaults(SERVERS_ONLY) },
+    capabilities: servers
+      ? { ...capabilities, ...traced, ...disksOf(servers.server), clock }
+      : { ...capabilities, ...serverDiskFaults(SERVERS_ONLY) },
     stage({ plan }, folder) {
       const clock = createRealClock();
       const { latency, lossPpm, duplicatePpm, reorderPpm, bugs, settings } = plan;
       const common = {
-        engine,
+        daemon,
         image,
         clock,
         nodes: plan.nodes,
@@ -71,13 +71,13 @@ export async function openDockerDriver(
 }
 
 /** Connects to Docker, cleans up after crashed runs and builds the images. @throws as {@link openDockerDriver}. */
-export async function prepareEngine(
-  say: (message: string) => void,
-): Promise<ImageNames & { readonly engine: Engine }> {
-  const engine = await connectEngine();
-  const swept = await sweepDeadRuns(engine);
-  if (swept.runs.length > 0) say(`Cleaned up after ${swept.runs.length} crashed runs.`);
-  return { engine, ...(await ensureImages({ engine, onProgress: say })) };
+export async function prepareDaemon(
+  printStatus: (message: string) => void,
+): Promise<ImageNames & { readonly daemon: Daemon }> {
+  const daemon = await connectDaemon();
+  const swept = await sweepDeadRuns(daemon);
+  if (swept.runs.length > 0) printStatus(`Cleaned up after ${swept.runs.length} crashed runs.`);
+  return { daemon, ...(await ensureImages({ daemon, onProgress: printStatus })) };
 }
 
 function entryOf(nodes: System["nodes"]): string {

@@ -12,7 +12,7 @@ import type { Watch } from "../runner/watch.ts";
 /** A driver that is ready to create clusters on this machine. */
 export interface Driver {
   /** The faults that the driver can inject on this machine. */
-  readonly abilities: Capabilities;
+  readonly capabilities: Capabilities;
   /**
    * Sets up a cluster for one run.
    * @param messageObserver observes messages. Only the local driver routes messages through this process.

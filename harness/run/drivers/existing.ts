@@ -3,25 +3,25 @@ import { ADDRESS_CAPABILITIES, nodesAt } from "../../cluster/existing/addresses.
 import { ExistingCluster } from "../../cluster/existing/existing-cluster.ts";
 import type { ExistingServer, Server } from "../../cluster/server/server.ts";
 import { createRealClock } from "../../core/time/real-clock.ts";
-import { prepareEngine } from "./docker.ts";
+import { prepareDaemon } from "./docker.ts";
 import type { Driver } from "./driver.ts";
 
 /** Opens the driver for nodes that are already running. @throws HarnessError if it needs Docker and finds none. */
 export async function openExistingDriver(
   server: Server,
   existing: ExistingServer,
-  say: (message: string) => void,
+  printStatus: (message: string) => void,
 ): Promise<Driver> {
   const isProject = "project" in existing;
-  const prepared = isProject ? await prepareEngine(say) : null;
+  const prepared = isProject ? await prepareDaemon(printStatus) : null;
   return {
-    abilities: isProject ? PROJECT_CAPABILITIES : ADDRESS_CAPABILITIES,
+    capabilities: isProject ? PROJECT_CAPABILITIES : ADDRESS_CAPABILITIES,
     stage({ plan: { nodes, partitionPorts, settings } }, folder) {
       const clock = createRealClock();
       const found =
         prepared && isProject
           ? projectNodes({
-              engine: prepared.engine,
+              daemon: prepared.daemon,
               image: prepared.image,
               project: existing.project,
               nodes,
@@ -29,7 +29,7 @@ export async function openExistingDriver(
               partitionPorts,
               dataRoot: folder.nodesPath,
               settings,
-              say,
+              printStatus,
             })
           : nodesAt(nodes, "addresses" in existing ? existing.addresses : [], settings);
       const cluster = new ExistingCluster({ clock, server, existing: found });

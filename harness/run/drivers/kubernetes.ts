@@ -37,7 +37,7 @@ export interface KubernetesOptions {
   /** Where to push the images that Faultline builds. */
   readonly registry?: string | undefined;
   readonly settings: Plan["settings"];
-  readonly say: (message: string) => void;
+  readonly printStatus: (message: string) => void;
 }
 
 /**
@@ -46,12 +46,12 @@ export interface KubernetesOptions {
  */
 export async function openKubernetesDriver(
   { nodes }: Pick<System, "nodes">,
-  { context, registry, say, settings }: KubernetesOptions,
+  { context, registry, printStatus, settings }: KubernetesOptions,
 ): Promise<KubernetesDriver> {
   const kubectl = await connectKubectl(context);
   const missing = await missingPermissions(kubectl, null, CLUSTER_PERMISSIONS);
   if (missing.length > 0) throw permissionError(kubectl, null, missing);
-  const images = new RunImages(registry, say);
+  const images = new RunImages(registry, printStatus);
   assert(nodes.kind === "program" || nodes.kind === "server", "assertStartable checks the kind");
   const runs: Runs =
     nodes.kind === "server"
@@ -60,7 +60,9 @@ export async function openKubernetesDriver(
   const image = await images.faultline();
   const { namespaces } = await healNamespaces(kubectl, { all: false, dryRun: true });
   if (namespaces.length > 0)
-    say(`Crashed runs left ${namespaces.join(", ")}. Run: faultline heal --context ${context}`);
+    printStatus(
+      `Crashed runs left ${namespaces.join(", ")}. Run: faultline heal --context ${context}`,
+    );
   const describe = (plan: Plan): readonly string[] => [
     `In the Kubernetes context ${context}, Faultline will:`,
     ...[
@@ -70,7 +72,7 @@ export async function openKubernetesDriver(
     ].map(indented),
   ];
   return {
-    abilities: OWNED_CAPABILITIES,
+    capabilities: OWNED_CAPABILITIES,
     describe,
     stage({ plan }, folder) {
       const clock = createRealClock();
@@ -79,7 +81,7 @@ export async function openKubernetesDriver(
         image,
         runs,
         clock,
-        say,
+        printStatus,
         nodes: plan.nodes,
         dataRoot: folder.nodesPath,
         program: { bugs: plan.bugs, settings: plan.settings },
@@ -87,7 +89,7 @@ export async function openKubernetesDriver(
         linkConditions: conditionsOf(plan),
         partitionPorts: plan.partitionPorts,
       });
-      return { clock, cluster, play: announced(() => describe(plan), images, say) };
+      return { clock, cluster, play: announced(() => describe(plan), images, printStatus) };
     },
   };
 }
@@ -96,7 +98,7 @@ export async function openKubernetesDriver(
 export async function openWorkloadsDriver(
   server: Server,
   workloads: KubernetesWorkloads,
-  { context = workloads.context, registry, say }: KubernetesOptions,
+  { context = workloads.context, registry, printStatus }: KubernetesOptions,
 ): Promise<KubernetesDriver> {
   const { namespace, roles } = workloads;
   if (context !== workloads.context)
@@ -118,7 +120,7 @@ export async function openWorkloadsDriver(
         ? `nothing would replace the pod ${bare.metadata.name}, because it has no controller`
         : null,
   );
-  const images = new RunImages(registry, say);
+  const images = new RunImages(registry, printStatus);
   const image = await images.faultline();
   const describe = ({ faults, nodes }: Plan): readonly string[] => {
     const assigned = assignPods(workloads, nodes, (role) => pods.get(role) ?? []);
@@ -137,7 +139,7 @@ export async function openWorkloadsDriver(
     ];
   };
   return {
-    abilities: capabilities,
+    capabilities,
     describe,
     stage({ plan }, folder) {
       const clock = createRealClock();
@@ -147,7 +149,7 @@ export async function openWorkloadsDriver(
         capabilities,
         image,
         server,
-        say,
+        printStatus,
         nodes: plan.nodes,
         settings: plan.settings,
         linkConditions: conditionsOf(plan),
@@ -155,7 +157,7 @@ export async function openWorkloadsDriver(
         dataRoot: folder.nodesPath,
       });
       const cluster = new ExistingCluster({ clock, server, existing });
-      return { clock, cluster, play: announced(() => describe(plan), images, say) };
+      return { clock, cluster, play: announced(() => describe(plan), images, printStatus) };
     },
   };
 }
@@ -164,10 +166,10 @@ export async function openWorkloadsDriver(
 function announced(
   describe: () => readonly string[],
   images: RunImages,
-  say: (it: string) => void,
+  printStatus: (it: string) => void,
 ) {
   return async <T>(work: () => Promise<T>): Promise<T> => {
-    for (const line of describe()) say(line);
+    for (const line of describe()) printStatus(line);
     await images.push();
     return work();
   };

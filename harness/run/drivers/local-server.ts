@@ -111,7 +111,7 @@ export function serverNodes(
     })),
   };
   const ownNetworks = {
-    cutPorts: partitionPorts,
+    blockedPorts: partitionPorts,
     peerPort: addressOf("", "", server.ports).peerPort || UNUSED_PORT,
   };
   return {
@@ -136,7 +136,7 @@ export function tidyUpNodes(
   server: Server,
   nodes: Plan["nodes"],
   nodesPath: string,
-  say: (message: string) => void,
+  printStatus: (message: string) => void,
 ): void {
   for (const node of nodes) {
     const role = roleOf(server, node);
@@ -146,7 +146,7 @@ export function tidyUpNodes(
       try {
         copyFileSync(file, resolve(nodesPath, node, basename(file)));
       } catch (thrown) {
-        say(`Could not collect a log file of ${node}: ${messageOf(thrown)}`);
+        printStatus(`Could not collect a log file of ${node}: ${messageOf(thrown)}`);
       }
     const isBundled = role.origin !== undefined || server.folder === undefined;
     if (isBundled && (role.packages ?? role.versionedPackage))

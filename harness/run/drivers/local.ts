@@ -19,16 +19,20 @@ export async function openLocalDriver(
   system: System,
   nodeCount: number,
   settings: Plan["settings"],
-  say: (message: string) => void,
+  printStatus: (message: string) => void,
 ): Promise<Driver> {
   const { kind } = system.nodes;
   assert(
     kind !== "absent",
     "assertStartable must have checked that this driver can start the system",
   );
-  const { abilities, howNodesStart, definition } = await preparationOf(system, nodeCount, settings);
+  const { capabilities, howNodesStart, definition } = await preparationOf(
+    system,
+    nodeCount,
+    settings,
+  );
   return {
-    abilities,
+    capabilities,
     stage({ plan, workload }, folder, observer) {
       const clock = createRealClock();
       const served = definition && serveDefinition(definition.server, definition.ports === null);
@@ -46,7 +50,8 @@ export async function openLocalDriver(
       });
       const tidyUp = (): void => {
         served?.close();
-        if (system.nodes.kind === "server") tidyUpNodes(system.nodes, nodes, folder.nodesPath, say);
+        if (system.nodes.kind === "server")
+          tidyUpNodes(system.nodes, nodes, folder.nodesPath, printStatus);
       };
       return { clock, cluster, play: (work) => work().finally(tidyUp) };
     },
@@ -59,7 +64,7 @@ type Start = Pick<
 >;
 
 interface Preparation {
-  readonly abilities: Capabilities;
+  readonly capabilities: Capabilities;
   readonly howNodesStart: (plan: Plan, socket: string | null) => Start;
   /** A server definition that exists only in this process, which the node processes request over a socket. */
   readonly definition?: LocalServer;
@@ -75,7 +80,7 @@ async function preparationOf(
     case "program": {
       const command = { file: process.execPath, args: [compiledEntry(nodes.entry)] };
       return {
-        abilities: localCapabilities("program"),
+        capabilities: localCapabilities("program"),
         howNodesStart: () => ({ command, nodeEnv: WITHOUT_CERTIFICATES }),
       };
     }
@@ -83,7 +88,7 @@ async function preparationOf(
       // As in Maelstrom, programs run in the current directory, because their arguments may be relative paths.
       const command = { file: nodes.path, args: nodes.args, folder: process.cwd() };
       return {
-        abilities: localCapabilities("binary"),
+        capabilities: localCapabilities("binary"),
         howNodesStart: ({ initTimeoutMs }) => ({
           command,
           isForeign: true,
@@ -94,7 +99,7 @@ async function preparationOf(
     case "server": {
       const local = await localServer(system, nodes, settings, nodeCount);
       return {
-        abilities: localServerCapabilities(local.network, await whyNoClockSkew()),
+        capabilities: localServerCapabilities(local.network, await whyNoClockSkew()),
         howNodesStart: (plan, socket) => serverNodes(local, plan, socket),
         ...(local.isServed && { definition: local }),
       };

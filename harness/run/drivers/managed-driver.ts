@@ -19,7 +19,7 @@ const PROGRESS_EVERY_MS = 3_000;
 export async function managedDriver(
   system: System,
   server: Server,
-  say: (message: string) => void,
+  printStatus: (message: string) => void,
   open: (system: System) => Promise<Driver> | Driver,
 ): Promise<Driver> {
   const endpoints = new Map<NodeId, ServerEndpoint>();
@@ -39,13 +39,13 @@ export async function managedDriver(
       endpoints.clear();
       const stage = driver.stage({ ...testCase, system: managed }, ...others);
       const { clock, cluster: inner } = stage;
-      const supervisor = new Supervisor(inner, server, clock, say);
+      const supervisor = new Supervisor(inner, server, clock, printStatus);
       const cluster = overridden(inner, {
         processes: { ...supervisor.processes, restart: (node) => restart(node) },
         incidents: () => supervisor.incidents(),
         onIncident: (listener) => supervisor.onIncident(listener),
         async start() {
-          await withProgress(stage, server, say, inner.start());
+          await withProgress(stage, server, printStatus, inner.start());
           await hooks.setUp().catch(async (thrown) => {
             await cluster.stop();
             throw thrown;
@@ -62,7 +62,7 @@ export async function managedDriver(
         clock,
         cluster: overridden(inner, { processes: supervisor.processes }),
         endpoints,
-        say,
+        printStatus,
         server,
         settings,
       });
@@ -105,7 +105,7 @@ function overridden(cluster: Cluster, overrides: Partial<Cluster>): Cluster {
 async function withProgress(
   { clock, cluster }: ClusterSetup,
   server: Server,
-  say: (message: string) => void,
+  printStatus: (message: string) => void,
   starting: Promise<void>,
 ): Promise<void> {
   if (cluster.driver === "sim") return starting;
@@ -116,7 +116,9 @@ async function withProgress(
       if (started.signal.aborted) return;
       const down = cluster.nodes.filter((node) => isDown(cluster, node));
       const due = down.filter((node) => dependenciesOf(server, node, down).length === 0);
-      say(`Waiting for ${due.join(", ") || "the nodes"} to be ready (${waitedMs / 1_000} s).`);
+      printStatus(
+        `Waiting for ${due.join(", ") || "the nodes"} to be ready (${waitedMs / 1_000} s).`,
+      );
     }
   };
   void report();

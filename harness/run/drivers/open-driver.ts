@@ -23,7 +23,7 @@ export interface DriverOptions {
   /** The system's settings, which can select the server version. */
   readonly settings: Plan["settings"];
   /** Reports slow steps. */
-  readonly say: (message: string) => void;
+  readonly printStatus: (message: string) => void;
 }
 
 /** @throws UsageError if the system does not run on this driver; HarnessError if the driver is unavailable. */
@@ -34,12 +34,12 @@ export async function openDriver(system: System, options: DriverOptions): Promis
   for (const { clientPackages, origin } of rolesOf(nodes))
     await assertPackages(origin?.system ?? name, clientPackages);
   // The simulator replaces timers and I/O while the hooks run, and progress output needs the real ones.
-  const say = (message: string): void => outside(() => options.say(message));
-  return managedDriver(system, nodes, say, (managed) => openPlainDriver(managed, options));
+  const printStatus = (message: string): void => outside(() => options.printStatus(message));
+  return managedDriver(system, nodes, printStatus, (managed) => openPlainDriver(managed, options));
 }
 
 async function openPlainDriver(system: System, options: DriverOptions): Promise<Driver> {
-  const { nodeCount, on, say, settings } = options;
+  const { nodeCount, on, printStatus, settings } = options;
   const server = system.nodes.kind === "server" ? system.nodes : null;
   if (server?.existing && "kubernetes" in server.existing)
     return openWorkloadsDriver(server, server.existing.kubernetes, options);
@@ -48,14 +48,14 @@ async function openPlainDriver(system: System, options: DriverOptions): Promise<
     throw new UsageError(`--${unused} ${options[unused]} applies only to runs on Kubernetes`, {
       hint: server?.existing ? "Remove the flag." : "Add --on kubernetes, or remove the flag.",
     });
-  if (server?.existing) return openExistingDriver(server, server.existing, say);
+  if (server?.existing) return openExistingDriver(server, server.existing, printStatus);
   switch (on) {
     case "local":
-      return openLocalDriver(system, nodeCount, settings, say);
+      return openLocalDriver(system, nodeCount, settings, printStatus);
     case "sim":
       return openSimDriver(system);
     case "docker":
-      return openDockerDriver(system, settings, say);
+      return openDockerDriver(system, settings, printStatus);
     case "kubernetes":
       return openKubernetesDriver(system, options);
     default:

@@ -139,12 +139,14 @@ test("a failed start shows progress, the last readiness error and the node's log
     ready,
     readyTimeout: 4,
   });
-  const said = [];
+  const printed = [];
   const system = defineSystem({ name: "slow", roles: { db } });
-  const error = await run({ system, workload, out, log: (it) => said.push(it) }).catch((it) => it);
+  const error = await run({ system, workload, out, log: (it) => printed.push(it) }).catch(
+    (it) => it,
+  );
   expect(error.message).toMatch(
     /db1 did not start: not ready within 4 s.*no quorum[\s\S]*db1 writes its own log/,
   );
   expect(error.hint).toContain("readyTimeout");
-  expect(said.join("\n")).toContain("Waiting for db1");
+  expect(printed.join("\n")).toContain("Waiting for db1");
 });

@@ -2,7 +2,7 @@ import type { Capabilities } from "../../cluster/cluster.ts";
 import { rolesOf } from "../../cluster/server/roles.ts";
 import { SERVICE_CAPABILITIES } from "../../cluster/sim/service-faults.ts";
 import { createSimCluster } from "../../cluster/sim/sim-cluster.ts";
-import { SIM_CAPABILITIES } from "../../cluster/sim/sim-disturbances.ts";
+import { SIM_CAPABILITIES } from "../../cluster/sim/sim-node-faults.ts";
 import { UsageError } from "../../core/errors.ts";
 import { deriveSeed } from "../../core/random.ts";
 import { guardRealWorld } from "../../simulator/engine/real-world.ts";
@@ -25,7 +25,7 @@ export async function openSimDriver(
   options: SimSetupOptions = {},
 ): Promise<Driver> {
   const setUp = await setUpFor(system);
-  return { abilities: simCapabilities(system), stage: (testCase) => setUp(testCase, options) };
+  return { capabilities: simCapabilities(system), stage: (testCase) => setUp(testCase, options) };
 }
 
 /** The faults that the simulator supports for this system, which are the same on every machine. */

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { parseHuntFlags } from "../../cli/hunt/hunt-flags.ts";
 import { parseRunFlags } from "../../cli/run-flags.ts";
-import { SIM_CAPABILITIES } from "../../cluster/sim/sim-disturbances.ts";
+import { SIM_CAPABILITIES } from "../../cluster/sim/sim-node-faults.ts";
 import { UsageError } from "../../core/errors.ts";
 import type { Schedule } from "../../core/faults/schedule.ts";
 import { huntPlans } from "../../hunt/hunt-plan.ts";

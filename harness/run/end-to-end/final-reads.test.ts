@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { parseRunFlags } from "../../cli/run-flags.ts";
-import { SIM_CAPABILITIES } from "../../cluster/sim/sim-disturbances.ts";
+import { SIM_CAPABILITIES } from "../../cluster/sim/sim-node-faults.ts";
 import { finalPhaseIndex } from "../../core/history/final-phase.ts";
 import { simulate } from "../../hunt/simulate.ts";
 import { planOf } from "../plan/plan.ts";

@@ -46,9 +46,9 @@ function addRun(name: string, files: Readonly<Record<string, unknown>>): void {
 test("runs are listed with their summaries, newest first", () => {
   addRun("a", { "plan.json": PLAN, "verdict.json": VERDICT, "report.html": "<!doctype html>" });
   addRun("b", { "plan.json": { ...PLAN, startedAt: "2026-11-21T00:00:00.000Z" } });
-  const [running, judged] = listRuns(results, Date.now());
+  const [running, checked] = listRuns(results, Date.now());
   expect(running).toMatchObject({ state: "running", valid: null, hasReport: false, ops: null });
-  expect(judged).toMatchObject({
+  expect(checked).toMatchObject({
     path: "raft-kv-register/a",
     state: "judged",
     valid: false,

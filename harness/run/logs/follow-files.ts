@@ -85,10 +85,11 @@ export class FollowedFile {
 export function followStderr(
   folder: string,
   nodes: readonly NodeId[],
-  say: (line: string) => void,
+  printStatus: (line: string) => void,
 ): () => void {
   const files = nodes.map(
-    (node) => new FollowedFile(join(folder, node, "stderr.log"), (it) => say(`${node}: ${it}`)),
+    (node) =>
+      new FollowedFile(join(folder, node, "stderr.log"), (it) => printStatus(`${node}: ${it}`)),
   );
   const timer = setInterval(() => {
     for (const file of files) file.poll();

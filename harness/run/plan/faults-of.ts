@@ -21,11 +21,11 @@ export function faultsOf(
   flags: RunFlags,
   system: System,
   {
-    abilities,
+    capabilities,
     nodes,
     roles,
     settings,
-  }: Pick<Plan, "nodes" | "roles" | "settings"> & { readonly abilities: Capabilities },
+  }: Pick<Plan, "nodes" | "roles" | "settings"> & { readonly capabilities: Capabilities },
 ): Pick<
   Plan,
   | "aimedFaults"
@@ -37,17 +37,17 @@ export function faultsOf(
 > {
   const tolerated = toleratedFaults(flags, system, settings);
   const able = {
-    ...withAdministration(abilities, traitsOf(system).administration),
-    upgrade: abilities.upgrade ?? whyNoUpgrade(system, settings),
+    ...withAdministration(capabilities, traitsOf(system).administration),
+    upgrade: capabilities.upgrade ?? whyNoUpgrade(system, settings),
     byzantine:
-      abilities.byzantine ?? (traitsOf(system).hasByzantineNode ? null : NO_BYZANTINE_NODE),
+      capabilities.byzantine ?? (traitsOf(system).hasByzantineNode ? null : NO_BYZANTINE_NODE),
   };
   const parsed =
     flags.nemesis === undefined
       ? defaultFaults(system, tolerated, able)
-      : parseFaults(flags.nemesis, { abilities: able, tolerated });
+      : parseFaults(flags.nemesis, { capabilities: able, tolerated });
   const isByName = flags.nemesis !== undefined && flags.nemesis.trim() !== "all";
-  const { faults, leftOut } = withoutLinks(parsed, nodes, system);
+  const { faults, skipped } = withoutLinks(parsed, nodes, system);
   const beyondClaim = faults.filter((fault) => !tolerated.includes(fault));
   if (flags.unboundedDamage && !faults.some((fault) => hasTrait(fault, "unbounded")))
     throw nothingUnbounded();
@@ -59,7 +59,7 @@ export function faultsOf(
   return {
     faults,
     ...(aimedFaults.length > 0 && { aimedFaults }),
-    leftOutFaults: leftOut,
+    leftOutFaults: skipped,
     ...(isByName || faults.length === 0 ? {} : { optionalFaults: faults }),
     ...(beyondClaim.length > 0 ? { faultsBeyondClaim: beyondClaim } : {}),
     ...(flags.unboundedDamage ? { unboundedDamage: true } : {}),
@@ -92,7 +92,7 @@ function withoutLinks(
   const why = "a single node has no links to other nodes";
   return {
     faults: parsed.faults.filter((fault) => !none.includes(fault)),
-    leftOut: [...parsed.leftOut, ...none.map((fault) => ({ fault, why }))],
+    skipped: [...parsed.skipped, ...none.map((fault) => ({ fault, why }))],
   };
 }
 
@@ -142,7 +142,7 @@ function nothingUnbounded(): UsageError {
 function defaultFaults(
   system: System,
   tolerated: readonly FaultName[],
-  abilities: Capabilities,
+  capabilities: Capabilities,
 ): ReturnType<typeof parseFaults> {
   const { binary, isOpaque } = traitsOf(system);
   const usual = isOpaque ? DEFAULT_FAULTS.filter(isForServers) : DEFAULT_FAULTS;
@@ -150,9 +150,9 @@ function defaultFaults(
     (fault) => binary === null && usual.includes(fault) && tolerated.includes(fault),
   );
   return {
-    faults: wanted.filter((fault) => abilities[fault] === null),
-    leftOut: wanted.flatMap((fault) => {
-      const why = abilities[fault];
+    faults: wanted.filter((fault) => capabilities[fault] === null),
+    skipped: wanted.flatMap((fault) => {
+      const why = capabilities[fault];
       return why === null || why === NO_BYZANTINE_NODE ? [] : [{ fault, why }];
     }),
   };

@@ -2,7 +2,7 @@ import { randomInt } from "node:crypto";
 import { register } from "../../../workloads/register/register.ts";
 import { WORKLOADS } from "../../../workloads/registry.ts";
 import type { Workload } from "../../../workloads/workload.ts";
-import { promisedModelsNamed } from "../../checkers/transactions/transaction-models.ts";
+import { claimedModelsNamed } from "../../checkers/transactions/transaction-models.ts";
 import type { Capabilities } from "../../cluster/cluster.ts";
 import { rolesOf } from "../../cluster/server/roles.ts";
 import { requestsOf } from "../../cluster/server/server-requests.ts";
@@ -46,7 +46,7 @@ export function planOf(
   flags: RunFlags,
   seed: number,
   startedAt: Date,
-  abilities: Capabilities,
+  capabilities: Capabilities,
   system: System = builtInOrGiven(flags),
   ownWorkload: Workload | null = null,
 ): Plan {
@@ -54,7 +54,12 @@ export function planOf(
   const serverVersion = serverVersionOf(system, settings, flags.on);
   system.checkSettings(settings, serverVersion);
   const { nodes, roles } = layoutOf(flags, system, settings);
-  const faults = faultsOf(flags, system, { abilities, nodes, settings, ...(roles && { roles }) });
+  const faults = faultsOf(flags, system, {
+    capabilities,
+    nodes,
+    settings,
+    ...(roles && { roles }),
+  });
   const workload = ownWorkload
     ? understood(ownWorkload, system).name
     : workloadOf(flags, system, settings);
@@ -152,7 +157,7 @@ function modelsToStore(
   serverVersion: string | undefined,
 ): Pick<Plan, "consistencyModels"> {
   if (consistencyModels !== undefined)
-    return { consistencyModels: promisedModelsNamed(consistencyModels) };
+    return { consistencyModels: claimedModelsNamed(consistencyModels) };
   const { models } = claimOf(settings, workload, serverVersion);
   return config === undefined || models === null ? {} : { consistencyModels: models };
 }

@@ -247,10 +247,10 @@ test("time advances alongside a generator that gives no wake-up time", async () 
 });
 
 test("an offer between two clock ticks is taken at the later tick, without polling again", async () => {
-  let asked = 0;
+  let requested = 0;
   const once: Generator = {
     next(context) {
-      asked++;
+      requested++;
       const op = {
         kind: "invoke",
         time: Math.max(context.time, 1_500),
@@ -267,5 +267,5 @@ test("an offer between two clock ticks is taken at the later tick, without polli
     [2_000, "invoke"],
     [2_000, "ok"],
   ]);
-  expect(asked).toBe(1);
+  expect(requested).toBe(1);
 });

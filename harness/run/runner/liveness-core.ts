@@ -1,4 +1,4 @@
-import { type Cluster, DISTURBANCES, type Grudge } from "../../cluster/cluster.ts";
+import { type Cluster, type Grudge, NODE_FAULTS } from "../../cluster/cluster.ts";
 import { assertNever } from "../../core/assert.ts";
 import type { NodeId } from "../../core/ids.ts";
 import { random, type Seed } from "../../core/random.ts";
@@ -33,8 +33,8 @@ export function pickCore(
 ): readonly NodeId[] | null {
   const stream = random(seed, "core");
   const smallest = needed ?? Math.floor(voters.length / 2) + 1;
-  const damaged = damagedOf(cluster);
-  const able = voters.filter((node) => !damaged.includes(node));
+  const corrupted = corruptedOf(cluster);
+  const able = voters.filter((node) => !corrupted.includes(node));
   if (able.length < smallest) return null;
   const size = stream.chance(1, 2) ? smallest : stream.between(smallest, able.length);
   const order = stream.shuffle(able);
@@ -49,12 +49,12 @@ export async function healCore(
   core: readonly NodeId[],
 ): Promise<readonly NodeId[] | null> {
   await keepOnly(cluster, core);
-  const damaged = damagedOf(cluster);
+  const corrupted = corruptedOf(cluster);
   for (const quorum of await quorumsOf(cluster, liveness, core)) {
     const missing =
       Math.floor(quorum.length / 2) + 1 - core.filter((id) => quorum.includes(id)).length;
     if (missing <= 0) continue;
-    const able = quorum.filter((node) => !core.includes(node) && !damaged.includes(node));
+    const able = quorum.filter((node) => !core.includes(node) && !corrupted.includes(node));
     if (able.length < missing) return null;
     const more = able.slice(0, missing);
     const grown = cluster.nodes.filter((node) => core.includes(node) || more.includes(node));
@@ -83,10 +83,10 @@ async function quorumsOf(
 }
 
 async function keepOnly(cluster: Cluster, core: readonly NodeId[]): Promise<void> {
-  await cluster.network.cut(grudgeAround(cluster.nodes, core));
+  await cluster.network.partition(grudgeAround(cluster.nodes, core));
   await cluster.network.clog?.([]);
   for (const node of core) {
-    for (const kind of DISTURBANCES) await cluster.disturbances.lift(node, kind);
+    for (const kind of NODE_FAULTS) await cluster.nodeFaults.heal(node, kind);
     await revive(cluster, node);
   }
 }
@@ -121,6 +121,6 @@ async function revive({ processes }: Cluster, node: NodeId): Promise<void> {
 }
 
 /** The nodes that can no longer start because their disks are corrupted. */
-export function damagedOf({ nodes, processes }: Cluster): readonly NodeId[] {
-  return nodes.filter((node) => processes.isDamaged(node));
+export function corruptedOf({ nodes, processes }: Cluster): readonly NodeId[] {
+  return nodes.filter((node) => processes.isCorrupted(node));
 }

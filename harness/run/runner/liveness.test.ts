@@ -29,7 +29,7 @@ interface Setting {
 }
 
 /** Runs the phase on five nodes, with client operations that take 10 ms. */
-async function demand(setting: Setting = {}) {
+async function requirement(setting: Setting = {}) {
   const { cluster = new FakeCluster(5), answer = OK } = setting;
   const { homes = cluster.nodes } = setting;
   const clock = new VirtualClock();
@@ -86,13 +86,13 @@ async function coresOf(setting: Setting): Promise<readonly (readonly string[])[]
   const cores: (readonly string[])[] = [];
   for (let seed = 0; seed < 30; seed++) {
     const liveness = { ...setting.liveness, seed };
-    cores.push(coreOf((await demand({ ...setting, liveness })).history));
+    cores.push(coreOf((await requirement({ ...setting, liveness })).history));
   }
   return cores;
 }
 
 test("tutorial: a majority is healed and partitioned from the rest, and its clients complete their operations", async () => {
-  const { cluster, history } = await demand();
+  const { cluster, history } = await requirement();
   const core = coreOf(history);
   expect(core.length).toBeGreaterThanOrEqual(3);
   for (const node of core) {
@@ -107,7 +107,7 @@ test("tutorial: a majority is healed and partitioned from the rest, and its clie
 
 test("each retry gets its own attempt number", async () => {
   let refusals = 5;
-  const { history } = await demand({
+  const { history } = await requirement({
     answer: () => ({ type: refusals-- > 0 ? "info" : "ok" }),
     homes: ["n1"],
     liveness: { demands: (_, attempt) => [{ f: "write", key: 0, value: attempt }] },
@@ -124,7 +124,7 @@ test("the core is a majority of the voters, and every size and node occurs", asy
 });
 
 test("non-voting nodes are not in the core, and are isolated", async () => {
-  const { cluster, history } = await demand({ liveness: { voters: ["n1", "n2", "n3"] } });
+  const { cluster, history } = await requirement({ liveness: { voters: ["n1", "n2", "n3"] } });
   expect(coreOf(history).filter((node) => !["n1", "n2", "n3"].includes(node))).toEqual([]);
   expect(cluster.grudge.get("n5")?.size).toBe(4);
 });
@@ -133,22 +133,22 @@ test("at least one node of the core has a client", async () => {
   for (const core of await coresOf({ homes: ["n4"] })) expect(core).toContain("n4");
 });
 
-test("core nodes are restored from any state, and their disturbances are healed", async () => {
+test("core nodes are restored from any state, and their node faults are healed", async () => {
   const cluster = new FakeCluster(3);
   cluster.states.set("n1", "down").set("n2", "paused").set("n3", "frozen");
   for (const node of cluster.nodes)
-    await cluster.disturbances.impose(node, { kind: "cpu", percent: 10 });
-  const { history } = await demand({ cluster });
+    await cluster.nodeFaults.inject(node, { kind: "cpu", percent: 10 });
+  const { history } = await requirement({ cluster });
   const core = coreOf(history);
   for (const node of core) expect([node, cluster.states.get(node)]).toEqual([node, "running"]);
-  const left = cluster.nodes.filter((node) => cluster.imposed.has(`${node} cpu`));
+  const left = cluster.nodes.filter((node) => cluster.injected.has(`${node} cpu`));
   expect(left).toEqual(cluster.nodes.filter((node) => !core.includes(node)));
 });
 
 test("faults on the other nodes stay active", async () => {
   const cluster = new FakeCluster(5);
   for (const node of cluster.nodes) cluster.states.set(node, "down");
-  const { history } = await demand({ cluster, liveness: { seed: 2 } });
+  const { history } = await requirement({ cluster, liveness: { seed: 2 } });
   const core = coreOf(history);
   const running = cluster.nodes.filter((node) => cluster.states.get(node) === "running");
   expect(running).toEqual(core);
@@ -162,17 +162,17 @@ describe("nodes that can no longer start", () => {
       return cluster;
     };
     for (let seed = 0; seed < 10; seed++) {
-      const { history } = await demand({ cluster: damaged(), liveness: { seed } });
+      const { history } = await requirement({ cluster: damaged(), liveness: { seed } });
       expect(coreOf(history)).toEqual(["n2", "n3", "n5"]);
     }
-    const stalled = await demand({ cluster: damaged(), answer: () => ({ type: "fail" }) });
+    const stalled = await requirement({ cluster: damaged(), answer: () => ({ type: "fail" }) });
     expect(noteOf(stalled.history, "stall")).not.toBe(undefined);
   });
 
   test("waive progress if no majority is left, which the history records", async () => {
     const cluster = new FakeCluster(5);
     cluster.failures = { refuse: ["n1", "n2"] };
-    const { history } = await demand({
+    const { history } = await requirement({
       cluster,
       liveness: { voters: ["n1", "n2", "n3"] },
       answer: () => ({ type: "fail" }),
@@ -185,14 +185,14 @@ describe("nodes that can no longer start", () => {
     cluster.failures = { refuse: ["n4", "n5"] };
     for (const node of cluster.nodes) cluster.views.set(node, { role: "voter", leader: false });
     const quorumsIn = () => [["n3", "n4", "n5"]];
-    const { history } = await demand({ cluster, liveness: { quorumsIn } });
+    const { history } = await requirement({ cluster, liveness: { quorumsIn } });
     expect(harnessNotes(history).map(({ note }) => note)).toEqual(["liveness-not-owed"]);
   });
 });
 
 test("a refused operation is retried until the time runs out", async () => {
   let refusals = 0;
-  const { history } = await demand({
+  const { history } = await requirement({
     answer: ({ f }) => (f === "write" && refusals++ < 9 ? { type: "fail" } : { type: "ok" }),
   });
   expect(refusals).toBeGreaterThan(9);
@@ -204,7 +204,7 @@ test("clients without progress are a stall, reported with their pending operatio
   const voters = ["n1", "n2"];
   cluster.elect("n1", 4);
   cluster.views.set("n2", { role: "candidate", leader: false, term: 9 });
-  const { history } = await demand({
+  const { history } = await requirement({
     cluster,
     liveness: { voters },
     answer: ({ f }, node) => ({ type: f === "write" && node === "n2" ? "info" : "ok" }),
@@ -217,7 +217,7 @@ test("clients without progress are a stall, reported with their pending operatio
 
 test("a stall without a leader reports that, along with the state of unresponsive nodes", async () => {
   const cluster = new FakeCluster(1);
-  const { history } = await demand({ cluster, answer: () => ({ type: "fail" }) });
+  const { history } = await requirement({ cluster, answer: () => ({ type: "fail" }) });
   expect(noteOf(history, "stall")?.waitingFor).toBe(
     "the core n1 has no leader: n1 is running; the client on n1 is waiting for 'write' of key 0 (0)",
   );
@@ -225,7 +225,7 @@ test("a stall without a leader reports that, along with the state of unresponsiv
 
 test("operations completed before the phase do not count", async () => {
   let isBefore = true;
-  const { history } = await demand({
+  const { history } = await requirement({
     before: clients(
       limit(
         50,
@@ -241,7 +241,7 @@ test("operations completed before the phase do not count", async () => {
 });
 
 test("a phase that was ended by something else reports no stall", async () => {
-  const { history } = await demand({ answer: () => ({ type: "fail" }), isWhole: false });
+  const { history } = await requirement({ answer: () => ({ type: "fail" }), isWhole: false });
   expect(harnessNotes(history).map(({ note }) => note)).toEqual(["liveness"]);
 });
 
@@ -267,7 +267,7 @@ describe("when no core node is in every node's configuration", () => {
 
   test("all clients try first, and the nodes that are members afterward must make progress", async () => {
     let tries = 0;
-    const { history } = await demand({
+    const { history } = await requirement({
       ...settling(() => tries > 20),
       answer: () => ({ type: tries++ > 20 ? "ok" : "fail" }),
     });
@@ -279,7 +279,7 @@ describe("when no core node is in every node's configuration", () => {
 
   test("a node that ends up as a member and makes no progress is a stall", async () => {
     let tries = 0;
-    const { history } = await demand({
+    const { history } = await requirement({
       ...settling(() => tries > 20),
       answer: () => {
         tries++;
@@ -292,7 +292,7 @@ describe("when no core node is in every node's configuration", () => {
   });
 
   test("no progress is required if the nodes never agree", async () => {
-    const { history } = await demand({
+    const { history } = await requirement({
       ...settling(() => false),
       answer: () => ({ type: "fail" }),
     });

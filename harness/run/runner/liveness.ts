@@ -12,7 +12,7 @@ import {
   untilOk,
 } from "../../generator/index.ts";
 import type { Journal } from "./journal.ts";
-import { type CoreOptions, damagedOf, healCore, pickCore, servedNodes } from "./liveness-core.ts";
+import { type CoreOptions, corruptedOf, healCore, pickCore, servedNodes } from "./liveness-core.ts";
 
 export interface LivenessOptions extends CoreOptions {
   /** The time that the core's clients have to complete their operations. */
@@ -103,7 +103,7 @@ function settle(phase: LivenessPhase, core: readonly NodeId[]): Promise<boolean>
 }
 
 function noteProgressNotRequired({ cluster, journal }: LivenessPhase): void {
-  journal.note({ note: "liveness-not-owed", damaged: [...damagedOf(cluster)] });
+  journal.note({ note: "liveness-not-owed", damaged: [...corruptedOf(cluster)] });
 }
 
 /** The required operations for one client per core node. Nodes without a client are skipped. */

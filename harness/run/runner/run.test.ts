@@ -71,7 +71,7 @@ async function run(setup: Setup = {}, more: Partial<RunOptions> = {}) {
         return { type: f === "final" && refusals-- > 0 ? "fail" : "ok" };
       },
     }),
-    nemeses: [cut(clock, setup)],
+    nemeses: [partitioned(clock, setup)],
     timeLimitMs: 10_000,
     recoveryMs: 3_000,
     opTimeoutMs: 1_000,
@@ -88,7 +88,7 @@ function fakeCluster(clock: VirtualClock, setup: Setup, events: string[]): Clust
   return {
     nodes: ["n1", "n2"],
     processes: {
-      isDamaged: (node: string) => setup.damaged?.includes(node) === true,
+      isCorrupted: (node: string) => setup.damaged?.includes(node) === true,
       state: (node: string) => (setup.ended?.includes(node) === true ? "down" : "running"),
     },
     async start() {
@@ -111,7 +111,7 @@ function fakeCluster(clock: VirtualClock, setup: Setup, events: string[]): Clust
   } as unknown as Cluster;
 }
 
-function cut(clock: VirtualClock, setup: Setup): NemesisPackage {
+function partitioned(clock: VirtualClock, setup: Setup): NemesisPackage {
   const record = (phase: "start" | "stop"): FaultRecord => ({
     fault: "cut",
     phase,
@@ -159,11 +159,11 @@ test("tutorial: faults, then healing while clients continue, then final operatio
     "cluster stopped",
   ]);
   expect(Math.max(...timesOf(history, "start"))).toBeLessThanOrEqual(7_300);
-  const [cure = 0] = timesOf(history, "final-stop");
-  expect(cure).toBeGreaterThan(5_000);
-  expect(cure).toBeLessThanOrEqual(7_000);
+  const [hint = 0] = timesOf(history, "final-stop");
+  expect(hint).toBeGreaterThan(5_000);
+  expect(hint).toBeLessThanOrEqual(7_000);
   const reads = timesOf(history, "read");
-  expect(reads.filter((time) => time > cure + 300).length).toBeGreaterThan(20);
+  expect(reads.filter((time) => time > hint + 300).length).toBeGreaterThan(20);
   expect(Math.max(...reads)).toBeLessThanOrEqual(10_100);
   expect(timesOf(history, "final")).toHaveLength(2);
   expect(history.ops.at(-1)?.value).toEqual({
@@ -301,7 +301,7 @@ test("a nemesis operation in progress is recorded when an invariant violation en
     evidence: null,
     effect: { nodes: ["n1"] },
   };
-  const { nemesis, ...package_ } = cut(clock, {});
+  const { nemesis, ...package_ } = partitioned(clock, {});
   const { history } = await run(
     {},
     {

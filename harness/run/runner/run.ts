@@ -298,7 +298,7 @@ function onLiveNodes(options: RunOptions, generator: Generator): Generator {
   const { processes } = cluster;
   const served = threads.filter((thread) => {
     const home = homeOf(options, thread);
-    return !processes.isDamaged(home) && processes.state(home) !== "down";
+    return !processes.isCorrupted(home) && processes.state(home) !== "down";
   });
   if (served.length === 0) return nothing;
   return onThreads((thread) => served.some((each) => each === thread), generator);

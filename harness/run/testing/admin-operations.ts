@@ -28,7 +28,7 @@ export async function expectAdminOperations(driver: Driver, request: object): Pr
     json: false,
   };
   const flags = parseRunFlags({ ...RUN_DEFAULTS, ...given, ...request });
-  const plan = planOf(flags, 5, new Date(), driver.abilities);
+  const plan = planOf(flags, 5, new Date(), driver.capabilities);
   const history = await runForHistory(driver, caseOf(plan));
   // A starved system refuses admin requests. Such a run is UNKNOWN, which CI retries once.
   const attempts = faultRecords(history).map(({ record }) => record.description);

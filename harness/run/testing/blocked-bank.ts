@@ -39,7 +39,7 @@ async function bankWithKills(on: string, driver: Driver, seed: number): Promise<
   const request = { system: "two-phase-commit", workload: "bank", nemesis: "kill", on };
   const load = { nodeCount: 3, concurrency: 12, rate: 400, timeLimit: 6, nemesisInterval: 2 };
   const flags = parseRunFlags({ ...RUN_DEFAULTS, ...request, ...load, json: false });
-  const plan = planOf(flags, seed, new Date(0), driver.abilities);
+  const plan = planOf(flags, seed, new Date(0), driver.capabilities);
   const testCase = caseOf(plan);
   const history = await runForHistory(driver, testCase);
   const verdict = await analyze(history, testCase);

@@ -13,7 +13,7 @@ import { runForHistory } from "./run-for-history.ts";
 export async function expectByzantineTolerated(driver: Driver, request: object): Promise<void> {
   const given = { system: pbftKv.name, nemesis: "byzantine", nemesisInterval: 2, json: false };
   const flags = parseRunFlags({ ...RUN_DEFAULTS, ...given, ...request });
-  const testCase = caseOf(planOf(flags, 5, new Date(), driver.abilities));
+  const testCase = caseOf(planOf(flags, 5, new Date(), driver.capabilities));
   const history = await runForHistory(driver, testCase);
   const records = faultRecords(history).map(({ record }) => record);
   const begun = records.find(({ phase }) => phase === "start");

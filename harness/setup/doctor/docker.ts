@@ -1,5 +1,5 @@
 import { probeDockerCapabilities } from "../../cluster/docker/capabilities.ts";
-import { connectEngine, type Engine } from "../../cluster/docker/engine.ts";
+import { connectDaemon, type Daemon } from "../../cluster/docker/daemon.ts";
 import { findImages } from "../../cluster/docker/images/images.ts";
 import { FaultlineError, messageOf } from "../../core/errors.ts";
 import { faultsOn } from "./faults.ts";
@@ -9,32 +9,32 @@ const NEEDED_FOR = "only --on docker needs it";
 
 /** Checks the Docker daemon, the images, and which faults the docker driver can inject with them. */
 export async function examineDocker(): Promise<readonly Finding[]> {
-  const engine = await connectEngine().catch((thrown: unknown) => unusable("docker", thrown));
-  if ("state" in engine) return [engine];
-  return [engineFound(engine), ...(await examineImages(engine))];
+  const daemon = await connectDaemon().catch((thrown: unknown) => unusable("docker", thrown));
+  if ("state" in daemon) return [daemon];
+  return [daemonFound(daemon), ...(await examineImages(daemon))];
 }
 
-function engineFound(engine: Engine): Finding {
-  const { apiVersion, cgroupVersion, endpoint, isPodman, isRootless, kernel, version } = engine;
+function daemonFound(daemon: Daemon): Finding {
+  const { apiVersion, cgroupVersion, endpoint, isPodman, isRootless, kernel, version } = daemon;
   const kind = `${isPodman ? "Podman" : "Docker"} ${version}${isRootless ? ", rootless" : ""}`;
   const message = `${kind} (API ${apiVersion}) at ${endpoint}, kernel ${kernel}, cgroups v${cgroupVersion}`;
   return { name: "docker", state: "ok", message };
 }
 
-async function examineImages(engine: Engine): Promise<readonly Finding[]> {
+async function examineImages(daemon: Daemon): Promise<readonly Finding[]> {
   try {
-    const { base, image } = await findImages(engine);
+    const { base, image } = await findImages(daemon);
     if (image === null) return [notBuilt(base)];
     const built: Finding = { name: "images", state: "ok", message: `${image}, based on ${base}` };
-    return [built, await examineFaults(engine, image)];
+    return [built, await examineFaults(daemon, image)];
   } catch (thrown) {
     return [unusable("images", thrown)];
   }
 }
 
-async function examineFaults(engine: Engine, image: string): Promise<Finding> {
+async function examineFaults(daemon: Daemon, image: string): Promise<Finding> {
   try {
-    return faultsOn("docker", await probeDockerCapabilities(engine, image));
+    return faultsOn("docker", await probeDockerCapabilities(daemon, image));
   } catch (thrown) {
     return unusable("faults, docker", thrown);
   }

@@ -7,7 +7,7 @@ import { FIXED_WORKER, OUTBOX_FILES, stalling } from "../../cli/service/testing/
 import { ensureServerImage } from "../../cluster/docker/images/server-image.ts";
 import { composeProject } from "../../cluster/docker/project/testing/compose-project.ts";
 import { packageRoot } from "../../node/compiled-entry.ts";
-import { prepareEngine } from "../../run/drivers/docker.ts";
+import { prepareDaemon } from "../../run/drivers/docker.ts";
 
 const PAGE = readFileSync(join(packageRoot(), "docs/compose.md"), "utf8");
 const block = (language) => new RegExp(`^\`\`\`${language}\\n([^]*?)^\`\`\`$`, "m").exec(PAGE)[1];
@@ -22,8 +22,8 @@ const POSTGRES = `
 
 /** The page's Compose file, with local images in place of those from a registry. */
 async function composeFile() {
-  const { base, engine } = await prepareEngine(() => {});
-  const image = await ensureServerImage({ engine, onProgress: () => {} }, base, ["postgresql"]);
+  const { base, daemon } = await prepareDaemon(() => {});
+  const image = await ensureServerImage({ daemon, onProgress: () => {} }, base, ["postgresql"]);
   const { api, db, worker } = parse(block("yaml"), { merge: true }).services;
   const modules = realpathSync(createRequire(import.meta.url).resolve("pg")).replace(
     /\/pg\/lib\/.*/,

@@ -66,7 +66,7 @@ function addressOf(process: SimProcess, name: string): dns.LookupAddress {
   return { address: LOOPBACK.test(name) ? "127.0.0.1" : ipOf(tcpOf(process), host), family: 4 };
 }
 
-function answer<T>(process: SimProcess, value: T): Promise<T> {
+function response<T>(process: SimProcess, value: T): Promise<T> {
   return new Promise((resolve) => process.schedule(LOOKUP_US, "dns", () => resolve(value)));
 }
 
@@ -96,9 +96,9 @@ export const HOST_PATCHES: readonly Patch[] = [
     process.schedule(LOOKUP_US, "dns", () => done(null, [address]));
   }),
   patchFunction(dns.promises, "lookup", async (process, [name, options]) =>
-    answer(process, options?.all ? [addressOf(process, name)] : addressOf(process, name)),
+    response(process, options?.all ? [addressOf(process, name)] : addressOf(process, name)),
   ),
   patchFunction(dns.promises, "resolve4", async (process, [name]) =>
-    answer(process, [addressOf(process, name).address]),
+    response(process, [addressOf(process, name).address]),
   ),
 ];

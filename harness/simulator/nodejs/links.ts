@@ -28,7 +28,7 @@ export interface Link {
   readonly baseline: LinkBaseline;
   readonly label: EventLabel;
   count: number;
-  isCut: boolean;
+  isBlocked: boolean;
   /** Resumes each connection whose next packet the partition holds back. */
   stalled: ((delayUs: number) => void)[];
 }
@@ -61,7 +61,7 @@ export class Links {
     const baseline =
       from === to ? { baseUs: FASTEST_US, tailPpm: 0, tailUs: 0 } : { baseUs, ...this.#tail };
     const label = eventLabel("deliver", to, `tcp from ${from}`);
-    const link = { from, to, seed, baseline, label, count: 0, isCut: false, stalled: [] };
+    const link = { from, to, seed, baseline, label, count: 0, isBlocked: false, stalled: [] };
     this.#links.set(name, link);
     return link;
   }
@@ -80,12 +80,12 @@ export class Links {
   }
 
   /** Replaces the current partition. Held data arrives with the next retransmission. */
-  cut(grudge: Grudge): void {
-    for (const link of this.#links.values()) link.isCut = false;
+  partition(grudge: Grudge): void {
+    for (const link of this.#links.values()) link.isBlocked = false;
     for (const [to, unheard] of grudge)
-      for (const from of unheard) this.between(from, to).isCut = from !== to;
+      for (const from of unheard) this.between(from, to).isBlocked = from !== to;
     for (const link of this.#links.values()) {
-      if (link.isCut) continue;
+      if (link.isBlocked) continue;
       const seed = deriveSeed(link.seed, "heal", link.count);
       for (const [nth, resume] of link.stalled.splice(0).entries())
         resume(drawBelow(seed, nth, RETRANSMIT_US));

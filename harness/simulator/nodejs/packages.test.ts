@@ -48,7 +48,7 @@ test("Yjs documents converge over compressed ws connections after a partition", 
     nodeCount: 3,
     async drive({ network }, wait) {
       await wait(800);
-      await network.cut(new Map([["n1", new Set(["n2", "n3"])]]));
+      await network.partition(new Map([["n1", new Set(["n2", "n3"])]]));
       await wait(1_500);
       await network.heal();
       await wait(3_000);

@@ -50,7 +50,7 @@ test("the timers of fetch outlive the node that used them first", async () => {
     },
     nodeCount: 3,
     async drive(cluster, wait) {
-      await cluster.network.cut(new Map([["n1", new Set(["n2", "n3"])]]));
+      await cluster.network.partition(new Map([["n1", new Set(["n2", "n3"])]]));
       await wait(300);
       await cluster.processes.kill("n2");
       await wait(15_000);

@@ -273,7 +273,7 @@ export class End {
 
   readonly #arrive = (packet: Packet): void => {
     if (this.#packets[0] !== packet) return;
-    if (this.link.isCut) {
+    if (this.link.isBlocked) {
       const { world } = this.#tcp.options;
       this.#tcp.links.heldPackets++;
       this.link.stalled.push((delayUs) => this.#post(packet, world.nowUs + delayUs));

@@ -25,12 +25,12 @@ export function cutOff(file: LinedFile, line: number): LinedFile {
 }
 
 /** Corruption that starts at one line of one file. */
-export interface LineDamage extends FileCorruption {
+export interface LineCorruption extends FileCorruption {
   readonly kind: Exclude<FileCorruption["kind"], "wipe">;
 }
 
-export function isOfLine(damage: FileCorruption): damage is LineDamage {
-  return damage.kind !== "wipe";
+export function isOfLine(corruption: FileCorruption): corruption is LineCorruption {
+  return corruption.kind !== "wipe";
 }
 
 export interface HitLine {
@@ -38,13 +38,13 @@ export interface HitLine {
   /** Zero-based. */
   readonly line: number;
   /** Whether a host can tell that this is corruption and not the result of a crash. See `decodeRecords`. */
-  readonly isFoundOut: boolean;
+  readonly isDetected: boolean;
 }
 
 /** Picks a line to corrupt, given each file's line count. Null if this kind of corruption applies to no line. */
 export function pickLineToCorrupt(
   lineCounts: ReadonlyMap<string, number>,
-  { bound, kind, seed }: LineDamage,
+  { bound, kind, seed }: LineCorruption,
 ): HitLine | null {
   if (kind === "truncate" && bound !== "none") return null;
   // A misdirected write needs a second line to overwrite, in any file.
@@ -58,7 +58,7 @@ export function pickLineToCorrupt(
   const rng = random(seed, "damage");
   const { file, count, choice } = rng.pick(candidates);
   const line = rng.below(choice);
-  return { file, line, isFoundOut: isFoundOut(kind, line < count - 1) };
+  return { file, line, isDetected: isDetected(kind, line < count - 1) };
 }
 
 const NOTHING: LinedFile = { records: [], overwritten: null, previous: null };
@@ -67,7 +67,7 @@ function headerLines(overwritten: number | null): number {
   return overwritten === null ? 0 : 1;
 }
 
-function isFoundOut(kind: LineDamage["kind"], isFollowed: boolean): boolean {
+function isDetected(kind: LineCorruption["kind"], isFollowed: boolean): boolean {
   switch (kind) {
     case "bit-flip":
       return isFollowed;

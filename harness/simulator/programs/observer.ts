@@ -2,7 +2,7 @@ import type { Loss } from "../../cluster/cluster.ts";
 import type { NodeId } from "../../core/ids.ts";
 import type { JsonObject } from "../../core/values/json.ts";
 import type { Message } from "../../node/message.ts";
-import type { Parcel } from "./sim-network.ts";
+import type { Envelope } from "./sim-network.ts";
 import type { ProcessChange, SimNode } from "./sim-node.ts";
 
 /** Observes a simulation for invariants, traces or coverage. It must not modify anything. */
@@ -14,11 +14,11 @@ export interface SimObserver {
   onProcess?(node: SimNode, what: ProcessChange): void;
   onPowerLost?(node: NodeId, lostWrites: number, keptWrites: number): void;
   /** Also called for messages between clients and nodes. */
-  onSent?(parcel: Parcel): void;
-  onCopied?(parcel: Parcel, copy: Parcel): void;
-  /** A node is about to handle the message, or a client has received it. It is the same object as in the parcel. */
+  onSent?(envelope: Envelope): void;
+  onCopied?(envelope: Envelope, copy: Envelope): void;
+  /** A node is about to handle the message, or a client has received it. It is the same object as in the envelope. */
   onReceived?(message: Message): void;
-  onLost?(parcel: Parcel, why: Loss): void;
+  onLost?(envelope: Envelope, why: Loss): void;
 }
 
 /** Combines two observers of the same cluster. `first` receives each event before `second`. */
@@ -44,21 +44,21 @@ export function bothObservers(first: SimObserver, second: SimObserver): Required
       first.onPowerLost?.(node, lostWrites, keptWrites);
       second.onPowerLost?.(node, lostWrites, keptWrites);
     },
-    onSent(parcel) {
-      first.onSent?.(parcel);
-      second.onSent?.(parcel);
+    onSent(envelope) {
+      first.onSent?.(envelope);
+      second.onSent?.(envelope);
     },
-    onCopied(parcel, copy) {
-      first.onCopied?.(parcel, copy);
-      second.onCopied?.(parcel, copy);
+    onCopied(envelope, copy) {
+      first.onCopied?.(envelope, copy);
+      second.onCopied?.(envelope, copy);
     },
     onReceived(message) {
       first.onReceived?.(message);
       second.onReceived?.(message);
     },
-    onLost(parcel, why) {
-      first.onLost?.(parcel, why);
-      second.onLost?.(parcel, why);
+    onLost(envelope, why) {
+      first.onLost?.(envelope, why);
+      second.onLost?.(envelope, why);
     },
   };
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { FileCorruption } from "../../cluster/cluster.ts";
-import type { LineDamage } from "./lined-file.ts";
+import type { LineCorruption } from "./lined-file.ts";
 import { SimDisk } from "./sim-disk.ts";
 
 /** A disk whose syncs complete when the test calls `finishSyncs`. */
@@ -80,13 +80,17 @@ describe("SimDisk", () => {
   });
 
   describe("corruption", () => {
-    const damaged = (kind: LineDamage["kind"], bound: FileCorruption["bound"], seed: number) => {
+    const corrupted = (
+      kind: LineCorruption["kind"],
+      bound: FileCorruption["bound"],
+      seed: number,
+    ) => {
       const { disk, store } = openDisk();
       store.append("log", 0);
       for (let record = 1; record < 4; record++) store.append("log", record);
       store.overwrite("vote", [6]);
       store.overwrite("vote", [7]);
-      const hit = disk.damage({ kind, bound, seed });
+      const hit = disk.corruption({ kind, bound, seed });
       return { hit, refusal: disk.refusal, contents: Object.fromEntries(disk.contents()) };
     };
     const WHOLE = { log: [0, 1, 2, 3], vote: [7] };
@@ -96,8 +100,8 @@ describe("SimDisk", () => {
       (kind) => {
         const hits = new Set<string>();
         for (let seed = 0; seed < 100; seed++) {
-          const { hit, refusal, contents } = damaged(kind, "found-out", seed);
-          expect(hit?.isFoundOut).toBe(true);
+          const { hit, refusal, contents } = corrupted(kind, "found-out", seed);
+          expect(hit?.isDetected).toBe(true);
           expect(refusal).toBe(`line ${(hit?.line ?? 0) + 1} of '${hit?.file}' is corrupt`);
           expect(contents).toEqual(WHOLE);
           hits.add(`${hit?.file} ${hit?.line}`);
@@ -110,8 +114,8 @@ describe("SimDisk", () => {
     it("with the bound none truncates the file if a flipped bit is in the last line", () => {
       const outcomes = new Set<string>();
       for (let seed = 0; seed < 100; seed++) {
-        const { hit, refusal, contents } = damaged("bit-flip", "none", seed);
-        expect(refusal === null).toBe(hit?.isFoundOut === false);
+        const { hit, refusal, contents } = corrupted("bit-flip", "none", seed);
+        expect(refusal === null).toBe(hit?.isDetected === false);
         if (refusal === null) outcomes.add(JSON.stringify(contents));
       }
       const [shorter, older] = [
@@ -124,7 +128,7 @@ describe("SimDisk", () => {
     it("with the bound none may truncate anywhere, and falls back to the version before an overwrite", () => {
       const outcomes = new Set<string>();
       for (let seed = 0; seed < 200; seed++) {
-        const { hit, refusal, contents } = damaged("truncate", "none", seed);
+        const { hit, refusal, contents } = corrupted("truncate", "none", seed);
         expect(refusal).toBeNull();
         outcomes.add(JSON.stringify(contents[hit?.file ?? ""]));
       }
@@ -134,9 +138,9 @@ describe("SimDisk", () => {
     it("is impossible if the disk has too little data", () => {
       const { disk, store } = openDisk();
       const possible = (kind: FileCorruption["kind"], bound: FileCorruption["bound"]) =>
-        disk.canDamage({ kind, bound, seed: 1 });
+        disk.canCorrupt({ kind, bound, seed: 1 });
       expect(possible("truncate", "none")).toBe(false);
-      expect(disk.damage({ kind: "bit-flip", bound: "none", seed: 1 })).toBeNull();
+      expect(disk.corruption({ kind: "bit-flip", bound: "none", seed: 1 })).toBeNull();
       store.append("log", 1);
       expect(possible("bit-flip", "none")).toBe(true);
       expect(possible("bit-flip", "found-out")).toBe(false);
@@ -151,11 +155,11 @@ describe("SimDisk", () => {
 
     it("a wiped disk is empty and accepts new writes", () => {
       const { disk, store } = openDisk();
-      expect(disk.canDamage({ kind: "wipe", bound: "none", seed: 1 })).toBe(false);
+      expect(disk.canCorrupt({ kind: "wipe", bound: "none", seed: 1 })).toBe(false);
       store.append("log", 1);
       store.overwrite("vote", [6]);
-      expect(disk.canDamage({ kind: "wipe", bound: "found-out", seed: 1 })).toBe(false);
-      expect(disk.canDamage({ kind: "wipe", bound: "none", seed: 1 })).toBe(true);
+      expect(disk.canCorrupt({ kind: "wipe", bound: "found-out", seed: 1 })).toBe(false);
+      expect(disk.canCorrupt({ kind: "wipe", bound: "none", seed: 1 })).toBe(true);
       expect(disk.wipe()).toEqual({ files: ["log", "vote"] });
       expect([disk.contents(), disk.refusal]).toEqual([new Map(), null]);
       store.append("log", 2);
@@ -165,7 +169,7 @@ describe("SimDisk", () => {
     it("canDamage has no side effects", () => {
       const { disk, store } = openDisk();
       store.append("log", 1);
-      disk.canDamage({ kind: "truncate", bound: "none", seed: 1 });
+      disk.canCorrupt({ kind: "truncate", bound: "none", seed: 1 });
       expect(disk.unsyncedCount).toBe(1);
     });
   });

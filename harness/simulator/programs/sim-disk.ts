@@ -8,7 +8,7 @@ import {
   cutOff,
   type HitLine,
   isOfLine,
-  type LineDamage,
+  type LineCorruption,
   type LinedFile,
   lineCount,
   pickLineToCorrupt,
@@ -105,22 +105,22 @@ export class SimDisk {
   }
 
   /** Whether the disk has any data that this kind of corruption applies to. */
-  canDamage(damage: FileCorruption): boolean {
+  canCorrupt(corruption: FileCorruption): boolean {
     const counts = this.#lineCounts();
-    if (isOfLine(damage)) return pickLineToCorrupt(counts, damage) !== null;
-    return damage.bound === "none" && [...counts.values()].some((count) => count > 0);
+    if (isOfLine(corruption)) return pickLineToCorrupt(counts, corruption) !== null;
+    return corruption.bound === "none" && [...counts.values()].some((count) => count > 0);
   }
 
   /**
    * Applies the effect that the corruption has on recovery: the host either refuses to start, or mistakes the bad end
    * of a file for a crash and truncates it. Returns null if this kind of corruption applies to no data.
    */
-  damage(damage: LineDamage): HitLine | null {
-    const hit = pickLineToCorrupt(this.#lineCounts(), damage);
+  corruption(corruption: LineCorruption): HitLine | null {
+    const hit = pickLineToCorrupt(this.#lineCounts(), corruption);
     this.#settle();
     const held = hit && this.#synced.get(hit.file);
     if (!held) return null;
-    if (hit.isFoundOut) this.#refusal ??= `line ${hit.line + 1} of '${hit.file}' is corrupt`;
+    if (hit.isDetected) this.#refusal ??= `line ${hit.line + 1} of '${hit.file}' is corrupt`;
     else this.#synced.set(hit.file, cutOff(held, hit.line));
     return hit;
   }

@@ -114,15 +114,15 @@ describe("SimNetwork", () => {
     const { network, lost, send, runAll, numbers } = createNetwork();
     send("n1", "n2", 1);
     send("n2", "n1", 2);
-    network.cut(new Map([["n2", new Set(["n1"])]]));
-    expect([network.isCut("n1", "n2"), network.isCut("n2", "n1")]).toEqual([true, false]);
+    network.partition(new Map([["n2", new Set(["n1"])]]));
+    expect([network.isBlocked("n1", "n2"), network.isBlocked("n2", "n1")]).toEqual([true, false]);
     runAll();
     expect([numbers(), lost]).toEqual([[2], ["cut"]]);
-    network.cut(new Map());
+    network.partition(new Map());
     send("n1", "n2", 3);
     runAll();
     expect(numbers()).toEqual([2, 3]);
-    expect(network.counts).toEqual({ sent: 3, delivered: 2, cut: 1, lost: 0, refused: 0 });
+    expect(network.counts).toEqual({ sent: 3, delivered: 2, blocked: 1, lost: 0, refused: 0 });
   });
 
   it("reports messages sent to a node that is down", () => {

@@ -9,7 +9,7 @@ import type { Message } from "../../node/message.ts";
 import { type EventLabel, eventLabel, type World } from "../engine/world.ts";
 
 /** A message in flight between nodes. */
-export interface Parcel {
+export interface Envelope {
   readonly from: NodeId;
   readonly to: NodeId;
   /** The incarnation of the sender. */
@@ -18,12 +18,12 @@ export interface Parcel {
 }
 
 export interface NetworkEvents {
-  /** Delivers the parcel to its node. Returns false if the node is down. */
-  deliver(parcel: Parcel): boolean;
-  onSent?(parcel: Parcel): void;
-  /** The network duplicated the parcel. `copy` is delivered or lost independently. */
-  onCopied?(parcel: Parcel, copy: Parcel): void;
-  onLost?(parcel: Parcel, why: Loss): void;
+  /** Delivers the envelope to its node. Returns false if the node is down. */
+  deliver(envelope: Envelope): boolean;
+  onSent?(envelope: Envelope): void;
+  /** The network duplicated the envelope. `copy` is delivered or lost independently. */
+  onCopied?(envelope: Envelope, copy: Envelope): void;
+  onLost?(envelope: Envelope, why: Loss): void;
 }
 
 interface Link extends Cloggable<InFlight> {
@@ -32,12 +32,12 @@ interface Link extends Cloggable<InFlight> {
   /** The streams of the sender's current `incarnation`, by message type. */
   readonly streams: Map<string, Stream>;
   incarnation: number;
-  cut: boolean;
+  isBlocked: boolean;
   lastDueUs: number;
 }
 
-/** A parcel in flight on a specific link. */
-interface InFlight extends Parcel {
+/** A envelope in flight on a specific link. */
+interface InFlight extends Envelope {
   readonly link: Link;
   readonly label: EventLabel;
 }
@@ -68,7 +68,7 @@ export class SimNetwork {
   /** By sender: the network-wide conditions, followed by the sender's own. */
   readonly #special = new Map<NodeId, readonly LinkConditions[]>();
   readonly #clogs: Clogs<InFlight, Link>;
-  readonly counts = { sent: 0, delivered: 0, cut: 0, lost: 0, refused: 0 };
+  readonly counts = { sent: 0, delivered: 0, blocked: 0, lost: 0, refused: 0 };
 
   constructor(
     world: World,
@@ -127,9 +127,11 @@ export class SimNetwork {
   }
 
   /** Replaces the current partition with `grudge`. */
-  cut(grudge: Grudge): void {
-    for (const links of this.#links.values()) for (const link of links.values()) link.cut = false;
-    for (const [to, unheard] of grudge) for (const from of unheard) this.#link(from, to).cut = true;
+  partition(grudge: Grudge): void {
+    for (const links of this.#links.values())
+      for (const link of links.values()) link.isBlocked = false;
+    for (const [to, unheard] of grudge)
+      for (const from of unheard) this.#link(from, to).isBlocked = true;
   }
 
   /** Replaces the set of clogged links with `clogs`. */
@@ -137,8 +139,8 @@ export class SimNetwork {
     return this.#clogs.replace(clogs);
   }
 
-  isCut(from: NodeId, to: NodeId): boolean {
-    return this.#link(from, to).cut;
+  isBlocked(from: NodeId, to: NodeId): boolean {
+    return this.#link(from, to).isBlocked;
   }
 
   /**
@@ -172,8 +174,8 @@ export class SimNetwork {
   /** Partitions and clogs are checked on arrival, so they also affect messages that were already in flight. */
   readonly #arrive = (flight: InFlight): void => {
     const { link } = flight;
-    if (link.cut) {
-      this.counts.cut++;
+    if (link.isBlocked) {
+      this.counts.blocked++;
       this.#events.onLost?.(flight, "cut");
     } else if (link.waiting !== null) {
       if (this.#clogs.hold(link, flight)) return;
@@ -205,7 +207,7 @@ function createLink(seed: Seed, from: NodeId, to: NodeId): Link {
     character,
     streams: new Map(),
     incarnation: 0,
-    cut: false,
+    isBlocked: false,
     waiting: null,
     lastDueUs: 0,
   };

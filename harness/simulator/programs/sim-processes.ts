@@ -49,15 +49,15 @@ export function simProcesses(options: SimProcessesOptions): Processes {
       member(id).stallDisk(afterSyncs);
       return stateProof(member(id), "running");
     },
-    corrupt: async (id, damage: FileCorruption) => {
+    corrupt: async (id, corruption: FileCorruption) => {
       const node = member(id);
-      if (!node.disk.canDamage(damage)) return null;
+      if (!node.disk.canCorrupt(corruption)) return null;
       end(id);
-      const { kind } = damage;
-      const done = isOfLine(damage) ? node.disk.damage(damage) : node.disk.wipe();
+      const { kind } = corruption;
+      const done = isOfLine(corruption) ? node.disk.corruption(corruption) : node.disk.wipe();
       return { holds: true, evidence: { kind, ...done } };
     },
-    isDamaged: (id) => member(id).disk.refusal !== null,
+    isCorrupted: (id) => member(id).disk.refusal !== null,
     restart: async (id) => {
       const node = member(id);
       if (node.state !== "down")

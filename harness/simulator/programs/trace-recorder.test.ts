@@ -148,7 +148,7 @@ describe("a trace", () => {
 
   it("records the reason for a lost message and for a crash", async () => {
     const { trace } = await traceOf(async (cluster) => {
-      await cluster.network.cut(new Map([["n2", new Set(["n1"])]]));
+      await cluster.network.partition(new Map([["n2", new Set(["n1"])]]));
       const session = cluster.openSession();
       await session.call("n1", { type: "tell", to: "n2", token: "t" }, 1_000);
       await session.call("n1", { type: "save", file: "log", record: 1 }, 1_000);

@@ -13,7 +13,7 @@ import type { NodeId, ProcessId } from "../../core/ids.ts";
 import type { Message } from "../../node/message.ts";
 import type { World } from "../engine/world.ts";
 import type { SimObserver } from "./observer.ts";
-import type { Parcel } from "./sim-network.ts";
+import type { Envelope } from "./sim-network.ts";
 import type { ProcessChange, SimNode } from "./sim-node.ts";
 
 export interface TraceOptions {
@@ -62,12 +62,12 @@ class Recorder implements TraceRecorder {
       onSynced: ({ id }) => this.#log.add({ kind: "synced", lane: id }),
       onProcess: (node, what) => this.#onProcess(node, what),
       onPowerLost: (lane, lost, kept) => this.#log.add({ kind: "power-lost", lane, lost, kept }),
-      onSent: (parcel) => this.#onSent(parcel),
+      onSent: (envelope) => this.#onSent(envelope),
       onCopied: ({ message }, copy) => {
         const sent = this.#sendIds.get(message);
         if (sent !== undefined) this.#sendIds.set(copy.message, sent);
       },
-      onLost: (parcel, why) => this.#onLost(parcel, why),
+      onLost: (envelope, why) => this.#onLost(envelope, why),
       onReceived: (message) => this.#onReceived(message),
     };
   }
@@ -102,7 +102,7 @@ class Recorder implements TraceRecorder {
   }
 
   /** Records the node's state before the send, because the handler's state change may be what caused the send. */
-  #onSent({ from, to, message }: Parcel): void {
+  #onSent({ from, to, message }: Envelope): void {
     const node = this.#members.get(from);
     if (node) this.#recordState(node);
     const lane = this.#log.laneOf(from);
@@ -112,7 +112,7 @@ class Recorder implements TraceRecorder {
     this.#sendIds.set(message, id);
   }
 
-  #onLost({ from, to, message }: Parcel, why: string): void {
+  #onLost({ from, to, message }: Envelope, why: string): void {
     const sent = this.#sendIds.get(message) ?? null;
     const ends = { lane: this.#log.laneOf(from), to: this.#log.laneOf(to) };
     const once = { times: 1, untilUs: this.#world.nowUs };
@@ -133,7 +133,7 @@ class Recorder implements TraceRecorder {
     };
     this.#log.keep(event);
     if (this.#members.has(message.dest)) this.#handled = event;
-    else this.#log.onAnswer(event.lane, event.id);
+    else this.#log.onResponse(event.lane, event.id);
   }
 
   #onHandled(node: SimNode): void {

@@ -26,7 +26,7 @@ const RUN_LIMIT_MS = 30 * 60_000;
 export async function bisectJob(
   flags: BisectFlags,
   abort: AbortSignal,
-  say: (message: string) => void,
+  printStatus: (message: string) => void,
 ): Promise<Bisected> {
   const line = failingLine(flags);
   const rate = flags.rate ?? line.hits / line.tries;
@@ -34,12 +34,14 @@ export async function bisectJob(
   const command = `${flags.faultline} ${line.result.reproduce.replace(/^npx faultline /, "")}`;
   const commits = await commitsBetween(flags);
   const steps = Math.ceil(Math.log2(commits.length));
-  say(`${commits.length - 2} commits between, about ${steps} steps of up to ${repeats} runs each`);
-  say(`  ${command}`);
+  printStatus(
+    `${commits.length - 2} commits between, about ${steps} steps of up to ${repeats} runs each`,
+  );
+  printStatus(`  ${command}`);
   const test = async (commit: string): Promise<StepOutcome> => {
     const outcome = await testCommit(commit, { ...flags, command, repeats, abort });
     if (abort.aborted) throw new HarnessError("The bisection was interrupted.");
-    say(`  ${commit.slice(0, 10)} ${outcome}`);
+    printStatus(`  ${commit.slice(0, 10)} ${outcome}`);
     return outcome;
   };
   return { ...(await bisect(commits, missed, test)), cell: line.cell, command, repeats };

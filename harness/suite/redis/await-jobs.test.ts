@@ -31,7 +31,7 @@ async function play(look, { add = async () => {}, abortAtS = Number.POSITIVE_INF
     remove: async () => void removed.push(second()),
   };
   const interrupt = new AbortController();
-  const run = awaitJobs({ queue, clock, budgetMs: BUDGET_MS, say: (it) => said.push(it) });
+  const run = awaitJobs({ queue, clock, budgetMs: BUDGET_MS, printStatus: (it) => said.push(it) });
   let result = null;
   const end = run(JOB, interrupt.signal).then((it) => {
     result = it;

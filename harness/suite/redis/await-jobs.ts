@@ -24,7 +24,7 @@ export interface AwaitOptions {
   readonly clock: Clock;
   /** The time budget of the suite run, counted from now. */
   readonly budgetMs: number;
-  readonly say: (message: string) => void;
+  readonly printStatus: (message: string) => void;
 }
 
 const POLL_MS = 1_000;
@@ -37,7 +37,7 @@ const SILENCE_MS = 60_000;
  * job ends with an infrastructure error once both the budget and its own time limit have passed, or once the queue has
  * not responded for a minute.
  */
-export function awaitJobs({ budgetMs, clock, queue, say }: AwaitOptions): JobRunner {
+export function awaitJobs({ budgetMs, clock, queue, printStatus }: AwaitOptions): JobRunner {
   const startedNs = clock.now();
   let answeredNs = startedNs;
   let lastError: string | null = null;
@@ -49,7 +49,7 @@ export function awaitJobs({ budgetMs, clock, queue, say }: AwaitOptions): JobRun
       lastError = null;
       return state;
     } catch (thrown) {
-      if (lastError === null) say(`Redis error, jobs are waiting: ${messageOf(thrown)}`);
+      if (lastError === null) printStatus(`Redis error, jobs are waiting: ${messageOf(thrown)}`);
       lastError = messageOf(thrown);
       return { is: "open" };
     }

@@ -25,7 +25,7 @@ const WORKER_CHECK_MS = 30_000;
 export async function redisJobExecutor(
   url: string | undefined,
   budgetMs: number,
-  say: (message: string) => void,
+  printStatus: (message: string) => void,
 ): Promise<JobExecutor> {
   const connection = await connectRedis(url);
   const { Queue } = await redisLibraries();
@@ -33,11 +33,11 @@ export async function redisJobExecutor(
   // Each call reports its own errors.
   queue.on("error", () => {});
   const clock = createRealClock();
-  const checkWorkers = () => warnIfNoWorkers(queue, say);
+  const checkWorkers = () => warnIfNoWorkers(queue, printStatus);
   void checkWorkers();
   const timer = setInterval(() => void checkWorkers(), WORKER_CHECK_MS);
   return {
-    runJob: awaitJobs({ queue: jobQueueOn(queue, connection), clock, budgetMs, say }),
+    runJob: awaitJobs({ queue: jobQueueOn(queue, connection), clock, budgetMs, printStatus }),
     async close() {
       clearInterval(timer);
       await withDeadline(
@@ -82,7 +82,11 @@ async function stateOf(
   return result === null ? null : { is: "done", result: JSON.parse(result) };
 }
 
-async function warnIfNoWorkers(queue: Queue, say: (message: string) => void): Promise<void> {
+async function warnIfNoWorkers(
+  queue: Queue,
+  printStatus: (message: string) => void,
+): Promise<void> {
   const count = await queue.getWorkersCount().catch(() => null);
-  if (count === 0) say("No workers are connected. Start one: faultline suite work --redis <url>");
+  if (count === 0)
+    printStatus("No workers are connected. Start one: faultline suite work --redis <url>");
 }

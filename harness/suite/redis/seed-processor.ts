@@ -27,13 +27,13 @@ interface Hunt {
 /** Simulates the seeds that hunts queue in Redis. Each hunt gets its own processes, which load its configuration again. */
 export class SeedProcessor {
   readonly #clock: Clock;
-  readonly #say: (message: string) => void;
+  readonly #printStatus: (message: string) => void;
   readonly #hunts = new Map<string, Hunt>();
   #isClosed = false;
 
-  constructor(clock: Clock, say: (message: string) => void) {
+  constructor(clock: Clock, printStatus: (message: string) => void) {
     this.#clock = clock;
-    this.#say = say;
+    this.#printStatus = printStatus;
   }
 
   /** @throws Error if the processor is closed during the run, so that the seed returns to the queue. */
@@ -73,7 +73,7 @@ export class SeedProcessor {
   }
 
   #begin(id: string, { system }: Plan): Hunt {
-    this.#say(`started: seeds of a hunt for ${system}`);
+    this.#printStatus(`started: seeds of a hunt for ${system}`);
     const workers = new WorkerPool(1, startHuntWorker);
     const hunt = { workers, runningCount: 0, cancelClose: () => {} };
     this.#hunts.set(id, hunt);

@@ -9,7 +9,11 @@ async function waitFor(workersAt) {
   const said = [];
   const queue = { getWorkers: () => workersAt(clock.now() / 1e9) };
   let result = null;
-  void awaitWorkers(queue, { clock, say: (it) => said.push(it) }, new AbortController().signal)
+  void awaitWorkers(
+    queue,
+    { clock, printStatus: (it) => said.push(it) },
+    new AbortController().signal,
+  )
     .catch(({ message }) => message)
     .then((it) => {
       result = it;

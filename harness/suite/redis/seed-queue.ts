@@ -27,7 +27,7 @@ const MAX_TRIES = 5;
 export interface SeedQueueOptions {
   readonly url: string;
   readonly clock: Clock;
-  readonly say: (message: string) => void;
+  readonly printStatus: (message: string) => void;
 }
 
 /**
@@ -95,12 +95,12 @@ interface Pending {
 /** Waits until a worker is connected, and returns the number of simulator processes of all workers. */
 export async function awaitWorkers(
   queue: Pick<Queue, "getWorkers">,
-  { clock, say }: Omit<SeedQueueOptions, "url">,
+  { clock, printStatus }: Omit<SeedQueueOptions, "url">,
   closed: AbortSignal,
 ): Promise<number> {
   const endNs = clock.now() + ABSENCE_MS * NS_PER_MS;
   const hint = "Start Redis, and on each machine run: faultline suite work --redis <url>";
-  for (let said = ""; !closed.aborted; await sleep(clock, POLL_MS, closed)) {
+  for (let printed = ""; !closed.aborted; await sleep(clock, POLL_MS, closed)) {
     let problem = "No workers are connected";
     try {
       const workers = await withDeadline(clock, RESPONSE_TIMEOUT_MS, queue.getWorkers(), () => {
@@ -115,8 +115,9 @@ export async function awaitWorkers(
     if (closed.aborted) break;
     if (clock.now() >= endNs)
       throw new HarnessError(`${problem} after ${ABSENCE_MS / 1_000} s`, { hint: `${hint}.` });
-    if (problem !== said) say(`${problem}. Waiting up to ${ABSENCE_MS / 1_000} s. ${hint}`);
-    said = problem;
+    if (problem !== printed)
+      printStatus(`${problem}. Waiting up to ${ABSENCE_MS / 1_000} s. ${hint}`);
+    printed = problem;
   }
   return 0;
 }

@@ -36,7 +36,7 @@ export async function runScriptedSuite(
   const tasks = orderOf(jobsOfSuite(suite, catalog), readResultsLog(folder.log), name);
   const plan = { suite: "nightly", runName: name, shard: SHARD, startedAt: `${name}T02:00:00Z` };
   folder.writePlan({ schema: 1, ...plan, tasks });
-  const { clock, runCell, jobs } = scriptedClock(script);
+  const { clock, runJobProcess, jobs } = scriptedClock(script);
   await runSuiteTasks({
     suite: "nightly",
     runName: name,
@@ -44,7 +44,7 @@ export async function runScriptedSuite(
     finished: [],
     jobs: 1,
     remeasure: 3,
-    runJob: runCell,
+    runJob: runJobProcess,
     clock,
     budgetMs: suite.budget * 1_000,
     commit: `c0ffee${n}`,

@@ -30,7 +30,7 @@ export function violating(job: JobAttempt, anomaly: string, seed = job.seed): Jo
 /** Returns a job runner and a fake clock that advances by the reported duration of each job. */
 export function scriptedClock(script: (job: JobAttempt) => JobResult): {
   readonly clock: Clock;
-  readonly runCell: JobRunner;
+  readonly runJobProcess: JobRunner;
   readonly jobs: readonly JobAttempt[];
 } {
   let nowNs = 0;
@@ -38,7 +38,7 @@ export function scriptedClock(script: (job: JobAttempt) => JobResult): {
   return {
     jobs,
     clock: { now: () => nowNs, schedule: () => () => {} },
-    runCell: async (job) => {
+    runJobProcess: async (job) => {
       jobs.push(job);
       const result = script(job);
       nowNs += result.durationMs * 1_000_000;

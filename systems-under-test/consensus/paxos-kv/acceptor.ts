@@ -41,13 +41,13 @@ export class Acceptor {
 
   /** Returns false if a later round was already promised. */
   promise(round: Round): boolean {
-    const asked = fastOf(round);
-    if (asked > this.#promised) {
-      this.#promised = asked;
+    const requested = fastOf(round);
+    if (requested > this.#promised) {
+      this.#promised = requested;
       this.#open = null;
-      this.#write({ promised: asked });
+      this.#write({ promised: requested });
     }
-    return asked === this.#promised;
+    return requested === this.#promised;
   }
 
   onPrepare(from: NodeId, { first, round }: PeerMessageOf<"prepare">): void {

@@ -45,20 +45,20 @@ export const PAXOS_BUGS = [
   },
   /** Lamport 2001, section 2.2, P2c: the proposer must use the value of the highest-numbered vote. */
   {
-    name: "any-vote",
+    name: "ignore-highest-round",
     summary: "a new leader proposes any reported value instead of the one from the latest round",
     ...MANY_ROUNDS,
     found: { seed: 16, as: "vote-against-chosen" },
   },
   /** Van Renesse and Altinbuken, "Paxos Made Moderately Complex" (2015), section 2: replicas skip duplicates. */
   {
-    name: "twice-in-two-slots",
+    name: "duplicate-execution",
     summary: "a command that is chosen in two slots is executed twice",
     settings: { fast: "true", "election-timeout-ms": "100" },
   },
   /** Howard, Malkhi and Spiegelman 2016, section 4: phase 1 and phase 2 quorums must intersect. */
   {
-    name: "quorums-apart",
+    name: "disjoint-quorums",
     summary:
       "phase 1 needs only a majority while phase 2 needs fewer nodes, so quorums may not intersect",
     settings: { quorums: "flexible" },

@@ -71,7 +71,7 @@ export class ChosenLog {
 
   #apply(command: Command): Body | null {
     if (command.op === "noop") return null;
-    if (this.#bugs.has("twice-in-two-slots")) return this.store.applyAgain(command);
+    if (this.#bugs.has("duplicate-execution")) return this.store.applyAgain(command);
     return this.store.apply(command);
   }
 }

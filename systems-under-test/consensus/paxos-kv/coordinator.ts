@@ -104,7 +104,7 @@ export class Coordinator {
     } else if (proposal === null && this.#isCollision([...votes.values()])) this.#recover(slot);
   }
 
-  onAnswer(from: NodeId): void {
+  onResponse(from: NodeId): void {
     this.#responded.add(from);
   }
 
@@ -149,7 +149,7 @@ export class Coordinator {
 
   #pick(votes: readonly Vote[]): Command {
     const { bugs } = this.#shared;
-    if (bugs.has("any-vote") && votes[0] !== undefined) return votes[0].command;
+    if (bugs.has("ignore-highest-round") && votes[0] !== undefined) return votes[0].command;
     return pickValue(votes);
   }
 

@@ -20,10 +20,10 @@ const write = (value) => ({ type: "write", key: "x", value });
 
 /** Sends a request to all nodes, as clients do in a fast round. */
 function askAll(cluster, id, body) {
-  const answers = [];
-  for (const node of cluster.nodes) cluster.call("c9", id, node, body, (it) => answers.push(it));
+  const responses = [];
+  for (const node of cluster.nodes) cluster.call("c9", id, node, body, (it) => responses.push(it));
   cluster.runForMs(200);
-  return answers;
+  return responses;
 }
 
 test("tutorial: the leader serves requests, and the other nodes redirect to it", () => {
@@ -91,17 +91,17 @@ test("fast: the leader resolves a collision, and no command is lost", () => {
   const { cluster, count, leader } = start({ fast: "true" }, 5);
   const [a, b, ...others] = cluster.nodes;
   const replies = [];
-  const say = (client, nodes) => {
+  const printStatus = (client, nodes) => {
     for (const node of nodes)
       cluster.call(client, 1, node, { type: "write", key: client, value: 1 }, (it) =>
         replies.push(it),
       );
   };
-  say("c7", [a, b]);
-  say("c8", others);
+  printStatus("c7", [a, b]);
+  printStatus("c8", others);
   cluster.runForMs(1);
-  say("c8", [a, b]);
-  say("c7", others);
+  printStatus("c8", [a, b]);
+  printStatus("c7", others);
   cluster.runForMs(300);
   expect(count("accept")).toBeGreaterThan(0);
   expect(replies.filter(({ type }) => type === "write_ok")).toHaveLength(2);

@@ -189,7 +189,7 @@ export class PaxosNode implements NodeProgram {
   }
 
   #onLearn(from: NodeId, { first }: PeerMessageOf<"learn">): void {
-    this.coordinator.onAnswer(from);
+    this.coordinator.onResponse(from);
     const chosen = this.log.from(first, MAX_CATCH_UP);
     if (chosen.length > 0) this.#shared.send(from, { type: "chosen", first, chosen });
   }

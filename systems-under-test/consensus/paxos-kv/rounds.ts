@@ -42,7 +42,7 @@ export function quorumsOf(
 ): Quorums {
   const half = Math.floor(nodeCount / 2);
   const accept = quorums === "flexible" && nodeCount > 3 ? half : half + 1;
-  const prepare = bugs.has("quorums-apart") ? half + 1 : nodeCount - accept + 1;
+  const prepare = bugs.has("disjoint-quorums") ? half + 1 : nodeCount - accept + 1;
   const fast = Math.floor((2 * nodeCount - prepare) / 2) + 1;
   return { accept, prepare, fast: bugs.has("small-fast-quorum") ? accept : fast };
 }

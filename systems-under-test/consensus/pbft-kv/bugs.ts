@@ -36,26 +36,26 @@ export const PBFT_BUGS = [
   },
   /** Section 4.4: a view-change message includes a certificate for each prepared request. */
   {
-    name: "unproven-claims",
+    name: "unverified-view-change",
     summary: "a view change accepts prepared batches without checking their signatures",
     ...WITH_BYZANTINE_NODE,
     found: { seed: 25, as: "nonlinearizable" },
   },
   /** Section 4.3: a checkpoint is proven by 2f + 1 signatures. */
   {
-    name: "unproven-state",
+    name: "unverified-checkpoint",
     summary: "a lagging node installs a checkpoint that no quorum has signed",
     ...WITH_BYZANTINE_NODE,
   },
   /** Section 2: with f Byzantine nodes, no single node can be trusted. */
   {
-    name: "one-witness",
+    name: "trust-one-peer",
     summary: "a lagging node trusts a single peer about which batches were committed",
     ...WITH_BYZANTINE_NODE,
   },
   /** Section 5.1.3: an unordered read needs 2f + 1 matching replies. */
   {
-    name: "reads-at-once",
+    name: "unordered-reads",
     summary:
       "nodes serve reads from local state without ordering them, and clients accept f + 1 replies",
   },

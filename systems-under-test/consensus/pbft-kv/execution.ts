@@ -135,7 +135,7 @@ export class Execution {
   /** Installs a checkpoint. A quorum has signed it, so the sender does not have to be trusted. */
   onState({ snapshot, stable }: PeerMessageOf<"state">): void {
     const isRight = this.isProven(stable) && stable.digest === digestOf(snapshot);
-    if (!isRight && !this.#shared.bugs.has("unproven-state")) return;
+    if (!isRight && !this.#shared.bugs.has("unverified-checkpoint")) return;
     if (snapshot.seq > this.#executed) this.#restore(snapshot);
     if (stable.seq > this.#stable.seq) this.#stabilize(stable);
   }
@@ -146,7 +146,7 @@ export class Execution {
     const name = `${seq} ${digest}`;
     const claimants = (this.#claims.get(name) ?? new Set()).add(from);
     this.#claims.set(name, claimants);
-    return claimants.size >= (bugs.has("one-witness") ? 1 : sizes.witnesses);
+    return claimants.size >= (bugs.has("trust-one-peer") ? 1 : sizes.witnesses);
   }
 
   #restore(snapshot: Snapshot): void {

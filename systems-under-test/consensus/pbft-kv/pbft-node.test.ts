@@ -10,12 +10,12 @@ let lastId = 0;
 
 /** Each node's reply. */
 function askAll(cluster, body, forMs = 200) {
-  const answers = new Map();
+  const responses = new Map();
   const id = ++lastId;
   for (const node of cluster.nodes)
-    cluster.call("c1", id, node, body, (reply) => answers.set(answers.size, reply));
+    cluster.call("c1", id, node, body, (reply) => responses.set(responses.size, reply));
   cluster.runForMs(forMs);
-  return [...answers.values()];
+  return [...responses.values()];
 }
 
 const write = (value) => ({ type: "write", key: "x", value });
@@ -45,8 +45,8 @@ test("a crashed primary is replaced, and the requests that it ordered are kept",
   const cluster = start();
   askAll(cluster, write(5));
   cluster.crash("n1");
-  const answers = askAll(cluster, READ, 3_000);
-  expect(answers).toMatchObject(Array(3).fill({ type: "read_ok", value: 5 }));
+  const responses = askAll(cluster, READ, 3_000);
+  expect(responses).toMatchObject(Array(3).fill({ type: "read_ok", value: 5 }));
   expect(cluster.leaders()).toEqual(["n2"]);
   expect(cluster.breach).toBeNull();
 });

@@ -132,7 +132,7 @@ export class PbftNode implements NodeProgram {
     if (command.id < (this.#latestIds.get(command.client) ?? 0)) return;
     this.#latestIds.set(command.client, command.id);
     const { store } = this.execution;
-    const isAtOnce = command.op === "read" && this.#shared.bugs.has("reads-at-once");
+    const isAtOnce = command.op === "read" && this.#shared.bugs.has("unordered-reads");
     const known = isAtOnce ? store.read(command.key) : store.replyTo(command);
     if (known !== null) {
       this.#shared.env.reply(request, known);
@@ -176,8 +176,8 @@ export class PbftNode implements NodeProgram {
   #isRequested(command: StoreCommand): boolean {
     // A command that was already executed was requested too, although it is no longer pending.
     if (this.execution.store.replyTo(command) !== null) return true;
-    const asked = this.#pending.get(command.client)?.command;
-    return asked !== undefined && digestOf(asked) === digestOf(command);
+    const requested = this.#pending.get(command.client)?.command;
+    return requested !== undefined && digestOf(requested) === digestOf(command);
   }
 
   /** The primary proposes all pending requests as one batch, each at most once per view. */

@@ -122,7 +122,7 @@ export class ViewChanges {
   #isValid({ signature, ...said }: Change): boolean {
     const { bugs } = this.#shared;
     if (signature !== signatureOf(said.node, digestOf(said))) return false;
-    if (bugs.has("unproven-claims")) return true;
+    if (bugs.has("unverified-view-change")) return true;
     return this.#execution.isProven(said.stable) && said.prepared.every((it) => this.#isProven(it));
   }
 

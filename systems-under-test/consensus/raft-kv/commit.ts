@@ -62,7 +62,7 @@ export class Commit {
   /** A follower adopts the leader's commit index, as far as its own log is known to match. */
   advanceAsFollower(leaderCommitIndex: number, agreedIndex: number): void {
     const { bugs, log, state } = this.#raft;
-    const limit = bugs.has("commit-beyond-agreed") ? log.lastIndex : agreedIndex;
+    const limit = bugs.has("commit-unmatched-entries") ? log.lastIndex : agreedIndex;
     const index = Math.min(leaderCommitIndex, limit);
     if (index > state.commitIndex) this.#advanceTo(index);
     if (bugs.has("apply-before-commit")) this.#applyUpTo(agreedIndex);

@@ -12,9 +12,9 @@ function startCluster() {
 
 test("tutorial: leadership moves to the target within an election timeout", () => {
   const { cluster, leader, to } = startCluster();
-  const answer = cluster.begin(leader, { type: "raft.transfer", to });
+  const response = cluster.begin(leader, { type: "raft.transfer", to });
   cluster.runForMs(100);
-  expect(answer.reply).toEqual(expect.objectContaining({ type: "raft.transfer_ok", leader: to }));
+  expect(response.reply).toEqual(expect.objectContaining({ type: "raft.transfer_ok", leader: to }));
   expect(cluster.leaders()).toEqual([to]);
 });
 

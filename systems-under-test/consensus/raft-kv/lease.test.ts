@@ -12,17 +12,17 @@ function leader(bugs: readonly RaftBug[] = []) {
   const { env, node } = lone;
   env.nowMs = 1_000;
   elect(lone);
-  const answer = (round: number) => {
+  const response = (round: number) => {
     for (const from of ["n2", "n3"]) {
       node.onMessage(from, { type: "append_entries_ok", term: 1, matchIndex: 1, round });
     }
   };
-  answer(0);
+  response(0);
   let round = 0;
   const beat = (afterMs: number) => {
     node.onTimer("heartbeat");
     env.nowMs += afterMs;
-    answer(++round);
+    response(++round);
   };
   const read = () => {
     const before = env.replies.length;
@@ -70,14 +70,14 @@ test("a leader that started a transfer has no lease for the rest of its term", (
 });
 
 test("with lease reads, a starting node refuses votes because it may have granted a lease", () => {
-  const asked = (settings: Readonly<Record<string, string>>) => {
+  const requested = (settings: Readonly<Record<string, string>>) => {
     const { env, node } = restartLoneNode("n1", new Map(), [], settings);
     node.onMessage("n2", { type: "request_vote", term: 5, lastIndex: 0, lastTerm: 0 });
     env.finishSyncs();
     return env.takeSent("request_vote_reply").length;
   };
-  expect(asked({})).toBe(1);
-  expect(asked(LEASES)).toBe(0);
+  expect(requested({})).toBe(1);
+  expect(requested(LEASES)).toBe(0);
 });
 
 test("a follower of a live leader votes only for the target of a leadership transfer", () => {

@@ -143,7 +143,7 @@ export class RaftNode implements NodeProgram {
         onProgress();
         break;
       case "install_snapshot_ok":
-        replication.onChunkAnswered(from, message);
+        replication.onChunkResponse(from, message);
         onProgress();
         break;
       default:

@@ -34,8 +34,8 @@ test("entries that a later leader truncated before their sync are never acknowle
   node.onMessage("n2", appendEntries(1, START, noops([1, 1])));
   node.onMessage("n3", appendEntries(2, START, noops([2])));
   env.finishSyncs();
-  const answers = env.takeSent("append_entries_ok");
-  expect(answers.map(({ to, body }) => [to, body.term, body.matchIndex])).toEqual([["n3", 2, 1]]);
+  const responses = env.takeSent("append_entries_ok");
+  expect(responses.map(({ to, body }) => [to, body.term, body.matchIndex])).toEqual([["n3", 2, 1]]);
   expect(restartLoneNode("n1", env.files).node.entries()).toEqual(noops([2]));
 });
 
@@ -67,9 +67,9 @@ test("the leader backtracks and sends a follower its missing entries", () => {
   const term = Number(node.inspect().term);
   const rejected = { prevIndex: 3, hintIndex: 1, hintTerm: 1, round: 0 };
   node.onMessage("n4", { type: "append_entries_rejected", term, ...rejected });
-  const [answer, ...more] = env.takeSent("append_entries");
+  const [response, ...more] = env.takeSent("append_entries");
   expect(more).toEqual([]);
-  expect(answer).toMatchObject({ to: "n4", body: { prevIndex: 1, entries: { length: 3 } } });
+  expect(response).toMatchObject({ to: "n4", body: { prevIndex: 1, entries: { length: 3 } } });
 });
 
 test("a stale rejection is ignored", () => {

@@ -59,7 +59,7 @@ export class Replication {
     this.#send(from, BATCH_LIMIT);
   }
 
-  onChunkAnswered(from: NodeId, message: PeerMessageOf<"install_snapshot_ok">): void {
+  onChunkResponse(from: NodeId, message: PeerMessageOf<"install_snapshot_ok">): void {
     const progress = this.#heardFrom(from, message.round);
     if (!progress?.transfer) return;
     if (advanceTransfer(this.#raft, from, progress.transfer, message)) {

@@ -20,7 +20,7 @@ export const COORDINATION_BUGS = [
   },
   /** Zab paper, Algorithm 1: a new epoch starts from the most recent history in a majority. */
   {
-    name: "leads-from-behind",
+    name: "elect-stale-leader",
     summary: "the node with the highest name becomes leader even if other nodes have newer changes",
     found: { seed: 9, as: "delivery-undone" },
   },
@@ -40,7 +40,7 @@ export const COORDINATION_BUGS = [
   },
   /** "Atomicity: updates either succeed or fail, no partial results" (ZooKeeper's overview). */
   {
-    name: "multi-in-parts",
+    name: "non-atomic-multi",
     summary: "a failed multi request keeps the effects of the operations before the failing one",
     workload: "configuration",
   },
@@ -58,7 +58,7 @@ export const COORDINATION_BUGS = [
   },
   /** Ephemeral znodes outlived their clients (ZOOKEEPER-2355, ZOOKEEPER-4837). */
   {
-    name: "sessions-for-ever",
+    name: "sessions-never-expire",
     summary: "a new leader never expires the sessions of clients that have not contacted it",
     workload: "group",
     showsInTheEnd: true,

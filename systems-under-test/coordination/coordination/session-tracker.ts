@@ -30,7 +30,7 @@ export class SessionTracker {
     const { bugs, settings } = this.#setup;
     return [...open].flatMap((session): readonly Command[] => {
       const activeAtMs = this.#activeAtMs.get(session);
-      if (activeAtMs === undefined && !bugs.has("sessions-for-ever")) this.touch([session]);
+      if (activeAtMs === undefined && !bugs.has("sessions-never-expire")) this.touch([session]);
       if (activeAtMs === undefined || nowMs - activeAtMs < settings.sessionMs) return [];
       this.touch([session]);
       const client = `session ${session}`;

@@ -109,7 +109,7 @@ export class Znodes {
     } catch (thrown) {
       if (!(thrown instanceof Refused)) throw thrown;
       const { refusal } = thrown;
-      if (this.#bugs.has("multi-in-parts")) return { outcomes: [], refusal, touched };
+      if (this.#bugs.has("non-atomic-multi")) return { outcomes: [], refusal, touched };
       this.#nodes = before;
       return { outcomes: [], refusal, touched: new Set() };
     }

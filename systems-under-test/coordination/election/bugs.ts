@@ -5,7 +5,7 @@ export const ELECTION_BUGS = [
    * produced two masters (https://github.com/elastic/elasticsearch/issues/2488).
    */
   {
-    name: "votes-beside-leader",
+    name: "vote-despite-leader",
     summary:
       "a node votes for a new leader while it still receives heartbeats from the current one",
     found: { seed: 179, as: "two-leaders" },
@@ -14,7 +14,7 @@ export const ELECTION_BUGS = [
   },
   /** Figure 2 of the Raft paper lists the vote under "persistent state on all servers". */
   {
-    name: "vote-not-kept",
+    name: "vote-not-persisted",
     summary: "votes are not persisted, so a restarted node can vote twice in one term",
     found: { seed: 7, as: "one-leader-a-term" },
   },
@@ -23,7 +23,7 @@ export const ELECTION_BUGS = [
    * (https://github.com/elastic/elasticsearch/issues/18573).
    */
   {
-    name: "half-is-enough",
+    name: "quorum-of-half",
     summary: "votes from half of the nodes, rounded down, are enough to elect a leader",
     found: { seed: 4, as: "one-leader-a-term" },
   },
@@ -53,14 +53,14 @@ export const ELECTION_BUGS = [
    * (https://github.com/elastic/elasticsearch/issues/10935).
    */
   {
-    name: "two-leaders-stay",
+    name: "no-step-down",
     summary: "a leader does not step down when it learns of a higher-ranked leader",
     found: { seed: 6, as: "no-agreement" },
     settings: { algorithm: "bully" },
   },
   /** Chang and Roberts 1979: a node is marked as a participant, and the mark is cleared when the election ends. */
   {
-    name: "takes-part-for-ever",
+    name: "participant-flag-never-cleared",
     summary: "a node never clears its participant flag, so it takes part in only one election",
     found: { seed: 18, as: "no-agreement" },
     settings: { algorithm: "ring" },

@@ -1,7 +1,7 @@
 import type { Algorithm, LeadershipState } from "./leadership.ts";
 import type { Ranks } from "./ranks.ts";
 
-const ANSWER_TIMER = "answer";
+const RESPONSE_TIMER = "answer";
 
 /**
  * The bully algorithm (Garcia-Molina, "Elections in a Distributed Computing System", IEEE Transactions on Computers,
@@ -15,11 +15,11 @@ export function createBully(leadership: LeadershipState, ranks: Ranks): Algorith
     const higher = env.peers.filter((peer) => ranks.isAbove(peer, env.self));
     leadership.vacate();
     for (const peer of higher) leadership.send(peer, { type: "challenge" });
-    env.setTimer(ANSWER_TIMER, higher.length === 0 ? 0 : setup.settings.patienceMs / 4);
+    env.setTimer(RESPONSE_TIMER, higher.length === 0 ? 0 : setup.settings.patienceMs / 4);
   };
   const endChallenge = (): void => {
     isChallenging = false;
-    env.clearTimer(ANSWER_TIMER);
+    env.clearTimer(RESPONSE_TIMER);
   };
   return {
     stand,

@@ -102,7 +102,7 @@ export class Quorum implements Algorithm {
     const { env, send, setup } = this.#leadership;
     const silentMs = env.clock.monotonic() - this.#heardAtMs;
     const hasLiveLeader =
-      silentMs < setup.settings.patienceMs && !setup.bugs.has("votes-beside-leader");
+      silentMs < setup.settings.patienceMs && !setup.bugs.has("vote-despite-leader");
     if (hasLiveLeader || this.#hasLease() || term < this.#term) return;
     this.#adopt(term);
     if (this.#votedFor !== null && this.#votedFor !== from) return;
@@ -116,7 +116,7 @@ export class Quorum implements Algorithm {
     const term = this.#term;
     this.#votedFor = candidate;
     const record = { term, votedFor: candidate };
-    if (!this.#leadership.setup.bugs.has("vote-not-kept")) disk.overwrite(FILE, [record]);
+    if (!this.#leadership.setup.bugs.has("vote-not-persisted")) disk.overwrite(FILE, [record]);
     disk.sync(() => {
       if (term === this.#term) then();
     });
@@ -125,7 +125,7 @@ export class Quorum implements Algorithm {
   #countVotes(): void {
     const { env, setup } = this.#leadership;
     const voters = env.peers.length + 1;
-    const needed = Math.floor(voters / 2) + (setup.bugs.has("half-is-enough") ? 0 : 1);
+    const needed = Math.floor(voters / 2) + (setup.bugs.has("quorum-of-half") ? 0 : 1);
     if (this.#votes.size < needed) return;
     this.#stage = "elected";
     this.#followedAtMs.clear();

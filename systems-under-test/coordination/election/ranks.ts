@@ -48,7 +48,7 @@ export class Ranks {
   onLeader(from: NodeId, term: number): void {
     const { isHeld, leader, setup } = this.#leadership;
     this.#latestTerm = Math.max(this.#latestTerm, term);
-    if (isHeld && setup.bugs.has("two-leaders-stay")) return;
+    if (isHeld && setup.bugs.has("no-step-down")) return;
     if (leader === null || !this.isAbove(leader, from)) this.#leadership.follow(from, term);
   }
 }

@@ -40,7 +40,7 @@ export class Ring implements Algorithm {
   stand(): void {
     const { bugs } = this.#leadership.setup;
     this.#leadership.vacate();
-    if (!bugs.has("takes-part-for-ever") || !this.#isParticipant) this.#enter();
+    if (!bugs.has("participant-flag-never-cleared") || !this.#isParticipant) this.#enter();
   }
 
   beat(): void {
@@ -80,6 +80,7 @@ export class Ring implements Algorithm {
   }
 
   #endElection(): void {
-    if (!this.#leadership.setup.bugs.has("takes-part-for-ever")) this.#isParticipant = false;
+    if (!this.#leadership.setup.bugs.has("participant-flag-never-cleared"))
+      this.#isParticipant = false;
   }
 }

@@ -5,7 +5,7 @@ export const LOCK_BUGS = [
    * Redis documentation warns against this.
    */
   {
-    name: "release-of-others",
+    name: "release-without-owner-check",
     summary: "a client releases a lock that has expired and now belongs to another client",
     settings: { kind: "lease" },
   },
@@ -18,7 +18,7 @@ export const LOCK_BUGS = [
   },
   /** Oxia nodes forgot the epoch with which they had been fenced (https://github.com/oxia-db/oxia/pull/87). */
   {
-    name: "token-not-kept",
+    name: "token-not-persisted",
     summary: "the fencing token counter is kept only in memory, so it resets after a restart",
     settings: { kind: "fenced" },
   },
@@ -41,7 +41,7 @@ export const LOCK_BUGS = [
   },
   /** "Distributed Locks with Redis": a node without persistence must wait one lease duration before rejoining. */
   {
-    name: "restart-forgets",
+    name: "locks-lost-on-restart",
     summary: "a restarted node forgets its locks and immediately grants them again",
     found: { seed: 7, as: "overlapping-leases" },
     settings: { kind: "redlock", "lease-ms": "1500" },

@@ -8,12 +8,12 @@ function start(kind, more = {}) {
   cluster.runForMs(5);
   let id = 0;
   const ask = (client, type, node = "n1") => {
-    const answer = { reply: null };
+    const response = { reply: null };
     cluster.call(client, ++id, node, { type, key: "door", token: null }, (reply) => {
-      answer.reply = reply;
+      response.reply = reply;
     });
     cluster.runForMs(100);
-    return answer.reply;
+    return response.reply;
   };
   return { ask, cluster };
 }

@@ -39,7 +39,7 @@ export class LockNode implements NodeProgram {
   }
 
   onStart(recovered: DiskContents): void {
-    const isForgetful = this.#setup.bugs.has("restart-forgets");
+    const isForgetful = this.#setup.bugs.has("locks-lost-on-restart");
     const table = new LockTable(this.#env, this.#setup, isForgetful ? new Map() : recovered);
     this.#table = table;
     if (this.#setup.settings.kind === "redlock")

@@ -43,7 +43,7 @@ export class LockTable {
     this.#setup = setup;
     for (const record of readRecords("lock-service", recovered, FILE, recordSchema))
       if ("name" in record) this.#locks.set(record.name, record);
-      else if (!setup.bugs.has("token-not-kept")) this.#token = record.token;
+      else if (!setup.bugs.has("token-not-persisted")) this.#token = record.token;
   }
 
   /**
@@ -79,7 +79,7 @@ export class LockTable {
     const name = canonicalJson(key);
     const lock = this.#locks.get(name);
     const isTheirs = lock !== undefined && lock.client === client && lock.id < id;
-    if (!isTheirs && !this.#setup.bugs.has("release-of-others")) {
+    if (!isTheirs && !this.#setup.bugs.has("release-without-owner-check")) {
       done(false);
       return;
     }

@@ -46,7 +46,7 @@ export class Redlock {
         table.take(key, { client, id }, (token) =>
           this.peers.send(from, { type: "taken", key, client, id, isGiven: token !== null }),
         ),
-      taken: (from, answer) => this.#onResponse(from, answer),
+      taken: (from, response) => this.#onResponse(from, response),
       drop: (_, { client, id, key }) => table.release(key, { client, id }, () => {}),
     });
   }

@@ -25,7 +25,7 @@ export const merkleLevelSchema: z.ZodType<MerkleLevel> = z.object({
 });
 
 /** The result of comparing a peer's level with the local tree. */
-export type MerkleAnswer =
+export type MerkleResponse =
   | { readonly kind: "equal" }
   /** Send this level back to the peer. */
   | { readonly kind: "descend"; readonly level: MerkleLevel }
@@ -98,7 +98,7 @@ export class MerkleTree {
   }
 
   /** Compares a peer's level with the local one. @throws if the peer's tree is deeper than this one. */
-  answer({ level, parents, hashes }: MerkleLevel): MerkleAnswer {
+  answer({ level, parents, hashes }: MerkleLevel): MerkleResponse {
     assert(level <= this.#depth, `level ${level} of a Merkle tree of depth ${this.#depth}`);
     const theirs = new Map(hashes);
     const differing = indexesOf(level, parents).filter(

@@ -111,12 +111,12 @@ export class TestCluster<Node extends NodeProgram> {
   /** Drops messages from `from` to `to`. The other direction still works. */
   cut(from: NodeId, to: NodeId): void {
     this.#blocked.set(to, (this.#blocked.get(to) ?? new Set()).add(from));
-    this.#network.cut(this.#blocked);
+    this.#network.partition(this.#blocked);
   }
 
   heal(): void {
     this.#blocked.clear();
-    this.#network.cut(this.#blocked);
+    this.#network.partition(this.#blocked);
   }
 
   /** Sends a client's request. A node that is down never answers. */
@@ -128,18 +128,18 @@ export class TestCluster<Node extends NodeProgram> {
 
   /** Sends a request from a default client. The returned object holds the reply once it arrives. */
   begin(node: NodeId, body: Body): { readonly reply: Body | null } {
-    const answer: { reply: Body | null } = { reply: null };
+    const response: { reply: Body | null } = { reply: null };
     this.call("c1", ++this.#lastId, node, body, (reply) => {
-      answer.reply = reply;
+      response.reply = reply;
     });
-    return answer;
+    return response;
   }
 
   /** Sends a request and returns the reply, or null on a timeout. */
   ask(node: NodeId, body: Body, limitMs = 1_000): Body | null {
-    const answer = this.begin(node, body);
-    this.#run(limitMs, () => answer.reply !== null);
-    return answer.reply;
+    const response = this.begin(node, body);
+    this.#run(limitMs, () => response.reply !== null);
+    return response.reply;
   }
 
   runForMs(durationMs: number): void {

@@ -1,4 +1,4 @@
-import type { PromisedModel } from "../../../harness/core/verdicts/consistency.ts";
+import type { ClaimedModel } from "../../../harness/core/verdicts/consistency.ts";
 import { defineSystem } from "../../kit/define-system.ts";
 import { EVENT_LOG_BUGS } from "./bugs.ts";
 import { EVENT_LOG_CONFIGURATIONS } from "./configurations.ts";
@@ -33,7 +33,7 @@ export const eventLog = defineSystem({
   draws: { "min-insync-replicas": [1], "session-timeout-ms": [300] },
 });
 
-function modelsOf(settings: EventLogSettings): readonly PromisedModel[] {
+function modelsOf(settings: EventLogSettings): readonly ClaimedModel[] {
   if (settings.acks !== "all") return ["convergence"];
   if (!isIdempotent(settings)) return ["no-lost-writes"];
   const models = ["sequential", "no-lost-writes"] as const;

@@ -30,7 +30,7 @@ export class PrimaryBackupNode implements NodeProgram {
   readonly #views: ViewService;
   readonly #clients: Clients;
   /** A client gets one reply, even if the network duplicates it on the way to this node. */
-  readonly #answered = new RecentRequests();
+  readonly #responded = new RecentRequests();
   #replication: Replication | null = null;
   /** The number of disk writes for which a sync has been requested. */
   #syncedVersion = 0;
@@ -62,7 +62,7 @@ export class PrimaryBackupNode implements NodeProgram {
       },
       forward: (from, { request }) => this.#clients.onForward(from, request),
       respond: (_, { reply, request }) => {
-        if (!this.#answered.isRepeated(requestName(request))) env.reply(request, reply);
+        if (!this.#responded.isRepeated(requestName(request))) env.reply(request, reply);
       },
       propose: (from, { proposal }) => this.#views.onProposal(from, proposal),
       raft: (from, { body }) => this.#views.raft.onMessage(from, body),

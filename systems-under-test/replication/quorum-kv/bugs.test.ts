@@ -123,7 +123,7 @@ const SCENARIOS: readonly Scenario[] = [
     breaks: "hint-dropped",
   },
   {
-    bug: "hand-over-loses-last",
+    bug: "handoff-loses-recent-writes",
     play: (start) => {
       const settings = { n: "1", r: "1", w: "1", "hint-ms": "100", "initial-members": "1" };
       const { ask, cluster, read, write } = start(settings);

@@ -9,7 +9,7 @@ import type { Rounds } from "./rounds.ts";
 
 export const GOSSIP_TIMER = "gossip";
 const GOSSIP_MS = 200;
-/** The bug `hand-over-loses-last` skips keys written within this time before a membership change. */
+/** The bug `handoff-loses-recent-writes` skips keys written within this time before a membership change. */
 const LAST_WRITES_MS = 500;
 
 interface Parts {
@@ -76,10 +76,10 @@ export class Membership {
   }
 
   /** Adopts the list if it is newer, and calls `answer` once that is durable. */
-  onMembers(members: Members, answer: () => void): void {
+  onMembers(members: Members, response: () => void): void {
     const { storage } = this.#quorum;
     if (storage.members === null || isNewer(members, storage.members)) this.#adopt(members);
-    storage.writes.whenDurable(answer);
+    storage.writes.whenDurable(response);
   }
 
   #announce(request: Request, members: Members): void {
@@ -91,7 +91,7 @@ export class Membership {
       targets: nodes,
       timeoutMs: settings.requestTimeoutMs,
       bodyFor: () => ({ type: "members", members }),
-      onAnswer: () => {
+      onResponse: () => {
         if (++count === majority) env.reply(request, { type: "quorum.change_ok", members: nodes });
       },
       onEnd: (missing) => {
@@ -119,7 +119,7 @@ export class Membership {
     for (const [key, state] of storage.states) {
       if (placement.isHome(env.self, key)) continue;
       const isLast = (this.#parts.changedAtMs.get(key) ?? 0) > lastMs;
-      if (bugs.has("hand-over-loses-last") && isLast && before.includes(env.self)) continue;
+      if (bugs.has("handoff-loses-recent-writes") && isLast && before.includes(env.self)) continue;
       for (const home of placement.homesOf(key)) this.#parts.replica.keepHint(home, key, state);
     }
   }

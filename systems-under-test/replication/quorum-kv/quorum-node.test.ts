@@ -56,11 +56,11 @@ test("invalid requests are rejected, and a duplicate is not executed again", () 
   const { ask, cluster } = startQuorumCluster();
   expect(ask("n1", { type: "cas", key: "x", from: 1, to: 2 })).toMatchObject({ code: 10 });
   expect(ask("n1", { type: "write", key: "x" })).toMatchObject({ code: 12 });
-  let answers = 0;
+  let responses = 0;
   for (let copy = 0; copy < 2; copy++)
-    cluster.call("c7", 1, "n1", { type: "write", key: "x", value: 1 }, () => answers++);
+    cluster.call("c7", 1, "n1", { type: "write", key: "x", value: 1 }, () => responses++);
   cluster.runForMs(50);
-  expect(answers).toBe(1);
+  expect(responses).toBe(1);
 });
 
 describe("a stale replica is repaired", () => {

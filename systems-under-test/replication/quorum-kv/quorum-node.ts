@@ -125,16 +125,16 @@ export class QuorumNode implements NodeProgram {
   #handlers(): Handlers<PeerMessage> {
     const { announcements, antiEntropy, fetches, hints, quorum, replica } = this.#parts;
     const { membership, replications } = this.#parts;
-    const answer = (to: NodeId, message: PeerMessage): void => this.#peers.send(to, message);
+    const response = (to: NodeId, message: PeerMessage): void => this.#peers.send(to, message);
     return {
       fetch: (from, { id, key }) =>
-        replica.fetch(key, (state) => answer(from, { type: "fetched", id, state })),
-      fetched: (from, { id, state }) => fetches.onAnswer(id, from, state),
+        replica.fetch(key, (state) => response(from, { type: "fetched", id, state })),
+      fetched: (from, { id, state }) => fetches.onResponse(id, from, state),
       replicate: (from, message) =>
         replica.replicate(message, (newest) =>
-          answer(from, { type: "replicated", id: message.id, newest }),
+          response(from, { type: "replicated", id: message.id, newest }),
         ),
-      replicated: (from, { id, newest }) => replications.onAnswer(id, from, newest),
+      replicated: (from, { id, newest }) => replications.onResponse(id, from, newest),
       repair: (_, { entries }) => {
         for (const { key, state } of entries) replica.repair(key, state);
       },
@@ -144,8 +144,8 @@ export class QuorumNode implements NodeProgram {
         replica.takeHint(key, state, () => quorum.env.send(from, { type: "handed_over", id })),
       handed_over: (_, { id }) => hints.onHandedOver(id),
       members: (from, { id, members }) =>
-        membership.onMembers(members, () => answer(from, { type: "members_ok", id })),
-      members_ok: (from, { id }) => announcements.onAnswer(id, from, null),
+        membership.onMembers(members, () => response(from, { type: "members_ok", id })),
+      members_ok: (from, { id }) => announcements.onResponse(id, from, null),
     };
   }
 }

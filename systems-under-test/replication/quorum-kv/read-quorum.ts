@@ -34,7 +34,7 @@ export function readQuorum(quorum: Quorum, rounds: FetchRounds, options: QuorumR
     targets: placement.homesOf(key),
     timeoutMs,
     bodyFor: () => ({ type: "fetch", key }),
-    onAnswer: (node, raw) => {
+    onResponse: (node, raw) => {
       const state = raw === null ? null : quorum.values.read(raw);
       copies.push({ node, state });
       if (copies.length === settings.r) options.onQuorum([...copies]);

@@ -54,12 +54,12 @@ export class Reads {
   ): void {
     const { bugs, env, settings, values, watched } = this.#quorum;
     const { key, copies, newest, leftMs } = found;
-    const answer = (): void => {
+    const response = (): void => {
       watched.watcher?.onRead(request, key, newest);
       env.reply(request, values.reply(newest));
     };
     if (newest === null || !this.#mustWriteBack(copies, newest) || bugs.has("no-write-back")) {
-      answer();
+      response();
       return;
     }
     writeQuorum(this.#quorum, this.#spreaders, {
@@ -67,7 +67,7 @@ export class Reads {
       state: newest,
       fresh: false,
       timeoutMs: Math.max(1, leftMs),
-      onQuorum: answer,
+      onQuorum: response,
       onFailure: () =>
         this.#refuse(request, `fewer than ${settings.w} replicas acknowledged the write-back`),
     });

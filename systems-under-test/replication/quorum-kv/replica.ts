@@ -16,20 +16,20 @@ export class Replica {
   }
 
   /** Returns the local state of a key. With sloppy quorums, this includes hints kept for other nodes. */
-  fetch(key: Key, answer: (state: State | null) => void): void {
+  fetch(key: Key, response: (state: State | null) => void): void {
     const { settings, storage, values } = this.#quorum;
     let state = storage.get(key);
     if (settings.sloppy) {
       for (const hint of storage.hints)
         if (hint.key === key) state = learned(values, state, hint.state);
     }
-    storage.writes.whenDurable(() => answer(state));
+    storage.writes.whenDurable(() => response(state));
   }
 
   /** Stores a state and replies once it is durable, with the local timestamp if that is newer. */
   replicate(
     { key, state, fresh, hintFor }: PeerMessageOf<"replicate">,
-    answer: (newest: Stamp | null) => void,
+    response: (newest: Stamp | null) => void,
   ): void {
     const { clock, settings, storage, values } = this.#quorum;
     if (values.kind === "stamped" && settings.conflict === "lww-hlc")
@@ -41,7 +41,7 @@ export class Replica {
     } else {
       this.keepHint(hintFor, key, state);
     }
-    storage.writes.whenDurable(() => answer(newest));
+    storage.writes.whenDurable(() => response(newest));
   }
 
   /** Merges a state into the local one. */
@@ -60,11 +60,11 @@ export class Replica {
   }
 
   /** Stores a delivered hint and replies once it is durable. */
-  takeHint(key: Key, state: State, answer: () => void): void {
+  takeHint(key: Key, state: State, response: () => void): void {
     const { bugs, storage } = this.#quorum;
     this.learn(key, state);
     if (!bugs.has("hint-to-wrong-node")) this.#forward(key, state);
-    storage.writes.whenDurable(answer);
+    storage.writes.whenDurable(response);
   }
 
   keepHint(to: NodeId, key: Key, state: State): void {

@@ -9,7 +9,7 @@ export interface RoundRequest<A> {
   /** The request body for a target, without the round ID. */
   bodyFor(target: NodeId): Body;
   /** Called for each target's first response. */
-  onAnswer(from: NodeId, answer: A, round: Round): void;
+  onResponse(from: NodeId, response: A, round: Round): void;
   /** Called after the request was resent to the targets that have not responded. */
   onRetry?(missing: readonly NodeId[], round: Round): void;
   /** Called when all targets have responded or the round times out, but not if it was abandoned. */
@@ -82,12 +82,12 @@ export class Rounds<A> {
     this.#add(round, question.targets);
   }
 
-  onAnswer(id: string, from: NodeId, answer: A): void {
+  onResponse(id: string, from: NodeId, response: A): void {
     const round = this.#open.get(id);
     if (!round?.targets.includes(from)) return;
     if (round.answered.has(from) && !this.#options.countsTwice) return;
     round.answered.add(from);
-    round.question.onAnswer(from, answer, round.handle);
+    round.question.onResponse(from, response, round.handle);
     if (this.#open.has(id) && missingOf(round).length === 0) this.#end(round);
   }
 

@@ -19,7 +19,7 @@ function spreading({ w, bugs = [] }: { w: number; bugs?: readonly string[] }) {
       placement: { homesOf: () => ["n1", "n2", "n3"], fallbacksOf: () => ["n4", "n5"] },
     } as unknown as Quorum,
     {
-      rounds: { begin: (asked) => (question = asked) } as Pick<
+      rounds: { begin: (requested) => (question = requested) } as Pick<
         ReplicateRounds,
         "begin"
       > as ReplicateRounds,
@@ -36,16 +36,16 @@ function spreading({ w, bugs = [] }: { w: number; bugs?: readonly string[] }) {
       onFailure: () => {},
     },
   );
-  const asked = (): RoundRequest<Stamp | null> => {
+  const requested = (): RoundRequest<Stamp | null> => {
     if (question === null) throw new Error("no request was sent");
     return question;
   };
   return {
     added,
     hinted,
-    answer: (from: string) => asked().onAnswer(from, null, round),
-    silence: (...missing: string[]) => asked().onRetry?.(missing, round),
-    end: (...missing: string[]) => asked().onEnd?.(missing),
+    answer: (from: string) => requested().onResponse(from, null, round),
+    silence: (...missing: string[]) => requested().onRetry?.(missing, round),
+    end: (...missing: string[]) => requested().onEnd?.(missing),
     isDurable: () => isDurable,
   };
 }

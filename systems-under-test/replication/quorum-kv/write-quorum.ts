@@ -60,7 +60,7 @@ export function writeQuorum(
       fresh,
       hintFor: standIns.get(target) ?? null,
     }),
-    onAnswer: (from, newest, round) => {
+    onResponse: (from, newest, round) => {
       if (newest !== null && acks < settings.w && options.onNewer?.(newest)) round.abandon();
       else if (countsFor(from)) count(1);
     },

@@ -48,7 +48,7 @@ test("tutorial: a write goes to all home nodes and is acknowledged when w have s
 });
 
 describe("lww-hlc: an earlier write on a replica has a later timestamp", () => {
-  const answerWithNewer = (bugs: readonly QuorumBug[]) => {
+  const respondWithNewer = (bugs: readonly QuorumBug[]) => {
     const { env, node, request } = startLoneNode({}, bugs);
     env.nowMs = 1_000;
     request(WRITE);
@@ -58,12 +58,12 @@ describe("lww-hlc: an earlier write on a replica has a later timestamp", () => {
     return env;
   };
   test("the write is resent with a later timestamp", () => {
-    const env = answerWithNewer([]);
+    const env = respondWithNewer([]);
     expect(env.replies).toEqual([]);
     expect(sentToN2(env).stamp).toEqual([9_000, 5, "n1.1"]);
   });
   test("clock-not-merged: the write is acknowledged and lost", () => {
-    expect(answerWithNewer(["clock-not-merged"]).replies).toHaveLength(1);
+    expect(respondWithNewer(["clock-not-merged"]).replies).toHaveLength(1);
   });
 });
 

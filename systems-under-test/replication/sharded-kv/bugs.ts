@@ -58,7 +58,7 @@ export const SHARDED_BUGS = [
   },
   /** In ScyllaDB, a deletion could leave the row's index entry behind (https://github.com/scylladb/scylladb/issues/22895). */
   {
-    name: "old-entry-stays",
+    name: "stale-index-entry",
     summary: "when a row's tag changes, the global index keeps the entry under the old tag",
     settings: GLOBAL,
     found: { seed: 1, as: "index-diverged" },

@@ -107,7 +107,7 @@ export class GlobalIndex {
     const { bugs, settings } = this.#setup;
     const tag = settings.index === "global" ? tagOf(value) : undefined;
     const node = tag === undefined ? undefined : this.nodeOf(tag);
-    const earlier = bugs.has("old-entry-stays") ? [] : (old?.indexedAt ?? []);
+    const earlier = bugs.has("stale-index-entry") ? [] : (old?.indexedAt ?? []);
     return node === undefined || earlier.includes(node) ? earlier : [...earlier, node];
   }
 

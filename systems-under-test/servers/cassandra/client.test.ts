@@ -14,7 +14,8 @@ const server = createServer((socket) => {
     read = Buffer.concat([read, chunk]);
     while (read.length >= 9 && read.length >= 9 + read.readInt32BE(5)) {
       const end = 9 + read.readInt32BE(5);
-      const [opcode, body] = read[0] === 4 ? answer(read[4], read.subarray(9, end)) : OTHER_VERSION;
+      const [opcode, body] =
+        read[0] === 4 ? response(read[4], read.subarray(9, end)) : OTHER_VERSION;
       const header = Buffer.from([0x84, 0, read[2], read[3], opcode, 0, 0, 0, 0]);
       header.writeInt32BE(body.length, 5);
       socket.write(Buffer.concat([header, body]));
@@ -32,7 +33,7 @@ const READY = [0x02, Buffer.alloc(0)];
 const BOOLEAN = 0x04;
 const TEXT = 0x0d;
 
-function answer(opcode, body) {
+function response(opcode, body) {
   if (opcode === 0x05) return [0x06, short(0)];
   if (opcode !== 0x07) return READY;
   const length = body.readInt32BE(0);

@@ -13,7 +13,7 @@ import { runFlagsSchema } from "../../../harness/run/plan/run-request.ts";
 import { etcd } from "./system.ts";
 
 /** Longer than etcd's timeout for a silent connection. */
-const CUT_MS = 8_000;
+const PARTITION_MS = 8_000;
 const LINKS = ["n1->n2", "n1->n3", "n2->n1", "n2->n3", "n3->n1", "n3->n2"];
 
 test("a one-way partition blocks all bytes in that direction, whichever node connected, and etcd logs it", async () => {
@@ -26,17 +26,17 @@ test("a one-way partition blocks all bytes in that direction, whichever node con
     args: [],
     out,
   });
-  const plan = planOf(flags, 1, new Date(), driver.abilities);
+  const plan = planOf(flags, 1, new Date(), driver.capabilities);
   const folder = createRunFolder(out, plan);
   const { cluster } = driver.stage(caseOf(plan), folder);
   const logOf = (node) => readFileSync(join(folder.nodesPath, node, "stderr.log"), "utf8");
   try {
     await cluster.start();
-    const { holds } = await cluster.network.cut(new Map([["n1", new Set(["n2"])]]));
+    const { holds } = await cluster.network.partition(new Map([["n1", new Set(["n2"])]]));
     expect(holds).toBe(true);
     const before = await bytesReceived(out);
     const grown = new Set();
-    for (const end = performance.now() + CUT_MS; performance.now() < end; ) {
+    for (const end = performance.now() + PARTITION_MS; performance.now() < end; ) {
       for (const [connection, bytes] of await bytesReceived(out))
         if (bytes > (before.get(connection) ?? 0)) grown.add(connection.split(" ")[0]);
       await sleep(200);

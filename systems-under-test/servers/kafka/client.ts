@@ -105,8 +105,8 @@ async function consume(consumer: Consumer, topic: string): Promise<Json> {
 /** Returns the offset of the next unconsumed message, or null if there is none. */
 async function nextOffset(consumer: Consumer, topic: string): Promise<bigint | null> {
   const ends = await consumer.listOffsets({ topics: [topic] });
-  const asked = [{ topic, partitions: [PARTITION] }];
-  const committed = await consumer.listCommittedOffsets({ topics: asked });
+  const requested = [{ topic, partitions: [PARTITION] }];
+  const committed = await consumer.listCommittedOffsets({ topics: requested });
   const position = committed.get(topic)?.[PARTITION] ?? NO_OFFSET;
   const end = ends.get(topic)?.[PARTITION] ?? 0n;
   const next = position === NO_OFFSET ? 0n : position;

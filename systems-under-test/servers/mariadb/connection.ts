@@ -18,11 +18,11 @@ export async function connectTo({ host, port }: ReachedNode): Promise<SqlConnect
   connection.on("error", () => {});
   return {
     async query(sql, values = []) {
-      const [answer] = await connection.query({ sql, values: [...values], timeout: TIMEOUT_MS });
-      const isList = Array.isArray(answer);
+      const [response] = await connection.query({ sql, values: [...values], timeout: TIMEOUT_MS });
+      const isList = Array.isArray(response);
       return {
-        rows: isList ? (answer as unknown as SqlResult["rows"]) : [],
-        changed: isList ? 0 : answer.affectedRows,
+        rows: isList ? (response as unknown as SqlResult["rows"]) : [],
+        changed: isList ? 0 : response.affectedRows,
       };
     },
     end: () => connection.destroy(),

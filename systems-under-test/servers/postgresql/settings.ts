@@ -1,4 +1,4 @@
-import type { PromisedModel } from "../../../harness/core/verdicts/consistency.ts";
+import type { ClaimedModel } from "../../../harness/core/verdicts/consistency.ts";
 import { choice } from "../../kit/settings.ts";
 import { defineServerSettings } from "../server-settings.ts";
 
@@ -21,7 +21,7 @@ type Isolation = ReturnType<typeof SETTINGS.read>["isolation"];
  * The documented isolation levels. The `strong` models and `linearizable` follow from the documented rule that a snapshot
  * includes every transaction that committed before it. Strict serializability is not documented.
  */
-export const ISOLATION_MODELS: Readonly<Record<Isolation, readonly PromisedModel[]>> = {
+export const ISOLATION_MODELS: Readonly<Record<Isolation, readonly ClaimedModel[]>> = {
   serializable: ["serializable", "strong-snapshot-isolation", "linearizable"],
   "repeatable-read": ["strong-snapshot-isolation", "linearizable"],
   "read-committed": ["strong-read-committed", "linearizable"],

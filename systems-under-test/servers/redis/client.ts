@@ -76,14 +76,14 @@ export class RedisClient implements ServerClient {
   async #request(commands: Commands): Promise<readonly string[]> {
     const connection = await this.#connected();
     const results = await commands(connection.multi().role()).exec().catch(this.#failed);
-    const [[, role] = [], ...answers] = results ?? [];
+    const [[, role] = [], ...responses] = results ?? [];
     if ((role as Role)[0] !== "master") {
       this.close();
       throw new DefiniteFailure("the node is a replica");
     }
-    const refusal = answers.find(([error]) => error !== null)?.[0];
+    const refusal = responses.find(([error]) => error !== null)?.[0];
     if (refusal) throw new DefiniteFailure(refusal.message);
-    return answers.map(([, answer]) => answer as string);
+    return responses.map(([, response]) => response as string);
   }
 
   async #connected(): Promise<Redis> {

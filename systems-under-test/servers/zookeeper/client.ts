@@ -77,10 +77,10 @@ export class ZookeeperClient implements ServerClient {
     const connection = await this.#connected();
     try {
       if (this.#isSynced) await connection.ask("sync", (to) => to.text(pathOf(key)));
-      const answer = await connection.ask("getData", (to) => to.text(pathOf(key)).bool(false));
-      const text = answer.text();
-      for (let times = 0; times < 4; times++) answer.long();
-      return { text, version: answer.int() };
+      const response = await connection.ask("getData", (to) => to.text(pathOf(key)).bool(false));
+      const text = response.text();
+      for (let times = 0; times < 4; times++) response.long();
+      return { text, version: response.int() };
     } catch (thrown) {
       if (codeOf(thrown) === NO_NODE) return null;
       throw new DefiniteFailure(`nothing was written: ${thrown}`);

@@ -22,7 +22,7 @@ export class ZookeeperError extends Error {
 }
 
 interface Waiting {
-  readonly resolve: (answer: JuteReader) => void;
+  readonly resolve: (response: JuteReader) => void;
   readonly reject: (why: Error) => void;
 }
 
@@ -73,15 +73,15 @@ export class ZookeeperConnection {
 
   /** @throws ZookeeperError if the server rejects the request. */
   async ask(request: Request, write: (to: JuteWriter) => JuteWriter): Promise<JuteReader> {
-    const answer = await this.#send(
+    const response = await this.#send(
       write(new JuteWriter().int(this.#nextId++).int(OPCODES[request])),
     );
-    answer.int();
-    const change = answer.long();
+    response.int();
+    const change = response.long();
     if (change > this.#lastChange) this.#lastChange = change;
-    const code = answer.int();
+    const code = response.int();
     if (code !== 0) throw new ZookeeperError(code);
-    return answer;
+    return response;
   }
 
   close(): void {

@@ -7,7 +7,7 @@ export const REFERENCE_BUGS = [
     settings: { isolation: "read-uncommitted" },
   },
   {
-    name: "aborted-writes-stay",
+    name: "no-rollback",
     summary: "the writes of an aborted transaction take effect anyway",
     settings: { isolation: "snapshot-isolation" },
   },
@@ -18,7 +18,7 @@ export const REFERENCE_BUGS = [
   },
   /** RAMP's metadata exists to prevent this (Bailis et al. 2014, section 4). */
   {
-    name: "commit-in-parts",
+    name: "non-atomic-commit",
     summary: "each key of a transaction is committed separately",
     settings: { isolation: "read-atomic" },
     workload: "rw-register",

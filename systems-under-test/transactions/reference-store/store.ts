@@ -84,8 +84,8 @@ export class Store {
     const locksKeys = this.#level.sight === "uncommitted" && !this.#bugs.has("dirty-write");
     if (locksKeys && this.#holderOf(write.key, transaction) !== null)
       return this.#abort(transaction, conflict(`another transaction is writing ${write.key}`));
-    const asked = transaction.next?.kind ?? write.kind;
-    transaction.results.push([asked, write.name, operand]);
+    const requested = transaction.next?.kind ?? write.kind;
+    transaction.results.push([requested, write.name, operand]);
     transaction.writes.push(write);
     if (!this.#bugs.has("dirty-write")) return { kind: "open", commits: [] };
     const commits = this.#install(transaction);
@@ -147,13 +147,13 @@ export class Store {
 
   #abort(transaction: Transaction, why: Refusal): Progress {
     this.#open.delete(transaction);
-    const commits = this.#bugs.has("aborted-writes-stay") ? this.#install(transaction) : [];
+    const commits = this.#bugs.has("no-rollback") ? this.#install(transaction) : [];
     return { kind: "aborted", why, commits };
   }
 
   #install(transaction: Transaction): readonly Commit[] {
     const { request, seen, view, writes } = transaction;
-    const parts = this.#bugs.has("commit-in-parts") ? byKey(writes) : [[...writes]];
+    const parts = this.#bugs.has("non-atomic-commit") ? byKey(writes) : [[...writes]];
     const readFrom = [...new Set(seen.values())].filter((number) => number > 0);
     return parts.map((part) => {
       const commit: Commit = {

@@ -14,16 +14,16 @@ test("tutorial: a transaction on three nodes commits on all of them and can be r
 test("the textbook failure: two vote yes, the third crashes before it votes, and recovers to an abort", () => {
   const { ask, begin, breach, cluster, inDoubt, keyAt } = startTwoPhaseCluster();
   const keys = ["n1", "n2", "n3"].map((node) => keyAt(node));
-  const answer = begin(
+  const response = begin(
     "n4",
     keys.map((key) => ["append", key, 7]),
   );
   cluster.drops = ({ body, dest }) => body.type === "prepare" && dest === "n3";
   cluster.runUntil(() => inDoubt("n1") + inDoubt("n2") === 2);
   cluster.crash("n3");
-  expect(answer.reply).toBeNull();
-  cluster.runUntil(() => answer.reply !== null);
-  expect(answer.reply).toMatchObject({ type: "error", code: 30 });
+  expect(response.reply).toBeNull();
+  cluster.runUntil(() => response.reply !== null);
+  expect(response.reply).toMatchObject({ type: "error", code: 30 });
   cluster.drops = () => false;
   cluster.restart("n3");
   cluster.runForMs(500);
@@ -72,12 +72,12 @@ test("cooperative termination: a participant that has not voted aborts the other
 test("a logged commit survives a coordinator crash and reaches all participants after the restart", () => {
   const { ask, begin, breach, cluster, inDoubt, keyAt } = startTwoPhaseCluster();
   const keys = ["n1", "n2"].map((node) => keyAt(node));
-  const answer = begin(
+  const response = begin(
     "n4",
     keys.map((key) => ["append", key, 7]),
   );
   cluster.drops = ({ body }) => body.type === "decision";
-  cluster.runUntil(() => answer.reply !== null);
+  cluster.runUntil(() => response.reply !== null);
   for (const node of cluster.nodes) cluster.crash(node);
   cluster.drops = () => false;
   for (const node of cluster.nodes) cluster.restart(node);

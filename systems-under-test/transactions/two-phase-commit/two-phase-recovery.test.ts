@@ -19,8 +19,8 @@ test("a decision recovered after a kill is sent only once it is durable", () => 
   node.onMessage("n2", { type: "inquire", id: "n1.1.1" });
   expect(env.takeSent("decision")).toEqual([]);
   env.finishSyncs();
-  const told = { to: "n2", body: { type: "decision", id: "n1.1.1", commit: true } };
-  expect(env.takeSent("decision")).toEqual([told]);
+  const reported = { to: "n2", body: { type: "decision", id: "n1.1.1", commit: true } };
+  expect(env.takeSent("decision")).toEqual([reported]);
 });
 
 test("a recovered vote is resent only once it is durable", () => {

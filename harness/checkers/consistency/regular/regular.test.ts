@@ -87,10 +87,10 @@ test("two reads may see two concurrent writes in different orders", () => {
   expect(check(...writes, ...whole(2, read(1)), ...whole(3, read(2))).regular.holds).toBe(true);
 });
 
-function twin(history: RegisterHistory, isJudged: (op: RegisterOp) => boolean): boolean {
+function twin(history: RegisterHistory, isChecked: (op: RegisterOp) => boolean): boolean {
   const ofKey = (key: number) => history.ops.filter((op) => op.writes && op.key === key);
   return history.ops
-    .filter((op) => op.reads !== null && isJudged(op))
+    .filter((op) => op.reads !== null && isChecked(op))
     .every((op) => {
       const writes = ofKey(op.key).filter((other) => other !== op);
       for (const order of realTimeOrders([...writes, op]))

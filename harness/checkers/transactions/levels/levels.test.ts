@@ -7,9 +7,9 @@ import { levelsByDefinition } from "./testing/by-definition.ts";
 import { randomSessions, TXN_CASES } from "./testing/random-sessions.ts";
 import { historyOf, parseSession, type Session } from "./testing/sessions.ts";
 
-const judgeSessions = (sessions: readonly Session[]) =>
+const checkSessions = (sessions: readonly Session[]) =>
   checkIsolationLevels(transactionHistoryOf(historyOf(sessions), "rw-register"), null);
-const runOn = (...sessions: readonly string[]) => judgeSessions(sessions.map(parseSession));
+const runOn = (...sessions: readonly string[]) => checkSessions(sessions.map(parseSession));
 
 /** The strongest level that holds, and the violations of the next. */
 const found = (...sessions: readonly string[]) => {
@@ -120,7 +120,7 @@ test.each([
 ])("agrees with a search through all orders: %j", (shape) => {
   fc.assert(
     fc.property(randomSessions(shape), (sessions) => {
-      const { anomalies, doubt, unbroken } = judgeSessions(sessions);
+      const { anomalies, doubt, unbroken } = checkSessions(sessions);
       expect(ISOLATION_LEVELS.map((level) => unbroken.includes(level))).toEqual(
         levelsByDefinition(sessions),
       );

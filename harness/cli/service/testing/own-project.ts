@@ -44,13 +44,13 @@ export function ownProject(files: ReadonlyMap<string, string>): OwnProject {
  * one, because tests must not need a registry.
  */
 export async function withServiceImage(
-  { engine }: DockerForTests,
+  { daemon }: DockerForTests,
   tag: string,
   { dockerfile, server }: { readonly dockerfile: string; readonly server: string },
   use: () => Promise<void>,
 ): Promise<void> {
-  const base = await localBase(engine);
-  await buildImage(engine.docker, {
+  const base = await localBase(daemon);
+  await buildImage(daemon.docker, {
     tag,
     files: [
       {
@@ -65,6 +65,6 @@ export async function withServiceImage(
   try {
     await use();
   } finally {
-    await engine.docker.getImage(tag).remove({ force: true });
+    await daemon.docker.getImage(tag).remove({ force: true });
   }
 }

@@ -26,7 +26,7 @@ export function serveRequests<R extends { readonly id: number }>(
       const before = lanes.get(laneOf(request)) ?? Promise.resolve();
       lanes.set(
         laneOf(request),
-        before.then(() => answer(request, perform)),
+        before.then(() => response(request, perform)),
       );
     } catch (thrown) {
       const error = `invalid request: ${line.slice(0, 200)}: ${messageOf(thrown)}`;
@@ -39,7 +39,7 @@ export function serveRequests<R extends { readonly id: number }>(
   for (const signal of ["SIGTERM", "SIGINT"] as const) process.once(signal, end);
 }
 
-async function answer<R extends { readonly id: number }>(
+async function response<R extends { readonly id: number }>(
   request: R,
   perform: Helper<R>["perform"],
 ): Promise<void> {

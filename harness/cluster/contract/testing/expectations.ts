@@ -23,24 +23,24 @@ export async function expectBlockedLinks(
     cluster.nodes.filter((to) => to !== from).map((to) => ({ from, to, name: `${from}->${to}` })),
   );
   const open = links.filter(({ name }) => !blocked.includes(name));
-  let heard = new Set<string>();
-  const silent = () => links.map(({ name }) => name).filter((name) => !heard.has(round + name));
+  let received = new Set<string>();
+  const silent = () => links.map(({ name }) => name).filter((name) => !received.has(round + name));
   await eventually(async () => {
     for (const { from, to, name } of links)
       await session.call(from, { type: "tell", to, token: round + name }, PATIENT_MS);
-    heard = await allHeard(cluster, session);
-    return open.every(({ name }) => heard.has(round + name));
+    received = await allReceived(cluster, session);
+    return open.every(({ name }) => received.has(round + name));
   }, silent);
   expect(silent().sort(), what).toEqual(blocked);
 }
 
-async function allHeard(cluster: Cluster, session: Session): Promise<Set<string>> {
-  const heard = new Set<string>();
+async function allReceived(cluster: Cluster, session: Session): Promise<Set<string>> {
+  const received = new Set<string>();
   for (const node of cluster.nodes) {
     const reply = await session.call(node, { type: "heard" }, PATIENT_MS);
-    for (const token of reply.tokens as readonly string[]) heard.add(token);
+    for (const token of reply.tokens as readonly string[]) received.add(token);
   }
-  return heard;
+  return received;
 }
 
 /** Polls until `holds` returns true. On a timeout, the error includes the result of `state`. */

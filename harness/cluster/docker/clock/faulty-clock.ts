@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type Dockerode from "dockerode";
 import { messageOf } from "../../../core/errors.ts";
 import type { JsonObject } from "../../../core/values/json.ts";
-import type { Disturbance, Verification } from "../../cluster.ts";
+import type { NodeFault, Verification } from "../../cluster.ts";
 
 /** The one-line file that a node's libfaketime rereads on every call. */
 export interface ClockFile {
@@ -32,7 +32,7 @@ export interface FaultyClock extends SkewableClock {
   beforeStart(): Promise<void>;
 }
 
-export type ClockFault = Pick<Extract<Disturbance, { kind: "clock" }>, "offsetMs" | "driftPpm">;
+export type ClockFault = Pick<Extract<NodeFault, { kind: "clock" }>, "offsetMs" | "driftPpm">;
 
 export interface FaultyClockSpec {
   readonly file: ClockFile;

@@ -71,12 +71,12 @@ export class ServerClock implements SkewableClock {
 
 /** Tries to skew a test process in a container. Returns null on success, otherwise why that is impossible here. */
 export async function whyNoServerClocks(
-  engine: { readonly docker: Dockerode },
+  daemon: { readonly docker: Dockerode },
   image: string,
   runId: string,
 ): Promise<string | null> {
   const name = `faultline-${runId}-clock`;
-  const spec = { docker: engine.docker, image, labels: labelsOf(runId), name };
+  const spec = { docker: daemon.docker, image, labels: labelsOf(runId), name };
   return reasonSchema.parse(await output(spec, ["probe"]));
 }
 

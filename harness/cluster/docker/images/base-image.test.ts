@@ -3,7 +3,7 @@ import { createServer, type RequestListener, type Server } from "node:http";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { connectEngine, type Engine } from "../engine.ts";
+import { connectDaemon, type Daemon } from "../daemon.ts";
 import { findBase } from "./base-image.ts";
 
 let folder: string;
@@ -63,8 +63,8 @@ it("times out on a silent registry", async () => {
 });
 
 async function find(silenceMs?: number) {
-  const engine: Engine = await connectEngine({ DOCKER_HOST: `unix://${folder}/sock` });
-  return findBase({ engine, onProgress: () => {} }, silenceMs);
+  const daemon: Daemon = await connectDaemon({ DOCKER_HOST: `unix://${folder}/sock` });
+  return findBase({ daemon, onProgress: () => {} }, silenceMs);
 }
 
 const answer: RequestListener = (request, response) => {

@@ -1,9 +1,9 @@
 import type Docker from "dockerode";
 import { HarnessError, messageOf } from "../../../core/errors.ts";
+import type { Daemon } from "../daemon.ts";
 import { dockerRequest } from "../docker-request.ts";
-import type { Engine } from "../engine.ts";
 import { type ImageOptions, imageId } from "./build-image.ts";
-import { followEvents } from "./engine-events.ts";
+import { followEvents } from "./daemon-events.ts";
 
 /** Debian with Node.js. */
 export interface BaseImage {
@@ -23,7 +23,7 @@ const SILENCE_MS = 20_000;
  * Node.js image. Returns null if none is present.
  * @throws HarnessError if FAULTLINE_BASE_IMAGE names an image that the daemon does not have.
  */
-export async function localBase({ docker }: Engine): Promise<BaseImage | null> {
+export async function localBase({ docker }: Daemon): Promise<BaseImage | null> {
   const wanted = process.env.FAULTLINE_BASE_IMAGE;
   if (wanted) {
     const id = await imageId(docker, wanted);
@@ -55,13 +55,13 @@ export async function findBase(
   options: ImageOptions,
   silenceMs: number = SILENCE_MS,
 ): Promise<BaseImage> {
-  const { engine, onProgress, signal } = options;
-  const local = await localBase(engine);
+  const { daemon, onProgress, signal } = options;
+  const local = await localBase(daemon);
   if (local !== null) return local;
   try {
     onProgress(`Pulling ${REGISTRY_BASE}.`);
-    await pull(engine.docker, signal, silenceMs);
-    const id = await imageId(engine.docker, REGISTRY_BASE);
+    await pull(daemon.docker, signal, silenceMs);
+    const id = await imageId(daemon.docker, REGISTRY_BASE);
     if (id !== null) return { name: REGISTRY_BASE, id };
     throw new Error("the image is missing after a successful pull");
   } catch (cause) {

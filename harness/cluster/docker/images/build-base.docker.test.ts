@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from "vitest";
-import { connectEngine, type Engine } from "../engine.ts";
+import { connectDaemon, type Daemon } from "../daemon.ts";
 import { importOutput } from "./build-base.ts";
 import { imageId } from "./build-image.ts";
 
@@ -7,9 +7,9 @@ const NAME = `faultline-trial:base-${process.pid}`;
 const ARCHIVE = "tar -c -C / etc/hostname";
 
 describe("building a base image", () => {
-  let engine: Engine;
+  let daemon: Daemon;
   afterEach(async () => {
-    await engine.docker
+    await daemon.docker
       .getImage(NAME)
       .remove()
       .catch(() => {});
@@ -19,7 +19,7 @@ describe("building a base image", () => {
     expect(await made(`echo 'I: extracting archives...' >&2; ${ARCHIVE}`)).toEqual([
       "faultline-base: extracting archives...",
     ]);
-    expect(await imageId(engine.docker, NAME)).toMatch(/^sha256:/);
+    expect(await imageId(daemon.docker, NAME)).toMatch(/^sha256:/);
   });
 
   it("creates no image from the output of a command that fails", async () => {
@@ -28,19 +28,19 @@ describe("building a base image", () => {
       message: "Building a base image failed: sh exited with status 5\n    E: no such suite",
     });
     await expect(made("exit 5")).rejects.toThrow("sh exited with status 5");
-    expect(await imageId(engine.docker, NAME)).toBeNull();
+    expect(await imageId(daemon.docker, NAME)).toBeNull();
   });
 
   it("reports why the daemon rejects the archive", async () => {
     await expect(made("echo this is no archive")).rejects.toThrow(/image failed: .*(tar|archive)/i);
-    expect(await imageId(engine.docker, NAME)).toBeNull();
+    expect(await imageId(daemon.docker, NAME)).toBeNull();
   });
 
   /** Returns the progress lines. */
   async function made(script: string): Promise<readonly string[]> {
-    engine = await connectEngine();
+    daemon = await connectDaemon();
     const lines: string[] = [];
-    const options = { engine, onProgress: (line: string) => lines.push(line) };
+    const options = { daemon, onProgress: (line: string) => lines.push(line) };
     await importOutput(options, ["sh", "-c", script], NAME);
     return lines;
   }

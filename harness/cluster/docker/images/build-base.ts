@@ -8,7 +8,7 @@ import { installPackages } from "../../local/install-packages.ts";
 import { isProgramHere } from "../../local/program-in-path.ts";
 import { OWN_BASE } from "./base-image.ts";
 import { type ImageOptions, imageId, type OnProgress } from "./build-image.ts";
-import { followEvents } from "./engine-events.ts";
+import { followEvents } from "./daemon-events.ts";
 
 const TOOL = "mmdebstrap";
 /** The library that Node.js links against, and the certificates for downloading packages over TLS. */
@@ -25,10 +25,10 @@ const STAGE = /^I: (?:running apt-get|downloading|extracting|installing|creating
  * @throws HarnessError if this machine is not Debian-based, or mmdebstrap cannot be installed or fails.
  */
 export async function buildBaseImage(options: ImageOptions): Promise<string> {
-  const { engine, onProgress } = options;
+  const { daemon, onProgress } = options;
   const suite = debianSuite();
   const name = `${OWN_BASE}:${suite}-node${process.versions.node}`;
-  if ((await imageId(engine.docker, name)) !== null) return name;
+  if ((await imageId(daemon.docker, name)) !== null) return name;
   if (!isProgramHere(TOOL)) {
     onProgress(`Installing ${TOOL}, which builds the base image.`);
     await installPackages([TOOL]);
@@ -116,13 +116,13 @@ function listen(stderr: Readable, onProgress: OnProgress): readonly string[] {
 }
 
 async function importArchive(
-  { engine }: ImageOptions,
+  { daemon }: ImageOptions,
   archive: Readable,
   name: string,
 ): Promise<void> {
   const [repo = "", tag = ""] = name.split(":");
   const changes = ["LABEL faultline.image=base", 'CMD ["node"]'];
-  const stream = await engine.docker.importImage(archive, { repo, tag, changes });
+  const stream = await daemon.docker.importImage(archive, { repo, tag, changes });
   await followEvents(stream, () => {});
 }
 

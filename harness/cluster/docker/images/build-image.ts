@@ -1,16 +1,16 @@
 import { Readable } from "node:stream";
 import type Docker from "dockerode";
 import { HarnessError, messageOf } from "../../../core/errors.ts";
+import type { Daemon } from "../daemon.ts";
 import { dockerRequest, statusOf } from "../docker-request.ts";
-import type { Engine } from "../engine.ts";
 import { type ContextFile, tarOf } from "./build-context.ts";
-import { type EngineEvent, followEvents } from "./engine-events.ts";
+import { type DaemonEvent, followEvents } from "./daemon-events.ts";
 
 /** Receives human-readable progress lines. */
 export type OnProgress = (line: string) => void;
 
 export interface ImageOptions {
-  readonly engine: Engine;
+  readonly daemon: Daemon;
   readonly onProgress: OnProgress;
   /** Aborts the work in progress. */
   readonly signal?: AbortSignal;
@@ -64,7 +64,7 @@ export async function imageId(docker: Docker, name: string): Promise<string | nu
 async function run(docker: Docker, build: Build, output: string[]): Promise<string> {
   const startMs = performance.now();
   let id = "";
-  const onEvent = (event: EngineEvent): void => {
+  const onEvent = (event: DaemonEvent): void => {
     if (event.aux?.ID !== undefined) id = event.aux.ID;
     const line = event.stream?.trim();
     if (!line) return;

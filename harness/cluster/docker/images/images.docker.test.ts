@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { connectEngine, type Engine } from "../engine.ts";
+import { connectDaemon, type Daemon } from "../daemon.ts";
 import { type BaseImage, localBase } from "./base-image.ts";
 import { buildImage, imageId } from "./build-image.ts";
 import { ensureImages, findImages } from "./images.ts";
@@ -9,31 +9,31 @@ const LABEL = `faultline.trial=${process.pid}`;
 const silent = (): void => {};
 
 describe("images", () => {
-  let engine: Engine;
+  let daemon: Daemon;
   let base: BaseImage | null;
   beforeAll(async () => {
-    engine = await connectEngine();
-    base = await localBase(engine);
+    daemon = await connectDaemon();
+    base = await localBase(daemon);
   });
   afterAll(async () => {
     // Repeat, because a parent image is listed only after its children are gone, and a running build holds its image.
-    for (let ids = await trials(engine); ids.length > 0; ids = await trials(engine)) {
-      const removals = ids.map((id) => engine.docker.getImage(id).remove({ force: true }));
+    for (let ids = await trials(daemon); ids.length > 0; ids = await trials(daemon)) {
+      const removals = ids.map((id) => daemon.docker.getImage(id).remove({ force: true }));
       await Promise.allSettled(removals);
       await new Promise((resolve) => setTimeout(resolve, 100));
     }
   });
 
   it("tutorial: builds missing images, and builds nothing the second time", async () => {
-    const names = await ensureImages({ engine, onProgress: silent });
+    const names = await ensureImages({ daemon, onProgress: silent });
     const again: string[] = [];
-    expect(await ensureImages({ engine, onProgress: (line) => again.push(line) })).toEqual(names);
+    expect(await ensureImages({ daemon, onProgress: (line) => again.push(line) })).toEqual(names);
     expect(again).toEqual([]);
-    expect(await findImages(engine)).toEqual({ base: names.base, image: names.image });
+    expect(await findImages(daemon)).toEqual({ base: names.base, image: names.image });
   });
 
   it("the image has the tools, and the programs with all that they import", async () => {
-    const { image } = await ensureImages({ engine, onProgress: silent });
+    const { image } = await ensureImages({ daemon, onProgress: silent });
     const script = [
       "set -e",
       "for tool in iptables-restore tc ip ss mkfs.ext4 losetup ps gcc-is-absent; do",
@@ -45,7 +45,7 @@ describe("images", () => {
       "  grep -i 'cannot find' || true",
       "stat -c %a /data",
     ].join("\n");
-    expect(await printed(engine, image, ["sh", "-c", script])).toEqual([
+    expect(await printed(daemon, image, ["sh", "-c", script])).toEqual([
       "no gcc-is-absent",
       "1777",
     ]);
@@ -59,11 +59,11 @@ describe("images", () => {
       onProgress: (line: string) => steps.push(line),
       files: [dockerfile(`RUN echo ${process.pid} > /trial`)],
     };
-    await Promise.all([buildImage(engine.docker, build), buildImage(engine.docker, build)]);
-    const id = await imageId(engine.docker, TAG);
+    await Promise.all([buildImage(daemon.docker, build), buildImage(daemon.docker, build)]);
+    const id = await imageId(daemon.docker, TAG);
     expect(id).toMatch(/^sha256:/);
-    await buildImage(engine.docker, build);
-    expect(await imageId(engine.docker, TAG)).toBe(id);
+    await buildImage(daemon.docker, build);
+    expect(await imageId(daemon.docker, TAG)).toBe(id);
     expect(steps[0]).toMatch(/^faultline-trial:\d+: step 1 of 3, \d+ s: FROM /);
   });
 
@@ -75,20 +75,20 @@ describe("images", () => {
       onProgress: silent,
       files: [dockerfile(failing)],
     };
-    await expect(buildImage(engine.docker, build)).rejects.toMatchObject({
+    await expect(buildImage(daemon.docker, build)).rejects.toMatchObject({
       exitCode: 255,
       message: expect.stringMatching(/returned a non-zero code: 3\n.*\n {4}about to fail \d/s),
       hint: expect.stringContaining("faultline doctor --fix"),
     });
-    expect(await imageId(engine.docker, build.tag)).toBeNull();
-    const containers = await engine.docker.listContainers({ all: true });
+    expect(await imageId(daemon.docker, build.tag)).toBeNull();
+    const containers = await daemon.docker.listContainers({ all: true });
     expect(containers.filter(({ Command }) => Command.includes(failing.slice(4)))).toEqual([]);
   });
 
   it("recognizes a build that fails for lack of a network", async () => {
     const buildWithoutNetwork = (context, options) =>
-      engine.docker.buildImage(context, { ...options, networkmode: "none" });
-    const docker = Object.create(engine.docker, { buildImage: { value: buildWithoutNetwork } });
+      daemon.docker.buildImage(context, { ...options, networkmode: "none" });
+    const docker = Object.create(daemon.docker, { buildImage: { value: buildWithoutNetwork } });
     const files = [dockerfile(NO_MIRROR)];
     const build = { tag: `${TAG}-cut`, args: {}, onProgress: silent, files };
     await expect(buildImage(docker, build)).rejects.toMatchObject({
@@ -105,9 +105,9 @@ describe("images", () => {
       files: [dockerfile(`RUN sleep 600 # ${process.pid}`)],
       onProgress: (line: string) => line.includes("sleep") && abort.abort(),
     };
-    await expect(buildImage(engine.docker, build)).rejects.toMatchObject({ exitCode: 255 });
+    await expect(buildImage(daemon.docker, build)).rejects.toMatchObject({ exitCode: 255 });
     const isGone = async () => {
-      const containers = await engine.docker.listContainers({ all: true });
+      const containers = await daemon.docker.listContainers({ all: true });
       return !containers.some(({ Command }) => Command.includes(`sleep 600 # ${process.pid}`));
     };
     await expect.poll(isGone).toBe(true);
@@ -121,7 +121,7 @@ describe("images", () => {
     return { path: "Dockerfile", content: Buffer.from(text) };
   }
 
-  async function trials({ docker }: Engine): Promise<readonly string[]> {
+  async function trials({ docker }: Daemon): Promise<readonly string[]> {
     const images = await docker.listImages({ filters: { label: [LABEL] } });
     return images.map(({ Id }) => Id);
   }
@@ -129,7 +129,7 @@ describe("images", () => {
 
 /** Runs a command in a new container and returns its output lines. */
 async function printed(
-  { docker }: Engine,
+  { docker }: Daemon,
   image: string,
   command: readonly string[],
 ): Promise<readonly string[]> {

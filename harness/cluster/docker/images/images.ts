@@ -2,8 +2,8 @@ import { readFileSync } from "node:fs";
 import path from "node:path";
 import type Docker from "dockerode";
 import { packageRoot } from "../../../node/compiled-entry.ts";
+import type { Daemon } from "../daemon.ts";
 import { dockerRequest, statusOf } from "../docker-request.ts";
-import type { Engine } from "../engine.ts";
 import { type BaseImage, findBase, localBase } from "./base-image.ts";
 import { type ContextFile, hashOf } from "./build-context.ts";
 import { type Build, buildImage, type ImageOptions, imageId } from "./build-image.ts";
@@ -30,34 +30,34 @@ const KEPT_COUNT = 10;
  * @throws HarnessError if there is no base image or a build fails.
  */
 export async function ensureImages(options: ImageOptions): Promise<ImageNames> {
-  const { engine, onProgress, signal } = options;
+  const { daemon, onProgress, signal } = options;
   const base = await findBase(options);
   const { tools, node } = recipes(base);
   for (const recipe of [tools, node]) {
-    if ((await imageId(engine.docker, recipe.tag)) !== null) continue;
-    await buildImage(engine.docker, { ...recipe, onProgress, signal });
-    await removeOutdated(engine, recipe.tag);
+    if ((await imageId(daemon.docker, recipe.tag)) !== null) continue;
+    await buildImage(daemon.docker, { ...recipe, onProgress, signal });
+    await removeOutdated(daemon, recipe.tag);
   }
   return { base: base.name, tools: tools.tag, image: node.tag };
 }
 
 /** Reports which images are present, without building or pulling. Missing images are null. */
 export async function findImages(
-  engine: Engine,
+  daemon: Daemon,
 ): Promise<{ readonly base: string | null; readonly image: string | null }> {
-  const base = await localBase(engine);
+  const base = await localBase(daemon);
   if (base === null) return { base: null, image: null };
   const { tag } = recipes(base).node;
-  return { base: base.name, image: (await imageId(engine.docker, tag)) === null ? null : tag };
+  return { base: base.name, image: (await imageId(daemon.docker, tag)) === null ? null : tag };
 }
 
 /** Removes all of Faultline's images that no container uses, and returns their names or ids. */
-export async function removeImages({ docker }: Engine): Promise<readonly string[]> {
+export async function removeImages({ docker }: Daemon): Promise<readonly string[]> {
   return removeUnused(docker, await newestFirst(docker, { label: [IMAGE_LABEL] }));
 }
 
 /** Every change to the programs creates a new image, so old images would eventually fill the disk. */
-async function removeOutdated({ docker }: Engine, tag: string): Promise<void> {
+async function removeOutdated({ docker }: Daemon, tag: string): Promise<void> {
   const [repository = tag] = tag.split(":");
   const names = await newestFirst(docker, { reference: [repository] });
   await removeUnused(docker, names.slice(KEPT_COUNT));

@@ -55,7 +55,7 @@ export function foldersAbove(folder: string): readonly string[] {
 }
 
 async function ensure(
-  { engine, onProgress, signal }: ImageOptions,
+  { daemon, onProgress, signal }: ImageOptions,
   base: string,
   lines: readonly string[],
   others: readonly ContextFile[] = [],
@@ -63,8 +63,8 @@ async function ensure(
   const dockerfile = ["ARG BASE_IMAGE", "FROM $BASE_IMAGE", LABEL, ...lines].join("\n");
   const files = [{ path: "Dockerfile", content: Buffer.from(dockerfile) }, ...others];
   const tag = `${SERVER}:${hashOf(files, base)}`;
-  if ((await imageId(engine.docker, tag)) === null)
-    await buildImage(engine.docker, {
+  if ((await imageId(daemon.docker, tag)) === null)
+    await buildImage(daemon.docker, {
       tag,
       files,
       onProgress,

@@ -20,7 +20,7 @@ describe("limits", () => {
     const docker = await dockerForTests();
     program = await startProgram(docker, newRun("limits"), source);
     await program.lines(1);
-    limits = limitsOf(docker.engine.docker, program.container);
+    limits = limitsOf(docker.daemon.docker, program.container);
   }, PATIENT_MS);
   afterAll(() => program?.remove(), PATIENT_MS);
 
@@ -33,10 +33,10 @@ describe("limits", () => {
         holds: true,
         evidence: { quotaUs: 2000, periodUs: 100_000 },
       });
-      expect(await kernelSays("cpu.cfs_quota_us", "cpu.max")).toMatch(/^2000\b/);
-      expect(await limits.liftCpu()).toMatchObject({ holds: true });
-      expect(await kernelSays("cpu.cfs_quota_us", "cpu.max")).toMatch(/^(-1|max)\b/);
-      expect(await limits.liftCpu()).toMatchObject({ holds: true });
+      expect(await kernelReports("cpu.cfs_quota_us", "cpu.max")).toMatch(/^2000\b/);
+      expect(await limits.removeCpuLimit()).toMatchObject({ holds: true });
+      expect(await kernelReports("cpu.cfs_quota_us", "cpu.max")).toMatch(/^(-1|max)\b/);
+      expect(await limits.removeCpuLimit()).toMatchObject({ holds: true });
     },
     PATIENT_MS,
   );
@@ -49,7 +49,7 @@ describe("limits", () => {
         holds: true,
         evidence: { wantedBytes: limitBytes, limitBytes },
       });
-      expect(await kernelSays("memory.limit_in_bytes", "memory.max")).toBe(String(limitBytes));
+      expect(await kernelReports("memory.limit_in_bytes", "memory.max")).toBe(String(limitBytes));
       await program.container.kill({ signal: "SIGUSR2" });
       await program.container.wait();
       const { State } = await program.container.inspect();
@@ -61,11 +61,13 @@ describe("limits", () => {
   it(
     "lifts the limit of a container that is down, for its next start",
     async () => {
-      expect(await limits.liftMemory()).toMatchObject({ holds: true });
+      expect(await limits.removeMemoryLimit()).toMatchObject({ holds: true });
       await program.start();
       await program.lines(1);
-      expect(Number(await kernelSays("memory.limit_in_bytes", "memory.max"))).toBeGreaterThan(1e9);
-      expect(await limits.liftMemory()).toMatchObject({ holds: true });
+      expect(Number(await kernelReports("memory.limit_in_bytes", "memory.max"))).toBeGreaterThan(
+        1e9,
+      );
+      expect(await limits.removeMemoryLimit()).toMatchObject({ holds: true });
     },
     PATIENT_MS,
   );
@@ -74,8 +76,10 @@ describe("limits", () => {
     "lifts the memory limit of a running container",
     async () => {
       expect(await limits.limitMemory(200)).toMatchObject({ holds: true });
-      expect(await limits.liftMemory()).toMatchObject({ holds: true });
-      expect(Number(await kernelSays("memory.limit_in_bytes", "memory.max"))).toBeGreaterThan(1e9);
+      expect(await limits.removeMemoryLimit()).toMatchObject({ holds: true });
+      expect(Number(await kernelReports("memory.limit_in_bytes", "memory.max"))).toBeGreaterThan(
+        1e9,
+      );
     },
     PATIENT_MS,
   );
@@ -92,13 +96,13 @@ describe("limits", () => {
       await program.container.kill({ signal: "SIGUSR2" }).catch(() => {});
       await program.container.wait();
       expect((await program.container.inspect()).State).toMatchObject({ OOMKilled: true });
-      await limits.liftMemory();
+      await limits.removeMemoryLimit();
     },
     PATIENT_MS,
   );
 
   /** Reads a file of the container's cgroup from inside it, for cgroups v1 or v2. */
-  async function kernelSays(v1: string, v2: string): Promise<string> {
+  async function kernelReports(v1: string, v2: string): Promise<string> {
     const folder = v1.split(".")[0] ?? "";
     const command = `cat /sys/fs/cgroup/${folder}/${v1} 2>/dev/null || cat /sys/fs/cgroup/${v2}`;
     const exec = await program.container.exec({

@@ -11,7 +11,7 @@ export interface Limits {
    */
   limitCpu(percent: number): Promise<Verification>;
   /** Idempotent. */
-  liftCpu(): Promise<Verification>;
+  removeCpuLimit(): Promise<Verification>;
   /**
    * Makes the kernel kill the container if it exceeds the limit. A container already above the limit is killed
    * immediately, unless the kernel refuses the limit (cgroup v1). In that case the lowest accepted limit is used, and
@@ -19,7 +19,7 @@ export interface Limits {
    */
   limitMemory(megabytes: number): Promise<Verification>;
   /** Idempotent. */
-  liftMemory(): Promise<Verification>;
+  removeMemoryLimit(): Promise<Verification>;
 }
 
 const PERIOD_US = 100_000;
@@ -43,12 +43,12 @@ export function limitsOf(docker: Dockerode, container: Dockerode.Container): Lim
       const evidence = { ...cpuEvidence(hostConfig), usedPercent, limitPercent };
       return { holds: hostConfig.CpuQuota === quotaUs, evidence };
     },
-    async liftCpu() {
+    async removeCpuLimit() {
       const hostConfig = await setCpu(container, UNLIMITED);
       return { holds: (hostConfig.CpuQuota ?? 0) <= 0, evidence: cpuEvidence(hostConfig) };
     },
     limitMemory: (megabytes) => squeeze(container, megabytes * MEBIBYTE),
-    async liftMemory() {
+    async removeMemoryLimit() {
       // Not every daemon accepts "unlimited" for memory or swap. The machine's total memory is equivalent.
       const { MemTotal: total } = await dockerRequest("report its total memory", docker.info());
       await setMemory(container, total, total);

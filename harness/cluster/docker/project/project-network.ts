@@ -14,7 +14,7 @@ export interface ProjectNetworkOptions extends Omit<SidecarSpec, "node"> {
   /** From {@link openRoutesOf}. */
   readonly openRoutes: readonly string[];
   /** The ports that a partition blocks. If empty, it blocks all traffic. */
-  readonly cutPorts: readonly number[];
+  readonly blockedPorts: readonly number[];
   /** The port on which to probe a node, or 0. */
   readonly portOf: (node: NodeId) => number;
 }
@@ -69,7 +69,7 @@ export class ProjectNetwork {
     await Promise.all(attaching);
   }
 
-  cut(grudge: Grudge): Promise<Verification> {
+  partition(grudge: Grudge): Promise<Verification> {
     return this.#changes.take(async () => {
       const isFirst = grudge.size > 0 && this.#grudge.size === 0;
       this.#grudge = grudge;
@@ -95,7 +95,7 @@ export class ProjectNetwork {
 
   /** Removes all rules. The agents stay, so that the reaper can still find the containers. */
   async clear(): Promise<void> {
-    if (this.#grudge.size > 0) await this.cut(new Map());
+    if (this.#grudge.size > 0) await this.partition(new Map());
   }
 
   /** Removes the agents and their rules. Never rejects. */
@@ -116,12 +116,12 @@ export class ProjectNetwork {
       return {
         holds: false,
         evidence: null,
-        leftOut: `${shared} has no network of its own, because its service sets network_mode`,
+        unsupported: `${shared} has no network of its own, because its service sets network_mode`,
       };
     const members = [...attached]
       .filter(([, { networks }]) => networks.size > 0)
       .map(([node, attachment]) => this.#memberOf(node, attachment, attached));
-    const verification = await partitionLinks(members, this.#grudge, this.#options.cutPorts);
+    const verification = await partitionLinks(members, this.#grudge, this.#options.blockedPorts);
     this.#droppedPackets += Number(Object(verification.evidence).droppedPackets ?? 0);
     return verification;
   }
@@ -131,13 +131,13 @@ export class ProjectNetwork {
     { agent, networks, startedAt }: Attachment,
     all: ReadonlyMap<NodeId, Attachment>,
   ): Partitionable {
-    const { containers, cutPorts, portOf } = this.#options;
+    const { containers, blockedPorts, portOf } = this.#options;
     const peers = [...all].flatMap(([other, it]) =>
       other === id ? [] : [...it.networks.values()].flatMap(([ipv4]) => ipv4 ?? []),
     );
     const traffic = new Traffic({
       agent,
-      cutPorts,
+      blockedPorts,
       peers,
       peerPort: portOf(id),
       linkConditions: PERFECT_LINKS,
@@ -186,7 +186,7 @@ export class ProjectNetwork {
     if (old === undefined || old.networks.size === 0) return null;
     const idle = new Traffic({
       agent: old.agent,
-      cutPorts: [],
+      blockedPorts: [],
       peers: [],
       peerPort: 0,
       linkConditions: PERFECT_LINKS,

@@ -18,7 +18,7 @@ import {
   type Server,
 } from "../../server/server.ts";
 import { copyFiles, outputOf } from "../container-logs.ts";
-import type { Engine } from "../engine.ts";
+import type { Daemon } from "../daemon.ts";
 import { labelsOf } from "../labels.ts";
 import { type Reaper, startReaper } from "../reaper.ts";
 import { findContainers, type Replica } from "./find-containers.ts";
@@ -26,7 +26,7 @@ import { networksOf, ProjectContainer } from "./project-container.ts";
 import { openRoutesOf, ProjectNetwork } from "./project-network.ts";
 
 export interface ProjectOptions {
-  readonly engine: Engine;
+  readonly daemon: Daemon;
   /** The image for the agents. */
   readonly image: string;
   readonly project: string;
@@ -38,7 +38,7 @@ export interface ProjectOptions {
   /** Each node's output during the run is saved to `<dataRoot>/<node>/stderr.log`. */
   readonly dataRoot: string;
   /** Receives a notice of which containers will be affected, before any are. */
-  readonly say: (message: string) => void;
+  readonly printStatus: (message: string) => void;
 }
 
 const WHY = "it works only on containers that Faultline created";
@@ -63,8 +63,8 @@ export function projectNodes(options: ProjectOptions): ExistingNodes {
     driver: "docker",
     nodes: options.nodes,
     network: {
-      cut: (grudge) => project.network.cut(grudge),
-      heal: () => project.network.cut(new Map()),
+      partition: (grudge) => project.network.partition(grudge),
+      heal: () => project.network.partition(new Map()),
     },
     processes: {
       ...processes,
@@ -102,14 +102,14 @@ class Project {
   }
 
   async open(events: ExistingEvents): Promise<void> {
-    const { engine, image, nodes, partitionPorts, project, say, server } = this.#options;
-    const { docker } = engine;
+    const { daemon, image, nodes, partitionPorts, project, printStatus, server } = this.#options;
+    const { docker } = daemon;
     const { byNode, others } = await findContainers(docker, project, server, nodes);
-    say(
+    printStatus(
       `${project}: ${nodes.join(", ")} will be partitioned, killed and paused, then restored to their current state.`,
     );
     if (others.length > 0)
-      say(
+      printStatus(
         `${project}: ${others.join(", ")} will get no faults, and can still carry traffic during a partition.`,
       );
     this.#replicas = byNode;
@@ -125,7 +125,7 @@ class Project {
       labels: labelsOf(this.#runId),
       containers: this.#containers,
       openRoutes: openRoutesOf(infos, others),
-      cutPorts: partitionPorts,
+      blockedPorts: partitionPorts,
       portOf: (node) => addressOf(node, "", portsOf(server, node)).peerPort,
     });
     await this.#network.open();
@@ -154,11 +154,11 @@ class Project {
 
   async restart(node: NodeId): Promise<Verification> {
     await this.of(node).start();
-    const cut = await this.network.onStarted();
+    const partition = await this.network.onStarted();
     await this.#untilUsable(node);
     return {
-      holds: cut?.holds ?? true,
-      evidence: { started: true, ...(cut && { cuts: cut.evidence }) },
+      holds: partition?.holds ?? true,
+      evidence: { started: true, ...(partition && { cuts: partition.evidence }) },
     };
   }
 
@@ -242,9 +242,9 @@ class Project {
 
   /** Through the published port if there is one, otherwise at the container's address. */
   async #reach(node: NodeId): Promise<ReachedNode> {
-    const { engine, server } = this.#options;
+    const { daemon, server } = this.#options;
     const info = await this.of(node).inspect();
-    const daemonHost = engine.host === "localhost" ? "127.0.0.1" : engine.host;
+    const daemonHost = daemon.host === "localhost" ? "127.0.0.1" : daemon.host;
     const [host = daemonHost] = [...networksOf(info).values()].flat();
     const address = addressOf(node, host, portsOf(server, node));
     const bound = info.NetworkSettings.Ports?.[`${address.port}/tcp`]?.find(

@@ -6,7 +6,7 @@ import { withCluster } from "../../../api/with-cluster.ts";
 import { dockerForTests } from "../testing/docker-for-tests.ts";
 import { composeProject } from "./testing/compose-project.ts";
 
-const { engine, image } = await dockerForTests();
+const { daemon, image } = await dockerForTests();
 const service = (script, options = {}) => ({
   image,
   command: ["node", "--eval", script],
@@ -127,7 +127,7 @@ test("services restart after what they depend on, and a restart policy is not an
     worker: { logs: ["/tmp/work.log"] },
   };
   const system = defineSystem({ name: "shop", existing: { project: name }, roles });
-  const worker = engine.docker.getContainer((await compose("ps", "-q", "worker")).stdout);
+  const worker = daemon.docker.getContainer((await compose("ps", "-q", "worker")).stdout);
   await withCluster({ system, out: cwd }, async ({ heal, kill, partition }) => {
     await (await worker.exec({ Cmd: ["kill", "-USR2", "1"] })).start({ Detach: true });
     const hasRestarted = async () => {

@@ -1,10 +1,10 @@
 import type { CorruptionVerification } from "../../cluster.ts";
 import { type HelperStreams, RequestLine } from "../../common/requests/request-line.ts";
 import {
-  type Damage,
+  corruptedSchema,
+  corruptibleSchema,
+  type DiskCorruption,
   type DiskHelperRequest,
-  damageableSchema,
-  damagedSchema,
   doneSchema,
   openedSchema,
   type PowerCut,
@@ -23,8 +23,8 @@ export interface DiskHelperClient {
   sync(node: string): Promise<void>;
   fill(node: string): Promise<Space>;
   free(node: string): Promise<Space>;
-  canDamage(node: string, damage: Damage): Promise<boolean>;
-  damage(node: string, damage: Damage): Promise<CorruptionVerification>;
+  canCorrupt(node: string, corruption: DiskCorruption): Promise<boolean>;
+  corrupt(node: string, corruption: DiskCorruption): Promise<CorruptionVerification>;
   setClock(node: string, line: string): Promise<void>;
   /** Closes the helper's input, which makes it release all disks and exit. Never throws. */
   close(): void;
@@ -47,9 +47,9 @@ export function connectDiskHelper(streams: HelperStreams): DiskHelperClient {
     sync: async (node) => void (await line.ask(doneSchema, { op: "sync", node })),
     fill: (node) => line.ask(spaceSchema, { op: "fill", node }),
     free: (node) => line.ask(spaceSchema, { op: "free", node }),
-    canDamage: async (node, damage) =>
-      (await line.ask(damageableSchema, { op: "can-damage", node, damage })).canDamage,
-    damage: (node, damage) => line.ask(damagedSchema, { op: "damage", node, damage }),
+    canCorrupt: async (node, corruption) =>
+      (await line.ask(corruptibleSchema, { op: "can-corrupt", node, corruption })).canCorrupt,
+    corrupt: (node, corruption) => line.ask(corruptedSchema, { op: "corrupt", node, corruption }),
     setClock: async (node, text) =>
       void (await line.ask(doneSchema, { op: "set-clock", node, line: text })),
     close: () => line.close(),

@@ -17,8 +17,10 @@ import { newRun, startProgram, type TrialNode } from "./testing/trial.ts";
 const docker = await dockerForTests();
 
 it("this machine supports all disk faults", async () => {
-  const abilities = await inTrialRun((runId) => probeStorage(docker.engine, docker.image, runId));
-  expect(abilities).toEqual({ powerLoss: null, diskFull: null, corruption: null });
+  const capabilities = await inTrialRun((runId) =>
+    probeStorage(docker.daemon, docker.image, runId),
+  );
+  expect(capabilities).toEqual({ powerLoss: null, diskFull: null, corruption: null });
 });
 
 describe("disks", () => {
@@ -159,18 +161,18 @@ describe("disks", () => {
   });
 
   it("permanently corrupts a host's data", async () => {
-    const damage = { kind: "misdirected", bound: "found-out", seed: 1 } as const;
-    expect(await disk.canCorrupt(damage)).toBe(false);
+    const corruption = { kind: "misdirected", bound: "found-out", seed: 1 } as const;
+    expect(await disk.canCorrupt(corruption)).toBe(false);
     const bytes = encodeOverwrite({ file: "log", at: 0 }, ["1", "2"]);
     const writer = await start(`
       fs.writeFileSync("/data/log.jsonl", ${JSON.stringify(bytes)}, { flush: true });
       console.log("written");`);
     await writer.container.wait();
-    expect(await disk.canCorrupt(damage)).toBe(true);
-    expect(await disk.corrupt(damage)).toMatchObject({ holds: true, isFoundOut: true });
+    expect(await disk.canCorrupt(corruption)).toBe(true);
+    expect(await disk.corrupt(corruption)).toMatchObject({ holds: true, isDetected: true });
     await disk.losePower(async () => {});
     const left = Buffer.from((await read("log.jsonl")) ?? "");
-    expect(decodeRecords("log", left).damage).not.toBeNull();
+    expect(decodeRecords("log", left).corruption).not.toBeNull();
   });
 
   it("does not touch the disks of another run, and leaves no loop device behind", async () => {
@@ -188,7 +190,7 @@ describe("disks", () => {
   });
 
   it("leaves nothing behind when all containers are removed by force", async () => {
-    const client = docker.engine.docker;
+    const client = docker.daemon.docker;
     const other = newRun("disks-by-force");
     const doomed = await createDisks({ ...docker, ...other, nodes: ["n1"] });
     const node = await startProgram(docker, other, "setInterval(() => {}, 1000)", {
@@ -209,27 +211,27 @@ describe("disks", () => {
 
 describe("a Docker daemon without loop devices", () => {
   it("falls back to plain volumes, which support corruption", async () => {
-    const { engine, image } = docker;
+    const { daemon, image } = docker;
     const run = newRun("folders");
-    const client: typeof engine.docker = Object.create(engine.docker, {
+    const client: typeof daemon.docker = Object.create(daemon.docker, {
       createContainer: {
         value: (options: { HostConfig: { CapAdd: string[] } }) =>
-          engine.docker.createContainer({
+          daemon.docker.createContainer({
             ...options,
             HostConfig: { ...options.HostConfig, CapAdd: ["DAC_OVERRIDE", "FOWNER"] },
           }),
       },
     });
-    const disks = await createDisks({ engine: { docker: client }, image, ...run, nodes: ["n1"] });
+    const disks = await createDisks({ daemon: { docker: client }, image, ...run, nodes: ["n1"] });
     const disk = disks.of("n1");
     const node = await startProgram(
-      { engine, image },
+      { daemon, image },
       run,
       `require("node:fs").writeFileSync("/data/file.jsonl", "content"); console.log("written")`,
       { mounts: [disk.mount] },
     );
     try {
-      expect(disks.abilities).toEqual({
+      expect(disks.capabilities).toEqual({
         powerLoss: expect.stringMatching(
           /^could not create a file system on a loop device: .*mount/s,
         ),
@@ -239,10 +241,10 @@ describe("a Docker daemon without loop devices", () => {
       expect(await node.lines(1)).toEqual(["written"]);
       await expect(disk.losePower(async () => {})).rejects.toThrow("do not support power loss");
       await expect(disk.fill()).rejects.toThrow("do not support the disk-full fault");
-      const damage = { kind: "truncate", bound: "none", seed: 1 } as const;
-      expect(await disk.corrupt(damage)).toMatchObject({
+      const corruption = { kind: "truncate", bound: "none", seed: 1 } as const;
+      expect(await disk.corrupt(corruption)).toMatchObject({
         holds: true,
-        isFoundOut: false,
+        isDetected: false,
         evidence: { file: "file", before: 7 },
       });
     } finally {

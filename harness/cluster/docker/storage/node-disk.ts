@@ -5,7 +5,7 @@ import type { CorruptionVerification, Verification } from "../../cluster.ts";
 import type { ClockFile } from "../clock/faulty-clock.ts";
 import { dockerRequest } from "../docker-request.ts";
 import type { Labels } from "../labels.ts";
-import { CLOCKS_FOLDER, type Damage, type Space } from "./disk-helper/protocol.ts";
+import { CLOCKS_FOLDER, type DiskCorruption, type Space } from "./disk-helper/protocol.ts";
 import { type DiskHelper, startDiskHelper } from "./disk-helper-container.ts";
 import { volumeMount } from "./volume-mount.ts";
 
@@ -30,9 +30,9 @@ export interface NodeDisk {
   /** Syncs the disk, so that its current contents survive a power loss. */
   sync(): Promise<void>;
   /** Whether the disk has any data that this kind of corruption applies to. */
-  canCorrupt(damage: Damage): Promise<boolean>;
+  canCorrupt(corruption: DiskCorruption): Promise<boolean>;
   /** Corrupts the data of a node that is down. */
-  corrupt(damage: Damage): Promise<CorruptionVerification>;
+  corrupt(corruption: DiskCorruption): Promise<CorruptionVerification>;
   /** Fills the disk and keeps it full until {@link free}. The node can be running, paused or down. */
   fill(): Promise<Verification>;
   /** Idempotent. */
@@ -48,7 +48,7 @@ export interface StorageCapabilities {
 
 /** The disks and clock files of all nodes of a run, and the helper container that manages them. */
 export interface Disks {
-  readonly abilities: StorageCapabilities;
+  readonly capabilities: StorageCapabilities;
   of(node: string): NodeDisk;
   clockOf(node: string): ClockFile;
   /** Removes everything. Call it after the nodes' containers are gone. Never throws; a sweep finds any leftovers. */
@@ -56,7 +56,7 @@ export interface Disks {
 }
 
 export interface DisksSpec {
-  readonly engine: { readonly docker: Dockerode };
+  readonly daemon: { readonly docker: Dockerode };
   readonly image: string;
   readonly labels: Labels;
   readonly nodes: readonly string[];
@@ -101,7 +101,7 @@ async function open(
   let helper: DiskHelper | null = null;
   try {
     helper = await startDiskHelper({
-      docker: spec.engine.docker,
+      docker: spec.daemon.docker,
       image: spec.image,
       name: `faultline-${spec.runId}-keeper`,
       labels: spec.labels,
@@ -119,7 +119,7 @@ async function open(
 
 async function createVolume(spec: DisksSpec, node: string, device: string | null): Promise<void> {
   const name = volumeOf(spec, node);
-  const request = spec.engine.docker.createVolume({
+  const request = spec.daemon.docker.createVolume({
     Name: name,
     Labels: { ...spec.labels },
     Driver: "local",
@@ -128,10 +128,10 @@ async function createVolume(spec: DisksSpec, node: string, device: string | null
   await dockerRequest(`create volume ${name}`, request);
 }
 
-function disksOf(spec: DisksSpec, helper: DiskHelper, abilities: StorageCapabilities): Disks {
+function disksOf(spec: DisksSpec, helper: DiskHelper, capabilities: StorageCapabilities): Disks {
   return {
-    abilities,
-    of: (node) => nodeDisk(volumeOf(spec, node), node, helper, abilities),
+    capabilities,
+    of: (node) => nodeDisk(volumeOf(spec, node), node, helper, capabilities),
     clockOf: (node) => ({
       mount: volumeMount(clocksOf(spec), CLOCKS_FOLDER, { readOnly: true }),
       path: `${CLOCKS_FOLDER}/${node}`,
@@ -148,12 +148,12 @@ function nodeDisk(
   volume: string,
   node: string,
   helper: DiskHelper,
-  abilities: StorageCapabilities,
+  capabilities: StorageCapabilities,
 ): NodeDisk {
   return {
     mount: volumeMount(volume, DATA_FOLDER),
     async losePower(kill, keepsMetadata) {
-      assertSupported("power loss", abilities.powerLoss);
+      assertSupported("power loss", capabilities.powerLoss);
       await kill();
       const { changed, isProven, tookMs } = await helper.cutPower(node, keepsMetadata);
       return { holds: isProven, evidence: { lost: changed, witnessLost: isProven, tookMs } };
@@ -161,10 +161,10 @@ function nodeDisk(
     setFlushOnRename: (isOn) => helper.setFlushOnRename(node, isOn),
     snapshot: () => helper.snapshot(node),
     sync: () => helper.sync(node),
-    canCorrupt: (damage) => helper.canDamage(node, damage),
-    corrupt: (damage) => helper.damage(node, damage),
+    canCorrupt: (corruption) => helper.canCorrupt(node, corruption),
+    corrupt: (corruption) => helper.corrupt(node, corruption),
     async fill() {
-      assertSupported("the disk-full fault", abilities.diskFull);
+      assertSupported("the disk-full fault", capabilities.diskFull);
       const space = await helper.fill(node);
       return { holds: space.refusal === "ENOSPC", evidence: evidenceOf(space) };
     },
@@ -192,7 +192,7 @@ async function removeVolumes(spec: DisksSpec): Promise<void> {
     names.map((name) =>
       dockerRequest(
         `remove volume ${name}`,
-        spec.engine.docker.getVolume(name).remove({ force: true }),
+        spec.daemon.docker.getVolume(name).remove({ force: true }),
       ).catch(() => {}),
     ),
   );

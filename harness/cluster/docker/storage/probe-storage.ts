@@ -17,15 +17,15 @@ import {
  * @throws HarnessError if the daemon cannot run the probe containers.
  */
 export async function probeStorage(
-  engine: { readonly docker: Dockerode },
+  daemon: { readonly docker: Dockerode },
   image: string,
   runId: string,
 ): Promise<StorageCapabilities> {
-  const probe = { engine, image, labels: labelsOf(runId), runId };
+  const probe = { daemon, image, labels: labelsOf(runId), runId };
   const disks = await createDisks({ ...probe, nodes: [NODE], megabytesOf: () => 16 });
   try {
-    const { powerLoss, diskFull, corruption } = disks.abilities;
-    if (powerLoss !== null && diskFull !== null) return disks.abilities;
+    const { powerLoss, diskFull, corruption } = disks.capabilities;
+    if (powerLoss !== null && diskFull !== null) return disks.capabilities;
     return {
       powerLoss: powerLoss ?? (await tryPowerLoss(probe, disks).catch(messageOf)),
       diskFull: diskFull ?? (await tryToFill(disks).catch(messageOf)),
@@ -47,7 +47,7 @@ const WRITER = `
 `;
 
 async function tryPowerLoss(probe: Omit<DisksSpec, "nodes">, disks: Disks): Promise<string | null> {
-  const { docker } = probe.engine;
+  const { docker } = probe.daemon;
   const disk = disks.of(NODE);
   const name = `faultline-${probe.runId}-probe`;
   const request = docker.createContainer({

@@ -1,13 +1,13 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { HarnessError } from "../../../core/errors.ts";
 import type { Seed } from "../../../core/random.ts";
-import type { CrashPoint, Disturbance, Verification } from "../../cluster.ts";
+import type { CrashPoint, NodeFault, Verification } from "../../cluster.ts";
 import { SerialQueue } from "../../common/serial-queue.ts";
 import type { DockerNode } from "../docker-node.ts";
 import type { NodeDisk } from "../storage/node-disk.ts";
 import { Strace, type StraceSpec, type Tampering } from "./strace.ts";
 
-export type TracedDisturbance = Extract<Disturbance, { kind: "disk-error" | "disk-slow" }>;
+export type TracedNodeFault = Extract<NodeFault, { kind: "disk-error" | "disk-slow" }>;
 
 const CALLS = {
   fsync: ["fsync", "fdatasync", "msync"],
@@ -15,7 +15,7 @@ const CALLS = {
   write: ["write", "writev", "pwrite64", "pwritev", "pwritev2"],
 } as const;
 
-/** How long a disturbance waits for the first call. Servers that sync in the background do so about once a second. */
+/** How long a node fault waits for the first call. Servers that sync in the background do so about once a second. */
 const CALL_TIMEOUT_MS = 2_000;
 /** The signal stops the process before the call returns. The delay only makes strace mark the line of the call. */
 const STOP = "signal=SIGSTOP:delay_exit=1us";
@@ -34,9 +34,9 @@ export class ServerDisk {
   readonly #dataFolder: string;
   /** A process can have only one tracer. */
   readonly #queue = new SerialQueue();
-  #active: TracedDisturbance | null = null;
+  #active: TracedNodeFault | null = null;
   #strace: Strace | null = null;
-  /** The calls that the active disturbance hit in earlier incarnations. */
+  /** The calls that the active node fault hit in earlier incarnations. */
   #earlierCalls = 0;
 
   constructor(spec: StraceSpec, node: DockerNode, disk: NodeDisk, dataFolder: string) {
@@ -46,7 +46,7 @@ export class ServerDisk {
     this.#dataFolder = dataFolder;
   }
 
-  /** Whether the active disturbance has failed a call of the current incarnation. */
+  /** Whether the active node fault has failed a call of the current incarnation. */
   get hasFailedCalls(): boolean {
     return this.#active?.kind === "disk-error" && (this.#strace?.count ?? 0) > 0;
   }
@@ -85,21 +85,21 @@ export class ServerDisk {
     return restored ?? this.#notReached("changed none of its files", STALE_MS);
   }
 
-  /** Verified by the first call that fails or is delayed. Without such a call, the disturbance is removed again. */
-  impose(disturbance: TracedDisturbance): Promise<Verification> {
+  /** Verified by the first call that fails or is delayed. Without such a call, the node fault is removed again. */
+  inject(nodeFault: TracedNodeFault): Promise<Verification> {
     return this.#queue.take(async () => {
-      if (this.#active?.kind === disturbance.kind) await this.#detach();
+      if (this.#active?.kind === nodeFault.kind) await this.#detach();
       this.#assertUntraced();
-      const strace = await this.#attach(this.#tamperingOf(disturbance));
-      this.#active = disturbance;
+      const strace = await this.#attach(this.#tamperingOf(nodeFault));
+      this.#active = nodeFault;
       this.#strace = strace;
-      const isSlow = disturbance.kind === "disk-slow";
-      await strace?.untilTampered(CALL_TIMEOUT_MS + (isSlow ? disturbance.delayMs : 0));
+      const isSlow = nodeFault.kind === "disk-slow";
+      await strace?.untilTampered(CALL_TIMEOUT_MS + (isSlow ? nodeFault.delayMs : 0));
       // A call that fails while strace detaches can still crash the node, so it counts.
       if (strace?.first === null) await strace.detach();
       if (strace?.first) return { holds: true, evidence: { call: strace.first } };
       await this.#detach();
-      const call = isSlow ? "fsync" : disturbance.call;
+      const call = isSlow ? "fsync" : nodeFault.call;
       return this.#notReached(`made no ${call} call`, CALL_TIMEOUT_MS);
     });
   }
@@ -108,9 +108,9 @@ export class ServerDisk {
    * A server that has seen a disk error may exit much later, or refuse writes from then on. It therefore runs for a
    * moment on the healed disk, and is then restarted, as an operator would do.
    */
-  async lift(kind: TracedDisturbance["kind"]): Promise<Verification> {
+  async heal(kind: TracedNodeFault["kind"]): Promise<Verification> {
     const node = this.#node;
-    const { isSuspect, ...lifted } = await this.#queue.take(async () => {
+    const { isSuspect, ...healed } = await this.#queue.take(async () => {
       if (this.#active?.kind !== kind) return { holds: true, evidence: { calls: 0 } };
       const holds = (await this.#strace?.detach()) ?? true;
       const calls = this.#earlierCalls + (this.#strace?.count ?? 0);
@@ -123,13 +123,13 @@ export class ServerDisk {
       await this.#detach();
       return { holds, evidence: { calls, detached: holds }, isSuspect };
     });
-    if (!isSuspect) return lifted;
+    if (!isSuspect) return healed;
     const restart = await node.restart();
-    const evidence = { lifted: lifted.evidence, restart: restart.evidence };
-    return { holds: lifted.holds && restart.holds, evidence };
+    const evidence = { healed: healed.evidence, restart: restart.evidence };
+    return { holds: healed.holds && restart.holds, evidence };
   }
 
-  /** Attaches to the node's new incarnation, so that the disturbance outlasts a restart. */
+  /** Attaches to the node's new incarnation, so that the node fault outlasts a restart. */
   onReady(): Promise<void> {
     return this.#queue.take(async () => {
       if (this.#active === null) return;
@@ -159,12 +159,12 @@ export class ServerDisk {
     }
   }
 
-  #tamperingOf(disturbance: TracedDisturbance): Tampering {
-    if (disturbance.kind === "disk-slow")
-      return { rules: [{ calls: CALLS.fsync, action: `delay_enter=${disturbance.delayMs}ms` }] };
-    const rules = [{ calls: CALLS[disturbance.call], action: "error=EIO" }];
+  #tamperingOf(nodeFault: TracedNodeFault): Tampering {
+    if (nodeFault.kind === "disk-slow")
+      return { rules: [{ calls: CALLS.fsync, action: `delay_enter=${nodeFault.delayMs}ms` }] };
+    const rules = [{ calls: CALLS[nodeFault.call], action: "error=EIO" }];
     // The same calls write to sockets and pipes.
-    return disturbance.call === "write" ? { rules, openBelow: this.#dataFolder } : { rules };
+    return nodeFault.call === "write" ? { rules, openBelow: this.#dataFolder } : { rules };
   }
 
   #assertUntraced(): void {
@@ -176,8 +176,8 @@ export class ServerDisk {
 
   #notReached(what: string, withinMs: number): Verification {
     const { id, state } = this.#node;
-    const leftOut = `${id} ${what} within ${withinMs / 1_000} s`;
-    return { holds: false, evidence: { calls: 0, state }, leftOut };
+    const unsupported = `${id} ${what} within ${withinMs / 1_000} s`;
+    return { holds: false, evidence: { calls: 0, state }, unsupported };
   }
 }
 

@@ -1,14 +1,14 @@
-import { connectEngine, type Engine } from "../engine.ts";
+import { connectDaemon, type Daemon } from "../daemon.ts";
 import { ensureImages } from "../images/images.ts";
 
 export interface DockerForTests {
-  readonly engine: Engine;
+  readonly daemon: Daemon;
   readonly image: string;
 }
 
 /** Connects to Docker and ensures an image of the current build. */
 export async function dockerForTests(): Promise<DockerForTests> {
-  const engine = await connectEngine();
-  const { image } = await ensureImages({ engine, onProgress: () => {} });
-  return { engine, image };
+  const daemon = await connectDaemon();
+  const { image } = await ensureImages({ daemon, onProgress: () => {} });
+  return { daemon, image };
 }

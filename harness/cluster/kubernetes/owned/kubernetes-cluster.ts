@@ -8,9 +8,9 @@ import type { Message } from "../../../node/message.ts";
 import type { NodeView } from "../../../node/program.ts";
 import {
   type Cluster,
-  type Disturbances,
   type Incident,
   type Network,
+  type NodeFaults,
   PERFECT_LINKS,
   type Processes,
 } from "../../cluster.ts";
@@ -26,7 +26,7 @@ import { CLIENT_PORT, PEER_PORT } from "../../docker/options.ts";
 import { ServerLink } from "../../docker/server-link.ts";
 import { portsOf, roleOf, startInOrder } from "../../server/roles.ts";
 import { addressOf, initTimeoutMsOf, type ServerAddress } from "../../server/server.ts";
-import { disturbancesOf, OWNED_CAPABILITIES, refusedProcessFaults } from "../capabilities.ts";
+import { nodeFaultsOf, OWNED_CAPABILITIES, refusedProcessFaults } from "../capabilities.ts";
 import { ClientPorts } from "../client-ports.ts";
 import { PodNetwork } from "../pod-network.ts";
 import { launchFor } from "./launch.ts";
@@ -45,7 +45,7 @@ export class KubernetesCluster implements Cluster {
   readonly nodes: readonly NodeId[];
   readonly network: Network;
   readonly processes: Processes;
-  readonly disturbances: Disturbances;
+  readonly nodeFaults: NodeFaults;
   readonly #options: KubernetesClusterOptions;
   readonly #sessions: Sessions;
   /** The session for the cluster's own requests: `init`, `inspect` and fault verification. */
@@ -86,15 +86,18 @@ export class KubernetesCluster implements Cluster {
     const network = new PodNetwork({
       nodes,
       linkConditions,
-      cutPorts: partitionPorts,
+      blockedPorts: partitionPorts,
       portOf: (node) => this.#addressOf(node).peerPort,
       stateOf: this.processes.state,
       placeOf: (node) => this.#pods.get(node),
     });
-    this.network = { cut: (grudge) => network.cut(grudge), heal: () => network.cut(new Map()) };
+    this.network = {
+      partition: (grudge) => network.partition(grudge),
+      heal: () => network.partition(new Map()),
+    };
     const inspect = (node: NodeId) => this.inspect(node);
     this.#byzantine = new ByzantineNodes({ clock, processes: this.processes, inspect });
-    this.disturbances = this.#byzantine.addTo(disturbancesOf(network, OWNED_CAPABILITIES));
+    this.nodeFaults = this.#byzantine.addTo(nodeFaultsOf(network, OWNED_CAPABILITIES));
   }
 
   async start(): Promise<void> {

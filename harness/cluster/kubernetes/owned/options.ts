@@ -27,5 +27,5 @@ export interface KubernetesClusterOptions {
   readonly seed: Seed;
   readonly clock: Clock;
   /** Receives the name of the namespace and the placement of the pods. */
-  readonly say?: (message: string) => void;
+  readonly printStatus?: (message: string) => void;
 }

@@ -48,19 +48,19 @@ export class RunPods {
 
   /** Call {@link remove} afterward, also on failure. @throws HarnessError if a pod or an agent does not start. */
   async create(): Promise<void> {
-    const { kubectl, nodes, say } = this.#options;
+    const { kubectl, nodes, printStatus } = this.#options;
     this.#namespace = createNamespace(kubectl, this.#runId);
     const { name } = await this.#namespace;
-    say?.(`Created the namespace ${name}. Waiting for its pods.`);
+    printStatus?.(`Created the namespace ${name}. Waiting for its pods.`);
     await this.#watch.open();
     await Promise.all(nodes.map((node) => this.#createPod(node)));
     const machines = new Set(this.#watch.list().map(({ spec }) => spec.nodeName));
-    say?.(`The pods run on: ${[...machines].join(", ")}.`);
+    printStatus?.(`The pods run on: ${[...machines].join(", ")}.`);
   }
 
   /** Never rejects. Without their agents, the pods end even if the namespace cannot be deleted. */
   async remove(): Promise<void> {
-    const { kubectl, say } = this.#options;
+    const { kubectl, printStatus } = this.#options;
     this.#isRemoved = true;
     this.#watch.close();
     for (const { agent } of this.#pods.values()) agent.close();
@@ -71,7 +71,9 @@ export class RunPods {
       () => false,
     );
     if (!(await within(REMOVE_TIMEOUT_MS, deleted, () => false)))
-      say?.(`${namespace.name} was not deleted. Run: faultline heal --context ${kubectl.context}`);
+      printStatus?.(
+        `${namespace.name} was not deleted. Run: faultline heal --context ${kubectl.context}`,
+      );
   }
 
   async #createPod(node: NodeId): Promise<void> {

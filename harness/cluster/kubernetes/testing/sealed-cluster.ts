@@ -7,7 +7,7 @@ import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { execa } from "execa";
 import { messageOf } from "../../../core/errors.ts";
-import { connectEngine } from "../../docker/engine.ts";
+import { connectDaemon } from "../../docker/daemon.ts";
 import { buildImage } from "../../docker/images/build-image.ts";
 import { ensureImages } from "../../docker/images/images.ts";
 import { clusterFiles, NODE_ADDRESS, PAUSE_IMAGE } from "./cluster-files.ts";
@@ -146,12 +146,12 @@ function sealingCommands(): readonly string[] {
 
 /** Builds Faultline's image, and from it the image of a pod's first process, which only waits and reaps orphans. */
 async function buildImages(): Promise<string> {
-  const engine = await connectEngine();
-  const { image, tools } = await ensureImages({ engine, onProgress: () => {} });
+  const daemon = await connectDaemon();
+  const { image, tools } = await ensureImages({ daemon, onProgress: () => {} });
   const pause = ["sh", "-c", "trap exit TERM; while :; do sleep 3600 & wait; done"];
   const content = Buffer.from(`FROM ${tools}\nENTRYPOINT ${JSON.stringify(pause)}`);
   const files = [{ path: "Dockerfile", content }];
-  await buildImage(engine.docker, { tag: PAUSE_IMAGE, files, args: {}, onProgress: () => {} });
+  await buildImage(daemon.docker, { tag: PAUSE_IMAGE, files, args: {}, onProgress: () => {} });
   return image;
 }
 

@@ -27,7 +27,7 @@ export interface WorkloadNodeOptions {
   readonly logFile: string;
   /** How long a replacement pod may take to run. */
   readonly replaceTimeoutMs: number;
-  readonly say: (message: string) => void;
+  readonly printStatus: (message: string) => void;
 }
 
 /** The agent of a controller that has just died needs this long to notice. */
@@ -97,8 +97,8 @@ export class WorkloadNode {
 
   /** Makes `pod` this node, attaches to it, and applies the active faults. */
   moveTo(pod: Pod): void {
-    const { id, kubectl, say, watch } = this.#options;
-    say(`${id} is now the new pod ${pod.metadata.name}.`);
+    const { id, kubectl, printStatus, watch } = this.#options;
+    printStatus(`${id} is now the new pod ${pod.metadata.name}.`);
     this.#pod = watchedPod(kubectl, watch, pod);
     this.#uids.add(this.#pod.uid);
     void this.#attachAgain();

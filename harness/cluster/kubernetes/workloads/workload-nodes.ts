@@ -4,9 +4,9 @@ import { assert } from "../../../core/assert.ts";
 import type { NodeId } from "../../../core/ids.ts";
 import type {
   Capabilities,
-  Disturbances,
   LinkConditions,
   Network,
+  NodeFaults,
   Processes,
 } from "../../cluster.ts";
 import { within } from "../../common/within.ts";
@@ -20,7 +20,7 @@ import {
   type PlacedEndpoint,
   type Server,
 } from "../../server/server.ts";
-import { disturbancesOf, refusedProcessFaults } from "../capabilities.ts";
+import { nodeFaultsOf, refusedProcessFaults } from "../capabilities.ts";
 import { ClientPorts } from "../client-ports.ts";
 import type { Image } from "../containers.ts";
 import type { Kubectl } from "../kubectl.ts";
@@ -44,7 +44,7 @@ export interface WorkloadOptions {
   readonly partitionPorts: readonly number[];
   /** Each node's output during the run is saved to `<dataRoot>/<node>/stderr.log`. */
   readonly dataRoot: string;
-  readonly say: (message: string) => void;
+  readonly printStatus: (message: string) => void;
 }
 
 /** Never 0: a forced deletion lets a StatefulSet start the replacement while the old pod still runs. */
@@ -61,7 +61,7 @@ export class WorkloadNodes implements ExistingNodes {
   readonly nodes: readonly NodeId[];
   readonly network: Network;
   readonly processes: Processes;
-  readonly disturbances: Disturbances;
+  readonly nodeFaults: NodeFaults;
   readonly #options: WorkloadOptions;
   readonly #network: PodNetwork;
   readonly #ports: ClientPorts;
@@ -88,7 +88,7 @@ export class WorkloadNodes implements ExistingNodes {
     const network = new PodNetwork({
       nodes,
       linkConditions,
-      cutPorts: options.partitionPorts,
+      blockedPorts: options.partitionPorts,
       portOf: (node) => addressOf(node, "", portsOf(server, node)).peerPort,
       // A pod's kernel answers probes before its containers run.
       stateOf: () => "running",
@@ -96,8 +96,8 @@ export class WorkloadNodes implements ExistingNodes {
     });
     this.#network = network;
     this.network = {
-      cut: async (grudge) => ({ ...(await network.cut(grudge)), gaps: OPEN_ROUTES }),
-      heal: () => network.cut(new Map()),
+      partition: async (grudge) => ({ ...(await network.partition(grudge)), gaps: OPEN_ROUTES }),
+      heal: () => network.partition(new Map()),
     };
     const deleting = (fault: keyof typeof GRACE_SECONDS) => (node: NodeId) => {
       const why = capabilities[fault];
@@ -110,16 +110,24 @@ export class WorkloadNodes implements ExistingNodes {
       restart: (node) => this.#of(node).restart(),
       state: (node) => this.#members.get(node)?.state ?? "down",
     };
-    this.disturbances = disturbancesOf(network, capabilities);
+    this.nodeFaults = nodeFaultsOf(network, capabilities);
   }
 
   async open(events: ExistingEvents): Promise<void> {
-    const { dataRoot, image, kubectl, say, server, workloads } = this.#options;
+    const { dataRoot, image, kubectl, printStatus, server, workloads } = this.#options;
     await Promise.all([...this.#watches.values()].map((watch) => watch.open()));
     const pods = assignPods(workloads, this.nodes, (role) => this.#watchOf(role).list());
     const runId = randomUUID().replaceAll("-", "").slice(0, 12);
     const replaceTimeoutMs = SCHEDULING_MS + initTimeoutMsOf(server);
-    const common = { events, image, kubectl, network: this.#network, replaceTimeoutMs, runId, say };
+    const common = {
+      events,
+      image,
+      kubectl,
+      network: this.#network,
+      replaceTimeoutMs,
+      runId,
+      printStatus,
+    };
     for (const [id, pod] of pods) {
       const watch = this.#watchOf(roleNameOf(server, id));
       const logFile = path.resolve(dataRoot, id, "stderr.log");
@@ -130,7 +138,7 @@ export class WorkloadNodes implements ExistingNodes {
     for (const node of this.nodes) this.#hasMoved(node);
     const { evidence, holds } = await this.network.heal();
     if (!holds)
-      say(
+      printStatus(
         `Some pods cannot reach each other even without faults, perhaps because of a NetworkPolicy, so partitions cannot be verified: ${Object(evidence).disagreeing}`,
       );
     for (const [role, watch] of this.#watches) {

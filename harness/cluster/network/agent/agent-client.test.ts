@@ -14,23 +14,23 @@ const STATE = {
 const TARGET = { node: "n2", address: "10.0.0.11", port: 7000 };
 
 it("matches replies to requests, in whatever order they come", async () => {
-  const { client, requests, say } = connect();
+  const { client, requests, printStatus } = connect();
   const applied = client.apply(STATE);
   const probed = client.probe([TARGET], 100);
   expect(requests()).toEqual([
     { id: 1, op: "apply", state: STATE },
     { id: 2, op: "probe", targets: [TARGET], timeoutMs: 100 },
   ]);
-  say({ id: 2, ok: true, result: [{ node: "n2", outcome: "silent", connectUs: null }] });
-  say({ id: 1, ok: true, result: { ok: true, evidence: { rules: 1 }, tookMs: 7 } });
+  printStatus({ id: 2, ok: true, result: [{ node: "n2", outcome: "silent", connectUs: null }] });
+  printStatus({ id: 1, ok: true, result: { ok: true, evidence: { rules: 1 }, tookMs: 7 } });
   expect(await applied).toEqual({ ok: true, evidence: { rules: 1 }, tookMs: 7 });
   expect(await probed).toEqual([{ node: "n2", outcome: "silent", connectUs: null }]);
 });
 
 it("reports an agent's error", async () => {
-  const { client, say } = connect();
+  const { client, printStatus } = connect();
   const applied = client.apply(STATE);
-  say({ id: 1, ok: false, error: "'iptables-restore' exited with 4" });
+  printStatus({ id: 1, ok: false, error: "'iptables-restore' exited with 4" });
   await expect(applied).rejects.toThrow(
     "The network agent of n1 reported an error: 'iptables-restore' exited with 4.",
   );
@@ -45,7 +45,7 @@ it("rejects all requests, with the end of stderr, once the agent has exited", as
   await expect(counters).rejects.toThrow(
     "The network agent of n1 exited.\nThe end of its stderr:\nKilled",
   );
-  await expect(client.abilities()).rejects.toThrow("The network agent of n1 exited.");
+  await expect(client.capabilities()).rejects.toThrow("The network agent of n1 exited.");
   await client.ended;
 });
 
@@ -84,6 +84,6 @@ function connect({ deadlineMs = 5000 } = {}) {
         .trim()
         .split("\n")
         .map((line) => requestSchema.parse(JSON.parse(line))),
-    say: (reply: object) => output.write(`${JSON.stringify(reply)}\n`),
+    printStatus: (reply: object) => output.write(`${JSON.stringify(reply)}\n`),
   };
 }

@@ -28,7 +28,7 @@ export interface AgentClient {
   connects(measurement: Of<"connects">): Promise<Connects>;
   flood(measurement: Of<"flood">): Promise<Flood>;
   counters(): Promise<Counters>;
-  abilities(): Promise<AgentCapabilities>;
+  capabilities(): Promise<AgentCapabilities>;
   /** Closes the agent's input, which makes it remove its rules and exit. Never throws. */
   close(): void;
   /** Resolves when the agent's output closes, for any reason. */
@@ -44,7 +44,7 @@ export interface AgentOptions {
   readonly deadlineMs?: number;
 }
 
-/** `abilities` is usually an agent's first request, so it also waits for the agent to start, on a busy machine too. */
+/** `capabilities` is usually an agent's first request, so it also waits for the agent to start, on a busy machine too. */
 const START_MS = 50_000;
 
 /** Connects to a running agent. */
@@ -70,7 +70,7 @@ export function agentOn(
       measure(connectsSchema, { kind: "connects", ...wanted }, wanted.timeoutMs),
     flood: (wanted) => measure(floodSchema, { kind: "flood", ...wanted }, wanted.durationMs),
     counters: () => measure(countersSchema, { kind: "counters" }),
-    abilities: () => line.ask(agentCapabilitiesSchema, { op: "abilities" }, START_MS),
+    capabilities: () => line.ask(agentCapabilitiesSchema, { op: "capabilities" }, START_MS),
     close: () => line.close(),
     ended: line.ended,
   };

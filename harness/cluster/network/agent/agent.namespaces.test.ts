@@ -19,8 +19,11 @@ describe("agents in namespaces", () => {
   it("blocks a link and reopens it", async () => {
     const [n1, n2] = pair();
     const deaf = { from: n2.address, port: PEER_PORT, what: "everything" };
-    const cut = await n1.agent.apply(state(n1, { drops: [deaf] }));
-    expect(cut).toMatchObject({ ok: true, evidence: { rules: 2, missing: [], unasked: [] } });
+    const partitioned = await n1.agent.apply(state(n1, { drops: [deaf] }));
+    expect(partitioned).toMatchObject({
+      ok: true,
+      evidence: { rules: 2, missing: [], unasked: [] },
+    });
     expect(n1.run("iptables", "-S", "FAULTLINE")).toContain(`-s ${n2.address}/32 -p tcp`);
     expect(await outcome(n2, n1)).toBe("silent");
     expect(await outcome(n1, n2)).toBe("silent");
@@ -280,9 +283,9 @@ describe("agents in namespaces", () => {
 
   it("reports its capabilities", async () => {
     const { agent } = spareStation();
-    const abilities = await agent.abilities();
-    expect(abilities).toMatchObject({ iptables: null, queue: null, shaper: null });
-    report("abilities", abilities);
+    const capabilities = await agent.capabilities();
+    expect(capabilities).toMatchObject({ iptables: null, queue: null, shaper: null });
+    report("capabilities", capabilities);
   });
 
   it("removes all rules when the controller disconnects", async () => {

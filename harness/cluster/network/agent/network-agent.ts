@@ -22,7 +22,7 @@ export function createNetworkAgent(seed: number): Helper<AgentRequest> {
           return probe(request.targets, request.timeoutMs);
         case "measure":
           return measure(network, request.measurement);
-        case "abilities":
+        case "capabilities":
           return findAgentCapabilities();
       }
     },

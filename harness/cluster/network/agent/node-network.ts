@@ -143,10 +143,10 @@ export class NodeNetwork {
 }
 
 async function closeBroken(state: DesiredState): Promise<number> {
-  const cut = new Set([...state.drops.map(({ from }) => from), ...state.resets]);
+  const blocked = new Set([...state.drops.map(({ from }) => from), ...state.resets]);
   const [reset, stuck] = await Promise.all([
     closeSockets(state.resets),
-    closeStuckSockets(state.peers.filter((peer) => !cut.has(peer))),
+    closeStuckSockets(state.peers.filter((peer) => !blocked.has(peer))),
   ]);
   return reset + stuck;
 }

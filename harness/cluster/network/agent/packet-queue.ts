@@ -34,9 +34,9 @@ export class PacketQueue {
   async set(conditions: LinkConditions): Promise<void> {
     if (this.#program === null) await this.start();
     const args = conditionArgs(conditions);
-    const answer = await this.#ask(`set ${args}`);
-    if (JSON.parse(answer).set !== args)
-      throw new Error(`${PROGRAM} sent an unexpected response: ${answer}`);
+    const response = await this.#ask(`set ${args}`);
+    if (JSON.parse(response).set !== args)
+      throw new Error(`${PROGRAM} sent an unexpected response: ${response}`);
   }
 
   /** The counters since the program started, or null if it was never started. */
@@ -54,7 +54,7 @@ export class PacketQueue {
     program.stdin.on("error", () => {});
     program.once("error", (error) => this.#die(`could not be started: ${error.message}`));
     program.once("exit", (code, signal) => this.#die(`exited unexpectedly (${signal ?? code})`));
-    await this.#answer();
+    await this.#response();
   }
 
   /** Stops the program, which releases all packets that it holds. */
@@ -66,11 +66,11 @@ export class PacketQueue {
     if (this.#program === null)
       return Promise.reject(this.#death ?? new Error(`${PROGRAM} is not running`));
     this.#program.stdin.write(`${line}\n`);
-    return this.#answer();
+    return this.#response();
   }
 
   /** The program responds in request order. */
-  #answer(): Promise<string> {
+  #response(): Promise<string> {
     return new Promise((resolve, reject) => this.#waiters.push({ resolve, reject }));
   }
 

@@ -68,8 +68,8 @@ export async function measureConnects(
   const durations = await Promise.all(
     Array.from({ length: times }, () => timeConnect(address, port, timeoutMs)),
   );
-  const answered = durations.filter((us) => us !== null);
-  return { connectUs: answered.sort((a, b) => a - b), silent: times - answered.length };
+  const responded = durations.filter((us) => us !== null);
+  return { connectUs: responded.sort((a, b) => a - b), silent: times - responded.length };
 }
 
 function timeConnect(address: string, port: number, timeoutMs: number): Promise<number | null> {
@@ -92,19 +92,19 @@ export function nextProbePort(): number {
   return PROBE_PORTS.first + (probeCount++ % PROBE_PORTS.count);
 }
 
-type OnAnswer = (outcome: ProbeOutcome, connectUs: number) => void;
+type OnResponse = (outcome: ProbeOutcome, connectUs: number) => void;
 
 /** Calls `onAnswer` if the peer accepts, refuses or resets. Does not call it on silence or if there is no route. */
-function connect(address: string, port: number, onAnswer: OnAnswer): net.Socket {
+function connect(address: string, port: number, onResponse: OnResponse): net.Socket {
   const startedMs = performance.now();
-  const answer = (outcome: ProbeOutcome): void => {
-    onAnswer(outcome, Math.round((performance.now() - startedMs) * 1000));
+  const response = (outcome: ProbeOutcome): void => {
+    onResponse(outcome, Math.round((performance.now() - startedMs) * 1000));
   };
   const socket = net.connect({ port, host: address, localPort: nextProbePort() });
-  socket.once("connect", () => answer("open"));
+  socket.once("connect", () => response("open"));
   socket.on("error", (error: NodeJS.ErrnoException) => {
-    if (error.code === "ECONNREFUSED") answer("refused");
-    if (error.code === "ECONNRESET") answer("reset");
+    if (error.code === "ECONNREFUSED") response("refused");
+    if (error.code === "ECONNRESET") response("reset");
   });
   return socket;
 }

@@ -93,7 +93,7 @@ export const requestSchema = z.discriminatedUnion("op", [
     timeoutMs,
   }),
   z.strictObject({ id, op: z.literal("measure"), measurement }),
-  z.strictObject({ id, op: z.literal("abilities") }),
+  z.strictObject({ id, op: z.literal("capabilities") }),
 ]);
 export type AgentRequest = z.infer<typeof requestSchema>;
 
@@ -163,12 +163,12 @@ export const floodSchema = z.strictObject({
 export type Flood = z.infer<typeof floodSchema>;
 
 /** Null if the agent supports the feature, otherwise the reason why it does not. */
-const ability = z.string().nullable();
+const capability = z.string().nullable();
 export const agentCapabilitiesSchema = z.strictObject({
-  iptables: ability,
-  netem: ability,
-  queue: ability,
-  shaper: ability,
+  iptables: capability,
+  netem: capability,
+  queue: capability,
+  shaper: capability,
   /** The library's path in the image, or null if it is missing. */
   libfaketime: z.string().nullable(),
   /** The maximum TCP retransmission timeout. Null if the kernel has no such setting (before Linux 6.15). */

@@ -48,13 +48,13 @@ it("queues traffic to peers after the drop and reset rules, and skips duplicates
 
 it("detects missing, unexpected and reordered rules", () => {
   const [first = "", second = ""] = rulesOf(NONE, true);
-  const asked = [first, second];
+  const requested = [first, second];
   const listing = (rules: readonly string[]) => ["-N FAULTLINE", ...rules, ""].join("\n");
   const same = { missing: [], unasked: [], inOrder: true };
-  expect(compareRules(asked, listing(asked))).toEqual(same);
+  expect(compareRules(requested, listing(requested))).toEqual(same);
   expect(compareRules([], listing([]))).toEqual(same);
-  expect(compareRules(asked, listing([second, first]))).toEqual({ ...same, inOrder: false });
-  expect(compareRules(asked, listing([first, "-A FAULTLINE -j DROP"]))).toEqual({
+  expect(compareRules(requested, listing([second, first]))).toEqual({ ...same, inOrder: false });
+  expect(compareRules(requested, listing([first, "-A FAULTLINE -j DROP"]))).toEqual({
     missing: [second],
     unasked: ["-A FAULTLINE -j DROP"],
     inOrder: false,

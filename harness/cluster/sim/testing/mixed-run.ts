@@ -49,7 +49,7 @@ export async function mixedRun(seed: Seed, listener: EventListener = () => {}): 
     const clients = Array.from({ length: CLIENT_COUNT }, (_, client) =>
       callOften(world, cluster.openSession(), random(seed, "client", client)),
     );
-    await Promise.all([...clients, disturb(world, cluster, random(seed, "faults"))]);
+    await Promise.all([...clients, injectFaults(world, cluster, random(seed, "faults"))]);
     await cluster.stop();
   };
   const removeGuards = guardRealWorld();
@@ -78,28 +78,28 @@ async function callOften({ clock }: World, session: Session, rng: Random): Promi
   }
 }
 
-async function disturb({ clock }: World, cluster: Cluster, rng: Random): Promise<void> {
-  const { network, processes, disturbances } = cluster;
+async function injectFaults({ clock }: World, cluster: Cluster, rng: Random): Promise<void> {
+  const { network, processes, nodeFaults } = cluster;
   for (let fault = 0; fault < FAULT_COUNT; fault++) {
     const node = rng.pick(NODES);
-    const damage = { kind: "truncate", bound: "none", seed: fault } as const;
+    const corruption = { kind: "truncate", bound: "none", seed: fault } as const;
     const conditions = { ...PERFECT_LINKS, lossPpm: 300_000, reorderPpm: 300_000 };
     const action = rng.pick([
-      () => network.cut(new Map([[node, new Set(NODES.filter((other) => other !== node))]])),
+      () => network.partition(new Map([[node, new Set(NODES.filter((other) => other !== node))]])),
       () => network.heal(),
       () => processes.kill(node),
       () => processes.losePower(node),
-      () => processes.corrupt(node, damage),
+      () => processes.corrupt(node, corruption),
       () => processes.pause(node),
-      () => disturbances.impose(node, { kind: "packet", conditions }),
-      () => disturbances.impose(node, { kind: "clock", offsetMs: 5_000, driftPpm: 200 }),
-      () => disturbances.impose(node, { kind: "disk-full" }),
+      () => nodeFaults.inject(node, { kind: "packet", conditions }),
+      () => nodeFaults.inject(node, { kind: "clock", offsetMs: 5_000, driftPpm: 200 }),
+      () => nodeFaults.inject(node, { kind: "disk-full" }),
     ]);
     await action();
     await sleep(clock, FAULT_PAUSE_MS);
     await processes.resume(node);
-    await disturbances.lift(node, "packet");
-    await disturbances.lift(node, "disk-full");
+    await nodeFaults.heal(node, "packet");
+    await nodeFaults.heal(node, "disk-full");
     if (processes.state(node) === "down") await processes.restart(node);
   }
 }

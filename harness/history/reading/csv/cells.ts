@@ -20,7 +20,7 @@ export function valueOfCell(cell: string, file: string): Json {
 }
 
 /** Says what a spreadsheet did to a cell, if the original value is lost or ambiguous. */
-export function damageTo(cell: string): string | null {
+export function corruptionOf(cell: string): string | null {
   if (/^-?\d(?:[.,]\d+)?E\+\d\d$/.test(cell))
     return "a number that was rounded to scientific notation";
   if (/^#(?:N\/A|REF!|VALUE!|NAME\?|NUM!|DIV\/0!|#+)$/.test(cell)) return "a spreadsheet error";

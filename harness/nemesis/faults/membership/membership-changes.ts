@@ -30,7 +30,7 @@ const requestedChangeSchema = z
     /** Delay in milliseconds after the start operation. */
     afterMs: z.number().nonnegative().exactOptional(),
     /** A member to transfer leadership to. The transfer is requested immediately, before the delay. */
-    handOverTo: z.string().exactOptional(),
+    transferTo: z.string().exactOptional(),
   })
   .readonly();
 

@@ -78,7 +78,7 @@ test("rivals: both the outgoing leader and its successor get a change", async ()
   );
   const { effect, outcome } = await change("rivals");
   expect(effect).toMatchObject({
-    changes: [{ ask: "n1", handOverTo: expect.stringMatching(/^n[234]$/) }, { ask: "n2" }],
+    changes: [{ ask: "n1", transferTo: expect.stringMatching(/^n[234]$/) }, { ask: "n2" }],
   });
   expect(outcome).toBe("skipped");
   expect(cluster.asked.toSorted()).toEqual(["n1", "n1", "n1", "n2"]);

@@ -32,7 +32,7 @@ export class MembershipRequests {
   readonly #cluster: Cluster;
   readonly #administered: Administered;
   readonly #requests: AdminRequests;
-  #asked: RequestedChange[] = [];
+  #requested: RequestedChange[] = [];
 
   constructor(cluster: Cluster, administered: Administered) {
     this.#cluster = cluster;
@@ -42,21 +42,21 @@ export class MembershipRequests {
 
   /** The changes requested since the last {@link forget}, including those without a response yet. */
   get asked(): readonly RequestedChange[] {
-    return this.#asked;
+    return this.#requested;
   }
 
   forget(): void {
-    this.#asked = [];
+    this.#requested = [];
   }
 
   /** @param waitedMs how much of the change's `afterMs` delay has already elapsed. */
   async ask(change: RequestedChange, waitedMs = 0): Promise<ChangeAttempt> {
-    const { add, ask, handOverTo, remove } = change;
-    this.#asked.push(change);
+    const { add, ask, transferTo, remove } = change;
+    this.#requested.push(change);
     const afterMs = (change.afterMs ?? 0) - waitedMs;
     const { administration, clock } = this.#administered;
     const transfer =
-      handOverTo === undefined ? undefined : administration.transferRequest?.(handOverTo);
+      transferTo === undefined ? undefined : administration.transferRequest?.(transferTo);
     const transferring = transfer && this.#requests.ask(ask, transfer, CHANGE_TIMEOUT_MS);
     if (afterMs > 0) await sleep(clock, afterMs);
     const before = this.membersBy(await this.#cluster.inspect(ask)) ?? [];
@@ -80,7 +80,7 @@ export class MembershipRequests {
     }
     const { processes } = this.#cluster;
     const wanted = membersAtStart.filter(
-      (node) => members.includes(node) || !processes.isDamaged(node),
+      (node) => members.includes(node) || !processes.isCorrupted(node),
     );
     const add = wanted.filter((node) => !members.includes(node));
     const remove = members.filter((node) => !wanted.includes(node));

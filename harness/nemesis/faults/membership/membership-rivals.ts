@@ -48,7 +48,7 @@ async function askOutgoing(
   if (typeof change === "string") return change;
   const members = asking.membersBy(views.get(leader)) ?? [];
   const others = members.filter((node) => node !== leader);
-  const handOver = others.length > 0 ? { handOverTo: stream.pick(others) } : {};
+  const handOver = others.length > 0 ? { transferTo: stream.pick(others) } : {};
   return asking.ask({ ...change, ...handOver, afterMs: stream.below(MAX_DELAY_MS) });
 }
 

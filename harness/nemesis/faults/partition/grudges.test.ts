@@ -20,7 +20,7 @@ const hears = ({ grudge }: Partition, to: NodeId, from: NodeId): boolean =>
   grudge.get(to)?.has(from) !== true;
 const view = (partition: Partition, nodes: readonly NodeId[], to: NodeId): readonly NodeId[] =>
   nodes.filter((from) => hears(partition, to, from));
-const cutOf = (shape: Shape, nodes: readonly NodeId[], seed: number): Partition => {
+const drawn = (shape: Shape, nodes: readonly NodeId[], seed: number): Partition => {
   const partition = partitionOf(shape, nodes, random(seed, "test"));
   if (partition === null) throw new Error(`${shape} of ${nodes.length} nodes`);
   return partition;
@@ -84,7 +84,7 @@ describe("two sides that cannot reach each other", () => {
   ];
   test.each(sides)("%s", (shape, smallerSide) => {
     forClusters(3, (nodes, seed) => {
-      const partition = cutOf(shape, nodes, seed);
+      const partition = drawn(shape, nodes, seed);
       const side = new Set(partition.nodes);
       expect(side.size).toBe(smallerSide(nodes.length));
       for (const to of nodes)
@@ -97,25 +97,25 @@ describe("two sides that cannot reach each other", () => {
 describe("majorities-ring", () => {
   test("every node sees a majority that includes itself, and no two see the same one", () => {
     forClusters(3, (nodes, seed) => {
-      const partition = cutOf("majorities-ring", nodes, seed);
+      const partition = drawn("majorities-ring", nodes, seed);
       const views = nodes.map((node) => view(partition, nodes, node));
-      for (const [i, heard] of views.entries()) {
-        expect(heard).toContain(nodes[i]);
-        expect(heard.length).toBeGreaterThanOrEqual(majorityOf(nodes.length));
-        expect(heard.length).toBeLessThan(nodes.length);
+      for (const [i, received] of views.entries()) {
+        expect(received).toContain(nodes[i]);
+        expect(received.length).toBeGreaterThanOrEqual(majorityOf(nodes.length));
+        expect(received.length).toBeLessThan(nodes.length);
       }
-      expect(new Set(views.map((heard) => heard.join(" "))).size).toBe(nodes.length);
+      expect(new Set(views.map((received) => received.join(" "))).size).toBe(nodes.length);
     });
   });
 
   test("of five is a ring: each node is connected to exactly its two neighbors", () => {
     const nodes = names(5);
     for (let seed = 0; seed < 50; seed++) {
-      const partition = cutOf("majorities-ring", nodes, seed);
+      const partition = drawn("majorities-ring", nodes, seed);
       for (const node of nodes) {
-        const heard = view(partition, nodes, node);
-        expect(heard).toHaveLength(3);
-        for (const other of heard) expect(hears(partition, other, node)).toBe(true);
+        const received = view(partition, nodes, node);
+        expect(received).toHaveLength(3);
+        for (const other of received) expect(hears(partition, other, node)).toBe(true);
       }
     }
   });
@@ -124,7 +124,7 @@ describe("majorities-ring", () => {
     const shapes = new Set<string>();
     for (let seed = 0; seed < 50; seed++) {
       const nodes = names(7);
-      const partition = cutOf("majorities-ring", nodes, seed);
+      const partition = drawn("majorities-ring", nodes, seed);
       shapes.add(partition.description);
       for (const to of nodes) {
         expect(view(partition, nodes, to).length).toBeLessThanOrEqual(majorityOf(7) + 2);
@@ -137,7 +137,7 @@ describe("majorities-ring", () => {
 
   test("describes which nodes each node sees", () => {
     const nodes = names(3);
-    const partition = cutOf("majorities-ring", nodes, 1);
+    const partition = drawn("majorities-ring", nodes, 1);
     const views = nodes.map((to) => `${to} sees {${view(partition, nodes, to).join(" ")}}`);
     expect(partition.description).toBe(views.join(", "));
   });
@@ -145,7 +145,7 @@ describe("majorities-ring", () => {
 
 test("bridge: exactly one node is connected to all, and the halves cannot reach each other", () => {
   forClusters(3, (nodes, seed) => {
-    const partition = cutOf("bridge", nodes, seed);
+    const partition = drawn("bridge", nodes, seed);
     const bridges = nodes.filter((node) => view(partition, nodes, node).length === nodes.length);
     expect(bridges).toHaveLength(1);
     const [middle] = bridges;
@@ -170,7 +170,7 @@ test("bridge: exactly one node is connected to all, and the halves cannot reach 
 
 test("one-way: half of the nodes drop messages from the others, which receive everything", () => {
   forClusters(2, (nodes, seed) => {
-    const partition = cutOf("one-way", nodes, seed);
+    const partition = drawn("one-way", nodes, seed);
     const deaf = new Set(partition.nodes);
     expect([Math.floor(nodes.length / 2), Math.ceil(nodes.length / 2)]).toContain(deaf.size);
     for (const to of nodes)

@@ -47,7 +47,7 @@ test("the n-th partition of a seed is always the same, and differs from the prev
 
 test("a partition fails if probes still get through", async () => {
   const cluster = new FakeCluster(3);
-  cluster.failures = { cut: true };
+  cluster.failures = { partition: true };
   const nemesis = new PartitionNemesis(cluster, 1);
   const record = await nemesis.invoke("start-partition", { target: "halves" });
   expect(record).toMatchObject({ outcome: "failed", evidence: { lost: 0 } });
@@ -109,11 +109,11 @@ test("leader-deaf: the leader can send but not receive", async () => {
 
 test("a partition that the kernel does not support is rolled back and skipped, not failed", async () => {
   const cluster = new FakeCluster(5);
-  const { cut } = cluster.network;
-  cluster.network.cut = async (grudge) => ({
-    ...(await cut(grudge)),
+  const { partition: apply } = cluster.network;
+  cluster.network.partition = async (grudge) => ({
+    ...(await apply(grudge)),
     holds: false,
-    leftOut: "cuts of one direction: no match bpf",
+    unsupported: "cuts of one direction: no match bpf",
   });
   const nemesis = new PartitionNemesis(cluster, 1);
   expect(await nemesis.invoke("start-partition", { target: "one-way" })).toMatchObject({

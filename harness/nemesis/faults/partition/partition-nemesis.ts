@@ -98,15 +98,15 @@ export class PartitionNemesis implements Nemesis {
         };
     }
     this.#active = { target, partition: plan };
-    const verification = await attempt(() => this.#cluster.network.cut(plan.grudge));
-    const { gaps = [], leftOut } = verification;
+    const verification = await attempt(() => this.#cluster.network.partition(plan.grudge));
+    const { gaps = [], unsupported } = verification;
     // The driver could block only some of the links, so heal those and skip the fault.
-    if (leftOut !== undefined && (await this.#stop()).outcome === "healed")
+    if (unsupported !== undefined && (await this.#stop()).outcome === "healed")
       return {
         ...facts,
         ...SKIPPED,
-        description: `not supported here: ${leftOut}`,
-        gaps: [leftOut],
+        description: `not supported here: ${unsupported}`,
+        gaps: [unsupported],
       };
     return {
       ...facts,

@@ -56,17 +56,17 @@ function play({
   const endNs = () => endMs * NS_PER_MS;
   const options = { seed, intervalMs, endNs, faults, failoverMs, rejoinMs, failovers: null };
   let generator = until(endNs, faultScheduler(scenarios(options)));
-  const tell = (event: GeneratorEvent): void => {
+  const notify = (event: GeneratorEvent): void => {
     generator = generator.update(table.context(event.time), event);
   };
   for (let ms = 0; ms <= endMs + 1_000; ms++) {
     const time = ms * NS_PER_MS;
     if (ms % 10 === 0) {
       const f = ms % 20 === 0 ? "read" : "write";
-      tell({ thread: 0, type: "invoke", time, f });
-      tell({ thread: 0, type: serves([...inPlace], ms) ? "ok" : "fail", time, f });
+      notify({ thread: 0, type: "invoke", time, f });
+      notify({ thread: 0, type: serves([...inPlace], ms) ? "ok" : "fail", time, f });
     }
-    for (const heal of heals) if (heal.time === time) tell(heal);
+    for (const heal of heals) if (heal.time === time) notify(heal);
     heals = heals.filter((heal) => heal.time > time);
     for (;;) {
       const next = generator.next(table.context(time));
@@ -88,7 +88,7 @@ function play({
         f,
         value: { ...RECORD, outcome },
       };
-      if (isStart || healMs === 0) tell(event);
+      if (isStart || healMs === 0) notify(event);
       else heals.push({ ...event, time: time + healMs * NS_PER_MS });
     }
   }
@@ -98,10 +98,10 @@ function play({
 const starts = (events: readonly Deed[], f: string) => events.filter((action) => action.f === f);
 
 test("tutorial: the first scenario isolates the leader for longer than an election takes", () => {
-  const [cut, heal] = play();
-  expect(cut).toMatchObject({ f: "start-partition", target: "leader-minority" });
+  const [partitioned, heal] = play();
+  expect(partitioned).toMatchObject({ f: "start-partition", target: "leader-minority" });
   expect(heal?.f).toBe("stop-partition");
-  expect((heal?.atMs ?? 0) - (cut?.atMs ?? 0)).toBeGreaterThanOrEqual(1_000);
+  expect((heal?.atMs ?? 0) - (partitioned?.atMs ?? 0)).toBeGreaterThanOrEqual(1_000);
 });
 
 test("each fault type occurs about once per interval, and nothing starts after the end", () => {
@@ -132,14 +132,14 @@ test("even with a short interval, a fault outlasts an election so that operation
 });
 
 test("with a slow failover, a partition lasts until the new leader is found, and no longer", () => {
-  const cutMs = play({ faults: [PARTITION] })[0]?.atMs ?? 0;
+  const partitionMs = play({ faults: [PARTITION] })[0]?.atMs ?? 0;
   const serves = (inPlace: readonly FaultName[], ms: number) =>
-    inPlace.length === 0 || ms > cutMs + 6_000;
+    inPlace.length === 0 || ms > partitionMs + 6_000;
   const healedMs = (failoverMs?: number) =>
     play({ faults: [PARTITION], serves, failoverMs })[1]?.atMs ?? 0;
-  expect(healedMs(10_000) - cutMs).toBeGreaterThan(6_000);
-  expect(healedMs(10_000) - cutMs).toBeLessThan(6_100);
-  expect(healedMs() - cutMs).toBeLessThan(6_000);
+  expect(healedMs(10_000) - partitionMs).toBeGreaterThan(6_000);
+  expect(healedMs(10_000) - partitionMs).toBeLessThan(6_100);
+  expect(healedMs() - partitionMs).toBeLessThan(6_000);
 });
 
 test("a run that is too short for its scenarios injects each fault on few nodes", () => {

@@ -50,8 +50,8 @@ export function selectScenario(given: Situation, n: number): readonly ScenarioSt
   const stream = random(given.seed, "scene", n);
   const unseen = unseenOf(given);
   // Damaged nodes may never return, so permanent damage waits for the other faults, or for the end of the run.
-  const mayDamage = unseen.length <= 1 || given.leftMs <= 1.2 * scenarioMsOf(given);
-  const situation = { ...given, faults: given.faults.filter((it) => mayDamage || !it.isLasting) };
+  const mayCorrupt = unseen.length <= 1 || given.leftMs <= 1.2 * scenarioMsOf(given);
+  const situation = { ...given, faults: given.faults.filter((it) => mayCorrupt || !it.isLasting) };
   const isSlow = (given.rejoinMs ?? 0) > 0;
   if (unseen.length > 0 && (isSlow || spareMs(given, []) < 0))
     return gentleScenario(situation, stream);

@@ -25,7 +25,7 @@ export const LOG_BUGS = [
    * (https://github.com/scylladb/scylladb/issues/10578).
    */
   {
-    name: "commit-beyond-agreed",
+    name: "commit-unmatched-entries",
     summary: "a follower commits entries that it has not matched against the leader's log",
     found: { seed: 56, as: "commit-agreement" },
   },

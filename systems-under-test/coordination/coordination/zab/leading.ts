@@ -108,7 +108,7 @@ export class Leading implements ZabRole {
     if (follower === undefined) return;
     const isAhead =
       epoch > history.currentEpoch || (epoch === history.currentEpoch && zxid > history.lastZxid);
-    if (isAhead && !this.#isInEpoch && !setup.bugs.has("leads-from-behind")) {
+    if (isAhead && !this.#isInEpoch && !setup.bugs.has("elect-stale-leader")) {
       this.#zab.look();
       return;
     }

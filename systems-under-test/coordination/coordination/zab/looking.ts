@@ -20,7 +20,7 @@ export class Looking implements ZabRole {
   readonly #zab: ZabContext;
   /** Messages from nodes that already follow this node. */
   readonly early = new Map<NodeId, ZabMessage>();
-  readonly #heard = new Map<NodeId, Candidate>();
+  readonly #received = new Map<NodeId, Candidate>();
   #isSettled = false;
 
   constructor(zab: ZabContext) {
@@ -31,8 +31,8 @@ export class Looking implements ZabRole {
   /** Decides at the second consecutive timer with a majority, which gives all looking nodes time to respond. */
   onTimer(): void {
     const { env, history, majority, setup } = this.#zab;
-    if (this.#isSettled && this.#heard.size + 1 >= majority) {
-      const best = [...this.#heard.values()].reduce(
+    if (this.#isSettled && this.#received.size + 1 >= majority) {
+      const best = [...this.#received.values()].reduce(
         (one, other) => (this.#isBetter(other, one) ? other : one),
         this.#own(),
       );
@@ -40,7 +40,7 @@ export class Looking implements ZabRole {
       else this.#zab.follow(best.node);
       return;
     }
-    this.#isSettled = this.#heard.size + 1 >= majority;
+    this.#isSettled = this.#received.size + 1 >= majority;
     const { currentEpoch: epoch, lastZxid: zxid } = history;
     for (const peer of env.peers) env.send(peer, { type: "looking", epoch, zxid });
     env.setTimer(LOOKING_TIMER, env.random.between(1, 2) * setup.settings.tickMs);
@@ -48,7 +48,7 @@ export class Looking implements ZabRole {
 
   onLooking(from: NodeId, message: LookingMessage): void {
     if (message.type === "leading") this.#zab.follow(from);
-    else this.#heard.set(from, { node: from, epoch: message.epoch, zxid: message.zxid });
+    else this.#received.set(from, { node: from, epoch: message.epoch, zxid: message.zxid });
   }
 
   onMessage(from: NodeId, message: ZabMessage): void {
@@ -67,7 +67,7 @@ export class Looking implements ZabRole {
   }
 
   #isBetter(one: Candidate, other: Candidate): boolean {
-    const isBlind = this.#zab.setup.bugs.has("leads-from-behind");
+    const isBlind = this.#zab.setup.bugs.has("elect-stale-leader");
     if (!isBlind && one.epoch !== other.epoch) return one.epoch > other.epoch;
     if (!isBlind && one.zxid !== other.zxid) return one.zxid > other.zxid;
     return one.node > other.node;

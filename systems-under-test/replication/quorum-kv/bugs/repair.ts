@@ -69,7 +69,7 @@ export const REPAIR_BUGS = [
    * (https://github.com/scylladb/scylladb/issues/20558).
    */
   {
-    name: "hand-over-loses-last",
+    name: "handoff-loses-recent-writes",
     summary:
       "in a membership change, a node does not hand off keys that were written in the last 500 ms",
     found: { seed: 8, as: "not-handed-over" },

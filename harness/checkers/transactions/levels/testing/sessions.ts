@@ -48,6 +48,6 @@ export function historyOf(sessions: readonly Session[]): History {
   return new History(lines.map((line, index) => ({ index, time: index * 1_000, ...line })));
 }
 
-function jsonOf({ f, key, value }: Micro, isAnswer: boolean): Json {
-  return [f, key, f === "w" || (isAnswer && value !== 0) ? value : null];
+function jsonOf({ f, key, value }: Micro, isResponse: boolean): Json {
+  return [f, key, f === "w" || (isResponse && value !== 0) ? value : null];
 }

@@ -52,21 +52,21 @@ async function perform(request: DiskHelperRequest): Promise<Json> {
     case "free":
       await disk.ballast.free();
       return { ...disk.ballast.space() };
-    case "can-damage":
-      if (request.damage.kind === "stale") return { canDamage: snapshotOf(node).isStale() };
+    case "can-corrupt":
+      if (request.corruption.kind === "stale") return { canCorrupt: snapshotOf(node).isStale() };
       return {
-        canDamage: (isThirdParty(disk) ? canCorruptServerFiles : canCorruptFiles)(
+        canCorrupt: (isThirdParty(disk) ? canCorruptServerFiles : canCorruptFiles)(
           disk.folder,
-          request.damage,
+          request.corruption,
         ),
       };
-    case "damage":
-      if (request.damage.kind === "stale")
-        return { ...snapshotOf(node).restoreChunk(request.damage.seed) };
+    case "corrupt":
+      if (request.corruption.kind === "stale")
+        return { ...snapshotOf(node).restoreChunk(request.corruption.seed) };
       return {
         ...(isThirdParty(disk) ? corruptServerFiles : corruptRecordFiles)(
           disk.folder,
-          request.damage,
+          request.corruption,
         ),
       };
     case "set-clock":

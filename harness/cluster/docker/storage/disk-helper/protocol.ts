@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { DAMAGE_KINDS, type FileCorruption } from "../../../cluster.ts";
+import { FILE_CORRUPTION_KINDS, type FileCorruption } from "../../../cluster.ts";
 import { id, json } from "../../../common/requests/reply.ts";
 
 /**
@@ -17,10 +17,14 @@ const count = z.int().nonnegative();
 const node = z.string().regex(/^[\w.-]+$/);
 
 /** `stale`: one chunk gets back the contents that it had in the last snapshot. */
-export type Damage = FileCorruption | { readonly kind: "stale"; readonly seed: number };
+export type DiskCorruption = FileCorruption | { readonly kind: "stale"; readonly seed: number };
 
-const damage: z.ZodType<Damage> = z.union([
-  z.strictObject({ kind: z.enum(DAMAGE_KINDS), bound: z.enum(["found-out", "none"]), seed: count }),
+const corruption: z.ZodType<DiskCorruption> = z.union([
+  z.strictObject({
+    kind: z.enum(FILE_CORRUPTION_KINDS),
+    bound: z.enum(["found-out", "none"]),
+    seed: count,
+  }),
   z.strictObject({ kind: z.literal("stale"), seed: count }),
 ]);
 
@@ -37,8 +41,8 @@ export const requestSchema = z.discriminatedUnion("op", [
   z.strictObject({ id, op: z.literal("fill"), node }),
   z.strictObject({ id, op: z.literal("free"), node }),
   /** Asks whether the disk has any data that this kind of corruption applies to. */
-  z.strictObject({ id, op: z.literal("can-damage"), node, damage }),
-  z.strictObject({ id, op: z.literal("damage"), node, damage }),
+  z.strictObject({ id, op: z.literal("can-corrupt"), node, corruption }),
+  z.strictObject({ id, op: z.literal("corrupt"), node, corruption }),
   /** Writes the line that this node's libfaketime reads. */
   z.strictObject({ id, op: z.literal("set-clock"), node, line: z.string() }),
 ]);
@@ -75,11 +79,11 @@ export const spaceSchema = z.strictObject({
 });
 export type Space = z.infer<typeof spaceSchema>;
 
-export const damageableSchema = z.strictObject({ canDamage: z.boolean() });
+export const corruptibleSchema = z.strictObject({ canCorrupt: z.boolean() });
 
-export const damagedSchema = z.strictObject({
+export const corruptedSchema = z.strictObject({
   holds: z.boolean(),
-  isFoundOut: z.boolean(),
+  isDetected: z.boolean(),
   evidence: json,
 });
 

@@ -31,7 +31,7 @@ export class Snapshot {
   restoreChunk(seed: Seed): CorruptionVerification {
     const changed = this.#changedChunks();
     if (changed.length === 0)
-      return { holds: false, isFoundOut: false, evidence: { error: "no chunk has changed" } };
+      return { holds: false, isDetected: false, evidence: { error: "no chunk has changed" } };
     const { file, offset, old } = random(seed, "stale-chunk").pick(changed);
     const fd = openSync(path.join(this.#folder, file), "r+");
     try {
@@ -42,7 +42,7 @@ export class Snapshot {
     }
     const holds = old.equals(this.#read(file).subarray(offset, offset + old.length));
     const evidence = { file, offset, bytes: old.length, changedChunks: changed.length };
-    return { holds, isFoundOut: false, evidence };
+    return { holds, isDetected: false, evidence };
   }
 
   /** A file keeps its length, so a chunk beyond the end of its snapshot is restored as zeros. */

@@ -20,7 +20,7 @@ export interface TrialNode {
 
 /** Runs a program in an unprivileged container, like a node. */
 export async function startProgram(
-  { engine, image }: DockerForTests,
+  { daemon, image }: DockerForTests,
   { runId, labels }: ReturnType<typeof newRun>,
   program: string,
   options: {
@@ -28,7 +28,7 @@ export async function startProgram(
     readonly env?: readonly string[];
   } = {},
 ): Promise<TrialNode> {
-  const container = await engine.docker.createContainer({
+  const container = await daemon.docker.createContainer({
     name: `faultline-${runId}-program-${++programs}`,
     Image: image,
     Labels: { ...labels },

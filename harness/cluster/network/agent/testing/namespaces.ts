@@ -56,11 +56,11 @@ export async function createTestNetwork(count: number): Promise<TestNetwork> {
         agent,
         run: (...command) => execFileSync(file, [...args, ...command], { env, encoding: "utf8" }),
         talk: (...words) => {
-          const heard: string[] = [];
+          const received: string[] = [];
           start([file, ...args, process.execPath, TALKER, ...words])
             .stdout.setEncoding("utf8")
-            .on("data", (text: string) => heard.push(...text.split("\n").filter(Boolean)));
-          return { words: heard };
+            .on("data", (text: string) => received.push(...text.split("\n").filter(Boolean)));
+          return { words: received };
         },
       };
     },

@@ -99,13 +99,13 @@ test("prepared statements, settings and notifications belong to their connection
   const show = "select current_setting('search_path') || current_setting('app.tenant') as v";
   const settings = [await b.rows(show), await c.rows(show), await a.rows(show)];
   expect(settings.map(([{ v }]) => v)).toEqual(["public", "other", "ownx"]);
-  const heard = [];
-  for (const client of [a, b, c]) client.on("notification", () => heard.push(client));
+  const received = [];
+  for (const client of [a, b, c]) client.on("notification", () => received.push(client));
   await a.query("listen jobs");
   await b.query("listen jobs; unlisten *");
   await c.query("select pg_notify('jobs', 'x')");
   for (const client of [a, b]) await client.query("select 1");
-  expect(heard.map((client) => client === a)).toEqual([true]);
+  expect(received.map((client) => client === a)).toEqual([true]);
 });
 
 test("refuses what connections would wrongly share", async () => {

@@ -3,10 +3,10 @@ import https from "node:https";
 import os from "node:os";
 import path from "node:path";
 import { HarnessError, messageOf } from "../../core/errors.ts";
-import { chosenContext, configFolder, type Environment } from "./engine-contexts.ts";
+import { chosenContext, configFolder, type Environment } from "./daemon-contexts.ts";
 
 /** The configured address of a Docker daemon. */
-export interface EngineAddress {
+export interface DaemonAddress {
   /** `unix:///var/run/docker.sock`, `tcp://10.0.0.5:2376`. */
   readonly endpoint: string;
   /** Where the address came from, for error messages: `DOCKER_HOST`, `the context "dev"`, `the default location`. */
@@ -44,7 +44,7 @@ const LOOPBACK = "127.0.0.1";
  * Resolves the daemon's address as the docker CLI does, without using the network.
  * @throws HarnessError that names the invalid address, context or certificate.
  */
-export function engineAddress(env: Environment): EngineAddress {
+export function daemonAddress(env: Environment): DaemonAddress {
   if (env.DOCKER_HOST) {
     const folder = env.DOCKER_CERT_PATH || configFolder(env);
     const tls = env.DOCKER_TLS_VERIFY ? readTls(folder, true) : null;
@@ -83,7 +83,7 @@ function readTls(folder: string | null, mustVerify: boolean): Tls {
   return { ca: read("ca.pem"), cert: read("cert.pem"), key: read("key.pem"), mustVerify };
 }
 
-function addressOf(endpoint: string, source: string, tls: Tls | null): EngineAddress {
+function addressOf(endpoint: string, source: string, tls: Tls | null): DaemonAddress {
   // As in the docker CLI, an address without a scheme means TCP.
   if (/^[^/\s]+$/.test(endpoint)) return addressOf(`tcp://${endpoint}`, source, tls);
   const [, scheme = "", rest = ""] = /^([a-z]+):\/\/(.+)$/.exec(endpoint) ?? [];
@@ -109,7 +109,7 @@ function overNetwork(
   source: string,
   scheme: "tcp" | "ssh" | "http" | "https",
   tls: Tls | null,
-): EngineAddress {
+): DaemonAddress {
   if (!URL.canParse(endpoint)) throw badAddress(endpoint, source);
   const { hostname, port, username } = new URL(endpoint);
   if (hostname === "") throw badAddress(endpoint, source);

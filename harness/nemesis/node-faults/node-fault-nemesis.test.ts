@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { DISTURBANCES } from "../../cluster/cluster.ts";
+import { NODE_FAULTS } from "../../cluster/cluster.ts";
 import { kill } from "../faults/kill.ts";
 import { pause } from "../faults/pause.ts";
 import { FAULTS } from "../faults/registry.ts";
@@ -17,10 +17,10 @@ function lanes(nodeCount: number, seed = 1) {
   };
 }
 
-const NAMES = DISTURBANCES;
+const NAMES = NODE_FAULTS;
 const faultNamed = (name) => FAULTS.find((fault) => fault.name === name);
 
-test("a disturbance is generated on injection, verified on each node, and healed", async () => {
+test("a node fault is generated on injection, verified on each node, and healed", async () => {
   const { cluster, of } = lanes(5);
   const packet = of("packet");
 
@@ -31,10 +31,10 @@ test("a disturbance is generated on injection, verified on each node, and healed
     `${first} ${second}: 31 ms delay (exponential), 8 % loss, 8 % duplicates, 23 % reordered`,
   );
   expect(started.evidence).toEqual({
-    [`${first}`]: { isImposed: true },
-    [`${second}`]: { isImposed: true },
+    [`${first}`]: { isInjected: true },
+    [`${second}`]: { isInjected: true },
   });
-  expect([...cluster.imposed.keys()]).toEqual([`${first} packet`, `${second} packet`]);
+  expect([...cluster.injected.keys()]).toEqual([`${first} packet`, `${second} packet`]);
 
   expect(await packet.invoke("stop-packet", null)).toMatchObject({
     phase: "stop",
@@ -43,7 +43,7 @@ test("a disturbance is generated on injection, verified on each node, and healed
     nodes: started.nodes,
     description: `healed on ${first} ${second}`,
   });
-  expect(cluster.imposed.size).toBe(0);
+  expect(cluster.injected.size).toBe(0);
 });
 
 test.each(NAMES)(
@@ -79,22 +79,22 @@ test("each clock gets its own skew, while other severities are the same on all n
   const { cluster, of } = lanes(5);
   const started = await of("clock").invoke("start-clock", { target: "all" });
   expect(started.description.split("; n")).toHaveLength(5);
-  const offsets = [...cluster.imposed.values()].map((each) =>
+  const offsets = [...cluster.injected.values()].map((each) =>
     each.kind === "clock" ? each.offsetMs : 0,
   );
   expect(new Set(offsets).size).toBe(5);
 
   await of("cpu").invoke("start-cpu", { target: "all" });
-  const shares = [...cluster.imposed.values()].flatMap((each) =>
+  const shares = [...cluster.injected.values()].flatMap((each) =>
     each.kind === "cpu" ? [each.percent] : [],
   );
   expect(new Set(shares).size).toBe(1);
 });
 
 describe("drivers whose actions have no effect", () => {
-  test("a disturbance that is unverified on one node fails, and is healed on all nodes", async () => {
+  test("a node fault that is unverified on one node fails, and is healed on all nodes", async () => {
     const { cluster, of } = lanes(3);
-    cluster.failures = { impose: ["n2"] };
+    cluster.failures = { inject: ["n2"] };
     const cpu = of("cpu");
     expect(await cpu.invoke("start-cpu", { target: "all" })).toMatchObject({
       outcome: "failed",
@@ -102,7 +102,7 @@ describe("drivers whose actions have no effect", () => {
       description: expect.stringMatching(
         /^n1 n3: at most \d+ % of a core; not verified \(n1 n2 n3: at most \d+ % of a core\): n2$/,
       ),
-      evidence: { n2: { isImposed: false } },
+      evidence: { n2: { isInjected: false } },
     });
     expect((await cpu.invoke("stop-cpu", null)).nodes).toEqual(["n1", "n2", "n3"]);
   });
@@ -113,7 +113,7 @@ describe("drivers whose actions have no effect", () => {
     expect(await of("reset").invoke("start-reset", { target: "one" })).toMatchObject({
       outcome: "failed",
       nodes: [],
-      evidence: { n1: { error: "impose of n1 was refused" } },
+      evidence: { n1: { error: "inject of n1 was refused" } },
     });
   });
 
@@ -121,7 +121,7 @@ describe("drivers whose actions have no effect", () => {
     const { cluster, of } = lanes(2);
     const disk = of("disk-full");
     const [node = ""] = (await disk.invoke("start-disk-full", { target: "one" })).nodes;
-    cluster.failures = { lift: [node] };
+    cluster.failures = { healNode: [node] };
     expect(await disk.invoke("stop-disk-full", null)).toMatchObject({
       outcome: "failed",
       description: `not verified as healed: ${node}`,
@@ -167,9 +167,9 @@ describe("alongside other faults", () => {
     ]);
   });
 
-  test("a node killed during injection is not a failure, and its disturbance is removed", async () => {
+  test("a node killed during injection is not a failure, and its node fault is removed", async () => {
     const { cluster, of } = lanes(2);
-    cluster.failures = { impose: ["n2"] };
+    cluster.failures = { inject: ["n2"] };
     cluster.meanwhile = () => cluster.states.set("n2", "down");
     const reset = of("reset");
     expect(await reset.invoke("start-reset", { target: "majority" })).toMatchObject({
@@ -177,31 +177,31 @@ describe("alongside other faults", () => {
       nodes: ["n1"],
       description: "n1: connections reset; affected by another fault in the meantime: n2",
     });
-    expect(cluster.acts.at(-1)).toBe("lift n2 reset");
+    expect(cluster.acts.at(-1)).toBe("healNode n2 reset");
     expect((await reset.invoke("stop-reset", null)).nodes).toEqual(["n1"]);
   });
 
   test("a node that no probe could reach is not reported as disturbed", async () => {
     const { cluster, of } = lanes(2);
-    const { disturbances } = cluster;
-    const impose = disturbances.impose.bind(disturbances);
-    disturbances.impose = async (node, disturbance) => {
-      const proof = await impose(node, disturbance);
+    const { nodeFaults } = cluster;
+    const inject = nodeFaults.inject.bind(nodeFaults);
+    nodeFaults.inject = async (node, nodeFault) => {
+      const proof = await inject(node, nodeFault);
       return node === "n2" ? { holds: true, evidence: { probes: 0 } } : proof;
     };
     const started = await of("packet").invoke("start-packet", { target: "all" });
     expect(started).toMatchObject({ outcome: "installed", nodes: ["n1"] });
     expect(started.description).toContain("affected by another fault in the meantime: n2");
-    expect([...cluster.imposed.keys()]).toEqual(["n1 packet"]);
+    expect([...cluster.injected.keys()]).toEqual(["n1 packet"]);
   });
 
-  test("a slowed node can be killed, and its disturbance is still healed", async () => {
+  test("a slowed node can be killed, and its node fault is still healed", async () => {
     const { cluster, of, kill } = lanes(2);
     const bandwidth = of("bandwidth");
     await bandwidth.invoke("start-bandwidth", { target: "all" });
     expect((await kill.invoke("kill", { target: "all" })).nodes).toHaveLength(2);
     expect(await bandwidth.invoke("stop-bandwidth", null)).toMatchObject({ outcome: "healed" });
-    expect(cluster.imposed.size).toBe(0);
+    expect(cluster.injected.size).toBe(0);
     expect(cluster.processes.state("n1")).toBe("down");
   });
 

@@ -3,9 +3,9 @@ import { FAULT_NAMES, type FaultName, serverDiskFaults } from "../../core/faults
 import type { NodeId } from "../../core/ids.ts";
 import type { SimNetwork } from "../../simulator/programs/sim-network.ts";
 import type { SimNode } from "../../simulator/programs/sim-node.ts";
-import type { Capabilities, Disturbance, Disturbances, Verification } from "../cluster.ts";
+import type { Capabilities, NodeFault, NodeFaults, Verification } from "../cluster.ts";
 
-export interface SimDisturbancesOptions {
+export interface SimNodeFaultsOptions {
   readonly member: (id: NodeId) => SimNode;
   readonly network: SimNetwork;
 }
@@ -27,24 +27,24 @@ export const SIM_CAPABILITIES = Object.fromEntries(
   FAULT_NAMES.map((fault) => [fault, UNSUPPORTED[fault] ?? null]),
 ) as Capabilities;
 
-export function simDisturbances(options: SimDisturbancesOptions): Disturbances {
+export function simNodeFaults(options: SimNodeFaultsOptions): NodeFaults {
   return {
-    impose: async (id, disturbance) => impose(options, id, disturbance),
-    lift: async (id, kind) => lift(options, id, kind),
+    inject: async (id, nodeFault) => inject(options, id, nodeFault),
+    heal: async (id, kind) => heal(options, id, kind),
   };
 }
 
-function impose(
-  { member, network }: SimDisturbancesOptions,
+function inject(
+  { member, network }: SimNodeFaultsOptions,
   id: NodeId,
-  disturbance: Disturbance,
+  nodeFault: NodeFault,
 ): Verification {
-  switch (disturbance.kind) {
+  switch (nodeFault.kind) {
     case "packet":
-      network.shape(id, disturbance.conditions);
-      return { holds: true, evidence: { ...disturbance.conditions } };
+      network.shape(id, nodeFault.conditions);
+      return { holds: true, evidence: { ...nodeFault.conditions } };
     case "clock": {
-      const { offsetMs, driftPpm } = disturbance;
+      const { offsetMs, driftPpm } = nodeFault;
       const beforeMs = member(id).clock.realtime();
       member(id).clock.skew(offsetMs, driftPpm);
       return {
@@ -57,15 +57,15 @@ function impose(
       return { holds: true, evidence: { full: true } };
     default:
       throw new HarnessError(
-        `The simulator does not support ${disturbance.kind}: ${UNSUPPORTED[disturbance.kind]}`,
+        `The simulator does not support ${nodeFault.kind}: ${UNSUPPORTED[nodeFault.kind]}`,
       );
   }
 }
 
-function lift(
-  { member, network }: SimDisturbancesOptions,
+function heal(
+  { member, network }: SimNodeFaultsOptions,
   id: NodeId,
-  kind: Disturbance["kind"],
+  kind: NodeFault["kind"],
 ): Verification {
   const node = member(id);
   switch (kind) {

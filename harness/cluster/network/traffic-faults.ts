@@ -1,17 +1,17 @@
 import { assertNever } from "../../core/assert.ts";
 import type { Json } from "../../core/values/json.ts";
-import type { Disturbance, LinkConditions, Verification } from "../cluster.ts";
+import type { LinkConditions, NodeFault, Verification } from "../cluster.ts";
 import { meanMsOf } from "../common/message-outcome.ts";
 import type { AgentClient } from "./agent/agent-client.ts";
 import { evidenceOf, type Traffic } from "./traffic.ts";
 
 /** The faults that affect a node's network traffic. */
-export type TrafficDisturbance = Extract<
-  Disturbance,
+export type TrafficNodeFault = Extract<
+  NodeFault,
   { kind: "packet" } | { kind: "bandwidth" } | { kind: "reset" }
 >;
 
-export interface TrafficDisturbancesOptions {
+export interface TrafficNodeFaultsOptions {
   readonly traffic: Traffic;
   readonly agent: AgentClient;
   /** The addresses of the other nodes. */
@@ -27,27 +27,27 @@ const PROBE_TIMEOUT_MS = 300;
 const CONNECTS = 10;
 
 /** One node's traffic faults, verified by reading rules back and probing. Throws HarnessError if the agent fails. */
-export class TrafficDisturbances {
-  readonly #options: TrafficDisturbancesOptions;
+export class TrafficNodeFaults {
+  readonly #options: TrafficNodeFaultsOptions;
 
-  constructor(options: TrafficDisturbancesOptions) {
+  constructor(options: TrafficNodeFaultsOptions) {
     this.#options = options;
   }
 
-  impose(disturbance: TrafficDisturbance): Promise<Verification> {
-    switch (disturbance.kind) {
+  inject(nodeFault: TrafficNodeFault): Promise<Verification> {
+    switch (nodeFault.kind) {
       case "packet":
-        return this.#disturbPackets(disturbance.conditions);
+        return this.#applyPacketFaults(nodeFault.conditions);
       case "bandwidth":
-        return this.#set({ bandwidthKbit: disturbance.kbitPerSecond }, { bandwidthKbit: null });
+        return this.#set({ bandwidthKbit: nodeFault.kbitPerSecond }, { bandwidthKbit: null });
       case "reset":
         return this.#reset();
       default:
-        return assertNever(disturbance);
+        return assertNever(nodeFault);
     }
   }
 
-  lift(kind: TrafficDisturbance["kind"]): Promise<Verification> {
+  heal(kind: TrafficNodeFault["kind"]): Promise<Verification> {
     switch (kind) {
       case "packet":
         return this.#applied({ packet: null });
@@ -76,7 +76,7 @@ export class TrafficDisturbances {
   }
 
   /** Reads the rules back, and also verifies the delay by timing connections. */
-  async #disturbPackets(conditions: LinkConditions): Promise<Verification> {
+  async #applyPacketFaults(conditions: LinkConditions): Promise<Verification> {
     const { agent, peers, peerPort } = this.#options;
     const { holds, evidence } = await this.#set({ packet: conditions }, { packet: null });
     const [address] = peers;

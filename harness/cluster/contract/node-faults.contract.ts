@@ -10,7 +10,7 @@ import { PATIENT_MS } from "./testing/timeouts.ts";
 const HOUR_MS = 3_600_000;
 
 /** Faults that stay active on one running node. */
-export function describeDisturbances(stage: ContractFixture): void {
+export function describeNodeFaults(stage: ContractFixture): void {
   const { skip, start, played, eventually, expectBlocked } = stage;
 
   stage.sharing("faults that can be healed", () => {
@@ -18,7 +18,7 @@ export function describeDisturbances(stage: ContractFixture): void {
       "skews one node's clock, and the skew survives a restart",
       played(async () => {
         const session = await start();
-        const { processes, disturbances } = stage.cluster;
+        const { processes, nodeFaults } = stage.cluster;
         const realtimeMs = async (node: NodeId) =>
           Number((await session.call(node, { type: "clock" }, PATIENT_MS)).realtimeMs);
         const beganMs = await realtimeMs("n2");
@@ -29,15 +29,15 @@ export function describeDisturbances(stage: ContractFixture): void {
           Math.round(((await realtimeMs(node)) - beganMs) / HOUR_MS) + 0;
         expect(await hoursAhead("n1")).toBe(0);
         const skew = { kind: "clock", offsetMs: 5 * HOUR_MS, driftPpm: 1_000 } as const;
-        expectToHold(await disturbances.impose("n1", skew));
+        expectToHold(await nodeFaults.inject("n1", skew));
         expect([await hoursAhead("n1"), await hoursAhead("n2")]).toEqual([5, 0]);
-        expectToHold(await disturbances.impose("n1", { ...skew, offsetMs: -2 * HOUR_MS }));
+        expectToHold(await nodeFaults.inject("n1", { ...skew, offsetMs: -2 * HOUR_MS }));
         expect(await hoursAhead("n1")).toBe(-2);
         await processes.kill("n1");
         expectToHold(await processes.restart("n1"));
         expect(await hoursAhead("n1")).toBe(-2);
         for (let times = 0; times < 2; times++) {
-          expectToHold(await disturbances.lift("n1", "clock"));
+          expectToHold(await nodeFaults.heal("n1", "clock"));
           expect(await hoursAhead("n1")).toBe(0);
         }
       }),
@@ -47,18 +47,17 @@ export function describeDisturbances(stage: ContractFixture): void {
       "delays and drops the messages of one node",
       played(async () => {
         const session = await start();
-        const { disturbances } = stage.cluster;
+        const { nodeFaults } = stage.cluster;
         const conditions = {
           ...PERFECT_LINKS,
           latency: { kind: "uniform", meanMs: 40 },
           lossPpm: 300_000,
         } as const;
-        expectToHold(await disturbances.impose("n1", { kind: "packet", conditions }));
+        expectToHold(await nodeFaults.inject("n1", { kind: "packet", conditions }));
         await expectBlocked(session, []);
-        expectToHold(await stage.cluster.network.cut(grudgeOf({ n2: ["n1"] })));
+        expectToHold(await stage.cluster.network.partition(grudgeOf({ n2: ["n1"] })));
         await expectBlocked(session, ["n1->n2"]);
-        for (let times = 0; times < 2; times++)
-          expectToHold(await disturbances.lift("n1", "packet"));
+        for (let times = 0; times < 2; times++) expectToHold(await nodeFaults.heal("n1", "packet"));
         expectToHold(await stage.cluster.network.heal());
         await expectBlocked(session, []);
       }),
@@ -68,17 +67,17 @@ export function describeDisturbances(stage: ContractFixture): void {
       "limits the outgoing bandwidth of one node",
       played(async () => {
         const session = await start();
-        const { disturbances } = stage.cluster;
+        const { nodeFaults } = stage.cluster;
         const bytes = 1_000_000;
         const borneBytes = async () =>
           Number((await session.call("n2", { type: "borne" }, PATIENT_MS)).bytes);
         const narrow = { kind: "bandwidth", kbitPerSecond: 100 } as const;
-        expectToHold(await disturbances.impose("n1", narrow));
+        expectToHold(await nodeFaults.inject("n1", narrow));
         const send = () => session.call("n1", { type: "burden", to: "n2", bytes }, PATIENT_MS);
         await send();
         // It would take 80 s.
         expect(await borneBytes()).toBe(0);
-        expectToHold(await disturbances.lift("n1", "bandwidth"));
+        expectToHold(await nodeFaults.heal("n1", "bandwidth"));
         // A node resets a connection that stalls, which loses the first message. So wait for the link, and send another.
         await expectBlocked(session, []);
         await send();
@@ -90,12 +89,11 @@ export function describeDisturbances(stage: ContractFixture): void {
       "resets the connections of one node",
       played(async () => {
         const session = await start();
-        const { disturbances } = stage.cluster;
+        const { nodeFaults } = stage.cluster;
         await expectBlocked(session, []);
-        expectToHold(await disturbances.impose("n1", { kind: "reset" }));
+        expectToHold(await nodeFaults.inject("n1", { kind: "reset" }));
         await expectBlocked(session, ["n1->n2", "n1->n3", "n2->n1", "n3->n1"]);
-        for (let times = 0; times < 2; times++)
-          expectToHold(await disturbances.lift("n1", "reset"));
+        for (let times = 0; times < 2; times++) expectToHold(await nodeFaults.heal("n1", "reset"));
         await expectBlocked(session, []);
       }),
     );
@@ -104,10 +102,10 @@ export function describeDisturbances(stage: ContractFixture): void {
       "limits the CPU time of one node",
       played(async () => {
         const session = await start();
-        const { disturbances } = stage.cluster;
-        expectToHold(await disturbances.impose("n1", { kind: "cpu", percent: 20 }));
+        const { nodeFaults } = stage.cluster;
+        expectToHold(await nodeFaults.inject("n1", { kind: "cpu", percent: 20 }));
         expect((await session.call("n1", { type: "echo" }, PATIENT_MS)).type).toBe("echo_ok");
-        for (let times = 0; times < 2; times++) expectToHold(await disturbances.lift("n1", "cpu"));
+        for (let times = 0; times < 2; times++) expectToHold(await nodeFaults.heal("n1", "cpu"));
       }),
     );
   });
@@ -116,16 +114,16 @@ export function describeDisturbances(stage: ContractFixture): void {
     "makes the kernel kill a node that exceeds its memory limit",
     played(async () => {
       const session = await start(["n1"]);
-      const { processes, disturbances } = stage.cluster;
-      expectToHold(await disturbances.impose("n1", { kind: "memory", megabytes: 150 }));
+      const { processes, nodeFaults } = stage.cluster;
+      expectToHold(await nodeFaults.inject("n1", { kind: "memory", megabytes: 150 }));
       const hog = session.call("n1", { type: "hog", megabytes: 400 }, PATIENT_MS);
       await expect(hog).rejects.toBeInstanceOf(CallTimeout);
       await eventually(() => stage.cluster.incidents().length > 0);
       expect(stage.cluster.incidents()).toMatchObject([{ node: "n1", cause: "memory" }]);
       expect(processes.state("n1")).toBe("down");
-      expectToHold(await disturbances.lift("n1", "memory"));
+      expectToHold(await nodeFaults.heal("n1", "memory"));
       expect(processes.state("n1")).toBe("running");
-      expectToHold(await disturbances.lift("n1", "memory"));
+      expectToHold(await nodeFaults.heal("n1", "memory"));
     }),
   );
 }

@@ -3,8 +3,8 @@ import { createServer, type Server } from "node:http";
 import os, { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { connectEngine } from "./engine.ts";
-import { agentOverSsh } from "./engine-over-ssh.ts";
+import { connectDaemon } from "./daemon.ts";
+import { agentOverSsh } from "./daemon-over-ssh.ts";
 
 const folder = mkdtempSync(path.join(tmpdir(), "faultline-ssh-"));
 const socket = path.join(folder, "docker.sock");
@@ -35,15 +35,15 @@ it("tutorial: connects to the daemon through the user's ssh program", async () =
     require("node:fs").writeFileSync(${JSON.stringify(argsFile)}, JSON.stringify(process.argv.slice(2)));
     const engine = require("node:net").connect(${JSON.stringify(socket)});
     process.stdin.pipe(engine).pipe(process.stdout);`);
-  const engine = await connectEngine({ DOCKER_HOST: "ssh://me@lab:2222" }, 20_000);
-  expect(engine).toMatchObject({ version: "27.1.0", host: "lab", isLocal: false });
+  const daemon = await connectDaemon({ DOCKER_HOST: "ssh://me@lab:2222" }, 20_000);
+  expect(daemon).toMatchObject({ version: "27.1.0", host: "lab", isLocal: false });
   const args = JSON.parse(readFileSync(argsFile, "utf8")).join(" ");
   expect(args).toMatch(/-l me -p 2222 -- lab docker system dial-stdio$/);
 });
 
 it("reports the error message of ssh", async () => {
   ssh(`console.error("me@lab: Permission denied (publickey)."); process.exitCode = 255;`);
-  const connecting = connectEngine({ DOCKER_HOST: "ssh://me@lab" }, 20_000);
+  const connecting = connectDaemon({ DOCKER_HOST: "ssh://me@lab" }, 20_000);
   await expect(connecting).rejects.toThrow("Permission denied (publickey)");
 });
 

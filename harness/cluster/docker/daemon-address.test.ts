@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, beforeEach, expect, it } from "vitest";
 import { HarnessError } from "../../core/errors.ts";
-import { engineAddress } from "./engine-address.ts";
+import { daemonAddress } from "./daemon-address.ts";
 
 const root = mkdtempSync(path.join(tmpdir(), "faultline-address-"));
 const home = path.join(root, "home");
@@ -16,7 +16,7 @@ beforeEach(() => {
 afterAll(() => rmSync(root, { recursive: true }));
 
 it("tutorial: uses the default socket if nothing is configured", () => {
-  expect(engineAddress({ HOME: home })).toMatchObject({
+  expect(daemonAddress({ HOME: home })).toMatchObject({
     endpoint: "unix:///var/run/docker.sock",
     source: "the default location",
     host: "127.0.0.1",
@@ -27,7 +27,7 @@ it("tutorial: uses the default socket if nothing is configured", () => {
 it("uses Docker Desktop's socket if it exists", () => {
   mkdirSync(path.join(config, "run"));
   writeFileSync(path.join(config, "run", "docker.sock"), "");
-  expect(engineAddress({ HOME: home }).options.socketPath).toBe(`${config}/run/docker.sock`);
+  expect(daemonAddress({ HOME: home }).options.socketPath).toBe(`${config}/run/docker.sock`);
 });
 
 it.each([
@@ -41,14 +41,14 @@ it.each([
   ["unix:///run/user/7/docker.sock", { socketPath: "/run/user/7/docker.sock" }, "127.0.0.1"],
   ["npipe:////./pipe/docker_engine", { socketPath: "//./pipe/docker_engine" }, "127.0.0.1"],
 ])("understands DOCKER_HOST=%s", (endpoint, options, host) => {
-  const address = engineAddress({ HOME: home, DOCKER_HOST: endpoint });
+  const address = daemonAddress({ HOME: home, DOCKER_HOST: endpoint });
   expect(address).toMatchObject({ host, source: "DOCKER_HOST", options });
 });
 
 it.each(["/var/run/docker.sock", "tcp://", "fd://3", "tcp://a b", "ssh://"])(
   "refuses DOCKER_HOST=%s",
   (endpoint) => {
-    const read = () => engineAddress({ HOME: home, DOCKER_HOST: endpoint });
+    const read = () => daemonAddress({ HOME: home, DOCKER_HOST: endpoint });
     expect(read).toThrow(HarnessError);
     expect(read).toThrow(`"${endpoint}" (from DOCKER_HOST) is not a valid`);
   },
@@ -56,26 +56,26 @@ it.each(["/var/run/docker.sock", "tcp://", "fd://3", "tcp://a b", "ssh://"])(
 
 it("reads certificates if TLS is enabled", () => {
   const env = { HOME: home, DOCKER_HOST: "tcp://lab:2376", DOCKER_TLS_VERIFY: "1" };
-  expect(() => engineAddress(env)).toThrow(/Cannot read the TLS certificate.*\.docker\/ca\.pem/);
+  expect(() => daemonAddress(env)).toThrow(/Cannot read the TLS certificate.*\.docker\/ca\.pem/);
   const certificates = path.join(root, "certificates");
   writeCertificates(certificates);
-  const { options } = engineAddress({ ...env, DOCKER_CERT_PATH: certificates });
+  const { options } = daemonAddress({ ...env, DOCKER_CERT_PATH: certificates });
   expect(options).toMatchObject({ protocol: "https", ca: "ca", cert: "cert", key: "key" });
 });
 
 it("follows the current context, with its certificates", () => {
   writeContext("lab", { Host: "tcp://lab:2376", SkipTLSVerify: false });
   writeConfig({ currentContext: "lab", auths: {} });
-  expect(engineAddress({ HOME: home }).options.protocol).toBe("http");
+  expect(daemonAddress({ HOME: home }).options.protocol).toBe("http");
   writeCertificates(path.join(config, "contexts", "tls", idOf("lab"), "docker"));
-  const address = engineAddress({ HOME: home });
+  const address = daemonAddress({ HOME: home });
   expect(address).toMatchObject({ source: 'the context "lab"', host: "lab" });
   expect(address.options).toMatchObject({ protocol: "https", ca: "ca", agent: undefined });
 });
 
 it("skips certificate verification if the context says so", () => {
   writeContext("lax", { Host: "tcp://lab:2376", SkipTLSVerify: true });
-  const { options } = engineAddress({ HOME: home, DOCKER_CONTEXT: "lax" });
+  const { options } = daemonAddress({ HOME: home, DOCKER_CONTEXT: "lax" });
   expect(options.protocol).toBe("https");
   expect(options.agent?.options.rejectUnauthorized).toBe(false);
 });
@@ -85,7 +85,7 @@ it("DOCKER_HOST overrides DOCKER_CONTEXT, which overrides the current context", 
   writeContext("two", { Host: "unix:///two.sock" });
   writeConfig({ currentContext: "one" });
   const endpoint = (env: Readonly<Record<string, string>>) =>
-    engineAddress({ DOCKER_CONFIG: config, ...env }).endpoint;
+    daemonAddress({ DOCKER_CONFIG: config, ...env }).endpoint;
   expect(endpoint({})).toBe("unix:///one.sock");
   expect(endpoint({ DOCKER_CONTEXT: "two" })).toBe("unix:///two.sock");
   expect(endpoint({ DOCKER_CONTEXT: "default", HOME: home })).toBe("unix:///var/run/docker.sock");
@@ -93,7 +93,7 @@ it("DOCKER_HOST overrides DOCKER_CONTEXT, which overrides the current context", 
 });
 
 it("names contexts and files that cannot be used", () => {
-  const read = (env = {}) => engineAddress({ HOME: home, ...env });
+  const read = (env = {}) => daemonAddress({ HOME: home, ...env });
   expect(() => read({ DOCKER_CONTEXT: "gone" })).toThrow('context "gone" does not exist');
   writeConfig({ currentContext: 5 });
   expect(read).toThrow(/Cannot parse .*config\.json: .*expected string/s);

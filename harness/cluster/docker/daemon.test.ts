@@ -5,7 +5,7 @@ import os, { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, afterEach, beforeEach, expect, it } from "vitest";
 import { HarnessError } from "../../core/errors.ts";
-import { connectEngine } from "./engine.ts";
+import { connectDaemon } from "./daemon.ts";
 
 const folder = mkdtempSync(path.join(tmpdir(), "faultline-engine-"));
 // Each test gets a new socket, because connections to an old one may stay open.
@@ -27,8 +27,8 @@ afterEach(async () => {
 afterAll(() => rmSync(folder, { recursive: true }));
 
 it("tutorial: finds the daemon and reads its version and configuration", async () => {
-  await listen(engine(VERSION, INFO));
-  const { docker, ...facts } = await connectEngine({ DOCKER_HOST: `unix://${socket}` });
+  await listen(daemon(VERSION, INFO));
+  const { docker, ...facts } = await connectDaemon({ DOCKER_HOST: `unix://${socket}` });
   expect(facts).toEqual({
     endpoint: `unix://${socket}`,
     host: "127.0.0.1",
@@ -48,31 +48,31 @@ it("uses the daemon's API version, or the newest supported one if that is older"
     ["1.46", "/v1.46/info"],
     ["1.99", "/v1.50/info"],
   ]) {
-    const asked: (string | undefined)[] = [];
-    const answer = engine({ ...VERSION, ApiVersion }, INFO);
+    const requested: (string | undefined)[] = [];
+    const answer = daemon({ ...VERSION, ApiVersion }, INFO);
     const port = await listen((request, response) => {
-      asked.push(request.url);
+      requested.push(request.url);
       answer(request, response);
     }, 0);
-    await connectEngine({ DOCKER_HOST: `127.0.0.1:${port}` });
-    expect(asked).toEqual(["/version", path]);
+    await connectDaemon({ DOCKER_HOST: `127.0.0.1:${port}` });
+    expect(requested).toEqual(["/version", path]);
   }
 });
 
 it("detects Podman and a rootless daemon", async () => {
   const components = [{ Name: "Podman Engine", Version: "5.4.2" }, { Name: "Conmon" }];
   const info = { ...INFO, SecurityOptions: ["name=seccomp,profile=default", "name=rootless"] };
-  await listen(engine({ ...VERSION, Components: components }, info));
-  const found = await connectEngine({ DOCKER_HOST: `unix://${socket}` });
+  await listen(daemon({ ...VERSION, Components: components }, info));
+  const found = await connectDaemon({ DOCKER_HOST: `unix://${socket}` });
   expect(found).toMatchObject({ isPodman: true, isRootless: true });
 });
 
 it("treats a daemon in a virtual machine or on the network as not local", async () => {
-  await listen(engine(VERSION, { ...INFO, KernelVersion: "6.6.12-linuxkit" }));
-  const inMachine = await connectEngine({ DOCKER_HOST: `unix://${socket}` });
+  await listen(daemon(VERSION, { ...INFO, KernelVersion: "6.6.12-linuxkit" }));
+  const inMachine = await connectDaemon({ DOCKER_HOST: `unix://${socket}` });
   expect(inMachine).toMatchObject({ isLocal: false, host: "127.0.0.1" });
-  const port = await listen(engine(VERSION, INFO), 0);
-  const remote = await connectEngine({ DOCKER_HOST: `tcp://localhost:${port}` });
+  const port = await listen(daemon(VERSION, INFO), 0);
+  const remote = await connectDaemon({ DOCKER_HOST: `tcp://localhost:${port}` });
   expect(remote).toMatchObject({ isLocal: false, host: "localhost" });
 });
 
@@ -85,7 +85,7 @@ it("says how to start Docker if the socket is missing", async () => {
 });
 
 it("says how to start Docker if the connection is refused", async () => {
-  const port = await listen(engine(VERSION, INFO), 0);
+  const port = await listen(daemon(VERSION, INFO), 0);
   await new Promise((resolve) => servers.pop()?.close(resolve));
   const error = await failure(`tcp://127.0.0.1:${port}`);
   expect(error.message).toContain("the connection was refused");
@@ -100,7 +100,7 @@ it("says how to start Docker if the socket path is a regular file", async () => 
 });
 
 it("says how to get permission to use the socket", async ({ onTestFinished }) => {
-  await listen(engine(VERSION, INFO));
+  await listen(daemon(VERSION, INFO));
   chmodSync(socket, 0);
   // Root can use any socket, so switch users. Load the client first, because only root may be able to read it.
   await import("dockerode");
@@ -128,8 +128,8 @@ it("times out on the second request", async () => {
 
 it.each([
   ["a page", (_: unknown, response: { end(text: string): void }) => response.end("<html>")],
-  ["other JSON", engine({ version: 3 }, INFO)],
-  ["an unknown cgroup version", engine(VERSION, { ...INFO, CgroupVersion: "" })],
+  ["other JSON", daemon({ version: 3 }, INFO)],
+  ["an unknown cgroup version", daemon(VERSION, { ...INFO, CgroupVersion: "" })],
 ])("rejects %s as a daemon's response", async (_, listener) => {
   await listen(listener);
   const error = await failure(`unix://${socket}`);
@@ -162,17 +162,17 @@ it("reports that the daemon requires TLS", async () => {
 });
 
 it("reports that the daemon does not support TLS", async () => {
-  const port = await listen(engine(VERSION, INFO), 0);
+  const port = await listen(daemon(VERSION, INFO), 0);
   const error = await failure(`https://127.0.0.1:${port}`);
   expect(error.message).toContain("TLS failed");
   expect(error.hint).toContain("DOCKER_CERT_PATH");
 });
 
 it("refuses a daemon that is too old or does not run Linux containers", async () => {
-  await listen(engine({ Version: "18.09.1", ApiVersion: "1.39" }, INFO));
+  await listen(daemon({ Version: "18.09.1", ApiVersion: "1.39" }, INFO));
   const old = await failure(`unix://${socket}`);
   expect(old.message).toContain("version 18.09.1 supports API 1.39, but Faultline needs 1.41");
-  await listen(engine(VERSION, { ...INFO, OSType: "windows" }), 0).then(async (port) => {
+  await listen(daemon(VERSION, { ...INFO, OSType: "windows" }), 0).then(async (port) => {
     const windows = await failure(`tcp://127.0.0.1:${port}`);
     expect(windows.message).toContain("set up for windows containers");
   });
@@ -185,7 +185,7 @@ it("names a host that cannot be resolved", async () => {
   expect(error.hint).toMatch(/tcp:\/\/no\.\.host:2375|docker info/);
 });
 
-function engine(version: unknown, info: unknown): RequestListener {
+function daemon(version: unknown, info: unknown): RequestListener {
   return (request, response) => {
     const answer = request.url?.endsWith("/version") ? version : info;
     response.setHeader("content-type", "application/json").end(JSON.stringify(answer));
@@ -206,7 +206,7 @@ async function listening(server: Server | TcpServer, where: string | number): Pr
 }
 
 async function failure(dockerHost: string, timeoutMs?: number): Promise<HarnessError> {
-  const error = await connectEngine({ DOCKER_HOST: dockerHost }, timeoutMs).then(
+  const error = await connectDaemon({ DOCKER_HOST: dockerHost }, timeoutMs).then(
     () => null,
     (thrown: unknown) => thrown,
   );

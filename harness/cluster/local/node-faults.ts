@@ -7,19 +7,19 @@ import type { JsonObject } from "../../core/values/json.ts";
 import type { Body } from "../../node/message.ts";
 import type { NodeSettings } from "../../node/node-settings.ts";
 import { type ClockSkew, NO_SKEW, skewAfter } from "../../node/skewed-clock.ts";
-import type { Disturbance, Disturbances, Verification } from "../cluster.ts";
-import type { TrafficDisturbances } from "../network/traffic-disturbances.ts";
+import type { NodeFault, NodeFaults, Verification } from "../cluster.ts";
+import type { TrafficNodeFaults } from "../network/traffic-faults.ts";
 import { unable } from "./capabilities.ts";
 import type { LocalNode } from "./local-node.ts";
-import { probeDisturbance } from "./probes.ts";
+import { probeNodeFault } from "./probes.ts";
 import type { Router } from "./router.ts";
 
 /** Long, because a paused node responds only after it resumes. Requests to a node that is down fail immediately. */
-const ANSWER_TIMEOUT_MS = 10_000;
+const RESPONSE_TIMEOUT_MS = 10_000;
 /** The allowed error of a clock reading, in addition to the round-trip time. */
 const CLOCK_TOLERANCE_MS = 20;
 
-export interface LocalDisturbancesOptions {
+export interface LocalNodeFaultsOptions {
   readonly nodes: readonly NodeId[];
   readonly clock: Clock;
   readonly router: Router;
@@ -27,7 +27,7 @@ export interface LocalDisturbancesOptions {
   /** Sends a request to a node's host. */
   readonly ask: (node: NodeId, request: Body, timeoutMs: number) => Promise<Body>;
   /** Returns null if the node's traffic goes through the router. */
-  readonly trafficOf: (node: NodeId) => TrafficDisturbances | null;
+  readonly trafficOf: (node: NodeId) => TrafficNodeFaults | null;
 }
 
 interface NodeState {
@@ -37,30 +37,30 @@ interface NodeState {
 }
 
 /** The active faults of all nodes, which persist across restarts. */
-export class LocalDisturbances implements Disturbances {
-  readonly #options: LocalDisturbancesOptions;
+export class LocalNodeFaults implements NodeFaults {
+  readonly #options: LocalNodeFaultsOptions;
   readonly #states: ReadonlyMap<NodeId, NodeState>;
 
-  constructor(options: LocalDisturbancesOptions) {
+  constructor(options: LocalNodeFaultsOptions) {
     this.#options = options;
     this.#states = new Map(
       options.nodes.map((id) => [id, { skew: NO_SKEW, skewSinceNs: 0, diskFull: false }]),
     );
   }
 
-  async impose(node: NodeId, disturbance: Disturbance): Promise<Verification> {
+  async inject(node: NodeId, nodeFault: NodeFault): Promise<Verification> {
     const traffic = this.#options.trafficOf(node);
-    switch (disturbance.kind) {
+    switch (nodeFault.kind) {
       case "packet":
-        if (traffic) return traffic.impose(disturbance);
-        this.#options.router.disturb(node, disturbance.conditions);
+        if (traffic) return traffic.inject(nodeFault);
+        this.#options.router.applyNodeFault(node, nodeFault.conditions);
         return this.#probeLinks(node);
       case "bandwidth":
       case "reset":
-        if (traffic) return traffic.impose(disturbance);
-        throw unable(disturbance.kind);
+        if (traffic) return traffic.inject(nodeFault);
+        throw unable(nodeFault.kind);
       case "clock": {
-        const { offsetMs, driftPpm } = disturbance;
+        const { offsetMs, driftPpm } = nodeFault;
         return this.#skew(node, { offsetMs, driftPpm });
       }
       case "disk-full":
@@ -71,18 +71,18 @@ export class LocalDisturbances implements Disturbances {
       case "disk-error":
       case "disk-slow":
       case "byzantine":
-        throw unable(disturbance.kind);
+        throw unable(nodeFault.kind);
       default:
-        return assertNever(disturbance);
+        return assertNever(nodeFault);
     }
   }
 
-  async lift(node: NodeId, kind: Disturbance["kind"]): Promise<Verification> {
+  async heal(node: NodeId, kind: NodeFault["kind"]): Promise<Verification> {
     const traffic = this.#options.trafficOf(node);
     switch (kind) {
       case "packet":
-        if (traffic) return traffic.lift(kind);
-        this.#options.router.disturb(node, null);
+        if (traffic) return traffic.heal(kind);
+        this.#options.router.applyNodeFault(node, null);
         return this.#probeLinks(node);
       case "clock":
         return this.#skew(node, NO_SKEW);
@@ -90,7 +90,7 @@ export class LocalDisturbances implements Disturbances {
         return this.#freeDisk(node);
       case "bandwidth":
       case "reset":
-        if (traffic) return traffic.lift(kind);
+        if (traffic) return traffic.heal(kind);
         throw unable(kind);
       case "cpu":
       case "memory":
@@ -117,7 +117,7 @@ export class LocalDisturbances implements Disturbances {
 
   #probeLinks(node: NodeId): Promise<Verification> {
     const { router, clock, nodes } = this.#options;
-    return probeDisturbance(router, clock, node, nodes);
+    return probeNodeFault(router, clock, node, nodes);
   }
 
   async #skew(node: NodeId, skew: ClockSkew): Promise<Verification> {
@@ -165,7 +165,7 @@ export class LocalDisturbances implements Disturbances {
   /** Never rejects. A missing response is recorded as evidence. */
   async #ask(node: NodeId, request: Body): Promise<JsonObject> {
     try {
-      return await this.#options.ask(node, request, ANSWER_TIMEOUT_MS);
+      return await this.#options.ask(node, request, RESPONSE_TIMEOUT_MS);
     } catch (thrown) {
       return { error: messageOf(thrown) };
     }
@@ -193,8 +193,8 @@ function isAbout(offsetMs: number, { errorMs, tookMs }: ClockReading): boolean {
 }
 
 /** For a node that is down, healing counts as verified and injection does not. */
-function downProof(lifted: boolean): Verification {
-  return { holds: lifted, evidence: { state: "down" } };
+function downProof(healed: boolean): Verification {
+  return { holds: healed, evidence: { state: "down" } };
 }
 
 function asObject(evidence: Verification["evidence"]): JsonObject {

@@ -20,7 +20,7 @@ const infoSchema = z.object({
   SecurityOptions: z.array(z.string()).nullish(),
 });
 
-export interface EngineVersion {
+export interface DaemonVersion {
   readonly version: string;
   readonly apiVersion: string;
   /** Podman implements the Docker API but has its own limitations. */
@@ -28,8 +28,8 @@ export interface EngineVersion {
 }
 
 /** @throws HarnessError if the daemon is too old, ZodError if the response is malformed. */
-export function parseVersion(answer: unknown): EngineVersion {
-  const { Version: version, ApiVersion: apiVersion, Components } = versionSchema.parse(answer);
+export function parseVersion(response: unknown): DaemonVersion {
+  const { Version: version, ApiVersion: apiVersion, Components } = versionSchema.parse(response);
   if (isOlder(apiVersion, MIN_API_VERSION))
     throw new HarnessError(
       `The Docker daemon is too old: version ${version} supports API ${apiVersion}, but Faultline needs ${MIN_API_VERSION}.`,
@@ -44,7 +44,7 @@ export function negotiatedVersion(apiVersion: string): string {
   return `v${isOlder(MAX_API_VERSION, apiVersion) ? MAX_API_VERSION : apiVersion}`;
 }
 
-export interface EngineInfo {
+export interface DaemonInfo {
   readonly kernel: string;
   readonly cgroupVersion: "1" | "2";
   /** The daemon runs as an unprivileged user. */
@@ -52,8 +52,8 @@ export interface EngineInfo {
 }
 
 /** @throws HarnessError if the daemon does not run Linux containers, ZodError if the response is malformed. */
-export function parseInfo(answer: unknown): EngineInfo {
-  const info = infoSchema.parse(answer);
+export function parseInfo(response: unknown): DaemonInfo {
+  const info = infoSchema.parse(response);
   const { KernelVersion: kernel, CgroupVersion: cgroupVersion, OSType } = info;
   if (OSType !== undefined && OSType !== "linux")
     throw new HarnessError(`The Docker daemon is set up for ${OSType} containers.`, {

@@ -1,20 +1,20 @@
 import os from "node:os";
 import type Docker from "dockerode";
 import { within } from "../common/within.ts";
-import { type EngineAddress, engineAddress } from "./engine-address.ts";
-import type { Environment } from "./engine-contexts.ts";
+import { type DaemonAddress, daemonAddress } from "./daemon-address.ts";
+import type { Environment } from "./daemon-contexts.ts";
 import {
-  type EngineInfo,
-  type EngineVersion,
+  type DaemonInfo,
+  type DaemonVersion,
   negotiatedVersion,
   parseInfo,
   parseVersion,
-} from "./engine-facts.ts";
-import { engineFailure } from "./engine-failure.ts";
-import { agentOverSsh } from "./engine-over-ssh.ts";
+} from "./daemon-facts.ts";
+import { daemonFailure } from "./daemon-failure.ts";
+import { agentOverSsh } from "./daemon-over-ssh.ts";
 
 /** A connected Docker daemon. */
-export interface Engine extends EngineVersion, EngineInfo {
+export interface Daemon extends DaemonVersion, DaemonInfo {
   readonly docker: Docker;
   /** The daemon's address, in the format of DOCKER_HOST. */
   readonly endpoint: string;
@@ -25,7 +25,7 @@ export interface Engine extends EngineVersion, EngineInfo {
 }
 
 /** The timeout for each of the first requests to the daemon. */
-const ANSWER_TIMEOUT_MS = 5_000;
+const RESPONSE_TIMEOUT_MS = 5_000;
 
 /**
  * Finds the Docker daemon as the docker CLI does: DOCKER_HOST (with DOCKER_TLS_VERIFY and DOCKER_CERT_PATH), then
@@ -33,11 +33,11 @@ const ANSWER_TIMEOUT_MS = 5_000;
  * to 5 seconds for each.
  * @throws HarnessError that describes the problem and the command that fixes it.
  */
-export async function connectEngine(
+export async function connectDaemon(
   env: Environment = process.env,
-  timeoutMs: number = ANSWER_TIMEOUT_MS,
-): Promise<Engine> {
-  const address = engineAddress(env);
+  timeoutMs: number = RESPONSE_TIMEOUT_MS,
+): Promise<Daemon> {
+  const address = daemonAddress(env);
   try {
     // Imported lazily: loading the client takes a third of a second, which commands without Docker should not pay.
     const { default: Client } = await import("dockerode");
@@ -55,11 +55,11 @@ export async function connectEngine(
     const isLocal = isOnThisMachine(address) && info.kernel === os.release();
     return { docker, endpoint, host, ...version, ...info, isLocal };
   } catch (thrown) {
-    throw engineFailure(thrown, address);
+    throw daemonFailure(thrown, address);
   }
 }
 
-function clientOptions({ options }: EngineAddress) {
+function clientOptions({ options }: DaemonAddress) {
   const { host, port, protocol, username } = options;
   if (protocol !== "ssh" || host === undefined) return options;
   const agent = agentOverSsh({ host, port, username });
@@ -67,6 +67,6 @@ function clientOptions({ options }: EngineAddress) {
 }
 
 /** A socket can also lead to a virtual machine, so the caller compares kernel releases too. */
-function isOnThisMachine({ options }: EngineAddress): boolean {
+function isOnThisMachine({ options }: DaemonAddress): boolean {
   return options.socketPath !== undefined;
 }

@@ -1,4 +1,4 @@
-import type { Cluster, Disturbance } from "../../cluster/cluster.ts";
+import type { Cluster, NodeFault } from "../../cluster/cluster.ts";
 import { HarnessError } from "../../core/errors.ts";
 import type { FaultRecord } from "../../core/faults/faults.ts";
 import type { NodeId } from "../../core/ids.ts";
@@ -8,8 +8,8 @@ import { attempt, parseTargetSpec, type TargetSpec } from "../attempt.ts";
 import { type Effect, recordOfStart, recordOfStop } from "../effects.ts";
 import {
   EXPLICIT,
-  type ExplicitDisturbances,
-  explicitDisturbancesSchema,
+  type ExplicitNodeFaults,
+  explicitNodeFaultsSchema,
   ofNodes,
 } from "../explicit-values.ts";
 import type { FaultTraits, NemesisContext } from "../fault.ts";
@@ -24,20 +24,19 @@ import {
   targetSize,
   withBothLeaderTargets,
 } from "../targets.ts";
-import { disturbancesAsJson } from "./disturbance-json.ts";
+import { nodeFaultsAsJson } from "./node-fault-json.ts";
 
-export type DisturbanceName = Disturbance["kind"];
-type Of<Name extends DisturbanceName> = Extract<Disturbance, { readonly kind: Name }>;
+export type NodeFaultName = NodeFault["kind"];
+type Of<Name extends NodeFaultName> = Extract<NodeFault, { readonly kind: Name }>;
 
-/** A disturbance is a temporary degradation of a running node, such as packet loss or a CPU limit. */
-export interface DisturbanceFault<Name extends DisturbanceName = DisturbanceName>
-  extends FaultTraits {
+/** A node fault is a temporary degradation of a running node, such as packet loss or a CPU limit. */
+export interface NodeFaultType<Name extends NodeFaultName = NodeFaultName> extends FaultTraits {
   readonly name: Name;
   readonly summary: string;
   /** Default: all node targets. */
   readonly targets?: readonly NodeTarget[];
   /**
-   * Whether the disturbance can crash a node. If so, it affects at most a minority, and other faults do not kill or
+   * Whether the node fault can crash a node. If so, it affects at most a minority, and other faults do not kill or
    * pause those nodes while it is active, because they could not restart.
    */
   readonly canCrashNodes?: true;
@@ -54,25 +53,25 @@ export interface DisturbanceFault<Name extends DisturbanceName = DisturbanceName
   draw(isMinority: boolean, random: Random, options?: FaultOptions): Of<Name>;
   /** Replaces `draw` in scenarios, which are too short to try one impairment at a time. Default: `draw`. */
   drawForScenario?(isMinority: boolean, random: Random): Of<Name>;
-  /** A short description of the disturbance, such as `30 % loss`. */
-  describe(disturbance: Of<Name>): string;
+  /** A short description of the node fault, such as `30 % loss`. */
+  describe(nodeFault: Of<Name>): string;
 }
 
-type DisturbancesByNode = ReadonlyMap<NodeId, Disturbance>;
+type NodeFaultsByNode = ReadonlyMap<NodeId, NodeFault>;
 
 interface Chosen {
-  readonly drawn: DisturbancesByNode;
+  readonly drawn: NodeFaultsByNode;
   /** A note on how the nodes were chosen, for the record's description. */
   readonly remark: string | null;
 }
 
 /**
- * Injects one kind of disturbance on running nodes and heals it. The nodes and the severity are random, unless the
- * start operation specifies both. Healing also restarts nodes that the disturbance crashed.
+ * Injects one kind of node fault on running nodes and heals it. The nodes and the severity are random, unless the
+ * start operation specifies both. Healing also restarts nodes that the node fault crashed.
  */
-export class DisturbanceNemesis implements Nemesis {
-  readonly #fault: DisturbanceFault;
-  readonly #generator: DisturbanceFault["draw"];
+export class NodeFaultNemesis implements Nemesis {
+  readonly #fault: NodeFaultType;
+  readonly #generator: NodeFaultType["draw"];
   readonly #cluster: Cluster;
   readonly #seed: Seed;
   readonly #holds: NodeHolds;
@@ -83,7 +82,7 @@ export class DisturbanceNemesis implements Nemesis {
   #starts = 0;
 
   constructor(
-    fault: DisturbanceFault,
+    fault: NodeFaultType,
     { cluster, endangered, holds, usesScenarios = false, seed }: NemesisContext,
   ) {
     this.#fault = fault;
@@ -100,10 +99,10 @@ export class DisturbanceNemesis implements Nemesis {
     throw new HarnessError(`The ${this.#fault.name} nemesis has no operation '${f}'`);
   }
 
-  #parseSpec(f: string, value: Json): TargetSpec<NodeTarget, ExplicitDisturbances> {
+  #parseSpec(f: string, value: Json): TargetSpec<NodeTarget, ExplicitNodeFaults> {
     const spec = parseTargetSpec(f, value, {
       targets: withBothLeaderTargets(this.#fault.targets ?? NODE_TARGETS),
-      explicit: explicitDisturbancesSchema,
+      explicit: explicitNodeFaultsSchema,
       example: '{"disturbances":{"n1":{"kind":"cpu","percent":20}}}',
     });
     const named = spec.kind === "explicit" ? Object.values(spec.explicit.disturbances) : [];
@@ -116,7 +115,7 @@ export class DisturbanceNemesis implements Nemesis {
     return spec;
   }
 
-  async #start(spec: TargetSpec<NodeTarget, ExplicitDisturbances>): Promise<FaultRecord> {
+  async #start(spec: TargetSpec<NodeTarget, ExplicitNodeFaults>): Promise<FaultRecord> {
     const start = this.#starts++;
     const target = spec.kind === "target" ? spec.target : EXPLICIT;
     const leaders =
@@ -134,7 +133,7 @@ export class DisturbanceNemesis implements Nemesis {
     };
     return {
       ...recordOfStart(effects, { fault: this.#fault.name, target, labels, remark }),
-      ...(chosen.length > 0 ? { effect: disturbancesAsJson([...drawn]) } : {}),
+      ...(chosen.length > 0 ? { effect: nodeFaultsAsJson([...drawn]) } : {}),
     };
   }
 
@@ -167,8 +166,8 @@ export class DisturbanceNemesis implements Nemesis {
     };
   }
 
-  #named({ disturbances }: ExplicitDisturbances): Chosen {
-    const named = ofNodes(this.#cluster.nodes, disturbances);
+  #named({ disturbances: nodeFaults }: ExplicitNodeFaults): Chosen {
+    const named = ofNodes(this.#cluster.nodes, nodeFaults);
     return { drawn: new Map(named.filter(([node]) => this.#canHit(node))), remark: null };
   }
 
@@ -182,7 +181,7 @@ export class DisturbanceNemesis implements Nemesis {
     start: number,
     isMinority: boolean,
     options?: FaultOptions,
-  ): DisturbancesByNode {
+  ): NodeFaultsByNode {
     const { variesByNode } = this.#fault;
     return new Map(
       nodes.map((node) => {
@@ -193,18 +192,18 @@ export class DisturbanceNemesis implements Nemesis {
     );
   }
 
-  async #inject(node: NodeId, disturbance: Disturbance): Promise<Effect> {
-    const { processes, disturbances } = this.#cluster;
+  async #inject(node: NodeId, nodeFault: NodeFault): Promise<Effect> {
+    const { processes, nodeFaults } = this.#cluster;
     const { canCrashNodes, holdsNodes } = this.#fault;
     this.#affected.add(node);
     if (canCrashNodes || holdsNodes) this.#holds.take(node, this.#fault.name);
-    const { holds, evidence, leftOut } = await attempt(() =>
-      disturbances.impose(node, disturbance),
+    const { holds, evidence, unsupported } = await attempt(() =>
+      nodeFaults.inject(node, nodeFault),
     );
-    if (leftOut !== undefined) {
+    if (unsupported !== undefined) {
       this.#affected.delete(node);
       this.#holds.release(node, this.#fault.name);
-      return { node, result: "spared", evidence, leftOut };
+      return { node, result: "spared", evidence, unsupported };
     }
     const isUnverifiable = hadNoProbe(evidence);
     if (holds && !isUnverifiable) return { node, result: "verified", evidence };
@@ -228,11 +227,11 @@ export class DisturbanceNemesis implements Nemesis {
     return recordOfStop(effects, { fault: this.#fault.name, target, labels });
   }
 
-  /** Heals a node even if another fault has it down. Otherwise the disturbance would return when it restarts. */
+  /** Heals a node even if another fault has it down. Otherwise the node fault would return when it restarts. */
   async #heal(node: NodeId): Promise<Effect> {
     this.#holds.beginRecovery(node, this.#fault.name);
-    const { disturbances } = this.#cluster;
-    const { holds, evidence } = await attempt(() => disturbances.lift(node, this.#fault.name));
+    const { nodeFaults } = this.#cluster;
+    const { holds, evidence } = await attempt(() => nodeFaults.heal(node, this.#fault.name));
     const isStillDeadly = !holds && this.#fault.canCrashNodes;
     if (isStillDeadly) this.#holds.take(node, this.#fault.name);
     else this.#holds.release(node, this.#fault.name);
@@ -240,13 +239,13 @@ export class DisturbanceNemesis implements Nemesis {
     return { node, result: holds ? "verified" : "unverified", evidence };
   }
 
-  /** Describes the disturbances, grouping nodes with the same severity: `n2 n3: 30 % loss`. */
-  #describe(nodes: readonly NodeId[], drawn: DisturbancesByNode): string {
+  /** Describes the node faults, grouping nodes with the same severity: `n2 n3: 30 % loss`. */
+  #describe(nodes: readonly NodeId[], drawn: NodeFaultsByNode): string {
     const groups = new Map<string, NodeId[]>();
     for (const node of nodes) {
-      const disturbance = drawn.get(node);
-      if (!disturbance) continue;
-      const labels = this.#fault.describe(disturbance);
+      const nodeFault = drawn.get(node);
+      if (!nodeFault) continue;
+      const labels = this.#fault.describe(nodeFault);
       groups.set(labels, [...(groups.get(labels) ?? []), node]);
     }
     return [...groups].map(([labels, group]) => `${group.join(" ")}: ${labels}`).join("; ");

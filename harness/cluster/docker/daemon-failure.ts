@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { HarnessError, messageOf } from "../../core/errors.ts";
-import type { EngineAddress } from "./engine-address.ts";
+import type { DaemonAddress } from "./daemon-address.ts";
 
 const START =
   "Start Docker with `sudo systemctl start docker`. On Debian without systemd, run `sudo apt-get install docker.io iptables`, " +
@@ -11,7 +11,7 @@ const TLS =
   "Set DOCKER_TLS_VERIFY=1, and set DOCKER_CERT_PATH to the folder with this daemon's ca.pem, cert.pem and key.pem.";
 
 /** Turns a failure to connect to the daemon into an error with a diagnosis and a hint. */
-export function engineFailure(cause: unknown, address: EngineAddress): HarnessError {
+export function daemonFailure(cause: unknown, address: DaemonAddress): HarnessError {
   if (cause instanceof HarnessError) return cause;
   const { problem, hint } = diagnose(cause, address);
   const where = `${address.endpoint}, from ${address.source}`;
@@ -23,7 +23,7 @@ interface Diagnosis {
   readonly hint: string;
 }
 
-function diagnose(cause: unknown, address: EngineAddress): Diagnosis {
+function diagnose(cause: unknown, address: DaemonAddress): Diagnosis {
   if (cause instanceof z.ZodError) {
     const first = z.prettifyError(cause).split("\n", 1)[0] ?? "";
     return {
@@ -39,7 +39,7 @@ function codeOf(cause: unknown): string {
   return inner instanceof Error && "code" in inner ? String(inner.code) : "";
 }
 
-function byCode(code: string, message: string, { endpoint }: EngineAddress): Diagnosis | null {
+function byCode(code: string, message: string, { endpoint }: DaemonAddress): Diagnosis | null {
   switch (code) {
     case "ENOENT":
       return { problem: "the socket does not exist", hint: START };

@@ -1,19 +1,19 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { DISTURBANCES, type Disturbance, PERFECT_LINKS } from "../../cluster/cluster.ts";
+import { NODE_FAULTS, type NodeFault, PERFECT_LINKS } from "../../cluster/cluster.ts";
 import { random } from "../../core/random.ts";
 import { FAULTS } from "../faults/registry.ts";
 
-const KINDS = DISTURBANCES;
+const KINDS = NODE_FAULTS;
 const faultNamed = (name) => FAULTS.find((fault) => fault.name === name);
-const describeDisturbance = (disturbance) => faultNamed(disturbance.kind).describe(disturbance);
-const drawDisturbance = (kind, isMinority, stream) => faultNamed(kind).draw(isMinority, stream);
-const drawMany = (kind, isMinority: boolean): readonly Disturbance[] =>
-  Array.from({ length: 300 }, (_, n) => drawDisturbance(kind, isMinority, random(1, kind, n)));
+const describeNodeFault = (nodeFault) => faultNamed(nodeFault.kind).describe(nodeFault);
+const drawNodeFault = (kind, isMinority, stream) => faultNamed(kind).draw(isMinority, stream);
+const drawMany = (kind, isMinority: boolean): readonly NodeFault[] =>
+  Array.from({ length: 300 }, (_, n) => drawNodeFault(kind, isMinority, random(1, kind, n)));
 
-test("each disturbance has a short description", () => {
+test("each node fault has a short description", () => {
   const packet = (conditions: Partial<typeof PERFECT_LINKS>) =>
-    describeDisturbance({ kind: "packet", conditions: { ...PERFECT_LINKS, ...conditions } });
+    describeNodeFault({ kind: "packet", conditions: { ...PERFECT_LINKS, ...conditions } });
   expect(packet({ lossPpm: 300_000 })).toBe("30 % loss");
   expect(packet({ latency: { kind: "uniform", meanMs: 80 }, reorderPpm: 125_000 })).toBe(
     "80 ms delay (uniform), 12.5 % reordered",
@@ -29,7 +29,7 @@ test("each disturbance has a short description", () => {
     { kind: "disk-full" },
     { kind: "byzantine" },
   ] as const;
-  expect(rest.map(describeDisturbance)).toEqual([
+  expect(rest.map(describeNodeFault)).toEqual([
     "300 kbit/s",
     "connections reset",
     "at most 10 % of a core",
@@ -44,11 +44,11 @@ test("each disturbance has a short description", () => {
 const inRange = (value: number, low: number, high: number): boolean =>
   low <= value && value <= high;
 
-/** Whether the disturbance has an effect and stays within its bounds. */
-function isFitting(disturbance: Disturbance, isMinority: boolean): boolean {
-  switch (disturbance.kind) {
+/** Whether the node fault has an effect and stays within its bounds. */
+function isFitting(nodeFault: NodeFault, isMinority: boolean): boolean {
+  switch (nodeFault.kind) {
     case "packet": {
-      const { latency, lossPpm, duplicatePpm, reorderPpm } = disturbance.conditions;
+      const { latency, lossPpm, duplicatePpm, reorderPpm } = nodeFault.conditions;
       const meanMs = latency.kind === "none" ? 0 : latency.meanMs;
       return (
         meanMs + lossPpm + duplicatePpm + reorderPpm > 0 &&
@@ -58,20 +58,20 @@ function isFitting(disturbance: Disturbance, isMinority: boolean): boolean {
       );
     }
     case "bandwidth":
-      return inRange(disturbance.kbitPerSecond, isMinority ? 50 : 300, 1_000);
+      return inRange(nodeFault.kbitPerSecond, isMinority ? 50 : 300, 1_000);
     case "cpu":
-      return inRange(disturbance.percent, isMinority ? 5 : 15, 30);
+      return inRange(nodeFault.percent, isMinority ? 5 : 15, 30);
     case "memory":
-      return inRange(disturbance.megabytes, 16, 40);
+      return inRange(nodeFault.megabytes, 16, 40);
     case "clock":
       return (
-        inRange(Math.abs(disturbance.offsetMs), 100, 3_600_000) &&
-        Math.abs(disturbance.driftPpm) <= 200_000
+        inRange(Math.abs(nodeFault.offsetMs), 100, 3_600_000) &&
+        Math.abs(nodeFault.driftPpm) <= 200_000
       );
     case "disk-slow":
-      return inRange(disturbance.delayMs, 50, isMinority ? 1_000 : 200);
+      return inRange(nodeFault.delayMs, 50, isMinority ? 1_000 : 200);
     case "disk-error":
-      return ["fsync", "write"].includes(disturbance.call);
+      return ["fsync", "write"].includes(nodeFault.call);
     case "reset":
     case "disk-full":
     case "byzantine":
@@ -79,26 +79,26 @@ function isFitting(disturbance: Disturbance, isMinority: boolean): boolean {
   }
 }
 
-test("every generated disturbance has an effect, is within bounds, and depends only on the seed", () => {
+test("every generated node fault has an effect, is within bounds, and depends only on the seed", () => {
   fc.assert(
     fc.property(fc.constantFrom(...KINDS), fc.boolean(), fc.nat(), (kind, isMinority, seed) => {
-      const drawn = drawDisturbance(kind, isMinority, random(seed, kind));
+      const drawn = drawNodeFault(kind, isMinority, random(seed, kind));
       expect(drawn.kind).toBe(kind);
       expect(isFitting(drawn, isMinority)).toBe(true);
-      expect(drawDisturbance(kind, isMinority, random(seed, kind))).toEqual(drawn);
+      expect(drawNodeFault(kind, isMinority, random(seed, kind))).toEqual(drawn);
     }),
   );
 });
 
 test("packet faults cover every impairment, alone and combined", () => {
-  const troubles = drawMany("packet", true).map((drawn) => {
+  const problems = drawMany("packet", true).map((drawn) => {
     if (drawn.kind !== "packet") throw new Error("not a packet disturbance");
     const { latency, lossPpm, duplicatePpm, reorderPpm } = drawn.conditions;
     const flags = { lossPpm, duplicatePpm, reorderPpm };
     const named = Object.entries(flags).flatMap(([name, ppm]) => (ppm > 0 ? [name] : []));
     return [latency.kind, ...named].join(" ");
   });
-  expect([...new Set(troubles)].sort()).toEqual([
+  expect([...new Set(problems)].sort()).toEqual([
     "constant reorderPpm",
     "exponential",
     "exponential lossPpm duplicatePpm reorderPpm",

@@ -2,10 +2,10 @@ import type Dockerode from "dockerode";
 import { assertNever } from "../../core/assert.ts";
 import { HarnessError } from "../../core/errors.ts";
 import type { FaultName } from "../../core/faults/faults.ts";
-import type { Disturbance, Verification } from "../cluster.ts";
+import type { NodeFault, Verification } from "../cluster.ts";
 import { waitUntil } from "../common/process-state.ts";
 import { SerialQueue } from "../common/serial-queue.ts";
-import type { TrafficDisturbances } from "../network/traffic-disturbances.ts";
+import type { TrafficNodeFaults } from "../network/traffic-faults.ts";
 import type { SkewableClock } from "./clock/faulty-clock.ts";
 import type { DockerNode } from "./docker-node.ts";
 import { type Limits, limitsOf } from "./limits/limits.ts";
@@ -13,10 +13,10 @@ import type { Ended } from "./node-container.ts";
 import type { NodeDisk } from "./storage/node-disk.ts";
 import type { ServerDisk } from "./syscalls/server-disk.ts";
 
-export interface DisturbancesOptions {
+export interface NodeFaultsOptions {
   readonly docker: Dockerode;
   readonly node: DockerNode;
-  readonly traffic: TrafficDisturbances;
+  readonly traffic: TrafficNodeFaults;
   readonly disk: NodeDisk;
   /** Null if the image has no libfaketime. */
   readonly clock: SkewableClock | null;
@@ -24,8 +24,8 @@ export interface DisturbancesOptions {
   readonly serverDisk: ServerDisk | null;
 }
 
-type Kind = Disturbance["kind"];
-type Of<K extends Kind> = Extract<Disturbance, { kind: K }>;
+type Kind = NodeFault["kind"];
+type Of<K extends Kind> = Extract<NodeFault, { kind: K }>;
 
 /** The cluster handles the Byzantine fault itself, so it should never reach this class. */
 function noByzantineProgram(): HarnessError {
@@ -38,16 +38,16 @@ const OUT_OF_SPACE = /ENOSPC|no space left/i;
 const NODE_IS_DOWN: Verification = { holds: false, evidence: { state: "down" } };
 
 /** The active faults of one node. */
-export class NodeDisturbances {
-  readonly #options: DisturbancesOptions;
+export class NodeNodeFaults {
+  readonly #options: NodeFaultsOptions;
   /** Faults that are active or whose injection was attempted. */
-  readonly #imposed = new Map<Kind, Disturbance>();
+  readonly #injected = new Map<Kind, NodeFault>();
   /** Whether memory was limited since the last start. Docker can report an OOM kill after the limit was lifted. */
   #memoryWasLimited = false;
   /** When the kernel refuses an update, Docker restores all limits, which would undo a concurrent update. */
   readonly #updates = new SerialQueue();
 
-  constructor(options: DisturbancesOptions) {
+  constructor(options: NodeFaultsOptions) {
     this.#options = options;
   }
 
@@ -59,43 +59,43 @@ export class NodeDisturbances {
   }
 
   /** @throws HarnessError if an agent or the Docker daemon fails. */
-  async impose(disturbance: Disturbance): Promise<Verification> {
-    const isReplaced = this.#imposed.has(disturbance.kind);
-    this.#imposed.set(disturbance.kind, disturbance);
-    switch (disturbance.kind) {
+  async inject(nodeFault: NodeFault): Promise<Verification> {
+    const isReplaced = this.#injected.has(nodeFault.kind);
+    this.#injected.set(nodeFault.kind, nodeFault);
+    switch (nodeFault.kind) {
       case "packet":
       case "bandwidth":
       case "reset":
-        return this.#options.traffic.impose(disturbance);
+        return this.#options.traffic.inject(nodeFault);
       case "cpu":
       case "memory":
-        return this.#limit(disturbance);
+        return this.#limit(nodeFault);
       case "clock":
         // A skew is relative to the clock's current value, so reset the previous one to replace it.
         if (isReplaced) await this.#clock().reset();
-        return this.#clock().skew(disturbance);
+        return this.#clock().skew(nodeFault);
       case "disk-full":
         return this.#options.disk.fill();
       case "disk-error":
       case "disk-slow":
-        return this.serverDisk.impose(disturbance);
+        return this.serverDisk.inject(nodeFault);
       case "byzantine":
         throw noByzantineProgram();
       default:
-        return assertNever(disturbance);
+        return assertNever(nodeFault);
     }
   }
 
   /** @throws HarnessError if an agent or the Docker daemon fails. */
-  async lift(kind: Kind): Promise<Verification> {
-    const proof = await this.#liftNow(kind);
+  async heal(kind: Kind): Promise<Verification> {
+    const proof = await this.#healNow(kind);
     const { node } = this.#options;
     if (kind === "disk-full" || kind === "memory")
       await waitUntil(EXIT_REPORT_DELAY_MS, () => node.state === "down");
-    this.#imposed.delete(kind);
+    this.#injected.delete(kind);
     if (node.state !== "down" || node.endedBy !== kind) return proof;
     const restart = await node.restart();
-    const evidence = { lifted: proof.evidence, restart: restart.evidence };
+    const evidence = { healed: proof.evidence, restart: restart.evidence };
     return { holds: proof.holds && restart.holds, evidence };
   }
 
@@ -103,7 +103,7 @@ export class NodeDisturbances {
   async onReady(): Promise<void> {
     this.#memoryWasLimited = false;
     for (const kind of ["cpu", "memory"] as const) {
-      const limit = this.#imposed.get(kind);
+      const limit = this.#injected.get(kind);
       if (limit?.kind === kind) await this.#limit(limit);
     }
     await this.#options.clock?.onReady?.();
@@ -114,26 +114,26 @@ export class NodeDisturbances {
   causeOf({ oomKilled }: Ended, lastOutput: string): FaultName | null {
     if (oomKilled && this.#memoryWasLimited) return "memory";
     if (this.#options.serverDisk?.hasFailedCalls) return "disk-error";
-    return OUT_OF_SPACE.test(lastOutput) && this.#imposed.has("disk-full") ? "disk-full" : null;
+    return OUT_OF_SPACE.test(lastOutput) && this.#injected.has("disk-full") ? "disk-full" : null;
   }
 
-  #liftNow(kind: Kind): Promise<Verification> {
+  #healNow(kind: Kind): Promise<Verification> {
     switch (kind) {
       case "packet":
       case "bandwidth":
       case "reset":
-        return this.#options.traffic.lift(kind);
+        return this.#options.traffic.heal(kind);
       case "cpu":
-        return this.#unlimited((limits) => limits.liftCpu());
+        return this.#unlimited((limits) => limits.removeCpuLimit());
       case "memory":
-        return this.#unlimited((limits) => limits.liftMemory());
+        return this.#unlimited((limits) => limits.removeMemoryLimit());
       case "clock":
         return this.#resetClock();
       case "disk-full":
         return this.#options.disk.free();
       case "disk-error":
       case "disk-slow":
-        return this.serverDisk.lift(kind);
+        return this.serverDisk.heal(kind);
       case "byzantine":
         throw noByzantineProgram();
       default:
@@ -141,18 +141,18 @@ export class NodeDisturbances {
     }
   }
 
-  async #limit(disturbance: Of<"cpu"> | Of<"memory">): Promise<Verification> {
+  async #limit(nodeFault: Of<"cpu"> | Of<"memory">): Promise<Verification> {
     const verification = await this.#update((limits) => {
-      if (disturbance.kind === "cpu") return limits.limitCpu(disturbance.percent);
+      if (nodeFault.kind === "cpu") return limits.limitCpu(nodeFault.percent);
       this.#memoryWasLimited = true;
-      return limits.limitMemory(disturbance.megabytes);
+      return limits.limitMemory(nodeFault.megabytes);
     });
     return verification ?? NODE_IS_DOWN;
   }
 
   /** A node that is down has no container, and its next container starts without limits. */
-  async #unlimited(lift: (limits: Limits) => Promise<Verification>): Promise<Verification> {
-    return (await this.#update(lift)) ?? { holds: true, evidence: { state: "down" } };
+  async #unlimited(heal: (limits: Limits) => Promise<Verification>): Promise<Verification> {
+    return (await this.#update(heal)) ?? { holds: true, evidence: { state: "down" } };
   }
 
   /** Resolves to null if the node is down, or exits during the update. */

@@ -24,8 +24,8 @@ test.each(["power-loss", "disk-full", "corruption"])(
     const docker = createDockerCluster({ server, nodes, clock: new VirtualClock() });
     const cluster = new FakeCluster(3);
     cluster.processes.losePower = () => docker.processes.losePower("worker1");
-    cluster.processes.corrupt = (_, damage) => docker.processes.corrupt("worker1", damage);
-    cluster.disturbances.impose = (_, it) => docker.disturbances.impose("worker1", it);
+    cluster.processes.corrupt = (_, corruption) => docker.processes.corrupt("worker1", corruption);
+    cluster.nodeFaults.inject = (_, it) => docker.nodeFaults.inject("worker1", it);
     expect(await coverage(cluster, `${fault}:target=n1`)).toMatchObject({
       valid: "unknown",
       notTested: [
@@ -42,8 +42,8 @@ test("the routes around a Compose partition are listed once, and do not change t
   expect(openRoutesOf([node("n1", null), node("n2", [])], [])).toEqual([]);
   const gaps = openRoutesOf([node("n1", null), node("n2", [{ HostPort: "8080" }])], ["proxy-1"]);
   const cluster = new FakeCluster(3);
-  const { cut } = cluster.network;
-  cluster.network.cut = async (grudge) => ({ ...(await cut(grudge)), gaps });
+  const { partition } = cluster.network;
+  cluster.network.partition = async (grudge) => ({ ...(await partition(grudge)), gaps });
   const { notTested, valid } = await coverage(cluster, "partition");
   expect(valid).toBe(true);
   expect(notTested.map(({ message }) => message)).toEqual([
@@ -57,12 +57,12 @@ test.each([
   ["partition:between=n1+n2,partition:between=n1+n3", true, "fault-incomplete"],
 ])("a service with network_mode is listed for %s", async (list, valid, kind) => {
   const cluster = new FakeCluster(3);
-  const { cut } = cluster.network;
-  const leftOut = "n3 has no network of its own";
-  cluster.network.cut = async (grudge) =>
-    grudge.get("n1")?.has("n3") ? { holds: false, evidence: null, leftOut } : cut(grudge);
+  const { partition } = cluster.network;
+  const unsupported = "n3 has no network of its own";
+  cluster.network.partition = async (grudge) =>
+    grudge.get("n1")?.has("n3") ? { holds: false, evidence: null, unsupported } : partition(grudge);
   expect(await coverage(cluster, list)).toMatchObject({
     valid,
-    notTested: [{ kind, message: expect.stringContaining(leftOut) }],
+    notTested: [{ kind, message: expect.stringContaining(unsupported) }],
   });
 });

@@ -2,7 +2,7 @@ import { z } from "zod";
 import { LineSplitter } from "../../../node/line-splitter.ts";
 
 /** One line of the daemon's progress stream for a build, pull or import. */
-export type EngineEvent = z.infer<typeof eventSchema>;
+export type DaemonEvent = z.infer<typeof eventSchema>;
 
 const eventSchema = z.object({
   stream: z.string().optional(),
@@ -17,7 +17,7 @@ const eventSchema = z.object({
  */
 export async function followEvents(
   stream: NodeJS.ReadableStream,
-  onEvent: (event: EngineEvent) => void,
+  onEvent: (event: DaemonEvent) => void,
 ): Promise<void> {
   const take = (line: string): void => {
     const event = eventSchema.parse(JSON.parse(line));

@@ -38,18 +38,18 @@ it("verifies a packet fault with probes", async () => {
     latency: { kind: "constant", meanMs: 100 },
     lossPpm: 500_000,
   } as const;
-  const imposed = await cluster.disturbances.impose("n1", { kind: "packet", conditions });
-  expect(imposed).toMatchObject({ holds: true, evidence: { conditions, probes: 25 } });
-  const { lost, meanDelayMs } = imposed.evidence as Record<string, number>;
+  const injected = await cluster.nodeFaults.inject("n1", { kind: "packet", conditions });
+  expect(injected).toMatchObject({ holds: true, evidence: { conditions, probes: 25 } });
+  const { lost, meanDelayMs } = injected.evidence as Record<string, number>;
   expect(lost).toBeGreaterThan(0);
   expect(meanDelayMs).toBeGreaterThanOrEqual(100);
-  const lifted = await cluster.disturbances.lift("n1", "packet");
-  expect(lifted).toMatchObject({ holds: true, evidence: { conditions: PERFECT_LINKS, lost: 0 } });
+  const healed = await cluster.nodeFaults.heal("n1", "packet");
+  expect(healed).toMatchObject({ holds: true, evidence: { conditions: PERFECT_LINKS, lost: 0 } });
 });
 
 it("verifies clock skew by reading the clock before and after", async () => {
   const skew = { kind: "clock", offsetMs: -60_000, driftPpm: 0 } as const;
-  const { holds, evidence } = await cluster.disturbances.impose("n2", skew);
+  const { holds, evidence } = await cluster.nodeFaults.inject("n2", skew);
   expect(holds, JSON.stringify(evidence)).toBe(true);
   const { before, after } = evidence as Record<string, { errorMs: number }>;
   expect(Math.round((before?.errorMs ?? 9e9) / 1000) + 0).toBe(0);
@@ -57,10 +57,10 @@ it("verifies clock skew by reading the clock before and after", async () => {
 });
 
 it("verifies a full disk with a write that fails", async () => {
-  const imposed = await cluster.disturbances.impose("n1", { kind: "disk-full" });
-  expect(imposed).toMatchObject({ holds: true, evidence: { full: true, writable: false } });
-  const lifted = await cluster.disturbances.lift("n1", "disk-full");
-  expect(lifted).toMatchObject({ holds: true, evidence: { full: false, writable: true } });
+  const injected = await cluster.nodeFaults.inject("n1", { kind: "disk-full" });
+  expect(injected).toMatchObject({ holds: true, evidence: { full: true, writable: false } });
+  const healed = await cluster.nodeFaults.heal("n1", "disk-full");
+  expect(healed).toMatchObject({ holds: true, evidence: { full: false, writable: true } });
   const save = { type: "save", file: "log", record: 1 };
   expect((await session.call("n1", save, PATIENT_MS)).type).toBe("save_ok");
 });
@@ -68,8 +68,8 @@ it("verifies a full disk with a write that fails", async () => {
 it("fails verification of a fault on a node that is down", async () => {
   await cluster.processes.kill("n1");
   const skew = { kind: "clock", offsetMs: 60_000, driftPpm: 0 } as const;
-  expect((await cluster.disturbances.impose("n1", skew)).holds).toBe(false);
-  expect((await cluster.disturbances.lift("n1", "clock")).holds).toBe(true);
+  expect((await cluster.nodeFaults.inject("n1", skew)).holds).toBe(false);
+  expect((await cluster.nodeFaults.heal("n1", "clock")).holds).toBe(true);
 });
 
 it("reports what a power loss discarded", async () => {
