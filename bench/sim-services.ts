@@ -6,6 +6,7 @@ import { keepPatches, simCapabilities } from "../harness/run/drivers/sim.ts";
 import { planOf } from "../harness/run/plan/plan.ts";
 import { defaultsOf, runFlagsSchema } from "../harness/run/plan/run-request.ts";
 import { findSystem } from "../harness/system/find-system.ts";
+import { SYSTEMS } from "../systems-under-test/registry.ts";
 
 /**
  * Measures the simulator on Node.js programs: an Express primary that copies each write to two Fastify backups.
@@ -21,7 +22,7 @@ const WARM_UP_RUNS = 10;
 const RUNS_PER_LINE = 100;
 
 const named = { system: "replicated", config: join(packageRoot(), FIXTURE), args: [] };
-const system = await findSystem(named);
+const system = await findSystem(named, SYSTEMS);
 await keepPatches(system);
 if (mode === "speed") await measureSpeed(Number(given ?? 20));
 else if (mode === "repeat") await repeat(Number(given ?? 500));

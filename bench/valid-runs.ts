@@ -8,6 +8,7 @@ import { appendTrial, conditionsOf, readTrials } from "../harness/hunt/detection
 import { openDriver } from "../harness/run/drivers/open-driver.ts";
 import { planOf } from "../harness/run/plan/plan.ts";
 import { runArguments } from "../harness/run/plan/run-arguments.ts";
+import { builtInOrGiven } from "../harness/system/find-system.ts";
 import { SYSTEMS } from "../systems-under-test/registry.ts";
 
 /**
@@ -44,13 +45,14 @@ const setups = (await Promise.all(names.map(setupsOf))).flat();
 const wanted = Array.from({ length: Number(values.runs) }, (_, run) => {
   const { capabilities, flags } = setups[run % setups.length] as (typeof setups)[number];
   const seed = 1 + run;
-  const plan = planOf(flags, seed, new Date(), capabilities);
+  const system = builtInOrGiven(flags, SYSTEMS);
+  const plan = planOf(flags, seed, new Date(), capabilities, system);
   return {
     bug: NOTHING,
     seed,
     plan,
     conditions: conditionsOf(plan),
-    args: runArguments(flags, seed),
+    args: runArguments(flags, seed, system),
   };
 });
 const keyOf = (system: string, seed: number, conditions: object): string =>

@@ -3,7 +3,7 @@ import { parseHuntFlags } from "../harness/cli/hunt/hunt-flags.ts";
 import { random } from "../harness/core/random.ts";
 import { huntPlans } from "../harness/hunt/hunt-plan.ts";
 import { modelOutcomesOf } from "../harness/hunt/model-outcomes.ts";
-import { simulate } from "../harness/hunt/simulate.ts";
+import { simulateBuiltIn } from "../harness/run/testing/built-in.ts";
 import { SERVICES } from "./registry.ts";
 
 /** Seeds per configuration. `npm run test:nightly` uses hundreds. */
@@ -57,9 +57,9 @@ export function testContract(system) {
       const seeds = Array.from({ length: MAX_SEEDS }, (_, i) => i + 1);
       for (const seed of found ? [found.seed, ...seeds] : seeds) {
         const plan = planOf(seed);
-        const { fingerprint } = await simulate(plan);
+        const { fingerprint } = await simulateBuiltIn(plan);
         if (fingerprint === null || (found && !fingerprint.endsWith(`/${found.as}`))) continue;
-        const { reason, valid } = (await simulate({ ...plan, bugs: [] })).verdict;
+        const { reason, valid } = (await simulateBuiltIn({ ...plan, bugs: [] })).verdict;
         expect(valid, reason).toBe(true);
         return;
       }
@@ -86,7 +86,7 @@ function testConfigurations(system, configurations) {
       const planOf = plansOf(system, { set, workload, runTime, ...nothingClaimed });
       const unbroken = new Set(breaks);
       for (let seed = 1; seed <= (unbroken.size > 0 ? MAX_SEEDS : SEEDS); seed++) {
-        const { verdict } = await simulate(planOf(seed));
+        const { verdict } = await simulateBuiltIn(planOf(seed));
         if (!faults)
           expect(verdict.valid, `${planOf(seed).reproduce}: ${verdict.reason}`).toBe(true);
         const { models } = modelOutcomesOf(verdict.checkers);

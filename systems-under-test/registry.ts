@@ -1,5 +1,6 @@
 import { packageRoot } from "../harness/node/compiled-entry.ts";
 import type { DefinedSystem } from "../harness/system/define-system.ts";
+import { type Registry, registryOf } from "../harness/system/registry.ts";
 import type { BuiltIn, System } from "../harness/system/system.ts";
 import { paxosKv } from "./consensus/paxos-kv/system.ts";
 import { pbftKv } from "./consensus/pbft-kv/system.ts";
@@ -87,4 +88,4 @@ export const BUILT_IN: readonly BuiltIn[] = Object.values(OWN).flat();
 /** The systems that the simulator can run. */
 export const SIMULATED: readonly System[] = [...BUILT_IN, ...SERVICES];
 
-export const SYSTEMS: readonly System[] = Object.values(CATALOGUE).flat();
+export const SYSTEMS: Registry = registryOf(Object.values(CATALOGUE).flat());

@@ -11,7 +11,8 @@ const checkerRegistry = "^harness/checkers/registry\\.ts$";
 /** Translates the names of earlier releases. It imports only core, so lower layers may import it. */
 const oldNames = "^harness/api/compat/old-(names|suite-keys|system-forms)\\.ts$";
 const services = "^systems-under-test/services/";
-const catalog = "^(workloads|systems-under-test)/";
+const workloads = "^workloads/";
+const builtInSystems = "^systems-under-test/";
 const base = harness(
   "core",
   "node",
@@ -22,7 +23,7 @@ const base = harness(
   "nemesis",
   "checkers",
 );
-const belowRun = [base, catalog, harness("system", "history", "report", "telemetry"), oldNames];
+const belowRun = [base, workloads, harness("system", "history", "report", "telemetry"), oldNames];
 
 /** Source files in `from` may import only each other and `to`. */
 const only = (name, from, to, except = []) => ({
@@ -68,7 +69,11 @@ module.exports = {
     ]),
     layer("telemetry", [harness("core"), clusterInterface]),
     layer("report", [harness("core"), oldNames, "^harness/node/compiled-entry.ts"]),
-    layer("system", [harness("core", "node", "cluster/server", "nemesis/aim"), catalog, oldNames]),
+    layer("system", [
+      harness("core", "node", "cluster/server", "nemesis/aim"),
+      workloads,
+      oldNames,
+    ]),
     layer("run/runner", [
       harness("core", "generator", "client", "nemesis", "history", "run/folder"),
       "^harness/node/program.ts",
@@ -78,7 +83,7 @@ module.exports = {
     layer("hunt", [...belowRun, harness("run")]),
     layer("suite", [...belowRun, harness("run", "hunt")]),
     layer("setup", [...belowRun, harness("run")]),
-    layer("api", [...belowRun, harness("run", "hunt", "suite")]),
+    layer("api", [...belowRun, builtInSystems, harness("run", "hunt", "suite")]),
     only("layer-workloads", "^workloads/", [
       harness("core", "generator", "client", "checkers"),
       "^harness/node/message.ts",
@@ -89,7 +94,7 @@ module.exports = {
       [
         harness("core", "node"),
         "^harness/cluster/server/server.ts",
-        "^harness/system/(define-system|definition|system-fields)\\.ts$",
+        "^harness/system/(define-system|definition|registry|system-fields)\\.ts$",
         systemInterface,
       ],
       [services],

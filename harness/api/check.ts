@@ -1,3 +1,4 @@
+import { SYSTEMS } from "../../systems-under-test/registry.ts";
 import type { Workload } from "../../workloads/workload.ts";
 import { composeCheckers, overall } from "../checkers/compose.ts";
 import { CHECKERS } from "../checkers/registry.ts";
@@ -9,7 +10,7 @@ import { CHECKER_MEMORY_MB } from "../core/plans/limits.ts";
 import { type CheckerResult, type Validity, withSkipped } from "../core/verdicts/verdict.ts";
 import { readHistory } from "../history/reading/read-history.ts";
 import { plantedBugDetection } from "../hunt/detection/planted-bugs.ts";
-import { caseOf } from "../run/case.ts";
+import { caseOf, recordedSystem } from "../run/case.ts";
 import { type Chosen, chooseChecker, chosenText } from "../run/check/choose-checker.ts";
 import {
   choiceOf,
@@ -83,7 +84,8 @@ export async function check(recorded: string, options: CheckOptions = {}): Promi
     throw new UsageError(`${unused}: ${recorded} is a run, and its plan says how to check it`, {
       hint: "Remove the option, or name the checkers that it is for.",
     });
-  const testCase = caseOf(readPlan(folder), options.system, options.workload);
+  const plan = readPlan(folder);
+  const testCase = caseOf(plan, options.system ?? recordedSystem(plan, SYSTEMS), options.workload);
   const rates = plantedBugDetection(folder, testCase);
   const { summary, verdict } = resultOf(
     await finish(folder, testCase, history, null, rates),

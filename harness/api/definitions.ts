@@ -1,5 +1,5 @@
 /**
- * The exports of `faultline` that define a test. They do not depend on the runner, which imports every built-in system.
+ * The exports of `faultline` that define a test. Unlike the rest of the API, they import no built-in system.
  * The built-in services import `faultline` as a user would, and the build resolves that name to this file.
  */
 

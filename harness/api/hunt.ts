@@ -73,7 +73,7 @@ export async function hunt(options: HuntOptions): Promise<HuntResult> {
   const commandFor = isInThisProcess(subject) ? testCommand : undefined;
   const interrupt = signal ?? new AbortController().signal;
   const { catches, result } = await huntForSmallest(
-    { ...huntFlagsOf(limits, flags), subject, commandFor },
+    { ...huntFlagsOf(limits, flags, subject), commandFor },
     (each, workers) => searchSeeds(each, workers, { interrupt, printStatus: log }, saveAndShrink),
   );
   return {

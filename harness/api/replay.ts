@@ -1,3 +1,4 @@
+import { SYSTEMS } from "../../systems-under-test/registry.ts";
 import type { Workload } from "../../workloads/workload.ts";
 import { commandToReplay } from "../hunt/replay/command-to-replay.ts";
 import { readRecording } from "../hunt/replay/recording.ts";
@@ -8,8 +9,8 @@ import { caseOf } from "../run/case.ts";
 import { assertStartable } from "../run/drivers/assert-startable.ts";
 import { openDriver } from "../run/drivers/open-driver.ts";
 import { simCapabilities } from "../run/drivers/sim.ts";
+import { isOnlyHere } from "../system/registry.ts";
 import type { System } from "../system/system.ts";
-import { isOnlyHere } from "../system/user-systems.ts";
 import { runOnNodes } from "./run.ts";
 import type { RunOptions } from "./run-options.ts";
 import { type RunResult, resultOf } from "./run-result.ts";
@@ -32,7 +33,7 @@ export interface ReplayOptions
 export async function replay(recorded: string, options: ReplayOptions = {}): Promise<RunResult> {
   const { log = () => {}, out = "results", workload } = options;
   const recording = readRecording(recorded);
-  const system = options.system ?? (await subjectOf(recording.plan)).system;
+  const system = options.system ?? (await subjectOf(recording.plan, SYSTEMS)).system;
   const testCase = caseOf(recording.plan, system, workload);
   const { on = recording.plan.driver } = options;
   const isInTest = workload !== undefined || isOnlyHere(testCase.system);

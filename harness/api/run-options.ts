@@ -1,4 +1,5 @@
 import type { z } from "zod";
+import { SYSTEMS } from "../../systems-under-test/registry.ts";
 import type { Workload } from "../../workloads/workload.ts";
 import { UsageError } from "../core/errors.ts";
 import type { TransactionShape } from "../core/plans/plan.ts";
@@ -166,7 +167,7 @@ export async function requestOf(options: RunOptions): Promise<Request> {
   const name = typeof system === "string" ? system : system.name;
   const found =
     typeof system === "string"
-      ? await findSystem({ system, config: others.config, args: [] })
+      ? await findSystem({ system, config: others.config, args: [] }, SYSTEMS)
       : system;
   const given = {
     ...defaultsOf({}, found),

@@ -12,7 +12,7 @@ import { followStderr } from "../run/logs/follow-files.ts";
 import { openTelemetry } from "../run/open-telemetry.ts";
 import { ALL_CAPABILITIES, firstSeed, nodeCountOf, planOf } from "../run/plan/plan.ts";
 import { serverNotes } from "../run/server-notes.ts";
-import { isOnlyHere } from "../system/user-systems.ts";
+import { isOnlyHere } from "../system/registry.ts";
 import { type RunOptions, requestOf } from "./run-options.ts";
 import { type RunResult, resultOf, testCommand } from "./run-result.ts";
 

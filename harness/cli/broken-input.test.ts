@@ -12,8 +12,9 @@ import { readTrials } from "../hunt/detection/trials.ts";
 import { readRecording } from "../hunt/replay/recording.ts";
 import { parseFaults } from "../nemesis/packages.ts";
 import { listRunsAt } from "../run/folder/list-runs.ts";
-import { ALL_CAPABILITIES, planOf } from "../run/plan/plan.ts";
+import { ALL_CAPABILITIES } from "../run/plan/plan.ts";
 import { RUN_DEFAULTS } from "../run/plan/run-defaults.ts";
+import { builtInPlan } from "../run/testing/built-in.ts";
 import { parseBisectFlags } from "../suite/bisect/bisect-flags.ts";
 import { parseResultsLog } from "../suite/results-log.ts";
 import { SuiteFolder } from "../suite/suite-folder.ts";
@@ -31,7 +32,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 const run = { ...RUN_DEFAULTS, system: "raft-kv", json: false };
 const planWith = (flags) =>
-  planOf(parseRunFlags({ ...run, ...flags }), 7, new Date("2026-11-20"), ALL_CAPABILITIES);
+  builtInPlan(parseRunFlags({ ...run, ...flags }), 7, new Date("2026-11-20"), ALL_CAPABILITIES);
 /** Writes a file and returns its path. */
 const written = (name, text) => {
   const path = join(folder, name);

@@ -6,9 +6,8 @@ import { SIM_CAPABILITIES } from "../cluster/sim/sim-node-faults.ts";
 import { renderHtmlReport } from "../report/html-report.tsx";
 import { PageOpener, whyNoBrowser } from "../report/testing/browser.ts";
 import { checkersOf } from "../run/analyze.ts";
-import { caseOf } from "../run/case.ts";
-import { planOf } from "../run/plan/plan.ts";
 import { RUN_DEFAULTS } from "../run/plan/run-defaults.ts";
+import { builtInCase, builtInPlan } from "../run/testing/built-in.ts";
 import type { Settings } from "../system/system.ts";
 import { failingRun, NEVER_INVALID, SEARCHES } from "./fixtures/failing-runs.ts";
 import { parseRunFlags } from "./run-flags.ts";
@@ -31,7 +30,7 @@ function usedByRuns(): readonly string[] {
       const set = Object.entries(settings).map((pair) => pair.join("="));
       const given = { system, workload, set, on: "sim", json: false };
       const flags = parseRunFlags({ ...RUN_DEFAULTS, ...given });
-      return checkersOf(caseOf(planOf(flags, 1, new Date(0), SIM_CAPABILITIES))).map(
+      return checkersOf(builtInCase(builtInPlan(flags, 1, new Date(0), SIM_CAPABILITIES))).map(
         ({ name }) => name,
       );
     });

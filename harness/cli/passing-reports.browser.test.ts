@@ -2,13 +2,12 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { BUILT_IN } from "../../systems-under-test/registry.ts";
 import { WORKLOADS } from "../../workloads/registry.ts";
 import { SIM_CAPABILITIES } from "../cluster/sim/sim-node-faults.ts";
-import { simulate } from "../hunt/simulate.ts";
 import { renderHtmlReport } from "../report/html-report.tsx";
 import type { RunData } from "../report/run-data.ts";
 import { seriousIssues } from "../report/testing/accessibility.ts";
 import { PageOpener, whyNoBrowser } from "../report/testing/browser.ts";
-import { planOf } from "../run/plan/plan.ts";
 import { RUN_DEFAULTS } from "../run/plan/run-defaults.ts";
+import { builtInPlan, simulateBuiltIn } from "../run/testing/built-in.ts";
 import { parseRunFlags } from "./run-flags.ts";
 
 const TESTED = WORKLOADS.filter((workload) => systemFor(workload.name) !== undefined);
@@ -38,8 +37,10 @@ async function passingRunOf(workload: string): Promise<RunData> {
   const faults = { nemesis: "partition,kill,pause", nemesisInterval: 1 };
   const flags = parseRunFlags({ ...RUN_DEFAULTS, ...given, ...faults });
   for (let seed = 7; ; seed++) {
-    const plan = planOf(flags, seed, new Date(0), SIM_CAPABILITIES);
-    const { history, trace, verdict } = await simulate(plan, { trace: workload === "register" });
+    const plan = builtInPlan(flags, seed, new Date(0), SIM_CAPABILITIES);
+    const { history, trace, verdict } = await simulateBuiltIn(plan, {
+      trace: workload === "register",
+    });
     // Such a short run may be UNKNOWN because it missed a fault.
     if (verdict.valid === "unknown" && seed < LAST_SEED) continue;
     expect(verdict.valid, `${workload}: ${verdict.reason}`).toBe(true);

@@ -1,4 +1,5 @@
 import type { Argv } from "yargs";
+import { SYSTEMS } from "../../systems-under-test/registry.ts";
 import { THRESHOLD_NAMES } from "../core/plans/thresholds.ts";
 import { TOPOLOGY_NAMES } from "../core/plans/topology.ts";
 import { RUN_DEFAULTS } from "../run/plan/run-defaults.ts";
@@ -156,7 +157,7 @@ function bothDefaults(name: keyof typeof RUN_DEFAULTS): string {
 export function parseRunFlags(argv: Readonly<Record<string, unknown>>, system?: System): RunFlags {
   const after = argv["--"];
   const parsed = runFlagsSchema.safeParse({
-    ...defaultsOf(argv, system),
+    ...defaultsOf(argv, system ?? SYSTEMS.find(({ name }) => name === argv.system)),
     ...argv,
     isTimeLimitSet: argv.timeLimit !== undefined,
     args: Array.isArray(after) ? after : [],

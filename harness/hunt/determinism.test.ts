@@ -24,13 +24,17 @@ function simulating(...runs: readonly (readonly number[])[]): Simulate {
 }
 
 test("tutorial: two equal runs have the same hash", async () => {
-  const { eventCount, hash } = await checkDeterminism(BASE_PLAN, simulating([1, 2, 3], [1, 2, 3]));
+  const { eventCount, hash } = await checkDeterminism(
+    BASE_PLAN,
+    simulating([1, 2, 3], [1, 2, 3]),
+    {},
+  );
   expect(eventCount).toBe(3);
   expect(hash).toMatch(/^[0-9a-f]{16}$/);
 });
 
 test("the first event that differs is named, with the usual causes", async () => {
-  const check = checkDeterminism(BASE_PLAN, simulating([1, 2, 3, 9], [1, 2, 4, 8]));
+  const check = checkDeterminism(BASE_PLAN, simulating([1, 2, 3, 9], [1, 2, 4, 8]), {});
   await expect(check).rejects.toMatchObject({
     exitCode: 255,
     message: expect.stringMatching(
@@ -54,7 +58,7 @@ test.each([
     /event 3: the first had 'deliver' at n2 .* the second had no more events/,
   ],
 ])("a second run that is %s differs where one ends", async (_, first, second, message) => {
-  await expect(checkDeterminism(BASE_PLAN, simulating(first, second))).rejects.toThrow(message);
+  await expect(checkDeterminism(BASE_PLAN, simulating(first, second), {})).rejects.toThrow(message);
 });
 
 test("a message with different content is reported at the time it is sent", async () => {
@@ -69,12 +73,12 @@ test("a message with different content is reported at the time it is sent", asyn
     world.step();
     return { history: new History([]), eventCount: 1, hash: world.hash };
   };
-  await expect(checkDeterminism(BASE_PLAN, simulate)).rejects.toThrow(
+  await expect(checkDeterminism(BASE_PLAN, simulate, {})).rejects.toThrow(
     /event 2: .* the message n1 -> n2 \{.*"granted":true\} after .* the second had .*"granted":false/,
   );
 });
 
 test("if the events are equal, a difference in the history is reported", async () => {
-  const check = checkDeterminism(BASE_PLAN, simulating([666], [666]));
+  const check = checkDeterminism(BASE_PLAN, simulating([666], [666]), {});
   await expect(check).rejects.toThrow(/same events but differ at history line 0: .*"value":1/);
 });

@@ -12,7 +12,7 @@ import type { Subject } from "./subject.ts";
 /** Simulates a plan with an observer attached. */
 export type Simulate = (
   plan: Plan,
-  options: Observers & { readonly subject?: Subject | undefined },
+  options: Observers & { readonly subject: Subject },
 ) => Promise<{ readonly history: History; readonly eventCount: number; readonly hash: string }>;
 
 type Observers = Required<SimSetupOptions>;
@@ -44,7 +44,7 @@ const SERVICE_CAUSES =
 export async function checkDeterminism(
   plan: Plan,
   simulate: Simulate,
-  subject?: Subject,
+  subject: Subject,
 ): Promise<{ readonly eventCount: number; readonly hash: string }> {
   const observations: Observation[] = [];
   const first = await simulate(plan, {
@@ -66,7 +66,7 @@ export async function checkDeterminism(
     difference = describe(next + 1, observations[next], undefined);
   difference ??= lineThatDiffers(first.history, second.history);
   if (difference !== null) {
-    const isService = traitsOf(subject?.system).isOpaque;
+    const isService = traitsOf(subject.system).isOpaque;
     throw new HarnessError(difference, { hint: isService ? SERVICE_CAUSES : USUAL_CAUSES });
   }
   return { eventCount: second.eventCount, hash: second.hash };
@@ -79,7 +79,7 @@ export async function checkDeterminism(
 export async function assertDeterministic(
   plan: Plan,
   simulate: Simulate,
-  subject?: Subject,
+  subject: Subject,
 ): Promise<string> {
   if (plan.driver !== "sim") {
     throw new UsageError(`--check-determinism does not work with --on ${plan.driver}`, {

@@ -1,6 +1,4 @@
-import { SIMULATED } from "../../systems-under-test/registry.ts";
 import { UsageError } from "../core/errors.ts";
-import { findNamed } from "../core/find-named.ts";
 import { MOST } from "../core/plans/limits.ts";
 import type { Plan } from "../core/plans/plan.ts";
 import type { Seed } from "../core/random.ts";
@@ -35,7 +33,7 @@ export function huntPlans(flags: HuntFlags, startedAt: Date): (seed: Seed) => Pl
     startedAt,
     simCapabilities(system),
     system,
-    flags.subject?.workload,
+    flags.subject.workload,
   );
   const isService = traitsOf(system).isOpaque;
   const defaultMs = isService ? SERVICE_RUN_TIME_MS : DEFAULT_RUN_TIME_MS;
@@ -65,8 +63,7 @@ export function huntPlans(flags: HuntFlags, startedAt: Date): (seed: Seed) => Pl
 }
 
 /** The system of a hunt. @throws UsageError if the simulator cannot run it. */
-export function huntedSystem({ run, subject }: Pick<HuntFlags, "run" | "subject">): System {
-  if (subject?.system === undefined) return findNamed("system", run.system ?? "", SIMULATED);
+export function huntedSystem({ subject }: Pick<HuntFlags, "subject">): System {
   assertStartable(subject.system, "sim");
   return subject.system;
 }

@@ -38,8 +38,7 @@ export interface HuntFlags {
   readonly firstSeed: number;
   /** The flags that all runs share. */
   readonly run: RunFlags;
-  /** Default: `run` names a built-in system. */
-  readonly subject?: Subject;
+  readonly subject: Subject;
   /** The command that repeats a seed. Default: a `faultline hunt` command. */
   readonly commandFor?: ((seed: number) => string) | undefined;
 }
@@ -60,7 +59,11 @@ export const huntFlagsSchema = z.object({
 });
 
 /** @param run the flags that all runs share. */
-export function huntFlagsOf(options: z.infer<typeof huntFlagsSchema>, run: RunFlags): HuntFlags {
+export function huntFlagsOf(
+  options: z.infer<typeof huntFlagsSchema>,
+  run: RunFlags,
+  subject: Subject,
+): HuntFlags {
   const { jobs = availableParallelism(), runTime, seeds = null, timeLimit, ...switches } = options;
   const timeLimitS = timeLimit ?? (seeds === null ? DEFAULT_TIME_LIMIT_S : null);
   return {
@@ -68,6 +71,7 @@ export function huntFlagsOf(options: z.infer<typeof huntFlagsSchema>, run: RunFl
     seedCount: seeds,
     jobs,
     run,
+    subject,
     firstSeed: run.seed ?? 1,
     runTimeMs: runTime === undefined ? null : Math.round(runTime * 1_000),
     timeLimitMs: timeLimitS === null ? null : Math.round(timeLimitS * 1_000),

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
+import { simulateBuiltIn } from "../run/testing/built-in.ts";
 import { startHuntWorker } from "./hunt-worker.ts";
-import { simulate } from "./simulate.ts";
 import { BASE_PLAN } from "./testing/base-plan.ts";
 
 const planOf = (seed: number) => ({
@@ -16,7 +16,7 @@ test("plans sent together are simulated in order, and each gets its own result",
   const runs = await Promise.all([1, 2, 3].map((seed) => worker.run(planOf(seed))));
   worker.stop();
   const hashes = [];
-  for (const seed of [1, 2, 3]) hashes.push((await simulate(planOf(seed))).hash);
+  for (const seed of [1, 2, 3]) hashes.push((await simulateBuiltIn(planOf(seed))).hash);
   expect(new Set(hashes).size).toBe(3);
   expect(runs.map(({ hash }) => hash)).toEqual(hashes);
 });

@@ -41,7 +41,7 @@ const YOUNG_SPACE = ["--min-semi-space-size=32", "--max-semi-space-size=32"];
  * @throws HarnessError if Faultline has not been built.
  */
 export function startHuntWorker(): SimWorker {
-  const child = fork(compiledEntry("harness/hunt/hunt-worker-main.js"), {
+  const child = fork(compiledEntry("harness/cli/hunt/hunt-worker-main.js"), {
     stdio: ["ignore", "ignore", "inherit", "ipc"],
     env: { ...process.env, ...WITHOUT_CERTIFICATES },
     execArgv: YOUNG_SPACE,

@@ -24,7 +24,7 @@ export interface SavedRun {
 }
 
 /** Simulates a plan and writes a complete run folder for it. @throws HarnessError if the folder cannot be created. */
-export async function saveRun(plan: Plan, out: string, subject?: Subject): Promise<SavedRun> {
+export async function saveRun(plan: Plan, out: string, subject: Subject): Promise<SavedRun> {
   const { data, fingerprint, folder, hash } = await simulateAndSave(plan, out, subject);
   const { problems, reason } = data.verdict;
   const path = relative(process.cwd(), folder.path);
@@ -36,7 +36,7 @@ export async function saveRun(plan: Plan, out: string, subject?: Subject): Promi
 export async function simulateAndSave(
   plan: Plan,
   out: string,
-  subject?: Subject,
+  subject: Subject,
 ): Promise<Pick<SavedRun, "fingerprint" | "hash"> & { data: RunData; folder: RunFolder }> {
   const { fingerprint, hash, history, trace } = await simulate(plan, { subject, trace: true });
   const folder = createRunFolder(out, plan);

@@ -52,7 +52,7 @@ export async function searchSeeds(
   if (bring) assertWritable(flags.run.out);
   const clock = createRealClock();
   const planOf = huntPlans(flags, new Date());
-  const { subject = {} } = flags;
+  const { subject } = flags;
   const isHere = isInThisProcess(subject);
   const searchers = flags.remote ?? workers;
   const jobs = searchers.size;

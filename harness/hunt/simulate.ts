@@ -33,8 +33,7 @@ export interface SimulatedRun {
 
 /** Observers must not affect the run. */
 export interface SimulateOptions extends SimSetupOptions {
-  /** Default: the plan names a built-in system and workload. */
-  readonly subject?: Subject | undefined;
+  readonly subject: Subject;
   readonly interrupt?: AbortSignal;
   /** Records a full trace. This costs time and memory, so use it only for runs that will be inspected. */
   readonly trace?: boolean;
@@ -49,7 +48,7 @@ const US_PER_MS = 1_000;
  * of the driver that it names. A process can run only one simulation at a time.
  * @throws as `runPlan`; UsageError if the simulator cannot run the system.
  */
-export async function simulate(plan: Plan, options: SimulateOptions = {}): Promise<SimulatedRun> {
+export async function simulate(plan: Plan, options: SimulateOptions): Promise<SimulatedRun> {
   const testCase = caseFor(plan, options.subject);
   const recorders: TraceRecorder[] = [];
   const look = (world: World): SimObserver => {

@@ -8,7 +8,7 @@ import { isInThisProcess, type Subject } from "./subject.ts";
 
 /** Calls `use` with simulator processes for this subject, and stops them afterward. */
 export async function withWorkers<T>(
-  { jobs, subject = {} }: { readonly jobs: number; readonly subject?: Subject | undefined },
+  { jobs, subject }: { readonly jobs: number; readonly subject: Subject },
   use: (workers: WorkerPool) => Promise<T>,
 ): Promise<T> {
   const workers = isInThisProcess(subject)

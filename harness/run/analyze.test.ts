@@ -4,11 +4,11 @@ import { History } from "../core/history/history.ts";
 import { type HarnessNote, noteOp } from "../core/history/notes.ts";
 import type { Op } from "../core/history/op.ts";
 import { analyze } from "./analyze.ts";
-import { caseOf } from "./case.ts";
-import { ALL_CAPABILITIES, planOf } from "./plan/plan.ts";
+import { ALL_CAPABILITIES } from "./plan/plan.ts";
 import { RUN_DEFAULTS } from "./plan/run-defaults.ts";
+import { builtInCase, builtInPlan } from "./testing/built-in.ts";
 
-const plan = planOf(
+const plan = builtInPlan(
   parseRunFlags({ ...RUN_DEFAULTS, json: false, system: "raft-kv", nemesis: "none" }),
   7,
   new Date("2026-11-20T10:00:00Z"),
@@ -27,7 +27,7 @@ function verdictOf(lines: readonly Line[], ...notes: readonly HarnessNote[]) {
   const all = [...lines, ...notes.map(noteOp)];
   return analyze(
     new History(all.map((line, index) => ({ index, time: index * 1e6, ...line }))),
-    caseOf(plan),
+    builtInCase(plan),
   );
 }
 
@@ -91,7 +91,7 @@ test("harness notes in the history appear in the verdict", async () => {
 });
 
 test("a workload without a checker is UNKNOWN", async () => {
-  const testCase = caseOf(plan);
+  const testCase = builtInCase(plan);
   const workload = { ...testCase.workload, checkers: () => [] };
   const history = new History(GOOD.map((line, index) => ({ index, time: index, ...line })));
   const { checkers, valid } = await analyze(history, { ...testCase, workload });
@@ -113,9 +113,12 @@ test("the verdict lists a lack of faults, and final reads that never succeeded",
 
 test("a default fault that the driver lacks is listed, with the way to get it", async () => {
   const flags = parseRunFlags({ ...RUN_DEFAULTS, json: false, system: "raft-kv" });
-  const limited = planOf(flags, 7, new Date(0), { ...ALL_CAPABILITIES, partition: "needs root" });
+  const limited = builtInPlan(flags, 7, new Date(0), {
+    ...ALL_CAPABILITIES,
+    partition: "needs root",
+  });
   expect(limited.optionalFaults).toEqual(limited.faults);
-  expect((await analyze(new History([]), caseOf(limited))).notTested).toContainEqual({
+  expect((await analyze(new History([]), builtInCase(limited))).notTested).toContainEqual({
     kind: "fault-unavailable",
     fault: "partition",
     message: "The fault 'partition' was skipped: needs root.",

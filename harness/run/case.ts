@@ -1,5 +1,4 @@
 import { existsSync } from "node:fs";
-import { SYSTEMS } from "../../systems-under-test/registry.ts";
 import { WORKLOADS } from "../../workloads/registry.ts";
 import type { Workload } from "../../workloads/workload.ts";
 import { UsageError } from "../core/errors.ts";
@@ -8,6 +7,7 @@ import type { Plan } from "../core/plans/plan.ts";
 import type { ListedFault } from "../nemesis/aim/fault-list.ts";
 import type { Fault } from "../nemesis/fault.ts";
 import { CONFIG_FILE, loadConfig } from "../system/load-config.ts";
+import type { Registry } from "../system/registry.ts";
 import type { System } from "../system/system.ts";
 import { systemGivenBy, unknownSystem } from "../system/user-systems.ts";
 
@@ -24,16 +24,10 @@ export interface Case {
 }
 
 /**
- * @param system Default: the built-in system or `--bin` program that the plan names. The configuration is not loaded,
- * because a recorded run can be checked without it.
  * @param workload Default: the workload that the plan names, either built in or defined by the system.
  * @throws UsageError for an unknown workload.
  */
-export function caseOf(
-  plan: Plan,
-  system: System = recordedSystem(plan),
-  workload: Workload | null = null,
-): Case {
+export function caseOf(plan: Plan, system: System, workload: Workload | null = null): Case {
   const own = system.ownWorkloads?.find(({ name }) => name === plan.workload);
   return { plan, system, workload: workload ?? own ?? recordedWorkload(plan) };
 }
@@ -42,10 +36,11 @@ export function caseOf(
  * Like {@link caseOf}, but finds a user's workload in the configuration of the working directory. A run folder can come
  * from anywhere, so the file that its plan names is never loaded.
  */
-export async function recordedCase(plan: Plan): Promise<Case> {
+export async function recordedCase(plan: Plan, registry: Registry): Promise<Case> {
+  const recorded = recordedSystem(plan, registry);
   if (hasBuiltInWorkload(plan) || plan.service === undefined || !existsSync(CONFIG_FILE))
-    return caseOf(plan);
-  return caseOf(plan, (await loadConfig(CONFIG_FILE)).systems[plan.system]);
+    return caseOf(plan, recorded);
+  return caseOf(plan, (await loadConfig(CONFIG_FILE)).systems[plan.system] ?? recorded);
 }
 
 function hasBuiltInWorkload({ hasOwnWorkload, workload }: Plan): boolean {
@@ -79,8 +74,9 @@ export function aimsOf({ definedFaults = [], plan }: Case): readonly ListedFault
   return [...(plan.aimedFaults ?? []), ...custom];
 }
 
-export function recordedSystem({ binary, service, system }: Plan): System {
+/** The built-in system or `--bin` program that a plan names. A recorded run can be checked without its configuration. */
+export function recordedSystem({ binary, service, system }: Plan, registry: Registry): System {
   if (binary !== null) return systemGivenBy(binary);
-  const known = service === undefined && SYSTEMS.find(({ name }) => name === system);
+  const known = service === undefined && registry.find(({ name }) => name === system);
   return known || unknownSystem(system);
 }

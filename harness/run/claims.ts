@@ -7,6 +7,7 @@ import {
   type ConsistencyModel,
   objectModelsIn,
 } from "../core/verdicts/consistency.ts";
+import type { Registry } from "../system/registry.ts";
 import type { Case } from "./case.ts";
 import { openRunFolder, readPlan } from "./folder/run-folder.ts";
 
@@ -21,17 +22,22 @@ export interface Claims {
 /**
  * The models to check a history file against: those of `--claims`, or else those that the run's system claims.
  * @param file null if the history is read from stdin.
+ * @param loadRegistry is called only for the history of a run, because it takes a third of the startup time.
  * @throws UsageError for an unknown model, or if the plan in the history's folder is unreadable.
  */
-export async function claimsOn(file: string | null, named: string | undefined): Promise<Claims> {
+export async function claimsOn(
+  file: string | null,
+  named: string | undefined,
+  loadRegistry: () => Promise<Registry>,
+): Promise<Claims> {
   if (named !== undefined) return { models: parseClaims(named), source: "--claims" };
   const folder = file !== null && basename(file) === "history.jsonl" ? dirname(file) : null;
   const run = folder === null ? null : openRunFolder(folder);
   const plan = run !== null && existsSync(run.file("plan.json")) ? readPlan(run) : null;
   if (plan === null) return { models: null, source: "none" };
-  // Imported lazily: loading all systems takes a third of the startup time, and other files do not need them.
   const { recordedSystem } = await import("./case.ts");
-  const models = objectModelsIn(claimedBy({ plan, system: recordedSystem(plan) }));
+  const system = recordedSystem(plan, await loadRegistry());
+  const models = objectModelsIn(claimedBy({ plan, system }));
   return { models, source: models === null ? "none" : "plan.json" };
 }
 

@@ -4,20 +4,19 @@ import { describe, expect, test } from "vitest";
 import { exitCodeOf } from "../cli/exit-code.ts";
 import { parseRunFlags } from "../cli/run-flags.ts";
 import { History } from "../core/history/history.ts";
-import { simulate } from "../hunt/simulate.ts";
 import { staleRead } from "../report/testing/stale-read.ts";
-import { caseOf } from "./case.ts";
 import { finish } from "./finish.ts";
 import { createRunFolder } from "./folder/run-folder.ts";
-import { ALL_CAPABILITIES, planOf } from "./plan/plan.ts";
+import { ALL_CAPABILITIES } from "./plan/plan.ts";
 import { RUN_DEFAULTS } from "./plan/run-defaults.ts";
+import { builtInCase, builtInPlan, simulateBuiltIn } from "./testing/built-in.ts";
 
 const flags = parseRunFlags({ ...RUN_DEFAULTS, json: false, system: "raft-kv" });
-const plan = planOf(flags, 7, new Date("2026-11-20T10:00:00Z"), ALL_CAPABILITIES);
+const plan = builtInPlan(flags, 7, new Date("2026-11-20T10:00:00Z"), ALL_CAPABILITIES);
 
 test("tutorial: the verdict and reports are written to the run folder", async () => {
   const folder = createRunFolder(mkdtempSync(`${tmpdir()}/faultline-finish-`), plan);
-  const { verdict } = await finish(folder, caseOf(plan), new History([]));
+  const { verdict } = await finish(folder, builtInCase(plan), new History([]));
   expect(JSON.parse(readFileSync(folder.file("verdict.json"), "utf8"))).toEqual(
     JSON.parse(JSON.stringify(verdict)),
   );
@@ -28,7 +27,7 @@ test("tutorial: the verdict and reports are written to the run folder", async ()
 test("recorded messages stay in the report when the run is checked again", async () => {
   const folder = createRunFolder(mkdtempSync(`${tmpdir()}/faultline-finish-`), plan);
   const reportAfter = async (recorded) => {
-    await finish(folder, caseOf(plan), new History([]), recorded);
+    await finish(folder, builtInCase(plan), new History([]), recorded);
     // The rest of the report includes checker timings, which vary.
     return /<section id="messages".*?<\/section>/s.exec(
       readFileSync(folder.file("report.html"), "utf8"),
@@ -45,7 +44,7 @@ test("files that cannot be written are reported as problems, with exit code 255"
   const folder = createRunFolder(mkdtempSync(`${tmpdir()}/faultline-finish-`), plan);
   rmSync(folder.path, { recursive: true });
   const problems = ["12 bytes of history.jsonl"];
-  const { verdict } = await finish(folder, caseOf(plan), new History([]), { problems });
+  const { verdict } = await finish(folder, builtInCase(plan), new History([]), { problems });
   expect(verdict.problems).toEqual([
     "12 bytes of history.jsonl",
     expect.stringMatching(/Cannot write .*report\.html/),
@@ -64,17 +63,19 @@ describe("a valid run", () => {
     nemesis: "none",
     timeLimit: 2,
   });
-  const calm = planOf(valid, 7, new Date("2026-11-20T10:00:00Z"), ALL_CAPABILITIES);
+  const calm = builtInPlan(valid, 7, new Date("2026-11-20T10:00:00Z"), ALL_CAPABILITIES);
 
   test("is UNKNOWN if its files are incomplete, and VALID when checked again later", async () => {
-    const { history } = await simulate(calm);
+    const { history } = await simulateBuiltIn(calm);
     const folder = createRunFolder(mkdtempSync(`${tmpdir()}/faultline-finish-`), calm);
-    const first = await finish(folder, caseOf(calm), history, { problems: ["the disk is full"] });
+    const first = await finish(folder, builtInCase(calm), history, {
+      problems: ["the disk is full"],
+    });
     expect(first.verdict.valid).toBe("unknown");
     expect(first.verdict.reason).toMatch(
       /The run folder is incomplete: the disk is full\. No violation/,
     );
     expect(readFileSync(folder.file("report.html"), "utf8")).toContain("UNKNOWN");
-    expect((await finish(folder, caseOf(calm), history)).verdict.valid).toBe(true);
+    expect((await finish(folder, builtInCase(calm), history)).verdict.valid).toBe(true);
   });
 });

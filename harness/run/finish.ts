@@ -9,7 +9,7 @@ import { renderHtmlReport } from "../report/html-report.tsx";
 import { renderJunit } from "../report/junit.ts";
 import type { RunData } from "../report/run-data.ts";
 import { asJson } from "../report/text/as-json.ts";
-import { isOnlyHere } from "../system/user-systems.ts";
+import { isOnlyHere } from "../system/registry.ts";
 import { analyze } from "./analyze.ts";
 import { saveSecretPlaces } from "./bundle/secret-places.ts";
 import { type Case, SEED_VARIABLE } from "./case.ts";

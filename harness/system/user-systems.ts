@@ -1,5 +1,4 @@
 import { basename, resolve } from "node:path";
-import { SYSTEMS } from "../../systems-under-test/registry.ts";
 import { FAULT_NAMES } from "../core/faults/faults.ts";
 import type { Plan } from "../core/plans/plan.ts";
 import type { Claim, System } from "./system.ts";
@@ -30,11 +29,6 @@ export function systemGivenBy({ args, path }: NonNullable<Plan["binary"]>): Syst
 /** A placeholder for a system that is known only from a recorded run. */
 export function unknownSystem(name: string): System {
   return { ...THIRD_PARTY_DEFAULTS, name, summary: "", nodes: { kind: "absent" } };
-}
-
-/** Whether the system is defined only in this process: it is neither built in nor in a configuration file. */
-export function isOnlyHere(system: System): boolean {
-  return system.config === undefined && !SYSTEMS.includes(system);
 }
 
 /** A program's name in folders and reports. For an interpreter such as `node`, uses the script's name. */

@@ -1,7 +1,8 @@
 import { expect, test } from "vitest";
 import { parseRunFlags } from "../../cli/run-flags.ts";
-import { ALL_CAPABILITIES, planOf } from "../../run/plan/plan.ts";
+import { ALL_CAPABILITIES } from "../../run/plan/plan.ts";
 import { RUN_DEFAULTS } from "../../run/plan/run-defaults.ts";
+import { builtInPlan } from "../../run/testing/built-in.ts";
 import { CHALLENGES } from "./challenges.ts";
 import { gradeLines, gradesOf } from "./grade.ts";
 
@@ -34,7 +35,7 @@ test("an unmeasured metric fails its limit, and is omitted if it has no limit", 
 test.each(CHALLENGES)("the settings of challenge $name make a plan", ({ runs }) => {
   for (const settings of runs) {
     const flags = parseRunFlags({ ...RUN_DEFAULTS, bin: "./node", json: false, ...settings });
-    const plan = planOf(flags, 1, new Date(0), ALL_CAPABILITIES);
+    const plan = builtInPlan(flags, 1, new Date(0), ALL_CAPABILITIES);
     expect(plan.nodes[0]).toBe("n0");
     expect(plan.timeLimitMs).toBe(1_000 * settings.timeLimit);
   }

@@ -100,7 +100,11 @@ async function prepare(
     ...unusedOptions([checker], given, model),
     ...unusedNilReads(selection, flags, given),
   ];
-  const claims = checker.uses?.includes("claims") ? await claimsOn(file, flags.claims) : null;
+  const loadRegistry = async () =>
+    (await import("../../../systems-under-test/registry.ts")).SYSTEMS;
+  const claims = checker.uses?.includes("claims")
+    ? await claimsOn(file, flags.claims, loadRegistry)
+    : null;
   const choice = choiceOf({ ...given, claims: claims?.models ?? undefined }, model);
   const onlyMeasures = checker.onlyMeasures?.(choice) ?? false;
   const budget = { timeoutMs: timeoutMsOf(flags), memoryMb: CHECKER_MEMORY_MB };

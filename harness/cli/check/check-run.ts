@@ -1,3 +1,4 @@
+import { SYSTEMS } from "../../../systems-under-test/registry.ts";
 import { UsageError } from "../../core/errors.ts";
 import { skippedItemText } from "../../core/history/skipped.ts";
 import { readHistory } from "../../history/reading/read-history.ts";
@@ -31,7 +32,7 @@ export async function checkRun(path: string, flags: CheckFlags): Promise<ExitCod
   });
   for (const skipped of history.facts.setAside)
     printStatus(`Not checked: ${skippedItemText(skipped)}`);
-  const testCase = await recordedCase(plan);
+  const testCase = await recordedCase(plan, SYSTEMS);
   const rates = plantedBugDetection(folder, testCase);
   const data = await finish(folder, testCase, history, null, rates);
   if (flags.json) print(asJson(data.verdict));

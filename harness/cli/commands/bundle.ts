@@ -1,5 +1,6 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { SYSTEMS } from "../../../systems-under-test/registry.ts";
 import { UsageError } from "../../core/errors.ts";
 import { asJson } from "../../report/text/as-json.ts";
 import { countOf } from "../../report/text/numbers.ts";
@@ -36,7 +37,7 @@ export const bundleCommand: Command = {
     const { seed, system, workload } = readPlan(folder);
     const name = `${system}-${workload}-seed${seed}.tar.gz`.replaceAll(/[^\w.-]/g, "_");
     const extra = [argv.redact ?? []].flat().map((value) => secretOf(String(value)));
-    const bundle = await writeBundle(folder, archivePath(argv.out, name), extra);
+    const bundle = await writeBundle(folder, archivePath(argv.out, name), SYSTEMS, extra);
     if (argv.json) return print(asJson({ schema: 1, ...bundle }));
     const { bytes, files, path, redacted } = bundle;
     print(`${path}: ${countOf(files.length, "file")}, ${Math.ceil(bytes / 1_024)} KiB

@@ -1,3 +1,4 @@
+import { SYSTEMS } from "../../../systems-under-test/registry.ts";
 import { findNamed } from "../../core/find-named.ts";
 import { TOPOLOGY_NAMES } from "../../core/plans/topology.ts";
 import type { VerdictDocument } from "../../core/verdicts/verdict-document.ts";
@@ -94,7 +95,7 @@ async function runChallenge(
 }
 
 async function run(flags: RunFlags, limits: Limits): Promise<Result> {
-  const system = builtInOrGiven(flags);
+  const system = builtInOrGiven(flags, SYSTEMS);
   const nodeCount = nodeCountOf(flags, system);
   const driver = await openDriver(system, { on: flags.on, nodeCount, settings: {}, printStatus });
   const plan = planOf(flags, firstSeed(flags), new Date(), driver.capabilities, system);

@@ -1,13 +1,25 @@
-import { BUILT_IN } from "../../../systems-under-test/registry.ts";
+import { BUILT_IN, CATALOGUE } from "../../../systems-under-test/registry.ts";
 import { UsageError } from "../../core/errors.ts";
 import { findNamed } from "../../core/find-named.ts";
-import { type Candidate, candidatesOf, compare } from "../../hunt/comparison/compare.ts";
+import {
+  type Candidate,
+  candidatesOf,
+  compare,
+  hasRegisters,
+} from "../../hunt/comparison/compare.ts";
 import type { Measurement, Share } from "../../hunt/comparison/measure.ts";
 import { asJson } from "../../report/text/as-json.ts";
 import type { Command } from "../command.ts";
 import { print, printStatus } from "../output.ts";
 
 const MAX_SEEDS = 100;
+
+/** The systems that are compared by default. `sharded-kv` keeps one copy of each key. */
+export const REPLICATED = BUILT_IN.filter(
+  (system) =>
+    hasRegisters(system) ||
+    [CATALOGUE.consensus, CATALOGUE.replication].some((group) => group?.includes(system)),
+).filter(({ name }) => name !== "sharded-kv");
 
 const HEAD = [
   "system and settings",
@@ -39,7 +51,7 @@ export const compareCommand: Command = {
         hint: "For example: --seeds 5",
       });
     const named = [systems].flat().map((name) => findNamed("system", String(name), BUILT_IN));
-    const all = candidatesOf(named);
+    const all = candidatesOf(named.length > 0 ? named : REPLICATED);
     const comparable = all.filter(({ workload }) => workload !== null);
     const skipped = all.filter(({ workload }) => workload === null).map(labelOf);
     if (comparable.length === 0)

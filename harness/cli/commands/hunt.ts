@@ -1,4 +1,5 @@
 import type { Argv } from "yargs";
+import { SYSTEMS } from "../../../systems-under-test/registry.ts";
 import { UsageError } from "../../core/errors.ts";
 import { createRealClock } from "../../core/time/real-clock.ts";
 import { worst } from "../../core/verdicts/verdict.ts";
@@ -23,12 +24,14 @@ import {
 import { declareHuntFlags, parseHuntFlags } from "../hunt/hunt-flags.ts";
 import { huntWithProgress } from "../hunt/hunt-search.ts";
 import { print, printStatus } from "../output.ts";
+import { parseRunFlags } from "../run-flags.ts";
 
 export const huntCommand: Command = {
   builder: (yargs) => buildHunt(yargs),
   handler: async (argv) => {
-    const parsed = parseHuntFlags(argv);
-    const flags = { ...parsed, subject: { system: await findSystem(parsed.run) } };
+    const { config, json, system } = argv;
+    const found = await findSystem(parseRunFlags({ config, json, system }), SYSTEMS);
+    const flags = parseHuntFlags(argv, found);
     process.exitCode = await withRedis(flags, modeOf(flags));
   },
 };

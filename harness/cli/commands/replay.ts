@@ -1,4 +1,5 @@
 import { availableParallelism } from "node:os";
+import { SYSTEMS } from "../../../systems-under-test/registry.ts";
 import { UsageError } from "../../core/errors.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { createRealClock } from "../../core/time/real-clock.ts";
@@ -37,12 +38,12 @@ export const replayCommand: Command = {
 async function replay(flags: ReplayFlags): Promise<ExitCode> {
   const recording = readRecording(flags.run);
   assertWritable(flags.out);
-  const subject = await subjectOf(recording.plan);
+  const subject = await subjectOf(recording.plan, SYSTEMS);
   if (flags.on === "sim") return replayInSimulator(recording, subject, flags);
   if (flags.shrink) assertShrinkable(recording);
   const { plan: recorded } = recording;
   let isQuiet = false;
-  const driver = await openDriver(caseFor(recorded, subject).system, {
+  const driver = await openDriver(subject.system, {
     on: flags.on,
     context: flags.context,
     registry: flags.registry,
@@ -77,7 +78,7 @@ async function replayInSimulator(
       },
     );
   }
-  const { system } = caseFor(recording.plan, subject);
+  const { system } = subject;
   assertStartable(system, "sim");
   const { plan, remarks } = replayable(recording, "sim", simCapabilities(system));
   for (const remark of remarks) printStatus(remark);

@@ -1,4 +1,5 @@
 import type { Argv } from "yargs";
+import { SYSTEMS } from "../../../systems-under-test/registry.ts";
 import { UsageError } from "../../core/errors.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { assertDeterministic } from "../../hunt/determinism.ts";
@@ -28,7 +29,7 @@ import { printSkippedFaults, type Run, runOnce } from "../run-once.ts";
 export const runCommand: Command = {
   builder: (yargs) => buildRun(yargs),
   handler: async (argv) => {
-    const system = await findSystem(parseRunFlags(argv));
+    const system = await findSystem(parseRunFlags(argv), SYSTEMS);
     process.exitCode = await runTests(system, parseRunFlags(argv, system), parseMeasureFlags(argv));
   },
 };

@@ -29,15 +29,16 @@ interface Tested {
  */
 export async function measureDetection(
   flags: RunFlags,
-  { driver, system: { bugs, name: system } }: Tested,
+  { driver, system: tested }: Tested,
   measure: MeasureFlags,
 ): Promise<ExitCode> {
+  const { bugs, name: system } = tested;
   const file = trialsFileIn(flags.out);
   const earlier = readTrials(file).filter((trial) => trial.system === system);
   const last = measure.resume ? earlier.at(-1)?.series : undefined;
   const series = last ?? new Date().toISOString();
   const trials = earlier.filter((trial) => trial.series === series);
-  const queue = [...trialQueue(flags, flags.seed ?? FIRST_SEED, bugs, driver, trials)];
+  const queue = [...trialQueue(flags, flags.seed ?? FIRST_SEED, tested, driver, trials)];
   const total = trials.length + queue.length;
   const jobs = measure.jobs ?? availableParallelism();
   printStatus(`${system}: ${bugs.length} bugs, ${total} runs, ${jobs} at a time`);

@@ -1,6 +1,9 @@
 import type { Argv } from "yargs";
+import { SYSTEMS } from "../../../systems-under-test/registry.ts";
 import { type HuntFlags, huntFlagsOf, huntFlagsSchema } from "../../hunt/hunt-request.ts";
 import { RUN_DEFAULTS } from "../../run/plan/run-defaults.ts";
+import { builtInOrGiven } from "../../system/find-system.ts";
+import type { System } from "../../system/system.ts";
 import { declareFlagGroups, invalidFlags, SHARED_FLAGS, toggle, valued } from "../flags.ts";
 import { parseRunFlags } from "../run-flags.ts";
 
@@ -58,9 +61,13 @@ const SHARED_WITH_RUN = [
 ];
 
 /** @throws UsageError naming each bad flag, its value and what was expected. */
-export function parseHuntFlags(argv: Readonly<Record<string, unknown>>): HuntFlags {
+export function parseHuntFlags(
+  argv: Readonly<Record<string, unknown>>,
+  system?: System,
+): HuntFlags {
   const parsed = huntFlagsSchema.safeParse(argv);
   if (!parsed.success) throw invalidFlags("hunt", parsed.error, argv);
   const given = Object.fromEntries(SHARED_WITH_RUN.map((flag) => [flag, argv[flag]]));
-  return huntFlagsOf(parsed.data, parseRunFlags({ ...RUN_DEFAULTS, ...given, on: "sim" }));
+  const run = parseRunFlags({ ...RUN_DEFAULTS, ...given, on: "sim" });
+  return huntFlagsOf(parsed.data, run, { system: system ?? builtInOrGiven(run, SYSTEMS) });
 }

@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { execa } from "execa";
 import { describe, expect, test } from "vitest";
 import { planSchema } from "../../core/plans/plan.ts";
-import { simulate } from "../../hunt/simulate.ts";
 import { compiledEntry } from "../../node/compiled-entry.ts";
+import { simulateBuiltIn } from "../../run/testing/built-in.ts";
 
 const MAIN = compiledEntry("harness/cli/main.js");
 
@@ -31,7 +31,7 @@ describe("faultline hunt", () => {
       expect(existsSync(join(cwd, find.folder, file))).toBe(true);
     expect(find.shrunk.faults).toBeLessThanOrEqual(5);
     const path = join(cwd, find.shrunk.folder, "plan.json");
-    const again = await simulate(planSchema.parse(JSON.parse(readFileSync(path, "utf8"))));
+    const again = await simulateBuiltIn(planSchema.parse(JSON.parse(readFileSync(path, "utf8"))));
     expect(again).toMatchObject({ fingerprint: find.fingerprint, hash: find.shrunk.hash });
   });
 

@@ -9,8 +9,9 @@ import { readRecording } from "../../hunt/replay/recording.ts";
 import { replayable } from "../../hunt/replay/replayable.ts";
 import { scheduleOf } from "../../hunt/replay/schedule-of.ts";
 import { shrink } from "../../hunt/shrink/shrink.ts";
-import { type SimulatedRun, simulate } from "../../hunt/simulate.ts";
+import type { SimulatedRun } from "../../hunt/simulate.ts";
 import { BASE_PLAN } from "../../hunt/testing/base-plan.ts";
+import { simulateBuiltIn } from "../../run/testing/built-in.ts";
 
 const PLAN: Plan = {
   ...BASE_PLAN,
@@ -29,10 +30,10 @@ const clientLines = ({ ops }: History) =>
 
 describe("runs as data", () => {
   test("tutorial: replaying a run's operations and faults gives the same client history", async () => {
-    const generated = await simulate(PLAN);
+    const generated = await simulateBuiltIn(PLAN);
     const schedule = scheduleOf(generated.history, PLAN);
     expect(schedule.faults.length).toBeGreaterThan(2);
-    const again = await simulate({ ...PLAN, schedule });
+    const again = await simulateBuiltIn({ ...PLAN, schedule });
     const [first, second] = [clientLines(generated.history), clientLines(again.history)];
     // An operation that was invoked exactly when another completed, as final operations are, is scheduled one
     // microsecond later. From there on, times and order may differ.
@@ -52,27 +53,27 @@ describe("runs as data", () => {
       history.nemesisOps
         .filter(({ value }) => value?.outcome === "installed")
         .map(({ time, value }) => ({ time, ...value.effect }));
-    const generated = await simulate(plan);
+    const generated = await simulateBuiltIn(plan);
     expect(crashesIn(generated)[0].stalledMs).toBeGreaterThan(0);
-    const again = await simulate({ ...plan, schedule: scheduleOf(generated.history, plan) });
+    const again = await simulateBuiltIn({ ...plan, schedule: scheduleOf(generated.history, plan) });
     expect(crashesIn(again)).toEqual(crashesIn(generated));
   });
 
   test("a schedule always gives the same hash, and another noise seed changes it", async () => {
-    const { history } = await simulate(PLAN);
+    const { history } = await simulateBuiltIn(PLAN);
     const plan = { ...PLAN, schedule: scheduleOf(history, PLAN) };
-    const { hash } = await simulate(plan);
-    expect((await simulate(plan)).hash).toBe(hash);
-    expect((await simulate({ ...plan, noiseSeed: 2 })).hash).not.toBe(hash);
+    const { hash } = await simulateBuiltIn(plan);
+    expect((await simulateBuiltIn(plan)).hash).toBe(hash);
+    expect((await simulateBuiltIn({ ...plan, noiseSeed: 2 })).hash).not.toBe(hash);
   });
 
   test("a planted bug shrinks to a few faults and replays", async () => {
     const { plan, run } = await firstViolation({ ...PLAN, bugs: ["ack-before-commit"] });
     const budget = { runs: 600, events: 5_000_000 };
-    const shrunk = await shrink(plan, run.fingerprint ?? "", simulate, budget);
+    const shrunk = await shrink(plan, run.fingerprint ?? "", simulateBuiltIn, budget);
     expect(shrunk.faults).toBeLessThanOrEqual(5);
     expect(shrunk.operations).toBeLessThan(run.history.operations.length / 4);
-    const again = await simulate(shrunk.plan);
+    const again = await simulateBuiltIn(shrunk.plan);
     expect(again).toMatchObject({ fingerprint: run.fingerprint, hash: shrunk.hash });
   });
 });
@@ -80,7 +81,7 @@ describe("runs as data", () => {
 async function firstViolation(base: Plan): Promise<{ plan: Plan; run: SimulatedRun }> {
   for (let seed = 1; seed <= 100; seed++) {
     const plan = { ...base, seed, noiseSeed: seed };
-    const run = await simulate(plan);
+    const run = await simulateBuiltIn(plan);
     if (run.fingerprint !== null) return { plan, run };
   }
   throw new Error("no violation in 100 seeds");
@@ -136,7 +137,7 @@ describe("reading a recorded run", () => {
 
 test("on real nodes, faults that the driver cannot inject are skipped and listed", async () => {
   const plan: Plan = { ...PLAN, faults: ["kill", "power-loss"] };
-  const { history } = await simulate(plan);
+  const { history } = await simulateBuiltIn(plan);
   const capabilities = { kill: null, "power-loss": "processes have no power" } as never;
   const recording = { planFile: "plan.json", plan, found: null, history };
   const { plan: tried, remarks } = replayable(recording, "local", capabilities);

@@ -68,7 +68,7 @@ function check(job: SuiteJob, defined: System | undefined): void {
     yargs([...args]).parserConfiguration({ "duplicate-arguments-array": true }),
   ).parseSync();
   const flags = parseRunFlags({ ...argv, system });
-  const found = defined ?? builtInOrGiven(flags);
+  const found = defined ?? builtInOrGiven(flags, SYSTEMS);
   assertStartable(found, flags.on);
   planOf(flags, 0, new Date(), ALL_CAPABILITIES, found);
 }

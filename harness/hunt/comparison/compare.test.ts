@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { multiLeader } from "../../../systems-under-test/replication/multi-leader/system.ts";
 import { primaryBackup } from "../../../systems-under-test/replication/primary-backup/system.ts";
+import { REPLICATED } from "../../cli/commands/compare.ts";
 import { candidatesOf, compare } from "./compare.ts";
 
 test("an asynchronous primary serves a minority, and a failover loses those writes", async () => {
@@ -18,7 +19,7 @@ test("an asynchronous primary serves a minority, and a failover loses those writ
 });
 
 test("systems come from the registry, and settings without registers are marked", () => {
-  const names = candidatesOf([]).map(({ system }) => system.name);
+  const names = candidatesOf(REPLICATED).map(({ system }) => system.name);
   expect(names).toEqual(expect.arrayContaining(["raft-kv", "quorum-kv", "multi-leader"]));
   expect(names).not.toContain("lock-service");
   const skipped = candidatesOf([multiLeader]).filter(({ workload }) => workload === null);

@@ -1,4 +1,3 @@
-import { BUILT_IN, CATALOGUE } from "../../../systems-under-test/registry.ts";
 import { register } from "../../../workloads/register/register.ts";
 import type { Workload } from "../../../workloads/workload.ts";
 import type { Session } from "../../client/client.ts";
@@ -26,9 +25,6 @@ import { type Measurement, measure } from "./measure.ts";
 
 /** A system that supports one of these workloads serves `read` and `write` requests. */
 const READ_WRITE_WORKLOADS = ["register", "sessions"];
-const REPLICATED_GROUPS = ["consensus", "replication"];
-/** Systems that would qualify otherwise, but keep one copy of each key. */
-const UNREPLICATED = ["sharded-kv"];
 
 export interface Candidate {
   readonly system: BuiltIn;
@@ -37,16 +33,14 @@ export interface Candidate {
   readonly workload: string | null;
 }
 
-/** The distinct settings of each system's configurations. By default, of all systems that replicate data. */
-export function candidatesOf(named: readonly BuiltIn[]): readonly Candidate[] {
-  const isReplicated = (system: BuiltIn): boolean =>
-    REPLICATED_GROUPS.some((group) => CATALOGUE[group]?.includes(system)) ||
-    system.workloads.some((name) => READ_WRITE_WORKLOADS.includes(name));
-  return (
-    named.length > 0
-      ? named
-      : BUILT_IN.filter((it) => isReplicated(it) && !UNREPLICATED.includes(it.name))
-  ).flatMap((system) => {
+/** Whether the system serves `read` and `write` requests with its default settings. */
+export function hasRegisters({ workloads }: BuiltIn): boolean {
+  return workloads.some((name) => READ_WRITE_WORKLOADS.includes(name));
+}
+
+/** The distinct settings of each system's configurations. */
+export function candidatesOf(systems: readonly BuiltIn[]): readonly Candidate[] {
+  return systems.flatMap((system) => {
     const all = system.configurations?.filter(({ faults }) => !faults) ?? [{ settings: {} }];
     const distinct = new Map(all.map(({ settings }) => [JSON.stringify(settings), settings]));
     return [...distinct.values()].map((settings) => {

@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { passingRun } from "../../report/testing/fixtures.ts";
 import { PLAN } from "../../report/testing/run-fixture.ts";
-import { caseOf } from "../../run/case.ts";
 import { openRunFolder } from "../../run/folder/run-folder.ts";
+import { builtInCase } from "../../run/testing/built-in.ts";
 import { plantedBugDetection } from "./planted-bugs.ts";
 import { appendTrial, conditionsOf, type Trial, trialsFileIn } from "./trials.ts";
 
@@ -22,7 +22,7 @@ test("neighboring runs with the same faults show which planted bugs were caught 
   add("2", "stale-read", true);
   add("3", "stale-read", false, ["clock"]);
   const folder = openRunFolder(join(results, "raft-kv-register", "4"));
-  const bugs = plantedBugDetection(folder, caseOf(PLAN));
+  const bugs = plantedBugDetection(folder, builtInCase(PLAN));
   rmSync(results, { recursive: true });
   expect(bugs).toContainEqual({
     name: "stale-read",
@@ -38,7 +38,7 @@ test("neighboring runs with the same faults show which planted bugs were caught 
     medianMs: null,
     setup: "",
   });
-  expect(plantedBugDetection(folder, caseOf({ ...PLAN, isOneOfMany: true }))).toEqual([]);
+  expect(plantedBugDetection(folder, builtInCase({ ...PLAN, isOneOfMany: true }))).toEqual([]);
 });
 
 test("the newest comparable --every-bug measurement takes precedence over neighboring runs", () => {
@@ -70,7 +70,7 @@ test("the newest comparable --every-bug measurement takes precedence over neighb
   trial("2026-11-02", "unknown");
   trial("2026-11-03", "missed", { conditions: { ...conditions, nodeCount: 3 } });
   const folder = openRunFolder(join(results, "raft-kv-register", "4"));
-  const bugs = plantedBugDetection(folder, caseOf(PLAN));
+  const bugs = plantedBugDetection(folder, builtInCase(PLAN));
   rmSync(results, { recursive: true });
   expect(bugs).toContainEqual({
     name: "stale-read",

@@ -1,9 +1,11 @@
 import { expect, test } from "vitest";
+import { SYSTEMS } from "../../../systems-under-test/registry.ts";
 import { twoPhaseCommit } from "../../../systems-under-test/transactions/two-phase-commit/system.ts";
 import { parseMeasureFlags } from "../../cli/every-bug/measure-flags.ts";
 import { parseRunFlags } from "../../cli/run-flags.ts";
 import { SIM_CAPABILITIES } from "../../cluster/sim/sim-node-faults.ts";
 import { RUN_DEFAULTS } from "../../run/plan/run-defaults.ts";
+import { builtInOrGiven } from "../../system/find-system.ts";
 import { trialQueue } from "./trial-queue.ts";
 
 const BUGS = twoPhaseCommit.bugs.filter(({ name }) =>
@@ -16,7 +18,13 @@ const flags = parseRunFlags({
   json: false,
 });
 const queue = (done: Parameters<typeof trialQueue>[4] = []) =>
-  trialQueue(flags, 7, BUGS, { capabilities: SIM_CAPABILITIES }, done);
+  trialQueue(
+    flags,
+    7,
+    { ...builtInOrGiven(flags, SYSTEMS), bugs: BUGS },
+    { capabilities: SIM_CAPABILITIES },
+    done,
+  );
 const argsOf = (tasks: ReturnType<typeof queue>) => tasks.map(({ args }) => args);
 
 test("tries every bug with one seed before the next seed, under the bug's own conditions", () => {

@@ -3,7 +3,7 @@ import type { Driver } from "../../run/drivers/driver.ts";
 import { planOf } from "../../run/plan/plan.ts";
 import { runArguments } from "../../run/plan/run-arguments.ts";
 import type { RunFlags } from "../../run/plan/run-request.ts";
-import type { PlantedBug } from "../../system/system.ts";
+import type { PlantedBug, System } from "../../system/system.ts";
 import { type Conditions, conditionsOf, type Trial } from "./trials.ts";
 
 /** A pending run with one planted bug. */
@@ -23,16 +23,16 @@ export interface TrialTask {
 export function trialQueue(
   flags: RunFlags,
   firstSeed: number,
-  bugs: readonly PlantedBug[],
+  system: System,
   { capabilities }: Pick<Driver, "capabilities">,
   done: readonly Trial[],
 ): readonly TrialTask[] {
   const seeds = Array.from({ length: flags.testCount }, (_, test) => firstSeed + test);
   const tasks = seeds.flatMap((seed) =>
-    bugs.map((bug): TrialTask => {
+    system.bugs.map((bug): TrialTask => {
       const run = { ...withBugConditions(flags, bug), bug: [...flags.bug, bug.name], testCount: 1 };
-      const plan = planOf(run, seed, new Date(), capabilities);
-      const args = runArguments(run, seed);
+      const plan = planOf(run, seed, new Date(), capabilities, system);
+      const args = runArguments(run, seed, system);
       return { bug: bug.name, seed, conditions: conditionsOf(plan), args, plan };
     }),
   );

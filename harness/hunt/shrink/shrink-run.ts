@@ -24,7 +24,7 @@ export interface ShrinkRunOptions extends ShrinkOptions {
   /** The results folder. */
   readonly out: string;
   readonly clock: Clock;
-  readonly subject?: Subject | undefined;
+  readonly subject: Subject;
 }
 
 /** About 30 seconds on one core. */
@@ -39,7 +39,7 @@ export const SERVICE_SHRINK_BUDGET = { runs: 600, events: 200_000 } as const;
  */
 const HUNT_PATIENCE = { runs: 40, events: 100_000 } as const;
 
-export function shrinkBudget({ system }: Subject = {}): ShrinkBudget {
+export function shrinkBudget({ system }: Subject): ShrinkBudget {
   return traitsOf(system).isOpaque ? SERVICE_SHRINK_BUDGET : SHRINK_BUDGET;
 }
 
@@ -50,7 +50,7 @@ export async function shrinkRun(
 ): Promise<ShrunkRun> {
   if (fingerprint === null) return { kind: "failed", why: "the run has no violation" };
   const startedNs = clock.now();
-  const removePatches = await keepPatches(subject?.system);
+  const removePatches = await keepPatches(subject.system);
   try {
     const simulateOne = (candidate: Plan) => simulate(candidate, { subject });
     const budget = { ...shrinkBudget(subject), patience: HUNT_PATIENCE };

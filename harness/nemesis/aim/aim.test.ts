@@ -3,7 +3,8 @@ import { requestOf } from "../../api/run-options.ts";
 import { parseRunFlags } from "../../cli/run-flags.ts";
 import { faultWindows } from "../../core/faults/faults.ts";
 import { planSchema } from "../../core/plans/plan.ts";
-import { ALL_CAPABILITIES, planOf } from "../../run/plan/plan.ts";
+import { ALL_CAPABILITIES } from "../../run/plan/plan.ts";
+import { builtInPlan } from "../../run/testing/built-in.ts";
 import { parseConfig } from "../../system/config.ts";
 import { FakeCluster } from "../testing/fake-cluster.ts";
 import { runFaults } from "../testing/run-faults.ts";
@@ -59,7 +60,7 @@ test("default faults hit every role, kill all nodes, and never take a majority o
 
 describe("plans", () => {
   const planWith = (nemesis, more = {}) =>
-    planOf(
+    builtInPlan(
       parseRunFlags({ system: "raft-kv", json: false, nemesis, ...more }),
       1,
       new Date(),

@@ -4,9 +4,9 @@ import { parseRunFlags } from "../../cli/run-flags.ts";
 import { faultRecords } from "../../core/faults/faults.ts";
 import { templateOf } from "../../core/history/log-lines.ts";
 import { scheduleOf } from "../../hunt/replay/schedule-of.ts";
-import { simulate } from "../../hunt/simulate.ts";
 import { EmittingFeed } from "../../run/logs/emitting-feed.ts";
-import { ALL_CAPABILITIES, planOf } from "../../run/plan/plan.ts";
+import { ALL_CAPABILITIES } from "../../run/plan/plan.ts";
+import { builtInPlan, simulateBuiltIn } from "../../run/testing/built-in.ts";
 import { parseConfig } from "../../system/config.ts";
 import { listedFaultText, parseFaultList } from "../aim/fault-list.ts";
 import { FakeCluster } from "../testing/fake-cluster.ts";
@@ -120,7 +120,7 @@ describe("rare log lines", () => {
 });
 
 const planWith = (nemesis, more = {}) =>
-  planOf(
+  builtInPlan(
     parseRunFlags({
       system: "raft-kv",
       on: "sim",
@@ -141,10 +141,10 @@ describe("in the simulator", () => {
     const plan = planWith(
       "pause:target=leader,kill:after=leader-change,partition:after=/^candidate/",
     );
-    const { hash, history, verdict } = await simulate(plan);
+    const { hash, history, verdict } = await simulateBuiltIn(plan);
     expect(verdict.valid, verdict.reason).toBe(true);
-    expect((await simulate(plan)).hash).toBe(hash);
-    const replayed = await simulate({ ...plan, schedule: scheduleOf(history, plan) });
+    expect((await simulateBuiltIn(plan)).hash).toBe(hash);
+    const replayed = await simulateBuiltIn({ ...plan, schedule: scheduleOf(history, plan) });
     const brief = (it) => startsIn(it).map(({ atMs, fault, nodes }) => [fault, nodes, atMs]);
     expect(brief(replayed.history)).toEqual(brief(history));
     expect(replayed.verdict.notTested.map(({ kind }) => kind)).not.toContain("trigger-not-fired");
@@ -154,7 +154,7 @@ describe("in the simulator", () => {
     ["kill:after=/never/", "unknown"],
     ["kill:after=/never/,kill:target=one", true],
   ])("%s lists its trigger as not tested, and is %s", async (list, valid) => {
-    const { verdict } = await simulate(planWith(list));
+    const { verdict } = await simulateBuiltIn(planWith(list));
     expect(verdict.valid).toBe(valid);
     expect(verdict.notTested.filter(({ fault }) => fault === "kill")).toMatchObject([
       { kind: "trigger-not-fired", message: expect.stringContaining("/never/") },

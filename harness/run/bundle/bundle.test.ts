@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { inflateSync } from "node:zlib";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { SYSTEMS } from "../../../systems-under-test/registry.ts";
 import { parseRunFlags } from "../../cli/run-flags.ts";
 import { History } from "../../core/history/history.ts";
 import { noteOp } from "../../core/history/notes.ts";
@@ -64,13 +65,13 @@ test("a bundle has the run, and no file in it has a secret, not even in compress
   }))
     writeFileSync(join(folder.path, file), `${text}\n`);
   const path = join(root, "out", "bug.tar.gz");
-  await expect(writeBundle(folder, path)).rejects.toThrow("has no verdict.json");
+  await expect(writeBundle(folder, path, SYSTEMS)).rejects.toThrow("has no verdict.json");
   // The variable is set during the run, but no longer when the bundle is made.
   vi.stubEnv("SERVICE_TOKEN", secrets[0]);
   await finish(folder, caseOf(plan, system), history, { problems: [] });
   vi.unstubAllEnvs();
 
-  const { files, redacted } = await writeBundle(folder, path, [
+  const { files, redacted } = await writeBundle(folder, path, SYSTEMS, [
     { name: "--redact", value: secrets[5] },
   ]);
 

@@ -21,6 +21,7 @@ import { readHistory } from "../../history/reading/read-history.ts";
 import { renderBugReport } from "../../report/bug-report.ts";
 import { renderHtmlReport } from "../../report/html-report.tsx";
 import type { RunData } from "../../report/run-data.ts";
+import type { Registry } from "../../system/registry.ts";
 import { recordedSystem, SEED_VARIABLE } from "../case.ts";
 import { LOG_TAIL_BYTES } from "../finish.ts";
 import { openRunFolder, type RunFolder, readNodeLogTails, readPlan } from "../folder/run-folder.ts";
@@ -48,6 +49,7 @@ export interface Bundle {
 export async function writeBundle(
   folder: RunFolder,
   path: string,
+  registry: Registry,
   extra: readonly Secret[] = [],
 ): Promise<Bundle> {
   const plan = readPlan(folder);
@@ -62,7 +64,7 @@ export async function writeBundle(
     const copied = [...bundledFiles(folder), "verdict.json"];
     for (const file of copied) await copyRedacted(folder, copy, file, redactor);
     const name = basename(path).replace(/\.(tar\.gz|tgz)$/, "");
-    const data = await runDataOf(copy);
+    const data = await runDataOf(copy, registry);
     writeWhole(copy.file("report.html"), renderHtmlReport(data));
     const redacted = [...new Set([...redactor.names].map((it) => redactor.text(it)))].sort();
     writeWhole(join(copy.path, "README.md"), renderBugReport(data, redacted));
@@ -118,7 +120,7 @@ async function copyRedacted(from: RunFolder, to: RunFolder, file: string, redact
   }, createWriteStream(target));
 }
 
-async function runDataOf(folder: RunFolder): Promise<RunData> {
+async function runDataOf(folder: RunFolder, registry: Registry): Promise<RunData> {
   const plan = readPlan(folder);
   const format = { format: "jsonl", keyIn: "field" } as const;
   return {
@@ -128,7 +130,7 @@ async function runDataOf(folder: RunFolder): Promise<RunData> {
     trace: null,
     nodeLogs: readNodeLogTails(folder, LOG_TAIL_BYTES),
     logLines: readTimedLines(folder),
-    system: systemFactsOf(folder, { plan, system: recordedSystem(plan) }),
+    system: systemFactsOf(folder, { plan, system: recordedSystem(plan, registry) }),
     replay: replayOf(plan),
   };
 }

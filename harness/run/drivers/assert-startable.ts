@@ -1,9 +1,9 @@
-import { SERVICES, SYSTEMS } from "../../../systems-under-test/registry.ts";
 import { rolesOf } from "../../cluster/server/roles.ts";
 import type { Server } from "../../cluster/server/server.ts";
 import { UsageError } from "../../core/errors.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { SERVER_ENGINES } from "../../simulator/servers/registry.ts";
+import { isBuiltIn } from "../../system/registry.ts";
 import type { System } from "../../system/system.ts";
 import { serverNameOf } from "./sim-engines.ts";
 
@@ -21,10 +21,11 @@ export function assertStartable({ config, name, nodes }: System, on: Plan["drive
   if (nodes.existing && on !== "sim") return;
   const isInContainers = (nodes.image ?? nodes.packages ?? nodes.versionedPackage) !== undefined;
   if (on === "sim") {
-    if (SERVICES.some((it) => it.nodes === nodes)) return;
+    // Of the built-in systems, only the Node.js services have a folder.
+    if (isBuiltIn(nodes) && nodes.folder !== undefined) return;
     if (!nodes.existing) assertSimulatedServers(name, nodes);
     // The simulator checks each command when it knows the settings.
-    const hasCommand = nodes.command !== undefined && !SYSTEMS.some((it) => it.nodes === nodes);
+    const hasCommand = nodes.command !== undefined && !isBuiltIn(nodes);
     if (!nodes.existing && (nodes.roles !== undefined || hasCommand || name in SERVER_ENGINES))
       return;
     const isLocal = nodes.command !== undefined || nodes.existing !== undefined;

@@ -1,6 +1,5 @@
 import { copyFileSync, existsSync, rmSync } from "node:fs";
 import { basename, resolve } from "node:path";
-import { SYSTEMS } from "../../../systems-under-test/registry.ts";
 import type { LocalClusterOptions } from "../../cluster/local/options.ts";
 import { probeNetworks } from "../../cluster/local/probe-networks.ts";
 import { addressAt } from "../../cluster/network/namespaces.ts";
@@ -16,8 +15,8 @@ import { messageOf, UsageError } from "../../core/errors.ts";
 import type { NodeId } from "../../core/ids.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { compiledEntry } from "../../node/compiled-entry.ts";
+import { isBuiltIn, isOnlyHere } from "../../system/registry.ts";
 import type { System } from "../../system/system.ts";
-import { isOnlyHere } from "../../system/user-systems.ts";
 
 /** A server whose nodes run as local processes. */
 export interface LocalServer {
@@ -61,7 +60,7 @@ function assertInstalled(system: System, role: Role, settings: Plan["settings"])
   const missing = folderOf(role, settings) === null ? missingProgram(role) : null;
   if (missing === null) return;
   const name = role.origin?.system ?? system.name;
-  const command = SYSTEMS.some((it) => it.name === name)
+  const command = isBuiltIn(name)
     ? `faultline doctor --fix ${name}`
     : `apt-get install ${role.packages?.join(" ")}`;
   throw new UsageError(`${name} is not installed: program '${missing}' not found`, {
@@ -84,7 +83,7 @@ type ServerNodes = Pick<
 >;
 
 /**
- * Returns the options with which the local driver starts a server's nodes. Each runs `server-node-main.ts`.
+ * Returns the options with which the local driver starts a server's nodes. Each runs `server-node.ts`.
  * @param socket The socket that serves the definition, if node processes cannot load it themselves.
  */
 export function serverNodes(
@@ -126,7 +125,7 @@ export function serverNodes(
 
 /** Probes of a link need a port, but no listener. */
 const UNUSED_PORT = 9;
-const ENTRY = "harness/run/drivers/server-node-main.js";
+const ENTRY = "harness/cli/server-node-main.js";
 
 /**
  * Copies the nodes' log files into their folders, and then removes the data of packaged servers. Databases leave

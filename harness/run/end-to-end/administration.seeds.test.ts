@@ -6,10 +6,9 @@ import { UsageError } from "../../core/errors.ts";
 import type { Schedule } from "../../core/faults/schedule.ts";
 import { huntPlans } from "../../hunt/hunt-plan.ts";
 import { scheduleOf } from "../../hunt/replay/schedule-of.ts";
-import { simulate } from "../../hunt/simulate.ts";
-import { planOf } from "../plan/plan.ts";
 import { RUN_DEFAULTS } from "../plan/run-defaults.ts";
 import { ADMIN_FAULTS, outcomesOf } from "../testing/admin-operations.ts";
+import { builtInPlan, simulateBuiltIn } from "../testing/built-in.ts";
 
 function plansOf(nemesis: string) {
   const flags = parseHuntFlags({
@@ -35,7 +34,7 @@ test("50 swarm runs with membership changes and leadership transfers are all val
   const planFor = plansOf(`${ADMIN_FAULTS},partition,kill`);
   const counts = new Map<string, number>();
   for (let seed = 1; seed <= 50; seed++) {
-    const run = await simulate(planFor(seed));
+    const run = await simulateBuiltIn(planFor(seed));
     expect(run.verdict.valid, `seed ${seed}: ${run.verdict.reason}`).toBe(true);
     for (const fault of ADMIN_FAULTS.split(","))
       for (const outcome of outcomesOf(run.history, fault))
@@ -48,9 +47,9 @@ test("50 swarm runs with membership changes and leadership transfers are all val
 
 test("a schedule repeats the same admin operations in the same order", async () => {
   const plan = { ...plansOf(ADMIN_FAULTS)(3), timeLimitMs: 4_000 };
-  const { history } = await simulate(plan);
+  const { history } = await simulateBuiltIn(plan);
   const schedule = scheduleOf(history, plan);
-  const again = await simulate({ ...plan, schedule });
+  const again = await simulateBuiltIn({ ...plan, schedule });
   const operationsOf = (of: string, { faults }: Schedule) =>
     faults.flatMap(({ fault, value }) => (fault === of ? [value] : []));
   expect(schedule.faults.length).toBeGreaterThan(3);
@@ -63,13 +62,13 @@ test("a schedule repeats the same admin operations in the same order", async () 
 test("`all` includes admin operations if the system supports them, and otherwise gives the reason", () => {
   const flags = (more: object) =>
     parseRunFlags({ ...RUN_DEFAULTS, json: false, nemesis: "all", ...more });
-  const raft = planOf(flags({ system: "raft-kv" }), 1, new Date(0), SIM_CAPABILITIES);
+  const raft = builtInPlan(flags({ system: "raft-kv" }), 1, new Date(0), SIM_CAPABILITIES);
   expect(raft.faults).toEqual(expect.arrayContaining(ADMIN_FAULTS.split(",")));
-  const binary = planOf(flags({ bin: "./node.py" }), 1, new Date(0), SIM_CAPABILITIES);
+  const binary = builtInPlan(flags({ bin: "./node.py" }), 1, new Date(0), SIM_CAPABILITIES);
   expect(binary.leftOutFaults).toContainEqual({
     fault: "membership",
     why: expect.stringMatching(/admin/),
   });
   const byName = flags({ bin: "./node.py", nemesis: "hand-over" });
-  expect(() => planOf(byName, 1, new Date(0), SIM_CAPABILITIES)).toThrow(UsageError);
+  expect(() => builtInPlan(byName, 1, new Date(0), SIM_CAPABILITIES)).toThrow(UsageError);
 });

@@ -1,4 +1,5 @@
 import { test } from "vitest";
+import { SYSTEMS } from "../../../systems-under-test/registry.ts";
 import { builtInOrGiven } from "../../system/find-system.ts";
 import { openSimDriver } from "../drivers/sim.ts";
 import { expectBlockingReported } from "../testing/blocked-bank.ts";
@@ -6,6 +7,6 @@ import { expectBlockingReported } from "../testing/blocked-bank.ts";
 test("on sim, transfers stay atomic when coordinators are killed, and blocking is reported", async () => {
   await expectBlockingReported(
     "sim",
-    await openSimDriver(builtInOrGiven({ args: [], system: "two-phase-commit" })),
+    await openSimDriver(builtInOrGiven({ args: [], system: "two-phase-commit" }, SYSTEMS)),
   );
 });

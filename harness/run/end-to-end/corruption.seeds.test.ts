@@ -5,8 +5,8 @@ import type { History } from "../../core/history/history.ts";
 import { harnessNotes } from "../../core/history/notes.ts";
 import { huntPlans } from "../../hunt/hunt-plan.ts";
 import { scheduleOf } from "../../hunt/replay/schedule-of.ts";
-import { simulate } from "../../hunt/simulate.ts";
 import { RUN_DEFAULTS } from "../plan/run-defaults.ts";
+import { simulateBuiltIn } from "../testing/built-in.ts";
 
 function plansOf(nemesis: string, unboundedDamage: boolean) {
   const flags = parseHuntFlags({
@@ -44,7 +44,7 @@ test("raft-kv survives bounded corruption, and stays available with the remainin
   const planFor = plansOf("corruption,kill,partition", false);
   const sum = { damaged: 0, refused: 0, demanded: 0, runs: 0 };
   for (let seed = 1; seed <= 60; seed++) {
-    const { history, verdict } = await simulate(planFor(seed));
+    const { history, verdict } = await simulateBuiltIn(planFor(seed));
     expect(verdict.valid, `seed ${seed}: ${verdict.reason}`).toBe(true);
     const { damaged, cures } = corruptionIn(history);
     if (damaged.size === 0) continue;
@@ -63,7 +63,7 @@ test("raft-kv survives bounded corruption, and stays available with the remainin
 test("it also stays safe during membership changes, although no majority may remain", async () => {
   const planFor = plansOf("corruption,membership,partition", false);
   for (let seed = 1; seed <= 40; seed++) {
-    const { verdict } = await simulate(planFor(seed));
+    const { verdict } = await simulateBuiltIn(planFor(seed));
     expect(verdict.valid, `seed ${seed}: ${verdict.reason}`).toBe(true);
   }
 });
@@ -71,8 +71,8 @@ test("it also stays safe during membership changes, although no majority may rem
 test("unbounded corruption can break Raft, and the run's schedule reproduces the violation", async () => {
   const plan = plansOf("corruption,kill,partition", true)(BROKEN_SEED);
   expect(plan).toMatchObject({ unboundedDamage: true, faultsBeyondClaim: ["corruption"] });
-  const { fingerprint, history } = await simulate(plan);
+  const { fingerprint, history } = await simulateBuiltIn(plan);
   expect(fingerprint).toBe("invariants/unsafe-election");
   const schedule = scheduleOf(history, plan);
-  expect((await simulate({ ...plan, schedule })).fingerprint).toBe(fingerprint);
+  expect((await simulateBuiltIn({ ...plan, schedule })).fingerprint).toBe(fingerprint);
 });

@@ -2,8 +2,9 @@ import { describe, expect, test } from "vitest";
 import { TWO_PHASE_BUGS } from "../../../systems-under-test/transactions/two-phase-commit/bugs.ts";
 import { parseHuntFlags } from "../../cli/hunt/hunt-flags.ts";
 import { huntPlans } from "../../hunt/hunt-plan.ts";
-import { type SimulatedRun, simulate } from "../../hunt/simulate.ts";
+import type { SimulatedRun } from "../../hunt/simulate.ts";
 import { RUN_DEFAULTS } from "../plan/run-defaults.ts";
+import { simulateBuiltIn } from "../testing/built-in.ts";
 
 const TIMEOUT_MS = 120_000;
 const MAX_SEEDS = 100;
@@ -64,7 +65,7 @@ async function firstViolation(
   });
   const planOf = huntPlans(flags, new Date(0));
   for (let seed = 1; seed <= MAX_SEEDS; seed++) {
-    const run = await simulate(planOf(seed));
+    const run = await simulateBuiltIn(planOf(seed));
     if (run.fingerprint !== null) return run;
   }
   return null;

@@ -3,11 +3,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { parseRunFlags } from "../../cli/run-flags.ts";
-import { simulate } from "../../hunt/simulate.ts";
 import { defineSystem } from "../../system/define-system.ts";
 import { openRunFolder } from "../folder/run-folder.ts";
 import { ALL_CAPABILITIES, planOf } from "../plan/plan.ts";
 import { VirtualClock } from "../runner/testing/virtual-clock.ts";
+import { builtInPlan, simulateBuiltIn } from "../testing/built-in.ts";
 import { logsOf } from "./file-feed.ts";
 import { LogWatch } from "./log-watch.ts";
 import { readTimedLines } from "./timed-lines.ts";
@@ -73,13 +73,13 @@ test("frequent lines are thinned out in the history and on the timeline, and rar
 
 test("a pattern makes a simulated run invalid", async () => {
   const given = { system: "raft-kv", json: false, nemesis: "none", timeLimit: 1, rate: 10 };
-  const plan = planOf(
+  const plan = builtInPlan(
     parseRunFlags({ ...given, failOnLog: "^leader" }),
     1,
     new Date(),
     ALL_CAPABILITIES,
   );
-  const { fingerprint } = await simulate(plan);
+  const { fingerprint } = await simulateBuiltIn(plan);
   expect([fingerprint, plan.reproduce]).toEqual([
     "logs/log-pattern",
     expect.stringContaining("--fail-on-log=^leader"),

@@ -1,9 +1,10 @@
 import { expect, test } from "vitest";
 import { parseRunFlags } from "../../cli/run-flags.ts";
-import { ALL_CAPABILITIES, planOf } from "./plan.ts";
+import { builtInPlan } from "../testing/built-in.ts";
+import { ALL_CAPABILITIES } from "./plan.ts";
 
 const planned = (more) =>
-  planOf(
+  builtInPlan(
     parseRunFlags({ bin: "./node", json: false, nemesis: "partition", ...more }),
     1,
     new Date(0),

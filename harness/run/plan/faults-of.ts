@@ -1,4 +1,3 @@
-import { SYSTEMS } from "../../../systems-under-test/registry.ts";
 import type { Capabilities } from "../../cluster/cluster.ts";
 import { INSTALLED } from "../../cluster/server/versions.ts";
 import { UsageError } from "../../core/errors.ts";
@@ -9,6 +8,7 @@ import { checkAim } from "../../nemesis/aim/aim.ts";
 import { isAimed, parseFaultList, storedFaultList } from "../../nemesis/aim/fault-list.ts";
 import { FAULTS, hasTrait } from "../../nemesis/faults/registry.ts";
 import { DEFAULT_FAULTS, parseFaults, withAdministration } from "../../nemesis/packages.ts";
+import { isBuiltIn } from "../../system/registry.ts";
 import type { System } from "../../system/system.ts";
 import { traitsOf } from "../drivers/node-traits.ts";
 import type { RunFlags } from "./run-request.ts";
@@ -105,8 +105,7 @@ function whyNoUpgrade(
   if (upgrade === version)
     return `the nodes already start with version '${version}': pass --set version=OTHER,upgrade=${version}`;
   if (upgrade !== undefined) return null;
-  const isBuiltIn = SYSTEMS.includes(system);
-  if (isBuiltIn && !system.settings.some(({ name }) => name === "upgrade"))
+  if (isBuiltIn(system) && !system.settings.some(({ name }) => name === "upgrade"))
     return "this system has only one version";
   return "no target version is set: pass --set upgrade=VERSION";
 }

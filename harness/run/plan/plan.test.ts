@@ -1,13 +1,14 @@
 import { expect, test } from "vitest";
 import { parseRunFlags } from "../../cli/run-flags.ts";
-import { ALL_CAPABILITIES, planOf } from "./plan.ts";
+import { builtInPlan } from "../testing/built-in.ts";
+import { ALL_CAPABILITIES } from "./plan.ts";
 import { updatedReproduceCommand } from "./updated-command.ts";
 
 const DATE = new Date("2026-11-20T10:00:00Z");
 
 /** The plan for these flags, with the CLI's defaults. */
 function plan(flags: Readonly<Record<string, unknown>>) {
-  return planOf(parseRunFlags({ json: false, ...flags }), 7, DATE, ALL_CAPABILITIES);
+  return builtInPlan(parseRunFlags({ json: false, ...flags }), 7, DATE, ALL_CAPABILITIES);
 }
 
 test("tutorial: a system and nothing else", () => {

@@ -13,7 +13,6 @@ import { MOST } from "../../core/plans/limits.ts";
 import type { Plan, TransactionShape } from "../../core/plans/plan.ts";
 import { unknownName } from "../../core/unknown-name.ts";
 import { packageVersion } from "../../node/compiled-entry.ts";
-import { builtInOrGiven } from "../../system/find-system.ts";
 import type { System } from "../../system/system.ts";
 import { traitsOf } from "../drivers/node-traits.ts";
 import { serverVersionOf } from "../drivers/server-version.ts";
@@ -47,7 +46,7 @@ export function planOf(
   seed: number,
   startedAt: Date,
   capabilities: Capabilities,
-  system: System = builtInOrGiven(flags),
+  system: System,
   ownWorkload: Workload | null = null,
 ): Plan {
   const settings = settingsOf(flags.set);

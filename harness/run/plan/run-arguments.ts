@@ -4,7 +4,7 @@ import { defaultsOf, type RunFlags } from "./run-request.ts";
 type WithDefaults = Pick<System, "runDefaults">;
 
 /** The command that repeats a run: its seed, and the flags that differ from the defaults. */
-export function reproduceCommand(flags: RunFlags, seed: number, system?: WithDefaults): string {
+export function reproduceCommand(flags: RunFlags, seed: number, system: WithDefaults): string {
   return ["npx", "faultline", ...runArguments(flags, seed, system)].map(shellWord).join(" ");
 }
 
@@ -12,7 +12,7 @@ export function reproduceCommand(flags: RunFlags, seed: number, system?: WithDef
 export function runArguments(
   flags: RunFlags,
   seed: number,
-  system?: WithDefaults,
+  system: WithDefaults,
 ): readonly string[] {
   const words = ["run"];
   if (flags.system !== undefined) words.push(flags.system);

@@ -1,5 +1,4 @@
 import { z } from "zod";
-import { SYSTEMS } from "../../../systems-under-test/registry.ts";
 import { currentBugNames } from "../../api/compat/old-names.ts";
 import { logPatternsSchema } from "../../core/history/log-lines.ts";
 import { MOST } from "../../core/plans/limits.ts";
@@ -26,14 +25,12 @@ const TXN_WORKLOAD = /^(txn-)?(list-append|rw-register)$/;
 
 /**
  * The default flag values for this system or program.
- * @param found Default: the built-in system that the flags name.
  */
 export function defaultsOf(
-  { bin, system, workload }: Readonly<Record<string, unknown>>,
+  { bin, workload }: Readonly<Record<string, unknown>>,
   found?: Pick<System, "runDefaults">,
 ): Readonly<Record<keyof typeof RUN_DEFAULTS, string | number>> {
-  const own = (found ?? SYSTEMS.find(({ name }) => name === system))?.runDefaults;
-  if (bin === undefined) return { ...RUN_DEFAULTS, ...own };
+  if (bin === undefined) return { ...RUN_DEFAULTS, ...found?.runDefaults };
   const keyCount = TXN_WORKLOAD.test(String(workload))
     ? MAELSTROM_TXN_KEY_COUNT
     : RUN_DEFAULTS.keyCount;

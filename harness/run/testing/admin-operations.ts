@@ -2,10 +2,9 @@ import { expect } from "vitest";
 import { parseRunFlags } from "../../cli/run-flags.ts";
 import { faultRecords } from "../../core/faults/faults.ts";
 import type { History } from "../../core/history/history.ts";
-import { caseOf } from "../case.ts";
 import type { Driver } from "../drivers/driver.ts";
-import { planOf } from "../plan/plan.ts";
 import { RUN_DEFAULTS } from "../plan/run-defaults.ts";
+import { builtInCase, builtInPlan } from "./built-in.ts";
 import { runForHistory } from "./run-for-history.ts";
 
 export const ADMIN_FAULTS = "membership,hand-over";
@@ -28,8 +27,8 @@ export async function expectAdminOperations(driver: Driver, request: object): Pr
     json: false,
   };
   const flags = parseRunFlags({ ...RUN_DEFAULTS, ...given, ...request });
-  const plan = planOf(flags, 5, new Date(), driver.capabilities);
-  const history = await runForHistory(driver, caseOf(plan));
+  const plan = builtInPlan(flags, 5, new Date(), driver.capabilities);
+  const history = await runForHistory(driver, builtInCase(plan));
   // A starved system refuses admin requests. Such a run is UNKNOWN, which CI retries once.
   const attempts = faultRecords(history).map(({ record }) => record.description);
   for (const fault of plan.faults) {

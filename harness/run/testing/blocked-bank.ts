@@ -5,10 +5,9 @@ import { renderHtmlReport } from "../../report/html-report.tsx";
 import type { RunData } from "../../report/run-data.ts";
 import { renderTerminalSummary } from "../../report/terminal/terminal-summary.ts";
 import { analyze } from "../analyze.ts";
-import { caseOf } from "../case.ts";
 import type { Driver } from "../drivers/driver.ts";
-import { planOf } from "../plan/plan.ts";
 import { RUN_DEFAULTS } from "../plan/run-defaults.ts";
+import { builtInCase, builtInPlan } from "./built-in.ts";
 import { runForHistory } from "./run-for-history.ts";
 
 const MAX_RUNS = 5;
@@ -39,8 +38,8 @@ async function bankWithKills(on: string, driver: Driver, seed: number): Promise<
   const request = { system: "two-phase-commit", workload: "bank", nemesis: "kill", on };
   const load = { nodeCount: 3, concurrency: 12, rate: 400, timeLimit: 6, nemesisInterval: 2 };
   const flags = parseRunFlags({ ...RUN_DEFAULTS, ...request, ...load, json: false });
-  const plan = planOf(flags, seed, new Date(0), driver.capabilities);
-  const testCase = caseOf(plan);
+  const plan = builtInPlan(flags, seed, new Date(0), driver.capabilities);
+  const testCase = builtInCase(plan);
   const history = await runForHistory(driver, testCase);
   const verdict = await analyze(history, testCase);
   return { plan, history, verdict, nodeLogs: [], trace: null };

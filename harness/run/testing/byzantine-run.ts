@@ -3,17 +3,16 @@ import { pbftKv } from "../../../systems-under-test/consensus/pbft-kv/system.ts"
 import { parseRunFlags } from "../../cli/run-flags.ts";
 import { faultRecords } from "../../core/faults/faults.ts";
 import { analyze } from "../analyze.ts";
-import { caseOf } from "../case.ts";
 import type { Driver } from "../drivers/driver.ts";
-import { planOf } from "../plan/plan.ts";
 import { RUN_DEFAULTS } from "../plan/run-defaults.ts";
+import { builtInCase, builtInPlan } from "./built-in.ts";
 import { runForHistory } from "./run-for-history.ts";
 
 /** Expects a live run to make a node Byzantine and heal it, and the history to stay linearizable. */
 export async function expectByzantineTolerated(driver: Driver, request: object): Promise<void> {
   const given = { system: pbftKv.name, nemesis: "byzantine", nemesisInterval: 2, json: false };
   const flags = parseRunFlags({ ...RUN_DEFAULTS, ...given, ...request });
-  const testCase = caseOf(planOf(flags, 5, new Date(), driver.capabilities));
+  const testCase = builtInCase(builtInPlan(flags, 5, new Date(), driver.capabilities));
   const history = await runForHistory(driver, testCase);
   const records = faultRecords(history).map(({ record }) => record);
   const begun = records.find(({ phase }) => phase === "start");

@@ -1,18 +1,18 @@
 import { existsSync } from "node:fs";
-import { SYSTEMS } from "../../../systems-under-test/registry.ts";
 import { HarnessError } from "../../core/errors.ts";
 import { isMissingPackage } from "../../run/drivers/assert-packages.ts";
 import { traitsOf } from "../../run/drivers/node-traits.ts";
+import type { System } from "../../system/system.ts";
 import type { Finding } from "./finding.ts";
 
 /** npm would leave a second lock file in a project that uses another package manager. */
 const OTHER_LOCK_FILES = ["pnpm-lock.yaml", "yarn.lock", "bun.lock", "bun.lockb"];
 
-/** The npm packages that the clients of the named systems need, and that are not installed. */
-export async function missingClientPackages(names: readonly string[]): Promise<readonly string[]> {
-  const wanted = SYSTEMS.filter(({ name }) => names.includes(name)).flatMap(
-    (system) => traitsOf(system).server?.clientPackages ?? [],
-  );
+/** The npm packages that the clients of the systems need, and that are not installed. */
+export async function missingClientPackages(
+  systems: readonly System[],
+): Promise<readonly string[]> {
+  const wanted = systems.flatMap((system) => traitsOf(system).server?.clientPackages ?? []);
   const missing: string[] = [];
   for (const name of new Set(wanted)) if (await isMissingPackage(name)) missing.push(name);
   return missing;

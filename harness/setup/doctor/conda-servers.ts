@@ -1,9 +1,9 @@
 import { existsSync } from "node:fs";
-import { SYSTEMS } from "../../../systems-under-test/registry.ts";
 import { isProgramHere } from "../../cluster/local/program-in-path.ts";
 import { condaFolderOf } from "../../cluster/server/versions.ts";
 import { HarnessError } from "../../core/errors.ts";
 import { traitsOf } from "../../run/drivers/node-traits.ts";
+import type { System } from "../../system/system.ts";
 import type { Finding } from "./finding.ts";
 
 /** A third-party server whose version comes from conda-forge. */
@@ -17,17 +17,17 @@ export interface CondaServer {
 const INSTALLERS = ["micromamba", "mamba", "conda"];
 
 /**
- * Returns the conda-forge servers among the named systems, or all of them if `names` is empty.
+ * Returns the conda-forge servers among the systems.
  * @param versions Default: each server's default version.
  */
 export function condaServers(
-  names: readonly string[],
+  systems: readonly System[],
   versions: readonly string[] = [],
 ): readonly CondaServer[] {
-  return SYSTEMS.flatMap((system) => {
+  return systems.flatMap((system) => {
     const { name } = system;
     const { server } = traitsOf(system);
-    if (server === null || (names.length > 0 && !names.includes(name))) return [];
+    if (server === null) return [];
     const { defaultVersion = [], versionedPackage } = server;
     if (versionedPackage === undefined) return [];
     return (versions.length > 0 ? versions : [defaultVersion].flat()).map((version) => ({

@@ -2,16 +2,20 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, expect, it, vi } from "vitest";
+import { SYSTEMS } from "../../../systems-under-test/registry.ts";
 import { displayFaultName } from "../../api/compat/old-names.ts";
 import { localCapabilities } from "../../cluster/local/capabilities.ts";
 import { FAULT_NAMES } from "../../core/faults/faults.ts";
 import { condaServers, examineCondaServers } from "./conda-servers.ts";
 import { examineDocker } from "./docker.ts";
+import { examine } from "./examine.ts";
 import { faultsOn, localFaults } from "./faults.ts";
 import { asText } from "./finding.ts";
 import { examineServers, packagedServers } from "./servers.ts";
 
 afterEach(() => vi.unstubAllEnvs());
+
+const named = (...names) => SYSTEMS.filter(({ name }) => names.includes(name));
 
 it("tutorial: one line per finding, with its fix below", () => {
   const text = asText([
@@ -62,23 +66,23 @@ it("works without a Docker daemon, and says how to start one", async () => {
   rmSync(folder, { recursive: true });
 });
 
-it("checks only the named servers, or all if none is named", () => {
-  expect(packagedServers(["redis", "raft-kv"]).map(({ name }) => name)).toEqual(["redis"]);
-  expect(packagedServers([]).length).toBeGreaterThan(5);
-  expect(() => packagedServers(["redsi"])).toThrow("Unknown system 'redsi'");
-  expect(examineServers(packagedServers(["raft-kv"]))).toMatchObject({ state: "ok" });
+it("checks only the named servers, or all if none is named", async () => {
+  expect(packagedServers(named("redis", "raft-kv")).map(({ name }) => name)).toEqual(["redis"]);
+  expect(packagedServers(SYSTEMS).length).toBeGreaterThan(5);
+  await expect(examine({ names: ["redsi"] }, SYSTEMS)).rejects.toThrow("Unknown system 'redsi'");
+  expect(examineServers(packagedServers(named("raft-kv")))).toMatchObject({ state: "ok" });
 });
 
 it("takes other versions of a conda-forge server, also of one that Debian has", () => {
-  expect(condaServers(["seaweedfs"], ["4.09", "4.18"]).map(({ spec }) => spec)).toEqual([
+  expect(condaServers(named("seaweedfs"), ["4.09", "4.18"]).map(({ spec }) => spec)).toEqual([
     "seaweedfs=4.09",
     "seaweedfs=4.18",
   ]);
-  expect(condaServers(["etcd"], ["3.4.16"])).toMatchObject([{ spec: "etcd=3.4.16" }]);
+  expect(condaServers(named("etcd"), ["3.4.16"])).toMatchObject([{ spec: "etcd=3.4.16" }]);
 });
 
 it("reports a missing conda-forge server, with the command that installs it", () => {
-  const servers = condaServers(["seaweedfs", "redis"]);
+  const servers = condaServers(named("seaweedfs", "redis"));
   expect(servers).toMatchObject([{ name: "seaweedfs", spec: "seaweedfs=4.18" }]);
   expect(examineCondaServers([{ ...servers[0], folder: "/no/such/folder" }])).toMatchObject([
     { state: "limited", fix: expect.stringContaining("faultline doctor seaweedfs --fix") },

@@ -3,16 +3,16 @@ import { once } from "node:events";
 import { existsSync, mkdirSync, mkdtempSync, rmSync, statfsSync, writeFileSync } from "node:fs";
 import { freemem, platform, release } from "node:os";
 import { join } from "node:path";
-import { BUILT_IN } from "../../../systems-under-test/registry.ts";
 import { messageOf } from "../../core/errors.ts";
 import { compiledEntry } from "../../node/compiled-entry.ts";
+import type { Registry } from "../../system/registry.ts";
 import type { Finding } from "./finding.ts";
 
 const MIN_FREE_BYTES = 500 * 1024 * 1024;
 
 /** Checks the requirements that all drivers share. `out` is the results folder. */
-export async function examineMachine(out: string): Promise<readonly Finding[]> {
-  return [node(), system(), build(), disk(out), memory(), await processControl()];
+export async function examineMachine(out: string, registry: Registry): Promise<readonly Finding[]> {
+  return [node(), system(), build(registry), disk(out), memory(), await processControl()];
 }
 
 function node(): Finding {
@@ -38,8 +38,10 @@ function system(): Finding {
   return { name: "system", state: "limited", message: `${message}, without /proc`, fix };
 }
 
-function build(): Finding {
-  const missing = BUILT_IN.filter(({ nodes: { entry } }) => !isCompiled(entry));
+function build(registry: Registry): Finding {
+  const missing = registry.filter(
+    ({ nodes }) => nodes.kind === "program" && !isCompiled(nodes.entry),
+  );
   if (missing.length === 0)
     return { name: "build", state: "ok", message: "all systems are compiled" };
   const message = `not compiled: ${missing.map(({ name }) => name).join(", ")}`;

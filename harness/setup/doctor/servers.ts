@@ -1,8 +1,7 @@
-import { SYSTEMS } from "../../../systems-under-test/registry.ts";
 import { missingProgram } from "../../cluster/server/missing-program.ts";
 import type { Server } from "../../cluster/server/server.ts";
-import { unknownName } from "../../core/unknown-name.ts";
 import { traitsOf } from "../../run/drivers/node-traits.ts";
+import type { System } from "../../system/system.ts";
 import type { Finding } from "./finding.ts";
 
 /** A third-party server that Faultline can run from Debian packages. */
@@ -12,18 +11,11 @@ export interface PackagedServer {
   readonly packages: readonly string[];
 }
 
-/**
- * Returns the packaged servers among the named systems, or all of them if `names` is empty.
- * @throws UsageError for an unknown system name.
- */
-export function packagedServers(names: readonly string[]): readonly PackagedServer[] {
-  const known = SYSTEMS.map(({ name }) => name);
-  for (const name of names) if (!known.includes(name)) throw unknownName("system", name, known);
-  return SYSTEMS.flatMap((system) => {
+export function packagedServers(systems: readonly System[]): readonly PackagedServer[] {
+  return systems.flatMap((system) => {
     const { name } = system;
     const { server } = traitsOf(system);
-    const isWanted = names.length === 0 || names.includes(name);
-    return server?.packages && isWanted ? { name, server, packages: server.packages } : [];
+    return server?.packages ? { name, server, packages: server.packages } : [];
   });
 }
 

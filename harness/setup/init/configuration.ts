@@ -1,5 +1,5 @@
-import { SYSTEMS } from "../../../systems-under-test/registry.ts";
 import { assertNever } from "../../core/assert.ts";
+import type { Registry } from "../../system/registry.ts";
 import type { ComposeRole } from "./compose-roles.ts";
 import type { DetectedProject } from "./detect-project.ts";
 
@@ -15,10 +15,11 @@ export interface Configuration {
 /** Generates a runnable configuration. Its comments point out the values that are guesses. */
 export function configurationFor(
   found: Exclude<DetectedProject, { readonly kind: "maelstrom" }>,
+  registry: Registry,
 ): Configuration {
   switch (found.kind) {
     case "project":
-      return ofProject(found);
+      return ofProject(found, registry);
     case "program":
       return ofProgram([
         `// From ${found.from}. Each node is a separate process that gets its port in the PORT variable.`,
@@ -59,10 +60,13 @@ const STORE = \`
   }).listen(process.env.PORT);\`;
 `;
 
-function ofProject(found: Extract<DetectedProject, { readonly kind: "project" }>): Configuration {
+function ofProject(
+  found: Extract<DetectedProject, { readonly kind: "project" }>,
+  registry: Registry,
+): Configuration {
   const { file, jobs, project, roles } = found;
   const name = project.replaceAll("_", "-");
-  const system = SYSTEMS.some((it) => it.name === name) ? `my-${name}` : name;
+  const system = registry.some((it) => it.name === name) ? `my-${name}` : name;
   const isHttp = roles.some(({ client }) => client === "http");
   const options = [
     `// The services of ${file}. Start them first with: docker compose up -d`,

@@ -1,8 +1,10 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: Compose variables look like placeholders.
+
 import { chmodSync, mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
+import { SYSTEMS } from "../../../systems-under-test/registry.ts";
 import { defineSystem } from "../../system/define-system.ts";
 import { configurationFor } from "./configuration.ts";
 import { detectProject as lookAroundIn } from "./detect-project.ts";
@@ -48,7 +50,7 @@ test("every service that keeps running becomes a role", () => {
     admin: { image: "docker.io/library/adminer:4", ports: ["8080:8080"] },
   });
   expect(found.jobs).toEqual(["migrate"]);
-  const { system, text } = configurationFor(found);
+  const { system, text } = configurationFor(found, SYSTEMS);
   expect(system).toBe("my-shop");
   expect(text).toContain(`
   roles: {

@@ -4,12 +4,11 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { execa } from "execa";
 import { expect, test } from "vitest";
-import { caseOf } from "../../../harness/run/case.ts";
 import { openLocalDriver } from "../../../harness/run/drivers/local.ts";
 import { createRunFolder } from "../../../harness/run/folder/run-folder.ts";
-import { planOf } from "../../../harness/run/plan/plan.ts";
 import { RUN_DEFAULTS } from "../../../harness/run/plan/run-defaults.ts";
 import { runFlagsSchema } from "../../../harness/run/plan/run-request.ts";
+import { builtInCase, builtInPlan } from "../../../harness/run/testing/built-in.ts";
 import { etcd } from "./system.ts";
 
 /** Longer than etcd's timeout for a silent connection. */
@@ -26,9 +25,9 @@ test("a one-way partition blocks all bytes in that direction, whichever node con
     args: [],
     out,
   });
-  const plan = planOf(flags, 1, new Date(), driver.capabilities);
+  const plan = builtInPlan(flags, 1, new Date(), driver.capabilities);
   const folder = createRunFolder(out, plan);
-  const { cluster } = driver.stage(caseOf(plan), folder);
+  const { cluster } = driver.stage(builtInCase(plan), folder);
   const logOf = (node) => readFileSync(join(folder.nodesPath, node, "stderr.log"), "utf8");
   try {
     await cluster.start();

@@ -6,17 +6,11 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { z } from "zod";
 import { TEMPORARILY_UNAVAILABLE } from "../../client/outcomes.ts";
 import { writeNodeCommand } from "../../cluster/server/command-file.ts";
-import {
-  type Definition,
-  InProcessDefinition,
-  notStarted,
-  type ServerLaunch,
-} from "../../cluster/server/definition.ts";
-import { RemoteDefinition } from "../../cluster/server/definition-socket.ts";
+import { type Definition, notStarted, type ServerLaunch } from "../../cluster/server/definition.ts";
 import { listens } from "../../cluster/server/listens.ts";
 import { addressOf, type PlacedNode, type ServerAddress } from "../../cluster/server/server.ts";
 import { handleClockRequest, restoreClockSkew } from "../../cluster/server/server-clock.ts";
-import { SERVER_VARIABLE, serverNodeSpecSchema } from "../../cluster/server/server-node-spec.ts";
+import { SERVER_VARIABLE, type ServerNodeSpec } from "../../cluster/server/server-node-spec.ts";
 import { errorReply } from "../../cluster/server/server-requests.ts";
 import { acceptTunnel } from "../../cluster/server/tunnels.ts";
 import { untilIdle } from "../../cluster/server/until-idle.ts";
@@ -26,12 +20,6 @@ import { eachLine } from "../../node/line-splitter.ts";
 import type { Message } from "../../node/message.ts";
 import { NODE_SETTINGS_VARIABLE, parseNodeSettings } from "../../node/node-settings.ts";
 
-/**
- * A Maelstrom node that wraps one node of a third-party server and translates requests into its protocol. The server
- * shares this process group, so both are killed and paused together. This process exits when the server does.
- */
-const spec = serverNodeSpecSchema.parse(JSON.parse(process.env[SERVER_VARIABLE] ?? "null"));
-const definition = await findDefinition();
 const NODE = parseNodeSettings(process.env[NODE_SETTINGS_VARIABLE]);
 const LOOPBACK = "127.0.0.1";
 const POLL_MS = 20;
@@ -40,28 +28,29 @@ const LOG_LINES = 20;
 let started: Promise<string | null> | null = null;
 let logs: ServerLaunch["logs"] = [];
 
-eachLine(process.stdin, (line) => void onMessage(JSON.parse(line)));
-process.stdin.once("end", () => process.exit(0));
-// The server receives the same signal, and this process exits after the server does.
-process.on("SIGTERM", () => {});
-// An uncaught error in a client library must not take the server down.
-for (const event of ["uncaughtException", "unhandledRejection"])
-  process.on(event, (thrown) => process.stderr.write(`a client threw ${String(thrown)}\n`));
-
-async function findDefinition(): Promise<Definition> {
-  const { config, socket, system: name } = spec;
-  if (socket !== null) return new RemoteDefinition(socket);
-  // These take most of the time of a start, so they are loaded only here.
-  const { SYSTEMS } = await import("../../../systems-under-test/registry.ts");
-  const { loadConfig } = await import("../../system/load-config.ts");
-  const builtIn = SYSTEMS.find((system) => system.name === name)?.nodes;
-  const nodes = config === null ? builtIn : (await loadConfig(config)).systems[name]?.nodes;
-  if (nodes?.kind !== "server") return fail(`there is no server ${name}`);
-  return new InProcessDefinition(nodes, null);
+interface Wrapped {
+  readonly spec: ServerNodeSpec;
+  readonly definition: Definition;
 }
 
-async function onMessage(message: Message): Promise<void> {
-  if (message.body.type === "init") started ??= begin(z.string().parse(message.body.node_id));
+/**
+ * Makes this process a Maelstrom node that wraps one node of a third-party server and translates requests into its
+ * protocol. The server shares this process group, so both are killed and paused together. This process exits when the
+ * server does.
+ */
+export function wrapServerNode(spec: ServerNodeSpec, definition: Definition): void {
+  eachLine(process.stdin, (line) => void onMessage(JSON.parse(line), { spec, definition }));
+  process.stdin.once("end", () => process.exit(0));
+  // The server receives the same signal, and this process exits after the server does.
+  process.on("SIGTERM", () => {});
+  // An uncaught error in a client library must not take the server down.
+  for (const event of ["uncaughtException", "unhandledRejection"])
+    process.on(event, (thrown) => process.stderr.write(`a client threw ${String(thrown)}\n`));
+}
+
+async function onMessage(message: Message, wrapped: Wrapped): Promise<void> {
+  if (message.body.type === "init")
+    started ??= begin(z.string().parse(message.body.node_id), wrapped);
   const problem = await started;
   const { body, dest, src } = message;
   const reply = !started
@@ -75,13 +64,13 @@ async function onMessage(message: Message): Promise<void> {
             in_reply_to: body.msg_id ?? null,
           },
         }
-      : await answer(message);
+      : await answer(message, wrapped);
   if (body.type === "init") restoreClockSkew(NODE.clock);
   if (body.type === "init" && reply.body.type === "error") printLogs();
   process.stdout.write(`${JSON.stringify(reply)}\n`);
 }
 
-async function answer(message: Message): Promise<Message> {
+async function answer(message: Message, { definition }: Wrapped): Promise<Message> {
   const { body, dest, src } = message;
   if (body.type === "faultline.clock")
     return {
@@ -92,7 +81,7 @@ async function answer(message: Message): Promise<Message> {
   return definition.answer(message);
 }
 
-async function begin(name: string): Promise<string | null> {
+async function begin(name: string, { definition, spec }: Wrapped): Promise<string | null> {
   const settings = NODE.isUpgraded ? upgraded(spec.settings) : spec.settings;
   const nodes = spec.nodes.map((it) => addressOf(it.name, it.host, it.ports));
   const own = nodes.find((node) => node.name === name) ?? fail(`there is no node ${name}`);

@@ -1,0 +1,21 @@
+import { type Definition, InProcessDefinition } from "../cluster/server/definition.ts";
+import { RemoteDefinition } from "../cluster/server/definition-socket.ts";
+import { SERVER_VARIABLE, serverNodeSpecSchema } from "../cluster/server/server-node-spec.ts";
+import { wrapServerNode } from "../run/drivers/server-node.ts";
+
+// The process that the local driver starts for each node of a third-party server.
+const spec = serverNodeSpecSchema.parse(JSON.parse(process.env[SERVER_VARIABLE] ?? "null"));
+wrapServerNode(spec, await findDefinition());
+
+async function findDefinition(): Promise<Definition> {
+  const { config, socket, system: name } = spec;
+  if (socket !== null) return new RemoteDefinition(socket);
+  // These take most of the time of a start, so they are loaded only here.
+  const { SYSTEMS } = await import("../../systems-under-test/registry.ts");
+  const { loadConfig } = await import("../system/load-config.ts");
+  const builtIn = SYSTEMS.find((system) => system.name === name)?.nodes;
+  const nodes = config === null ? builtIn : (await loadConfig(config)).systems[name]?.nodes;
+  if (nodes?.kind === "server") return new InProcessDefinition(nodes, null);
+  process.stderr.write(`there is no server ${name}\n`);
+  process.exit(1);
+}

@@ -1,0 +1,46 @@
+import { existsSync } from "node:fs";
+import { UsageError } from "../../core/errors.ts";
+import { writeWhole } from "../../history/files.ts";
+import { shellWord } from "../../run/plan/run-arguments.ts";
+import { CONFIG_FILE } from "../../system/load-config.ts";
+import type { Registry } from "../../system/registry.ts";
+import { configurationFor, MARK } from "./configuration.ts";
+import { type DetectedProject, detectProject } from "./detect-project.ts";
+
+/**
+ * Writes a configuration for the project in the working directory.
+ * @returns the text that tells the user what to do next.
+ * @throws UsageError if there is a configuration already.
+ */
+export function initProject(registry: Registry, warn: (text: string) => void): string {
+  const found = detectProject(".", { env: process.env, warn });
+  if (found.kind === "maelstrom")
+    return `${found.file} uses the Maelstrom protocol and needs no configuration. Run:\n    npx faultline run --bin ./${shellWord(found.file)} -w broadcast\n`;
+  if (existsSync(CONFIG_FILE))
+    throw new UsageError(`${CONFIG_FILE} already exists`, {
+      hint: "Add your system to it by hand. See docs/test-your-own-service.md.",
+    });
+  const { system, text } = configurationFor(found, registry);
+  writeWhole(CONFIG_FILE, text);
+  const commands =
+    found.kind === "project"
+      ? ["docker compose up -d", `npx faultline run ${system}`]
+      : [`npx faultline run ${system} -w sessions`];
+  return `${CONFIG_FILE}: ${nextSteps(found)}\n${commands.map((it) => `    ${it}\n`).join("")}`;
+}
+
+function nextSteps(found: Exclude<DetectedProject, { readonly kind: "maelstrom" }>): string {
+  if (found.kind === "nothing")
+    return "created with a buggy example, because no program was found. To see it fail, run:";
+  if (found.kind === "program")
+    return `created for your program. Adapt the client under "${MARK}" to its API, and run:`;
+  const roles = found.roles.map(
+    ({ client, count, name }) =>
+      `${name}${count > 1 ? ` (${count} nodes)` : ""}${client ? " with a client" : ""}`,
+  );
+  return [
+    `created with these roles: ${roles.join(", ")}.`,
+    `Write your own requests under "${MARK}". Until then, a run shows only whether the services recover from faults.`,
+    "To run it:",
+  ].join("\n");
+}
