@@ -88,9 +88,9 @@ test("tutorial: a program in any language, from start to report", async () => {
   const again = await faultlineIn(cwd, "check", "results/latest", "--json");
   expect(again.exitCode).toBe(0);
   expect(JSON.parse(again.stdout)).toMatchObject({ valid: true, ops: verdict.ops });
-  const model = await faultlineIn(cwd, "check", "results/latest", "--model", "register");
-  expect(model.exitCode).toBe(254);
-  expect(model.stderr).toMatch(/--model register: results\/latest is a run[\s\S]*--checker/);
+  const format = await faultlineIn(cwd, "check", "results/latest", "--format", "edn");
+  expect(format.exitCode).toBe(254);
+  expect(format.stderr).toMatch(/--format: results\/latest is a run[\s\S]*--checker/);
 });
 
 test("a program that loses writes is INVALID, and the command that repeats the run is printed", async () => {

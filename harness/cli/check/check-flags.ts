@@ -1,8 +1,11 @@
 import { z } from "zod";
 import { UsageError } from "../../core/errors.ts";
 import { MOST } from "../../core/plans/limits.ts";
+import type { Json } from "../../core/values/json.ts";
 import { FORMATS } from "../../history/formats/index.ts";
+import { jsonIn } from "../../history/reading/json-entry.ts";
 import { KEY_PLACES } from "../../history/reading/keys.ts";
+import type { HistoryOptions } from "../../run/check/check-options.ts";
 
 export const FORMAT_NAMES: readonly string[] = FORMATS.map(({ name }) => name);
 
@@ -54,4 +57,28 @@ export function parseCheckFlags(argv: Readonly<Record<string, unknown>>): CheckF
     return `--${flag} ${JSON.stringify(argv[String(name)])}: ${message}`;
   });
   throw new UsageError(problems.join("\n"), { hint: "faultline check --help lists all flags." });
+}
+
+/** The flags as the options of the API's `check`. */
+export function optionsIn(flags: CheckFlags): HistoryOptions {
+  const { checker, claims, consistencyModels, field, initial, op, ...same } = flags;
+  return {
+    ...same,
+    checkers: checker === undefined ? undefined : [checker],
+    claims: claims?.split(","),
+    consistencyModels: consistencyModels?.split(","),
+    fields: field,
+    ops: op,
+    loadRegistry: async () => (await import("../../../systems-under-test/registry.ts")).SYSTEMS,
+    initial: initial === undefined ? undefined : parseInitial(initial),
+  };
+}
+
+function parseInitial(text: string): Json {
+  const value = jsonIn(text);
+  if (!(value instanceof SyntaxError)) return value;
+  throw new UsageError(`--initial ${text}: ${value.message}`, {
+    cause: value,
+    hint: 'Give a JSON value, such as 0, null or "\\"text\\"".',
+  });
 }

@@ -4,50 +4,30 @@ import type { CheckerResult, Finding } from "../../core/verdicts/verdict.ts";
 import { asJson } from "../../report/text/as-json.ts";
 import { ladderText, strongestText } from "../../report/text/ladder.ts";
 import { countOf } from "../../report/text/numbers.ts";
-import { type Chosen, chosenText } from "../../run/check/choose-checker.ts";
-import type { CheckedHistory } from "../../run/check/survey-file.ts";
+import { chosenText } from "../../run/check/choose-checker.ts";
+import type { HistoryReport } from "../../run/check/selected-checkers.ts";
 import type { Claims } from "../../run/claims.ts";
 import type { ExitCode } from "../exit-code.ts";
 import { print, printStatus } from "../output.ts";
-import type { CheckFlags } from "./check-flags.ts";
-
-/** The result of one checker on one history. */
-export interface Report extends CheckedHistory {
-  readonly checker: string;
-  /** Null if the checker does not use claims. */
-  readonly claims: Claims | null;
-  readonly onlyMeasures: boolean;
-  /** Null if the user named the checker and its model. */
-  readonly chosen: Chosen | null;
-  readonly warnings: readonly string[];
-}
 
 /** Prints the report as text or JSON, and returns the exit code. */
-export function printReport(flags: CheckFlags, history: string, found: Report): ExitCode {
-  const { checker, claims, operationCount, warnings } = found;
-  const chosen = operationCount === 0 ? null : found.chosen;
+export function printReport(json: boolean, history: string, report: HistoryReport): ExitCode {
+  const { chosen, claims, operationCount, results, valid, warnings } = report;
   for (const warning of warnings) printStatus(`Warning: ${warning}`);
-  const result = operationCount === 0 ? EMPTY_HISTORY : found.result;
-  const { valid } = result;
-  const document = { schema: 1, valid, history, operations: operationCount };
-  print(
-    flags.json
-      ? asJson({
-          ...document,
-          ...(claims !== null && { claims: claims.models }),
-          ...(chosen !== null && { chosen }),
-          ...(warnings.length > 0 && { warnings }),
-          checkers: { [checker]: result },
-        })
-      : asText({ ...found, chosen, result }),
-  );
+  const document = {
+    schema: 1,
+    valid,
+    history,
+    operations: operationCount,
+    ...(claims !== null && { claims: claims.models }),
+    ...(chosen !== null && { chosen }),
+    ...(warnings.length > 0 && { warnings }),
+    checkers: results,
+  };
+  if (json) print(asJson(document));
+  else for (const [name, result] of Object.entries(results)) print(asText(report, name, result));
   return valid === true ? 0 : valid === false ? 1 : 2;
 }
-
-const EMPTY_HISTORY: CheckerResult = {
-  valid: "unknown",
-  reason: "The history has no operations, so nothing was checked.",
-};
 
 const HEADLINES: Readonly<Record<string, string>> = {
   true: "VALID",
@@ -55,8 +35,8 @@ const HEADLINES: Readonly<Record<string, string>> = {
   unknown: "UNKNOWN",
 };
 
-function asText(found: Report): string {
-  const { checker, chosen, claims, operationCount, result } = found;
+function asText(found: HistoryReport, checker: string, result: CheckerResult): string {
+  const { chosen, claims, operationCount } = found;
   const { reason = "holds", findings = [] } = result;
   const ladder = ladderIn(result.details);
   const isMeasured = found.onlyMeasures && result.valid === true;

@@ -1,12 +1,14 @@
-import { existsSync, realpathSync, statSync } from "node:fs";
-import { UsageError } from "../../core/errors.ts";
-import { historyFileIn } from "../../history/formats/jepsen/store-folder.ts";
-import { isRunFolder, openRunFolder } from "../../run/folder/run-folder.ts";
-import { type CheckFlags, FORMAT_NAMES, parseCheckFlags } from "../check/check-flags.ts";
-import { checkHistory } from "../check/check-history.ts";
+import { skippedItemText } from "../../core/history/skipped.ts";
+import { asJson } from "../../report/text/as-json.ts";
+import { checkHistory, checkInput, historyFileAt } from "../../run/check/check-history.ts";
+import { selectsCheckers } from "../../run/check/check-options.ts";
+import { isRunFolder } from "../../run/folder/run-folder.ts";
+import { type CheckFlags, FORMAT_NAMES, optionsIn, parseCheckFlags } from "../check/check-flags.ts";
+import { printReport } from "../check/check-report.ts";
 import type { Command } from "../command.ts";
-import type { ExitCode } from "../exit-code.ts";
+import { type ExitCode, exitCodeOf } from "../exit-code.ts";
 import { declareFlagGroups, toggle, valued } from "../flags.ts";
+import { print, printStatus } from "../output.ts";
 
 export const checkCommand: Command = {
   builder: (yargs) =>
@@ -79,20 +81,23 @@ const FLAG_GROUPS = {
 } as const;
 
 async function check(flags: CheckFlags): Promise<ExitCode> {
+  const { history, json } = flags;
+  const options = optionsIn(flags);
   // yargs parses a lone dash as an empty string.
-  if (flags.history === "") return checkHistory(flags, null);
-  if (!existsSync(flags.history))
-    throw new UsageError(`There is no history at ${flags.history}`, {
-      hint: "Give a run folder, such as results/latest, or a history file.",
-    });
-  const path = realpathSync(flags.history);
-  const { checker, claims, consistencyModels } = flags;
-  const selectsCheck = [checker, claims, consistencyModels].some((flag) => flag !== undefined);
-  if (!selectsCheck && isRunFolder(path)) {
-    // Imported lazily: the report code is slow to load, and checking a file does not need it.
-    const { checkRun } = await import("../check/check-run.ts");
-    return checkRun(path, flags);
+  if (history === "")
+    return printReport(json, "stdin", await checkInput(process.stdin, options, printStatus));
+  if (!isRunFolder(history) || selectsCheckers(options)) {
+    const file = historyFileAt(history);
+    return printReport(json, file, await checkHistory(file, options));
   }
-  const file = isRunFolder(path) ? openRunFolder(path).file("history.jsonl") : path;
-  return checkHistory(flags, statSync(file).isDirectory() ? historyFileIn(file) : file);
+  // Imported lazily: the report code is slow to load, and checking a file does not need it.
+  const { checkRun } = await import("../../api/check-run.ts");
+  const { printSummary, printProblems } = await import("../print-summary.ts");
+  const { data, folder } = await checkRun(history, options, "flags");
+  for (const skipped of data.history.facts.setAside)
+    printStatus(`Not checked: ${skippedItemText(skipped)}`);
+  if (json) print(asJson(data.verdict));
+  else printSummary(data, folder);
+  printProblems(data.verdict);
+  return exitCodeOf(data.verdict);
 }
