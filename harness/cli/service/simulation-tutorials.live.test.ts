@@ -32,7 +32,7 @@ function addPackage(name) {
 }
 
 /** Writes the files of a page to a folder, and runs the page's two hunts for `system`: before and after the fix. */
-function tutorial(page, system) {
+function tutorial(page, system, adapt = (content) => content) {
   const text = readFileSync(join(packageRoot(), "docs", page), "utf8");
   const cwd = mkdtempSync(join(project, `${system}-`));
   const files = [...text.matchAll(/^`([\w.]+)`\n\n```\w+\n([\s\S]*?)^```$/gm)];
@@ -41,7 +41,7 @@ function tutorial(page, system) {
     .map(([, command]) => command.replace("--seeds 200", `--seeds ${FIXED_SEEDS}`).split(" "))
     .filter(([, name]) => name === system);
   const write = (edit) => {
-    for (const [, name, content] of files) writeFileSync(join(cwd, name), edit(content));
+    for (const [, name, content] of files) writeFileSync(join(cwd, name), adapt(edit(content)));
   };
   const faultline = (...args) =>
     execa(join(project, "node_modules/.bin/faultline"), args, {
@@ -94,8 +94,10 @@ test("a quorum read without a write-back", { timeout: TIMEOUT_MS }, async () => 
   await register.expectFixed();
 });
 
-test("the double charge of the outbox", { timeout: TIMEOUT_MS }, async () => {
-  const shop = tutorial("test-an-application.md", "shop");
+test("the double charge of the outbox, on PGlite", { timeout: TIMEOUT_MS }, async () => {
+  const shop = tutorial("test-an-application.md", "shop", (it) =>
+    it.replace("postgresql.role({", 'postgresql.role({ engine: "pglite",'),
+  );
   const missing = await shop.faultline("hunt", "shop", "--jobs", "1");
   expect(missing.exitCode, missing.all).toBe(254);
   expect(missing.all).toContain("npm install -D @electric-sql/pglite");

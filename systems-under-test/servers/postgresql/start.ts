@@ -1,7 +1,8 @@
 import { notAsRoot } from "../not-as-root.ts";
 
 /** Debian keeps the programs of each major version in a folder outside PATH. */
-const FIND_PROGRAMS = "bin=$(ls -dv /usr/lib/postgresql/*/bin | tail -n 1)";
+const FIND_PROGRAMS =
+  'bin=$(dirname "$(realpath "$(command -v postgres || ls -dv /usr/lib/postgresql/*/bin/postgres | tail -n 1)")")';
 
 export const VERSION_COMMAND = ["sh", "-c", `${FIND_PROGRAMS}; "$bin/postgres" --version`];
 

@@ -12,7 +12,7 @@ import {
 import { join } from "node:path";
 import { HarnessError } from "../../../core/errors.ts";
 import { outside } from "../../nodejs/sim-process.ts";
-import { nativeLibrary } from "./native-libraries.ts";
+import { type LibraryName, nativeLibrary } from "./native-libraries.ts";
 import { scratchFolder } from "./scratch-folder.ts";
 import { SyncSocket } from "./sync-socket.ts";
 
@@ -28,6 +28,8 @@ export interface StartOptions {
   readonly env?: Readonly<Record<string, string>>;
   /** Descriptors that the program gets as 3, 4 and so on. */
   readonly descriptors?: readonly number[];
+  /** A library to preload in addition to the clock. Its constructor runs last. */
+  readonly preload?: LibraryName;
 }
 
 /**
@@ -59,9 +61,7 @@ export class ServerHost {
       return;
     }
     this.#user = { uid: NOBODY, gid: NOBODY };
-    const readable = join(this.folder, "virtual-clock.so");
-    copyFileSync(this.#library, readable);
-    this.#library = readable;
+    this.#library = this.#readable("virtual-clock");
     for (const file of [".", "clock"]) chownSync(join(this.folder, file), NOBODY, NOBODY);
   }
 
@@ -81,11 +81,13 @@ export class ServerHost {
   }
 
   /** Starts a program whose output goes to {@link ServerHost.readLog}, and returns its process id. */
-  start(command: readonly string[], { env, descriptors = [] }: StartOptions = {}): number {
+  start(command: readonly string[], options: StartOptions = {}): number {
+    const { descriptors = [], env, preload } = options;
+    const libraries = preload && { LD_PRELOAD: `${this.#readable(preload)} ${this.#library}` };
     const [program = "", ...args] = [...this.#prefix, ...command];
     const child = outside(() =>
       spawn(program, args, {
-        ...this.#spawnOptions(env),
+        ...this.#spawnOptions({ ...libraries, ...env }),
         // Ctrl-C must not reach the server before the controller has ended the run.
         detached: true,
         stdio: ["ignore", this.#log, this.#log, ...descriptors],
@@ -131,6 +133,15 @@ export class ServerHost {
     closeSync(this.#clock);
     closeSync(this.#log);
     rmSync(this.folder, { recursive: true, force: true, maxRetries: 3 });
+  }
+
+  /** Another user may be unable to read the cache. */
+  #readable(library: LibraryName): string {
+    const cached = outside(() => nativeLibrary(library));
+    if (this.#user.uid === undefined) return cached;
+    const copy = join(this.folder, `${library}.so`);
+    copyFileSync(cached, copy);
+    return copy;
   }
 
   #spawnOptions(env: StartOptions["env"]): { cwd: string; env: NodeJS.ProcessEnv } {

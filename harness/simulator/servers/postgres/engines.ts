@@ -1,9 +1,28 @@
-import { readFileSync } from "node:fs";
+import { spawnSync } from "node:child_process";
+import { existsSync, readdirSync, readFileSync, realpathSync } from "node:fs";
 import { createRequire } from "node:module";
-import { dirname, join } from "node:path";
+import { delimiter, dirname, join } from "node:path";
+import { whyNoLockstep } from "../lockstep/native-libraries.ts";
 import type { Engine, Installation } from "../server.ts";
 
 const PGLITE_PACKAGE = "@electric-sql/pglite";
+/** Debian keeps the programs of each major version in a folder outside PATH. */
+const DEBIAN_FOLDER = "/usr/lib/postgresql";
+const OLDEST_MAJOR = 14;
+
+/** A hunt asks once for each seed. */
+const found = new Map<string | null, readonly Installation[]>();
+
+const POSTGRES: Engine = {
+  name: "postgres",
+  limits: [],
+  installHint: `Install PostgreSQL ${OLDEST_MAJOR} or later and a C compiler, on Linux: npx faultline doctor --fix postgresql`,
+  installations(folder) {
+    if (!found.has(folder)) found.set(folder, postgresInstallations(folder));
+    return found.get(folder) ?? [];
+  },
+  load: async () => (await import("./real/runner.ts")).POSTGRES_RUNNER,
+};
 
 const PGLITE: Engine = {
   name: "pglite",
@@ -19,7 +38,28 @@ const PGLITE: Engine = {
   load: async () => (await import("./pglite/runner.ts")).PGLITE_RUNNER,
 };
 
-export const POSTGRES_ENGINES: readonly Engine[] = [PGLITE];
+export const POSTGRES_ENGINES: readonly Engine[] = [POSTGRES, PGLITE];
+
+function postgresInstallations(folder: string | null): readonly Installation[] {
+  const programs = (folder === null ? usualFolders() : [join(folder, "bin")])
+    .filter((bin) => existsSync(join(bin, "postgres")))
+    .map((bin) => realpathSync(join(bin, "postgres")));
+  if (programs.length === 0 || whyNoLockstep() !== null) return [];
+  return [...new Set(programs)].flatMap((path) => {
+    const { stdout } = spawnSync(path, ["--version"], { encoding: "utf8" });
+    const version = /\(PostgreSQL\) (\d\S*)/.exec(stdout ?? "")?.[1] ?? "";
+    return Number.parseInt(version, 10) >= OLDEST_MAJOR ? [{ version, path }] : [];
+  });
+}
+
+/** In the order in which `--on local` looks for the server. */
+function usualFolders(): readonly string[] {
+  const majors = existsSync(DEBIAN_FOLDER) ? readdirSync(DEBIAN_FOLDER) : [];
+  return [
+    ...(process.env.PATH ?? "").split(delimiter),
+    ...majors.sort((a, b) => Number(b) - Number(a)).map((it) => join(DEBIAN_FOLDER, it, "bin")),
+  ];
+}
 
 function pgliteInstallations(): readonly Installation[] {
   try {
