@@ -1,6 +1,7 @@
-import type { Clog, Cluster, NodeFault } from "../cluster/cluster.ts";
+import type { Clog, Cluster } from "../cluster/cluster.ts";
 import type { ServerEndpoint } from "../cluster/server/server.ts";
 import { HarnessError } from "../core/errors.ts";
+import type { NodeFault } from "../core/faults/fault-types.ts";
 import { NEMESIS } from "../core/ids.ts";
 import type { Plan } from "../core/plans/plan.ts";
 import type { Json } from "../core/values/json.ts";

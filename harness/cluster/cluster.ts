@@ -1,4 +1,5 @@
 import type { Session } from "../client/client.ts";
+import type { CrashPoint, FileCorruption, NodeFault } from "../core/faults/fault-types.ts";
 import type { FaultName } from "../core/faults/faults.ts";
 import type { NodeId } from "../core/ids.ts";
 import type { Seed } from "../core/random.ts";
@@ -195,19 +196,6 @@ export interface Processes {
   readonly untilWriting?: (nodes: readonly NodeId[], patience: WriteWait) => Promise<void>;
 }
 
-export const CRASH_MOMENTS = [
-  "before-fsync",
-  "after-fsync",
-  "before-rename",
-  "after-rename",
-] as const;
-
-/** A moment at the `nth` system call of a kind from now on. Each thread counts its own calls. */
-export interface CrashPoint {
-  readonly at: (typeof CRASH_MOMENTS)[number];
-  readonly nth: number;
-}
-
 export interface WriteWait {
   readonly withinMs: number;
   /** The number of writes to wait for, summed over all nodes. */
@@ -219,29 +207,6 @@ export interface WriteWait {
 }
 
 export type ProcessState = "running" | "paused" | "frozen" | "down";
-
-export const FILE_CORRUPTION_KINDS = ["bit-flip", "misdirected", "truncate", "wipe"] as const;
-
-/** A corruption to inject. `seed` determines the file and the offset. */
-export interface FileCorruption {
-  /**
-   * `misdirected`: a record overwrites another record instead of going to its own position. `truncate`: the end of a
-   * file is lost, which looks like a crash to the host. `wipe`: all files are emptied, so the node restarts with its
-   * old identity and no state. The last two are undetectable, so they require the bound `none`.
-   */
-  readonly kind: (typeof FILE_CORRUPTION_KINDS)[number];
-  readonly bound: CorruptionBound;
-  readonly seed: Seed;
-}
-
-/**
- * `found-out`: only corruption that the host is certain to detect, so that the node refuses to start. The node never
- * forgets what it acknowledged, and a system that tolerates permanent node failures tolerates this too.
- * `none`: any corruption, including at the end of a file. A node that forgets acknowledged votes or entries can leave
- * them on less than a majority, which no consensus protocol is guaranteed to survive (Alagappan et al., "Protocol-Aware
- * Recovery for Consensus-Based Storage", FAST 2018).
- */
-export type CorruptionBound = "found-out" | "none";
 
 export interface CorruptionVerification extends Verification {
   readonly isDetected: boolean;
@@ -257,43 +222,6 @@ export interface NodeFaults {
    */
   heal(node: NodeId, kind: NodeFault["kind"]): Promise<Verification>;
 }
-
-export type NodeFault =
-  /** Delays, drops, duplicates or reorders what the node sends to other nodes. */
-  | { readonly kind: "packet"; readonly conditions: LinkConditions }
-  /** Limits the total rate of the node's traffic to other nodes. */
-  | { readonly kind: "bandwidth"; readonly kbitPerSecond: number }
-  /** Resets connections between the node and its peers, and refuses new ones. */
-  | { readonly kind: "reset" }
-  /** Limits CPU time to a percentage of one core. */
-  | { readonly kind: "cpu"; readonly percent: number }
-  /** Limits memory. The kernel kills a node that exceeds the limit. */
-  | { readonly kind: "memory"; readonly megabytes: number }
-  /** The node's wall clock jumps by `offsetMs` and then gains `driftPpm` microseconds per second. */
-  | { readonly kind: "clock"; readonly offsetMs: number; readonly driftPpm: number }
-  /** Fills the node's disk, so that writes fail. */
-  | { readonly kind: "disk-full" }
-  /** Makes a server's syncs, or its writes to the data files that it has open, fail with EIO. */
-  | { readonly kind: "disk-error"; readonly call: (typeof FAILING_CALLS)[number] }
-  /** Delays each sync of a server. */
-  | { readonly kind: "disk-slow"; readonly delayMs: number }
-  /** Runs a Byzantine implementation with the node's identity and data. */
-  | { readonly kind: "byzantine" };
-
-export const FAILING_CALLS = ["fsync", "write"] as const;
-
-export const NODE_FAULTS = [
-  "packet",
-  "bandwidth",
-  "reset",
-  "cpu",
-  "memory",
-  "clock",
-  "disk-full",
-  "disk-error",
-  "disk-slow",
-  "byzantine",
-] as const satisfies readonly NodeFault["kind"][];
 
 /** For each fault: null if the driver can inject it on this machine, otherwise the reason why it cannot. */
 export type Capabilities = Readonly<Record<FaultName, string | null>>;

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { FAILING_CALLS, type NodeFault } from "../cluster/cluster.ts";
+import { nodeFaultSchema } from "../core/faults/fault-types.ts";
 import type { NodeId } from "../core/ids.ts";
 import { faultOptionsSchema } from "./fault-options.ts";
 
@@ -23,37 +23,6 @@ export const explicitNodesSchema = z
     options: faultOptionsSchema.exactOptional(),
   })
   .readonly();
-
-const latencySchema = z.discriminatedUnion("kind", [
-  z.object({ kind: z.literal("none") }),
-  z.object({
-    kind: z.enum(["constant", "uniform", "exponential"]),
-    meanMs: z.number().nonnegative(),
-  }),
-]);
-
-const ppmSchema = z.number().int().min(0).max(1_000_000);
-
-const nodeFaultSchema: z.ZodType<NodeFault> = z.discriminatedUnion("kind", [
-  z.object({
-    kind: z.literal("packet"),
-    conditions: z.object({
-      latency: latencySchema,
-      lossPpm: ppmSchema,
-      duplicatePpm: ppmSchema,
-      reorderPpm: ppmSchema,
-    }),
-  }),
-  z.object({ kind: z.literal("bandwidth"), kbitPerSecond: z.number().positive() }),
-  z.object({ kind: z.literal("reset") }),
-  z.object({ kind: z.literal("cpu"), percent: z.number().positive() }),
-  z.object({ kind: z.literal("memory"), megabytes: z.number().positive() }),
-  z.object({ kind: z.literal("clock"), offsetMs: z.number(), driftPpm: z.number() }),
-  z.object({ kind: z.literal("disk-full") }),
-  z.object({ kind: z.literal("disk-error"), call: z.enum(FAILING_CALLS) }),
-  z.object({ kind: z.literal("disk-slow"), delayMs: z.int().positive() }),
-  z.object({ kind: z.literal("byzantine") }),
-]);
 
 /** The node fault for each node: `{"disturbances":{"n1":{"kind":"cpu","percent":20}}}`. */
 export const explicitNodeFaultsSchema = z

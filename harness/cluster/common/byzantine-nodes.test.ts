@@ -17,11 +17,13 @@ function start(lies) {
     done.push(`${name} ${node}${byzantine.has(node) ? " as Byzantine" : ""}`);
     return { holds: true, evidence: name };
   };
-  const byzantine = new ByzantineNodes({
+  const byzantine = new ByzantineNodes(
+    {
+      processes: { kill: record("kill"), restart: record("restart"), state: () => "running" },
+      inspect: async () => ({ role: "liar", leader: false, lies: lies.shift() ?? 0 }),
+    },
     clock,
-    processes: { kill: record("kill"), restart: record("restart"), state: () => "running" },
-    inspect: async () => ({ role: "liar", leader: false, lies: lies.shift() ?? 0 }),
-  });
+  );
   const others = { inject: record("inject"), heal: record("heal") };
   return { nodeFaults: byzantine.addTo(others), done };
 }

@@ -1,14 +1,18 @@
 import type { NodeId } from "../../core/ids.ts";
 import type { Clock } from "../../core/time/clock.ts";
 import { sleep } from "../../core/time/waiting.ts";
-import type { NodeView } from "../../node/program.ts";
-import type { NodeFaults, Processes, Verification } from "../cluster.ts";
+import type { Cluster, NodeFaults, Verification } from "../cluster.ts";
+import type { FaultHandler } from "../fault-table.ts";
 
-export interface ByzantineNodesOptions {
-  readonly clock: Clock;
-  readonly processes: Pick<Processes, "kill" | "restart" | "state">;
-  readonly inspect: (node: NodeId) => Promise<NodeView | null>;
+export interface ByzantineTarget {
+  readonly id: NodeId;
+  readonly byzantine: ByzantineNodes;
 }
+
+export const BYZANTINE: FaultHandler<ByzantineTarget, unknown> = {
+  inject: ({ byzantine, id }) => byzantine.inject(id),
+  heal: ({ byzantine, id }) => byzantine.heal(id),
+};
 
 /** How long to wait for Byzantine behavior. The node constantly has opportunities, so this can be short. */
 const VERIFY_TIMEOUT_MS = 3_000;
@@ -16,11 +20,13 @@ const POLL_MS = 50;
 
 /** Tracks which nodes are Byzantine. The driver checks this to choose the program when it starts a node. */
 export class ByzantineNodes {
-  readonly #options: ByzantineNodesOptions;
+  readonly #cluster: Pick<Cluster, "inspect" | "processes">;
+  readonly #clock: Clock;
   readonly #nodes = new Set<NodeId>();
 
-  constructor(options: ByzantineNodesOptions) {
-    this.#options = options;
+  constructor(cluster: Pick<Cluster, "inspect" | "processes">, clock: Clock) {
+    this.#cluster = cluster;
+    this.#clock = clock;
   }
 
   has(node: NodeId): boolean {
@@ -31,44 +37,43 @@ export class ByzantineNodes {
   addTo(others: NodeFaults): NodeFaults {
     return {
       inject: (node, nodeFault) =>
-        nodeFault.kind === "byzantine" ? this.#inject(node) : others.inject(node, nodeFault),
-      heal: (node, kind) => (kind === "byzantine" ? this.#heal(node) : others.heal(node, kind)),
+        nodeFault.kind === "byzantine" ? this.inject(node) : others.inject(node, nodeFault),
+      heal: (node, kind) => (kind === "byzantine" ? this.heal(node) : others.heal(node, kind)),
     };
   }
 
   /** Verified by the number of false messages that the Byzantine program reports having sent. */
-  async #inject(node: NodeId): Promise<Verification> {
-    const { clock } = this.#options;
+  async inject(node: NodeId): Promise<Verification> {
     this.#nodes.add(node);
     const start = await this.#killAndRestart(node);
     if (!start.holds) return start;
     let lies = await this.#liesOf(node);
     for (let waitedMs = 0; lies === 0 && waitedMs < VERIFY_TIMEOUT_MS; waitedMs += POLL_MS) {
-      await sleep(clock, POLL_MS);
+      await sleep(this.#clock, POLL_MS);
       lies = await this.#liesOf(node);
     }
     return { holds: lies > 0, evidence: { lies, start: start.evidence } };
   }
 
   /** Restarts the node with the correct program, on whatever data the Byzantine program left. */
-  async #heal(node: NodeId): Promise<Verification> {
+  async heal(node: NodeId): Promise<Verification> {
     if (!this.#nodes.has(node)) return { holds: true, evidence: null };
     const lies = await this.#liesOf(node);
     this.#nodes.delete(node);
-    if (this.#options.processes.state(node) === "down")
+    if (this.#cluster.processes.state(node) === "down")
       return { holds: true, evidence: { state: "down" } };
     const { evidence, holds } = await this.#killAndRestart(node);
     return { holds, evidence: { lies, start: evidence } };
   }
 
   async #killAndRestart(node: NodeId): Promise<Verification> {
-    const { processes } = this.#options;
+    const { processes } = this.#cluster;
     const end = await processes.kill(node);
     return end.holds ? processes.restart(node) : end;
   }
 
   async #liesOf(node: NodeId): Promise<number> {
-    const view = await this.#options.inspect(node);
+    const view = await this.#cluster.inspect(node);
     return typeof view?.lies === "number" ? view.lies : 0;
   }
 }

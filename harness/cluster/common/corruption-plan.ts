@@ -1,9 +1,9 @@
 import { assertNever } from "../../core/assert.ts";
+import type { FileCorruption } from "../../core/faults/fault-types.ts";
 import { type Random, random } from "../../core/random.ts";
 import type { JsonObject } from "../../core/values/json.ts";
 import { decodeRecords } from "../../node/decode-records.ts";
 import { type ScannedLine, scanLines } from "../../node/record-line.ts";
-import type { FileCorruption } from "../cluster.ts";
 
 export interface RecordFile {
   readonly file: string;

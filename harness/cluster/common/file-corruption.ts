@@ -8,9 +8,10 @@ import {
   writeSync,
 } from "node:fs";
 import path from "node:path";
+import type { FileCorruption } from "../../core/faults/fault-types.ts";
 import { decodeRecords } from "../../node/decode-records.ts";
 import { RECORDS_SUFFIX, recordFiles } from "../../node/durable-length.ts";
-import type { CorruptionVerification, FileCorruption } from "../cluster.ts";
+import type { CorruptionVerification } from "../cluster.ts";
 import { planCorruption, type RecordFile } from "./corruption-plan.ts";
 
 /** Whether the folder has any data that this kind of corruption applies to. */

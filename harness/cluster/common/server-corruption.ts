@@ -9,8 +9,9 @@ import {
   writeSync,
 } from "node:fs";
 import path from "node:path";
+import type { FileCorruption } from "../../core/faults/fault-types.ts";
 import { type Random, random } from "../../core/random.ts";
-import type { CorruptionVerification, FileCorruption } from "../cluster.ts";
+import type { CorruptionVerification } from "../cluster.ts";
 
 const BLOCK_BYTES = 4_096;
 const EMPTY = Buffer.alloc(BLOCK_BYTES);

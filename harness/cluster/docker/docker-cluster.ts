@@ -63,15 +63,7 @@ class DockerCluster implements Cluster {
       this.#members.accept(node, JSON.stringify(message)),
     );
     this.#control = this.#sessions.open();
-    const byzantine = new ByzantineNodes({
-      clock: options.clock,
-      processes: {
-        kill: (node) => this.processes.kill(node),
-        restart: (node) => this.processes.restart(node),
-        state: (node) => this.processes.state(node),
-      },
-      inspect: (node) => this.inspect(node),
-    });
+    const byzantine = new ByzantineNodes(this, options.clock);
     this.#members = new Members(options, this.#runId, this.#control, {
       ...this.#memberEvents(),
       isByzantine: (node) => byzantine.has(node),

@@ -1,8 +1,9 @@
 import type Dockerode from "dockerode";
 import { assertNever } from "../../core/assert.ts";
 import { HarnessError } from "../../core/errors.ts";
+import type { NodeFault } from "../../core/faults/fault-types.ts";
 import type { FaultName } from "../../core/faults/faults.ts";
-import type { NodeFault, Verification } from "../cluster.ts";
+import type { Verification } from "../cluster.ts";
 import { waitUntil } from "../common/process-state.ts";
 import { SerialQueue } from "../common/serial-queue.ts";
 import type { TrafficNodeFaults } from "../network/traffic-faults.ts";

@@ -1,9 +1,10 @@
+import type { NodeFault } from "../../core/faults/fault-types.ts";
 import {
   ADMINISTRATIVE_FAULTS,
   type FaultName,
   serverDiskFaults,
 } from "../../core/faults/faults.ts";
-import type { Capabilities, NodeFault, NodeFaults, Processes } from "../cluster.ts";
+import type { Capabilities, NodeFaults, Processes } from "../cluster.ts";
 import { capabilitiesOf, unable } from "../existing/unsupported.ts";
 import type { TrafficNodeFault } from "../network/traffic-faults.ts";
 import type { PodNetwork } from "./pod-network.ts";

@@ -76,15 +76,7 @@ class LocalCluster implements Cluster {
       tell: (node: NodeId, message: string) => this.#incidents.unheard(node, message),
     };
     this.#diagnosis = options.isForeign ? new OutputDiagnosis(diagnosisOptions) : null;
-    this.#byzantine = new ByzantineNodes({
-      clock: options.clock,
-      processes: {
-        kill: (id) => this.processes.kill(id),
-        restart: (id) => this.processes.restart(id),
-        state: (id) => this.processes.state(id),
-      },
-      inspect: (id) => this.inspect(id),
-    });
+    this.#byzantine = new ByzantineNodes(this, options.clock);
     this.#initSession = this.#sessions.open();
     this.#control = this.#sessions.open();
     this.#members = new Map(options.nodes.map((id) => [id, this.#createNode(id)]));

@@ -1,5 +1,6 @@
 import { assertNever } from "../../core/assert.ts";
 import { messageOf } from "../../core/errors.ts";
+import type { NodeFault } from "../../core/faults/fault-types.ts";
 import type { FaultName } from "../../core/faults/faults.ts";
 import { type NodeId, NS_PER_MS } from "../../core/ids.ts";
 import type { Clock } from "../../core/time/clock.ts";
@@ -7,7 +8,7 @@ import type { JsonObject } from "../../core/values/json.ts";
 import type { Body } from "../../node/message.ts";
 import type { NodeSettings } from "../../node/node-settings.ts";
 import { type ClockSkew, NO_SKEW, skewAfter } from "../../node/skewed-clock.ts";
-import type { NodeFault, NodeFaults, Verification } from "../cluster.ts";
+import type { NodeFaults, Verification } from "../cluster.ts";
 import type { TrafficNodeFaults } from "../network/traffic-faults.ts";
 import { unable } from "./capabilities.ts";
 import type { LocalNode } from "./local-node.ts";

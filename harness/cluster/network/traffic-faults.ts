@@ -1,6 +1,7 @@
 import { assertNever } from "../../core/assert.ts";
+import type { NodeFault } from "../../core/faults/fault-types.ts";
 import type { Json } from "../../core/values/json.ts";
-import type { LinkConditions, NodeFault, Verification } from "../cluster.ts";
+import type { LinkConditions, Verification } from "../cluster.ts";
 import { meanMsOf } from "../common/message-outcome.ts";
 import type { AgentClient } from "./agent/agent-client.ts";
 import { evidenceOf, type Traffic } from "./traffic.ts";

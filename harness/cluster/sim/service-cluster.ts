@@ -1,11 +1,7 @@
-import type { Session } from "../../client/client.ts";
-import { assert } from "../../core/assert.ts";
 import { HarnessError } from "../../core/errors.ts";
 import type { NodeId } from "../../core/ids.ts";
 import { deriveSeed, type Seed } from "../../core/random.ts";
-import type { NodeNote } from "../../core/verdicts/blocking.ts";
 import type { Message } from "../../node/message.ts";
-import type { NodeView } from "../../node/program.ts";
 import { SimClock } from "../../simulator/engine/sim-clock.ts";
 import type { World } from "../../simulator/engine/world.ts";
 import { EventLoop } from "../../simulator/nodejs/event-loop.ts";
@@ -15,19 +11,11 @@ import { DATA_FOLDER, ServiceNode } from "../../simulator/nodejs/service-node.ts
 import { CLIENT, type Ending, outside, SimProcess } from "../../simulator/nodejs/sim-process.ts";
 import { destroySockets } from "../../simulator/nodejs/sockets.ts";
 import { Tcp } from "../../simulator/nodejs/tcp.ts";
+import { untilWriting } from "../../simulator/programs/until-writing.ts";
 import type { Engine, EngineOptions } from "../../simulator/servers/server.ts";
-import type {
-  Cluster,
-  Incident,
-  LinkConditions,
-  MessageCounts,
-  Network,
-  NodeFaults,
-  Processes,
-} from "../cluster.ts";
-import { IncidentLog } from "../common/incident-log.ts";
-import { askView } from "../common/node-requests.ts";
-import { Sessions } from "../common/sessions.ts";
+import type { LinkConditions, MessageCounts } from "../cluster.ts";
+import { BaseCluster } from "../common/base-cluster.ts";
+import { type FaultControls, faultControls } from "../fault-table.ts";
 import { launchOf, portsOf, roleOf, startInOrder } from "../server/roles.ts";
 import {
   addressOf,
@@ -37,7 +25,8 @@ import {
   type Server,
 } from "../server/server.ts";
 import { ServerAdapter } from "../server/server-adapter.ts";
-import { serviceNetwork, serviceNodeFaults, serviceProcesses } from "./service-faults.ts";
+import { restart, SERVICE_FAULTS, type ServiceTarget } from "./service-faults.ts";
+import { verifiedLinks } from "./shared-faults.ts";
 
 /** How the simulator runs a role that is a third-party server. */
 export interface RoleEngine {
@@ -76,57 +65,43 @@ interface Member {
 }
 
 /** Runs the roles of a system as simulated Node.js processes. The clients run in one more, which no fault affects. */
-export class ServiceCluster implements Cluster {
+export class ServiceCluster extends BaseCluster<Member> {
   readonly driver = "sim";
-  readonly nodes: readonly NodeId[];
-  readonly network: Network;
-  readonly processes: Processes;
-  readonly nodeFaults: NodeFaults;
+  protected readonly control = this.sessions.open();
+  protected readonly controls: FaultControls;
   readonly #options: ServiceClusterOptions;
   readonly #loop: EventLoop;
   readonly #tcp: Tcp;
   readonly #client: SimProcess;
-  readonly #members: ReadonlyMap<NodeId, Member>;
-  readonly #sessions: Sessions;
-  readonly #control: Session;
-  readonly #incidents = new IncidentLog();
   #isStopped = false;
 
   constructor(options: ServiceClusterOptions) {
     const { linkConditions: conditions, nodes, observer, seed, server, world } = options;
+    super(nodes, world.clock);
     this.#options = options;
-    this.nodes = nodes;
     this.#loop = new EventLoop(world);
     const hosts = new Map(nodes.map((name) => [name, Object.values(portsOf(server, name))]));
     hosts.set(CLIENT, []);
     this.#tcp = new Tcp({ world, seed: deriveSeed(seed, "network"), conditions, observer, hosts });
     useNetwork(this.#loop, this.#tcp);
     this.#client = this.#createClient();
-    this.#members = new Map(nodes.map((name) => [name, this.#createMember(name)]));
-    this.#sessions = new Sessions(world.clock, (node, message) => this.#submit(node, message));
-    this.#control = this.#sessions.open();
-    const faults = {
-      clock: world.clock,
-      tcp: this.#tcp,
-      nodes,
-      node: (name: NodeId) => this.#member(name).node,
-      start: (name: NodeId) => this.#start(name),
-      isDownForDisk: (name: NodeId) => this.#member(name).isDownForDisk,
-      expectEnd: (name: NodeId) => {
-        const member = this.#member(name);
-        member.isStopping = true;
-        member.isDownForDisk = false;
-        return member.ended;
+    for (const name of nodes) this.members.set(name, this.#createMember(name));
+    const links = verifiedLinks(nodes, this.#tcp.links, () => this.#tcp.links.heldPackets);
+    this.controls = faultControls(SERVICE_FAULTS, {
+      links: () => links,
+      node: (name) => this.#targetOf(name),
+      restart: (name) => restart(this.#targetOf(name)),
+      state: (name) => this.member(name).node.state,
+      untilWriting: (names, wait) => {
+        const disks = names.map((name) => this.member(name).node.disk);
+        return untilWriting(world.clock, disks, wait);
       },
-    };
-    this.network = serviceNetwork(faults);
-    this.processes = serviceProcesses(faults);
-    this.nodeFaults = serviceNodeFaults(faults);
+    });
   }
 
   /** Runs `work` in virtual time, as the clients' process. @throws UsageError if a program cannot be simulated. */
   async play<T>(work: () => Promise<T>): Promise<T> {
-    const nodes = [...this.#members.values()].map(({ node }) => node);
+    const nodes = [...this.members.values()].map(({ node }) => node);
     try {
       for (const node of nodes) await node.prepare();
       return await this.#loop.run(work, {
@@ -154,39 +129,37 @@ export class ServiceCluster implements Cluster {
 
   async stop(): Promise<void> {
     this.#isStopped = true;
-    for (const { node } of this.#members.values()) node.end({ by: "power", how: "was stopped" });
-    this.#sessions.closeAll();
+    for (const { node } of this.members.values()) node.end({ by: "power", how: "was stopped" });
+    this.sessions.closeAll();
   }
 
-  openSession(): Session {
-    return this.#sessions.open();
-  }
-
-  inspect(node: NodeId): Promise<NodeView | null> {
-    return askView(this.#control, node);
-  }
-
-  incidents(): readonly Incident[] {
-    return this.#incidents.list();
-  }
-
-  onIncident(listener: (incident: Incident) => void): void {
-    this.#incidents.listen(listener);
-  }
-
-  nodeNotes(): readonly NodeNote[] {
-    return [];
-  }
-
-  messageCounts(): MessageCounts {
+  override messageCounts(): MessageCounts {
     return { ...this.#tcp.counts };
+  }
+
+  #targetOf(id: NodeId): ServiceTarget {
+    const member = this.member(id);
+    return {
+      id,
+      node: member.node,
+      clock: this.#options.world.clock,
+      tcp: this.#tcp,
+      network: this.#tcp.links,
+      isDownForDisk: member.isDownForDisk,
+      start: () => this.#start(id),
+      expectEnd: () => {
+        member.isStopping = true;
+        member.isDownForDisk = false;
+        return member.ended;
+      },
+    };
   }
 
   /** Starts a node and waits until it is ready. Returns null, or what went wrong. */
   async #start(name: NodeId): Promise<string | null> {
     if (this.#isStopped) return "the run has ended";
     const { server, world } = this.#options;
-    const member = this.#member(name);
+    const member = this.member(name);
     const adapter = new ServerAdapter(world.clock, server, member.endpoint);
     const ended = new Promise<Ending>((resolve) => {
       member.onEnded = resolve;
@@ -212,25 +185,19 @@ export class ServiceCluster implements Cluster {
     Object.assign(member, { adapter: null, isReady: false });
     const notify = (): void => {
       adapter?.close();
-      this.#sessions.nodeGone(node.name);
+      this.sessions.nodeGone(node.name);
       onEnded(ending);
-      if (isUnplanned && isReady) this.#incidents.exited(node.name, ending.how, output, cause);
+      if (isUnplanned && isReady) this.incidentLog.exited(node.name, ending.how, output, cause);
     };
     if (ending.by === "itself") this.#client.schedule(0, "exit", notify);
     else notify();
   }
 
-  #submit(node: NodeId, message: Message): boolean {
-    const { adapter, isReady } = this.#member(node);
+  protected submit(node: NodeId, message: Message): boolean {
+    const { adapter, isReady } = this.member(node);
     if (adapter === null || !isReady) return false;
-    void adapter.answer(message).then((reply) => this.#sessions.deliver(asSent(reply)));
+    void adapter.answer(message).then((reply) => this.sessions.deliver(asSent(reply)));
     return true;
-  }
-
-  #member(name: NodeId): Member {
-    const member = this.#members.get(name);
-    assert(member !== undefined, () => `'${name}' is not a node of this cluster`);
-    return member;
   }
 
   #createMember(name: NodeId): Member {
@@ -247,7 +214,7 @@ export class ServiceCluster implements Cluster {
     const used = this.#options.engines?.get(roleOf(server, name));
     // Incidents involve the clients, so each gets an event of its own.
     const reportDeparture = (message: string): void =>
-      void this.#client.schedule(0, "departure", () => this.#incidents.departure(name, message));
+      void this.#client.schedule(0, "departure", () => this.incidentLog.departure(name, message));
     const member: Member = {
       node: new ServiceNode({
         simulation: this.#loop,

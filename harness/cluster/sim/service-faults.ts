@@ -1,178 +1,93 @@
-import { HarnessError } from "../../core/errors.ts";
-import { FAULT_NAMES, type FaultName, serverDiskFaults } from "../../core/faults/faults.ts";
-import type { NodeId } from "../../core/ids.ts";
+import { serverDiskFaults } from "../../core/faults/faults.ts";
 import { deriveSeed } from "../../core/random.ts";
 import type { Clock } from "../../core/time/clock.ts";
 import { withDeadline } from "../../core/time/waiting.ts";
 import type { ServiceNode } from "../../simulator/nodejs/service-node.ts";
 import type { Ending } from "../../simulator/nodejs/sim-process.ts";
 import type { Tcp } from "../../simulator/nodejs/tcp.ts";
-import { untilWriting } from "../../simulator/programs/sim-processes.ts";
-import type {
-  Capabilities,
-  Grudge,
-  Network,
-  NodeFaults,
-  Processes,
-  ProcessState,
-  Verification,
-} from "../cluster.ts";
-import { DroppedMessages, withDroppedTraffic } from "../common/dropped-traffic.ts";
-
-const UNSUPPORTED: Partial<Record<FaultName, string>> = {
-  freeze: "simulated nodes have no container; use pause, which has the same effect",
-  clog: "TCP already delivers held data after a partition; use partition",
-  bandwidth: "simulated links have unlimited bandwidth; use packet to delay messages",
-  cpu: "simulated code takes no time",
-  memory: "simulated nodes share the memory of this process",
-  upgrade: "a simulated program has only one version",
-  ...serverDiskFaults("needs a real disk; use --on docker, or use power-loss in the simulator"),
-  corruption: "the simulator does not corrupt the files of Node.js programs",
-};
-
-/** The faults that the simulator supports for Node.js programs. */
-export const SERVICE_CAPABILITIES = Object.fromEntries(
-  FAULT_NAMES.map((fault) => [fault, UNSUPPORTED[fault] ?? null]),
-) as Capabilities;
+import type { Verification } from "../cluster.ts";
+import { capabilitiesOf, type FaultTable, type PartitionedLinks } from "../fault-table.ts";
+import { isIn, NOT_DOWN, SHARED_SIM_FAULTS, type SimTarget } from "./shared-faults.ts";
 
 /** The time between SIGTERM and SIGKILL. */
 const GRACE_MS = 3_000;
 const KILLED: Ending = { by: "signal", how: "was killed" };
 
-export interface FaultTargets {
+export interface ServiceTarget extends SimTarget {
+  readonly node: ServiceNode;
   readonly clock: Clock;
   readonly tcp: Tcp;
-  readonly nodes: readonly NodeId[];
-  node(name: NodeId): ServiceNode;
-  /** Starts a node and waits until it is ready. Returns null, or what went wrong. */
-  start(name: NodeId): Promise<string | null>;
+  readonly isDownForDisk: boolean;
+  /** Starts the node and waits until it is ready. Returns null, or what went wrong. */
+  start(): Promise<string | null>;
   /** Declares that a fault is stopping the node. Resolves when it has exited. */
-  expectEnd(name: NodeId): Promise<Ending>;
-  isDownForDisk(name: NodeId): boolean;
+  expectEnd(): Promise<Ending>;
 }
 
-export function serviceNetwork({ nodes, tcp: { links } }: FaultTargets): Network {
-  const held = new DroppedMessages();
-  const partition = async (grudge: Grudge): Promise<Verification> => {
-    links.partition(grudge);
-    const cutLinks = nodes.flatMap((from) =>
-      nodes.filter((to) => links.between(from, to).isBlocked).map((to) => `${from}->${to}`),
-    );
-    const verification = { holds: true, evidence: { cutLinks } };
-    const count = held.onPartition(grudge, links.heldPackets);
-    return count === null ? verification : withDroppedTraffic(verification, count);
-  };
-  return { partition, heal: () => partition(new Map()) };
-}
-
-export function serviceProcesses(targets: FaultTargets): Processes {
-  const { clock, expectEnd, node } = targets;
-  const isIn = (name: NodeId, wanted: ProcessState): Verification => {
-    const { state } = node(name);
-    return { holds: state === wanted, evidence: { state } };
-  };
-  const end = (name: NodeId, ending: Ending): Verification => {
-    void expectEnd(name);
-    node(name).end(ending);
-    return isIn(name, "down");
-  };
-  return {
-    kill: async (name) => end(name, KILLED),
-    async terminate(name) {
-      if (node(name).state === "down") return end(name, KILLED);
-      const ended = expectEnd(name);
-      node(name).resume();
-      node(name).signal("SIGTERM");
+/** The faults of simulated Node.js programs and servers. */
+export const SERVICE_FAULTS: FaultTable<ServiceTarget, PartitionedLinks> = {
+  ...SHARED_SIM_FAULTS,
+  kill: { inject: (target) => end(target, KILLED) },
+  terminate: {
+    async inject(target) {
+      const { clock, expectEnd, node } = target;
+      if (node.state === "down") return end(target, KILLED);
+      const ended = expectEnd();
+      node.resume();
+      node.signal("SIGTERM");
       const { how } = await withDeadline(clock, GRACE_MS, ended, () => KILLED);
-      return { holds: end(name, KILLED).holds, evidence: { state: "down", how } };
+      return { holds: end(target, KILLED).holds, evidence: { state: "down", how } };
     },
-    async losePower(name) {
-      const { disk, incarnation, machine } = node(name);
-      const { holds } = end(name, { by: "power", how: "lost power" });
-      const seed = deriveSeed(machine.seed, "power", incarnation);
-      const { lost = 0, kept = 0 } = disk?.losePower(seed) ?? {};
+  },
+  "power-loss": {
+    inject(target) {
+      const { disk, incarnation, machine, name } = target.node;
+      const { holds } = end(target, { by: "power", how: "lost power" });
+      const { lost, kept } = disk.losePower(deriveSeed(machine.seed, "power", incarnation));
       machine.observer.onPowerLost?.(name, lost, kept);
       return { holds, evidence: { state: "down", lostWrites: lost, keptWrites: kept } };
     },
-    corrupt: () => unsupported("corruption"),
-    isCorrupted: () => false,
-    restart: (name) => restart(targets, name),
-    async pause(name) {
-      node(name).pause();
-      return isIn(name, "paused");
+  },
+  reset: {
+    inject: ({ id, tcp }) => ({ holds: true, evidence: { resetConnections: tcp.reset(id) } }),
+    heal({ id, tcp }) {
+      tcp.resetting.delete(id);
+      return { holds: true, evidence: null };
     },
-    async resume(name) {
-      node(name).resume();
-      return { ...isIn(name, "running"), holds: node(name).state !== "paused" };
+  },
+  "disk-full": {
+    inject({ id, node }) {
+      const unsupported = `${id} is a server, whose files are not on the simulated disk`;
+      if (!node.usesDisk) return { holds: false, evidence: null, unsupported };
+      node.disk.isFull = true;
+      return { holds: true, evidence: { full: true } };
     },
-    freeze: () => unsupported("freeze"),
-    thaw: () => unsupported("freeze"),
-    state: (name) => node(name).state,
-    untilWriting: (names, wait) =>
-      untilWriting(
-        clock,
-        names.flatMap((name) => node(name).disk ?? []),
-        wait,
-      ),
-  };
-}
-
-/** A node that runs but is not ready may be waiting for others that are still down. */
-async function restart({ node, start }: FaultTargets, name: NodeId): Promise<Verification> {
-  if (node(name).state !== "down")
-    return { holds: false, evidence: { error: "the node was not down" } };
-  const problem = await start(name);
-  const { state } = node(name);
-  if (problem === null) return { holds: true, evidence: { state } };
-  if (state !== "down") return { holds: true, evidence: { state, notYet: problem } };
-  return { holds: false, evidence: { error: `${name} did not start: ${problem}` } };
-}
-
-export function serviceNodeFaults(targets: FaultTargets): NodeFaults {
-  const { node, tcp } = targets;
-  return {
-    async inject(name, nodeFault) {
-      const { clock, disk, usesDisk } = node(name);
-      switch (nodeFault.kind) {
-        case "packet":
-          tcp.links.shape(name, nodeFault.conditions);
-          return { holds: true, evidence: { ...nodeFault.conditions } };
-        case "reset":
-          return { holds: true, evidence: { resetConnections: tcp.reset(name) } };
-        case "clock": {
-          const { driftPpm, offsetMs } = nodeFault;
-          const beforeMs = clock.realtime();
-          clock.skew(offsetMs, driftPpm);
-          return { holds: true, evidence: { jumpedMs: clock.realtime() - beforeMs, driftPpm } };
-        }
-        case "disk-full":
-          if (!usesDisk)
-            return {
-              holds: false,
-              evidence: null,
-              unsupported: `${name} is a server, whose files are not on the simulated disk`,
-            };
-          disk.isFull = true;
-          return { holds: true, evidence: { full: true } };
-        default:
-          return unsupported(nodeFault.kind);
-      }
-    },
-    async heal(name, kind) {
-      const { clock, disk } = node(name);
-      if (kind === "packet") tcp.links.shape(name, null);
-      if (kind === "reset") tcp.resetting.delete(name);
-      if (kind === "clock") clock.skew(0, 0);
-      if (kind !== "disk-full") return { holds: true, evidence: null };
-      disk.isFull = false;
-      if (targets.isDownForDisk(name)) return restart(targets, name);
+    async heal(target) {
+      target.node.disk.isFull = false;
+      if (target.isDownForDisk) return restart(target);
       return { holds: true, evidence: { full: false, restarted: false } };
     },
-  };
+  },
+  clog: "TCP already delivers held data after a partition; use partition",
+  cpu: "simulated code takes no time",
+  corruption: "the simulator does not corrupt the files of Node.js programs",
+  ...serverDiskFaults("needs a real disk; use --on docker, or use power-loss in the simulator"),
+};
+
+export const SERVICE_CAPABILITIES = capabilitiesOf(SERVICE_FAULTS);
+
+/** A node that runs but is not ready may be waiting for others that are still down. */
+export async function restart({ id, node, start }: ServiceTarget): Promise<Verification> {
+  if (node.state !== "down") return NOT_DOWN;
+  const problem = await start();
+  const { state } = node;
+  if (problem === null) return { holds: true, evidence: { state } };
+  if (state !== "down") return { holds: true, evidence: { state, notYet: problem } };
+  return { holds: false, evidence: { error: `${id} did not start: ${problem}` } };
 }
 
-async function unsupported(fault: FaultName): Promise<never> {
-  throw new HarnessError(
-    `The simulator does not support ${fault}: ${UNSUPPORTED[fault] ?? "not for Node.js programs"}`,
-  );
+function end({ expectEnd, node }: ServiceTarget, ending: Ending): Verification {
+  void expectEnd();
+  node.end(ending);
+  return isIn(node, "down");
 }

@@ -1,5 +1,3 @@
-import type { Session } from "../../client/client.ts";
-import { assert } from "../../core/assert.ts";
 import type { NodeId } from "../../core/ids.ts";
 import { deriveSeed, type Seed } from "../../core/random.ts";
 import { BLOCKING_EVENTS, type NodeNote } from "../../core/verdicts/blocking.ts";
@@ -11,24 +9,17 @@ import { ClientRoute } from "../../simulator/programs/client-route.ts";
 import type { SimObserver } from "../../simulator/programs/observer.ts";
 import { type Envelope, SimNetwork } from "../../simulator/programs/sim-network.ts";
 import { SimNode } from "../../simulator/programs/sim-node.ts";
-import { simProcesses } from "../../simulator/programs/sim-processes.ts";
+import { untilWriting } from "../../simulator/programs/until-writing.ts";
 import {
   type Cluster,
-  type Grudge,
-  type Incident,
   type LinkConditions,
   type MessageCounts,
-  type Network,
-  type NodeFaults,
   PERFECT_LINKS,
-  type Processes,
-  type Verification,
 } from "../cluster.ts";
-import { ByzantineNodes } from "../common/byzantine-nodes.ts";
-import { DroppedMessages, withDroppedTraffic } from "../common/dropped-traffic.ts";
-import { IncidentLog } from "../common/incident-log.ts";
-import { Sessions } from "../common/sessions.ts";
-import { simNodeFaults } from "./sim-node-faults.ts";
+import { BaseCluster } from "../common/base-cluster.ts";
+import { type FaultControls, faultControls } from "../fault-table.ts";
+import { isIn, verifiedLinks } from "./shared-faults.ts";
+import { restart, SIM_FAULTS } from "./sim-node-faults.ts";
 
 export interface SimClusterOptions {
   readonly world: World;
@@ -50,19 +41,13 @@ export function createSimCluster(options: SimClusterOptions): Cluster {
   return new SimCluster(options);
 }
 
-class SimCluster implements Cluster {
+class SimCluster extends BaseCluster<SimNode> {
   readonly driver = "sim";
-  readonly nodes: readonly NodeId[];
-  readonly network: Network;
-  readonly processes: Processes;
-  readonly nodeFaults: NodeFaults;
+  /** Unused, but it reserves the client id that `init` comes from. */
+  protected readonly control = this.sessions.open();
+  protected readonly controls: FaultControls;
   readonly #options: SimClusterOptions;
-  readonly #members: ReadonlyMap<NodeId, SimNode>;
   readonly #network: SimNetwork;
-  readonly #dropped = new DroppedMessages();
-  readonly #sessions: Sessions;
-  readonly #incidents = new IncidentLog();
-  readonly #byzantine: ByzantineNodes;
   readonly #nodeNotes: NodeNote[] = [];
   /** Routes between clients and nodes, by sender and receiver. */
   readonly #routes = new Map<string, Map<string, ClientRoute>>();
@@ -71,71 +56,56 @@ class SimCluster implements Cluster {
 
   constructor(options: SimClusterOptions) {
     const { world, nodes, seed, linkConditions = PERFECT_LINKS, observer = {} } = options;
+    super(nodes, world.clock);
     this.#options = options;
-    this.nodes = nodes;
-    this.#sessions = new Sessions(world.clock, (node, message) => this.#submit(node, message));
-    this.#byzantine = new ByzantineNodes({
-      clock: world.clock,
-      processes: {
-        kill: (id) => this.processes.kill(id),
-        restart: (id) => this.processes.restart(id),
-        state: (id) => this.processes.state(id),
-      },
-      inspect: (id) => this.inspect(id),
-    });
-    // Reserves the client id that `init` comes from.
-    this.#sessions.open();
-    this.#members = new Map(nodes.map((id) => [id, this.#createNode(id)]));
-    this.#network = new SimNetwork(world, deriveSeed(seed, "network"), nodes, linkConditions, {
-      deliver: ({ to, message }) => this.#member(to).deliver(message),
+    for (const id of nodes) this.members.set(id, this.#createNode(id));
+    const network = new SimNetwork(world, deriveSeed(seed, "network"), nodes, linkConditions, {
+      deliver: ({ to, message }) => this.member(to).deliver(message),
       onSent: (envelope) => observer.onSent?.(envelope),
       onCopied: (envelope, copy) => observer.onCopied?.(envelope, copy),
       onLost: (envelope, why) => observer.onLost?.(envelope, why),
     });
-    this.network = {
-      partition: async (grudge) => this.#partition(grudge),
-      heal: async () => this.#partition(new Map()),
-      clog: async (clogs) => this.#network.clog(clogs),
+    this.#network = network;
+    const links = {
+      ...verifiedLinks(nodes, network, () => network.counts.blocked),
+      clog: network.clog.bind(network),
     };
-    const shared = { seed, clock: world.clock, member: (id: NodeId) => this.#member(id) };
-    this.processes = simProcesses({
-      ...shared,
-      onGone: (id) => this.#onGone(id),
-      onPowerLost: (id, lost, kept) => observer.onPowerLost?.(id, lost, kept),
+    const shared = { byzantine: this.byzantine, network, observer, seed };
+    this.controls = faultControls(SIM_FAULTS, {
+      links: () => links,
+      node: (id) => ({ ...shared, id, node: this.member(id), onGone: () => this.#onGone(id) }),
+      restart: async (id) => restart(this.member(id)),
+      state: (id) => this.member(id).state,
+      isCorrupted: (id) => this.member(id).disk.refusal !== null,
+      stallDisk: async (id, afterSyncs) => {
+        this.member(id).stallDisk(afterSyncs);
+        return isIn(this.member(id), "running");
+      },
+      untilWriting: (ids, wait) => {
+        const disks = ids.map((id) => this.member(id).disk);
+        return untilWriting(world.clock, disks, wait);
+      },
     });
-    this.nodeFaults = this.#byzantine.addTo(simNodeFaults({ ...shared, network: this.#network }));
   }
 
   async start(): Promise<void> {
-    for (const node of this.#members.values()) node.start();
+    for (const node of this.members.values()) node.start();
   }
 
   async stop(): Promise<void> {
-    for (const node of this.#members.values()) node.end();
-    this.#sessions.closeAll();
+    for (const node of this.members.values()) node.end();
+    this.sessions.closeAll();
   }
 
-  openSession(): Session {
-    return this.#sessions.open();
+  override async inspect(node: NodeId): Promise<NodeView | null> {
+    return this.member(node).inspect();
   }
 
-  async inspect(node: NodeId): Promise<NodeView | null> {
-    return this.#member(node).inspect();
-  }
-
-  incidents(): readonly Incident[] {
-    return this.#incidents.list();
-  }
-
-  onIncident(listener: (incident: Incident) => void): void {
-    this.#incidents.listen(listener);
-  }
-
-  nodeNotes(): readonly NodeNote[] {
+  override nodeNotes(): readonly NodeNote[] {
     return this.#nodeNotes;
   }
 
-  messageCounts(): MessageCounts {
+  override messageCounts(): MessageCounts {
     const { sent, delivered, blocked, lost, refused } = this.#network.counts;
     return {
       sent: sent + this.#toClientsCount + this.#unknownDestinationCount,
@@ -144,20 +114,8 @@ class SimCluster implements Cluster {
     };
   }
 
-  #partition(grudge: Grudge): Verification {
-    this.#network.partition(grudge);
-    const cutLinks = this.nodes.flatMap((from) =>
-      this.nodes
-        .filter((to) => to !== from && this.#network.isBlocked(from, to))
-        .map((to) => `${from}->${to}`),
-    );
-    const verification = { holds: true, evidence: { cutLinks } };
-    const dropped = this.#dropped.onPartition(grudge, this.#network.counts.blocked);
-    return dropped === null ? verification : withDroppedTraffic(verification, dropped);
-  }
-
-  #submit(node: NodeId, message: Message): boolean {
-    const member = this.#member(node);
+  protected submit(node: NodeId, message: Message): boolean {
+    const member = this.member(node);
     if (member.state === "down") return false;
     const { src, body } = message;
     const { observer } = this.#options;
@@ -171,14 +129,14 @@ class SimCluster implements Cluster {
   }
 
   readonly #arriveAtNode = (envelope: Envelope): void => {
-    if (this.#member(envelope.to).deliver(envelope.message)) return;
+    if (this.member(envelope.to).deliver(envelope.message)) return;
     this.#options.observer?.onLost?.(envelope, "receiver-down");
     this.#onGone(envelope.to);
   };
 
   #send(node: SimNode, { message }: Output): void {
     const { dest, body } = message;
-    if (this.#members.has(dest)) {
+    if (this.members.has(dest)) {
       this.#network.send(message, node.incarnation);
       return;
     }
@@ -194,17 +152,17 @@ class SimCluster implements Cluster {
 
   readonly #arriveAtClient = ({ from, to, message }: Envelope): void => {
     this.#options.observer?.onReceived?.(message);
-    if (this.#sessions.deliver(message)) this.#toClientsCount++;
+    if (this.sessions.deliver(message)) this.#toClientsCount++;
     else {
       this.#unknownDestinationCount++;
-      this.#incidents.unknownDestination(from, to);
+      this.incidentLog.unknownDestination(from, to);
     }
   };
 
   /** Fails the node's pending requests, so that its clients stop waiting. */
   #onGone(node: NodeId): void {
     this.#options.world.wake();
-    this.#sessions.nodeGone(node);
+    this.sessions.nodeGone(node);
   }
 
   #routeOf(from: string, to: string): ClientRoute {
@@ -216,12 +174,6 @@ class SimCluster implements Cluster {
     return route;
   }
 
-  #member(id: NodeId): SimNode {
-    const node = this.#members.get(id);
-    assert(node !== undefined, () => `'${id}' is not a node of this cluster`);
-    return node;
-  }
-
   #createNode(self: NodeId): SimNode {
     const { world, nodes, seed, createByzantine, program, observer = {} } = this.#options;
     const { clockDriftPpm = 0 } = this.#options;
@@ -231,7 +183,7 @@ class SimCluster implements Cluster {
       seed,
       createProgram: (env, options) => {
         const { createProgram } = this.#options;
-        return ((this.#byzantine.has(self) && createByzantine) || createProgram)(env, options);
+        return ((this.byzantine.has(self) && createByzantine) || createProgram)(env, options);
       },
       program,
       clockDriftPpm,
@@ -248,7 +200,7 @@ class SimCluster implements Cluster {
         onProcess: (node, what) => observer.onProcess?.(node, what),
         onCrashed: (node, why, cause) => {
           this.#onGone(node.id);
-          this.#incidents.exited(node.id, "crashed", why, cause);
+          this.incidentLog.exited(node.id, "crashed", why, cause);
         },
       },
     });

@@ -1,87 +1,78 @@
-import { HarnessError } from "../../core/errors.ts";
-import { FAULT_NAMES, type FaultName, serverDiskFaults } from "../../core/faults/faults.ts";
-import type { NodeId } from "../../core/ids.ts";
+import { serverDiskFaults } from "../../core/faults/faults.ts";
+import { deriveSeed, type Seed } from "../../core/random.ts";
+import { isOfLine } from "../../simulator/programs/lined-file.ts";
+import type { SimObserver } from "../../simulator/programs/observer.ts";
 import type { SimNetwork } from "../../simulator/programs/sim-network.ts";
 import type { SimNode } from "../../simulator/programs/sim-node.ts";
-import type { Capabilities, NodeFault, NodeFaults, Verification } from "../cluster.ts";
+import type { Verification } from "../cluster.ts";
+import { BYZANTINE, type ByzantineTarget } from "../common/byzantine-nodes.ts";
+import { capabilitiesOf, type FaultTable, type PartitionedLinks } from "../fault-table.ts";
+import { isIn, NOT_DOWN, SHARED_SIM_FAULTS, type SimTarget } from "./shared-faults.ts";
 
-export interface SimNodeFaultsOptions {
-  readonly member: (id: NodeId) => SimNode;
-  readonly network: SimNetwork;
+interface ProgramTarget extends SimTarget, ByzantineTarget {
+  readonly node: SimNode;
+  /** The seed of the cluster. */
+  readonly seed: Seed;
+  readonly observer: SimObserver;
+  /** Fails the pending requests of the node, which has exited. */
+  readonly onGone: () => void;
 }
 
-const UNSUPPORTED: Partial<Record<FaultName, string>> = {
-  freeze: "simulated nodes have no container; use pause, which has the same effect",
-  bandwidth: "simulated links have unlimited bandwidth; use packet to delay messages",
+/** The faults of simulated built-in programs. */
+export const SIM_FAULTS: FaultTable<ProgramTarget, PartitionedLinks & Pick<SimNetwork, "clog">> = {
+  ...SHARED_SIM_FAULTS,
+  clog: { inject: (links, clogs) => links.clog(clogs) },
+  kill: { inject: kill },
+  terminate: { inject: kill },
+  "power-loss": {
+    inject(target) {
+      const { id, node, observer, seed } = target;
+      const { incarnation } = node;
+      kill(target);
+      const { lost, kept } = node.disk.losePower(deriveSeed(seed, "power", id, incarnation));
+      observer.onPowerLost?.(id, lost, kept);
+      return { holds: true, evidence: { state: node.state, lostWrites: lost, keptWrites: kept } };
+    },
+  },
+  corruption: {
+    inject(target, { corruption }) {
+      const { disk } = target.node;
+      if (!disk.canCorrupt(corruption)) return null;
+      kill(target);
+      const done = isOfLine(corruption) ? disk.corruption(corruption) : disk.wipe();
+      return { holds: true, evidence: { kind: corruption.kind, ...done } };
+    },
+  },
+  "disk-full": {
+    inject({ node }) {
+      node.disk.isFull = true;
+      return { holds: true, evidence: { full: true } };
+    },
+    heal({ node }) {
+      const ended = node.disk.isFull && node.endedBy === "disk-full";
+      node.disk.isFull = false;
+      if (ended) node.start();
+      return { holds: true, evidence: { full: false, restarted: ended } };
+    },
+  },
+  byzantine: BYZANTINE,
   reset: "simulated messages do not use connections",
   cpu: "simulated handlers take no time",
-  memory: "simulated nodes share the memory of this process",
-  upgrade: "a simulated program has only one version",
   ...serverDiskFaults(
     "needs a server in a container; simulated disks have power-loss, disk-full and corruption",
   ),
 };
 
-/** The faults that the simulator supports, which are the same on every machine. */
-export const SIM_CAPABILITIES = Object.fromEntries(
-  FAULT_NAMES.map((fault) => [fault, UNSUPPORTED[fault] ?? null]),
-) as Capabilities;
+export const SIM_CAPABILITIES = capabilitiesOf(SIM_FAULTS);
 
-export function simNodeFaults(options: SimNodeFaultsOptions): NodeFaults {
-  return {
-    inject: async (id, nodeFault) => inject(options, id, nodeFault),
-    heal: async (id, kind) => heal(options, id, kind),
-  };
+export function restart(node: SimNode): Verification {
+  if (node.state !== "down") return NOT_DOWN;
+  node.start();
+  return isIn(node, "running");
 }
 
-function inject(
-  { member, network }: SimNodeFaultsOptions,
-  id: NodeId,
-  nodeFault: NodeFault,
-): Verification {
-  switch (nodeFault.kind) {
-    case "packet":
-      network.shape(id, nodeFault.conditions);
-      return { holds: true, evidence: { ...nodeFault.conditions } };
-    case "clock": {
-      const { offsetMs, driftPpm } = nodeFault;
-      const beforeMs = member(id).clock.realtime();
-      member(id).clock.skew(offsetMs, driftPpm);
-      return {
-        holds: true,
-        evidence: { jumpedMs: member(id).clock.realtime() - beforeMs, driftPpm },
-      };
-    }
-    case "disk-full":
-      member(id).disk.isFull = true;
-      return { holds: true, evidence: { full: true } };
-    default:
-      throw new HarnessError(
-        `The simulator does not support ${nodeFault.kind}: ${UNSUPPORTED[nodeFault.kind]}`,
-      );
-  }
-}
-
-function heal(
-  { member, network }: SimNodeFaultsOptions,
-  id: NodeId,
-  kind: NodeFault["kind"],
-): Verification {
-  const node = member(id);
-  switch (kind) {
-    case "packet":
-      network.shape(id, null);
-      return { holds: true, evidence: null };
-    case "clock":
-      node.clock.skew(0, 0);
-      return { holds: true, evidence: { realtimeMs: node.clock.realtime() } };
-    case "disk-full": {
-      const ended = node.disk.isFull && node.endedBy === "disk-full";
-      node.disk.isFull = false;
-      if (ended) node.start();
-      return { holds: true, evidence: { full: false, restarted: ended } };
-    }
-    default:
-      return { holds: true, evidence: null };
-  }
+function kill({ node, onGone }: ProgramTarget): Verification {
+  node.end();
+  onGone();
+  return isIn(node, "down");
 }

@@ -6,34 +6,7 @@ import type { NodeId, TimeNs } from "../ids.ts";
 import type { Json, JsonObject } from "../values/json.ts";
 import { MAINTENANCE_OPERATIONS } from "./administration.ts";
 
-export const FAULT_NAMES = [
-  "partition",
-  "kill",
-  "pause",
-  "terminate",
-  "freeze",
-  "power-loss",
-  "corruption",
-  "packet",
-  "clog",
-  "bandwidth",
-  "reset",
-  "cpu",
-  "memory",
-  "clock",
-  "disk-full",
-  "crash-point",
-  "disk-error",
-  "disk-slow",
-  "stale-chunk",
-  "membership",
-  "hand-over",
-  "compaction",
-  "defragmentation",
-  "upgrade",
-  "byzantine",
-] as const;
-export type FaultName = (typeof FAULT_NAMES)[number];
+export { FAULT_NAMES, type FaultName } from "./fault-types.ts";
 
 /** Marks the disk faults that exist only for servers in containers as supported (null), or as unsupported and why. */
 export function serverDiskFaults<Why extends string | null>(why: Why) {

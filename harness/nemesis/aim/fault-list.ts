@@ -1,6 +1,6 @@
 import { type AcceptedFaultName, storedFaultName } from "../../api/compat/old-names.ts";
-import type { CRASH_MOMENTS, FAILING_CALLS } from "../../cluster/cluster.ts";
 import { UsageError } from "../../core/errors.ts";
+import type { CRASH_MOMENTS, FAILING_CALLS } from "../../core/faults/fault-types.ts";
 import type { FaultAim } from "../../core/faults/faults.ts";
 import {
   isPatternLiteral,

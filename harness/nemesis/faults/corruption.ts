@@ -1,10 +1,9 @@
+import type { Processes, Verification } from "../../cluster/cluster.ts";
 import {
   type CorruptionBound,
   FILE_CORRUPTION_KINDS,
   type FileCorruption,
-  type Processes,
-  type Verification,
-} from "../../cluster/cluster.ts";
+} from "../../core/faults/fault-types.ts";
 import type { NodeId } from "../../core/ids.ts";
 import { random, type Seed } from "../../core/random.ts";
 import type { Fault } from "../fault.ts";

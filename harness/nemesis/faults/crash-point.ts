@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { CRASH_MOMENTS, type CrashPoint } from "../../cluster/cluster.ts";
+import { CRASH_MOMENTS, type CrashPoint } from "../../core/faults/fault-types.ts";
 import { random, type Seed } from "../../core/random.ts";
 import { numberOption, wordOption } from "../fault-options.ts";
 import { KILLING_FAULT, processFault, unsupportedHere } from "../processes/process-fault.ts";

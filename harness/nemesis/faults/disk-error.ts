@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { FAILING_CALLS } from "../../cluster/cluster.ts";
+import { FAILING_CALLS } from "../../core/faults/fault-types.ts";
 import { wordOption } from "../fault-options.ts";
 import { AT_MOST_A_MINORITY, defineNodeFault } from "../node-faults/define-node-fault.ts";
 

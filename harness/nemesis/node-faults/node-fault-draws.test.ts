@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { NODE_FAULTS, type NodeFault, PERFECT_LINKS } from "../../cluster/cluster.ts";
+import { PERFECT_LINKS } from "../../cluster/cluster.ts";
+import { NODE_FAULTS, type NodeFault } from "../../core/faults/fault-types.ts";
 import { random } from "../../core/random.ts";
 import { FAULTS } from "../faults/registry.ts";
 

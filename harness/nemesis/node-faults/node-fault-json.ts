@@ -1,4 +1,4 @@
-import type { NodeFault } from "../../cluster/cluster.ts";
+import type { NodeFault } from "../../core/faults/fault-types.ts";
 import type { NodeId } from "../../core/ids.ts";
 import type { Json } from "../../core/values/json.ts";
 

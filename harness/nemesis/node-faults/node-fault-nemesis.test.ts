@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { NODE_FAULTS } from "../../cluster/cluster.ts";
+import { NODE_FAULTS } from "../../core/faults/fault-types.ts";
 import { kill } from "../faults/kill.ts";
 import { pause } from "../faults/pause.ts";
 import { FAULTS } from "../faults/registry.ts";

@@ -1,5 +1,6 @@
-import type { Cluster, NodeFault } from "../../cluster/cluster.ts";
+import type { Cluster } from "../../cluster/cluster.ts";
 import { HarnessError } from "../../core/errors.ts";
+import type { NodeFault } from "../../core/faults/fault-types.ts";
 import type { FaultRecord } from "../../core/faults/faults.ts";
 import type { NodeId } from "../../core/ids.ts";
 import { type Random, random, type Seed } from "../../core/random.ts";

@@ -1,4 +1,4 @@
-import type { NodeFault } from "../../cluster/cluster.ts";
+import type { NodeFault } from "../../core/faults/fault-types.ts";
 import { explicitNodeFaultsSchema } from "../explicit-values.ts";
 import { shrinkingOf, withOneLess } from "../shrinking.ts";
 import { nodeFaultsAsJson } from "./node-fault-json.ts";

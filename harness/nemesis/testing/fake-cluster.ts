@@ -1,14 +1,6 @@
 import type { Session } from "../../client/client.ts";
-import type {
-  Clog,
-  Cluster,
-  CrashPoint,
-  FileCorruption,
-  Grudge,
-  NodeFault,
-  ProcessState,
-  Verification,
-} from "../../cluster/cluster.ts";
+import type { Clog, Cluster, Grudge, ProcessState, Verification } from "../../cluster/cluster.ts";
+import type { CrashPoint, FileCorruption, NodeFault } from "../../core/faults/fault-types.ts";
 import type { NodeId } from "../../core/ids.ts";
 import type { NodeView } from "../../node/program.ts";
 

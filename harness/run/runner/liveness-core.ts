@@ -1,5 +1,6 @@
-import { type Cluster, type Grudge, NODE_FAULTS } from "../../cluster/cluster.ts";
+import type { Cluster, Grudge } from "../../cluster/cluster.ts";
 import { assertNever } from "../../core/assert.ts";
+import { NODE_FAULTS } from "../../core/faults/fault-types.ts";
 import type { NodeId } from "../../core/ids.ts";
 import { random, type Seed } from "../../core/random.ts";
 import type { NodeView } from "../../node/program.ts";

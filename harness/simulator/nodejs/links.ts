@@ -92,6 +92,10 @@ export class Links {
     }
   }
 
+  isBlocked(from: string, to: string): boolean {
+    return this.between(from, to).isBlocked;
+  }
+
   /** Sets additional conditions for what the node sends to other nodes. Null removes them. */
   shape(node: string, conditions: LinkConditions | null): void {
     if (conditions) this.#shaped.set(node, conditions);

@@ -1,5 +1,5 @@
-import type { FileCorruption } from "../../cluster/cluster.ts";
 import { assertNever } from "../../core/assert.ts";
+import type { FileCorruption } from "../../core/faults/fault-types.ts";
 import { random } from "../../core/random.ts";
 import type { Json } from "../../core/values/json.ts";
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { FileCorruption } from "../../cluster/cluster.ts";
+import type { FileCorruption } from "../../core/faults/fault-types.ts";
 import type { LineCorruption } from "./lined-file.ts";
 import { SimDisk } from "./sim-disk.ts";
 

@@ -1,4 +1,4 @@
-import type { FileCorruption } from "../../cluster/cluster.ts";
+import type { FileCorruption } from "../../core/faults/fault-types.ts";
 import { random, type Seed } from "../../core/random.ts";
 import type { Json } from "../../core/values/json.ts";
 import { copyJson } from "../../node/copy-json.ts";

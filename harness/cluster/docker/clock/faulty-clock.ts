@@ -1,8 +1,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type Dockerode from "dockerode";
 import { messageOf } from "../../../core/errors.ts";
+import type { NodeFault } from "../../../core/faults/fault-types.ts";
 import type { JsonObject } from "../../../core/values/json.ts";
-import type { NodeFault, Verification } from "../../cluster.ts";
+import type { Verification } from "../../cluster.ts";
 
 /** The one-line file that a node's libfaketime rereads on every call. */
 export interface ClockFile {

@@ -1,7 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { HarnessError } from "../../../core/errors.ts";
+import type { CrashPoint, NodeFault } from "../../../core/faults/fault-types.ts";
 import type { Seed } from "../../../core/random.ts";
-import type { CrashPoint, NodeFault, Verification } from "../../cluster.ts";
+import type { Verification } from "../../cluster.ts";
 import { SerialQueue } from "../../common/serial-queue.ts";
 import type { DockerNode } from "../docker-node.ts";
 import type { NodeDisk } from "../storage/node-disk.ts";

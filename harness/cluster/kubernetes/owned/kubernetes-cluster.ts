@@ -95,8 +95,7 @@ export class KubernetesCluster implements Cluster {
       partition: (grudge) => network.partition(grudge),
       heal: () => network.partition(new Map()),
     };
-    const inspect = (node: NodeId) => this.inspect(node);
-    this.#byzantine = new ByzantineNodes({ clock, processes: this.processes, inspect });
+    this.#byzantine = new ByzantineNodes(this, clock);
     this.nodeFaults = this.#byzantine.addTo(nodeFaultsOf(network, OWNED_CAPABILITIES));
   }
 

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { FILE_CORRUPTION_KINDS, type FileCorruption } from "../../../cluster.ts";
+import { FILE_CORRUPTION_KINDS, type FileCorruption } from "../../../../core/faults/fault-types.ts";
 import { id, json } from "../../../common/requests/reply.ts";
 
 /**

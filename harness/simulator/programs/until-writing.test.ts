@@ -2,27 +2,23 @@ import { expect, test } from "vitest";
 import type { WriteWait } from "../../cluster/cluster.ts";
 import { eventLabel, World } from "../engine/world.ts";
 import { SimDisk } from "./sim-disk.ts";
-import type { SimNode } from "./sim-node.ts";
-import { simProcesses } from "./sim-processes.ts";
+import { untilWriting } from "./until-writing.ts";
 
 const WRITE = eventLabel("disk", "n1", "write");
 
-/** Two fake nodes that have only a disk. */
+/** The disks of two nodes. */
 function create() {
   const world = new World();
   const disks = { n1: new SimDisk(), n2: new SimDisk() };
-  const processes = simProcesses({
-    seed: 1,
-    clock: world.clock,
-    onGone() {},
-    onPowerLost() {},
-    member: (id) => ({ disk: disks[id as "n1"] }) as SimNode,
-  });
   /** Returns when `untilWriting` resolved, in microseconds. */
   const waitUs = async (more: Partial<WriteWait>, ...nodes: readonly string[]) => {
     const patience: WriteWait = { withinMs: 100, writes: 1, kind: "any", lagMs: 0, ...more };
     let atUs: number | null = null;
-    void processes.untilWriting?.(nodes, patience).then(() => {
+    void untilWriting(
+      world.clock,
+      nodes.map((node) => disks[node]),
+      patience,
+    ).then(() => {
       atUs ??= world.nowUs;
     });
     while (world.step()) await Promise.resolve();

@@ -1,0 +1,127 @@
+import { z } from "zod";
+import type { Seed } from "../random.ts";
+
+export const FAULT_NAMES = [
+  "partition",
+  "kill",
+  "pause",
+  "terminate",
+  "freeze",
+  "power-loss",
+  "corruption",
+  "packet",
+  "clog",
+  "bandwidth",
+  "reset",
+  "cpu",
+  "memory",
+  "clock",
+  "disk-full",
+  "crash-point",
+  "disk-error",
+  "disk-slow",
+  "stale-chunk",
+  "membership",
+  "hand-over",
+  "compaction",
+  "defragmentation",
+  "upgrade",
+  "byzantine",
+] as const;
+export type FaultName = (typeof FAULT_NAMES)[number];
+
+const latencySchema = z.discriminatedUnion("kind", [
+  z.object({ kind: z.literal("none") }),
+  z.object({
+    kind: z.enum(["constant", "uniform", "exponential"]),
+    meanMs: z.number().nonnegative(),
+  }),
+]);
+
+const ppmSchema = z.number().int().min(0).max(1_000_000);
+
+export const FAILING_CALLS = ["fsync", "write"] as const;
+
+/** The faults that stay active on a running node, with their parameters as schedules store them. */
+export const nodeFaultSchema = z.discriminatedUnion("kind", [
+  // Delays, drops, duplicates or reorders what the node sends to other nodes.
+  z.object({
+    kind: z.literal("packet"),
+    conditions: z.object({
+      latency: latencySchema,
+      lossPpm: ppmSchema,
+      duplicatePpm: ppmSchema,
+      reorderPpm: ppmSchema,
+    }),
+  }),
+  // Limits the total rate of the node's traffic to other nodes.
+  z.object({ kind: z.literal("bandwidth"), kbitPerSecond: z.number().positive() }),
+  z.object({ kind: z.literal("reset") }),
+  // Limits CPU time to a percentage of one core.
+  z.object({ kind: z.literal("cpu"), percent: z.number().positive() }),
+  z.object({ kind: z.literal("memory"), megabytes: z.number().positive() }),
+  // The wall clock jumps by `offsetMs` and then gains `driftPpm` microseconds per second.
+  z.object({ kind: z.literal("clock"), offsetMs: z.number(), driftPpm: z.number() }),
+  z.object({ kind: z.literal("disk-full") }),
+  // Makes a server's syncs, or its writes to the data files that it has open, fail with EIO.
+  z.object({ kind: z.literal("disk-error"), call: z.enum(FAILING_CALLS) }),
+  z.object({ kind: z.literal("disk-slow"), delayMs: z.int().positive() }),
+  z.object({ kind: z.literal("byzantine") }),
+]);
+export type NodeFault = Readonly<z.infer<typeof nodeFaultSchema>>;
+export const NODE_FAULTS = nodeFaultSchema.options.map(({ shape }) => shape.kind.value);
+
+/** A fault that a driver injects on one node. */
+export type Injection =
+  | NodeFault
+  | { readonly kind: "kill" | "terminate" | "power-loss" | "pause" | "freeze" }
+  /** Terminates the node and starts the version in the `upgrade` setting, which later restarts also use. */
+  | { readonly kind: "upgrade" }
+  /** Kills the node and permanently corrupts its disk. Verified by reading the files back. */
+  | { readonly kind: "corruption"; readonly corruption: FileCorruption }
+  /** Cuts the power when a process of the node reaches one of the points. If none does in time, it keeps running. */
+  | {
+      readonly kind: "crash-point";
+      readonly points: readonly CrashPoint[];
+      readonly withinMs: number;
+    }
+  /** Kills the node and gives one chunk that just changed its old contents back. If none changed, it keeps running. */
+  | { readonly kind: "stale-chunk"; readonly seed: Seed };
+
+export type InjectionOf<Kind extends Injection["kind"]> = Injection & { readonly kind: Kind };
+
+export const CRASH_MOMENTS = [
+  "before-fsync",
+  "after-fsync",
+  "before-rename",
+  "after-rename",
+] as const;
+
+/** A moment at the `nth` system call of a kind from now on. Each thread counts its own calls. */
+export interface CrashPoint {
+  readonly at: (typeof CRASH_MOMENTS)[number];
+  readonly nth: number;
+}
+
+export const FILE_CORRUPTION_KINDS = ["bit-flip", "misdirected", "truncate", "wipe"] as const;
+
+/** A corruption to inject. `seed` determines the file and the offset. */
+export interface FileCorruption {
+  /**
+   * `misdirected`: a record overwrites another record instead of going to its own position. `truncate`: the end of a
+   * file is lost, which looks like a crash to the host. `wipe`: all files are emptied, so the node restarts with its
+   * old identity and no state. The last two are undetectable, so they require the bound `none`.
+   */
+  readonly kind: (typeof FILE_CORRUPTION_KINDS)[number];
+  readonly bound: CorruptionBound;
+  readonly seed: Seed;
+}
+
+/**
+ * `found-out`: only corruption that the host is certain to detect, so that the node refuses to start. The node never
+ * forgets what it acknowledged, and a system that tolerates permanent node failures tolerates this too.
+ * `none`: any corruption, including at the end of a file. A node that forgets acknowledged votes or entries can leave
+ * them on less than a majority, which no consensus protocol is guaranteed to survive (Alagappan et al., "Protocol-Aware
+ * Recovery for Consensus-Based Storage", FAST 2018).
+ */
+export type CorruptionBound = "found-out" | "none";
