@@ -86,6 +86,7 @@ module.exports = {
     layer("api", [...belowRun, builtInSystems, harness("run", "hunt", "suite")]),
     only("layer-workloads", "^workloads/", [
       harness("core", "generator", "client", "checkers"),
+      oldNames,
       "^harness/node/message.ts",
     ]),
     only(

@@ -1,10 +1,10 @@
-import type { Checker } from "../harness/checkers/checker.ts";
-import type { Client } from "../harness/client/client.ts";
 import {
-  completionOfErrorReply,
-  completionOfMalformedReply,
-  completionOfThrown,
-} from "../harness/client/outcomes.ts";
+  type OldRequestOptions,
+  type OldWorkloadOptions,
+  withCurrentNames,
+} from "../harness/api/compat/old-names.ts";
+import type { Checker } from "../harness/checkers/checker.ts";
+import { homeClient } from "../harness/client/exchange.ts";
 import { UsageError } from "../harness/core/errors.ts";
 import { type Random, random } from "../harness/core/random.ts";
 import { unknownName } from "../harness/core/unknown-name.ts";
@@ -23,7 +23,7 @@ import { type FinalCheck, finalChecker } from "./final-check.ts";
 import type { Workload } from "./workload.ts";
 
 /** One type of request that clients send. */
-export interface Request {
+export interface Request extends OldRequestOptions {
   /** Generates the argument of each request. `count` is the number of requests so far. Default: no argument. */
   readonly argument?: (draw: Random, count: number) => Json;
   /** Whether the request is read-only, so that a timeout is a `fail` and not an `info`. Default: false. */
@@ -33,38 +33,39 @@ export interface Request {
   /** Builds the fields of the message from the argument. Default: `{ value: argument }`. */
   readonly fields?: (value: Json) => Readonly<Record<string, Json>>;
   /** Extracts the result from a reply, or returns undefined if it is malformed. Default: the field `value`. */
-  readonly answer?: (reply: Body) => Json | undefined;
+  readonly result?: (reply: Body) => Json | undefined;
 }
 
 /** A workload defined by the requests that its clients send. */
-export interface WorkloadOfRequests {
+export interface WorkloadOfRequests extends OldWorkloadOptions {
   readonly name: string;
   readonly summary?: string;
   /** By message type, which is also the method name of a server's client. A function is short for `{ argument }`. */
   readonly requests: Readonly<Record<string, Request | NonNullable<Request["argument"]>>>;
   /** Requests that each client sends in order after all faults are healed. Each is retried until it succeeds. */
-  readonly atTheEnd?: readonly string[];
+  readonly finalRequests?: readonly string[];
   /** Reads the system's state at the end, and checks it. */
   readonly finalCheck?: FinalCheck;
   /** The checkers to run on the history. A run with neither checkers nor a final check is inconclusive. */
   readonly checkers?: readonly Checker[] | Workload["checkers"];
 }
 
-const OPTIONS = ["name", "summary", "requests", "atTheEnd", "finalCheck", "checkers"];
+const OPTIONS = ["name", "summary", "requests", "finalRequests", "finalCheck", "checkers"];
 
 /**
  * Builds a workload from its requests. A full {@link Workload}, with its own generator and client, is returned as is.
  */
-export function defineWorkload(definition: Workload | WorkloadOfRequests): Workload {
-  if ("openClient" in definition) return definition;
+export function defineWorkload(given: Workload | WorkloadOfRequests): Workload {
+  if ("openClient" in given) return given;
+  const definition = withCurrentNames(given, "finalRequests");
   assertValid(definition);
   const { checkers = [], finalCheck, name, summary = "custom workload" } = definition;
   const finalRequest = finalCheck ? [finalCheck.request] : [];
-  const atTheEnd = [...new Set([...(definition.atTheEnd ?? []), ...finalRequest])];
+  const finalRequests = [...new Set([...(definition.finalRequests ?? []), ...finalRequest])];
   const requests = new Map(
     Object.entries(definition.requests).map(([f, it]): [string, Request] => [
       f,
-      typeof it === "function" ? { argument: it } : it,
+      typeof it === "function" ? { argument: it } : withCurrentNames(it, "result"),
     ]),
   );
   const weightedNames = [...requests].flatMap(([f, { weight = 1 }]) =>
@@ -78,7 +79,7 @@ export function defineWorkload(definition: Workload | WorkloadOfRequests): Workl
     name,
     aliases: [],
     summary,
-    requests: [...new Set([...requests.keys(), ...atTheEnd])],
+    requests: [...new Set([...requests.keys(), ...finalRequests])],
     generator: ({ seed }) =>
       clients(
         emitEach((count) => {
@@ -87,33 +88,26 @@ export function defineWorkload(definition: Workload | WorkloadOfRequests): Workl
         }),
       ),
     finalGenerator: ({ seed }) =>
-      atTheEnd.length === 0
+      finalRequests.length === 0
         ? null
         : clients(
             eachThread(
-              concat(...atTheEnd.map((f) => untilOk(emit(draw(f, random(seed, "end", f), 0))))),
+              concat(
+                ...finalRequests.map((f) => untilOk(emit(draw(f, random(seed, "end", f), 0)))),
+              ),
             ),
           ),
     demands: (client, { seed }, attempt) =>
       [...requests.keys()].map((f) => draw(f, random(seed, "demand", client, attempt, f), attempt)),
-    openClient: (session, node, { callTimeoutMs }): Client => ({
-      async invoke({ f, value }) {
-        const { answer = valueOfReply, fields = asValue, isRead = false } = requests.get(f) ?? {};
-        const changesState = !isRead && f !== finalCheck?.request;
-        try {
-          const reply = await session.call(node, { type: f, ...fields(value) }, callTimeoutMs);
-          if (reply.type === "error")
-            return { ...completionOfErrorReply(reply, changesState), node };
-          const result = reply.type === `${f}_ok` ? answer(reply) : undefined;
-          if (result === undefined)
-            return { ...completionOfMalformedReply(reply, changesState), node };
-          return { type: "ok", value: result, node };
-        } catch (thrown) {
-          return { ...completionOfThrown(thrown, changesState), node };
-        }
-      },
-      close: () => session.close(),
-    }),
+    openClient: (session, home, { callTimeoutMs }) =>
+      homeClient({ session, home, callTimeoutMs }, ({ f, value }) => {
+        const { fields = asValue, isRead = false, result = valueOfReply } = requests.get(f) ?? {};
+        return {
+          request: { type: f, ...fields(value) },
+          changesState: !isRead && f !== finalCheck?.request,
+          result,
+        };
+      }),
     checkers: (claimed, settings) => [
       ...(typeof checkers === "function" ? checkers(claimed, settings) : checkers),
       ...(finalCheck ? [finalChecker(finalCheck)] : []),

@@ -1,10 +1,6 @@
 import type { z } from "zod";
 import { LeaderSeeker, type LeaderSeekerOptions } from "../harness/client/leader-seeker.ts";
-import {
-  completionOfErrorReply,
-  completionOfMalformedReply,
-  completionOfThrown,
-} from "../harness/client/outcomes.ts";
+import { completionOfFailure, completionOfThrown } from "../harness/client/outcomes.ts";
 import type { Completion } from "../harness/core/history/op.ts";
 import type { NodeId } from "../harness/core/ids.ts";
 import type { Body } from "../harness/node/message.ts";
@@ -39,9 +35,7 @@ export class Routes {
       const reply = schema.safeParse(body);
       this.#nodes.set(resource, leader.node);
       if (reply.success) return { reply: reply.data, node: leader.node };
-      const completionOf =
-        body.type === "error" ? completionOfErrorReply : completionOfMalformedReply;
-      failure = completionOf(body, changesState);
+      failure = completionOfFailure(body, changesState);
     } catch (thrown) {
       failure = completionOfThrown(thrown, changesState);
     }

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { packageRoot } from "../node/compiled-entry.ts";
 
 const NOT_WORKLOADS = /(test|contract)\.ts$|testing|registry/;
-const IMPORT = /^import (\{[^}]*\}) from "(?:\.\.\/)+harness\/[^"]+"/gm;
+const IMPORT = /^import (\{[^}]*\}) from "(?:\.\.\/)+harness\/(?!api\/compat)[^"]+"/gm;
 const EXPORTED = /^export (\{[^}]*\}|\*) from "(.+)"/gm;
 
 const namesIn = (braces) =>

@@ -36,9 +36,18 @@ export {
 } from "../checkers/transactions/models.ts";
 export { rwRegister } from "../checkers/transactions/rw-register.ts";
 export type { Client, Session } from "../client/client.ts";
+export {
+  directRoute,
+  type Exchange,
+  errorIn,
+  homeClient,
+  leaderClient,
+  perform,
+} from "../client/exchange.ts";
 export { LeaderSeeker } from "../client/leader-seeker.ts";
 export {
   completionOfErrorReply,
+  completionOfFailure,
   completionOfMalformedReply,
   completionOfThrown,
   errorMeaning,

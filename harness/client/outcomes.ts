@@ -59,6 +59,13 @@ export function completionOfMalformedReply(reply: Body, changesState: boolean): 
   return { type: changesState ? "info" : "fail", error };
 }
 
+/** The completion for a reply that is an error, or is not the reply that the request expects. */
+export function completionOfFailure(reply: Body, changesState: boolean): Completion {
+  return reply.type === "error"
+    ? completionOfErrorReply(reply, changesState)
+    : completionOfMalformedReply(reply, changesState);
+}
+
 /** The completion of an operation whose call threw. An error is indefinite unless it is known to be definite. */
 export function completionOfThrown(thrown: unknown, changesState: boolean): Completion {
   if (thrown instanceof NodeUnreachable) return { type: "fail", error: "unreachable" };

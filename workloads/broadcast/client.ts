@@ -1,43 +1,22 @@
 import { z } from "zod";
 import type { Client, Session } from "../../harness/client/client.ts";
-import {
-  completionOfErrorReply,
-  completionOfMalformedReply,
-  completionOfThrown,
-} from "../../harness/client/outcomes.ts";
+import { homeClient } from "../../harness/client/exchange.ts";
 import { UsageError } from "../../harness/core/errors.ts";
-import type { Completion, Invocation } from "../../harness/core/history/op.ts";
 import type { NodeId } from "../../harness/core/ids.ts";
+import type { Json } from "../../harness/core/values/json.ts";
 import type { Body } from "../../harness/node/message.ts";
 
-const readOkSchema = z.object({ type: z.literal("read_ok"), messages: z.array(z.json()) });
+const messagesSchema = z.array(z.json());
 
 /** Sends Maelstrom's `broadcast` and `read` requests to the client's home node. */
-export function openBroadcastClient(session: Session, home: NodeId, timeoutMs: number): Client {
-  return {
-    async invoke(op) {
-      const changesState = op.f !== "read";
-      try {
-        const reply = await session.call(home, requestOf(op), timeoutMs);
-        return { ...completionOf(reply, changesState), node: home };
-      } catch (thrown) {
-        return { ...completionOfThrown(thrown, changesState), node: home };
-      }
-    },
-    close: () => session.close(),
-  };
+export function openBroadcastClient(session: Session, home: NodeId, callTimeoutMs: number): Client {
+  return homeClient({ session, home, callTimeoutMs }, ({ f, value }) => {
+    if (f === "broadcast") return { request: { type: f, message: value }, changesState: true };
+    if (f === "read") return { request: { type: f }, changesState: false, result: messagesIn };
+    throw new UsageError(`The broadcast workload does not know the operation '${f}'`);
+  });
 }
 
-function requestOf({ f, value }: Invocation): Body {
-  if (f === "broadcast") return { type: "broadcast", message: value };
-  if (f === "read") return { type: "read" };
-  throw new UsageError(`The broadcast workload does not know the operation '${f}'`);
-}
-
-function completionOf(reply: Body, changesState: boolean): Completion {
-  if (reply.type === "error") return completionOfErrorReply(reply, changesState);
-  if (changesState && reply.type === "broadcast_ok") return { type: "ok" };
-  const read = changesState ? null : readOkSchema.safeParse(reply);
-  if (read?.success) return { type: "ok", value: read.data.messages };
-  return completionOfMalformedReply(reply, changesState);
+function messagesIn({ messages }: Body): Json | undefined {
+  return messagesSchema.safeParse(messages).data;
 }

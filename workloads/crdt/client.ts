@@ -1,25 +1,23 @@
 import { z } from "zod";
-import type { Client, Session } from "../../harness/client/client.ts";
+import type { Client } from "../../harness/client/client.ts";
 import {
-  completionOfErrorReply,
-  completionOfMalformedReply,
-  completionOfThrown,
-  errorMeaning,
-} from "../../harness/client/outcomes.ts";
+  directRoute,
+  type Exchange,
+  errorIn,
+  type HomeOptions,
+  perform,
+} from "../../harness/client/exchange.ts";
+import { completionOfFailure } from "../../harness/client/outcomes.ts";
 import { assertNever } from "../../harness/core/assert.ts";
 import { UsageError } from "../../harness/core/errors.ts";
 import type { Completion, Invocation } from "../../harness/core/history/op.ts";
-import type { NodeId } from "../../harness/core/ids.ts";
 import { canonicalJson, compareJson, type Json } from "../../harness/core/values/json.ts";
 import type { Body } from "../../harness/node/message.ts";
 import { FINAL_READ } from "../final-reads/rounds.ts";
 import type { CrdtType } from "./value-type.ts";
 
-interface CrdtClientOptions {
-  readonly session: Session;
-  readonly home: NodeId;
+interface CrdtClientOptions extends HomeOptions {
   readonly type: CrdtType;
-  readonly callTimeoutMs: number;
 }
 
 /** The context of the last read of each key, by the key's JSON. */
@@ -29,31 +27,19 @@ type Contexts = Map<string, Json>;
  * Sends requests to the home node only. A remove includes the context of the client's last read of the key, if any, and
  * completes with `[element, whether a context was sent]`. Sets are sorted for comparison.
  */
-export function openCrdtClient(options: CrdtClientOptions): Client {
+export function openCrdtClient({ callTimeoutMs, home, session, type }: CrdtClientOptions): Client {
   const contexts: Contexts = new Map();
+  const route = directRoute(session, home, callTimeoutMs);
   return {
-    invoke: (op) => invoke(op, options, contexts),
-    close: () => options.session.close(),
+    async invoke(op) {
+      const request = requestOf(op, type, contexts);
+      if (request.type === "read") return await perform(route, read(request, type, contexts));
+      const completion = await perform(route, { request, changesState: true });
+      if (request.type !== "remove") return completion;
+      return { value: [op.value, request.context !== undefined], ...completion };
+    },
+    close: () => session.close(),
   };
-}
-
-async function invoke(
-  op: Invocation,
-  { session, home, type, callTimeoutMs }: CrdtClientOptions,
-  contexts: Contexts,
-): Promise<Completion> {
-  const request = requestOf(op, type, contexts);
-  const changesState = request.type !== "read";
-  const sent =
-    request.type === "remove" ? { value: [op.value, request.context !== undefined] } : {};
-  try {
-    const reply = await session.call(home, request, callTimeoutMs);
-    const completion = completionOf(request, reply, type);
-    if (!changesState && completion.type === "ok") keepContext(contexts, op, reply);
-    return { ...sent, ...completion, node: home };
-  } catch (thrown) {
-    return { ...sent, ...completionOfThrown(thrown, changesState), node: home };
-  }
 }
 
 function requestOf(op: Invocation, type: CrdtType, contexts: Contexts): Body {
@@ -78,24 +64,19 @@ function requestOf(op: Invocation, type: CrdtType, contexts: Contexts): Body {
   }
 }
 
-function keepContext(contexts: Contexts, { key = null }: Invocation, { context = null }: Body) {
-  if (context === null) contexts.delete(canonicalJson(key));
-  else contexts.set(canonicalJson(key), context);
-}
-
-function completionOf(request: Body, reply: Body, type: CrdtType): Completion {
-  const changesState = request.type !== "read";
-  if (reply.type === "error") {
-    const isMissing = errorMeaning(reply.code).name === "key-does-not-exist";
-    if (isMissing && !changesState) return { type: "ok", value: emptyValue(type) };
-    return completionOfErrorReply(reply, changesState);
-  }
-  if (reply.type === `${request.type}_ok`) {
-    if (changesState) return { type: "ok" };
-    const value = valueIn(reply.value, type);
-    if (value !== undefined) return { type: "ok", value };
-  }
-  return completionOfMalformedReply(reply, changesState);
+/** A successful read replaces the context of its key. */
+function read(request: Body, type: CrdtType, contexts: Contexts): Exchange {
+  const key = canonicalJson(request.key ?? null);
+  const onReply = (reply: Body): Completion | undefined => {
+    const found = reply.type === "read_ok" ? valueIn(reply.value, type) : undefined;
+    const value = errorIn(reply) === "key-does-not-exist" ? emptyValue(type) : found;
+    if (value === undefined) return completionOfFailure(reply, false);
+    const { context = null } = reply;
+    if (context === null) contexts.delete(key);
+    else contexts.set(key, context);
+    return { type: "ok", value };
+  };
+  return { request, changesState: false, onReply };
 }
 
 function emptyValue(type: CrdtType): Json {

@@ -1,10 +1,6 @@
 import { z } from "zod";
 import type { Client, Session } from "../../harness/client/client.ts";
-import {
-  completionOfErrorReply,
-  completionOfMalformedReply,
-  completionOfThrown,
-} from "../../harness/client/outcomes.ts";
+import { completionOfFailure, completionOfThrown } from "../../harness/client/outcomes.ts";
 import { UsageError } from "../../harness/core/errors.ts";
 import type { Completion, Invocation } from "../../harness/core/history/op.ts";
 import type { NodeId } from "../../harness/core/ids.ts";
@@ -81,7 +77,9 @@ class LogClient implements Client {
   async #send({ key, value: msg }: Invocation): Promise<Completion> {
     const reply = await this.#call({ type: "send", key: String(key), msg });
     const ok = sendOk.safeParse(reply);
-    return ok.success ? { type: "ok", value: [ok.data.offset, msg] } : failureOf(reply, true);
+    return ok.success
+      ? { type: "ok", value: [ok.data.offset, msg] }
+      : completionOfFailure(reply, true);
   }
 
   async #poll(): Promise<Completion> {
@@ -93,7 +91,7 @@ class LogClient implements Client {
     const from = this.#part < PARTS ? partOf(offsets, this.#part++) : offsets;
     const reply = await this.#call({ type: "poll", offsets: from });
     const ok = pollOk.safeParse(reply);
-    if (!ok.success) return failureOf(reply, false);
+    if (!ok.success) return completionOfFailure(reply, false);
     const { msgs } = ok.data;
     const polled = Object.entries(msgs).flatMap(([key, pairs]) =>
       pairs.length === 0 ? [] : [[key, Math.max(...pairs.map(([at]) => at))] as const],
@@ -122,7 +120,7 @@ class LogClient implements Client {
     }
     const reply = await this.#call({ type: "list_committed_offsets", keys });
     const ok = listOk.safeParse(reply);
-    if (!ok.success) return failureOf(reply, false);
+    if (!ok.success) return completionOfFailure(reply, false);
     const { offsets } = ok.data;
     const own = this.#offsets;
     this.#offsets = Object.fromEntries(keys.map((key) => [key, own?.[key] ?? offsets[key] ?? 0]));
@@ -137,10 +135,4 @@ class LogClient implements Client {
 
 function partOf(offsets: Offsets, part: number): Offsets {
   return Object.fromEntries(Object.entries(offsets).filter((_, at) => at % PARTS === part));
-}
-
-function failureOf(reply: Body, changesState: boolean): Completion {
-  return reply.type === "error"
-    ? completionOfErrorReply(reply, changesState)
-    : completionOfMalformedReply(reply, changesState);
 }

@@ -1,14 +1,10 @@
 import { z } from "zod";
 import type { Client } from "../../harness/client/client.ts";
+import { perform } from "../../harness/client/exchange.ts";
 import { LeaderSeeker, type LeaderSeekerOptions } from "../../harness/client/leader-seeker.ts";
-import {
-  completionOfErrorReply,
-  completionOfMalformedReply,
-  completionOfThrown,
-} from "../../harness/client/outcomes.ts";
 import { UsageError } from "../../harness/core/errors.ts";
 import type { Completion, Invocation } from "../../harness/core/history/op.ts";
-import { canonicalJson } from "../../harness/core/values/json.ts";
+import { canonicalJson, type Json } from "../../harness/core/values/json.ts";
 import type { Body } from "../../harness/node/message.ts";
 
 /**
@@ -48,7 +44,13 @@ export function openLockClient(options: LeaderSeekerOptions, resource: Resource)
       }
       // The client stops relying on the lock here, whatever the outcome of the release.
       held.delete(name);
-      const completion = await send(op, requestOf(op, token ?? null), options);
+      const request = requestOf(op, token ?? null);
+      const exchange = {
+        request,
+        changesState: true,
+        ...(op.f === "acquire" && { result: grantIn }),
+      };
+      const completion = await perform(new LeaderSeeker(options), exchange);
       if (op.f === "acquire" && completion.type === "ok") held.set(name, tokenIn(completion));
       return completion;
     },
@@ -67,27 +69,11 @@ function requestOf({ f, key = null }: Invocation, token: number | null): Body {
   }
 }
 
-async function send(
-  { f }: Invocation,
-  request: Body,
-  options: LeaderSeekerOptions,
-): Promise<Completion> {
-  const leader = new LeaderSeeker(options);
-  try {
-    const reply = await leader.call(request);
-    return { ...completionOf(f, reply), node: leader.node };
-  } catch (thrown) {
-    return { ...completionOfThrown(thrown, true), node: leader.node };
-  }
-}
-
-function completionOf(f: string, reply: Body): Completion {
-  if (reply.type === "error") return completionOfErrorReply(reply, true);
-  const grant = grantSchema.safeParse(reply);
-  if (reply.type !== `${f}_ok` || !grant.success) return completionOfMalformedReply(reply, true);
-  if (f === "release") return { type: "ok" };
-  const { lease_ms: leaseMs, token = null } = grant.data;
-  return { type: "ok", value: leaseMs === undefined ? { token } : { token, leaseMs } };
+function grantIn(reply: Body): Json | undefined {
+  const grant = grantSchema.safeParse(reply).data;
+  if (grant === undefined) return undefined;
+  const { lease_ms: leaseMs, token = null } = grant;
+  return leaseMs === undefined ? { token } : { token, leaseMs };
 }
 
 function tokenIn({ value }: Completion): number | null {

@@ -1,14 +1,7 @@
 import type { Checker } from "../../harness/checkers/checker.ts";
 import { namedReason, verdictOn } from "../../harness/checkers/findings.ts";
-import type { Session } from "../../harness/client/client.ts";
-import {
-  completionOfErrorReply,
-  completionOfMalformedReply,
-  completionOfThrown,
-  errorMeaning,
-} from "../../harness/client/outcomes.ts";
-import type { Completion, Invocation } from "../../harness/core/history/op.ts";
-import type { NodeId } from "../../harness/core/ids.ts";
+import { type Exchange, homeClient } from "../../harness/client/exchange.ts";
+import type { Invocation } from "../../harness/core/history/op.ts";
 import { random } from "../../harness/core/random.ts";
 import { objectModelsIn } from "../../harness/core/verdicts/consistency.ts";
 import { renderFinding } from "../../harness/core/verdicts/render.ts";
@@ -32,34 +25,16 @@ export const nondeterministic: Workload = {
     ),
   finalGenerator: ({ concurrency, keyCount }) => finalRounds(concurrency, keyCount),
   demands: () => ["randomize", "read"].map((f) => ({ f, key: 0, value: null })),
-  openClient: (session, node, { callTimeoutMs }) => ({
-    invoke: async (op) => ({ ...(await invoke(op, session, node, callTimeoutMs)), node }),
-    close: () => session.close(),
-  }),
+  openClient: (session, home, { callTimeoutMs }) =>
+    homeClient({ session, home, callTimeoutMs }, exchangeOf),
   checkers: (claimed) => [replicasAgree(mustConverge(objectModelsIn(claimed)))],
 };
 
-async function invoke(
-  { f, key = null }: Invocation,
-  session: Session,
-  node: NodeId,
-  timeoutMs: number,
-): Promise<Completion> {
-  const isUpdate = f === "randomize";
-  const request = isUpdate ? { type: f, key } : { type: "read", key, local: true };
-  try {
-    const reply = await session.call(node, request, timeoutMs);
-    const { code, type, value } = reply;
-    if (type === "error")
-      return !isUpdate && errorMeaning(code).name === "key-does-not-exist"
-        ? { type: "ok", value: null }
-        : completionOfErrorReply(reply, isUpdate);
-    if (type === `${request.type}_ok` && (isUpdate || value !== undefined))
-      return { type: "ok", value: value ?? null };
-    return completionOfMalformedReply(reply, isUpdate);
-  } catch (thrown) {
-    return completionOfThrown(thrown, isUpdate);
-  }
+function exchangeOf({ f, key = null }: Invocation): Exchange {
+  if (f === "randomize")
+    return { request: { type: f, key }, changesState: true, result: ({ value = null }) => value };
+  const request = { type: "read", key, local: true };
+  return { request, changesState: false, result: ({ value }) => value, ifMissing: null };
 }
 
 /** Divergence is always reported, and is a violation if the system claims convergence. */

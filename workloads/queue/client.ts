@@ -1,13 +1,8 @@
 import type { Client } from "../../harness/client/client.ts";
+import { perform } from "../../harness/client/exchange.ts";
 import { LeaderSeeker, type LeaderSeekerOptions } from "../../harness/client/leader-seeker.ts";
-import {
-  completionOfErrorReply,
-  completionOfMalformedReply,
-  completionOfThrown,
-  errorMeaning,
-} from "../../harness/client/outcomes.ts";
 import { UsageError } from "../../harness/core/errors.ts";
-import type { Completion, Invocation } from "../../harness/core/history/op.ts";
+import { type Completion, errorName, type Invocation } from "../../harness/core/history/op.ts";
 import type { Json } from "../../harness/core/values/json.ts";
 import type { Creations } from "./creations.ts";
 
@@ -59,18 +54,14 @@ async function readList(
   { key = null }: Invocation,
   leader: LeaderSeeker,
 ): Promise<FoundList | Completion> {
-  try {
-    const reply = await leader.call({ type: "read", key });
-    if (reply.type === "error") {
-      const isMissing = errorMeaning(reply.code).name === "key-does-not-exist";
-      return isMissing ? { elements: [], exists: false } : completionOfErrorReply(reply, false);
-    }
-    if (reply.type === "read_ok" && Array.isArray(reply.value))
-      return { elements: reply.value as readonly Json[], exists: true };
-    return completionOfMalformedReply(reply, false);
-  } catch (thrown) {
-    return completionOfThrown(thrown, false);
-  }
+  const read = await perform(leader, {
+    request: { type: "read", key },
+    changesState: false,
+    result: ({ value }) => (Array.isArray(value) ? value : undefined),
+    ifMissing: null,
+  });
+  if (read.type !== "ok") return read;
+  return { elements: (read.value ?? []) as readonly Json[], exists: read.value !== null };
 }
 
 interface Change {
@@ -95,23 +86,12 @@ async function swap(
   leader: LeaderSeeker,
 ): Promise<Completion | "too-late" | "no-list"> {
   const cas = { type: "cas", key, from: [...elements], to: [...to] };
-  try {
-    const reply = await leader.call(exists ? cas : { ...cas, create_if_not_exists: true });
-    if (reply.type === "cas_ok")
-      return { type: "ok", ...(taken !== undefined && { value: taken }) };
-    const failure = reply.type === "error" ? errorMeaning(reply.code).name : null;
-    if (failure === "key-does-not-exist") return exists ? "too-late" : "no-list";
-    if (failure === "precondition-failed") return "too-late";
-    const isError = reply.type === "error";
-    const end = isError ? completionOfErrorReply : completionOfMalformedReply;
-    return withObserved(end(reply, true), taken);
-  } catch (thrown) {
-    return withObserved(completionOfThrown(thrown, true), taken);
-  }
-}
-
-/** Records which element an indeterminate dequeue may have removed. */
-function withObserved(completion: Completion, taken: Json | undefined): Completion {
-  const isOpen = completion.type === "info" && taken !== undefined;
-  return isOpen ? { ...completion, observed: taken } : completion;
+  const request = exists ? cas : { ...cas, create_if_not_exists: true };
+  const completion = await perform(leader, { request, changesState: true });
+  const error = errorName(completion);
+  if (error === "key-does-not-exist") return exists ? "too-late" : "no-list";
+  if (error === "precondition-failed") return "too-late";
+  if (taken === undefined || completion.type === "fail") return completion;
+  // An indeterminate dequeue records the element that it may have removed.
+  return { ...completion, [completion.type === "ok" ? "value" : "observed"]: taken };
 }

@@ -1,9 +1,5 @@
+import { perform } from "../../harness/client/exchange.ts";
 import type { LeaderSeeker } from "../../harness/client/leader-seeker.ts";
-import {
-  completionOfErrorReply,
-  completionOfMalformedReply,
-  completionOfThrown,
-} from "../../harness/client/outcomes.ts";
 import type { Completion } from "../../harness/core/history/op.ts";
 import { canonicalJson, type Json } from "../../harness/core/values/json.ts";
 
@@ -23,20 +19,10 @@ export class Creations {
   }
 
   async #write(name: string, key: Json, leader: LeaderSeeker): Promise<Completion | null> {
-    const completion = await write(key, leader);
-    if (completion?.type !== "fail") return null;
+    const request = { type: "write", key, value: [] };
+    const completion = await perform(leader, { request, changesState: true });
+    if (completion.type !== "fail") return null;
     this.#begun.delete(name);
     return completion;
-  }
-}
-
-async function write(key: Json, leader: LeaderSeeker): Promise<Completion | null> {
-  try {
-    const reply = await leader.call({ type: "write", key, value: [] });
-    if (reply.type === "write_ok") return null;
-    const end = reply.type === "error" ? completionOfErrorReply : completionOfMalformedReply;
-    return end(reply, true);
-  } catch (thrown) {
-    return completionOfThrown(thrown, true);
   }
 }

@@ -1,14 +1,8 @@
 import type { Client } from "../../harness/client/client.ts";
-import { LeaderSeeker, type LeaderSeekerOptions } from "../../harness/client/leader-seeker.ts";
-import {
-  completionOfErrorReply,
-  completionOfMalformedReply,
-  completionOfThrown,
-  errorMeaning,
-} from "../../harness/client/outcomes.ts";
+import { type Exchange, errorIn, leaderClient } from "../../harness/client/exchange.ts";
+import type { LeaderSeekerOptions } from "../../harness/client/leader-seeker.ts";
 import { UsageError } from "../../harness/core/errors.ts";
 import type { Completion, Invocation } from "../../harness/core/history/op.ts";
-import type { NodeId } from "../../harness/core/ids.ts";
 import type { Json } from "../../harness/core/values/json.ts";
 import type { Body } from "../../harness/node/message.ts";
 
@@ -17,66 +11,33 @@ import type { Body } from "../../harness/node/message.ts";
  * at that node.
  */
 export function openRegisterClient(options: LeaderSeekerOptions): Client {
-  return {
-    invoke: (op) => invoke(op, options),
-    close: () => options.session.close(),
-  };
+  return leaderClient(options, exchangeOf);
 }
 
-type Writable<T> = { -readonly [K in keyof T]: T[K] };
-
-async function invoke(op: Invocation, options: LeaderSeekerOptions): Promise<Completion> {
-  const request = requestOf(op);
-  const changesState = op.f !== "read";
-  const leader = new LeaderSeeker(options);
-  try {
-    const reply = await leader.call(request);
-    return from(leader.node, completionOf(op, reply, changesState));
-  } catch (thrown) {
-    return from(leader.node, completionOfThrown(thrown, changesState));
-  }
-}
-
-/** @param completion is mutated, so it must not be shared. */
-function from(node: NodeId, completion: Writable<Completion>): Completion {
-  completion.node = node;
-  return completion;
-}
-
-function requestOf(op: Invocation): Body {
-  const key = op.key ?? null;
-  switch (op.f) {
+function exchangeOf({ f, key = null, value }: Invocation): Exchange {
+  switch (f) {
     case "read":
-      return { type: "read", key };
+      return { request: { type: f, key }, changesState: false, result: valueIn, ifMissing: null };
     case "write":
-      return { type: "write", key, value: op.value };
+      return { request: { type: f, key, value }, changesState: true };
     case "cas": {
-      const [from, to] = op.value as readonly Json[];
-      return { type: "cas", key, from: from ?? null, to: to ?? null };
+      const [from = null, to = null] = value as readonly Json[];
+      return { request: { type: f, key, from, to }, changesState: true, onReply: failedCas };
     }
     default:
-      throw new UsageError(`The register workload does not know the operation '${op.f}'`);
+      throw new UsageError(`The register workload does not know the operation '${f}'`);
   }
 }
 
-function completionOf(op: Invocation, reply: Body, changesState: boolean): Completion {
-  if (reply.type === "error") return completionOfError(op, reply, changesState);
-  if (reply.type === `${op.f}_ok`) {
-    if (op.f !== "read") return { type: "ok" };
-    if (reply.value !== undefined) return { type: "ok", value: reply.value };
-  }
-  return completionOfMalformedReply(reply, changesState);
+function valueIn({ value }: Body): Json | undefined {
+  return value;
 }
 
-/** A missing key reads as null. A failed cas counts as a read of the value that it found. */
-function completionOfError(op: Invocation, reply: Body, changesState: boolean): Completion {
-  const { name } = errorMeaning(reply.code);
-  const isMissing = name === "key-does-not-exist";
-  if (op.f === "read" && isMissing) return { type: "ok", value: null };
-  if (op.f === "cas" && (isMissing || name === "precondition-failed")) {
-    const observed = isMissing ? null : reply.observed;
-    const failed = { type: "fail", error: "precondition-failed" } as const;
-    return observed === undefined ? failed : { ...failed, observed };
-  }
-  return completionOfErrorReply(reply, changesState);
+/** A failed cas counts as a read of the value that it found. */
+function failedCas(reply: Body): Completion | undefined {
+  const error = errorIn(reply);
+  if (error !== "key-does-not-exist" && error !== "precondition-failed") return undefined;
+  const observed = error === "key-does-not-exist" ? null : reply.observed;
+  const failed = { type: "fail", error: "precondition-failed" } as const;
+  return observed === undefined ? failed : { ...failed, observed };
 }

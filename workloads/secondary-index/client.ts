@@ -1,13 +1,9 @@
 import { z } from "zod";
 import type { Client } from "../../harness/client/client.ts";
-import { LeaderSeeker, type LeaderSeekerOptions } from "../../harness/client/leader-seeker.ts";
-import {
-  completionOfErrorReply,
-  completionOfMalformedReply,
-  completionOfThrown,
-  errorMeaning,
-} from "../../harness/client/outcomes.ts";
+import { type Exchange, errorIn, leaderClient } from "../../harness/client/exchange.ts";
+import type { LeaderSeekerOptions } from "../../harness/client/leader-seeker.ts";
 import type { Completion, Invocation } from "../../harness/core/history/op.ts";
+import type { Json, JsonObject } from "../../harness/core/values/json.ts";
 import type { Body } from "../../harness/node/message.ts";
 import { isFind, rowIn } from "./operations.ts";
 
@@ -16,36 +12,34 @@ const rowsSchema = z.array(z.tuple([z.number(), valueSchema]));
 
 /** Sends each request to the home node, and follows redirects. */
 export function openIndexClient(options: LeaderSeekerOptions): Client {
-  return {
-    async invoke(op) {
-      const seeker = new LeaderSeeker(options);
-      try {
-        return { ...completionOf(op, await seeker.call(requestOf(op))), node: seeker.node };
-      } catch (thrown) {
-        return { ...completionOfThrown(thrown, op.f === "write"), node: seeker.node };
-      }
-    },
-    close: () => options.session.close(),
-  };
+  return leaderClient(options, exchangeOf);
 }
 
-function requestOf({ f, key = null, value }: Invocation): Body {
-  if (isFind(f)) return { type: "find", tag: key };
-  return f === "write" ? { type: f, key, value } : { type: f, key };
+function exchangeOf(op: Invocation): Exchange {
+  const { f, key = null, value } = op;
+  if (isFind(f))
+    return { request: { type: "find", tag: key }, changesState: false, result: rowsIn };
+  if (f !== "write")
+    return { request: { type: f, key }, changesState: false, result: rowRead, onReply: noRow };
+  const result = (reply: Body): Json => ({ ...rowIn(op), ...servedBy(reply) });
+  return { request: { type: f, key, value }, changesState: true, result };
 }
 
-function completionOf(op: Invocation, reply: Body): Completion {
-  const { code, shard, type } = reply;
-  const servedBy = typeof shard === "string" ? { shard } : {};
-  if (type === "error")
-    return op.f === "read" && errorMeaning(code).name === "key-does-not-exist"
-      ? { type: "ok", value: servedBy }
-      : completionOfErrorReply(reply, op.f === "write");
-  if (op.f === "write" && type === "write_ok")
-    return { type: "ok", value: { ...rowIn(op), ...servedBy } };
-  const read = op.f === "read" && type === "read_ok" && valueSchema.safeParse(reply.value).data;
-  if (read) return { type: "ok", value: { ...read, ...servedBy } };
-  const rows = isFind(op.f) && type === "find_ok" && rowsSchema.safeParse(reply.rows).data;
-  if (rows) return { type: "ok", value: rows.map(([key, { n }]) => [key, n]) };
-  return completionOfMalformedReply(reply, op.f === "write");
+function rowsIn({ rows }: Body): Json | undefined {
+  return rowsSchema.safeParse(rows).data?.map(([key, { n }]) => [key, n]);
+}
+
+function rowRead(reply: Body): Json | undefined {
+  const row = valueSchema.safeParse(reply.value).data;
+  return row && { ...row, ...servedBy(reply) };
+}
+
+function noRow(reply: Body): Completion | undefined {
+  return errorIn(reply) === "key-does-not-exist"
+    ? { type: "ok", value: servedBy(reply) }
+    : undefined;
+}
+
+function servedBy({ shard }: Body): JsonObject {
+  return typeof shard === "string" ? { shard } : {};
 }

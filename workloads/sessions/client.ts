@@ -1,13 +1,7 @@
-import { z } from "zod";
 import type { Client, Session } from "../../harness/client/client.ts";
-import {
-  completionOfErrorReply,
-  completionOfMalformedReply,
-  completionOfThrown,
-  errorMeaning,
-} from "../../harness/client/outcomes.ts";
+import { directRoute, type Exchange, perform } from "../../harness/client/exchange.ts";
 import { UsageError } from "../../harness/core/errors.ts";
-import type { Completion, Invocation } from "../../harness/core/history/op.ts";
+import type { Invocation } from "../../harness/core/history/op.ts";
 import type { NodeId } from "../../harness/core/ids.ts";
 import { random, type Seed } from "../../harness/core/random.ts";
 import type { Json } from "../../harness/core/values/json.ts";
@@ -42,7 +36,8 @@ export function openSessionsClient(options: SessionsClientOptions): Client {
   let shouldGoHome = false;
   return {
     async invoke(op) {
-      const completion = await invoke(op, nodeOf(shouldGoHome), seen, options);
+      const route = directRoute(options.session, nodeOf(shouldGoHome), options.callTimeoutMs);
+      const completion = await perform(route, exchangeOf(op, seen));
       shouldGoHome = options.fleesSilence === true && completion.error === "timeout";
       return completion;
     },
@@ -71,48 +66,15 @@ function nodePicker({
   };
 }
 
-async function invoke(
-  op: Invocation,
-  node: NodeId,
-  seen: Seen,
-  { session, callTimeoutMs }: SessionsClientOptions,
-): Promise<Completion> {
-  const changesState = op.f === "write";
-  const request = requestOf(op);
-  try {
-    const withSeen = seen.last === null ? request : { ...request, seen: seen.last };
-    const reply = await session.call(node, withSeen, callTimeoutMs);
+function exchangeOf({ f, key = null, value }: Invocation, seen: Seen): Exchange {
+  const token = seen.last === null ? {} : { seen: seen.last };
+  const onReply = (reply: Body): undefined => {
     seen.last = reply.seen ?? seen.last;
-    return { ...completionOf(op, reply), node };
-  } catch (thrown) {
-    return { ...completionOfThrown(thrown, changesState), node };
-  }
-}
-
-function requestOf(op: Invocation): Body {
-  const key = op.key ?? null;
-  switch (op.f) {
-    case "read":
-      return { type: "read", key };
-    case "write":
-      return { type: "write", key, value: op.value };
-    default:
-      throw new UsageError(`The sessions workload does not know the operation '${op.f}'`);
-  }
-}
-
-const readOkSchema = z.object({ type: z.literal("read_ok"), value: z.json() });
-
-/** A key that does not exist reads as null. */
-function completionOf(op: Invocation, reply: Body): Completion {
-  const isWrite = op.f === "write";
-  if (reply.type === "error") {
-    const isMissing = errorMeaning(reply.code).name === "key-does-not-exist";
-    if (!isWrite && isMissing) return { type: "ok", value: null };
-    return completionOfErrorReply(reply, isWrite);
-  }
-  if (isWrite && reply.type === "write_ok") return { type: "ok" };
-  const read = isWrite ? null : readOkSchema.safeParse(reply);
-  if (read?.success === true) return { type: "ok", value: read.data.value };
-  return completionOfMalformedReply(reply, isWrite);
+  };
+  if (f === "write")
+    return { request: { type: f, key, value, ...token }, changesState: true, onReply };
+  if (f !== "read")
+    throw new UsageError(`The sessions workload does not know the operation '${f}'`);
+  const request = { type: f, key, ...token };
+  return { request, changesState: false, onReply, result: (it) => it.value, ifMissing: null };
 }

@@ -1,11 +1,5 @@
-import type { Session } from "../../harness/client/client.ts";
-import {
-  completionOfErrorReply,
-  completionOfMalformedReply,
-  completionOfThrown,
-} from "../../harness/client/outcomes.ts";
-import type { Completion, Invocation } from "../../harness/core/history/op.ts";
-import type { NodeId } from "../../harness/core/ids.ts";
+import { type Exchange, homeClient } from "../../harness/client/exchange.ts";
+import type { Invocation } from "../../harness/core/history/op.ts";
 import { random } from "../../harness/core/random.ts";
 import { objectModelsIn } from "../../harness/core/verdicts/consistency.ts";
 import type { Generator } from "../../harness/generator/generator.ts";
@@ -34,10 +28,8 @@ export const text: Workload = {
       { f: "read", key: 0, value: null },
     ];
   },
-  openClient: (session, node, { callTimeoutMs }) => ({
-    invoke: async (op) => ({ ...(await invoke(op, session, node, callTimeoutMs)), node }),
-    close: () => session.close(),
-  }),
+  openClient: (session, home, { callTimeoutMs }) =>
+    homeClient({ session, home, callTimeoutMs }, exchangeOf),
   checkers: (claimed) => [textChecker(objectModelsIn(claimed))],
 };
 
@@ -61,28 +53,17 @@ function edits({ keyCount, seed }: WorkloadOptions): Generator {
   );
 }
 
-async function invoke(
-  { f, key = null, value }: Invocation,
-  session: Session,
-  node: NodeId,
-  timeoutMs: number,
-): Promise<Completion> {
+function exchangeOf({ f, key = null, value }: Invocation): Exchange {
   const isEdit = f === "insert" || f === "delete";
   const edit = isEdit ? (value as EditValue) : {};
-  const type = isEdit ? f : "read";
-  try {
-    const reply = await session.call(node, { type, key, ...edit }, timeoutMs);
-    if (reply.type === "error") return completionOfErrorReply(reply, isEdit);
-    const characters = charactersSchema.safeParse(reply.value).data;
-    const { found } = reply;
-    if (reply.type === `${type}_ok` && characters !== undefined) {
-      if (!isEdit) return { type: "ok", value: characters };
-      if (f === "insert") return { type: "ok", value: { ...edit, text: characters } };
-      if (typeof found === "boolean")
-        return { type: "ok", value: { ...edit, found, text: characters } };
-    }
-    return completionOfMalformedReply(reply, isEdit);
-  } catch (thrown) {
-    return completionOfThrown(thrown, isEdit);
-  }
+  return {
+    request: { type: isEdit ? f : "read", key, ...edit },
+    changesState: isEdit,
+    result({ found, value: document }) {
+      const characters = charactersSchema.safeParse(document).data;
+      if (!isEdit || characters === undefined) return characters;
+      if (f === "insert") return { ...edit, text: characters };
+      return typeof found === "boolean" ? { ...edit, found, text: characters } : undefined;
+    },
+  };
 }

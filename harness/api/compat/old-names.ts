@@ -1,3 +1,4 @@
+import type { Json, JsonObject } from "../../core/values/json.ts";
 // Translates between the names of earlier releases and today's. It imports only core, so any layer can use it.
 
 import { UsageError } from "../../core/errors.ts";
@@ -84,12 +85,27 @@ export interface OldFaultSteps<Step> {
   readonly cure: Step;
 }
 
+/** The earlier names of the options of `defineWorkload`. */
+export interface OldWorkloadOptions {
+  /** @deprecated Use `finalRequests`. */
+  readonly atTheEnd?: readonly string[];
+}
+
+/** The earlier names of the options of a workload's request. */
+export interface OldRequestOptions {
+  /** @deprecated Use `result`. */
+  readonly answer?: (reply: JsonObject & { readonly type: string }) => Json | undefined;
+}
+
 const OLD_NAMES = {
   inject: "act",
   verify: "proof",
   heal: "cure",
   isLeader: "leads",
   transferLeadership: "handOver",
+  finalRequests: "atTheEnd",
+  result: "answer",
+  rationale: "theory",
 } as const;
 type NewName = keyof typeof OLD_NAMES;
 
@@ -105,4 +121,11 @@ export function optionNamed(options: object, name: NewName): unknown {
   const problem = whyAmbiguous(options, name);
   if (problem !== null) throw new UsageError(problem);
   return Reflect.get(options, name) ?? Reflect.get(options, OLD_NAMES[name]);
+}
+
+/** Moves an option from its old name to its new one. @throws UsageError if both are set. */
+export function withCurrentNames<Options extends object>(options: Options, name: NewName): Options {
+  if (!(OLD_NAMES[name] in options)) return options;
+  const others = Object.entries(options).filter(([key]) => key !== OLD_NAMES[name]);
+  return { ...Object.fromEntries(others), [name]: optionNamed(options, name) } as Options;
 }

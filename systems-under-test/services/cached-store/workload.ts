@@ -59,7 +59,7 @@ export const prices: Workload = {
         price: count,
       }),
     },
-    atTheEnd: ["audit"],
+    finalRequests: ["audit"],
     checkers: (claimed, settings) => [cacheChecker(guaranteeOf(settings), claimed ?? [])],
   }),
   // The audit is long, so one client is enough.

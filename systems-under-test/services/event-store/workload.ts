@@ -20,7 +20,7 @@ export const wallets: Workload = {
     name: "wallets",
     summary: "deposits and payments, compared with a replay of the final log",
     requests: { deposit: command, pay: command, balance: query, view: { ...query, weight: 3 } },
-    atTheEnd: ["audit"],
+    finalRequests: ["audit"],
     checkers: (claimed) => [replayChecker(claimed ?? [])],
   }),
   // An audit is large, so only one client requests it.

@@ -23,7 +23,7 @@ export const orders: Workload = {
       },
       status: { isRead: true, argument: (random, count) => Math.max(0, count - random.below(30)) },
     },
-    atTheEnd: ["audit"],
+    finalRequests: ["audit"],
     checkers: [sagaChecker],
   }),
   // An audit is large, so only one client requests it.

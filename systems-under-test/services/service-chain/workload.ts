@@ -112,7 +112,7 @@ export const quotes: Workload = {
       quote: { weight: 4, isRead: true, argument: (_, count) => count },
       browse: { isRead: true },
     },
-    atTheEnd: ["accessLogs"],
+    finalRequests: ["accessLogs"],
     checkers: [amplification],
   }),
   // The logs are long, so one client is enough.
