@@ -75,7 +75,7 @@ export function defineWorkload(given: Workload | WorkloadOfRequests): Workload {
     f,
     value: requests.get(f)?.argument?.(stream, count) ?? null,
   });
-  return {
+  const workload: Workload = {
     name,
     aliases: [],
     summary,
@@ -97,7 +97,7 @@ export function defineWorkload(given: Workload | WorkloadOfRequests): Workload {
               ),
             ),
           ),
-    demands: (client, { seed }, attempt) =>
+    requiredOperations: (client, { seed }, attempt) =>
       [...requests.keys()].map((f) => draw(f, random(seed, "demand", client, attempt, f), attempt)),
     openClient: (session, home, { callTimeoutMs }) =>
       homeClient({ session, home, callTimeoutMs }, ({ f, value }) => {
@@ -113,6 +113,8 @@ export function defineWorkload(given: Workload | WorkloadOfRequests): Workload {
       ...(finalCheck ? [finalChecker(finalCheck)] : []),
     ],
   };
+  // The earlier name is not enumerable, so that a copy can replace the member under either name.
+  return Object.defineProperty(workload, "demands", { value: workload.requiredOperations });
 }
 
 function assertValid(definition: WorkloadOfRequests): void {

@@ -1,3 +1,4 @@
+import type { OldWorkloadMembers } from "../harness/api/compat/old-names.ts";
 import type { Checker } from "../harness/checkers/checker.ts";
 import type { Client, Session } from "../harness/client/client.ts";
 import type { History } from "../harness/core/history/history.ts";
@@ -33,8 +34,15 @@ export interface WorkloadOptions {
   readonly transactions?: TransactionShape;
 }
 
+/** @param attempt differs on each retry. */
+type RequiredOperations = (
+  client: number,
+  options: WorkloadOptions,
+  attempt: number,
+) => readonly OpTemplate[];
+
 /** A generator of operations, a client that executes them, and checkers for the resulting history. */
-export interface Workload {
+export interface Workload extends OldWorkloadMembers<RequiredOperations> {
   readonly name: string;
   readonly aliases: readonly string[];
   readonly summary: string;
@@ -47,11 +55,8 @@ export interface Workload {
    * @param history the operations so far, which show the keys to read.
    */
   finalGenerator(options: WorkloadOptions, history?: History): Generator | null;
-  /**
-   * The liveness check: operations, at least one of each type, that must succeed while a majority is healthy.
-   * @param attempt differs on each retry.
-   */
-  demands(client: number, options: WorkloadOptions, attempt: number): readonly OpTemplate[];
+  /** The liveness check: operations, at least one of each type, that must succeed while a majority is healthy. Required. */
+  readonly requiredOperations?: RequiredOperations;
   /**
    * Returns a read-only replacement for an operation. Clients only read for a short time after faults, because new
    * writes would hide lost or stale values. Omit it if writes hide nothing, or if there is no read-only operation.

@@ -10,6 +10,7 @@ const EXPORTED = /^export (\{[^}]*\}|\*) from "(.+)"/gm;
 const namesIn = (braces) =>
   braces
     .slice(1, -1)
+    .replaceAll("/** @internal */", "")
     .split(",")
     .map((name) => name.trim())
     .filter((name) => name !== "" && !name.startsWith("type "))

@@ -14,9 +14,12 @@ export { staleness } from "../checkers/consistency/staleness/checker.ts";
 export { defineChecker } from "../checkers/define-checker.ts";
 export { isRead } from "../checkers/final-reads.ts";
 export {
+  /** @internal */
   namedReason,
+  /** @internal */
   takeMost,
   verdictOn as resultOfFindings,
+  /** @internal */
   withLostWrites,
 } from "../checkers/findings.ts";
 export { type LoadPhase, type LoadPhases, loadPhases } from "../checkers/health/load-phases.ts";
@@ -30,6 +33,7 @@ export { ISOLATION_MODELS } from "../checkers/transactions/levels/isolation-leve
 export { listAppend } from "../checkers/transactions/list-append.ts";
 export {
   checkModels,
+  /** @internal */
   forbiddenFirst,
   modelsBrokenBy,
   modelsImpliedBy,
@@ -52,12 +56,23 @@ export {
   completionOfThrown,
   errorMeaning,
 } from "../client/outcomes.ts";
-export { assertNever } from "../core/assert.ts";
+export {
+  /** @internal */
+  assertNever,
+} from "../core/assert.ts";
 export { UsageError } from "../core/errors.ts";
 export { faultRecords, faultWindows } from "../core/faults/faults.ts";
 export { beforeFinalReads, finalPhaseIndex } from "../core/history/final-phase.ts";
-export { groupBy, History, outcomeOf } from "../core/history/history.ts";
-export { harnessNote } from "../core/history/notes.ts";
+export {
+  /** @internal */
+  groupBy,
+  History,
+  outcomeOf,
+} from "../core/history/history.ts";
+export {
+  /** @internal */
+  harnessNote,
+} from "../core/history/notes.ts";
 export { errorName, lineOf } from "../core/history/op.ts";
 export { SkippedOperations } from "../core/history/skipped.ts";
 export {
@@ -68,18 +83,40 @@ export { NEMESIS, NS_PER_MS } from "../core/ids.ts";
 export { DEFAULT_TRANSACTION_SHAPE } from "../core/plans/plan.ts";
 export { random } from "../core/random.ts";
 export { unknownName } from "../core/unknown-name.ts";
-export { countBelow, partitionPoint } from "../core/values/binary-search.ts";
-export { elementsOf, pairsOf, wholeNumberOf, wordOf as keywordName } from "../core/values/exact.ts";
+export {
+  /** @internal */
+  countBelow,
+  /** @internal */
+  partitionPoint,
+} from "../core/values/binary-search.ts";
+export {
+  /** @internal */
+  elementsOf,
+  /** @internal */
+  pairsOf,
+  /** @internal */
+  wholeNumberOf,
+  wordOf as keywordName,
+} from "../core/values/exact.ts";
 export { canonicalJson, compareJson, jsonEqual } from "../core/values/json.ts";
-export { PersistentList } from "../core/values/persistent-list.ts";
-export { START_BALANCE } from "../core/verdicts/accounts.ts";
+export {
+  /** @internal */
+  PersistentList,
+} from "../core/values/persistent-list.ts";
+export {
+  /** @internal */
+  START_BALANCE,
+} from "../core/verdicts/accounts.ts";
 export {
   objectModelsIn,
   TRANSACTION_MODELS,
   transactionModelsIn,
 } from "../core/verdicts/consistency.ts";
 export { renderFinding, renderResult, renderText } from "../core/verdicts/render.ts";
-export { SHARD_LOAD_CHECKER } from "../core/verdicts/shard-load.ts";
+export {
+  /** @internal */
+  SHARD_LOAD_CHECKER,
+} from "../core/verdicts/shard-load.ts";
 export { joinText, opRange, opRef, opRefs, text } from "../core/verdicts/text.ts";
 export { withSkipped as withSkippedOperations } from "../core/verdicts/verdict.ts";
 export { followedBy } from "../generator/followed-by.ts";

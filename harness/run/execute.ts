@@ -1,11 +1,11 @@
-import type { WorkloadOptions } from "../../workloads/workload.ts";
+import type { Workload, WorkloadOptions } from "../../workloads/workload.ts";
 import { broadcastSession } from "../client/broadcast-session.ts";
 import type { Session } from "../client/client.ts";
 import { notifyingOnClose } from "../client/notify-on-close.ts";
 import { retryingSession } from "../client/retrying-session.ts";
 import { bothMessageObservers, type MessageObserver } from "../cluster/local/message-observer.ts";
 import { MessageRecorder } from "../cluster/local/message-recorder.ts";
-import { HarnessError } from "../core/errors.ts";
+import { HarnessError, UsageError } from "../core/errors.ts";
 import type { History } from "../core/history/history.ts";
 import type { Op } from "../core/history/op.ts";
 import type { Trace } from "../core/history/trace.ts";
@@ -166,7 +166,7 @@ export function runOnCluster(
         return workload.openClient(session, node, workloadOptions);
       },
       liveness: livenessOf(testCase, (client, attempt) =>
-        workload.demands(client, workloadOptions, attempt),
+        requiredOperationsOf(workload)(client, workloadOptions, attempt),
       ),
       opTimeoutMs: CALLS_PER_OP * plan.callTimeoutMs,
       startMs: traits.startMs,
@@ -223,7 +223,7 @@ function withContext(
 
 function livenessOf(
   { plan, system }: Case,
-  demands: LivenessOptions["demands"],
+  requirements: LivenessOptions["requirements"],
 ): LivenessOptions | null {
   const { livenessMs: budgetMs } = plan;
   if (budgetMs === 0) return null;
@@ -236,7 +236,7 @@ function livenessOf(
     budgetMs,
     voters,
     needed: system.neededToServe?.(voters.length, plan.settings),
-    demands,
+    requirements,
     quorumsIn,
   };
 }
@@ -260,4 +260,12 @@ function workloadOptionsOf(plan: Plan): WorkloadOptions {
     transactions,
     ...(topology === undefined ? {} : { topology }),
   };
+}
+
+function requiredOperationsOf(workload: Workload): NonNullable<Workload["requiredOperations"]> {
+  const required = workload.demands ?? workload.requiredOperations;
+  if (required !== undefined) return required.bind(workload);
+  throw new UsageError(`The workload ${workload.name} has no requiredOperations`, {
+    hint: "Add requiredOperations: () => [...], with operations that must succeed after recovery.",
+  });
 }

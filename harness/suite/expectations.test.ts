@@ -74,7 +74,7 @@ describe("an expected violation", () => {
 });
 
 test("runs all configurations of a system, starting with those that have a known anomaly", async () => {
-  const usual = { settings: {}, nemesis: null, nodeCount: 3, theory: "why" };
+  const usual = { settings: {}, nemesis: null, nodeCount: 3, rationale: "why" };
   const catalogue = {
     whereItShows: () => null,
     configurationsOf: (system: string) => [

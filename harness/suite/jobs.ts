@@ -52,7 +52,7 @@ export interface KnownConfiguration
   extends Pick<SuiteJob, "settings" | "workload" | "nemesis" | "nodeCount">,
     Partial<Pick<SuiteJob, "concurrency" | "nemesisInterval" | "timeLimit">> {
   readonly shows?: string | undefined;
-  readonly theory: string;
+  readonly rationale: string;
 }
 
 const EMPTY_CATALOG: SystemCatalog = { whereItShows: () => null, configurationsOf: () => [] };
@@ -105,7 +105,7 @@ function configurationsOf(suite: Suite, catalog: SystemCatalog): readonly SuiteJ
   const { axes, exclude, run } = suite;
   return suite.configurationsOf.flatMap((system) =>
     axes.driver.flatMap((driver) =>
-      catalog.configurationsOf(system, driver).flatMap(({ shows, theory, ...usual }) => {
+      catalog.configurationsOf(system, driver).flatMap(({ shows, rationale, ...usual }) => {
         const { nemesis, nodeCount, settings, workload } = usual;
         const coordinates = { system, settings, workload, nemesis, driver, nodeCount, bug: null };
         if (exclude.some((match) => matches(coordinates, match))) return [];
@@ -118,7 +118,7 @@ function configurationsOf(suite: Suite, catalog: SystemCatalog): readonly SuiteJ
           isCanary,
           testCount: isCanary ? RUNS_PER_CANARY : run.testCount,
           weight: 1,
-          expected: isCanary ? { anomaly: null, why: `${shows}: ${theory}` } : null,
+          expected: isCanary ? { anomaly: null, why: `${shows}: ${rationale}` } : null,
         };
       }),
     ),

@@ -8,10 +8,10 @@ import { UsageError } from "../core/errors.ts";
 import { FAULT_NAMES } from "../core/faults/faults.ts";
 import { unknownName } from "../core/unknown-name.ts";
 import { callingFile } from "./calling-file.ts";
-import { assertDeclared } from "./declared-settings.ts";
 import type { RoleDefinition, SettingValue, SystemDefinition } from "./definition.ts";
 import { definitionSchema, inDependencyOrder, type ParsedDefinition } from "./definition-schema.ts";
 import { NODE_FIELDS, type ParsedRole, roleFrom, roleSchema } from "./role-schema.ts";
+import { anyText, defineSettings } from "./settings.ts";
 import { strictOptions } from "./strict-options.ts";
 import type { Claim, Settings, System } from "./system.ts";
 import { faultsSchema, modelsSchema, parseDefinition } from "./system-fields.ts";
@@ -77,6 +77,13 @@ export function systemOf(definition: ParsedDefinition): System & { readonly node
     Math.max(...[definition, ...Object.values(definition.roles ?? {})].map((it) => it[field] ?? 0));
   const listed = typeof workloads === "object" ? workloads : undefined;
   const hasVersions = rolesOf(nodes).some((it) => it.image ?? it.packages ?? it.versionedPackage);
+  const implied = hasVersions ? ["version", "upgrade"] : [];
+  const table =
+    declared &&
+    defineSettings(name, {
+      ...Object.fromEntries(implied.map((it) => [it, anyText("", "")])),
+      ...Object.fromEntries(declared.map((it) => [it.name, it])),
+    });
   return {
     name,
     summary,
@@ -85,8 +92,7 @@ export function systemOf(definition: ParsedDefinition): System & { readonly node
     settings: declared?.map(({ name, summary, initial }) => ({ name, summary, initial })) ?? [],
     checkSettings(given, version) {
       definition.checkSettings?.(given, version);
-      if (declared)
-        assertDeclared(name, declared, hasVersions ? ["version", "upgrade"] : [], given);
+      table?.read(given);
     },
     workloads:
       listed?.map((it) => (typeof it === "string" ? it : it.name)) ?? suitableWorkloads(nodes),

@@ -1,5 +1,5 @@
 import type { Workload } from "../../workloads/workload.ts";
-import type { AcceptedFaultName } from "../api/compat/old-names.ts";
+import type { AcceptedFaultName, OldConfigurationOptions } from "../api/compat/old-names.ts";
 import type {
   KubernetesWorkloads,
   Role,
@@ -193,7 +193,8 @@ export interface SystemDefinition<Methods extends object = object, Name extends 
   /** Overloads the system once in each run, and adds the `recovery` checker. Default: no overload. */
   readonly overload?: OverloadDefinition | undefined;
   /** Known ways to run the system, with their expected results, for `configurationsOf` in a suite. */
-  readonly configurations?: readonly (Pick<Configuration, "name" | "theory" | "workload"> &
+  readonly configurations?: readonly (Pick<Configuration, "name" | "workload"> &
+    OldConfigurationOptions &
     Partial<Configuration>)[];
   /** Planted bugs (deliberate defects), which `--bug` enables. `command` and `env` receive the enabled ones as `bugs`. */
   readonly bugs?: readonly PlantedBug[];

@@ -1,12 +1,11 @@
 import { z } from "zod";
-import { storedFaultName } from "../api/compat/old-names.ts";
+import { storedFaultName, withCurrentNames } from "../api/compat/old-names.ts";
 import { UsageError } from "../core/errors.ts";
 import { FAULT_NAMES, type FaultName } from "../core/faults/faults.ts";
 import { MOST } from "../core/plans/limits.ts";
 import { CONSISTENCY_MODELS, TRANSACTION_MODELS } from "../core/verdicts/consistency.ts";
-import { settingsSchema } from "./declared-settings.ts";
-import { func, strictOptions } from "./strict-options.ts";
-import type { BuiltIn, PlantedBug } from "./system.ts";
+import { strictOptions } from "./strict-options.ts";
+import type { PlantedBug } from "./system.ts";
 
 export const nameSchema = z.string().min(1);
 export const secondsSchema = z.number().positive().max(MOST.timeLimitS);
@@ -17,7 +16,7 @@ export const faultsSchema = z.array(
 
 const bugSchema = z.looseObject({ name: nameSchema, summary: nameSchema });
 
-/** The fields that every system has, whatever its nodes are made of. */
+/** The fields that describe a system as a whole, whatever its nodes are made of. */
 export const SYSTEM_FIELDS = {
   // The name becomes part of a folder name.
   name: z.string().regex(/^[^/\\]+$/, "expected a name such as my-service"),
@@ -33,20 +32,23 @@ export const SYSTEM_FIELDS = {
   }).optional(),
   configurations: z
     .array(
-      strictOptions({
-        name: nameSchema,
-        settings: z.record(z.string(), z.string()).default({}),
-        workload: nameSchema,
-        breaks: modelsSchema.default([]),
-        shows: nameSchema.exactOptional(),
-        faults: faultsSchema.exactOptional(),
-        timeLimit: secondsSchema.exactOptional(),
-        versions: strictOptions({
-          from: nameSchema.exactOptional(),
-          before: nameSchema.exactOptional(),
-        }).exactOptional(),
-        theory: nameSchema,
-      }),
+      z.preprocess(
+        (it) => withCurrentNames(Object(it), "rationale"),
+        strictOptions({
+          name: nameSchema,
+          settings: z.record(z.string(), z.string()).default({}),
+          workload: nameSchema,
+          breaks: modelsSchema.default([]),
+          shows: nameSchema.exactOptional(),
+          faults: faultsSchema.exactOptional(),
+          timeLimit: secondsSchema.exactOptional(),
+          versions: strictOptions({
+            from: nameSchema.exactOptional(),
+            before: nameSchema.exactOptional(),
+          }).exactOptional(),
+          rationale: nameSchema,
+        }),
+      ),
     )
     .optional(),
   bugs: z
@@ -59,36 +61,6 @@ export const SYSTEM_FIELDS = {
     .default([]),
   experimental: nameSchema.optional(),
 };
-
-const ofSettings = func<unknown>("(settings) => ...").optional();
-
-/** A built-in system has the common fields, and those that only code running inside Faultline can provide. */
-const builtInSchema = strictOptions({
-  ...SYSTEM_FIELDS,
-  nodes: z.looseObject({ entry: nameSchema }),
-  settings: settingsSchema,
-  checkSettings: ofSettings,
-  workloads: z.array(nameSchema).min(1),
-  workloadsFor: ofSettings,
-  claimOf: ofSettings,
-  nodeCount: z.number().int().positive().max(MOST.nodes).optional(),
-  failoverMs: z.number().positive().optional(),
-  rejoinMs: z.number().positive().optional(),
-  callTimeoutMs: z.number().positive().optional(),
-  administration: z.looseObject({}).optional(),
-  hasLeaders: z.boolean().optional(),
-  deduplicatesRequests: z.boolean().optional(),
-  servesWhenWhole: z.enum(["majority", "all"]).optional(),
-  votersOf: ofSettings,
-  neededToServe: ofSettings,
-  answersWanted: ofSettings,
-  drawSettings: ofSettings,
-});
-
-/** @throws UsageError as {@link parseDefinition}. */
-export function assertValidSystem(system: BuiltIn): void {
-  parseDefinition(builtInSchema, system);
-}
 
 /** @throws UsageError with the path of each invalid field. */
 export function parseDefinition<Parsed>(schema: z.ZodType<Parsed>, definition: unknown): Parsed {

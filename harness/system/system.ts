@@ -88,7 +88,7 @@ export interface Configuration {
   /** The server versions to which the prediction applies, such as those before a fix. Default: all versions. */
   readonly versions?: { readonly from?: string; readonly before?: string };
   /** The reason for the prediction, in one sentence, with its source. */
-  readonly theory: string;
+  readonly rationale: string;
 }
 
 /** Properties of the nodes' internal state that must hold across all nodes of a run. */

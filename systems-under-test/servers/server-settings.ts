@@ -1,5 +1,5 @@
+import { defineSettings, type SettingType } from "../../harness/system/settings.ts";
 import type { Settings } from "../../harness/system/system.ts";
-import { defineSettings, type SettingType } from "../kit/settings.ts";
 
 /** The settings of a server. Reading ignores other keys, because `with` lets a user add settings. */
 export function defineServerSettings<Of extends Readonly<Record<string, SettingType<unknown>>>>(

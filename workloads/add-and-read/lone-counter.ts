@@ -29,7 +29,7 @@ export function loneCounter({
       ),
     finalGenerator: () => lastReads(),
     finalTimeoutMs: PATIENT_FINAL_MS,
-    demands: () => [
+    requiredOperations: () => [
       { f: "add", value: 1 },
       { f: "read", value: null },
     ],

@@ -28,7 +28,7 @@ export const bank: Workload = {
   generator: ({ keyCount, seed }) => clients(emitEach((n) => bankOp(seed, n, keyCount))),
   finalGenerator: () => delay(INTERVAL_MS, clients(eachThread(untilOk(emit(READ))))),
   // Only reads: a transfer may fail for insufficient funds, which is not a liveness failure.
-  demands: () => [READ],
+  requiredOperations: () => [READ],
   wantsAllNodes: [READ.f],
   openClient: (session, home, { callTimeoutMs, keyCount }) =>
     openBankClient({ session, home, callTimeoutMs, accountCount: accountCount(keyCount) }),

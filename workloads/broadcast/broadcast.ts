@@ -26,7 +26,7 @@ export const broadcast: Workload = {
     ),
   finalGenerator: () => lastReads(),
   finalTimeoutMs: PATIENT_FINAL_MS,
-  demands: (client) => [
+  requiredOperations: (client) => [
     { f: "broadcast", value: -1 - client },
     { f: "read", value: null },
   ],

@@ -30,7 +30,7 @@ export const consumerGroup: Workload = {
       (thread) => thread === 0,
       settled(keyCount, (key) => untilOk(emit({ f: "scan", key: String(key), value: null }))),
     ),
-  demands: (client, { concurrency }, attempt) => [
+  requiredOperations: (client, { concurrency }, attempt) => [
     { f: "send", key: "0", value: -1 - client - concurrency * attempt },
     { f: "poll", value: null },
   ],

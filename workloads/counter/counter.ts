@@ -22,7 +22,7 @@ export const counter: Workload = {
     return clients(emitEach((n) => counterOp(seed, { keyCount, least }, n)));
   },
   finalGenerator: ({ keyCount }) => settledReads(keyCount),
-  demands: (_client, { keyCount }) =>
+  requiredOperations: (_client, { keyCount }) =>
     Array.from({ length: keyCount }, (_, key) => key).flatMap((key) => [
       { f: "add", key, value: 1 },
       { f: "read", key, value: null },

@@ -16,7 +16,7 @@ export const crdt: Workload = {
   generator: ({ seed, keyCount, settings }) =>
     clients(crdtOps({ seed, keyCount, type: crdtTypeOf(settings) })),
   finalGenerator: ({ concurrency, keyCount }) => finalRounds(concurrency, keyCount),
-  demands: (client, { keyCount, settings }) =>
+  requiredOperations: (client, { keyCount, settings }) =>
     crdtRequirements(crdtTypeOf(settings), client, keyCount),
   openClient: (session, home, { callTimeoutMs, settings }) =>
     openCrdtClient({ session, home, type: crdtTypeOf(settings), callTimeoutMs }),

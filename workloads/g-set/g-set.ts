@@ -20,7 +20,7 @@ export const gSet: Workload = {
     ),
   finalGenerator: () => lastReads(),
   finalTimeoutMs: PATIENT_FINAL_MS,
-  demands: (client) => [
+  requiredOperations: (client) => [
     { f: "add", value: -1 - client },
     { f: "read", value: null },
   ],

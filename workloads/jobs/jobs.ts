@@ -32,7 +32,7 @@ export const jobs: Workload = {
   requests: ["submit", "receive", "ack", "nack", "list"],
   generator: operations,
   finalGenerator: finalLists,
-  demands: (client, { concurrency, keyCount }, attempt) => [
+  requiredOperations: (client, { concurrency, keyCount }, attempt) => [
     { f: "submit", key: "0", value: -1 - client - concurrency * attempt },
     { f: "receive", key: "0", value: null },
     ...Array.from({ length: keyCount }, (_, key) => list(key)),

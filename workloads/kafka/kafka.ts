@@ -42,7 +42,7 @@ export const kafka: Workload = {
       ),
     ),
   finalTimeoutMs: PATIENT_FINAL_MS,
-  demands: (client) => [{ f: "send", key: "0", value: -1 - client }, POLL],
+  requiredOperations: (client) => [{ f: "send", key: "0", value: -1 - client }, POLL],
   openClient: (session, home, { callTimeoutMs, keyCount }) =>
     openLogClient({ session, home, callTimeoutMs, keys: keysOf(keyCount) }),
   checkers: () => [logChecker()],

@@ -22,7 +22,7 @@ export const listAppend: Workload = {
     clients(transactionOps({ ...transactions, seed, keyCount, readers, turns, writer: "append" })),
   finalGenerator: ({ keyCount }, history) => allClientsRead(keyCount, history),
   // Only reads: these operations are retried, and a retried append would appear twice.
-  demands: (_client, { keyCount }) => [readAll(keyCount)],
+  requiredOperations: (_client, { keyCount }) => [readAll(keyCount)],
   lookInstead: readsInstead,
   openClient: (session, home, { callTimeoutMs }) =>
     openTransactionClient({ session, home, callTimeoutMs }),

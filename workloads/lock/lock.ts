@@ -13,7 +13,7 @@ export const lock: Workload = {
   generator: ({ keyCount, seed }) => clients(sections(seed, keyCount)),
   finalGenerator: () => null,
   // Each attempt uses a fresh lock, because others may be held indefinitely. A release could fail on an expired lease.
-  demands: (client, { concurrency }, attempt) => [
+  requiredOperations: (client, { concurrency }, attempt) => [
     { f: "acquire", key: -1 - client - concurrency * attempt, value: null },
   ],
   openClient: (session, home, options) => {

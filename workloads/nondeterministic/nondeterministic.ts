@@ -24,7 +24,7 @@ export const nondeterministic: Workload = {
       }),
     ),
   finalGenerator: ({ concurrency, keyCount }) => finalRounds(concurrency, keyCount),
-  demands: () => ["randomize", "read"].map((f) => ({ f, key: 0, value: null })),
+  requiredOperations: () => ["randomize", "read"].map((f) => ({ f, key: 0, value: null })),
   openClient: (session, home, { callTimeoutMs }) =>
     homeClient({ session, home, callTimeoutMs }, exchangeOf),
   checkers: (claimed) => [replicasAgree(mustConverge(objectModelsIn(claimed)))],

@@ -19,7 +19,7 @@ export const queue: Workload = {
       untilEmpty({ f: "dequeue", key, value: null }, (taken) => taken !== null),
     ),
   // Negative values are unused so far. Each attempt needs a new one, because an earlier attempt may have taken effect.
-  demands: (client, { concurrency, keyCount }, attempt) =>
+  requiredOperations: (client, { concurrency, keyCount }, attempt) =>
     Array.from({ length: keyCount }, (_, key) => key).flatMap((key) => [
       { f: "enqueue", key, value: -1 - client - concurrency * attempt },
       { f: "dequeue", key, value: null },

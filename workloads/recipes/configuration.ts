@@ -29,7 +29,7 @@ export const configuration: Workload = {
       ),
     ),
   finalGenerator: () => settled(1, () => untilOk(emit({ f: "read", value: null }))),
-  demands: (client, { concurrency }, attempt) => [
+  requiredOperations: (client, { concurrency }, attempt) => [
     { f: "configure", value: -1 - client - concurrency * attempt },
     { f: "read", value: null },
   ],

@@ -18,7 +18,7 @@ export const group: Workload = {
   generator: ({ seed }) =>
     clients(emitEach((n) => ({ f: random(seed, "group", n).pick(OPERATIONS), value: null }))),
   finalGenerator: () => settled(1, () => untilOk(emit({ f: "members", value: null }))),
-  demands: () => ["join", "members", "leave"].map((f) => ({ f, value: null })),
+  requiredOperations: () => ["join", "members", "leave"].map((f) => ({ f, value: null })),
   openClient: (session, home, { callTimeoutMs }) => openGroupClient(session, home, callTimeoutMs),
   checkers: () => [groupChecker()],
 };

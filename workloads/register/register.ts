@@ -32,7 +32,7 @@ export const register: Workload = {
     return delay(FINAL_READ_INTERVAL_MS, clients(eachThread(reads)));
   },
   // Negative values cannot collide with earlier writes.
-  demands: (client, { keyCount }) =>
+  requiredOperations: (client, { keyCount }) =>
     Array.from({ length: keyCount }, (_, key) => key).flatMap((key) => [
       { f: "read", key, value: null },
       { f: "write", key, value: -1 - client },

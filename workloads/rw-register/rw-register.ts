@@ -21,7 +21,7 @@ export const rwRegister: Workload = {
     clients(transactionOps({ ...transactions, seed, keyCount, readers, writer: "w" })),
   finalGenerator: ({ keyCount }, history) => allClientsRead(keyCount, history),
   // Only reads: these operations are retried, and a retried write would no longer be unique.
-  demands: (_client, { keyCount }) => [readAll(keyCount)],
+  requiredOperations: (_client, { keyCount }) => [readAll(keyCount)],
   lookInstead: readsInstead,
   openClient: (session, home, { callTimeoutMs }) =>
     openTransactionClient({ session, home, callTimeoutMs }),

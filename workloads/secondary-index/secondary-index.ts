@@ -41,7 +41,7 @@ export const secondaryIndex: Workload = {
     const steps = concat(reads, sleep(CATCH_UP_MS), ...finds);
     return onThreads((thread) => thread === 0, delay(FINAL_INTERVAL_MS, steps));
   },
-  demands: () => [
+  requiredOperations: () => [
     { f: "read", key: 0 },
     { f: "find", key: TAGS[0] },
   ],

@@ -15,7 +15,7 @@ export const sessions: Workload = {
   generator: ({ seed, keyCount }) => clients(sessionOps({ seed, keyCount })),
   finalGenerator: ({ keyCount }) => settledReads(keyCount),
   // Negative values are unused so far. Each attempt needs a new one, because an earlier attempt may have taken effect.
-  demands: (client, { concurrency, keyCount }, attempt) =>
+  requiredOperations: (client, { concurrency, keyCount }, attempt) =>
     Array.from({ length: keyCount }, (_, key) => key).flatMap((key) => [
       { f: "write", key, value: -1 - client - concurrency * attempt },
       { f: "read", key, value: null },

@@ -16,7 +16,7 @@ export const set: Workload = {
   generator: ({ seed, keyCount }) => clients(emitEach((n) => setOp(seed, keyCount, n))),
   finalGenerator: ({ keyCount }) => settledReads(keyCount),
   // Negative values cannot collide with earlier adds.
-  demands: (client, { keyCount }) =>
+  requiredOperations: (client, { keyCount }) =>
     Array.from({ length: keyCount }, (_, key) => key).flatMap((key) => [
       { f: "add", key, value: -1 - client },
       { f: "read", key, value: null },

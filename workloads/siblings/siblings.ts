@@ -14,7 +14,7 @@ export const siblings: Workload = {
   generator: ({ seed, keyCount }) => clients(siblingOps({ seed, keyCount })),
   finalGenerator: ({ concurrency, keyCount }) => finalRounds(concurrency, keyCount),
   // Negative values cannot collide with earlier writes.
-  demands: (client, { keyCount }) =>
+  requiredOperations: (client, { keyCount }) =>
     Array.from({ length: keyCount }, (_, key) => key).flatMap((key) => [
       { f: "read", key },
       { f: "write", key, value: -1 - 2 * client },

@@ -20,7 +20,7 @@ export const text: Workload = {
   requests: ["read", "insert", "delete"],
   generator: (options) => clients(edits(options)),
   finalGenerator: ({ concurrency, keyCount }) => finalRounds(concurrency, keyCount),
-  demands: (client, { concurrency }, attempt) => {
+  requiredOperations: (client, { concurrency }, attempt) => {
     const character = -1 - client - attempt * concurrency;
     return [
       { f: "insert", key: 0, value: { character, position: 0 } },

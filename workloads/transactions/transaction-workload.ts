@@ -36,7 +36,7 @@ export function transactionWorkload({
     generator: ({ keyCount, seed, turns = false }: WorkloadOptions) =>
       clients(emitEach((n) => op(seed, n, keyCount, turns))),
     // Only reads: these operations are retried, and a retried write would no longer be unique.
-    demands: () => [readAll(1)],
+    requiredOperations: () => [readAll(1)],
     ...(looks ? { lookInstead: readsInstead } : {}),
     openClient: (session, home, { callTimeoutMs }) =>
       openTransactionClient({ session, home, callTimeoutMs }),

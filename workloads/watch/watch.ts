@@ -36,7 +36,7 @@ export const watch: Workload = {
       ),
     ),
   // Negative values are unused so far. Each attempt needs a new one, because an earlier attempt may have taken effect.
-  demands: (client, { concurrency, keyCount }, attempt) =>
+  requiredOperations: (client, { concurrency, keyCount }, attempt) =>
     Array.from({ length: keyCount }, (_, key) => key).flatMap((key) => [
       { f: "write", key, value: -1 - client - concurrency * attempt },
       { f: "watch", key, value: null },

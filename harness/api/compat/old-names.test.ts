@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { defineWorkload } from "../../../workloads/define-workload.ts";
 import { faultOf } from "../../nemesis/defined-fault.ts";
 import { parseFaults } from "../../nemesis/parse-faults.ts";
 import { traitsOf } from "../../run/drivers/node-traits.ts";
@@ -114,4 +115,28 @@ test("an option that is missing, or set under both names, is rejected", () => {
 test("a renamed planted bug is still accepted by its old name", async () => {
   const { flags } = await requestOf({ system: "coordination", bugs: ["takes-anybody"] });
   expect(flags.bug).toEqual(["accepts-newer-client"]);
+});
+
+test("a workload accepts the earlier names of its options", async () => {
+  const workload = defineWorkload({
+    name: "old",
+    requests: { get: { answer: (reply) => reply.total } },
+    atTheEnd: ["audit"],
+  });
+  expect(workload.requests).toEqual(["get", "audit"]);
+  expect(workload.demands(0, { seed: 1 }, 0)).toEqual([{ f: "get", value: null }]);
+  const session = { call: async () => ({ type: "get_ok", total: 7 }) };
+  const completion = await workload.openClient(session, "n1", {}).invoke({ f: "get", value: null });
+  expect(completion).toMatchObject({ type: "ok", value: 7 });
+});
+
+test("a configuration accepts the earlier name of its rationale", () => {
+  const configurations = [{ name: "default", workload: "register", theory: "one node" }];
+  const system = defineSystem({
+    name: "old",
+    command: ["node", "a.js"],
+    client: class {},
+    configurations,
+  });
+  expect(system.configurations[0].rationale).toBe("one node");
 });

@@ -97,6 +97,18 @@ export interface OldRequestOptions {
   readonly answer?: (reply: JsonObject & { readonly type: string }) => Json | undefined;
 }
 
+/** The earlier names of the options of a system's configuration. */
+export interface OldConfigurationOptions {
+  /** @deprecated Use `rationale`. */
+  readonly theory?: string;
+}
+
+/** The earlier names of the members of a full workload. */
+export interface OldWorkloadMembers<RequiredOperations> {
+  /** @deprecated Use `requiredOperations`. */
+  readonly demands?: RequiredOperations;
+}
+
 const OLD_NAMES = {
   inject: "act",
   verify: "proof",

@@ -13,7 +13,7 @@ export function apiPage(): string {
     const file = program.getSourceFile(path);
     const module = file && checker.getSymbolAtLocation(file);
     if (!module) throw new Error(`${path} exports nothing`);
-    return checker.getExportsOfModule(module).filter((it) => !isDeprecated(it));
+    return checker.getExportsOfModule(module).filter((it) => !isUndocumented(it));
   };
   const entriesOf = (symbols: readonly ts.Symbol[]): readonly Entry[] =>
     symbols.map((symbol) => entryOf(symbol, checker)).sort((a, b) => (a.name < b.name ? -1 : 1));
@@ -76,9 +76,9 @@ function resolved(symbol: ts.Symbol, checker: ts.TypeChecker): ts.Symbol {
   return symbol.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(symbol) : symbol;
 }
 
-function isDeprecated({ declarations = [] }: ts.Symbol): boolean {
+function isUndocumented({ declarations = [] }: ts.Symbol): boolean {
   return declarations.some(
-    (it) => ts.isExportSpecifier(it) && it.getFullText().includes("@deprecated"),
+    (it) => ts.isExportSpecifier(it) && /@(deprecated|internal)/.test(it.getFullText()),
   );
 }
 

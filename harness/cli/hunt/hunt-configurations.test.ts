@@ -16,7 +16,7 @@ const EVENTUAL: Configuration = {
   settings: { r: "1", w: "1" },
   workload: "sessions",
   breaks: ["linearizable"],
-  theory: "eventual",
+  rationale: "eventual",
 };
 
 test("a row shows the models that held, the number of violations, and the theory", () => {

@@ -95,7 +95,7 @@ function undecidedRuns({ configuration, tally }: ConfigurationRow): readonly str
 
 function cellsOf(row: ConfigurationRow): readonly (string | number)[] {
   const { configuration, tally } = row;
-  const { name, settings, theory, workload } = configuration;
+  const { name, settings, rationale, workload } = configuration;
   const set = Object.entries(settings).map(([key, value]) => `${key}=${value}`);
   const broken = [...tally.models].filter(([, count]) => count.broken > 0);
   return [
@@ -106,7 +106,7 @@ function cellsOf(row: ConfigurationRow): readonly (string | number)[] {
     heldIn(row).join(", "),
     broken.map(([model, count]) => `${model} ${count.broken}`).join(", "),
     tally.unknown,
-    theory,
+    rationale,
   ];
 }
 

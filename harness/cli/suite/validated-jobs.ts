@@ -49,14 +49,14 @@ const CATALOG: SystemCatalog = {
     const system = findNamed("system", name, SYSTEMS);
     const { nodeCount = 5, runDefaults } = system;
     const configurations = configurationsOn(system, driver);
-    return configurations.map(({ faults, settings, shows, theory, timeLimit, workload }) => ({
+    return configurations.map(({ faults, settings, shows, rationale, timeLimit, workload }) => ({
       ...runDefaults,
       ...(timeLimit === undefined ? {} : { timeLimit }),
       nemesis: faults === undefined ? null : faults.join() || "none",
       nodeCount,
       settings,
       shows,
-      theory,
+      rationale,
       workload,
     }));
   },

@@ -58,7 +58,7 @@ async function requirement(setting: Setting = {}) {
       seed: 1,
       budgetMs: 1_000,
       voters: cluster.nodes,
-      demands: (client) => [
+      requirements: (client) => [
         { f: "write", key: 0, value: client },
         { f: "read", key: 0, value: null },
       ],
@@ -110,7 +110,7 @@ test("each retry gets its own attempt number", async () => {
   const { history } = await requirement({
     answer: () => ({ type: refusals-- > 0 ? "info" : "ok" }),
     homes: ["n1"],
-    liveness: { demands: (_, attempt) => [{ f: "write", key: 0, value: attempt }] },
+    liveness: { requirements: (_, attempt) => [{ f: "write", key: 0, value: attempt }] },
   });
   const written = history.operations.map(({ invoke }) => invoke.value);
   expect(written).toHaveLength(6);

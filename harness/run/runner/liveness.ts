@@ -18,7 +18,7 @@ export interface LivenessOptions extends CoreOptions {
   /** The time that the core's clients have to complete their operations. */
   readonly budgetMs: number;
   /** The operations that a client must complete, in order. `attempt` is different on every try. */
-  readonly demands: (client: number, attempt: number) => readonly OpTemplate[];
+  readonly requirements: (client: number, attempt: number) => readonly OpTemplate[];
 }
 
 export interface LivenessPhase {
@@ -71,14 +71,14 @@ async function requireOf(phase: LivenessPhase, initialCore: readonly NodeId[]): 
   const { cluster, homes, journal, liveness } = phase;
   let core = initialCore;
   for (let round = 1; ; round++) {
-    const demands = requirementsOf(phase, await servedNodes(phase, core), round);
+    const requirements = requirementsOf(phase, await servedNodes(phase, core), round);
     const before = journal.history().columns.count;
-    if (!(await phase.drive(requiredOperations(liveness.budgetMs, demands)))) return;
+    if (!(await phase.drive(requiredOperations(liveness.budgetMs, requirements)))) return;
     const done = journal.history().operationsWhere((row) => row >= before);
     const grown = await healCore(phase, core);
     if (!grown) return noteProgressNotRequired(phase);
     const served = await servedNodes(phase, grown);
-    const unmet = demands.flatMap(({ thread, node, opsOf }) => {
+    const unmet = requirements.flatMap(({ thread, node, opsOf }) => {
       const own = done.filter(({ invoke }) => Number(invoke.process) % homes.length === thread);
       const next = opsOf(0)[own.filter(({ completion }) => completion?.type === "ok").length];
       if (next === undefined || !served.includes(node)) return [];
@@ -114,14 +114,15 @@ function requirementsOf(
 ): readonly Requirement[] {
   return core.flatMap((node) => {
     const thread = homes.indexOf(node);
-    const opsOf = (attempt: number) => liveness.demands(thread, round * MAX_ATTEMPTS + attempt);
+    const opsOf = (attempt: number) =>
+      liveness.requirements(thread, round * MAX_ATTEMPTS + attempt);
     return thread < 0 ? [] : [{ thread, node, opsOf }];
   });
 }
 
 /** Each client runs its operations in order, retrying each one until it succeeds. */
-function requiredOperations(budgetMs: number, demands: readonly Requirement[]): Generator {
-  const clients = demands.map(({ thread, opsOf }) => {
+function requiredOperations(budgetMs: number, requirements: readonly Requirement[]): Generator {
+  const clients = requirements.map(({ thread, opsOf }) => {
     // A step is polled many times before it starts, so its generator is created only once.
     const steps = concat(
       ...opsOf(0).map((_, step) =>

@@ -10,9 +10,9 @@ import type {
 } from "../../../harness/node/program.ts";
 import type { StoreCommand } from "../../kit/building-blocks/key-value/command.ts";
 import { commandOf } from "../../kit/building-blocks/key-value/requests.ts";
-import type { Setup } from "../../kit/define-system.ts";
 import { DurableWrites, LAZY_SYNC_TIMER } from "../../kit/durable-writes.ts";
 import { Peers } from "../../kit/peers.ts";
+import type { Setup } from "../../kit/program-system.ts";
 import { Acceptor } from "./acceptor.ts";
 import type { PaxosBug } from "./bugs.ts";
 import { ChosenLog } from "./chosen-log.ts";

@@ -1,4 +1,10 @@
-import { choice, defineSettings, flag, integer, type ValuesOf } from "../../kit/settings.ts";
+import {
+  choice,
+  defineSettings,
+  flag,
+  integer,
+  type ValuesOf,
+} from "../../../harness/system/settings.ts";
 
 export const PAXOS_SETTINGS = defineSettings("paxos-kv", {
   quorums: choice(

@@ -1,4 +1,4 @@
-import { defineSystem } from "../../kit/define-system.ts";
+import { programSystem } from "../../kit/program-system.ts";
 import { PAXOS_BUGS } from "./bugs.ts";
 import { PAXOS_CONFIGURATIONS } from "./configurations.ts";
 import { createPaxosInvariants } from "./invariants.ts";
@@ -6,7 +6,7 @@ import { PaxosNode } from "./paxos-node.ts";
 import { quorumsOf } from "./rounds.ts";
 import { PAXOS_SETTINGS } from "./settings.ts";
 
-export const paxosKv = defineSystem({
+export const paxosKv = programSystem({
   name: "paxos-kv",
   group: "consensus",
   summary: "a key-value store replicated with Multi-Paxos: linearizable read, write and cas",

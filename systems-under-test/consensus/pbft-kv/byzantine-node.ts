@@ -8,7 +8,7 @@ import type {
   Request,
   TimerName,
 } from "../../../harness/node/program.ts";
-import type { Setup } from "../../kit/define-system.ts";
+import type { Setup } from "../../kit/program-system.ts";
 import type { PbftBug } from "./bugs.ts";
 import { forgedBatch, forgedChanges, forgedReply, forgedState } from "./forgeries.ts";
 import { type Batch, type PeerMessage, peerMessageSchema } from "./messages.ts";

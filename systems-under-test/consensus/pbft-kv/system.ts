@@ -1,4 +1,4 @@
-import { DEFAULT_TOLERATED_FAULTS, defineSystem } from "../../kit/define-system.ts";
+import { DEFAULT_TOLERATED_FAULTS, programSystem } from "../../kit/program-system.ts";
 import { PBFT_BUGS } from "./bugs.ts";
 import { ByzantinePbftNode } from "./byzantine-node.ts";
 import { PBFT_CONFIGURATIONS } from "./configurations.ts";
@@ -7,7 +7,7 @@ import { PbftNode } from "./pbft-node.ts";
 import { PBFT_SETTINGS } from "./settings.ts";
 import { sizesOf } from "./shared.ts";
 
-export const pbftKv = defineSystem({
+export const pbftKv = programSystem({
   name: "pbft-kv",
   group: "consensus",
   summary: "a Byzantine fault-tolerant key-value store (PBFT): linearizable read, write and cas",

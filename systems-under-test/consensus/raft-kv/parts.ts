@@ -1,6 +1,6 @@
 import type { Env } from "../../../harness/node/program.ts";
 import { KeyValueStore } from "../../kit/building-blocks/key-value/key-value-store.ts";
-import type { Setup } from "../../kit/define-system.ts";
+import type { Setup } from "../../kit/program-system.ts";
 import type { RaftBug } from "./bugs.ts";
 import { Clients } from "./clients.ts";
 import { Commit } from "./commit.ts";

@@ -1,4 +1,10 @@
-import { countOrAll, defineSettings, flag, integer, type ValuesOf } from "../../kit/settings.ts";
+import {
+  countOrAll,
+  defineSettings,
+  flag,
+  integer,
+  type ValuesOf,
+} from "../../../harness/system/settings.ts";
 
 export const RAFT_SETTINGS = defineSettings(
   "raft-kv",

@@ -1,4 +1,4 @@
-import { DEFAULT_TOLERATED_FAULTS, defineSystem } from "../../kit/define-system.ts";
+import { DEFAULT_TOLERATED_FAULTS, programSystem } from "../../kit/program-system.ts";
 import { RAFT_ADMINISTRATION } from "./administration.ts";
 import { RAFT_BUGS } from "./bugs.ts";
 import { createElectability } from "./electability.ts";
@@ -6,7 +6,7 @@ import { createRaftInvariants, type RaftInvariants } from "./invariants.ts";
 import { RaftNode } from "./raft-node.ts";
 import { RAFT_SETTINGS } from "./settings.ts";
 
-export const raftKv = defineSystem({
+export const raftKv = programSystem({
   name: "raft-kv",
   group: "consensus",
   summary: "a key-value store replicated with Raft: linearizable read, write and cas",

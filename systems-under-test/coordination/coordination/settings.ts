@@ -1,4 +1,9 @@
-import { choice, defineSettings, integer, type ValuesOf } from "../../kit/settings.ts";
+import {
+  choice,
+  defineSettings,
+  integer,
+  type ValuesOf,
+} from "../../../harness/system/settings.ts";
 
 export const COORDINATION_SETTINGS = defineSettings("coordination", {
   reads: choice(

@@ -1,4 +1,4 @@
-import { defineSystem } from "../../kit/define-system.ts";
+import { programSystem } from "../../kit/program-system.ts";
 import { COORDINATION_BUGS } from "./bugs.ts";
 import { COORDINATION_CONFIGURATIONS } from "./configurations.ts";
 import { CoordinationNode } from "./coordination-node.ts";
@@ -7,7 +7,7 @@ import { COORDINATION_SETTINGS } from "./settings.ts";
 
 const RECIPES = ["smallest-node", "group", "configuration"] as const;
 
-export const coordination = defineSystem({
+export const coordination = programSystem({
   name: "coordination",
   group: "coordination",
   summary:

@@ -1,7 +1,7 @@
 import type { NodeId } from "../../../harness/core/ids.ts";
 import type { Env } from "../../../harness/node/program.ts";
-import type { Setup } from "../../kit/define-system.ts";
 import type { Handlers } from "../../kit/peers.ts";
+import type { Setup } from "../../kit/program-system.ts";
 import type { ElectionBug } from "./bugs.ts";
 import type { ElectionMessage } from "./messages.ts";
 import type { ElectionSettings } from "./settings.ts";

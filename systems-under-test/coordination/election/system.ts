@@ -1,11 +1,11 @@
-import { defineSystem } from "../../kit/define-system.ts";
+import { programSystem } from "../../kit/program-system.ts";
 import { ELECTION_BUGS } from "./bugs.ts";
 import { ELECTION_CONFIGURATIONS } from "./configurations.ts";
 import { ElectionNode } from "./election-node.ts";
 import { createInvariants } from "./invariants.ts";
 import { ELECTION_SETTINGS } from "./settings.ts";
 
-export const election = defineSystem({
+export const election = programSystem({
   name: "election",
   group: "coordination",
   summary: "leader election by majority vote, the bully algorithm or a ring",

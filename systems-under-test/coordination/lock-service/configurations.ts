@@ -1,4 +1,4 @@
-import { type ConfigurationSpec, DEFAULT_TOLERATED_FAULTS } from "../../kit/define-system.ts";
+import { type ConfigurationSpec, DEFAULT_TOLERATED_FAULTS } from "../../kit/program-system.ts";
 
 const PAUSES =
   "a client that pauses for longer than its lease resumes while another client holds the lock";
@@ -9,25 +9,25 @@ export const LOCK_CONFIGURATIONS: readonly ConfigurationSpec[] = [
     name: "lease",
     settings: { kind: "lease" },
     breaks: ["linearizable"],
-    theory: PAUSES,
+    rationale: PAUSES,
   },
   {
     name: "fenced",
     settings: { kind: "fenced" },
     breaks: ["linearizable", "regular"],
-    theory: `${PAUSES}, and clock skew ends leases early, but fencing tokens still increase`,
+    rationale: `${PAUSES}, and clock skew ends leases early, but fencing tokens still increase`,
   },
   {
     name: "redlock",
     settings: { kind: "redlock" },
     breaks: ["linearizable"],
-    theory: `${PAUSES}, and there is no fencing token to detect this`,
+    rationale: `${PAUSES}, and there is no fencing token to detect this`,
   },
   {
     name: "optimistic",
     settings: { kind: "optimistic" },
     breaks: ["linearizable"],
-    theory: "clients never wait: the last client to acquire the lock wins, and the others retry",
+    rationale: "clients never wait: the last client to acquire the lock wins, and the others retry",
   },
   ...(["lease", "redlock"] as const).map(
     (kind): ConfigurationSpec => ({
@@ -35,7 +35,7 @@ export const LOCK_CONFIGURATIONS: readonly ConfigurationSpec[] = [
       settings: { kind },
       breaks: ["regular"],
       faults: ["clock"],
-      theory: "a clock jump makes a lease expire early (Kleppmann 2016)",
+      rationale: "a clock jump makes a lease expire early (Kleppmann 2016)",
     }),
   ),
 ];

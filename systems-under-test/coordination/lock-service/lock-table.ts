@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { canonicalJson, type Json } from "../../../harness/core/values/json.ts";
 import type { DiskContents, Env } from "../../../harness/node/program.ts";
-import type { Setup } from "../../kit/define-system.ts";
+import type { Setup } from "../../kit/program-system.ts";
 import { readRecords } from "../../kit/read-records.ts";
 import type { LockBug } from "./bugs.ts";
 import type { LockSettings } from "./settings.ts";

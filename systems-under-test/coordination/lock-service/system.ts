@@ -1,11 +1,11 @@
-import { defineSystem } from "../../kit/define-system.ts";
+import { programSystem } from "../../kit/program-system.ts";
 import { LOCK_BUGS } from "./bugs.ts";
 import { LOCK_CONFIGURATIONS, WITH_RIGHT_CLOCKS } from "./configurations.ts";
 import { createLockInvariants } from "./invariants.ts";
 import { LockNode } from "./lock-node.ts";
 import { LOCK_SETTINGS } from "./settings.ts";
 
-export const lockService = defineSystem({
+export const lockService = programSystem({
   name: "lock-service",
   group: "coordination",
   summary: "distributed locks: leases, fencing tokens, Redlock and optimistic locking",

@@ -8,7 +8,7 @@ import { eventLabel, World } from "../../../harness/simulator/engine/world.ts";
 import { SimNetwork } from "../../../harness/simulator/programs/sim-network.ts";
 import { SimNode } from "../../../harness/simulator/programs/sim-node.ts";
 import type { Settings } from "../../../harness/system/system.ts";
-import type { DefinedSystem } from "../define-system.ts";
+import type { DefinedSystem } from "../program-system.ts";
 
 export interface TestClusterOptions<Node extends NodeProgram> {
   readonly system: DefinedSystem<Node>;

@@ -1,5 +1,11 @@
-import type { Setup } from "../../kit/define-system.ts";
-import { choice, defineSettings, flag, integer, type ValuesOf } from "../../kit/settings.ts";
+import {
+  choice,
+  defineSettings,
+  flag,
+  integer,
+  type ValuesOf,
+} from "../../../harness/system/settings.ts";
+import type { Setup } from "../../kit/program-system.ts";
 import type { EventLogBug } from "./bugs.ts";
 
 /** The interval between heartbeats and between retransmissions. */

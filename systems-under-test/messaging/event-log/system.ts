@@ -1,5 +1,5 @@
 import type { ClaimedModel } from "../../../harness/core/verdicts/consistency.ts";
-import { defineSystem } from "../../kit/define-system.ts";
+import { programSystem } from "../../kit/program-system.ts";
 import { EVENT_LOG_BUGS } from "./bugs.ts";
 import { EVENT_LOG_CONFIGURATIONS } from "./configurations.ts";
 import { EventLogNode } from "./event-log-node.ts";
@@ -8,7 +8,7 @@ import { EVENT_LOG_SETTINGS, type EventLogSettings, isIdempotent } from "./setti
 
 const WORKLOADS = ["log-transactions", "consumer-group"];
 
-export const eventLog = defineSystem({
+export const eventLog = programSystem({
   name: "event-log",
   group: "messaging",
   summary:

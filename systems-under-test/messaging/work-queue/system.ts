@@ -1,11 +1,11 @@
-import { defineSystem } from "../../kit/define-system.ts";
+import { programSystem } from "../../kit/program-system.ts";
 import { WORK_QUEUE_BUGS } from "./bugs.ts";
 import { WORK_QUEUE_CONFIGURATIONS } from "./configurations.ts";
 import { createWorkQueueInvariants } from "./invariants.ts";
 import { WORK_QUEUE_SETTINGS } from "./settings.ts";
 import { WorkQueueNode } from "./work-queue-node.ts";
 
-export const workQueue = defineSystem({
+export const workQueue = programSystem({
   name: "work-queue",
   group: "messaging",
   summary:

@@ -1,5 +1,10 @@
-import type { Setup } from "../../kit/define-system.ts";
-import { choice, defineSettings, integer, type ValuesOf } from "../../kit/settings.ts";
+import {
+  choice,
+  defineSettings,
+  integer,
+  type ValuesOf,
+} from "../../../harness/system/settings.ts";
+import type { Setup } from "../../kit/program-system.ts";
 import type { MultiLeaderBug } from "./bugs.ts";
 
 export const MULTI_LEADER_SETTINGS = defineSettings("multi-leader", {

@@ -1,5 +1,5 @@
 import type { ConsistencyModel } from "../../../harness/core/verdicts/consistency.ts";
-import { defineSystem } from "../../kit/define-system.ts";
+import { programSystem } from "../../kit/program-system.ts";
 import { MULTI_LEADER_BUGS } from "./bugs.ts";
 import { MULTI_LEADER_CONFIGURATIONS } from "./configurations.ts";
 import { createMultiLeaderInvariants } from "./invariants.ts";
@@ -8,7 +8,7 @@ import { keepsCausalOrder, MULTI_LEADER_SETTINGS, type MultiLeaderSettings } fro
 
 const WORKLOAD_FOR = { "last-write": "sessions", merge: "set", application: "siblings" } as const;
 
-export const multiLeader = defineSystem({
+export const multiLeader = programSystem({
   name: "multi-leader",
   group: "replication",
   summary:

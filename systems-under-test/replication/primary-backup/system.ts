@@ -1,12 +1,12 @@
 import type { ConsistencyModel } from "../../../harness/core/verdicts/consistency.ts";
-import { defineSystem } from "../../kit/define-system.ts";
+import { programSystem } from "../../kit/program-system.ts";
 import { PRIMARY_BACKUP_BUGS } from "./bugs.ts";
 import { PRIMARY_BACKUP_CONFIGURATIONS } from "./configurations.ts";
 import { createPrimaryBackupInvariants } from "./invariants.ts";
 import { PrimaryBackupNode } from "./primary-backup-node.ts";
 import { isLossless, PRIMARY_BACKUP_SETTINGS, type PrimaryBackupSettings } from "./settings.ts";
 
-export const primaryBackup = defineSystem({
+export const primaryBackup = programSystem({
   name: "primary-backup",
   group: "replication",
   summary:

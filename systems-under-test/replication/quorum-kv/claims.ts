@@ -1,6 +1,6 @@
 import type { ConsistencyModel } from "../../../harness/core/verdicts/consistency.ts";
 import type { Claim } from "../../../harness/system/system.ts";
-import { DEFAULT_TOLERATED_FAULTS } from "../../kit/define-system.ts";
+import { DEFAULT_TOLERATED_FAULTS } from "../../kit/program-system.ts";
 import { isStrict, type QuorumSettings } from "./settings.ts";
 
 /** The guarantee that theory predicts for these settings. README.md explains each case. */

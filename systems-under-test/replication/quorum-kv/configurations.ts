@@ -9,14 +9,15 @@ export const QUORUM_CONFIGURATIONS: readonly Configuration[] = [
     settings: { conflict: "abd" },
     workload: "sessions",
     breaks: [],
-    theory: "linearizable: a read writes its result back to a quorum (Attiya, Bar-Noy, Dolev 1995)",
+    rationale:
+      "linearizable: a read writes its result back to a quorum (Attiya, Bar-Noy, Dolev 1995)",
   },
   {
     name: "R+W>N, last write wins by hybrid clock",
     settings: { conflict: "lww-hlc" },
     workload: "sessions",
     breaks: ["linearizable"],
-    theory:
+    rationale:
       "regular: a read sees the last completed write, but without write-back two reads can see the new value and then the old one (Lamport 1986)",
   },
   {
@@ -24,7 +25,7 @@ export const QUORUM_CONFIGURATIONS: readonly Configuration[] = [
     settings: { conflict: "lww-hlc", r: "1", w: "1" },
     workload: "sessions",
     breaks: ["linearizable", "regular", ...SESSION_MODELS],
-    theory:
+    rationale:
       "eventual: read and write quorums need not intersect (Vogels 2009), so a session that switches nodes can see older values",
   },
   {
@@ -32,7 +33,7 @@ export const QUORUM_CONFIGURATIONS: readonly Configuration[] = [
     settings: { conflict: "lww-hlc", r: "1", w: "3" },
     workload: "sessions",
     breaks: ["linearizable"],
-    theory:
+    rationale:
       "regular: a completed write is on every replica, but a write in progress is only on some",
   },
   {
@@ -47,14 +48,15 @@ export const QUORUM_CONFIGURATIONS: readonly Configuration[] = [
     },
     workload: "sessions",
     breaks: ["linearizable", "regular", ...SESSION_MODELS],
-    theory: "eventual, with slow convergence: a replica stays stale until anti-entropy reaches it",
+    rationale:
+      "eventual, with slow convergence: a replica stays stale until anti-entropy reaches it",
   },
   {
     name: "sloppy quorums",
     settings: { conflict: "lww-hlc", sloppy: "true" },
     workload: "sessions",
     breaks: ["linearizable", "regular"],
-    theory:
+    rationale:
       "eventual: the two sides of a partition use different fallback nodes (DeCandia et al. 2007, 4.6)",
   },
   {
@@ -62,14 +64,14 @@ export const QUORUM_CONFIGURATIONS: readonly Configuration[] = [
     settings: { conflict: "lww-wall" },
     workload: "sessions",
     breaks: ["linearizable", "regular", "no-lost-writes"],
-    theory: "eventual: a clock that runs ahead hides later writes (Kingsbury, Cassandra 2013)",
+    rationale: "eventual: a clock that runs ahead hides later writes (Kingsbury, Cassandra 2013)",
   },
   {
     name: "siblings",
     settings: { conflict: "siblings" },
     workload: "siblings",
     breaks: [],
-    theory:
+    rationale:
       "a write is replaced only by a write that has seen it (Preguica et al. 2010, dotted version vectors)",
   },
   ...(["g-counter", "pn-counter", "g-set", "or-set"] as const).map((value) => ({
@@ -77,7 +79,7 @@ export const QUORUM_CONFIGURATIONS: readonly Configuration[] = [
     settings: { value, r: "1", w: "1" },
     workload: "crdt",
     breaks: [],
-    theory:
+    rationale:
       "strong eventual consistency: states form a semilattice under merge (Shapiro et al. 2011)",
   })),
   {
@@ -85,7 +87,7 @@ export const QUORUM_CONFIGURATIONS: readonly Configuration[] = [
     settings: { value: "lww-register" },
     workload: "crdt",
     breaks: [],
-    theory:
+    rationale:
       "replicas converge, but only one of several concurrent writes survives (Shapiro et al. 2011)",
   },
 ];

@@ -1,7 +1,7 @@
 import type { Body } from "../../../harness/node/message.ts";
 import type { Env } from "../../../harness/node/program.ts";
-import type { Setup } from "../../kit/define-system.ts";
 import { DurableWrites } from "../../kit/durable-writes.ts";
+import type { Setup } from "../../kit/program-system.ts";
 import { AntiEntropy } from "./anti-entropy.ts";
 import type { QuorumBug } from "./bugs.ts";
 import { Hints } from "./hints.ts";

@@ -5,7 +5,7 @@ import {
   flag,
   integer,
   type ValuesOf,
-} from "../../kit/settings.ts";
+} from "../../../harness/system/settings.ts";
 
 export const CONFLICTS = ["lww-hlc", "lww-wall", "siblings", "abd"] as const;
 

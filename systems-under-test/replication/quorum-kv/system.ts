@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { assertNever } from "../../../harness/core/assert.ts";
 import type { Administration } from "../../../harness/core/faults/administration.ts";
-import { defineSystem } from "../../kit/define-system.ts";
+import { programSystem } from "../../kit/program-system.ts";
 import { QUORUM_BUGS } from "./bugs.ts";
 import { claimOf } from "./claims.ts";
 import { QUORUM_CONFIGURATIONS } from "./configurations.ts";
@@ -38,7 +38,7 @@ const administration: Administration = {
   changeRequest: ({ add, remove }) => ({ type: "quorum.change", add, remove }),
 };
 
-export const quorumKv = defineSystem({
+export const quorumKv = programSystem({
   name: "quorum-kv",
   group: "replication",
   summary:

@@ -1,4 +1,4 @@
-import { defineSystem } from "../../kit/define-system.ts";
+import { programSystem } from "../../kit/program-system.ts";
 import { SHARDED_BUGS } from "./bugs.ts";
 import { SHARDED_CONFIGURATIONS } from "./configurations.ts";
 import { createShardedInvariants } from "./invariants.ts";
@@ -10,7 +10,7 @@ const FINDS = {
   global: "A find can be stale, and the index catches up once all nodes are up and connected.",
 };
 
-export const shardedKv = defineSystem({
+export const shardedKv = programSystem({
   name: "sharded-kv",
   group: "replication",
   summary:

@@ -1,5 +1,10 @@
-import type { Setup } from "../../kit/define-system.ts";
-import { choice, defineSettings, integer, type ValuesOf } from "../../kit/settings.ts";
+import {
+  choice,
+  defineSettings,
+  integer,
+  type ValuesOf,
+} from "../../../harness/system/settings.ts";
+import type { Setup } from "../../kit/program-system.ts";
 import type { TextEditorBug } from "./bugs.ts";
 
 export const TEXT_EDITOR_SETTINGS = defineSettings("text-editor", {

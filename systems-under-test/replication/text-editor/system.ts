@@ -1,10 +1,10 @@
-import { defineSystem } from "../../kit/define-system.ts";
+import { programSystem } from "../../kit/program-system.ts";
 import { TEXT_EDITOR_BUGS } from "./bugs.ts";
 import { createTextEditorInvariants } from "./invariants.ts";
 import { TEXT_EDITOR_SETTINGS } from "./settings.ts";
 import { TextEditorNode } from "./text-editor-node.ts";
 
-export const textEditor = defineSystem({
+export const textEditor = programSystem({
   name: "text-editor",
   group: "replication",
   summary: "collaborative text editing: operational transformation (Jupiter) or a list CRDT (RGA)",
@@ -19,14 +19,14 @@ export const textEditor = defineSystem({
     {
       name: "Jupiter",
       breaks: ["linearizable"],
-      theory:
+      rationale:
         "edits apply locally first, and converge because a server orders them (Nichols et al. 1995)",
     },
     {
       name: "RGA",
       settings: { algorithm: "rga" },
       breaks: ["linearizable"],
-      theory:
+      rationale:
         "edits apply locally first, and converge because concurrent edits commute (Roh et al. 2011)",
     },
   ],

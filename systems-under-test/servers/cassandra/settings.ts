@@ -1,4 +1,4 @@
-import { choice } from "../../kit/settings.ts";
+import { choice } from "../../../harness/system/settings.ts";
 import { defineServerSettings, VERSION_SETTINGS } from "../server-settings.ts";
 
 export const SETTINGS = defineServerSettings("cassandra", {

@@ -1,8 +1,8 @@
 import type { ServerEndpoint } from "../../../harness/cluster/server/server.ts";
 import { type DefinedSystem, defineSystem } from "../../../harness/system/define-system.ts";
 import type { ClaimDefinition } from "../../../harness/system/definition.ts";
+import { choice } from "../../../harness/system/settings.ts";
 import type { Settings } from "../../../harness/system/system.ts";
-import { choice } from "../../kit/settings.ts";
 import { defineServerSettings, VERSION_SETTINGS } from "../server-settings.ts";
 import { ETCD_ADMINISTRATION } from "./administration.ts";
 import { EtcdClient } from "./client.ts";
@@ -69,20 +69,20 @@ export const etcd: DefinedSystem = defineSystem({
       name: "linearizable reads",
       settings: {},
       workload: "register",
-      theory: "linearizable: a node catches up with the leader before it responds",
+      rationale: "linearizable: a node catches up with the leader before it responds",
     },
     {
       name: "transactions",
       settings: {},
       workload: "list-append",
-      theory: "strict serializable: keys are read at one revision and written only if unchanged",
+      rationale: "strict serializable: keys are read at one revision and written only if unchanged",
     },
     {
       name: "serializable reads",
       settings: { reads: "serializable" },
       workload: "register",
       breaks: ["linearizable", "regular"],
-      theory: "sequential: a node responds from its local state, which can be stale",
+      rationale: "sequential: a node responds from its local state, which can be stale",
     },
   ],
 });

@@ -1,4 +1,4 @@
-import { choice } from "../../kit/settings.ts";
+import { choice } from "../../../harness/system/settings.ts";
 import { SNAPSHOT_ISOLATION } from "../mariadb/settings.ts";
 import { defineServerSettings } from "../server-settings.ts";
 

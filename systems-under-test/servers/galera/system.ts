@@ -44,13 +44,13 @@ export const galera: DefinedSystem = defineSystem({
       workload: "list-append",
       breaks: ["snapshot-isolation"],
       versions: { before: "11.6.2" },
-      theory: "as on one node, a write applies to the latest version, not the one read",
+      rationale: "as on one node, a write applies to the latest version, not the one read",
     },
     {
       name: "synced log",
       settings: {},
       workload: "set",
-      theory: "a node syncs its log before it acknowledges a commit",
+      rationale: "a node syncs its log before it acknowledges a commit",
     },
   ],
 });

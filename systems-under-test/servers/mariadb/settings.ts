@@ -1,7 +1,7 @@
 import { UsageError } from "../../../harness/core/errors.ts";
 import { isAtLeast } from "../../../harness/core/values/version-order.ts";
+import { choice } from "../../../harness/system/settings.ts";
 import type { Settings } from "../../../harness/system/system.ts";
-import { choice } from "../../kit/settings.ts";
 import { defineServerSettings } from "../server-settings.ts";
 
 export const SNAPSHOT_ISOLATION = choice(

@@ -50,7 +50,7 @@ export const mariadb: DefinedSystem = defineSystem({
       workload: "list-append",
       breaks: ["snapshot-isolation"],
       versions: { before: "11.6.2" },
-      theory: "a write applies to the latest version, not the one that the transaction read",
+      rationale: "a write applies to the latest version, not the one that the transaction read",
     },
     {
       name: "snapshot isolation",
@@ -58,13 +58,13 @@ export const mariadb: DefinedSystem = defineSystem({
       workload: "list-append",
       breaks: ["serializable"],
       versions: { from: "10.11.8" },
-      theory: "a write fails if its row changed after the snapshot, but write skew is possible",
+      rationale: "a write fails if its row changed after the snapshot, but write skew is possible",
     },
     {
       name: "serializable",
       settings: { isolation: "serializable" },
       workload: "list-append",
-      theory: "each read takes a lock that is held until the transaction ends",
+      rationale: "each read takes a lock that is held until the transaction ends",
     },
   ],
 });

@@ -1,4 +1,4 @@
-import { choice, countOrAll } from "../../kit/settings.ts";
+import { choice, countOrAll } from "../../../harness/system/settings.ts";
 import { defineServerSettings } from "../server-settings.ts";
 
 export const SETTINGS = defineServerSettings("nats", {

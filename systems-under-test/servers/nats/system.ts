@@ -49,7 +49,7 @@ export const nats: DefinedSystem = defineSystem({
       workload: "set",
       shows: "lost-write",
       versions: { before: "2.9.21" },
-      theory:
+      rationale:
         "two updates of the same revision can both succeed (github.com/nats-io/nats-server/issues/4320)",
     },
     {
@@ -57,19 +57,20 @@ export const nats: DefinedSystem = defineSystem({
       settings: {},
       workload: "set",
       versions: { from: "2.9.21" },
-      theory: "a majority stores each acknowledged write",
+      rationale: "a majority stores each acknowledged write",
     },
     {
       name: "one replica",
       settings: { replicas: "1" },
       workload: "register",
-      theory: "linearizable: a single node serves all requests, and loses data only on power loss",
+      rationale:
+        "linearizable: a single node serves all requests, and loses data only on power loss",
     },
     {
       name: "streams",
       settings: {},
       workload: "messages",
-      theory: "a majority stores each acknowledged message, which is delivered at least once",
+      rationale: "a majority stores each acknowledged message, which is delivered at least once",
     },
   ],
 });

@@ -16,7 +16,7 @@ const ASYNCHRONOUS: Configuration = {
   breaks: [],
   shows: "lost-write",
   faults: ["partition"],
-  theory:
+  rationale:
     "a partitioned primary acknowledges writes until it demotes itself, and the new primary never receives them",
 };
 
@@ -58,7 +58,7 @@ export const patroni: DefinedSystem = defineSystem({
       name: "synchronous replication",
       settings: { replication: "synchronous" },
       workload: "set",
-      theory: "an acknowledged write is on a replica, and only that replica can be promoted",
+      rationale: "an acknowledged write is on a replica, and only that replica can be promoted",
     },
   ],
 });

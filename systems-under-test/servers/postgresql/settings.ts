@@ -1,5 +1,5 @@
 import type { ClaimedModel } from "../../../harness/core/verdicts/consistency.ts";
-import { choice } from "../../kit/settings.ts";
+import { choice } from "../../../harness/system/settings.ts";
 import { defineServerSettings } from "../server-settings.ts";
 
 export const SETTINGS = defineServerSettings("postgresql", {

@@ -40,20 +40,20 @@ export const postgresql: DefinedSystem = defineSystem({
       settings: { isolation: "repeatable-read" },
       workload: "write-skew",
       breaks: ["serializable"],
-      theory: "snapshot isolation: two transactions can each write what the other has read",
+      rationale: "snapshot isolation: two transactions can each write what the other has read",
     },
     {
       name: "read committed",
       settings: { isolation: "read-committed" },
       workload: "list-append",
       breaks: ["repeatable-read"],
-      theory: "each statement sees the data that was committed when the statement started",
+      rationale: "each statement sees the data that was committed when the statement started",
     },
     {
       name: "serializable",
       settings: {},
       workload: "list-append",
-      theory:
+      rationale:
         "serializable snapshot isolation aborts one of the transactions whose reads and writes conflict (Ports and Grittner 2012)",
     },
   ],

@@ -47,7 +47,7 @@ export const rabbitmq: DefinedSystem = defineSystem({
       name: "quorum queues",
       settings: {},
       workload: "messages",
-      theory: "a confirmed message is on a majority of nodes",
+      rationale: "a confirmed message is on a majority of nodes",
     },
     {
       name: "mirrored queues, autoheal",
@@ -57,7 +57,7 @@ export const rabbitmq: DefinedSystem = defineSystem({
       faults: ["partition"],
       timeLimit: 30,
       versions: { before: "4" },
-      theory: "after a partition, one side discards its messages, even confirmed ones",
+      rationale: "after a partition, one side discards its messages, even confirmed ones",
     },
   ],
 });

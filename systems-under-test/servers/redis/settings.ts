@@ -1,4 +1,4 @@
-import { choice, integer } from "../../kit/settings.ts";
+import { choice, integer } from "../../../harness/system/settings.ts";
 import { defineServerSettings, VERSION_SETTINGS } from "../server-settings.ts";
 
 /** Settings that come from `redis.conf` have the same names and defaults. */

@@ -39,14 +39,14 @@ export const redis: DefinedSystem = defineSystem({
       settings: {},
       workload: "set",
       shows: "lost-write",
-      theory:
+      rationale:
         "writes are lost if the new primary has not received them, or if a primary restarts empty before a failover",
     },
     {
       name: "no failover",
       settings: { failover: "no", appendonly: "yes", appendfsync: "always" },
       workload: "register",
-      theory: "linearizable: a single node serves all requests, and syncs before it replies",
+      rationale: "linearizable: a single node serves all requests, and syncs before it replies",
     },
   ],
 });

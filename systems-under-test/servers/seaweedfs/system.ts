@@ -64,7 +64,7 @@ export const seaweedfs: DefinedSystem = defineSystem({
       workload: "register",
       faults: [],
       timeLimit: 20,
-      theory: "the gateway checks the condition again under a lock, when it commits the write",
+      rationale: "the gateway checks the condition again under a lock, when it commits the write",
     },
   ],
 });

@@ -1,5 +1,5 @@
 import { type DefinedSystem, defineSystem } from "../../../harness/system/define-system.ts";
-import { choice, integer } from "../../kit/settings.ts";
+import { choice, integer } from "../../../harness/system/settings.ts";
 import { command } from "../redis/connection.ts";
 import { defineServerSettings, VERSION_SETTINGS } from "../server-settings.ts";
 import { ValkeyClusterClient } from "./client.ts";

@@ -66,7 +66,7 @@ export const zookeeper: DefinedSystem = defineSystem({
       workload: "register",
       faults: SAFE_FAULTS,
       breaks: ["linearizable"],
-      theory: "sequential: a node responds from its local state, which can be stale",
+      rationale: "sequential: a node responds from its local state, which can be stale",
     },
     {
       name: "synced reads",
@@ -74,7 +74,7 @@ export const zookeeper: DefinedSystem = defineSystem({
       workload: "register",
       faults: SAFE_FAULTS,
       breaks: ["linearizable"],
-      theory:
+      rationale:
         "`sync` can reach a deposed leader that has not noticed yet (issues.apache.org/jira/browse/ZOOKEEPER-1675)",
     },
   ],

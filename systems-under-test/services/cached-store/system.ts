@@ -107,35 +107,36 @@ export const cachedStore = defineSystem({
     {
       name: "cache-aside",
       workload: "prices",
-      theory:
+      rationale:
         "A delete revokes the lease of any reader with the old price (Nishtala et al., 2013).",
     },
     {
       name: "write-through",
       settings: { strategy: "write-through", eviction: "lfu" },
       workload: "prices",
-      theory:
+      rationale:
         "A writer that lost its lease to another writer deletes the price instead of updating it.",
     },
     {
       name: "refresh-ahead",
       settings: { strategy: "refresh-ahead", eviction: "fifo" },
       workload: "prices",
-      theory: "An early refresh needs a lease like any other read of the store.",
+      rationale: "An early refresh needs a lease like any other read of the store.",
     },
     {
       name: "write-behind",
       settings: WRITE_BEHIND,
       workload: "prices",
       breaks: ["no-lost-writes"],
-      theory: "Writes are acknowledged from memory, so a crash loses those since the last flush.",
+      rationale:
+        "Writes are acknowledged from memory, so a crash loses those since the last flush.",
     },
     {
       name: "without leases",
       settings: { leases: "off" },
       workload: "prices",
       breaks: ["regular"],
-      theory:
+      rationale:
         "A slow reader caches an old price, which stays until it expires (Nishtala et al., 2013).",
     },
   ],

@@ -53,14 +53,14 @@ export const eventStore: DefinedSystem = defineSystem({
       name: "lagging",
       workload: wallets.name,
       breaks: ["linearizable"],
-      theory:
+      rationale:
         "The projection applies a prefix of the log, so a view can be behind but never wrong.",
     },
     {
       name: "wait",
       settings: { queries: "wait" },
       workload: wallets.name,
-      theory: "A query waits for the position that the store had when the query arrived.",
+      rationale: "A query waits for the position that the store had when the query arrived.",
     },
   ],
 });

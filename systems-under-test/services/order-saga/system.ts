@@ -45,13 +45,13 @@ export const orderSaga: DefinedSystem = defineSystem({
       name: "orchestration",
       settings: { "timeout-ms": "1000" },
       workload: orders.name,
-      theory: "Outboxes deliver every command, and idempotency keys apply each one once.",
+      rationale: "Outboxes deliver every command, and idempotency keys apply each one once.",
     },
     {
       name: "choreography",
       settings: { style: "choreography", "timeout-ms": "1000" },
       workload: orders.name,
-      theory:
+      rationale:
         "The order service alone decides the outcome, and every service receives a cancellation.",
     },
   ],

@@ -95,13 +95,13 @@ export const serviceChain = defineSystem({
     {
       name: "retry budget",
       workload: "quotes",
-      theory: "Retries add at most a tenth to the load at each service, so the backlog drains.",
+      rationale: "Retries add at most a tenth to the load at each service, so the backlog drains.",
     },
     {
       name: "circuit breaker",
       settings: { "retry-budget": "off", "circuit-breaker": "on", bulkhead: "4" },
       workload: "quotes",
-      theory: "An open breaker stops all calls, so the backlog drains (Bronson et al., 2021).",
+      rationale: "An open breaker stops all calls, so the backlog drains (Bronson et al., 2021).",
     },
     {
       name: "load shedding",
@@ -112,7 +112,7 @@ export const serviceChain = defineSystem({
         ...STATIC,
       },
       workload: "quotes",
-      theory: "No work is spent on a request whose caller has given up (Bronson et al., 2021).",
+      rationale: "No work is spent on a request whose caller has given up (Bronson et al., 2021).",
     },
   ],
   bugs: BUGS,

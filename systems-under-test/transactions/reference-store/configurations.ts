@@ -16,25 +16,25 @@ const OTHER_WORKLOADS = [
 
 /** What `faultline hunt reference-store --every-configuration` compares. */
 export const REFERENCE_CONFIGURATIONS: readonly Configuration[] = [
-  ...LEVELS.map(({ breaks, name, theory }) => ({
+  ...LEVELS.map(({ breaks, name, rationale }) => ({
     name,
     settings: { isolation: name },
     workload: "list-append",
     breaks,
-    theory,
+    rationale,
   })),
   {
     name: "serializable without sessions",
     settings: { isolation: "serializable", sessions: "false" },
     workload: "list-append",
     breaks: ["strong-session-serializable", "strict-serializable"],
-    theory: "there is a total order, but it need not match real time or session order",
+    rationale: "there is a total order, but it need not match real time or session order",
   },
-  ...OTHER_WORKLOADS.map(([workload, isolation, breaks, theory]) => ({
+  ...OTHER_WORKLOADS.map(([workload, isolation, breaks, rationale]) => ({
     name: `${isolation}, ${workload}`,
     settings: { isolation },
     workload,
     breaks,
-    theory,
+    rationale,
   })),
 ];

@@ -25,7 +25,7 @@ export interface Level {
   /** The models that this level does not imply. The list-append checker must find them violated. */
   readonly breaks: readonly TransactionModel[];
   /** The reason, with its source. */
-  readonly theory: string;
+  readonly rationale: string;
 }
 
 const FROM_SNAPSHOTS_UP = [
@@ -43,7 +43,7 @@ export const LEVELS = [
     sight: "uncommitted",
     validates: "nothing",
     breaks: ["read-committed", "read-atomic", ...FROM_SNAPSHOTS_UP],
-    theory: "no G0: writers exclude each other, but readers take no locks (Adya 1999, PL-1)",
+    rationale: "no G0: writers exclude each other, but readers take no locks (Adya 1999, PL-1)",
   },
   {
     name: "read-committed",
@@ -51,7 +51,7 @@ export const LEVELS = [
     sight: "latest",
     validates: "nothing",
     breaks: ["read-atomic", ...FROM_SNAPSHOTS_UP],
-    theory: "no G1: each read returns the latest committed value (Adya 1999, PL-2)",
+    rationale: "no G1: each read returns the latest committed value (Adya 1999, PL-2)",
   },
   {
     name: "read-atomic",
@@ -59,7 +59,7 @@ export const LEVELS = [
     sight: "atomic",
     validates: "nothing",
     breaks: FROM_SNAPSHOTS_UP,
-    theory: "a transaction's writes are visible together or not at all (Bailis et al. 2014)",
+    rationale: "a transaction's writes are visible together or not at all (Bailis et al. 2014)",
   },
   {
     name: "causal",
@@ -67,7 +67,7 @@ export const LEVELS = [
     sight: "causal",
     validates: "nothing",
     breaks: FROM_SNAPSHOTS_UP,
-    theory:
+    rationale:
       "transactions are visible atomically and only together with their causes (Cerone et al. 2015)",
   },
   {
@@ -76,7 +76,7 @@ export const LEVELS = [
     sight: "prefix",
     validates: "reads",
     breaks: ["strict-serializable"],
-    theory: "no dependency cycles over individual items (Adya 1999, PL-2.99)",
+    rationale: "no dependency cycles over individual items (Adya 1999, PL-2.99)",
   },
   {
     name: "snapshot-isolation",
@@ -84,7 +84,7 @@ export const LEVELS = [
     sight: "prefix",
     validates: "writes",
     breaks: ["repeatable-read", "serializable", "strict-serializable"],
-    theory:
+    rationale:
       "snapshot reads with first-committer-wins, which allows write skew (Berenson et al. 1995)",
   },
   {
@@ -93,7 +93,7 @@ export const LEVELS = [
     sight: "prefix",
     validates: "reads",
     breaks: ["strict-serializable"],
-    theory: "there is a total order, but it need not match real time (Papadimitriou 1979)",
+    rationale: "there is a total order, but it need not match real time (Papadimitriou 1979)",
   },
   {
     name: "strict-serializable",
@@ -101,7 +101,7 @@ export const LEVELS = [
     sight: "now",
     validates: "reads",
     breaks: [],
-    theory: "there is a total order that matches real time",
+    rationale: "there is a total order that matches real time",
   },
 ] as const satisfies readonly Level[];
 

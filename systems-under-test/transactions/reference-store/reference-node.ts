@@ -10,8 +10,8 @@ import type {
   TimerName,
 } from "../../../harness/node/program.ts";
 import { errorReply, parseTransaction } from "../../kit/building-blocks/transaction-operations.ts";
-import type { Setup } from "../../kit/define-system.ts";
 import { Peers } from "../../kit/peers.ts";
+import type { Setup } from "../../kit/program-system.ts";
 import { readRecords } from "../../kit/read-records.ts";
 import { RecentRequests, requestName } from "../../kit/recent-requests.ts";
 import type { ReferenceBug } from "./bugs.ts";

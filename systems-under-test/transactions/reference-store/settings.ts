@@ -1,4 +1,10 @@
-import { choice, defineSettings, flag, integer, type ValuesOf } from "../../kit/settings.ts";
+import {
+  choice,
+  defineSettings,
+  flag,
+  integer,
+  type ValuesOf,
+} from "../../../harness/system/settings.ts";
 import { LEVEL_NAMES } from "./levels.ts";
 
 export const REFERENCE_SETTINGS = defineSettings("reference-store", {

@@ -1,12 +1,12 @@
 import { TRANSACTION_WORKLOADS } from "../../kit/building-blocks/transaction-operations.ts";
-import { defineSystem } from "../../kit/define-system.ts";
+import { programSystem } from "../../kit/program-system.ts";
 import { REFERENCE_BUGS } from "./bugs.ts";
 import { REFERENCE_CONFIGURATIONS } from "./configurations.ts";
 import { levelNamed } from "./levels.ts";
 import { ReferenceNode } from "./reference-node.ts";
 import { REFERENCE_SETTINGS } from "./settings.ts";
 
-export const referenceStore = defineSystem({
+export const referenceStore = programSystem({
   name: "reference-store",
   group: "transactions",
   summary: "a single-node transactional store that provides exactly the chosen isolation level",

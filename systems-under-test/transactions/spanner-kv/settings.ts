@@ -1,4 +1,4 @@
-import { defineSettings, flag, integer, type ValuesOf } from "../../kit/settings.ts";
+import { defineSettings, flag, integer, type ValuesOf } from "../../../harness/system/settings.ts";
 
 export const SPANNER_SETTINGS = defineSettings("spanner-kv", {
   "commit-wait": flag(

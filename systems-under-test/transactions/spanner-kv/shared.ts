@@ -1,6 +1,6 @@
 import type { NodeId } from "../../../harness/core/ids.ts";
 import type { Env } from "../../../harness/node/program.ts";
-import type { Setup } from "../../kit/define-system.ts";
+import type { Setup } from "../../kit/program-system.ts";
 import type { SpannerBug } from "./bugs.ts";
 import type { Message } from "./messages.ts";
 import type { SpannerSettings } from "./settings.ts";

@@ -1,12 +1,12 @@
 import { TRANSACTION_WORKLOADS } from "../../kit/building-blocks/transaction-operations.ts";
-import { defineSystem } from "../../kit/define-system.ts";
+import { programSystem } from "../../kit/program-system.ts";
 import { SPANNER_BUGS } from "./bugs.ts";
 import { SPANNER_CONFIGURATIONS } from "./configurations.ts";
 import { createSpannerInvariants } from "./invariants.ts";
 import { isExternallyConsistent, SPANNER_SETTINGS } from "./settings.ts";
 import { SpannerNode } from "./spanner-node.ts";
 
-export const spannerKv = defineSystem({
+export const spannerKv = programSystem({
   name: "spanner-kv",
   group: "transactions",
   summary:

@@ -1,6 +1,6 @@
 import type { FaultName } from "../../../harness/core/faults/faults.ts";
 import type { Claim } from "../../../harness/system/system.ts";
-import { DEFAULT_TOLERATED_FAULTS } from "../../kit/define-system.ts";
+import { DEFAULT_TOLERATED_FAULTS } from "../../kit/program-system.ts";
 import type { TwoPhaseSettings } from "./settings.ts";
 
 const TWO_PHASES: Claim = {

@@ -7,7 +7,7 @@ export const TWO_PHASE_CONFIGURATIONS: readonly Configuration[] = [
     settings: {},
     workload: "list-append",
     breaks: [],
-    theory:
+    rationale:
       "strict two-phase locking with atomic commit is strictly serializable, but can block (Bernstein et al. 1987)",
   },
   {
@@ -15,7 +15,7 @@ export const TWO_PHASE_CONFIGURATIONS: readonly Configuration[] = [
     settings: { protocol: "three-phase" },
     workload: "list-append",
     breaks: [],
-    theory:
+    rationale:
       "strictly serializable and non-blocking, as long as a silent node has really crashed (Skeen 1981)",
   },
   {
@@ -24,7 +24,7 @@ export const TWO_PHASE_CONFIGURATIONS: readonly Configuration[] = [
     workload: "list-append",
     faults: ["partition"],
     breaks: ["strict-serializable"],
-    theory:
+    rationale:
       "each side of a partition assumes that the other is down, so one can commit while the other aborts",
   },
 ];

@@ -1,5 +1,5 @@
 import { TRANSACTION_WORKLOADS } from "../../kit/building-blocks/transaction-operations.ts";
-import { defineSystem } from "../../kit/define-system.ts";
+import { programSystem } from "../../kit/program-system.ts";
 import { TWO_PHASE_BUGS } from "./bugs.ts";
 import { claimOf } from "./claims.ts";
 import { TWO_PHASE_CONFIGURATIONS } from "./configurations.ts";
@@ -7,7 +7,7 @@ import { createTwoPhaseInvariants } from "./invariants.ts";
 import { TWO_PHASE_SETTINGS } from "./settings.ts";
 import { TwoPhaseNode } from "./two-phase-node.ts";
 
-export const twoPhaseCommit = defineSystem({
+export const twoPhaseCommit = programSystem({
   name: "two-phase-commit",
   group: "transactions",
   summary: "a sharded store with strict two-phase locking and two-phase commit (presumed abort)",

@@ -9,8 +9,8 @@ import type {
   TimerName,
 } from "../../../harness/node/program.ts";
 import { parseTransaction } from "../../kit/building-blocks/transaction-operations.ts";
-import type { Setup } from "../../kit/define-system.ts";
 import { Peers } from "../../kit/peers.ts";
+import type { Setup } from "../../kit/program-system.ts";
 import { RecentRequests, requestName } from "../../kit/recent-requests.ts";
 import { isCoordinator } from "./branch.ts";
 import type { TwoPhaseBug } from "./bugs.ts";

@@ -1,7 +1,7 @@
 import type { NodeId } from "../../../../harness/core/ids.ts";
 import type { Env } from "../../../../harness/node/program.ts";
 import type { Connections } from "../../../kit/connections.ts";
-import type { Setup } from "../../../kit/define-system.ts";
+import type { Setup } from "../../../kit/program-system.ts";
 import type { CoordinationBug } from "../bugs.ts";
 import type { Command } from "../command.ts";
 import type { CoordinationSettings } from "../settings.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { UsageError } from "../../harness/core/errors.ts";
+import { UsageError } from "../core/errors.ts";
 import { choice, countOrAll, defineSettings, flag, integer } from "./settings.ts";
 
 const TABLE = defineSettings(

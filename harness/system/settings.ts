@@ -1,6 +1,6 @@
-import { UsageError } from "../../harness/core/errors.ts";
-import { meant, unknownName } from "../../harness/core/unknown-name.ts";
-import type { Setting, Settings } from "../../harness/system/system.ts";
+import { UsageError } from "../core/errors.ts";
+import { meant, unknownName } from "../core/unknown-name.ts";
+import type { Setting, Settings } from "./system.ts";
 
 /** One setting (`--set name=value`): its parser and its description. */
 export interface SettingType<Value> {
@@ -86,7 +86,7 @@ export function integer(
     initial: String(initial),
     expected: `an integer from ${least} to ${most}`,
     read(text) {
-      const value = /^(0|[1-9]\d{0,8})$/.test(text) ? Number(text) : Number.NaN;
+      const value = /^-?\d+$/.test(text) ? Number(text) : Number.NaN;
       return value >= least && value <= most ? value : undefined;
     },
   };
@@ -101,6 +101,11 @@ export function countOrAll(summary: string): SettingType<number | null> {
     expected: `all, or ${expected}`,
     read: (text) => (text === "all" ? null : read(text)),
   };
+}
+
+/** A setting that accepts any value. */
+export function anyText(initial: string, summary: string): SettingType<string> {
+  return { summary, initial, expected: "any text", read: (text) => text };
 }
 
 export function flag(initial: boolean, summary: string): SettingType<boolean> {

@@ -3,6 +3,7 @@ import type { NodeId } from "../../harness/core/ids.ts";
 import type { Random } from "../../harness/core/random.ts";
 import { unknownName } from "../../harness/core/unknown-name.ts";
 import type { Env, NodeProgram, ProgramOptions } from "../../harness/node/program.ts";
+import type { SettingsTable } from "../../harness/system/settings.ts";
 import type {
   BuiltIn,
   Claim,
@@ -12,8 +13,6 @@ import type {
   Settings,
   System,
 } from "../../harness/system/system.ts";
-import { assertValidSystem } from "../../harness/system/system-fields.ts";
-import type { SettingsTable } from "./settings.ts";
 
 /** Not tolerated by default: corruption destroys a node's only state, and most systems assume honest nodes. */
 const NOT_TOLERATED: readonly FaultName[] = ["corruption", "byzantine"];
@@ -28,7 +27,7 @@ export interface Setup<Values, Bug extends string> {
 }
 
 /** A {@link Configuration} with defaults: no settings, the first workload, and no models expected to break. */
-export type ConfigurationSpec = Pick<Configuration, "name" | "theory"> & Partial<Configuration>;
+export type ConfigurationSpec = Pick<Configuration, "name" | "rationale"> & Partial<Configuration>;
 
 /** The definition of a built-in system. {@link System} documents the fields that have no comment here. */
 export interface Definition<Values, Bug extends string, Node extends NodeProgram>
@@ -62,7 +61,7 @@ export interface DefinedSystem<Node extends NodeProgram> extends BuiltIn {
 }
 
 /** Defines a built-in system. Its folder must be named after the system and have a `main.ts` that hosts a node. */
-export function defineSystem<Values, Bug extends string, Node extends NodeProgram>(
+export function programSystem<Values, Bug extends string, Node extends NodeProgram>(
   definition: Definition<Values, Bug, Node>,
 ): DefinedSystem<Node> {
   const {
@@ -83,7 +82,7 @@ export function defineSystem<Values, Bug extends string, Node extends NodeProgra
     settings: settings.read(given.settings),
     bugs: plantedOf(name, bugs, given.bugs),
   });
-  const system: DefinedSystem<Node> = {
+  return {
     ...rest,
     nodes: {
       kind: "program",
@@ -109,8 +108,6 @@ export function defineSystem<Values, Bug extends string, Node extends NodeProgra
     }),
     ...(draws && { drawSettings: (stream, nodeCount) => sampleSettings(draws, stream, nodeCount) }),
   };
-  assertValidSystem(system);
-  return system;
 }
 
 function plantedOf<Bug extends string>(
