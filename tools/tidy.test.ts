@@ -15,7 +15,7 @@ const BANNED = [
     pattern: /\bDate\.now\b|\bperformance\.now\b|\bset(?:Timeout|Interval|Immediate)\b/,
     instead: "the Clock of core/time/clock.ts",
     allowed:
-      /^harness\/(cli|api|setup|suite|hunt|run|cluster|simulator|node|history|porcupine-ts|report\/(?:html|app))\/|^harness\/core\/time\/real-clock\.ts$|^harness\/checkers\/transactions\/levels\/requested-models\.ts$|^systems-under-test\/services\/|^bench\//,
+      /^harness\/(cli|api|setup|suite|hunt|run|cluster|simulator|node|history|porcupine-ts|report\/(?:html|app))\/|^harness\/core\/time\/real-clock\.ts$|^systems-under-test\/services\/|^bench\//,
   },
   {
     pattern: /\blocaleCompare\b|\btoLocaleString\b|\bIntl\./,

@@ -4,6 +4,11 @@ import type { CheckerResult } from "../core/verdicts/verdict.ts";
 export interface CheckBudget {
   readonly timeoutMs: number;
   readonly memoryMb: number;
+  /**
+   * Whether transactions are valid if no anomaly was found, as in Elle, even if a model is still undecided at the timeout.
+   * Default: false.
+   */
+  readonly allowUndecided?: boolean | undefined;
 }
 
 /** The meaning of each anomaly, in a sentence or two, by name. */

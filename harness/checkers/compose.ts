@@ -1,11 +1,11 @@
 import { assert } from "../core/assert.ts";
 import { messageOf } from "../core/errors.ts";
-import { HeapShortage } from "../core/heap.ts";
 import type { History } from "../core/history/history.ts";
 import { withLines } from "../core/verdicts/render.ts";
 import { type CheckerResult, type Validity, worst } from "../core/verdicts/verdict.ts";
 import type { CheckBudget, Checker } from "./checker.ts";
 import { explained } from "./explained.ts";
+import { checkWithinLimits } from "./limits.ts";
 
 /** Returns the results by checker name. Checkers run one at a time, so each has the CPU and its full budget. */
 export async function composeCheckers(
@@ -32,13 +32,9 @@ async function checkSafely(
   budget: CheckBudget,
 ): Promise<CheckerResult> {
   try {
-    return withLines(explained(checker, await checker.check(history, budget)), history);
+    const result = await checkWithinLimits(checker, history, budget);
+    return withLines(explained(checker, result), history);
   } catch (thrown) {
-    if (thrown instanceof HeapShortage)
-      return {
-        valid: "unknown",
-        reason: `The checker '${checker.name}' did not run. ${thrown.message}. ${thrown.hint}`,
-      };
     return {
       valid: "unknown",
       reason: `The checker '${checker.name}' crashed: ${messageOf(thrown)}`,

@@ -2,6 +2,8 @@ import type { Checker } from "../../harness/checkers/checker.ts";
 import { isolation } from "../../harness/checkers/transactions/levels/isolation.ts";
 import { ISOLATION_MODELS } from "../../harness/checkers/transactions/levels/isolation-level.ts";
 import { modelsImpliedBy } from "../../harness/checkers/transactions/models.ts";
+import { STRONG_MODELS } from "../../harness/checkers/transactions/serial/strong-models.ts";
+import type { JsonObject } from "../../harness/core/values/json.ts";
 import type { TransactionModel } from "../../harness/core/verdicts/consistency.ts";
 
 /** Models that every run reports on, whether or not they are claimed. */
@@ -12,8 +14,8 @@ const STRONGER_THAN_ITS_NAME: readonly TransactionModel[] = ["read-committed"];
 
 /**
  * Decides read atomic and causal consistency, which no cycle of single dependencies shows, and any other claimed model
- * that can be decided. Sessions are ignored, because stronger models need not preserve them. The result is invalid only
- * if a claimed or implied model is definitely violated.
+ * that can be decided. Sessions are ignored, because stronger models need not preserve them. The result is invalid if a
+ * claimed or implied model is violated, and unknown if a claimed model is undecided.
  */
 export function decidedModels(claimed: readonly TransactionModel[]): Checker {
   const requested = ISOLATION_MODELS.filter(
@@ -30,8 +32,13 @@ export function decidedModels(claimed: readonly TransactionModel[]): Checker {
       const models = result.details?.models;
       if (models === undefined) return result;
       const broken = Object.entries(models as object).filter(([, holds]) => holds === false);
-      const valid = !broken.some(([model]) => binding.has(model as TransactionModel));
-      return { ...result, valid };
+      if (broken.some(([model]) => binding.has(model as TransactionModel)))
+        return { ...result, valid: false };
+      // `rw-register` decides the weak levels of histories that are too long for this checker's algorithm.
+      const isOpen = STRONG_MODELS.some(
+        ({ model }) => claimed.includes(model) && (models as JsonObject)[model] === "unknown",
+      );
+      return { ...result, valid: isOpen && !budget.allowUndecided ? "unknown" : true };
     },
   };
 }

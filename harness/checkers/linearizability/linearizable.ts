@@ -110,8 +110,10 @@ export function checkLinearizable(
   }
 }
 
-/** By model and budget. The `ladder` checker repeats the check that the `linearizable` checker has made. */
-const registerResults = viewForInitial(() => new Map<string, CheckerResult>());
+/** By model and memory limit. The `ladder` checker repeats the check that the `linearizable` checker has made, with less time. */
+const registerResults = viewForInitial(
+  () => new Map<string, { readonly result: CheckerResult; readonly timeoutMs: number }>(),
+);
 
 /** Proves most registers from the columns of the history, and makes objects only of the operations on the others. */
 function checkRegisters(
@@ -121,9 +123,9 @@ function checkRegisters(
   budget: CheckBudget,
 ): CheckerResult {
   const results = registerResults(history, initial);
-  const name = `${model} ${budget.timeoutMs} ${budget.memoryMb}`;
+  const name = `${model} ${budget.memoryMb}`;
   const known = results.get(name);
-  if (known !== undefined) return known;
+  if (known !== undefined && known.timeoutMs >= budget.timeoutMs) return known.result;
   const clock = createRealClock();
   const rest = unprovenRegisters(history, initial, model === "cas-register");
   const subject = registerSubject(rest.history, model, initial, deletedValue(history, initial));
@@ -132,7 +134,7 @@ function checkRegisters(
     ...found,
     details: { ...details, elapsedMs: Math.round(clock.now() / NS_PER_MS) },
   };
-  results.set(name, result);
+  results.set(name, { result, timeoutMs: budget.timeoutMs });
   return result;
 }
 

@@ -2,9 +2,12 @@ import type { JsonObject } from "../../core/values/json.ts";
 import { TRANSACTION_MODELS, type TransactionModel } from "../../core/verdicts/consistency.ts";
 import { proofDetails } from "../../core/verdicts/transaction-proof.ts";
 import type { CheckerResult } from "../../core/verdicts/verdict.ts";
+import type { CheckBudget } from "../checker.ts";
+import { TIMED_OUT } from "../limits.ts";
 import type { Analysis } from "./analysis.ts";
 import { type AnomalyName, PLAIN_ANOMALIES } from "./anomalies/anomaly.ts";
 import { type Decider, ModelDecisions } from "./complete/decide-models.ts";
+import type { WorkBudget } from "./complete/work-budget.ts";
 import { CYCLE_NAMES } from "./cycles/classify.ts";
 import {
   forbiddenFirst,
@@ -23,18 +26,19 @@ const ANOMALY_NAMES: readonly AnomalyName[] = [...PLAIN_ANOMALIES, ...CYCLE_NAME
 
 /**
  * The result of the anomaly search, completed by `decider` for the models that it found nothing against. Invalid if either rules
- * out a requested model; those findings come first. A complete check that runs out of budget leaves the result valid and says so.
+ * out a requested model; those findings come first. Unknown if a requested model is undecided.
  */
 export function resultOf(
   { cycles, doubt, plain, reasons }: Analysis,
   requested: readonly TransactionModel[],
   decider: Decider,
+  { allowUndecided = false, budget }: Pick<CheckBudget, "allowUndecided"> & { budget: WorkBudget },
 ): CheckerResult {
   const { history } = reasons;
   const names = [...plain, ...cycles].map(({ name }) => name);
   const decisions = new ModelDecisions(modelsBrokenBy(names));
   const open = requested.filter((model) => decisions.of(model) === "unknown");
-  if (doubt === null) decisions.complete(history, decider, open);
+  if (doubt === null) decisions.complete(decider, open, budget);
   const violated = requested.filter((model) => decisions.of(model) === false);
   const reported = forbiddenFirst(
     [...limitPerName(plain), ...cycles],
@@ -53,24 +57,20 @@ export function resultOf(
   );
   const unfinished = requested.filter((model) => decisions.of(model) === "unknown");
   const found = [...new Set([...decided.map(({ finding }) => finding.anomaly), ...names])];
-  const ruledOut =
-    doubt === null
-      ? ANOMALY_NAMES.filter(
-          (name) =>
-            !found.includes(name) &&
-            // Only the complete check looks for fractured reads.
-            (name !== "fractured-read" || decisions.of("read-atomic") === true) &&
-            unfinished.some((model) => modelsBrokenBy([name]).has(model)),
-        )
-      : [];
+  const holding = TRANSACTION_MODELS.filter((model) => decisions.of(model) === true);
+  const ruledOut = (unfinished.length === 0 ? [] : ANOMALY_NAMES).filter(
+    (name) => !found.includes(name) && holding.some((model) => modelsBrokenBy([name]).has(model)),
+  );
+  const obstacle = decisions.obstacle ?? decider.obstacle ?? TIMED_OUT;
+  const isDecided = doubt === null && (unfinished.length === 0 || allowUndecided);
   const reason = [
     ...verdictSentences(requested, decisions),
     ...(found.length > 0 ? [foundSentence(found, models)] : []),
-    ...(doubt === null ? unfinishedSentences(unfinished, ruledOut, decider) : [doubt]),
+    ...(doubt === null ? unfinishedSentences(unfinished, ruledOut, obstacle) : [doubt]),
   ].join(" ");
   const { setAside } = history;
   return {
-    valid: violated.length > 0 ? false : doubt === null ? true : "unknown",
+    valid: violated.length > 0 ? false : isDecided || "unknown",
     reason,
     ...(findings.length > 0 && { findings }),
     ...(setAside.length > 0 && { setAside }),
@@ -123,12 +123,14 @@ function verdictSentences(
   const phrases = [
     [false, "cannot hold"],
     [true, "holds"],
-    ["unknown", "may hold"],
+    ["unknown", "undecided"],
   ] as const;
   return phrases.flatMap(([validity, phrase]) => {
     const models = requested.filter((model) => decisions.of(model) === validity);
     if (models.length === 0) return [];
-    return `${models.join(", ")} ${validity === true && models.length > 1 ? "hold" : phrase}.`;
+    const isPlural = models.length > 1;
+    if (validity === "unknown") return `${models.join(", ")} ${isPlural ? "are" : "is"} ${phrase}.`;
+    return `${models.join(", ")} ${validity === true && isPlural ? "hold" : phrase}.`;
   });
 }
 
@@ -139,12 +141,12 @@ function foundSentence(found: readonly string[], { not, strongest }: ModelVerdic
 function unfinishedSentences(
   models: readonly TransactionModel[],
   ruledOut: readonly AnomalyName[],
-  { obstacle = "its work budget ran out" }: Decider,
+  obstacle: string,
 ): readonly string[] {
   if (models.length === 0) return [];
   return [
     `The complete check of ${list(models)} did not finish: ${obstacle}.`,
-    `Ruled out, as far as the history shows the order of the writes: ${list(ruledOut)}.`,
+    `Anomalies ruled out: ${list(ruledOut)}.`,
   ];
 }
 

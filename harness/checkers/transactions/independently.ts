@@ -3,7 +3,10 @@ import { canonicalJson, type JsonObject } from "../../core/values/json.ts";
 import { TRANSACTION_MODELS } from "../../core/verdicts/consistency.ts";
 import { type CheckerResult, type Validity, worst } from "../../core/verdicts/verdict.ts";
 import type { Checker } from "../checker.ts";
+import { checkWithinLimits, Deadline, TIMED_OUT } from "../limits.ts";
 import { verdictOn } from "./models.ts";
+
+const MOST_SHARES = 4;
 
 /**
  * Wraps a checker for histories with Jepsen's independent keys. Each operation's `key` names a separate database, which
@@ -13,11 +16,19 @@ export function independently(checker: Checker): Checker {
   return {
     ...checker,
     async check(history, budget) {
+      const deadline = new Deadline(budget.timeoutMs);
       const parts = partsOf(history);
       if (parts === null) return checker.check(history, budget);
-      const timeoutMs = budget.timeoutMs / parts.length;
       const results: CheckerResult[] = [];
-      for (const part of parts) results.push(await checker.check(part, { ...budget, timeoutMs }));
+      for (const [at, part] of parts.entries()) {
+        // Most keys need little time, so one key may take more than its share.
+        const timeoutMs = deadline.leftMs / Math.min(parts.length - at, MOST_SHARES);
+        results.push(
+          timeoutMs === 0 && at > 0
+            ? { valid: "unknown", reason: `${TIMED_OUT}.` }
+            : await checkWithinLimits(checker, part, { ...budget, timeoutMs }),
+        );
+      }
       const valid = worst(results.map((result) => result.valid));
       const unfinished =
         valid === true

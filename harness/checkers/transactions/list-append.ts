@@ -7,6 +7,7 @@ import { resultOf } from "./analysis-result.ts";
 import { analyzeListAppend } from "./analyze-list-append.ts";
 import { TRANSACTION_ANOMALIES } from "./anomalies/meanings.ts";
 import { listDecider } from "./complete/deciders.ts";
+import { WorkBudget } from "./complete/work-budget.ts";
 import { independently } from "./independently.ts";
 import { showJson } from "./input/show.ts";
 import { OK, type TransactionHistory } from "./input/transaction-history.ts";
@@ -30,8 +31,8 @@ export interface ListAppendOptions {
 
 /**
  * Checks transactions that append to lists and read them. It searches for Elle's anomalies, and then runs a complete check of
- * the requested models within a work budget. The details count the anomalies and say which models hold (docs/transactions.md).
- * The result is unknown if nothing committed, or if a value was appended twice.
+ * the requested models. The details count the anomalies and say which models hold (docs/transactions.md).
+ * The result is unknown if nothing committed, if a model is undecided, or if a value was appended twice.
  *
  * The checker throws a UsageError for transactions on anything but lists.
  */
@@ -39,13 +40,18 @@ export function listAppend({ consistencyModels }: ListAppendOptions = {}): Check
   return independently({
     name: "list-append",
     anomalies: TRANSACTION_ANOMALIES,
-    async check(history) {
+    async check(history, limits) {
+      const budget = WorkBudget.of(limits);
       const transactions = transactionHistoryOf(history, "list-append");
       const reason = whyUncheckable(transactions);
       if (reason !== null) return { valid: "unknown", reason: reason };
       const models = consistencyModels ?? defaultTransactionModels(history);
       const analysis = analyzeListAppend(transactions);
-      return withoutRealTime(resultOf(analysis, models, listDecider(analysis)), history, models);
+      return withoutRealTime(
+        resultOf(analysis, models, listDecider(analysis), { ...limits, budget }),
+        history,
+        models,
+      );
     },
   });
 }

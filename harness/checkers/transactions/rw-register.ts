@@ -6,6 +6,7 @@ import { resultOf } from "./analysis-result.ts";
 import { analyzeRegisters, type RegisterAnalysis } from "./analyze-registers.ts";
 import { TRANSACTION_ANOMALIES } from "./anomalies/meanings.ts";
 import { registerDecider } from "./complete/deciders.ts";
+import { WorkBudget } from "./complete/work-budget.ts";
 import { independently } from "./independently.ts";
 import { OK, type TransactionHistory } from "./input/transaction-history.ts";
 import { transactionHistoryOf } from "./input/transaction-history-of.ts";
@@ -34,8 +35,8 @@ export interface RwRegisterOptions extends RegisterAssumptions {
 
 /**
  * Checks transactions that read and write registers. It searches for Elle's anomalies, and then runs a complete check of the
- * requested models within a work budget. The options add assumptions about the order of each key's versions. The details are
- * those of `listAppend`. The result is unknown if nothing committed, or if a value was written twice and nothing else is wrong.
+ * requested models. The options add assumptions about the order of each key's versions. The details are
+ * those of `listAppend`. The result is unknown if nothing committed, if a model is undecided, or if a value was written twice and nothing else is wrong.
  *
  * The checker throws a UsageError for transactions on anything but registers.
  */
@@ -47,7 +48,8 @@ export function rwRegister({
   return independently({
     name: "rw-register",
     anomalies: TRANSACTION_ANOMALIES,
-    async check(history) {
+    async check(history, limits) {
+      const budget = WorkBudget.of(limits);
       const transactions = transactionHistoryOf(history, "rw-register");
       if (!transactions.outcomes.includes(OK))
         return {
@@ -58,7 +60,10 @@ export function rwRegister({
       const analysis =
         cleanAnalysis(transactions, models, assumptions, initial) ??
         analyzeRegisters(transactions, assumptions, initial);
-      const found = resultOf(analysis, models, registerDecider(analysis, initial));
+      const found = resultOf(analysis, models, registerDecider(analysis, initial), {
+        ...limits,
+        budget,
+      });
       return withoutRealTime(found, history, models);
     },
   });

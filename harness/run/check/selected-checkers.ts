@@ -2,6 +2,7 @@ import type { Checker } from "../../checkers/checker.ts";
 import { composeCheckers, overall } from "../../checkers/compose.ts";
 import { withoutNilReads } from "../../checkers/consistency/register-history/nil-reads.ts";
 import { explained } from "../../checkers/explained.ts";
+import { checkWithinLimits } from "../../checkers/limits.ts";
 import type { NamedChecker } from "../../checkers/named-checker.ts";
 import { CHECKERS } from "../../checkers/registry.ts";
 import { UsageError } from "../../core/errors.ts";
@@ -90,7 +91,7 @@ export async function selectCheckers(
     const dropsNilReads = options.nilReads !== "value" && selection && isOfRegisters(selection);
     const history = dropsNilReads ? withoutNilReads(read, choice.initial) : read;
     const checker = findNamed("checker", it, named).create(choice);
-    const result = explained(checker, await checker.check(history, budget));
+    const result = explained(checker, await checkWithinLimits(checker, history, budget));
     return withLines(withSkipped(result, history.facts.setAside), history);
   };
   const report = (found: Results, operationCount: number): HistoryReport => {

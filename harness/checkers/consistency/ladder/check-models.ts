@@ -1,8 +1,10 @@
+import { HeapShortage } from "../../../core/heap.ts";
 import type { History } from "../../../core/history/history.ts";
 import type { Json } from "../../../core/values/json.ts";
 import { CONSISTENCY_MODELS, type ConsistencyModel } from "../../../core/verdicts/consistency.ts";
 import type { CheckBudget } from "../../checker.ts";
-import { linearizable } from "../../linearizability/linearizable.ts";
+import { type Deadline, interruptAfter, TIMED_OUT } from "../../limits.ts";
+import { checkLinearizable } from "../../linearizability/linearizable.ts";
 import { causalModels } from "../causal/causal.ts";
 import { convergence } from "../convergence/convergence.ts";
 import type { SettledOptions } from "../convergence/settled-reads.ts";
@@ -36,20 +38,47 @@ const CHECKS: readonly {
   { models: ["sequential"], check: (history) => [sequential(history)] },
 ];
 
-/** Runs each model's checker. With `skipsKnown`, skips the models whose result follows from earlier results. */
+export interface CheckAllOptions {
+  /** Whether to skip the models whose result follows from earlier results. */
+  readonly skipsKnown: boolean;
+  /** Default: none. */
+  readonly limit?: {
+    readonly source: History;
+    readonly deadline: Deadline;
+    readonly claimed: readonly ConsistencyModel[];
+  };
+}
+
+/** Runs each model's checker. A model is unknown if the time or the heap runs out. */
 export function checkAllModels(
   history: RegisterHistory,
   settled: SettledOptions,
   begin: Results,
-  options: { readonly skipsKnown: boolean },
+  { limit, skipsKnown }: CheckAllOptions,
 ): Results {
   const own = new Map(begin);
-  for (const { check, models } of CHECKS) {
-    const known = options.skipsKnown ? concluded(own) : null;
+  for (const [at, { check, models }] of CHECKS.entries()) {
+    const known = skipsKnown ? concluded(own) : null;
     if (known !== null && models.every((model) => isKnown(known, model))) continue;
-    for (const result of check(history, settled)) own.set(result.model, result);
+    const work = () => check(history, settled);
+    // A model that is not claimed leaves time for the later ones.
+    const isClaimed = models.some((model) => limit?.claimed.includes(model));
+    const shares = isClaimed ? 1 : Math.min(3, CHECKS.length - at);
+    const results = limit ? limited(limit.source, limit.deadline.leftMs / shares, work) : work();
+    if (typeof results !== "string") for (const result of results) own.set(result.model, result);
+    else for (const model of models) own.set(model, unknownResult(model, results));
   }
   return own;
+}
+
+/** The result of some work, or the reason why it did not finish. */
+function limited<T>(source: History, timeoutMs: number, work: () => T): T | string {
+  try {
+    return interruptAfter(timeoutMs, source, work) ?? `Undecided: ${TIMED_OUT}.`;
+  } catch (thrown) {
+    if (thrown instanceof HeapShortage) return `${thrown.message}. ${thrown.hint}`;
+    throw thrown;
+  }
 }
 
 function isKnown(known: Results, model: ConsistencyModel): boolean {
@@ -57,13 +86,13 @@ function isKnown(known: Results, model: ConsistencyModel): boolean {
 }
 
 /** Runs the linearizability checker and converts its result to a {@link ModelResult}. */
-export async function checkLinearizableModel(
+export function checkLinearizableModel(
   history: History,
   initial: Json,
   budget: CheckBudget,
-): Promise<ModelResult> {
-  const checker = linearizable({ model: "cas-register", initial });
-  const { findings = [], reason, valid } = await checker.check(history, budget);
+): ModelResult {
+  const options = { model: "cas-register", initial } as const;
+  const { findings = [], reason, valid } = checkLinearizable(history, options, budget);
   return {
     model: "linearizable",
     holds: valid,
@@ -73,10 +102,9 @@ export async function checkLinearizableModel(
 }
 
 export function allUnknown(reason: string): Results {
-  return new Map(
-    CONSISTENCY_MODELS.map((model) => [
-      model,
-      { model, holds: "unknown" as const, reason, anomalies: [] },
-    ]),
-  );
+  return new Map(CONSISTENCY_MODELS.map((model) => [model, unknownResult(model, reason)]));
+}
+
+function unknownResult(model: ConsistencyModel, reason: string): ModelResult {
+  return { model, holds: "unknown", reason, anomalies: [] };
 }

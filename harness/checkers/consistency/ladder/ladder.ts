@@ -9,6 +9,7 @@ import {
 } from "../../../core/verdicts/ladder.ts";
 import { type CheckerResult, type Finding, worst } from "../../../core/verdicts/verdict.ts";
 import type { CheckBudget, Checker } from "../../checker.ts";
+import { Deadline } from "../../limits.ts";
 import type { NamedChecker } from "../../named-checker.ts";
 import { whyNothingIsProven } from "../../nothing-succeeded.ts";
 import { healedAtNs, SETTLE_MS } from "../convergence/settling.ts";
@@ -49,7 +50,7 @@ export function ladder(options: LadderOptions): Checker {
     name: LADDER_CHECKER,
     anomalies: REGISTER_ANOMALIES,
     async check(history, budget) {
-      const own = await ownResults(history, options, budget);
+      const own = ownResults(history, options, budget);
       const results = concluded(own);
       const { claimed } = options;
       const inconclusive = contradictionsIn(own)[0];
@@ -64,13 +65,16 @@ export function ladder(options: LadderOptions): Checker {
   };
 }
 
-async function ownResults(
+function ownResults(
   history: History,
-  { initial = null, settleMs = SETTLE_MS }: LadderOptions,
+  { claimed, initial = null, settleMs = SETTLE_MS }: LadderOptions,
   budget: CheckBudget,
-): Promise<Results> {
+): Results {
+  const limit = { source: history, deadline: new Deadline(budget.timeoutMs), claimed };
   const resolved = resolvedRows(history, initial);
-  const first = await checkLinearizableModel(history, initial, budget);
+  // The weaker models keep some of the time, because they may refute linearizability when its search is stuck.
+  const timeoutMs = limit.deadline.leftMs * (claimed.includes("linearizable") ? 0.8 : 0.5);
+  const first = checkLinearizableModel(history, initial, { ...budget, timeoutMs });
   const begin = new Map([[first.model, first]]);
   const settled = { healedNs: healedAtNs(history), settleMs };
   if (first.holds === true) {
@@ -83,14 +87,14 @@ async function ownResults(
   if (isAmbiguous(registers)) {
     const { ambiguous, withoutDeletedReads } = registers;
     const partial = withoutDeletedReads
-      ? checkAllModels(withoutDeletedReads, settled, begin, { skipsKnown: true })
+      ? checkAllModels(withoutDeletedReads, settled, begin, { skipsKnown: true, limit })
       : [];
     const refuted = [...partial].filter(([, result]) => refutesWhole(result));
     return new Map([...allUnknown(ambiguous), ...refuted, ...begin]);
   }
   const inconclusive = whyNothingIsProven(history);
   if (inconclusive !== null) return new Map([...allUnknown(inconclusive), ...begin]);
-  return checkAllModels(registers, settled, begin, { skipsKnown: true });
+  return checkAllModels(registers, settled, begin, { skipsKnown: true, limit });
 }
 
 function verdictOf(results: Results, ladder: Ladder): CheckerResult {

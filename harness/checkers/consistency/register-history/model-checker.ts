@@ -32,7 +32,7 @@ export function modelChecker(
         if (registers.withoutDeletedReads === undefined) return unknown;
         const partial = checkModel(registers.withoutDeletedReads, settled);
         if (refutesWhole(partial)) return resultOf(partial);
-        const strongest = await checkLinearizableModel(history, initial, budget);
+        const strongest = checkLinearizableModel(history, initial, budget);
         const implied = concluded(new Map([[strongest.model, strongest]])).get(model);
         return implied?.holds === true ? resultOf({ ...implied, anomalies: [] }) : unknown;
       }

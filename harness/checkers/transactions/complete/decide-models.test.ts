@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import { historyOf, parseSession } from "../levels/testing/sessions.ts";
 import { listAppend } from "../list-append.ts";
 import { rwRegister } from "../rw-register.ts";
+import { longHistory } from "../testing/long-histories.ts";
 import { txnHistory } from "../testing/txn-lines.ts";
 
 const BUDGET = { timeoutMs: 10_000, memoryMb: 512 };
@@ -91,24 +92,26 @@ it("finds a list that reorders the appends of one transaction", async () => {
   expect(findings[0].message).toContain("T1 read x as [2 1 3], but T2 appended 1 before 2.");
 });
 
-it("stays valid when the budget runs out, and says what was ruled out", async () => {
-  const writes = Array.from({ length: 5_000 }, (_, at) => `w x ${at + 1}`);
+describe("a model that is undecided at the timeout", () => {
+  // Short enough not to be interrupted, and long enough for the search to read the clock.
+  const history = txnHistory(longHistory(1, { transactions: 900, store: "stale" }));
   const checker = rwRegister({ consistencyModels: ["serializable"] });
-  const { details, reason, valid } = await checker.check(registers(...writes), BUDGET);
-  expect(valid).toBe(true);
-  expect(reason).toMatch(/complete check of serializable did not finish.*Ruled out.*G2-item/);
-  expect(details).toMatchObject({
-    models: { serializable: "unknown" },
-    incomplete: { models: ["serializable"], anomaliesRuledOut: expect.arrayContaining(["G1c"]) },
-  });
-});
 
-it("still finds a fractured read when the history is too long to decide serializability", async () => {
-  const writes = Array.from({ length: 5_000 }, (_, at) => `w z ${at + 1}`);
-  const history = registers("w x 1, w y 1", "w x 2, w y 2", "r x 1, r y 2", ...writes);
-  const { findings } = await rwRegister({ consistencyModels: ["serializable"] }).check(
-    history,
-    BUDGET,
-  );
-  expect(findings[0].anomaly).toBe("fractured-read");
+  it("is unknown, and only the anomalies of proven models are ruled out", async () => {
+    const { details, valid } = await checker.check(history, { ...BUDGET, timeoutMs: 0 });
+    expect(valid).toBe("unknown");
+    expect(details).toMatchObject({
+      models: { serializable: "unknown", "read-committed": true },
+      incomplete: { models: ["serializable"], anomaliesRuledOut: expect.arrayContaining(["G1c"]) },
+    });
+    expect(details.incomplete.anomaliesRuledOut).not.toContain("G2-item");
+  });
+
+  it("is valid with allowUndecided, and still listed as undecided", async () => {
+    const budget = { ...BUDGET, timeoutMs: 0, allowUndecided: true };
+    expect(await checker.check(history, budget)).toMatchObject({
+      valid: true,
+      details: { models: { serializable: "unknown" }, incomplete: { models: ["serializable"] } },
+    });
+  });
 });

@@ -1,9 +1,8 @@
 import { TRANSACTION_MODELS, type TransactionModel } from "../../../core/verdicts/consistency.ts";
 import type { Validity } from "../../../core/verdicts/verdict.ts";
-import type { TransactionHistory } from "../input/transaction-history.ts";
 import { modelsImpliedBy } from "../models.ts";
 import type { Proven } from "../proof/prove.ts";
-import { WorkBudget } from "./work-budget.ts";
+import type { WorkBudget } from "./work-budget.ts";
 
 /** True: the model holds. Otherwise a counterexample, or `"unknown"` if the budget ran out. */
 export type Decision = true | "unknown" | Proven;
@@ -17,12 +16,6 @@ export interface Decider {
   readonly obstacle?: string;
 }
 
-/** The budget of each requested model. */
-const STEPS = 10_000_000;
-/** A long history gets this many steps per micro-operation instead, which is enough for the linear-time checks. */
-const STEPS_PER_OPERATION = 40;
-/** The budget for at least ruling out fractured reads when a stronger model remains undecided. */
-const FALLBACK_STEPS = 500_000;
 /** The budget of all other models together. They only refine the report, and simulator runs must stay fast. */
 const SURVEY_STEPS = 100_000;
 
@@ -31,6 +24,9 @@ export class ModelDecisions {
   readonly #known = new Map<TransactionModel, boolean>();
   /** The counterexamples of the complete check, by the model that each was found for. */
   readonly counterexamples = new Map<TransactionModel, Proven>();
+
+  /** Why the budget did not cover a requested model. */
+  obstacle: string | null = null;
 
   /** @param broken the models that the anomaly search ruled out. */
   constructor(broken: Iterable<TransactionModel>) {
@@ -42,28 +38,17 @@ export class ModelDecisions {
   }
 
   /** Decides the requested models, then as many others as a small budget allows. */
-  complete(
-    history: TransactionHistory,
-    decider: Decider,
-    requested: readonly TransactionModel[],
-  ): void {
-    const steps = Math.max(STEPS, STEPS_PER_OPERATION * history.opKinds.length);
-    const tried = new Set<TransactionModel>();
-    const decide = (model: TransactionModel, budget: WorkBudget) => {
-      if (this.#known.has(model) || tried.has(model)) return;
-      tried.add(model);
-      this.#record(model, decider.decide(model, budget));
+  complete(decider: Decider, requested: readonly TransactionModel[], budget: WorkBudget): void {
+    const decide = (model: TransactionModel, limit: WorkBudget) => {
+      if (!this.#known.has(model)) this.#record(model, decider.decide(model, limit));
     };
-    for (const model of requested)
+    requested.forEach((model, at) => {
+      const share = budget.share(requested.length - at);
       for (const each of [...decider.shortcuts(model), model])
-        if (!this.#known.has(model)) decide(each, new WorkBudget(steps));
-    if (
-      requested.some(
-        (model) => !this.#known.has(model) && modelsImpliedBy(model).has("read-atomic"),
-      )
-    )
-      decide("read-atomic", new WorkBudget(FALLBACK_STEPS));
-    const survey = new WorkBudget(SURVEY_STEPS);
+        if (!this.#known.has(model)) decide(each, share);
+      if (!this.#known.has(model)) this.obstacle ??= share.obstacle;
+    });
+    const survey = budget.atMost(SURVEY_STEPS);
     for (const model of TRANSACTION_MODELS) decide(model, survey);
   }
 

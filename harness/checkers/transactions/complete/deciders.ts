@@ -8,15 +8,17 @@ import { type CommittedHistory, committedOf } from "../levels/committed-of.ts";
 import type { IsolationLevel } from "../levels/isolation-level.ts";
 import { cycleAgainst } from "../levels/levels.ts";
 import { modelsImpliedBy } from "../models.ts";
+import { decideOrder, STEPS_PER_OPERATION } from "../order/decide.ts";
 import { provePlain } from "../proof/prove.ts";
 import { checkStrongModel } from "../serial/check-strong-model.ts";
 import { STRONG_MODELS } from "../serial/strong-models.ts";
 import type { Decider, Decision } from "./decide-models.ts";
 import { type Dependencies, listDependencies, registerDependencies } from "./dependencies.ts";
-import { proveRefutation } from "./prove-refutation.ts";
 import { RULES, type Rule } from "./rules.ts";
-import { STEPS_PER_EDGE, searchWriteOrder } from "./search-write-order.ts";
 import type { WorkBudget } from "./work-budget.ts";
+
+/** The vector clocks of the `isolation` checker are used for causal consistency up to this cost. */
+const MOST_CLOCK_STEPS = 1_000_000;
 
 /** Reads of lists show the order of the appends, so the anomaly search is already complete for serializability. */
 export function listDecider({ orders, reasons: { history } }: ListAnalysis): Decider {
@@ -32,7 +34,7 @@ export function listDecider({ orders, reasons: { history } }: ListAnalysis): Dec
       const rule = RULES[model];
       if (rule === null) return true;
       if (reordered !== null) return provePlain(history, reordered);
-      return "cycles" in rule && rule.cycles === "all" ? true : search(model, rule, budget);
+      return "cycles" in rule && rule.cycles === "all" ? true : search(model, budget);
     },
   };
 }
@@ -48,39 +50,31 @@ const LEVELS: Readonly<Partial<Record<TransactionModel, IsolationLevel>>> = {
 export function registerDecider(analysis: RegisterAnalysis, initial: Json): Decider {
   const { history } = analysis.reasons;
   const search = searcher(history, () => registerDependencies(history, analysis.reads));
-  const onePass = STEPS_PER_EDGE * history.opKinds.length;
+  const onePass = STEPS_PER_OPERATION * history.opKinds.length;
   const { ambiguous } = analysis.reads;
   let committed: CommittedHistory | undefined;
   const decider: Decider = {
-    shortcuts(model) {
-      const rule = RULES[model];
-      if (rule === null || isReadCommitted(rule) || strongModelOf(model) !== undefined) return [];
-      const weaker = modelsImpliedBy(model).has("read-atomic") ? (["read-atomic"] as const) : [];
-      if (model in LEVELS) return weaker;
-      return [
-        ...weaker,
-        modelsImpliedBy("snapshot-isolation").has(model) ? "snapshot-isolation" : "serializable",
-      ];
-    },
+    // A fractured read has a name of its own. The strong models name their anomalies themselves.
+    shortcuts: (model) =>
+      strongModelOf(model) === undefined && modelsImpliedBy(model).has("read-atomic")
+        ? ["read-atomic"]
+        : [],
     decide(model, budget) {
       const rule = RULES[model];
       // Without a cycle of reads, the writes of registers can be put in any order that follows the reads.
       if (rule === null || isReadCommitted(rule)) return true;
       const strong = strongModelOf(model);
       if (strong !== undefined) {
-        if (!budget.spend(2 * onePass)) return "unknown";
-        const verdict = checkStrongModel(history, strong, {
-          initial,
-          isLate: (steps) => !budget.spend(steps),
-        });
+        if (!budget.spend(onePass)) return "unknown";
+        const verdict = checkStrongModel(history, strong, { initial, budget });
         return verdict.holds === false ? (verdict.proofs[0] ?? "unknown") : verdict.holds;
       }
       const level = LEVELS[model];
       // Without sessions, the vector clocks of causal consistency have one entry per transaction.
       const clocks =
         level === "causal" ? (history.transactionCount * history.opKinds.length) / 16 : 0;
-      if (level === undefined || !budget.spend(onePass + clocks))
-        return search(model, rule, budget);
+      if (level === undefined || clocks > MOST_CLOCK_STEPS || !budget.spend(onePass / 2 + clocks))
+        return search(model, budget);
       committed ??= committedOf(history, initial, false);
       return cycleAgainst(history, committed, level) ?? true;
     },
@@ -108,10 +102,9 @@ function strongModelOf(model: TransactionModel) {
 
 function searcher(history: TransactionHistory, create: () => Dependencies) {
   let dependencies: Dependencies | undefined;
-  return (model: TransactionModel, rule: Rule, budget: WorkBudget): Decision => {
-    if (!budget.spend(STEPS_PER_EDGE * history.opKinds.length)) return "unknown";
+  return (model: TransactionModel, budget: WorkBudget): Decision => {
+    if (!budget.has(STEPS_PER_OPERATION * history.opKinds.length)) return "unknown";
     dependencies ??= create();
-    const result = searchWriteOrder(dependencies, rule, budget);
-    return typeof result === "object" ? proveRefutation(history, model, rule, result) : result;
+    return decideOrder(dependencies, model, budget);
   };
 }

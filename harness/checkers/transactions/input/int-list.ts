@@ -24,6 +24,10 @@ export class IntList {
     this.#items[this.#length++] = item;
   }
 
+  truncate(length: number): void {
+    this.#length = length;
+  }
+
   /** Appends a copy of `count` of its own items, starting at `start`. */
   pushOwn(start: number, count: number): void {
     if (this.#length + count > this.#items.length) this.#grow(this.#length + count);

@@ -96,15 +96,19 @@ test("searches for an order of blind writes, and explains step by step why none 
 });
 
 const PROOF = `no-order-of-writes:
-  T1 = [w x 2] [w y 2] (process 1, lines 2 to 5)
-  T2 = [w x 1] [w y 1] (process 0, lines 1 to 4)
+  T1 = [w x 1] [w y 1] (process 0, lines 1 to 4)
+  T2 = [w x 2] [w y 2] (process 1, lines 2 to 5)
   T3 = [r x 1] [r y 2] (process 2, lines 3 to 6)
+T2 wrote x before T1, because otherwise:
+  T3 comes before T2: T3 read x as 1 and missed T2's write of 2, which follows T1's.
+  T2 comes before T3: T3 read y as 2, which shows T2's write of 2.
+T2 wrote y before T1, because otherwise:
+  T1 comes before T2: T2's write of 2 to y follows T1's write of 1.
+  T2 comes before T1: T1's write of 1 to x follows T2's write of 2.
 Then:
-  T2 comes before T3: T3 read x as 1, which T2 wrote.
-  T2 comes before T1: T1 cannot have written y before T2, as T3, which comes after T2, read it from T1.
-  T1 comes before T3: T3 read y as 2, which T1 wrote.
-  T1 comes before T2: T2 cannot have written x before T1, as T3, which comes after T1, read it from T2.
-  T2 would have to come before itself.`;
+  T3 comes before T1: T3 read y as 2 and missed T1's write of 1, which follows T2's.
+  T1 comes before T3: T3 read x as 1, which shows T1's write of 1.
+  Every order of the writes has one of these cycles, and serializable forbids each of them.`;
 
 test("a level has the same result whether or not it is requested by name, with and without sessions", async () => {
   const stale = historyOf(["w x 1 | r x 0"].map(parseSession));

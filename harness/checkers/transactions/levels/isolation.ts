@@ -6,6 +6,7 @@ import type { CheckerResult } from "../../../core/verdicts/verdict.ts";
 import type { Checker } from "../../checker.ts";
 import type { NamedChecker } from "../../named-checker.ts";
 import { TRANSACTION_ANOMALIES } from "../anomalies/meanings.ts";
+import { WorkBudget } from "../complete/work-budget.ts";
 import { independently } from "../independently.ts";
 import { OK } from "../input/transaction-history.ts";
 import { transactionHistoryOf } from "../input/transaction-history-of.ts";
@@ -57,7 +58,8 @@ export function isolation({
   return independently({
     name: "isolation",
     anomalies: TRANSACTION_ANOMALIES,
-    async check(history, { timeoutMs }) {
+    async check(history, limits) {
+      const budget = WorkBudget.of(limits);
       const transactions = transactionHistoryOf(history, "rw-register");
       if (!transactions.outcomes.includes(OK))
         return {
@@ -71,7 +73,7 @@ export function isolation({
       const requested = checkRequestedModels(transactions, levels, {
         consistencyModels,
         initial,
-        timeoutMs,
+        budget,
       });
       return { ...withoutRealTime(requested, history, consistencyModels), ...others };
     },

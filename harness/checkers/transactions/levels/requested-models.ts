@@ -7,6 +7,7 @@ import {
   type Validity,
   worst,
 } from "../../../core/verdicts/verdict.ts";
+import type { WorkBudget } from "../complete/work-budget.ts";
 import type { TransactionHistory } from "../input/transaction-history.ts";
 import { checkStrongModel } from "../serial/check-strong-model.ts";
 import { STRONG_MODELS } from "../serial/strong-models.ts";
@@ -24,8 +25,8 @@ interface ModelResult {
 interface RequestedModels {
   readonly consistencyModels: readonly TransactionModel[];
   readonly initial: Json;
-  /** The timeout for all models together. */
-  readonly timeoutMs: number;
+  /** For all models together. */
+  readonly budget: WorkBudget;
 }
 
 /**
@@ -35,15 +36,13 @@ interface RequestedModels {
 export function checkRequestedModels(
   history: TransactionHistory,
   levels: IsolationLevelsResult,
-  { consistencyModels, initial, timeoutMs }: RequestedModels,
+  { budget, consistencyModels, initial }: RequestedModels,
 ): CheckerResult {
-  const deadline = performance.now() + timeoutMs;
   const results = consistencyModels.map((model, at) => {
     const level = LEVEL_OF.get(model);
     if (level !== undefined) return ofLevel(levels, level);
-    const now = performance.now();
-    const end = now + (deadline - now) / (consistencyModels.length - at);
-    return strongModelResult(history, model, { initial, isLate: () => performance.now() > end });
+    const share = budget.share(consistencyModels.length - at);
+    return strongModelResult(history, model, { initial, budget: share });
   });
   const models = Object.fromEntries(
     consistencyModels.map((model, at) => [model, results[at]?.holds ?? "unknown"]),

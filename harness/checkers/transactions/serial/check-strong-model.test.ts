@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
+import { WorkBudget } from "../complete/work-budget.ts";
 import { transactionHistoryOf } from "../input/transaction-history-of.ts";
 import { randomRegisters } from "../testing/random-registers.ts";
 import { txnHistory } from "../testing/txn-lines.ts";
@@ -7,7 +8,7 @@ import { checkStrongModel } from "./check-strong-model.ts";
 import { STRONG_MODELS } from "./strong-models.ts";
 import { holdsByDefinition } from "./testing/strong-by-definition.ts";
 
-const UNHURRIED = { initial: null, isLate: () => false };
+const UNHURRIED = { initial: null, budget: WorkBudget.of({ timeoutMs: Infinity }) };
 const numRuns = Number(process.env.TXN_CASES ?? 1_000);
 
 it("agrees with a brute-force search on every model", () => {

@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { WorkBudget } from "../complete/work-budget.ts";
 import { transactionHistoryOf } from "../input/transaction-history-of.ts";
 import { historyOf } from "../levels/testing/sessions.ts";
 import { checkStrongModel } from "./check-strong-model.ts";
@@ -31,5 +32,8 @@ function runOn(sessions: ReturnType<typeof simulatedStore>, model: string) {
   const history = transactionHistoryOf(historyOf(sessions), "rw-register");
   const strong = STRONG_MODELS.find((each) => each.model === model);
   if (strong === undefined) throw new Error(`no such model: ${model}`);
-  return checkStrongModel(history, strong, { initial: null, isLate: () => false }).holds;
+  return checkStrongModel(history, strong, {
+    initial: null,
+    budget: WorkBudget.of({ timeoutMs: Infinity }),
+  }).holds;
 }

@@ -1,11 +1,12 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
+import { WorkBudget } from "../complete/work-budget.ts";
 import { transactionHistoryOf } from "../input/transaction-history-of.ts";
 import { historyOf } from "../levels/testing/sessions.ts";
-import { checkStrongModel } from "./check-strong-model.ts";
+import { checkStrongModel } from "../serial/check-strong-model.ts";
+import { STRONG_MODELS } from "../serial/strong-models.ts";
+import { simulatedStore } from "../serial/testing/simulated-store.ts";
 import { fewestImpossible } from "./fewest-impossible.ts";
-import { STRONG_MODELS } from "./strong-models.ts";
-import { simulatedStore } from "./testing/simulated-store.ts";
 
 const all = Array.from({ length: 40 }, (_, at) => at);
 
@@ -32,9 +33,11 @@ it("shrinks a no-order-of-writes counterexample", () => {
   const history = transactionHistoryOf(historyOf(store), "rw-register");
   const strong = STRONG_MODELS.filter(({ model }) => model === "snapshot-isolation");
   const sizes = strong.map((each) => {
-    const verdict = checkStrongModel(history, each, { initial: null, isLate: () => false });
+    const verdict = checkStrongModel(history, each, {
+      initial: null,
+      budget: WorkBudget.of({ timeoutMs: Infinity }),
+    });
     return verdict.holds === false ? verdict.proofs[0]?.proof.nodes.length : null;
   });
-  // Before shrinking, the counterexample has nine transactions.
-  expect(sizes).toEqual([6]);
+  expect(sizes).toEqual([5]);
 });

@@ -1,0 +1,172 @@
+import type { Dependency } from "../complete/dependencies.ts";
+import type { Rule } from "../complete/rules.ts";
+import type { WorkBudget } from "../complete/work-budget.ts";
+import { type Clause, Clauses } from "./clauses.ts";
+import { type AddEdge, Constraints, type Step } from "./constraints.ts";
+import { CERTAIN, GrowingOrder, type LabeledEdge } from "./growing-order.ts";
+import { forEachReader, isKnownOrder, type Part } from "./part.ts";
+import { recordedOrder, type Times, timesOf } from "./recorded-order.ts";
+import { Replay, type Violation } from "./replay.ts";
+
+/** Forbidden cycles, of which every order of the writes has at least one. */
+export type Refutation = readonly (readonly Dependency[])[];
+
+/** The cost of a conflict, in steps of a {@link WorkBudget}. */
+const STEPS_PER_CONFLICT = 100;
+
+/**
+ * Searches for an order of the transactions that satisfies a rule. It replays the recorded order, and makes a choice only where
+ * the replay fails: which of two writes of a key came first. The edges that follow from the choice repair the order nearby, so the
+ * time is linear if the recorded order is nearly right. Cycles are the conflicts of a clause-learning search, as in MonoSAT
+ * (Bayless et al., AAAI 2015). Undoing a choice leaves the order as it is, so backtracking loses no progress.
+ */
+export function searchOrder(
+  part: Part,
+  rule: Rule,
+  budget: WorkBudget,
+): true | "unknown" | Refutation {
+  return new Search(new Constraints(part, rule)).run(budget);
+}
+
+class Search {
+  readonly #constraints: Constraints;
+  readonly #times: Times;
+  readonly #order: GrowingOrder;
+  readonly #clauses = new Clauses();
+  /** By literal: the version that it puts first. The negated literal has the other version. */
+  readonly #firsts: number[] = [];
+  /** By pair of versions. */
+  readonly #choices = new Map<number, number>();
+  /** By trail index: the edge count before that literal. Its length is the number of propagated literals. */
+  readonly #edgesBefore: number[] = [];
+
+  constructor(constraints: Constraints) {
+    this.#constraints = constraints;
+    this.#times = timesOf(constraints.part);
+    this.#order = new GrowingOrder(recordedOrder(constraints, this.#times));
+  }
+
+  run(budget: WorkBudget): true | "unknown" | Refutation {
+    const order = this.#order;
+    const replay = new Replay(this.#constraints, order);
+    let conflict = this.#addAll(CERTAIN, (add) => this.#constraints.known(add));
+    while (budget.spend(order.work)) {
+      order.work = 0;
+      conflict ??= this.#propagate();
+      if (conflict !== null) {
+        if (!this.#learn(conflict)) return this.#refutation(conflict);
+        conflict = null;
+        continue;
+      }
+      const found = replay.advance();
+      if (found === false) return true;
+      if (found !== true) conflict = this.#repair(found);
+    }
+    return "unknown";
+  }
+
+  /** Makes a choice about a violation, or returns the conflict if there is none left to make. */
+  #repair(violation: Violation): Clause | null {
+    if ("cycle" in violation) {
+      const cycle = violation.cycle.map(({ assumes, ...edge }) => ({
+        ...edge,
+        label: assumes === null ? CERTAIN : this.#literalOf(...assumes),
+      }));
+      const clause = clauseAgainst(cycle);
+      const open = clause.literals.filter((literal) => !this.#clauses.isTrue(literal ^ 1));
+      if (open.length === 0) return clause;
+      this.#clauses.decide(open.reduce((a, b) => (this.#doubt(b) < this.#doubt(a) ? b : a)));
+      return null;
+    }
+    const [first, second] = violation.versions;
+    if (isKnownOrder(this.#constraints.part, first, second))
+      return this.#addAll(CERTAIN, (add) => this.#constraints.order(first, second, add));
+    const literal = this.#literalOf(first, second);
+    this.#clauses.decide(this.#doubt(literal) <= 0 ? literal : literal ^ 1);
+    return null;
+  }
+
+  /** Positive if the recorded times speak more against a literal than against its negation. */
+  #doubt(literal: number): number {
+    return (
+      this.#timeOf(this.#firsts[literal] as number) -
+      this.#timeOf(this.#firsts[literal ^ 1] as number)
+    );
+  }
+
+  /** About when a version was current: the sum of the first completion and the last start among its writer and readers. */
+  #timeOf(version: number): number {
+    const { part } = this.#constraints;
+    const { begins, ends } = this.#times;
+    const writer = part.owners[version] as number;
+    let [begin, end] = [begins[writer] as number, ends[writer] as number];
+    forEachReader(part, version, (read) => {
+      begin = Math.max(begin, begins[part.owners[read] as number] as number);
+      end = Math.min(end, ends[part.owners[read] as number] as number);
+    });
+    return begin + (end === Infinity ? begin : end);
+  }
+
+  #literalOf(first: number, second: number): number {
+    const [low, high] = first < second ? [first, second] : [second, first];
+    const name = low * this.#constraints.part.accessCount + high;
+    let choice = this.#choices.get(name);
+    if (choice === undefined) {
+      choice = this.#clauses.addChoice();
+      this.#choices.set(name, choice);
+      this.#firsts.push(low, high);
+    }
+    return 2 * choice + (first === low ? 0 : 1);
+  }
+
+  #versionsOf(literal: number): readonly [number, number] {
+    return [this.#firsts[literal] as number, this.#firsts[literal ^ 1] as number];
+  }
+
+  #propagate(): Clause | null {
+    const { trail } = this.#clauses;
+    while (this.#edgesBefore.length < trail.length) {
+      const literal = trail[this.#edgesBefore.length] as number;
+      this.#edgesBefore.push(this.#order.edgeCount);
+      const conflict =
+        this.#addAll(literal, (add) =>
+          this.#constraints.order(...this.#versionsOf(literal), add),
+        ) ?? this.#clauses.propagate(literal);
+      if (conflict !== null) return conflict;
+    }
+    return null;
+  }
+
+  /** Adds edges up to the first that closes a cycle. */
+  #addAll(label: number, source: (add: AddEdge) => void): Clause | null {
+    let cycle: readonly LabeledEdge[] | null = null;
+    source((from, to, detail) => {
+      cycle ??= this.#order.add(from, to, detail, label);
+    });
+    return cycle && clauseAgainst(cycle);
+  }
+
+  #learn(conflict: Clause): boolean {
+    if (this.#clauses.learn(conflict) === null) return false;
+    const kept = this.#clauses.trail.length - 1;
+    this.#order.takeBack(this.#edgesBefore[kept] as number);
+    this.#edgesBefore.length = kept;
+    this.#order.work += STEPS_PER_CONFLICT;
+    return true;
+  }
+
+  #refutation(conflict: Clause): Refutation {
+    const stepOf = ({ label, ...edge }: LabeledEdge): Step => ({
+      ...edge,
+      assumes: label === CERTAIN ? null : this.#versionsOf(label),
+    });
+    return this.#clauses
+      .cyclesBehind(conflict)
+      .map((cycle) => this.#constraints.dependenciesOf(cycle.map(stepOf)));
+  }
+}
+
+function clauseAgainst(cycle: readonly LabeledEdge[]): Clause {
+  const labels = cycle.flatMap(({ label }) => (label === CERTAIN ? [] : [label ^ 1]));
+  return { literals: [...new Set(labels)], cycle, parents: [] };
+}
