@@ -72,15 +72,36 @@ test("only a role with restartOnExit is restarted, and not while a fault holds i
   expect(supervisor.incidents().map(({ node }) => node)).toEqual(["db1"]);
 });
 
+/** The worker exits every 200 ms: `before` times, then a fault is healed, `after` times, then the run ends, and `later` times. */
 test.each([
-  [200, 1],
-  [5_000, 0],
-])("a crash loop that stopped %i ms before the end gives %i incidents", async (quietMs, count) => {
+  { before: 0, after: 3, later: 0, isLoop: false },
+  { before: 20, after: 2, later: 2, isLoop: false },
+  { before: 0, after: 3, later: 3, isLoop: true },
+  { before: 0, after: 6, later: 0, isLoop: true },
+])("$before, $after and $later exits are a crash loop: $isLoop", async (exits) => {
   const { exit, supervisor, wait } = supervised();
-  for (const ms of [200, 200, quietMs]) {
+  const exitOften = async (count) => {
+    for (let done = 0; done < count; done++) {
+      exit("worker1");
+      await wait(200);
+    }
+  };
+  await exitOften(exits.before);
+  supervisor.onHealed();
+  await exitOften(exits.after);
+  const closing = supervisor.close();
+  await exitOften(exits.later);
+  await wait(2_000);
+  await closing;
+  expect(supervisor.incidents()).toHaveLength(Number(exits.isLoop));
+});
+
+test("a crash loop that ended earlier in the run is no incident", async () => {
+  const { exit, supervisor, wait } = supervised();
+  for (const ms of [...Array(9).fill(200), 5_000]) {
     exit("worker1");
     await wait(ms);
   }
-  supervisor.close();
-  expect(supervisor.incidents()).toHaveLength(count);
+  await supervisor.close();
+  expect(supervisor.incidents()).toEqual([]);
 });

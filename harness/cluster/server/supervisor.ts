@@ -6,19 +6,24 @@ import { dependenciesOf, roleOf } from "./roles.ts";
 import type { Server } from "./server.ts";
 
 const RESTART_DELAY_MS = 200;
-/** A node is in a crash loop after this many exits, each less than {@link STABLE_MS} after the one before. */
-const CRASH_LOOP_EXITS = 3;
+/** Exits are in a row if each comes less than this after the one before. */
 const STABLE_MS = 2_000;
+/** A node that ends the run with this many exits in a row is watched until it is stable, or has exited as often again. */
+const SUSPECT_EXITS = 3;
+/** This many exits in a row after the last fault are a crash loop, even if they stop when the requests do. */
+const UNEXPLAINED_EXITS = 6;
 
 interface Exits {
   readonly count: number;
+  /** How many of them came after the last fault was healed. */
+  readonly unexplained: number;
   readonly at: TimeNs;
   readonly incident: Incident;
 }
 
 /**
  * Restarts nodes as a process supervisor does: after the nodes that they depend on and, with `restartOnExit`, whenever
- * they exit. Such an exit is an incident only if the node is still crashing at the end of the run.
+ * they exit. Such an exit is an incident only if the node is in a crash loop at the end of the run.
  */
 export class Supervisor {
   readonly processes: Processes;
@@ -60,11 +65,15 @@ export class Supervisor {
           return verification;
         },
       }),
+      resume: (node) => inner.resume(node).finally(() => this.onHealed()),
       restart: (node) => {
         this.#held.delete(node);
         const restart = this.#restart(node);
         this.#restarts.set(node, restart);
-        return restart.finally(() => this.#restarts.delete(node));
+        return restart.finally(() => {
+          this.#restarts.delete(node);
+          this.onHealed();
+        });
       },
     };
     cluster.onIncident((incident) => {
@@ -91,15 +100,41 @@ export class Supervisor {
     this.#listeners.push(listener);
   }
 
-  close(): void {
+  /** Call this when a fault has been healed, which explains the exits so far. */
+  onHealed(): void {
+    for (const [node, exits] of this.#exits) this.#exits.set(node, { ...exits, unexplained: 0 });
+  }
+
+  /** Call this while the nodes still run. Takes a few seconds if a node may be in a crash loop. */
+  async close(): Promise<void> {
+    const suspects = [...this.#exits].filter(
+      ([node, { count }]) => count >= SUSPECT_EXITS && !this.#isStoppedByFault(node),
+    );
+    await Promise.all(
+      suspects.map(([node, { count }]) => this.#watch(node, count + SUSPECT_EXITS)),
+    );
     this.#stopped.abort();
-    for (const [node, { at, count, incident }] of this.#exits)
-      if (count >= CRASH_LOOP_EXITS && this.#isRecent(at) && !this.#waitsForFault(node))
+  }
+
+  /** A node that exited late in the run may well have recovered, and only more time can tell. */
+  async #watch(node: NodeId, maxCount: number): Promise<void> {
+    for (
+      let exits = this.#exits.get(node);
+      exits && this.#isRecent(exits.at);
+      exits = this.#exits.get(node)
+    ) {
+      const { count, incident, unexplained } = exits;
+      if (count < SUSPECT_EXITS) return;
+      if (count >= maxCount || unexplained >= UNEXPLAINED_EXITS) {
+        this.#exits.delete(node);
         this.#report({
           ...incident,
           message: `${node} exited ${count} times in a row. ${incident.message}`,
         });
-    this.#exits.clear();
+        return;
+      }
+      await sleep(this.#clock, RESTART_DELAY_MS);
+    }
   }
 
   async #restart(node: NodeId): Promise<Verification> {
@@ -135,8 +170,9 @@ export class Supervisor {
 
   #countExit(incident: Incident): number {
     const last = this.#exits.get(incident.node);
-    const count = last && this.#isRecent(last.at) ? last.count + 1 : 1;
-    this.#exits.set(incident.node, { count, at: this.#clock.now(), incident });
+    const before = last && this.#isRecent(last.at) ? last : { count: 0, unexplained: 0 };
+    const [count, unexplained] = [before.count + 1, before.unexplained + 1];
+    this.#exits.set(incident.node, { count, unexplained, at: this.#clock.now(), incident });
     return count;
   }
 
@@ -144,8 +180,9 @@ export class Supervisor {
     return this.#clock.now() - at < STABLE_MS * NS_PER_MS;
   }
 
-  #waitsForFault(node: NodeId): boolean {
-    return dependenciesOf(this.#server, node, this.#cluster.nodes).some((it) => this.#held.has(it));
+  #isStoppedByFault(node: NodeId): boolean {
+    const needed = dependenciesOf(this.#server, node, this.#cluster.nodes);
+    return [node, ...needed].some((it) => this.#held.has(it));
   }
 
   #report(incident: Incident): void {

@@ -45,7 +45,7 @@ test("a partition holds data back, in one direction, and loses none", async () =
   expect(await cut("n2", "n1")).toEqual(["n1 got 2 at 2", "n1 got 3 at 3", "n1 got 4 at 4"]);
 });
 
-test("a partition counts only the packets that it holds back", async () => {
+test("a partition counts only the packets that it drops", async () => {
   const counts = [];
   for (const [deaf, unheard] of [
     ["n1", "n2"],
@@ -55,7 +55,8 @@ test("a partition counts only the packets that it holds back", async () => {
       ({ network }) => network.partition(new Map([[deaf, new Set([unheard])]])),
       async ({ network }) => counts.push((await network.heal()).droppedTraffic),
     );
-  expect(counts).toEqual([1, 0]);
+  // The write at 2.5 s, and three retransmissions.
+  expect(counts).toEqual([4, 0]);
 });
 
 test("a paused node handles its events when it resumes", async () => {
@@ -66,12 +67,12 @@ test("a paused node handles its events when it resumes", async () => {
   expect(lines).toEqual(HELD);
 });
 
-test("peers see a kill at once, and a power loss when they next write", async () => {
+test("peers see a kill at once, and a power loss only when the machine is back", async () => {
   expect(await during(({ processes }) => processes.kill("n1"))).toEqual(["n2 end at 2"]);
-  expect(await during(({ processes }) => processes.losePower("n1"))).toEqual([
-    "n2 ECONNRESET at 2",
-  ]);
-  expect(await during(({ processes }) => processes.losePower("n2"))).toEqual([]);
+  const losePower = ({ processes }) => processes.losePower("n1");
+  expect(await during(losePower)).toEqual([]);
+  const lines = await during(losePower, ({ processes }) => processes.restart("n1"));
+  expect(lines).toEqual(["n2 ECONNRESET at 4"]);
 });
 
 test("reset breaks both ends of a connection", async () => {

@@ -4,7 +4,7 @@ import type { Clock } from "../../core/time/clock.ts";
 import { withDeadline } from "../../core/time/waiting.ts";
 import type { ServiceNode } from "../../simulator/nodejs/service-node.ts";
 import type { Ending } from "../../simulator/nodejs/sim-process.ts";
-import type { Tcp } from "../../simulator/nodejs/tcp.ts";
+import type { Tcp } from "../../simulator/nodejs/tcp/tcp.ts";
 import type { Verification } from "../cluster.ts";
 import { capabilitiesOf, type FaultTable, type PartitionedLinks } from "../fault-table.ts";
 import { isIn, NOT_DOWN, SHARED_SIM_FAULTS, type SimTarget } from "./shared-faults.ts";

@@ -40,8 +40,13 @@ export async function managedDriver(
       const stage = driver.stage({ ...testCase, system: managed }, ...others);
       const { clock, cluster: inner } = stage;
       const supervisor = new Supervisor(inner, server, clock, printStatus);
+      const healed = <T>(healing: Promise<T>) => healing.finally(() => supervisor.onHealed());
       const cluster = overridden(inner, {
         processes: { ...supervisor.processes, restart: (node) => restart(node) },
+        network: overridden(inner.network, { heal: () => healed(inner.network.heal()) }),
+        nodeFaults: overridden(inner.nodeFaults, {
+          heal: (...args) => healed(inner.nodeFaults.heal(...args)),
+        }),
         incidents: () => supervisor.incidents(),
         onIncident: (listener) => supervisor.onIncident(listener),
         async start() {
@@ -51,9 +56,9 @@ export async function managedDriver(
             throw thrown;
           });
         },
-        stop() {
+        async stop() {
           hooks.close();
-          supervisor.close();
+          await supervisor.close();
           return inner.stop();
         },
       });
@@ -93,8 +98,8 @@ function recoveringRestart(supervisor: Supervisor, hooks: Hooks): Processes["res
 }
 
 /** A spread would lose the methods of a class, and a prototype chain its private fields. */
-function overridden(cluster: Cluster, overrides: Partial<Cluster>): Cluster {
-  return new Proxy(cluster, {
+function overridden<T extends object>(object: T, overrides: Partial<T>): T {
+  return new Proxy(object, {
     get(target, key) {
       const value = Reflect.get(key in overrides ? overrides : target, key);
       return typeof value === "function" ? value.bind(target) : value;

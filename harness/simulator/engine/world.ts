@@ -57,9 +57,14 @@ export class World {
     return this.#eventCount;
   }
 
-  /** A hash of the times and labels of all events so far. */
+  /** A hash of the times and labels of all events so far, and of what {@link World.addToHash} received. */
   get hash(): string {
     return this.#hash.digest();
+  }
+
+  /** @param word 32 bits. */
+  addToHash(word: number): void {
+    this.#hash.addWord(word);
   }
 
   /** Schedules an event at `atUs`, or now if that time has passed. */

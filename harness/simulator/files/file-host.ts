@@ -12,6 +12,8 @@ export interface FileHost {
   later(wait: Wait, run: () => void): void;
   /** Stops the run because the program used something that is not simulated, such as `fs.watch`. */
   refuse(name: string): never;
+  /** Receives the bytes of each write to a file. */
+  onWritten?(bytes: Buffer): void;
   /** Writes to the standard output or the standard error. */
   print(fd: 1 | 2, text: string): void;
 }

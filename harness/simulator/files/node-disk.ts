@@ -42,6 +42,7 @@ function hostOf(incarnation: Incarnation, syncTimes: SyncTimes): FileHost {
         run();
       });
     },
+    onWritten: (bytes) => machine.contentHash?.addWritten(bytes),
     refuse: (name) => incarnation.refuse(name, REFUSAL_HINT),
     print: (fd, text) =>
       machine.observer.onOutput?.(machine.node, fd === 1 ? "stdout" : "stderr", text),

@@ -96,6 +96,7 @@ export class OpenFiles {
     if (!isWritable(flags) || inode.kind !== "file") throw new Errno("EBADF");
     const start = flags & O_APPEND ? inode.size : (position ?? open.position);
     this.volume.write(inode, start, bytes);
+    this.host.onWritten?.(bytes);
     inode.mtimeMs = this.host.nowMs();
     if (position === null) open.position = start + bytes.length;
   }

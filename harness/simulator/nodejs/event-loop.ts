@@ -13,7 +13,7 @@ import { clearAsyncIds, drainQueues, HTTP_PATCHES } from "./internals.ts";
 import { exitIfIdle, isIdle, onUncaught, PROCESS_PATCHES } from "./process-object.ts";
 import { RANDOMNESS_PATCHES } from "./randomness.ts";
 import { enter, running, type SimProcess, type Simulation } from "./sim-process.ts";
-import { SOCKET_PATCHES } from "./sockets.ts";
+import { SOCKET_PATCHES } from "./sockets/socket-patches.ts";
 import { THREAD_POOL_PATCHES } from "./thread-pool.ts";
 import { TIMER_PATCHES } from "./timers.ts";
 

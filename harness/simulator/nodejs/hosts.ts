@@ -1,12 +1,12 @@
 import dns from "node:dns";
+import { isIP } from "node:net";
 import os from "node:os";
+import { nextTick } from "node:process";
 import { assert } from "../../core/assert.ts";
 import { type Patch, patchFunction } from "./patches.ts";
 import type { SimProcess, Simulation } from "./sim-process.ts";
-import type { Port, Tcp } from "./tcp.ts";
+import { ANY, LOOPBACK, type Port, type Tcp } from "./tcp/tcp.ts";
 
-export const LOOPBACK = /^(localhost|127\.\d+\.\d+\.\d+|\[?::1\]?)$/;
-export const ANY = /^(0\.0\.0\.0|\[?::\]?|)$/;
 const LOOKUP_US = 100;
 
 const networks = new WeakMap<Simulation, Tcp>();
@@ -16,10 +16,14 @@ export function useNetwork(simulation: Simulation, tcp: Tcp): void {
   networks.set(simulation, tcp);
 }
 
-export function tcpOf({ simulation }: SimProcess): Tcp {
+export function networkOf(simulation: Simulation): Tcp {
   const tcp = networks.get(simulation);
   assert(tcp !== undefined, () => "the simulation has no network");
   return tcp;
+}
+
+export function tcpOf({ simulation }: SimProcess): Tcp {
+  return networkOf(simulation);
 }
 
 /** Hosts are numbered in the order of the plan: 10.0.0.1, 10.0.0.2, and so on. */
@@ -51,17 +55,14 @@ export function assertReachable(process: SimProcess, name: string, port: Port): 
   const tcp = tcpOf(process);
   const host = hostNamed(process, name, port);
   const isKnown = (): boolean =>
-    tcp.options.hosts.get(host)?.includes(Number(port)) || process.local(usedPorts).has(port);
+    tcp.options.hosts.get(host)?.includes(Number(port)) || tcp.usedPorts.has(`${host} ${port}`);
   if (host !== process.machine.node || isKnown()) return host;
   return refuseHost(process, typeof port === "string" ? port : `${name}:${port}`);
 }
 
-/** The ports on which the process listens or has listened. */
-export function usedPorts(): Set<Port> {
-  return new Set();
-}
-
 function addressOf(process: SimProcess, name: string): dns.LookupAddress {
+  const family = isIP(name);
+  if (family !== 0) return { address: name, family };
   const host = hostNamed(process, name);
   return { address: LOOPBACK.test(name) ? "127.0.0.1" : ipOf(tcpOf(process), host), family: 4 };
 }
@@ -89,7 +90,8 @@ export const HOST_PATCHES: readonly Patch[] = [
   patchFunction(dns, "lookup", (process, [name, options, done = options]) => {
     const found = addressOf(process, name);
     const result = options?.all ? [[found]] : [found.address, found.family];
-    process.schedule(LOOKUP_US, "dns", () => done(null, ...result));
+    if (isIP(name)) nextTick(done, null, ...result);
+    else process.schedule(LOOKUP_US, "dns", () => done(null, ...result));
   }),
   patchFunction(dns, "resolve4", (process, [name, options, done = options]) => {
     const { address } = addressOf(process, name);

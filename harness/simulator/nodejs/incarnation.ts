@@ -1,6 +1,7 @@
 import type { NodeId } from "../../core/ids.ts";
 import type { Seed } from "../../core/random.ts";
 import type { Cancel } from "../../core/time/clock.ts";
+import type { ContentHash } from "./content-hash.ts";
 
 /** What a node keeps across restarts. */
 export interface Machine {
@@ -10,6 +11,8 @@ export interface Machine {
   /** The path that the definition receives as `dataFolder`. It does not exist on the real disk. */
   readonly dataFolder: string;
   readonly observer: ServiceObserver;
+  /** Absent for the clients and for third-party servers, whose bytes can depend on earlier runs. */
+  readonly contentHash?: ContentHash | undefined;
   /** Virtual time since the start of the simulation. */
   nowUs(): number;
   /** The node's wall clock in milliseconds since 1970, including any skew. */

@@ -110,7 +110,7 @@ function exit(owner: SimProcess, code?: number): void {
 
 /** Whether nothing keeps the process alive any longer. */
 export function isIdle(owner: SimProcess): boolean {
-  return owner.holds === 0 && owner.isAlive && !owner.isClient && !owner.isBehind;
+  return owner.holds === 0 && owner.isAlive && !owner.isClient && !owner.loop.isInPhase;
 }
 
 /** Ends an idle process, as Node.js does, unless a `beforeExit` listener gives it more work. */

@@ -12,7 +12,9 @@ import { createDisk } from "../files/node-disk.ts";
 import type { SimulatedServer } from "../servers/server.ts";
 import { CommonJsModules } from "./commonjs.ts";
 import { resolved } from "./compiled-files.ts";
+import { ContentHash } from "./content-hash.ts";
 import { ADDON_HINT } from "./escapes.ts";
+import { networkOf } from "./hosts.ts";
 import type { Machine, NodeDisk, ServiceObserver } from "./incarnation.ts";
 import { parseNodeCommand } from "./node-command.ts";
 import { consoleObject, onUncaught, processObject, signal } from "./process-object.ts";
@@ -73,13 +75,18 @@ export class ServiceNode {
     this.#options = options;
     this.name = name;
     this.clock = new SimClock(simulation.world, 0);
+    const contentHash = options.openServer
+      ? undefined
+      : new ContentHash(simulation.world, options.folder);
     this.machine = {
+      contentHash,
       node: name,
       seed: deriveSeed(seed, "node", name),
       dataFolder: DATA_FOLDER,
       observer: {
         ...observer,
         onOutput: (node, stream, text) => {
+          contentHash?.addPrinted(text);
           this.#output += text;
           if (this.#output.length > 2 * KEPT_OUTPUT_CHARS)
             this.#output = this.#output.slice(-KEPT_OUTPUT_CHARS);
@@ -94,7 +101,7 @@ export class ServiceNode {
 
   get state(): ProcessState {
     if (!this.#process?.isAlive) return "down";
-    return this.#process.isPaused ? "paused" : "running";
+    return this.#process.loop.isPaused ? "paused" : "running";
   }
 
   get incarnation(): number {
@@ -164,6 +171,7 @@ export class ServiceNode {
         onEnd(ending);
       },
     });
+    networkOf(simulation).powerOn(name);
     this.#process = started;
     this.#output = "";
     machine.observer.onProcess?.(name, { kind: "started", incarnation: started.number });
@@ -195,6 +203,7 @@ export class ServiceNode {
   }
 
   end(ending: Ending): void {
+    if (ending.by === "power") networkOf(this.#options.simulation).powerOff(this.name);
     this.#process?.end(ending);
   }
 
@@ -205,13 +214,13 @@ export class ServiceNode {
 
   pause(): void {
     if (this.#process === null || this.state !== "running") return;
-    this.#process.isPaused = true;
+    this.#process.loop.isPaused = true;
     this.machine.observer.onProcess?.(this.name, { kind: "paused" });
   }
 
   resume(): void {
     if (this.state !== "paused") return;
-    this.#process?.resume();
+    this.#process?.loop.resume();
     this.machine.observer.onProcess?.(this.name, { kind: "resumed" });
   }
 }

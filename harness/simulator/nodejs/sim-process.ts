@@ -1,9 +1,10 @@
 import { AsyncResource } from "node:async_hooks";
 import { UsageError } from "../../core/errors.ts";
-import { deriveSeed, drawBelow, type Seed } from "../../core/random.ts";
+import { deriveSeed, type Seed } from "../../core/random.ts";
 import type { Cancel } from "../../core/time/clock.ts";
 import { type EventLabel, eventLabel, type World } from "../engine/world.ts";
 import type { Incarnation, Machine } from "./incarnation.ts";
+import { LoopPhases } from "./loop-phases.ts";
 import { callerOf } from "./stacks.ts";
 
 /**
@@ -57,11 +58,6 @@ export interface Ending {
 /** The name of the process that runs the clients, the probes and the workload. */
 export const CLIENT = "client";
 
-interface Waiting {
-  readonly label: EventLabel;
-  readonly run: () => void;
-}
-
 /** One simulated Node.js process: its events, and the state that the patched functions keep for it. */
 export class SimProcess implements Incarnation {
   readonly simulation: Simulation;
@@ -72,18 +68,15 @@ export class SimProcess implements Incarnation {
   readonly argv: readonly string[];
   readonly startedUs: number;
   readonly isClient: boolean;
+  readonly loop: LoopPhases;
   cwd: string;
   isAlive = true;
-  isPaused = false;
   /** The number of timers, sockets and pending operations that keep the process alive. */
   holds = 0;
   readonly #onEnd: ProcessOptions["onEnd"];
   readonly #releases: ((ending: Ending) => void)[] = [];
   readonly #labels = new Map<string, EventLabel>();
   readonly #locals = new Map<unknown, unknown>();
-  /** Events that became ready during a pause. Later events queue behind them. */
-  #backlog: Waiting[] = [];
-  #isCatchingUp = false;
 
   constructor({ simulation, machine, number, env, cwd, argv, onEnd }: ProcessOptions) {
     this.simulation = simulation;
@@ -96,6 +89,12 @@ export class SimProcess implements Incarnation {
     this.startedUs = simulation.world.nowUs;
     this.isClient = machine.node === CLIENT;
     this.#onEnd = onEnd;
+    this.loop = new LoopPhases({
+      world: simulation.world,
+      seed: this.seed,
+      label: this.labelOf("timer", "loop"),
+      enter: () => enter(this),
+    });
   }
 
   /** This process's instance of some state, which `create` makes on first use and also identifies. */
@@ -139,48 +138,13 @@ export class SimProcess implements Incarnation {
     };
   }
 
-  /** Schedules an event that does not keep the process alive. Canceling it has no effect once it waits in a pause. */
+  /** Schedules an event that does not keep the process alive. Canceling it has no effect once it waits for its phase. */
   at(atUs: number, label: EventLabel, run: () => void): Cancel {
     if (!this.isAlive) return () => {};
-    return this.simulation.world.at(atUs, label, () => this.handle(label, run));
-  }
-
-  /** Runs `run` in this process as the rest of the current event, or later if the process is paused. */
-  handle(label: EventLabel, run: () => void): void {
-    if (!this.isAlive) return;
-    if (this.isPaused || this.#backlog.length > 0) {
-      this.#backlog.push({ label, run });
-      return;
-    }
-    running = this;
-    run();
-  }
-
-  /** Whether events are waiting for their turn after a pause. */
-  get isBehind(): boolean {
-    return this.#backlog.length > 0;
-  }
-
-  /** Whether overdue timers or waiting I/O come first depends on where the pause stopped the event loop. */
-  resume(): void {
-    this.isPaused = false;
-    const first = drawBelow(deriveSeed(this.seed, "resume"), this.simulation.world.nowUs, 3);
-    const rank = ({ label }: Waiting): number => (label.kind === "timer" ? first : 1);
-    this.#backlog.sort((a, b) => rank(a) - rank(b));
-    if (!this.#isCatchingUp) this.#catchUp();
-  }
-
-  #catchUp(): void {
-    const [next] = this.#backlog;
-    this.#isCatchingUp = next !== undefined && !this.isPaused;
-    if (next === undefined || this.isPaused) return;
-    this.simulation.world.after(1, next.label, () => {
-      const due = this.isPaused ? undefined : this.#backlog.shift();
-      this.#catchUp();
-      if (due === undefined) return;
-      running = this;
-      due.run();
-    });
+    const { world } = this.simulation;
+    const causedIn = world.eventCount;
+    const phase = label.kind === "timer" ? "timers" : "poll";
+    return world.at(atUs, label, () => this.loop.deliver(phase, causedIn, run));
   }
 
   refuse(what: string, hint = "Remove the call, or run this system with --on local."): never {
@@ -207,7 +171,7 @@ export class SimProcess implements Incarnation {
   end(ending: Ending): void {
     if (!this.isAlive) return;
     this.isAlive = false;
-    this.#backlog = [];
+    this.loop.close();
     for (const release of this.#releases.splice(0)) release(ending);
     this.#onEnd(ending);
   }

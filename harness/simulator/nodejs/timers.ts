@@ -3,13 +3,12 @@ import timers from "node:timers";
 import timerPromises from "node:timers/promises";
 import { deriveSeed, drawBelow } from "../../core/random.ts";
 import type { Cancel } from "../../core/time/clock.ts";
+import { invalidType } from "../files/system-error.ts";
 import { type Callable, type Patch, patchFunction, type Simulated } from "./patches.ts";
 import type { SimProcess } from "./sim-process.ts";
 
 const US_PER_MS = 1_000;
-const MAX_DELAY_MS = 2 ** 31 - 1;
-/** An immediate takes time, so that a loop of immediates that waits for the clock ends. */
-const IMMEDIATE_US = { least: 10, spread: 90 } as const;
+export const MAX_DELAY_MS = 2 ** 31 - 1;
 
 type TimerKind = "timeout" | "interval" | "immediate";
 
@@ -19,24 +18,27 @@ function timerState({ seed }: SimProcess) {
     lastId: 0,
     /** Timers whose numeric id user code has requested. */
     byId: new Map<number, SimTimer>(),
-    /** The time at which the immediates of this turn of the event loop run. */
-    immediatesUs: -1,
   };
 }
 
-/** A timeout, an interval or an immediate in virtual time, with the methods of Node.js's own. */
+/**
+ * A timeout, an interval or an immediate in virtual time, with the methods of Node.js's own. It also has the fields that
+ * packages read and that the real `clearTimeout` sets, so Node.js's modules can use it in place of a real timer.
+ */
 export class SimTimer {
+  _onTimeout: Callable | null;
+  _idleTimeout: number;
+  _repeat: number | null;
   readonly #process: SimProcess;
   readonly #kind: TimerKind;
-  readonly #delayMs: number;
-  readonly #callback: Callable;
   readonly #args: readonly unknown[];
   readonly #context = new AsyncResource("SimulatedTimer");
   #cancel: Cancel | null = null;
-  /** Counts the starts, so that an event that waited during a pause can tell whether it is still wanted. */
+  /** Counts the starts, so that a callback that waited for its phase can tell whether it is still wanted. */
   #turn = 0;
   #isReferenced = true;
   #isClosed = false;
+  #isRunning = false;
   #id = 0;
 
   constructor(
@@ -46,17 +48,23 @@ export class SimTimer {
     delayMs: unknown = 1,
     args: readonly unknown[] = [],
   ) {
-    if (typeof callback !== "function")
-      throw Object.assign(new TypeError('The "callback" argument must be of type function.'), {
-        code: "ERR_INVALID_ARG_TYPE",
-      });
+    if (typeof callback !== "function") throw invalidType("callback", "of type function", callback);
     const ms = Number(delayMs);
     this.#process = process;
     this.#kind = kind;
-    this.#delayMs = ms >= 1 && ms <= MAX_DELAY_MS ? Math.trunc(ms) : 1;
-    this.#callback = callback;
     this.#args = args;
+    this._onTimeout = callback;
+    this._idleTimeout = ms >= 1 && ms <= MAX_DELAY_MS ? ms : 1;
+    this._repeat = kind === "interval" ? this._idleTimeout : null;
     this.refresh();
+  }
+
+  get _destroyed(): boolean {
+    return this.#isClosed || (this.#cancel === null && !this.#isRunning);
+  }
+
+  set _destroyed(isDestroyed: boolean) {
+    if (isDestroyed) this.close();
   }
 
   refresh(): this {
@@ -64,10 +72,14 @@ export class SimTimer {
     this.#stop();
     const process = this.#process;
     const turn = this.#turn;
-    if (this.#isReferenced) process.holds++;
-    this.#cancel = process.at(this.#dueUs(), process.labelOf("timer", this.#kind), () => {
+    const fire = (): void => {
       if (turn === this.#turn) this.#fire();
-    });
+    };
+    if (this.#isReferenced) process.holds++;
+    if (this.#kind === "immediate") {
+      this.#cancel = () => {};
+      process.loop.defer("check", fire);
+    } else this.#cancel = process.at(this.#dueUs(), process.labelOf("timer", this.#kind), fire);
     return this;
   }
 
@@ -110,16 +122,9 @@ export class SimTimer {
    * the seed decides. That varies the order between processes and against I/O, but not between a process's timers.
    */
   #dueUs(): number {
-    const state = this.#process.local(timerState);
     const { nowUs } = this.#process.simulation.world;
-    if (this.#kind === "immediate") {
-      if (state.immediatesUs <= nowUs)
-        state.immediatesUs =
-          nowUs + IMMEDIATE_US.least + drawBelow(state.seed, nowUs, IMMEDIATE_US.spread);
-      return state.immediatesUs;
-    }
-    const dueMs = Math.floor(nowUs / US_PER_MS) + this.#delayMs;
-    return dueMs * US_PER_MS + drawBelow(state.seed, dueMs, US_PER_MS);
+    const dueMs = Math.floor(nowUs / US_PER_MS) + Math.trunc(this._idleTimeout);
+    return dueMs * US_PER_MS + drawBelow(this.#process.local(timerState).seed, dueMs, US_PER_MS);
   }
 
   #stop(): void {
@@ -130,12 +135,28 @@ export class SimTimer {
     if (this.#isReferenced) this.#process.holds--;
   }
 
+  /** An interval starts again after its callback, so it comes after a timer that the callback set for the same time. */
   #fire(): void {
-    if (this.#kind === "interval") this.refresh();
-    else this.#stop();
-    this.#context.runInAsyncScope(this.#callback, this, ...this.#args);
+    this.#stop();
+    if (!this._onTimeout) return;
+    this.#isRunning = true;
+    try {
+      this.#context.runInAsyncScope(this._onTimeout, this, ...this.#args);
+    } finally {
+      this.#isRunning = false;
+      if (this._repeat && this._idleTimeout !== -1) {
+        this._idleTimeout = this._repeat;
+        this.refresh();
+      }
+    }
   }
 }
+
+class SimImmediate extends SimTimer {}
+
+// Packages recognize timers by the names of their classes.
+Object.defineProperty(SimTimer, "name", { value: "Timeout" });
+Object.defineProperty(SimImmediate, "name", { value: "Immediate" });
 
 interface WaitOptions {
   readonly signal?: AbortSignal;
@@ -174,29 +195,33 @@ async function* ticks(
 ) {
   const periodUs = Math.max(1, Number(delayMs) || 1) * US_PER_MS;
   const { world } = process.simulation;
-  for (let dueUs = world.nowUs + periodUs; ; dueUs += periodUs)
-    yield await wait(
-      process,
-      "timeout",
-      Math.ceil((dueUs - world.nowUs) / US_PER_MS),
-      value,
-      options,
-    );
+  for (let dueUs = world.nowUs + periodUs; ; dueUs += periodUs) {
+    const leftMs = Math.ceil((dueUs - world.nowUs) / US_PER_MS);
+    // The ticks that passed while the consumer was busy come at once.
+    if (leftMs > 0 || options?.signal?.aborted)
+      await wait(process, "timeout", leftMs, value, options);
+    yield value;
+  }
 }
 
-const clear: Simulated = (process, [timer], _, original) => {
-  const own = typeof timer === "object" ? timer : process.local(timerState).byId.get(Number(timer));
-  if (own instanceof SimTimer) own.close();
-  else if (typeof timer === "object") original(timer);
-};
+/** Each function ignores the other kind of timer. A client may also clear a real timer from before the run. */
+function clearing(isImmediate: boolean): Simulated {
+  return (process, [timer], _, original) => {
+    const isId = typeof timer === "number" || typeof timer === "string";
+    const own = isId ? process.local(timerState).byId.get(Number(timer)) : timer;
+    if (own instanceof SimTimer) {
+      if (own instanceof SimImmediate === isImmediate) own.close();
+    } else if (process.isClient && !isId) original(timer);
+  };
+}
 
 const FUNCTIONS: Readonly<Record<string, Simulated>> = {
   setTimeout: (process, [run, ms, ...args]) => new SimTimer(process, "timeout", run, ms, args),
   setInterval: (process, [run, ms, ...args]) => new SimTimer(process, "interval", run, ms, args),
-  setImmediate: (process, [run, ...args]) => new SimTimer(process, "immediate", run, 0, args),
-  clearTimeout: clear,
-  clearInterval: clear,
-  clearImmediate: clear,
+  setImmediate: (process, [run, ...args]) => new SimImmediate(process, "immediate", run, 0, args),
+  clearTimeout: clearing(false),
+  clearInterval: clearing(false),
+  clearImmediate: clearing(true),
 };
 
 const scheduler: object = Object.getPrototypeOf(timerPromises.scheduler);

@@ -1,8 +1,8 @@
-import type { Grudge, LinkConditions } from "../../cluster/cluster.ts";
-import { type LinkBaseline, messageOutcomeOf } from "../../cluster/common/message-outcome.ts";
-import { deriveSeed, drawBelow, random, type Seed } from "../../core/random.ts";
-import { type EventLabel, eventLabel } from "../engine/world.ts";
-import { CLIENT } from "./sim-process.ts";
+import type { Grudge, LinkConditions } from "../../../cluster/cluster.ts";
+import { type LinkBaseline, messageOutcomeOf } from "../../../cluster/common/message-outcome.ts";
+import { deriveSeed, drawBelow, random, type Seed } from "../../../core/random.ts";
+import { type EventLabel, eventLabel } from "../../engine/world.ts";
+import { CLIENT } from "../sim-process.ts";
 
 const FASTEST_US = 50;
 const SLOWEST_US = 1_000;
@@ -29,8 +29,6 @@ export interface Link {
   readonly label: EventLabel;
   count: number;
   isBlocked: boolean;
-  /** Resumes each connection whose next packet the partition holds back. */
-  stalled: ((delayUs: number) => void)[];
 }
 
 export interface LinksOptions {
@@ -40,8 +38,10 @@ export interface LinksOptions {
 
 /** The links between hosts: their delays and their faults. TCP hides loss, so every fault here only delays data. */
 export class Links {
-  /** How often a partition has held back a packet, which a real network would have dropped. */
+  /** How many packets partitions have dropped, including retransmissions. */
   heldPackets = 0;
+  /** Called after each change of the partition. */
+  onPartition = (): void => {};
   readonly #options: LinksOptions;
   readonly #tail: (typeof TAILS)[number];
   readonly #links = new Map<string, Link>();
@@ -61,7 +61,7 @@ export class Links {
     const baseline =
       from === to ? { baseUs: FASTEST_US, tailPpm: 0, tailUs: 0 } : { baseUs, ...this.#tail };
     const label = eventLabel("deliver", to, `tcp from ${from}`);
-    const link = { from, to, seed, baseline, label, count: 0, isBlocked: false, stalled: [] };
+    const link = { from, to, seed, baseline, label, count: 0, isBlocked: false };
     this.#links.set(name, link);
     return link;
   }
@@ -79,17 +79,12 @@ export class Links {
     }
   }
 
-  /** Replaces the current partition. Held data arrives with the next retransmission. */
+  /** Replaces the current partition. */
   partition(grudge: Grudge): void {
     for (const link of this.#links.values()) link.isBlocked = false;
     for (const [to, unheard] of grudge)
       for (const from of unheard) this.between(from, to).isBlocked = from !== to;
-    for (const link of this.#links.values()) {
-      if (link.isBlocked) continue;
-      const seed = deriveSeed(link.seed, "heal", link.count);
-      for (const [nth, resume] of link.stalled.splice(0).entries())
-        resume(drawBelow(seed, nth, RETRANSMIT_US));
-    }
+    this.onPartition();
   }
 
   isBlocked(from: string, to: string): boolean {

@@ -1,0 +1,121 @@
+import { drawBelow } from "../../../core/random.ts";
+import type { Segment } from "../incarnation.ts";
+import type { Link } from "./links.ts";
+import type { Tcp } from "./tcp.ts";
+
+const US_PER_MS = 1_000;
+/** The waits of Linux 6.5 for an answer to a SYN. After the last, 131 s in all, the connect fails. */
+const SYN_WAITS_MS = [1, 1, 1, 1, 1, 2, 4, 8, 16, 32, 64].map((seconds) => seconds * 1_000);
+/** The waits for an acknowledgment: a loss probe, and then timeouts that double up to two minutes. 15 minutes in all. */
+const DATA_WAITS_MS = [
+  204,
+  ...Array.from({ length: 16 }, (_, n) => Math.min(204 * 2 ** n, 120_000)),
+];
+/** The kernel's timers are coarse, and expire a few percent late. */
+const LATE_PERMILLE = { least: 10, spread: 35 } as const;
+
+/**
+ * `refusal` is the reset that answers a SYN or data. The peer would retransmit until it got one, which comes to the same
+ * as retransmitting the refusal. A `reset` is sent only once.
+ */
+export type Control = "syn" | "accept" | "fin" | "reset" | "refusal";
+
+export interface Chunk {
+  readonly data: Buffer;
+  /** Set on the last chunk of a segment. */
+  readonly segment: Segment | null;
+}
+
+export type Packet = {
+  readonly dueUs: number;
+  /** The number of the event that sent it. */
+  readonly sentIn: number;
+} & ({ readonly kind: Control } | ({ readonly kind: "data" } & Chunk));
+
+export interface Sender {
+  /** The packets have arrived together, in this order. */
+  onArrived(packets: readonly Packet[]): void;
+  /** These packets and all after them will never arrive. */
+  onDiscarded(packets: readonly Packet[]): void;
+  /** The first packet was retransmitted for too long. */
+  onTimeout(): void;
+  isOpen(): boolean;
+}
+
+/** A wait of the kernel, made late by an amount that the seed decides. */
+export function kernelWaitUs(link: Link, nowUs: number, waitMs: number): number {
+  const late = LATE_PERMILLE.least + drawBelow(link.seed, -nowUs, LATE_PERMILLE.spread);
+  return waitMs * (US_PER_MS + late);
+}
+
+/** The packets that one end has sent and that have not arrived. Only the first has an event, which keeps them in order. */
+export class SendQueue {
+  readonly #tcp: Tcp;
+  readonly #link: Link;
+  readonly #sender: Sender;
+  #packets: Packet[] = [];
+  /** How often the first packet has been lost. */
+  #losses = 0;
+
+  constructor(tcp: Tcp, link: Link, sender: Sender) {
+    this.#tcp = tcp;
+    this.#link = link;
+    this.#sender = sender;
+  }
+
+  get isEmpty(): boolean {
+    return this.#packets.length === 0;
+  }
+
+  push(packet: Packet): void {
+    if (this.#packets.push(packet) === 1) this.#post(packet, packet.dueUs);
+  }
+
+  discard(): void {
+    this.#losses = 0;
+    this.#sender.onDiscarded(this.#packets.splice(0));
+  }
+
+  #post(packet: Packet, dueUs: number): void {
+    this.#tcp.options.world.post(dueUs, this.#link.label, this.#arrive, packet);
+  }
+
+  /** Packets that were waiting behind the first arrive with it, so separate writes can be read as one chunk. */
+  readonly #arrive = (first: Packet): void => {
+    const packets = this.#packets;
+    if (packets[0] !== first) return;
+    const waitsMs = first.kind === "syn" || first.kind === "accept" ? SYN_WAITS_MS : DATA_WAITS_MS;
+    if (this.#isAbandoned(first)) this.discard();
+    else if (this.#losses === waitsMs.length) this.#sender.onTimeout();
+    else if (this.#isLost(first)) this.#retransmit(first, waitsMs[this.#losses++] as number);
+    else {
+      const { nowUs } = this.#tcp.options.world;
+      const next = packets.findIndex(({ dueUs }) => dueUs > nowUs);
+      const arrived = packets.splice(0, next === -1 ? packets.length : next);
+      this.#losses = 0;
+      if (packets[0]) this.#post(packets[0], packets[0].dueUs);
+      this.#sender.onArrived(arrived);
+    }
+  };
+
+  /** An answer to the peer survives a power loss, because the peer would otherwise wait for it without retransmitting. */
+  #isAbandoned({ kind, sentIn }: Packet): boolean {
+    if (kind === "accept" || kind === "refusal") return false;
+    if (kind === "syn" && this.#losses > 0 && !this.#sender.isOpen()) return true;
+    return this.#tcp.hasLostPowerSince(this.#link.from, sentIn);
+  }
+
+  #isLost({ kind }: Packet): boolean {
+    const { links } = this.#tcp;
+    const { from, isBlocked, to } = this.#link;
+    const isDropped = isBlocked || (kind === "syn" && links.between(to, from).isBlocked);
+    if (isDropped) links.heldPackets++;
+    return isDropped || !this.#tcp.hasPower(to);
+  }
+
+  #retransmit(first: Packet, waitMs: number): void {
+    const { nowUs } = this.#tcp.options.world;
+    if (this.#packets.at(-1)?.kind === "reset") this.discard();
+    else this.#post(first, nowUs + kernelWaitUs(this.#link, nowUs, waitMs));
+  }
+}

@@ -1,0 +1,155 @@
+import type { LinkConditions } from "../../../cluster/cluster.ts";
+import { random, type Seed } from "../../../core/random.ts";
+import type { World } from "../../engine/world.ts";
+import type { ServiceObserver } from "../incarnation.ts";
+import { CLIENT, type SimProcess } from "../sim-process.ts";
+import { CHUNKINGS, type Chunking } from "./chunks.ts";
+import type { End } from "./end.ts";
+import { isBetweenNodes, type Link, Links } from "./links.ts";
+
+const FIRST_EPHEMERAL_PORT = 32_768;
+const EPHEMERAL_PORTS = 28_232;
+
+export const LOOPBACK = /^(localhost|127\.\d+\.\d+\.\d+|\[?::1\]?)$/;
+export const ANY = /^(0\.0\.0\.0|\[?::\]?|)$/;
+
+/** A port, or the path of a Unix socket. */
+export type Port = number | string;
+
+export interface Address {
+  /** Empty for a Unix socket. */
+  readonly ip: string;
+  readonly port: Port;
+}
+
+export interface Listener {
+  readonly process: SimProcess;
+  readonly address: Address;
+  /** Receives each new connection, outside any process. */
+  onConnection(end: End, causedIn: number): void;
+}
+
+export interface TcpOptions {
+  readonly world: World;
+  readonly seed: Seed;
+  readonly conditions: LinkConditions;
+  readonly observer: ServiceObserver;
+  /** The declared ports of each host. */
+  readonly hosts: ReadonlyMap<string, readonly number[]>;
+}
+
+/** The kernels of all hosts: their power, their listening ports and their connections. */
+export class Tcp {
+  readonly options: TcpOptions;
+  readonly links: Links;
+  readonly counts = { sent: 0, delivered: 0, dropped: 0, betweenServers: 0 };
+  readonly chunking: Chunking;
+  /** The nodes whose connections to other nodes are reset. */
+  readonly resetting = new Set<string>();
+  readonly open = new Set<End>();
+  /** The ends that were written to in this event. */
+  readonly unflushed: End[] = [];
+  /** Each `host port` on which a process has tried to listen. */
+  readonly usedPorts = new Set<string>();
+  connectionCount = 0;
+  readonly #listeners = new Map<string, readonly Listener[]>();
+  readonly #lastPorts = new Map<string, number>();
+  readonly #unpowered = new Set<string>();
+  /** The number of the event in which each host last lost power. */
+  readonly #powerLosses = new Map<string, number>();
+  readonly #explained = new WeakSet<Listener>();
+
+  constructor(options: TcpOptions) {
+    this.options = options;
+    this.links = new Links(options);
+    this.links.onPartition = () => this.#watchAll();
+    this.chunking = random(options.seed, "splits").pick(CHUNKINGS);
+  }
+
+  isInUse(host: string, { ip, port }: Address): boolean {
+    const others = this.#listeners.get(`${host} ${port}`) ?? [];
+    return others.some(({ address }) => ANY.test(ip) || ANY.test(address.ip) || address.ip === ip);
+  }
+
+  /** Returns a function that closes the port. */
+  listen(listener: Listener): () => void {
+    const key = `${listener.process.machine.node} ${listener.address.port}`;
+    const others = () => (this.#listeners.get(key) ?? []).filter((it) => it !== listener);
+    const close = (): void => void this.#listeners.set(key, others());
+    if (listener.process.isAlive) this.#listeners.set(key, [...others(), listener]);
+    this.usedPorts.add(key);
+    listener.process.onExit(close);
+    return close;
+  }
+
+  /** Other nodes cannot reach a loopback address. The clients can, as they can when they run on the nodes' machine. */
+  listenerFor({ from, to }: Link, { ip, port }: Address): Listener | undefined {
+    const listeners = this.#listeners.get(`${to} ${port}`) ?? [];
+    const found = listeners.find(
+      ({ address }) => ANY.test(address.ip) || asIpv4(address.ip) === asIpv4(ip),
+    );
+    if (found || from === to) return found;
+    const [local] = listeners;
+    if (local === undefined || from === CLIENT) return local;
+    if (!this.#explained.has(local)) {
+      this.#explained.add(local);
+      const text = `Faultline: ${to} refused a connection from ${from}, because it listens only on ${local.address.ip}:${port}. Listen on 0.0.0.0.\n`;
+      local.process.machine.observer.onOutput?.(to, "stderr", text);
+    }
+    return undefined;
+  }
+
+  freePort(host: string): number {
+    for (;;) {
+      const count = this.#lastPorts.get(host) ?? 0;
+      this.#lastPorts.set(host, count + 1);
+      const port = FIRST_EPHEMERAL_PORT + (count % EPHEMERAL_PORTS);
+      if (!this.#listeners.get(`${host} ${port}`)?.length) return port;
+    }
+  }
+
+  /** Sends what was written in this event. How a version of Node.js divides its writes then makes no difference. */
+  flush(): void {
+    if (this.unflushed.length > 0) for (const end of this.unflushed.splice(0)) end.flush();
+  }
+
+  /** The host answers nothing until {@link Tcp.powerOn}. */
+  powerOff(host: string): void {
+    this.#unpowered.add(host);
+    this.#powerLosses.set(host, this.options.world.eventCount);
+    this.#watchAll();
+  }
+
+  powerOn(host: string): void {
+    this.#unpowered.delete(host);
+  }
+
+  hasPower(host: string): boolean {
+    return !this.#unpowered.has(host);
+  }
+
+  hasLostPowerSince(host: string, event: number): boolean {
+    return (this.#powerLosses.get(host) ?? -1) >= event;
+  }
+
+  /** Resets the node's connections to other nodes, and refuses new ones. Returns the number of connections. */
+  reset(node: string): number {
+    this.resetting.add(node);
+    const ends = [...this.open].filter((end) => this.isRefused(end.link));
+    for (const end of ends) end.abort();
+    return new Set(ends.map(({ connection }) => connection)).size;
+  }
+
+  isRefused(link: Link): boolean {
+    return isBetweenNodes(link) && (this.resetting.has(link.from) || this.resetting.has(link.to));
+  }
+
+  #watchAll(): void {
+    for (const end of this.open) end.keepAlive.watch();
+  }
+}
+
+/** Hosts have only IPv4 addresses, so `::1` is another name of 127.0.0.1. */
+function asIpv4(ip: string): string {
+  return ip === "::1" || ANY.test(ip) ? "127.0.0.1" : ip;
+}
