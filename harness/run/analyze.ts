@@ -27,6 +27,7 @@ import { aimsOf, type Case } from "./case.ts";
 import { claimedBy } from "./claims.ts";
 import { traitsOf } from "./drivers/node-traits.ts";
 import { explainViolation } from "./explain/explain.ts";
+import { withServerDataLoss } from "./explain/server-data-loss.ts";
 import { matchingResponsesNeeded } from "./matching-responses.ts";
 import { notTestedIn } from "./not-tested.ts";
 
@@ -54,7 +55,7 @@ export async function analyze(history: History, testCase: Case): Promise<Verdict
       name,
       inconclusive && (it.valid === false || name === "nodes")
         ? inconclusive
-        : explainViolation(name, it, history, plan.driver),
+        : withServerDataLoss(explainViolation(name, it, history, plan.driver), history),
     ]),
   );
   const valid = overall(results);

@@ -272,12 +272,11 @@ function asRole(system: System, definition: SystemDefinition, options: object): 
   );
   system.checkSettings(given);
   const defaults = Object.fromEntries(system.settings.map((it) => [it.name, it.initial]));
-  const { client: _, ...fields } = nodeFieldsOf(definition);
+  const { client: _, count: __, ...fields } = nodeFieldsOf(definition);
   const own: RoleDefinition = {
     ...fields,
     ...(!(fields.port ?? fields.ports) && { port: 8_080 }),
-    count: nodeCount ?? 1,
-    origin: { system: name, settings: { ...defaults, ...given } },
+    origin: { system: name, settings: { ...defaults, ...given }, count: nodeCount ?? 1 },
   };
   return merged(own, Object.fromEntries(entries.filter(([key]) => !settingNames.includes(key))));
 }

@@ -105,7 +105,9 @@ export const roleSchema = strictOptions({
   ).optional(),
   dependsOn: namesSchema.optional(),
   service: nameSchema.optional(),
-  origin: z.object({ system: nameSchema, settings: stringsSchema }).optional(),
+  origin: z
+    .object({ system: nameSchema, settings: stringsSchema, count: NODE_FIELDS.count })
+    .optional(),
 });
 export type ParsedRole = z.output<typeof roleSchema>;
 

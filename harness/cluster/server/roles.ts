@@ -50,7 +50,7 @@ export function nodesByRole(
 ): Readonly<Record<string, readonly NodeId[]>> {
   return Object.fromEntries(
     Object.entries(roles).map(([name, role]) => {
-      const length = role.count?.(settingsOf(role, settings)) ?? 1;
+      const length = role.count?.(settingsOf(role, settings)) ?? role.origin?.count ?? 1;
       if (!Number.isInteger(length) || length < 1 || length > 10_000)
         throw new UsageError(`The count of the role ${name} is ${length}`, {
           hint: "Return a positive integer from its count function.",

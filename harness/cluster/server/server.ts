@@ -198,7 +198,12 @@ export interface Role {
   readonly service?: string | undefined;
   /** Set if `system.role(settings)` made this role. Its nodes get these settings instead of the run's. */
   readonly origin?:
-    | { readonly system: string; readonly settings: ServerNode["settings"] }
+    | {
+        readonly system: string;
+        readonly settings: ServerNode["settings"];
+        /** The number of nodes on real drivers, unless the role has a `count`. */
+        readonly count?: number | undefined;
+      }
     | undefined;
   readonly defaultSettings?: ServerNode["settings"] | undefined;
   /** The server's Debian packages. `faultline doctor --fix` installs them, and Docker images are built from them. */

@@ -225,6 +225,7 @@ export class ServiceCluster extends BaseCluster<Member> {
             (await used.engine.load()).open(used.options, {
               machine,
               port: placed.port,
+              files: () => launchOf(server, placed).files,
               reportDeparture,
             })),
         seed,

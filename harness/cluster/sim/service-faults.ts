@@ -27,7 +27,12 @@ export interface ServiceTarget extends SimTarget {
 /** The faults of simulated Node.js programs and servers. */
 export const SERVICE_FAULTS: FaultTable<ServiceTarget, PartitionedLinks> = {
   ...SHARED_SIM_FAULTS,
-  kill: { inject: (target) => end(target, KILLED) },
+  kill: {
+    inject(target) {
+      const loss = target.node.beforeStop("kill");
+      return { holds: end(target, KILLED).holds, evidence: { state: target.node.state, ...loss } };
+    },
+  },
   terminate: {
     async inject(target) {
       const { clock, expectEnd, node } = target;
@@ -42,10 +47,11 @@ export const SERVICE_FAULTS: FaultTable<ServiceTarget, PartitionedLinks> = {
   "power-loss": {
     inject(target) {
       const { disk, incarnation, machine, name } = target.node;
+      const loss = target.node.beforeStop("power-loss");
       const { holds } = end(target, { by: "power", how: "lost power" });
       const { lost, kept } = disk.losePower(deriveSeed(machine.seed, "power", incarnation));
       machine.observer.onPowerLost?.(name, lost, kept);
-      return { holds, evidence: { state: "down", lostWrites: lost, keptWrites: kept } };
+      return { holds, evidence: { state: "down", lostWrites: lost, keptWrites: kept, ...loss } };
     },
   },
   reset: {

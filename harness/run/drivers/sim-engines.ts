@@ -69,6 +69,11 @@ export function engineLimits({ engines = {} }: Plan): readonly NotTested[] {
   return [...new Set(used.flatMap(({ limits }) => limits))];
 }
 
+/** Whether the role is a server that the simulator runs. */
+export function hasEngines(server: Server, role: Role, system: string): boolean {
+  return (serverNameOf(server, role, system) ?? "") in SERVER_ENGINES;
+}
+
 /** The name of the packaged server that a role runs. Null if it runs the user's own program. */
 export function serverNameOf(server: Server, role: Role, system: string): string | null {
   const isPackaged = (role.packages ?? role.versionedPackage) !== undefined;

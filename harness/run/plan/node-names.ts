@@ -1,5 +1,5 @@
 import { countPods } from "../../cluster/kubernetes/workloads/find-pods.ts";
-import { nodesByRole } from "../../cluster/server/roles.ts";
+import { nodesByRole, settingsOf } from "../../cluster/server/roles.ts";
 import type { ExistingServer, Role, Server } from "../../cluster/server/server.ts";
 import { SERVICE_NAMES } from "../../cluster/services/service.ts";
 import { UsageError } from "../../core/errors.ts";
@@ -8,6 +8,7 @@ import { MOST } from "../../core/plans/limits.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import type { System } from "../../system/system.ts";
 import { traitsOf } from "../drivers/node-traits.ts";
+import { hasEngines } from "../drivers/sim-engines.ts";
 import type { RunFlags } from "./run-request.ts";
 
 const NODE_COUNT = 5;
@@ -22,9 +23,21 @@ export function layoutOf(
   system: System,
   settings: Plan["settings"],
 ): Pick<Plan, "nodes" | "roles"> {
-  const defined = countedRoles(traitsOf(system).server);
-  if (defined === undefined) return { nodes: nodesOf(flags, system) };
-  const roles = nodesByRole(defined, settings);
+  const { server } = traitsOf(system);
+  const defined = countedRoles(server);
+  const isSimulated = (role: Role): boolean =>
+    flags.on === "sim" && server !== null && hasEngines(server, role, system.name);
+  if (defined === undefined) {
+    if (!server || !isSimulated(server)) return { nodes: nodesOf(flags, system) };
+    assertOneNode(system.name, flags.nodeCount, "Remove --node-count");
+    return { nodes: nodesOf({ ...flags, nodeCount: 1 }, system) };
+  }
+  const counted = Object.entries(defined).map(([name, role]): [string, Role] => {
+    if (!isSimulated(role)) return [name, role];
+    assertOneNode(`The role ${name}`, role.count?.(settingsOf(role, settings)), "Remove its count");
+    return [name, { ...role, count: () => 1 }];
+  });
+  const roles = nodesByRole(Object.fromEntries(counted), settings);
   const nodes = Object.values(roles).flat();
   if (nodes.length > MOST.nodes)
     throw new UsageError(`The roles of ${system.name} have ${nodes.length} nodes`, {
@@ -41,13 +54,25 @@ export function layoutOf(
   );
 }
 
+function assertOneNode(subject: string, count: number | undefined, fix: string): void {
+  if (count === undefined || count <= 1) return;
+  throw new UsageError(
+    `${subject} has ${count} nodes, but the simulator runs a server as one node`,
+    {
+      hint: `${fix}, or test replication with --on local or --on docker.`,
+    },
+  );
+}
+
 /** In an existing Kubernetes workload, a role without a count has as many nodes as it has pods. */
 function countedRoles(server: Server | null): Server["roles"] {
   const { existing, roles } = server ?? {};
   if (!roles || !existing || !("kubernetes" in existing)) return roles;
   const counted = Object.entries(roles).map(([name, role]): [string, Role] => [
     name,
-    { ...role, count: role.count ?? (() => countPods(existing.kubernetes, name)) },
+    role.origin
+      ? role
+      : { ...role, count: role.count ?? (() => countPods(existing.kubernetes, name)) },
   ]);
   return Object.fromEntries(counted);
 }

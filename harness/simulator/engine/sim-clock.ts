@@ -2,7 +2,7 @@ import type { NodeClock } from "../../node/program.ts";
 import type { World } from "./world.ts";
 
 /** The start of simulated time: January 1, 2026, UTC. */
-const EPOCH_MS = 1_767_225_600_000;
+export const EPOCH_MS = 1_767_225_600_000;
 const US_PER_MS = 1_000;
 const ONE_MILLION = 1_000_000;
 

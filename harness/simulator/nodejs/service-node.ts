@@ -9,7 +9,7 @@ import * as assertions from "../../node/assert.ts";
 import { onAssertImported } from "../engine/assertions.ts";
 import { SimClock } from "../engine/sim-clock.ts";
 import { createDisk } from "../files/node-disk.ts";
-import type { SimulatedServer } from "../servers/server.ts";
+import type { SimulatedServer, StopKind } from "../servers/server.ts";
 import { CommonJsModules } from "./commonjs.ts";
 import { resolved } from "./compiled-files.ts";
 import { ContentHash } from "./content-hash.ts";
@@ -202,6 +202,12 @@ export class ServiceNode {
     return this.#program?.run(modules);
   }
 
+  /** Call this just before a fault stops the node. Returns the evidence of what a server loses by that. */
+  beforeStop(how: StopKind): { readonly lostData?: string } {
+    const loss = this.#server?.beforeStop?.(how);
+    return loss ? { lostData: `${this.name} lost ${loss}` } : {};
+  }
+
   end(ending: Ending): void {
     if (ending.by === "power") networkOf(this.#options.simulation).powerOff(this.name);
     this.#process?.end(ending);
@@ -209,7 +215,10 @@ export class ServiceNode {
 
   signal(name: string): void {
     const receiver = this.#process;
-    receiver?.schedule(1, "signal", () => signal(receiver, name));
+    receiver?.schedule(1, "signal", () => {
+      if (name === "SIGTERM") this.#server?.shutDown?.();
+      signal(receiver, name);
+    });
   }
 
   pause(): void {

@@ -1,4 +1,5 @@
 import { POSTGRES_ENGINES } from "./postgres/engines.ts";
+import { REDIS_ENGINES } from "./redis/engines.ts";
 import type { Engine } from "./server.ts";
 
 /**
@@ -7,4 +8,5 @@ import type { Engine } from "./server.ts";
  */
 export const SERVER_ENGINES: Readonly<Record<string, readonly Engine[]>> = {
   postgresql: POSTGRES_ENGINES,
+  redis: REDIS_ENGINES,
 };

@@ -47,6 +47,8 @@ export interface SetupServer {
 export interface ServerHost {
   readonly machine: Machine;
   readonly port: number;
+  /** The files of the role's definition, such as its configuration. */
+  files(): Readonly<Record<string, string>>;
   /** Reports behavior that a real server would not have shown. The run is then inconclusive, and never invalid. */
   reportDeparture(message: string): void;
 }
@@ -55,6 +57,15 @@ export interface ServerHost {
 export interface SimulatedServer {
   /** Called at each start of the node. A rejection crashes the node. `incarnation.onExit` reports a kill. */
   main(incarnation: Incarnation): void | Promise<void>;
+  /**
+   * Called just before a fault kills the node or cuts its power.
+   * @returns the rest of "The node lost ...", with the setting that allows the loss. Null if it keeps all acknowledged writes.
+   */
+  beforeStop?(how: StopKind): string | null;
+  /** Called on SIGTERM, after which the node exits. */
+  shutDown?(): void;
   /** Called after the run, outside the simulation. */
   close(): Promise<void>;
 }
+
+export type StopKind = "kill" | "power-loss";

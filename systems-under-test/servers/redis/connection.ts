@@ -1,3 +1,4 @@
+import { createRequire } from "node:module";
 import type { Redis } from "ioredis";
 import type { ReachedNode } from "../../../harness/cluster/server/server.ts";
 
@@ -6,7 +7,8 @@ const TIMEOUT_MS = 900;
 
 /** Opens a connection that never reconnects or retries. */
 export async function connect({ host, port }: Pick<ReachedNode, "host" | "port">): Promise<Redis> {
-  const { Redis } = await import("ioredis");
+  // An import would wait for the real event loop, which a simulated client must not do.
+  const { Redis } = createRequire(import.meta.url)("ioredis") as typeof import("ioredis");
   const connection = new Redis(port, host, {
     lazyConnect: true,
     connectTimeout: TIMEOUT_MS,

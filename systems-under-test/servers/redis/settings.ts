@@ -14,5 +14,10 @@ export const SETTINGS = defineServerSettings("redis", {
   }),
   wait: integer(0, "replicas that a client waits for after a write (WAIT)", { least: 0 }),
   failover: choice(["yes", "no"], "yes", "whether Sentinels run and promote a new primary"),
+  engine: choice(
+    ["auto", "redis", "valkey"],
+    "auto",
+    "the server that the simulator runs; auto is Redis if it is installed, and otherwise Valkey",
+  ),
   ...VERSION_SETTINGS,
 });

@@ -8,7 +8,7 @@ import { packageRoot } from "../../../node/compiled-entry.ts";
 import { scratchFolder } from "./scratch-folder.ts";
 
 const SOURCES = "harness/simulator/servers/lockstep";
-const LIBRARIES = ["virtual-clock", "sync-io", "postgres-turns"] as const;
+const LIBRARIES = ["virtual-clock", "sync-io", "postgres-turns", "event-loop-steps"] as const;
 export type LibraryName = (typeof LIBRARIES)[number];
 
 const built = new Map<LibraryName, string>();

@@ -1,0 +1,3 @@
+import { redisContract } from "./redis.contract.ts";
+
+redisContract("redis");
